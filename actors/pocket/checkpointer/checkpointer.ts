@@ -217,7 +217,7 @@ export class Checkpointer {
 
   #run(effects: readonly Effect[]): void {
     for (const effect of effects) {
-      if (effect.kind === 'judged') this.#answer(effect);
+      if (effect.kind === 'verdict') this.#answer(effect);
       else if (effect.kind === 'store') this.#spawn(this.#store(effect.open));
       else if (effect.kind === 'report')
         this.#spawn(submitFalseVote(this.#context, this.#failures, effect.vote, () => this.#collector.tip));
@@ -225,7 +225,7 @@ export class Checkpointer {
     }
   }
 
-  #answer({ id, peerId, outcome, verdict }: Extract<Effect, { kind: 'judged' }>): void {
+  #answer({ id, peerId, outcome, verdict }: Extract<Effect, { kind: 'verdict' }>): void {
     this.#metrics.votes.inc({ outcome });
     if (id !== null) this.#p2p.tell('checkpointVerdict', { id, verdict });
     if (verdict === 'reject' && peerId !== null) this.#p2p.tell('invalidCheckpointVote', { peerId });

@@ -67,11 +67,11 @@ export class BlockExecutor {
   readonly #checker: BlockChecker;
   readonly #gossip: GossipIntake;
   readonly #metrics: UtilityMetrics;
-  readonly #room = new AdaptiveBlockSize();
+  readonly #blockSize = new AdaptiveBlockSize();
   /** The open sessions at the latest read. Each has its own limits for claims and proofs. */
   #sessions: readonly SessionStart[] = [];
   /** Resolves when the latest block in progress is done. */
-  #inHand: Promise<void> | null = null;
+  #inProgress: Promise<void> | null = null;
 
   constructor(
     context: UtilityContext,
@@ -94,7 +94,7 @@ export class BlockExecutor {
 
   /** Resolves when no block is in progress. Blocks have priority, because the whole network waits for them. */
   async idle(): Promise<void> {
-    while (this.#inHand !== null) await this.#inHand;
+    while (this.#inProgress !== null) await this.#inProgress;
   }
 
   /** @throws CodedError PROPOSAL_INVALID, PARENT_UNKNOWN */
@@ -125,9 +125,9 @@ export class BlockExecutor {
         () => undefined,
       )
       .then(() => {
-        if (this.#inHand === done) this.#inHand = null;
+        if (this.#inProgress === done) this.#inProgress = null;
       });
-    this.#inHand = done;
+    this.#inProgress = done;
     return work;
   }
 
@@ -142,7 +142,7 @@ export class BlockExecutor {
     const { batch, parent, outcome } = await this.#select(ledgerTerms, basis, limits, trace);
     const draft = draftHeader(terms, parent.stateHash, bodyRootOf(batch.transactions), rules);
     const staged = await this.#stage(encodeHeader(draft), batch, outcome, { basis, isDecided: false, trace });
-    this.#room.note(batch.count, 1_000 * stop());
+    this.#blockSize.note(batch.count, 1_000 * stop());
     this.#note('proposed', batch, { sinceNs, height: terms.height, trace });
     return { block: joinBlock(staged.header, batch.transactions.bytes), blockHash: staged.blockHash };
   }
@@ -179,7 +179,7 @@ export class BlockExecutor {
         throw invalid ? asBlockInvalid(error) : error;
       },
     );
-    this.#room.note(batch.count, 1_000 * stop());
+    this.#blockSize.note(batch.count, 1_000 * stop());
     this.#note('executed', batch, { sinceNs, height, trace });
     return { blockHash };
   }
@@ -238,7 +238,7 @@ export class BlockExecutor {
   }
 
   get #maxTransactions(): number {
-    return this.#room.transactions(this.#context.config.utility.max_proposed_transactions);
+    return this.#blockSize.transactions(this.#context.config.utility.max_proposed_transactions);
   }
 
   /** Leaves room for what persistence adds to the header. */

@@ -94,7 +94,7 @@ export class MempoolSync {
     );
   }
 
-  /** Judged by the rate of blocks and not by their timestamps, so it also holds with a wrong clock. */
+  /** Derived from the rate of blocks and not from their timestamps, so it also holds with a wrong clock. */
   get isCatchingUp(): boolean {
     return this.#context.clock.monotonicMs() < this.#catchingUpUntilMs;
   }

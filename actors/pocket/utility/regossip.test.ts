@@ -21,7 +21,7 @@ function transfers(count: number, validUntilHeight = 900n, prefix = ''): Uint8Ar
   });
 }
 
-/** A line of utility actors. Each hears its predecessor's gossip, and the last one proposes. */
+/** A line of utility actors. Each receives its predecessor's gossip, and the last one proposes. */
 class Line {
   readonly nodes: readonly World[];
   /** The nodes whose gossip is lost. */

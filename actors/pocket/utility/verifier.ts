@@ -121,8 +121,8 @@ export class Verifier {
   }
 
   /** Verifies the relay records in proofs, and caches the results for the ledger. */
-  verifyRecords(batch: TransactionBatch, indexes: readonly number[], book: RelayOverlay): Promise<void> {
-    return this.#forEachSliced(indexes, (index) => (preverifyRecord(book, batch.decode(index)) ? 2 : 0));
+  verifyRecords(batch: TransactionBatch, indexes: readonly number[], relays: RelayOverlay): Promise<void> {
+    return this.#forEachSliced(indexes, (index) => (preverifyRecord(relays, batch.decode(index)) ? 2 : 0));
   }
 
   /** If the pool is full or its threads are failing, this thread does the work. The same holds for `#verify`. */

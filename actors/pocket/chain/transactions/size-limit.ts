@@ -5,7 +5,7 @@ const IBC_URL = new TextEncoder().encode('type.googleapis.com/utility.MessageIbc
 const IBC_URL_FIELD = Uint8Array.of(0x0a, IBC_URL.length, ...IBC_URL);
 
 /**
- * The size limit of the transaction at `bytes[start..end)`, judged without decoding it. A canonical transaction begins
+ * The size limit of the transaction at `bytes[start..end)`, found without decoding it. A canonical transaction begins
  * with the tag and length of its message, followed by the type URL.
  */
 export function maxTransactionBytes(bytes: Uint8Array, start = 0, end = bytes.length): number {

@@ -36,7 +36,7 @@ function collectorAt(tip: bigint, options = {}): Collector {
 }
 
 const words = (effects: readonly Effect[]): string =>
-  effects.map((effect) => (effect.kind === 'judged' ? `${effect.outcome}:${effect.verdict}` : effect.kind)).join(' ');
+  effects.map((effect) => (effect.kind === 'verdict' ? `${effect.outcome}:${effect.verdict}` : effect.kind)).join(' ');
 const gossip = (collector: Collector, bytes: Uint8Array, peerId = 'peer'): string =>
   words(collector.receive(bytes, { id: 1, peerId }));
 const overdue = (collector: Collector, nowMs: number): bigint[] =>
@@ -96,7 +96,7 @@ describe('votes', () => {
     assert.equal(gossip(collector, vote(0, 6n), 'honest'), '');
     for (let peer = 0; peer < MAX_HELD / MAX_HELD_PER_PEER; peer++) flood(`peer ${peer}`);
     assert.equal(collector.heldVotes, MAX_HELD);
-    assert.equal(collector.advance(1_000n, 0).filter(({ kind }) => kind === 'judged').length, MAX_HELD);
+    assert.equal(collector.advance(1_000n, 0).filter(({ kind }) => kind === 'verdict').length, MAX_HELD);
     assert.equal(gossip(collector, vote(0, 1_001n), 'flooder'), '');
   });
 
@@ -115,7 +115,7 @@ describe('votes', () => {
         const count = (kind: string) => effects.filter((effect) => effect.kind === kind).length;
         assert.equal(count('store'), Number(truths.filter((one) => votes.includes(one)).length >= 3));
         assert.equal(count('report'), Number(votes.includes(lies[2]!)));
-        assert.equal(count('judged') + collector.heldVotes, votes.length);
+        assert.equal(count('verdict') + collector.heldVotes, votes.length);
       }),
       { seed: Number(process.env.SEED ?? 1), numRuns: 100 },
     );

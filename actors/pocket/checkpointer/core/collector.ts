@@ -46,7 +46,7 @@ type Outcome = VoteResult | 'dropped';
 
 export type Effect =
   /** The fate of a vote. `verdict` is for the gossip that delivered it, and `reject` also penalizes the peer. */
-  | { kind: 'judged'; peerId: string | null; id: number | null; outcome: Outcome; verdict: Verdict }
+  | { kind: 'verdict'; peerId: string | null; id: number | null; outcome: Outcome; verdict: Verdict }
   | { kind: 'store'; open: OpenHeight }
   | { kind: 'report'; vote: CheckpointVote }
   | { kind: 'abandoned'; height: bigint };
@@ -142,7 +142,7 @@ export class Collector {
       const vote = nullIfInvalid(() => decodeCheckpointVote(bytes));
       const results = vote?.height === height ? this.#validate({ ...source, vote }) : [verdictOn(source, 'invalid')];
       effects.push(...results);
-      if (results.some((effect) => effect.kind === 'judged' && effect.outcome === 'invalid')) break;
+      if (results.some((effect) => effect.kind === 'verdict' && effect.outcome === 'invalid')) break;
     }
     return effects;
   }
@@ -173,5 +173,5 @@ export class Collector {
 }
 
 function verdictOn({ peerId, id }: Omit<Received, 'vote'>, outcome: Outcome): Effect {
-  return { kind: 'judged', peerId, id, outcome, verdict: VERDICTS[outcome] };
+  return { kind: 'verdict', peerId, id, outcome, verdict: VERDICTS[outcome] };
 }

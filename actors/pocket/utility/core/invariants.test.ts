@@ -37,7 +37,7 @@ const anyAction = fc.oneof(
   fc.record({
     do: fc.constantFrom('Unstake' as const, 'Pause' as const, 'Unpause' as const),
     who,
-    stranger: fc.option(who, { freq: 2 }),
+    signer: fc.option(who, { freq: 2 }),
   }),
   fc.record({ do: fc.constant('evidence' as const), who, age: fc.bigInt({ min: 0n, max: 2n }), variant: fc.nat(1) }),
   fc.record({ do: fc.constant('send' as const), who, to: who, amount }),
@@ -60,11 +60,10 @@ function messageOf(action: Exclude<Action, { do: 'evidence' }>): [Message, TestK
         { type: 'utility.MessageSend', from: key.address, to: keys[action.to]!.address, amount: action.amount },
         key,
       ];
-    default:
-      return [
-        actorMessageOf(action.do, key, keys[action.stranger ?? action.who]!),
-        keys[action.stranger ?? action.who]!,
-      ];
+    default: {
+      const signer = keys[action.signer ?? action.who]!;
+      return [actorMessageOf(action.do, key, signer), signer];
+    }
   }
 }
 

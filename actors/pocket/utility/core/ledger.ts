@@ -348,7 +348,7 @@ function requireStorable({ address, serviceUrl }: Actor): void {
 }
 
 /**
- * The uPOKT that a transaction costs its sender, judged by its bytes alone. An EditStake counts only its fee, because
+ * The uPOKT that a transaction costs its sender, from its bytes alone. An EditStake counts only its fee, because
  * the increase depends on the state.
  */
 export function costOf(prepared: PreparedTransaction, rules: LedgerRules): bigint {

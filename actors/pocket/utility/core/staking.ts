@@ -39,10 +39,10 @@ import { stakingRules } from './rules.ts';
  */
 export function stake(state: BlockState, message: MessageStake): void {
   const rules = stakingRules(state.rules, message.actorType);
-  const book = actorsOfType(state, message.actorType);
+  const actors = actorsOfType(state, message.actorType);
   const address = addressOf(message.publicKey);
   const actor = { type: message.actorType, address };
-  if (book.get(toHex(address)) !== undefined) {
+  if (actors.get(toHex(address)) !== undefined) {
     throw refuse('ACTOR_EXISTS', actor, 'is already staked. Edit the stake, or wait until it is paid out');
   }
   if (actor.type === ACTOR_FISHERMAN && !listsAddress(state.rules.params, 'fisherman_allow_list', address)) {
@@ -56,7 +56,7 @@ export function stake(state: BlockState, message: MessageStake): void {
   if (message.amount < rules.minimumStake) {
     throw refuse('STAKE_BELOW_MINIMUM', actor, `must stake at least ${rules.minimumStake} uPOKT`);
   }
-  if (book.size >= rules.maxActors) {
+  if (actors.size >= rules.maxActors) {
     throw refuse(
       'ACTORS_FULL',
       actor,
@@ -65,7 +65,7 @@ export function stake(state: BlockState, message: MessageStake): void {
   }
   payIntoPool(state, rules.pool, message.signer, message.amount, stakeCause('stake', actor));
   const { publicKey, chains, serviceUrl, amount, output, geoZone } = message;
-  book.put({
+  actors.put({
     ...NEW_ACTOR,
     ...actor,
     publicKey,
@@ -144,12 +144,12 @@ function openSettlements({ rules, relays }: BlockState, { type }: Actor): bigint
 
 /** At the end of a block, pays due stakes to their output addresses. A servicer's report cards go with it. */
 export function payOutStakes(state: BlockState): void {
-  for (const book of allActorOverlays(state)) {
-    for (const actor of dueActors(book.list(), state.height)) {
+  for (const actors of allActorOverlays(state)) {
+    for (const actor of dueActors(actors.list(), state.height)) {
       const { pool } = stakingRules(state.rules, actor.type);
       state.pools.add(pool, -actor.stakedAmount);
       state.accounts.add(toHex(actor.output), actor.stakedAmount, stakeCause('stake_payout', actor));
-      book.remove(actor.address);
+      actors.remove(actor.address);
       if (actor.type === ACTOR_SERVICER) removeCards(state.relays!.cards, actor.address);
     }
   }
@@ -162,7 +162,7 @@ export function dueActors(actors: Iterable<Actor>, height: bigint): Actor[] {
 
 /** At the end of a block, unstakes the actors that have been paused too long. */
 export function unstakeLongPaused(state: BlockState): void {
-  for (const actor of allActorOverlays(state).flatMap((book) => book.list())) {
+  for (const actor of allActorOverlays(state).flatMap((actors) => actors.list())) {
     const { pausedHeight, unstakingHeight } = actor;
     if (pausedHeight === NO_HEIGHT || unstakingHeight !== NO_HEIGHT) continue;
     const { maxPauseBlocks } = stakingRules(state.rules, actor.type);
@@ -182,8 +182,8 @@ function authorizedActor(
 }
 
 /** Returns the actor if the signer is its operator or output address. @throws ACTOR_UNKNOWN, TX_SIGNER_INVALID */
-export function requireAuthorizedActor(book: ActorOverlay, key: ActorKey, signer: Uint8Array): Actor {
-  const actor = book.get(toHex(key.address));
+export function requireAuthorizedActor(actors: ActorOverlay, key: ActorKey, signer: Uint8Array): Actor {
+  const actor = actors.get(toHex(key.address));
   if (actor === undefined) throw refuse('ACTOR_UNKNOWN', key, 'is not staked');
   if (equalBytes(signer, actor.address) || equalBytes(signer, actor.output)) return actor;
   throw refuse('TX_SIGNER_INVALID', key, 'accepts messages only from its operator or output address');

@@ -73,7 +73,7 @@ function admittedVariants(message: IbcMessage): IbcMessage[] {
     .flatMap((packed) => nullIfInvalid(() => admit(packed)) ?? []);
 }
 
-test('a message that the mempool admits has a result, whatever its fields and its place in the block', () => {
+test('a message that the mempool admits has a result, whatever its fields and its position in the block', () => {
   const [a, b] = withChannel();
   const [sent, late, incoming] = [
     a.send(),

@@ -17,20 +17,20 @@ import type { RelayOverlay } from './relay-overlay.ts';
 type Cards = RecordOverlay<'card'>;
 
 /** Adds a settled report to its servicer's cards. */
-export function addReport(state: BlockState, book: RelayOverlay, report: Report): void {
+export function addReport(state: BlockState, relays: RelayOverlay, report: Report): void {
   const { servicer, service } = report;
-  const cards = addToCards(storedCards(book.cards, servicer) ?? { servicer, cards: [] }, service, report);
-  if (hasRule(state.rules.version, 'expiringReports')) writeDated(book.cards, expire(state, book, cards));
-  else book.cards.put(cards);
+  const cards = addToCards(storedCards(relays.cards, servicer) ?? { servicer, cards: [] }, service, report);
+  if (hasRule(state.rules.version, 'expiringReports')) writeDated(relays.cards, expire(state, relays, cards));
+  else relays.cards.put(cards);
 }
 
 /** The cards that decide a servicer's pay. Expired reports are removed first, so the state shows the basis. */
-export function currentCards(state: BlockState, book: RelayOverlay, servicer: Uint8Array): ReportCards | undefined {
-  const stored = storedCards(book.cards, servicer);
+export function currentCards(state: BlockState, relays: RelayOverlay, servicer: Uint8Array): ReportCards | undefined {
+  const stored = storedCards(relays.cards, servicer);
   if (stored === undefined || !hasRule(state.rules.version, 'expiringReports')) return stored;
-  const cards = expire(state, book, stored);
-  if (cards !== stored) writeDated(book.cards, cards);
-  return book.cards.get(toHex(servicer));
+  const cards = expire(state, relays, stored);
+  if (cards !== stored) writeDated(relays.cards, cards);
+  return relays.cards.get(toHex(servicer));
 }
 
 export function removeCards(cards: Cards, servicer: Uint8Array): void {
@@ -43,8 +43,8 @@ function storedCards(cards: Cards, servicer: Uint8Array): ReportCards | undefine
   return cards.get(toHex(datedCardsKey(servicer))) ?? cards.get(toHex(servicer));
 }
 
-function expire({ rules }: BlockState, book: RelayOverlay, cards: ReportCards): ReportCards {
-  return expireReports(cards, book.sessions.at(-1)!.number, integerParam(rules.params, 'report_card_sessions'));
+function expire({ rules }: BlockState, relays: RelayOverlay, cards: ReportCards): ReportCards {
+  return expireReports(cards, relays.sessions.at(-1)!.number, integerParam(rules.params, 'report_card_sessions'));
 }
 
 function writeDated(cards: Cards, dated: ReportCards): void {

@@ -22,29 +22,29 @@ import type { RelayOverlay } from './relay-overlay.ts';
  * @throws SESSION_UNKNOWN, WINDOW_CLOSED, ACTOR_UNKNOWN, TX_SIGNER_INVALID, NOT_IN_SESSION, CLAIM_ROOT, CLAIM_EXISTS
  */
 export function validateClaim(
-  book: RelayOverlay,
+  relays: RelayOverlay,
   prepared: PreparedTransaction,
   message: MessageClaim,
   height: bigint,
 ): Claim {
   const { servicer, application, service, sessionHeight, root } = message;
   const key = prepared.claim!;
-  const session = requireOpenWindow(book, 'claims', sessionHeight, prepared, height);
-  requireServicer(book, message);
-  const seats = book.seats(key);
+  const session = requireOpenWindow(relays, 'claims', sessionHeight, prepared, height);
+  requireServicer(relays, message);
+  const seats = relays.seats(key);
   if (seats === 0) {
     const text = `servicer ${toHex(servicer)} was not assigned to this application in the session at height ${sessionHeight}`;
     throw new CodedError('NOT_IN_SESSION', text, { session: sessionHeight });
   }
   const units = readUnitSum(root);
   if (units === 0n) throw new CodedError('CLAIM_ROOT', 'the claim root has zero compute units');
-  if (book.claims.get(key) !== undefined) {
+  if (relays.claims.get(key) !== undefined) {
     throw new CodedError('CLAIM_EXISTS', 'the servicer has already submitted its claim for this session', { key });
   }
   // This block's writes do not affect past sessions.
-  const { stake, chains } = termAt(book.actors.get(ACTOR_APP)!.before(toHex(application))!, sessionHeight);
-  const { target } = book.settingsOf(service, session);
-  const value = priceOfUnits(units, book.rulesOf(session), target === null ? BASE_TARGET : decodeTarget(target));
+  const { stake, chains } = termAt(relays.actors.get(ACTOR_APP)!.before(toHex(application))!, sessionHeight);
+  const { target } = relays.settingsOf(service, session);
+  const value = priceOfUnits(units, relays.rulesOf(session), target === null ? BASE_TARGET : decodeTarget(target));
   return {
     servicer,
     application,
@@ -53,7 +53,7 @@ export function validateClaim(
     root,
     amount: min(value, claimCap(stake, chains.length, seats)),
     proved: false,
-    settleHeight: settlementHeight(height, book.windowsOf(session)),
+    settleHeight: settlementHeight(height, relays.windowsOf(session)),
   };
 }
 
@@ -62,25 +62,25 @@ export function validateClaim(
  * @throws CLAIM_UNKNOWN, PROOF_NOT_NEEDED, WINDOW_CLOSED, ACTOR_UNKNOWN, TX_SIGNER_INVALID, PROOF_INVALID
  */
 export function validateProof(
-  book: RelayOverlay,
+  relays: RelayOverlay,
   prepared: PreparedTransaction,
   message: MessageProof,
   height: bigint,
 ): Claim {
   const key = prepared.claim!;
-  const claim = book.claims.get(key);
+  const claim = relays.claims.get(key);
   if (claim === undefined) {
     throw new CodedError('CLAIM_UNKNOWN', 'the claim does not exist or is already settled', { key });
   }
   if (claim.proved) throw new CodedError('PROOF_NOT_NEEDED', 'the claim is already proved', { key });
-  const session = requireOpenWindow(book, 'proofs', claim.sessionHeight, prepared, height);
-  requireServicer(book, message);
+  const session = requireOpenWindow(relays, 'proofs', claim.sessionHeight, prepared, height);
+  requireServicer(relays, message);
   const draw = computeDraw(claim, session.proofSeed);
-  if (!needsProof(claim.amount, draw, book.rulesOf(session))) {
+  if (!needsProof(claim.amount, draw, relays.rulesOf(session))) {
     throw new CodedError('PROOF_NOT_NEEDED', 'the claim was not selected for a proof', { key });
   }
   checkProof(key, () => {
-    const shown = verifyProofRecord(book, prepared, message, session);
+    const shown = verifyProofRecord(relays, prepared, message, session);
     const { sideNodes } = SparseMerkleTrie.expand(
       { ...message.path, nonMembershipLeafData: null, siblingData: null },
       CLAIM_TRIE,
@@ -92,6 +92,6 @@ export function validateProof(
   return { ...claim, proved: true };
 }
 
-function requireServicer(book: RelayOverlay, { servicer, signer }: MessageClaim | MessageProof): void {
-  requireAuthorizedActor(book.actors.get(ACTOR_SERVICER)!, { type: ACTOR_SERVICER, address: servicer }, signer);
+function requireServicer(relays: RelayOverlay, { servicer, signer }: MessageClaim | MessageProof): void {
+  requireAuthorizedActor(relays.actors.get(ACTOR_SERVICER)!, { type: ACTOR_SERVICER, address: servicer }, signer);
 }

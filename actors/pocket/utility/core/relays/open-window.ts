@@ -9,19 +9,19 @@ import type { RelayOverlay } from './relay-overlay.ts';
  * @throws SESSION_UNKNOWN, WINDOW_CLOSED
  */
 export function requireOpenWindow(
-  book: RelayOverlay,
+  relays: RelayOverlay,
   what: 'claims' | 'reports' | 'proofs',
   sessionHeight: bigint,
   { transaction: { validUntilHeight: until } }: PreparedTransaction,
   height: bigint,
 ): SessionStart {
-  const session = book.session(sessionHeight);
+  const session = relays.session(sessionHeight);
   if (session === undefined) {
     throw new CodedError('SESSION_UNKNOWN', `no open session started at height ${sessionHeight}`, {
       session: sessionHeight,
     });
   }
-  const { claimOpen, claimClose, proofOpen, proofClose } = book.windowsOf(session);
+  const { claimOpen, claimClose, proofOpen, proofClose } = relays.windowsOf(session);
   const [from, to] = what === 'proofs' ? [proofOpen, proofClose] : [claimOpen, claimClose];
   if (from <= height && height <= to && until <= to) return session;
   const text = `${what} for this session must be in blocks ${from} to ${to}, with a valid_until_height of at most ${to}`;

@@ -23,16 +23,16 @@ const verified = new WeakMap<PreparedTransaction, { readonly session: string; re
  * @throws RELAY_*
  */
 export function verifyProofRecord(
-  book: RelayOverlay,
+  relays: RelayOverlay,
   prepared: PreparedTransaction,
   message: MessageProof | MessageReportProof,
   session: SessionStart,
 ): VerifiedRecord {
-  const application = book.actors.get(ACTOR_APP)!.before(toHex(message.application))!;
+  const application = relays.actors.get(ACTOR_APP)!.before(toHex(message.application))!;
   const sessionId = applicationSessionId(session, message.service, application);
   const known = verified.get(prepared);
   if (known?.session === toHex(sessionId)) return known.shown;
-  const servicer = book.actors.get(ACTOR_SERVICER)!.before(toHex(message.servicer))!.publicKey;
+  const servicer = relays.actors.get(ACTOR_SERVICER)!.before(toHex(message.servicer))!.publicKey;
   const parties = {
     sessionId,
     servicer,
@@ -40,7 +40,7 @@ export function verifyProofRecord(
   };
   const terms =
     message.type === 'utility.MessageProof'
-      ? claimTerms(parties, message, book.settingsOf(message.service, session))
+      ? claimTerms(parties, message, relays.settingsOf(message.service, session))
       : sampleTerms(parties, message);
   const shown = verifyRecord(message.record, terms);
   verified.set(prepared, { session: toHex(sessionId), shown });

@@ -173,8 +173,8 @@ export class RelayOverlay {
 
   /** The block's changes, each list ordered by key. */
   changes(): Pick<ChangeSet, 'actors' | 'removedActors' | 'values'> {
-    const changed = [...this.actors.values()].map((book) =>
-      book.changes((actor, before) => this.#withTerm(actor, before)),
+    const changed = [...this.actors.values()].map((overlay) =>
+      overlay.changes((actor, before) => this.#withTerm(actor, before)),
     );
     return {
       actors: changed.flatMap(({ actors }) => actors),

@@ -16,23 +16,27 @@ import type { RelayOverlay } from './relay-overlay.ts';
  * @throws SESSION_UNKNOWN, WINDOW_CLOSED, ACTOR_UNKNOWN, TX_SIGNER_INVALID, NOT_IN_SESSION, REPORT_EXISTS
  */
 export function validateReport(
-  book: RelayOverlay,
+  relays: RelayOverlay,
   prepared: PreparedTransaction,
   message: MessageReport,
   height: bigint,
 ): Report {
   const key = prepared.claim!;
-  const session = requireOpenWindow(book, 'reports', message.sessionHeight, prepared, height);
-  requireFisherman(book, message);
+  const session = requireOpenWindow(relays, 'reports', message.sessionHeight, prepared, height);
+  requireFisherman(relays, message);
   // A session of version 1 seats the fishermen of the genesis file without asking the allow list.
-  if (!book.canReport(key) || !hasRule(book.rulesOf(session).version, 'reports')) {
+  if (!relays.canReport(key) || !hasRule(relays.rulesOf(session).version, 'reports')) {
     const text = `the fisherman and the servicer were not both assigned to this application in the session at height ${session.height}`;
     throw new CodedError('NOT_IN_SESSION', text, { session: session.height });
   }
-  if (book.reports.get(key) !== undefined) {
+  if (relays.reports.get(key) !== undefined) {
     throw new CodedError('REPORT_EXISTS', 'the fisherman has already reported on this servicer and session', { key });
   }
-  return { ...reportedFields(message), proved: false, settleHeight: settlementHeight(height, book.windowsOf(session)) };
+  return {
+    ...reportedFields(message),
+    proved: false,
+    settleHeight: settlementHeight(height, relays.windowsOf(session)),
+  };
 }
 
 /**
@@ -40,29 +44,29 @@ export function validateReport(
  * @throws REPORT_UNKNOWN, PROOF_NOT_NEEDED, WINDOW_CLOSED, ACTOR_UNKNOWN, TX_SIGNER_INVALID, PROOF_INVALID
  */
 export function validateReportProof(
-  book: RelayOverlay,
+  relays: RelayOverlay,
   prepared: PreparedTransaction,
   message: MessageReportProof,
   height: bigint,
 ): Report {
   const key = prepared.claim!;
-  const report = book.reports.get(key);
+  const report = relays.reports.get(key);
   if (report === undefined) {
     throw new CodedError('REPORT_UNKNOWN', 'the report does not exist or is already settled', { key });
   }
   if (report.proved) throw new CodedError('PROOF_NOT_NEEDED', 'the report is already proved', { key });
-  const session = requireOpenWindow(book, 'proofs', report.sessionHeight, prepared, height);
-  requireFisherman(book, message);
-  if (!needsReportProof(report, session.proofSeed, book.rulesOf(session))) {
+  const session = requireOpenWindow(relays, 'proofs', report.sessionHeight, prepared, height);
+  requireFisherman(relays, message);
+  if (!needsReportProof(report, session.proofSeed, relays.rulesOf(session))) {
     throw new CodedError('PROOF_NOT_NEEDED', 'the report was not selected for a proof', { key });
   }
   checkProof(key, () => {
     requireDrawnSample(report, message, session.proofSeed);
-    verifyProofRecord(book, prepared, message, session);
+    verifyProofRecord(relays, prepared, message, session);
   });
   return { ...report, proved: true };
 }
 
-function requireFisherman(book: RelayOverlay, { fisherman, signer }: MessageReport | MessageReportProof): void {
-  requireAuthorizedActor(book.actors.get(ACTOR_FISHERMAN)!, { type: ACTOR_FISHERMAN, address: fisherman }, signer);
+function requireFisherman(relays: RelayOverlay, { fisherman, signer }: MessageReport | MessageReportProof): void {
+  requireAuthorizedActor(relays.actors.get(ACTOR_FISHERMAN)!, { type: ACTOR_FISHERMAN, address: fisherman }, signer);
 }

@@ -22,8 +22,8 @@ const MAX_SERVICES = 65_536;
  */
 export function putService(state: BlockState, message: MessageService): void {
   const { id, name, signer } = message;
-  const book = state.relays!;
-  const service = book.service(id);
+  const relays = state.relays!;
+  const service = relays.service(id);
   if (service.owner === null) {
     requireFree(state, message);
     payIntoPool(state, DAO, signer, integerParam(state.rules.params, 'add_service_fee'), {
@@ -34,7 +34,7 @@ export function putService(state: BlockState, message: MessageService): void {
     const owner = toHex(service.owner);
     throw new CodedError('SERVICE_TAKEN', `service ${id} belongs to ${owner}. Only its owner can change it`, { owner });
   }
-  book.services.put({ ...service, name, owner: signer, now: { ...copyPrices(message), target: service.now.target } });
+  relays.services.put({ ...service, name, owner: signer, now: { ...copyPrices(message), target: service.now.target } });
 }
 
 /** Otherwise anyone could buy the right to set the price of what others already serve. */
@@ -54,17 +54,17 @@ function requireFree({ rules, relays }: BlockState, { id, signer }: MessageServi
  * In the first block of a session, updates the difficulty of the services that were paid for or whose target is below
  * the base. A service without an owner leaves the state when it has only default values left.
  */
-export function retargetServices(book: RelayOverlay): void {
-  const ended = hasRule(book.rules.version, 'sessionPricedDifficulty') ? book.sessions.at(-2) : undefined;
-  for (const service of book.services.list()) {
+export function retargetServices(relays: RelayOverlay): void {
+  const ended = hasRule(relays.rules.version, 'sessionPricedDifficulty') ? relays.sessions.at(-2) : undefined;
+  for (const service of relays.services.list()) {
     if (service.paid > 0n || service.now.target !== null) {
-      const price = ended ? book.priceOf(service.id, ended) : relayPrice(service.now, book.rules);
-      book.services.put(retarget(service, book.rules, price));
+      const price = ended ? relays.priceOf(service.id, ended) : relayPrice(service.now, relays.rules);
+      relays.services.put(retarget(service, relays.rules, price));
     } else if (
       service.owner === null &&
-      book.sessions.every((session) => book.settingsOf(service.id, session).target === null)
+      relays.sessions.every((session) => relays.settingsOf(service.id, session).target === null)
     ) {
-      book.services.remove(service);
+      relays.services.remove(service);
     }
   }
 }

@@ -36,22 +36,22 @@ export function reserve(state: BlockState, { application, amount }: Claim): void
 }
 
 /** At the end of a block, pays the proposer its share of the reward pool. */
-export function rewardProposer(state: BlockState, book: RelayOverlay, proposer: string): void {
-  const reward = state.pools.get(REWARDS) / book.sessions.at(-1)!.blocks;
+export function rewardProposer(state: BlockState, relays: RelayOverlay, proposer: string): void {
+  const reward = state.pools.get(REWARDS) / relays.sessions.at(-1)!.blocks;
   state.pools.add(REWARDS, -reward);
   state.accounts.add(proposer, reward, { reason: 'relay_reward' });
 }
 
 /** At the end of a block, settles due reports and claims. Reports go first, so they affect these claims. */
-export function settleDue(state: BlockState, book: RelayOverlay): void {
-  for (const report of takeDue(book.reports, state.height)) settleReport(state, book, report);
-  for (const claim of takeDue(book.claims, state.height)) settleClaim(state, book, claim);
-  book.dropSettled(state.height);
+export function settleDue(state: BlockState, relays: RelayOverlay): void {
+  for (const report of takeDue(relays.reports, state.height)) settleReport(state, relays, report);
+  for (const claim of takeDue(relays.claims, state.height)) settleClaim(state, relays, claim);
+  relays.dropSettled(state.height);
 }
 
-function settleReport(state: BlockState, book: RelayOverlay, report: Report): void {
-  const session = book.session(report.sessionHeight)!;
-  const rules = book.rulesOf(session);
+function settleReport(state: BlockState, relays: RelayOverlay, report: Report): void {
+  const session = relays.session(report.sessionHeight)!;
+  const rules = relays.rulesOf(session);
   const fisherman = partyOf(state, ACTOR_FISHERMAN, report.fisherman);
   const isNeeded = needsReportProof(report, session.proofSeed, rules);
   if (!acceptOrFine(state, fisherman, { isNeeded, ...report }, missingProofFine(reportPay(report), rules))) return;
@@ -59,16 +59,16 @@ function settleReport(state: BlockState, book: RelayOverlay, report: Report): vo
   state.pools.add(DAO, -pay);
   const source = { counterparty: toHex(report.fisherman), detail: report.service };
   state.accounts.add(toHex(fisherman.output), pay, { reason: 'report_pay', ...source });
-  addReport(state, book, report);
+  addReport(state, relays, report);
 }
 
-function settleClaim(state: BlockState, book: RelayOverlay, claim: Claim): void {
-  const session = book.session(claim.sessionHeight)!;
-  const rules = book.rulesOf(session);
+function settleClaim(state: BlockState, relays: RelayOverlay, claim: Claim): void {
+  const session = relays.session(claim.sessionHeight)!;
+  const rules = relays.rulesOf(session);
   const servicer = partyOf(state, ACTOR_SERVICER, claim.servicer);
   const isNeeded = needsProof(claim.amount, computeDraw(claim, session.proofSeed), rules);
   if (acceptOrFine(state, servicer, { isNeeded, ...claim }, missingProofFine(claim.amount, rules)))
-    payClaim(state, book, claim, servicer);
+    payClaim(state, relays, claim, servicer);
   else refundClaim(state, claim);
 }
 
@@ -89,16 +89,16 @@ function acceptOrFine(
   return false;
 }
 
-function payClaim(state: BlockState, book: RelayOverlay, claim: Claim, servicer: Actor): void {
+function payClaim(state: BlockState, relays: RelayOverlay, claim: Claim, servicer: Actor): void {
   const { dao, proposer, owner, servicer: earned } = splitPayment(claim.amount);
-  const service = book.service(claim.service);
+  const service = relays.service(claim.service);
   const source = { counterparty: toHex(claim.servicer), detail: claim.service };
   state.pools.add(APP_STAKES, -claim.amount);
   state.pools.add(DAO, dao);
   state.pools.add(REWARDS, proposer);
   if (service.owner === null) state.pools.add(DAO, owner);
   else state.accounts.add(toHex(service.owner), owner, { reason: 'owner_pay', ...source });
-  const card = currentCards(state, book, claim.servicer)?.cards.find((one) => one.service === claim.service);
+  const card = currentCards(state, relays, claim.servicer)?.cards.find((one) => one.service === claim.service);
   // This block's writes do not affect past sessions.
   const before = actorsOfType(state, ACTOR_SERVICER).before(toHex(claim.servicer))!;
   const { revenueShares = [] } = termAt(before, claim.sessionHeight);
@@ -106,15 +106,15 @@ function payClaim(state: BlockState, book: RelayOverlay, claim: Claim, servicer:
     state.accounts.add(toHex(address), amount, { reason: 'relay_pay', ...source });
   }
   if (hasRule(state.rules.version, 'relayMining')) {
-    book.services.put({ ...service, paid: min(service.paid + countedAmount(state, book, claim), MAX_AMOUNT) });
+    relays.services.put({ ...service, paid: min(service.paid + countedAmount(state, relays, claim), MAX_AMOUNT) });
   }
 }
 
 /** A payment's addition to its service's traffic, which the next session start divides by the current price. */
-function countedAmount({ rules }: BlockState, book: RelayOverlay, { amount, service, sessionHeight }: Claim): bigint {
+function countedAmount({ rules }: BlockState, relays: RelayOverlay, { amount, service, sessionHeight }: Claim): bigint {
   if (!hasRule(rules.version, 'sessionPricedDifficulty')) return amount;
-  const [own, current] = [book.session(sessionHeight)!, book.sessions.at(-1)!];
-  return reprice(amount, book.priceOf(service, own), book.priceOf(service, current));
+  const [own, current] = [relays.session(sessionHeight)!, relays.sessions.at(-1)!];
+  return reprice(amount, relays.priceOf(service, own), relays.priceOf(service, current));
 }
 
 function refundClaim(state: BlockState, { application, amount }: Claim): void {

@@ -24,9 +24,13 @@ type Submission = MessageClaim | MessageProof | MessageReport | MessageReportPro
  * Validates a submission for a block at this height, and returns the resulting claim or report.
  * @throws CLAIMS_TOO_MANY, and the errors of the four validators
  */
-export function validateSubmission(book: RelayOverlay, prepared: PreparedTransaction, height: bigint): Claim | Report {
+export function validateSubmission(
+  relays: RelayOverlay,
+  prepared: PreparedTransaction,
+  height: bigint,
+): Claim | Report {
   const message = prepared.transaction.message as Submission;
-  const { taken, rules } = book.quotaOf(message.sessionHeight);
+  const { taken, rules } = relays.quotaOf(message.sessionHeight);
   const quota = quotaOf(prepared)!;
   const most =
     quota === 'claims' ? rules.claimsPerBlock : quota === 'proofs' ? rules.proofsPerBlock : rules.reportsPerBlock;
@@ -35,41 +39,41 @@ export function validateSubmission(book: RelayOverlay, prepared: PreparedTransac
   }
   switch (message.type) {
     case 'utility.MessageClaim':
-      return validateClaim(book, prepared, message, height);
+      return validateClaim(relays, prepared, message, height);
     case 'utility.MessageProof':
-      return validateProof(book, prepared, message, height);
+      return validateProof(relays, prepared, message, height);
     case 'utility.MessageReport':
-      return validateReport(book, prepared, message, height);
+      return validateReport(relays, prepared, message, height);
     case 'utility.MessageReportProof':
-      return validateReportProof(book, prepared, message, height);
+      return validateReportProof(relays, prepared, message, height);
   }
 }
 
 /** @param result what validateSubmission returned for the transaction */
 export function applySubmission(state: BlockState, prepared: PreparedTransaction, result: Claim | Report): void {
-  const book = state.relays!;
-  book.quotaOf(result.sessionHeight).taken[quotaOf(prepared)!]++;
+  const relays = state.relays!;
+  relays.quotaOf(result.sessionHeight).taken[quotaOf(prepared)!]++;
   if ('fisherman' in result) {
-    book.reports.put(result);
+    relays.reports.put(result);
     return;
   }
   if (!result.proved) reserve(state, result);
-  book.claims.put(result);
+  relays.claims.put(result);
 }
 
 /**
  * Verifies and caches a proof's record ahead of validation, which reports any error. Returns false if there was nothing
  * to verify.
  */
-export function preverifyRecord(book: RelayOverlay, prepared: PreparedTransaction): boolean {
+export function preverifyRecord(relays: RelayOverlay, prepared: PreparedTransaction): boolean {
   const { message } = prepared.transaction;
   if (message.type !== 'utility.MessageProof' && message.type !== 'utility.MessageReportProof') return false;
-  const session = book.session(message.sessionHeight);
-  const servicer = book.actors.get(ACTOR_SERVICER)!.before(toHex(message.servicer));
-  const application = book.actors.get(ACTOR_APP)!.before(toHex(message.application));
+  const session = relays.session(message.sessionHeight);
+  const servicer = relays.actors.get(ACTOR_SERVICER)!.before(toHex(message.servicer));
+  const application = relays.actors.get(ACTOR_APP)!.before(toHex(message.application));
   if (session === undefined || servicer === undefined || application === undefined) return false;
   try {
-    verifyProofRecord(book, prepared, message, session);
+    verifyProofRecord(relays, prepared, message, session);
   } catch (error) {
     if (!(error instanceof CodedError)) throw error;
   }

@@ -246,7 +246,7 @@ export class RandomMessages {
     const sessionId = idOfSession(session, app, claimId.service);
     return {
       session,
-      place: claimId,
+      claimId,
       sessionId,
       servicer,
       gateway,
@@ -258,7 +258,7 @@ export class RandomMessages {
   #claim(): Action | null {
     const seat = this.#seat();
     if (seat === null) return null;
-    const { session, place: claimId, sessionId, servicer, gateway, isAllowed } = seat;
+    const { session, claimId, sessionId, servicer, gateway, isAllowed } = seat;
     const { target = null, lowestUnits = 1n } = session.services.get(claimId.service) ?? {};
     const mined = this.#mostly(target, null);
     const units = this.#pick([1n, 2_000n, 2_000n, 900_000n]);
@@ -276,7 +276,7 @@ export class RandomMessages {
   #report(): Action | null {
     const seat = this.#seat();
     if (seat?.fisherman === undefined) return null;
-    const { session, place: claimId, sessionId, servicer, gateway, isAllowed, fisherman } = seat;
+    const { session, claimId, sessionId, servicer, gateway, isAllowed, fisherman } = seat;
     const { records } = serve({ ...claimId, sessionId }, { servicer: servicer.key, gateway }, [1n, 1n, 1n]);
     const [answered, correct] = [this.#pick([0, 3, 12, 12]), this.#pick([0, 9, 12, 12])];
     const samples = Array.from({ length: 12 }, (_, i) => ({
