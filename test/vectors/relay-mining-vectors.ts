@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { seededFraction } from '../../actors/pocket/chain/relays/proof-lottery.ts';
 import {
   BASE_TARGET,
@@ -59,9 +60,7 @@ export function isRelayMiningVectors(content: object): content is RelayMiningVec
   return 'generatedEma' in content && 'generatedNewTargetHash' in content;
 }
 
-const bytes = (hex: string): Uint8Array => Uint8Array.from(Buffer.from(hex, 'hex'));
-const hex = (data: Uint8Array): string => Buffer.from(data).toString('hex');
-const targetOf = (text: string): bigint => decodeTarget(bytes(text));
+const targetOf = (text: string): bigint => decodeTarget(fromHex(text));
 
 export function checkRelayMiningVectors(vectors: RelayMiningVectors, build: 'plain' | 'simd', tally: Tally): void {
   checkApplicability(vectors, new HashKernel(build), tally);
@@ -76,15 +75,15 @@ export function checkRelayMiningVectors(vectors: RelayMiningVectors, build: 'pla
 function checkApplicability({ literals, generatedApplicable }: RelayMiningVectors, kernel: HashKernel, tally: Tally) {
   for (const { relayBytes, sha256, targetHash, applicable } of literals.minedRelayFixtures) {
     tally.check('relay', sha256, () => {
-      const { digests, bitmap } = relayDifficulty(packRelays([bytes(relayBytes)]), bytes(targetHash), kernel);
-      assert.equal(hex(digests), sha256);
+      const { digests, bitmap } = relayDifficulty(packRelays([fromHex(relayBytes)]), fromHex(targetHash), kernel);
+      assert.equal(toHex(digests), sha256);
       assert.equal(bitmap[0] === 1, applicable);
     });
   }
   for (const { relayHash, targetHash, expected } of [...literals.applicable, ...generatedApplicable]) {
     tally.check('applicable', relayHash, () => {
-      kernel.output.set(bytes(relayHash));
-      kernel.target.set(bytes(targetHash));
+      kernel.output.set(fromHex(relayHash));
+      kernel.target.set(fromHex(targetHash));
       kernel.markBelow(1);
       assert.equal(kernel.bitmap[0] === 1, expected);
     });
@@ -109,22 +108,15 @@ function checkMultipliers({ literals, generatedNewTargetHash }: RelayMiningVecto
 }
 
 function checkTargets({ literals, generatedNewTargetHash }: RelayMiningVectors, tally: Tally): void {
-  const target = (name: string, previous: bigint, wanted: string, estimated: string, expected: string): void =>
-    tally.check('target', name, () => {
-      assert.equal(hex(encodeTarget(nextTarget(previous, BigInt(wanted), BigInt(estimated)))), expected);
+  const check = (kind: string, previous: bigint, wanted: string, estimated: string, expected: string): void =>
+    tally.check(kind, expected, () => {
+      assert.equal(toHex(encodeTarget(nextTarget(previous, BigInt(wanted), BigInt(estimated)))), expected);
     });
   for (const one of generatedNewTargetHash)
-    target(one.expected, targetOf(one.prev), one.targetNumRelays, one.newRelaysEma, one.expected);
-  for (const one of literals.newTargetFromBase)
-    tally.check('literal target', one.expected, () => {
-      const next = nextTarget(BASE_TARGET, BigInt(one.target), BigInt(one.ema));
-      assert.equal(hex(encodeTarget(next)), one.expected);
-    });
+    check('target', targetOf(one.prev), one.targetNumRelays, one.newRelaysEma, one.expected);
+  for (const one of literals.newTargetFromBase) check('literal target', BASE_TARGET, one.target, one.ema, one.expected);
   for (const one of literals.scaling)
-    tally.check('scaling', one.desc, () => {
-      const next = nextTarget(targetOf(one.prev), BigInt(one.ratioNum), BigInt(one.ratioDen));
-      assert.equal(hex(encodeTarget(next)), one.expectedNewTargetHash);
-    });
+    check('scaling', targetOf(one.prev), one.ratioNum, one.ratioDen, one.expectedNewTargetHash);
   for (const one of literals.firstDifficulty)
     tally.check('first target', one.numRelays, () => {
       const next = nextTarget(BASE_TARGET, BigInt(one.targetNumRelays), BigInt(one.numRelays));
@@ -161,7 +153,7 @@ function checkClaims({ generatedClaimAmounts, generatedProofPath }: RelayMiningV
     });
   for (const { blockHash, sessionId, path } of generatedProofPath)
     tally.check('proof path', path, () => {
-      assert.equal(hex(proofPath(bytes(blockHash), sessionId)), path);
+      assert.equal(toHex(proofPath(fromHex(blockHash), sessionId)), path);
     });
 }
 
@@ -169,7 +161,7 @@ function checkLottery({ generatedSeededFloat64 }: RelayMiningVectors, tally: Tal
   for (const { seedBytes, float64bits } of generatedSeededFloat64)
     tally.check('draw', seedBytes, () => {
       const view = new DataView(new ArrayBuffer(8));
-      view.setFloat64(0, seededFraction(bytes(seedBytes)));
+      view.setFloat64(0, seededFraction(fromHex(seedBytes)));
       assert.equal(view.getBigUint64(0), BigInt(`0x${float64bits}`));
     });
 }

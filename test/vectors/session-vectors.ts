@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { min } from '../../actors/pocket/chain/encoding/bigint.ts';
+import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { computeDraw, drawnPosition, needsProof } from '../../actors/pocket/chain/relays/claim-draw.ts';
 import { claimCap, priceOfUnits, splitEarnings, splitPayment } from '../../actors/pocket/chain/relays/payment.ts';
 import { decodeTarget } from '../../actors/pocket/chain/relays/relay-mining.ts';
@@ -94,8 +95,6 @@ export function isSessionVectors(content: object): content is SessionVectors {
   return 'sessions' in content && 'claims' in content && 'payments' in content;
 }
 
-const bytes = (hex: string): Uint8Array => Uint8Array.from(Buffer.from(hex, 'hex'));
-const hex = (data: Uint8Array): string => Buffer.from(data).toString('hex');
 const EMPTY_SUBTREE = new Uint8Array(48);
 
 export function checkSessionVectors({ sessions, windows, claims, payments }: SessionVectors, tally: Tally): void {
@@ -107,27 +106,27 @@ export function checkSessionVectors({ sessions, windows, claims, payments }: Ses
 
 function checkSession(vector: SessionVectors['sessions'][number]): void {
   const { geo_zone: zone, service, candidates, expected } = vector;
-  const seed = bytes(vector.block_hash_before_start);
+  const seed = fromHex(vector.block_hash_before_start);
   const rules = { blocksPerSession: BigInt(vector.blocks_per_session), version: 1, params: new Map() };
   const session = sessionStartedAt(BigInt(vector.height), seed, undefined, rules)!;
   assert.deepEqual([session.number, session.height], [BigInt(expected.number), BigInt(expected.start)]);
   assert.equal(session.height + session.blocks - 1n, BigInt(expected.end));
-  const key = bytes(vector.application_public_key);
-  assert.equal(hex(sessionPreimage(session.height, seed, service, key, zone)), expected.preimage);
+  const key = fromHex(vector.application_public_key);
+  assert.equal(toHex(sessionPreimage(session.height, seed, service, key, zone)), expected.preimage);
   const id = sessionId(session, service, key, zone);
-  assert.equal(hex(id), expected.session_id);
+  assert.equal(toHex(id), expected.session_id);
   const ranked = rankServicers(
     seed,
-    candidates.map(({ address }) => ({ address: bytes(address) })),
+    candidates.map(({ address }) => ({ address: fromHex(address) })),
   );
   const line = ranked.map(({ address }) => address);
   const inZone = new Set(
     candidates.filter((one) => zone !== '' && one.geo_zone === zone).map(({ address }) => address),
   );
-  const near = line.filter((one) => inZone.has(hex(one)));
+  const near = line.filter((one) => inZone.has(toHex(one)));
   const seated = assignSeats(line, id, vector.servicers_per_session, near);
-  assert.deepEqual(seated.map(hex), expected.servicers);
-  const ranks = seated.map((one) => hex(rankOf(seed, one)));
+  assert.deepEqual(seated.map(toHex), expected.servicers);
+  const ranks = seated.map((one) => toHex(rankOf(seed, one)));
   assert.deepEqual(ranks.slice(0, expected.first_ranks.length), expected.first_ranks);
 }
 
@@ -159,17 +158,17 @@ function checkWindows({ start, blocks_per_session, offsets, expected }: SessionV
 }
 
 function checkClaim({ claim, leaves, expected, ...vector }: SessionVectors['claims'][number]): void {
-  const root = bytes(expected.root);
+  const root = fromHex(expected.root);
   const claimed = {
-    servicer: bytes(claim.servicer),
-    application: bytes(claim.application),
+    servicer: fromHex(claim.servicer),
+    application: fromHex(claim.application),
     service: claim.service,
     sessionHeight: BigInt(claim.session_height),
     root,
   };
-  assert.equal(hex(claimedBytes(claimed)), expected.claim_bytes);
-  const draw = computeDraw(claimed, bytes(vector.seed_block_hash));
-  assert.equal(hex(draw), expected.draw);
+  assert.equal(toHex(claimedBytes(claimed)), expected.claim_bytes);
+  const draw = computeDraw(claimed, fromHex(vector.seed_block_hash));
+  assert.equal(toHex(draw), expected.draw);
   const proofRules = { proofThreshold: 1n, proofProbability_ppm: BigInt(vector.proof_probability_ppm) };
   assert.equal(needsProof(0n, draw, proofRules), expected.proof_is_drawn);
   const units = leaves.reduce((sum, leaf) => sum + BigInt(leaf.compute_units), 0n);
@@ -178,13 +177,13 @@ function checkClaim({ claim, leaves, expected, ...vector }: SessionVectors['clai
   assert.equal(String(position), expected.position);
   const relays = leaves.map((leaf) => ({
     ...leaf,
-    digest: bytes(leaf.digest),
+    digest: fromHex(leaf.digest),
     computeUnits: BigInt(leaf.compute_units),
   }));
   const relay = relayAt(relays, position)!;
-  assert.equal(hex(relay.digest), expected.leaf);
-  const side = expected.side_nodes.map((node) => (node === '' ? EMPTY_SUBTREE : bytes(node)));
-  const shows = (at: bigint): boolean => verifyRelayPath(root, relay, bytes(relay.record_hash), side, at);
+  assert.equal(toHex(relay.digest), expected.leaf);
+  const side = expected.side_nodes.map((node) => (node === '' ? EMPTY_SUBTREE : fromHex(node)));
+  const shows = (at: bigint): boolean => verifyRelayPath(root, relay, fromHex(relay.record_hash), side, at);
   const before = BigInt(expected.units_left_of_it);
   assert.deepEqual([before, before + relay.computeUnits - 1n, position].map(shows), [true, true, true]);
   assert.deepEqual([before - 1n, before + relay.computeUnits].map(shows), [false, false]);
@@ -197,7 +196,7 @@ function checkPayment({ expected, ...vector }: SessionVectors['payments'][number
     multiplier: BigInt(vector.compute_units_to_tokens_multiplier),
     granularity: BigInt(vector.compute_unit_cost_granularity),
   };
-  const value = priceOfUnits(BigInt(vector.compute_units), rate, decodeTarget(bytes(vector.target)));
+  const value = priceOfUnits(BigInt(vector.compute_units), rate, decodeTarget(fromHex(vector.target)));
   assert.equal(String(value), expected.value);
   const amount = min(value, cap);
   assert.equal(String(amount), expected.amount);

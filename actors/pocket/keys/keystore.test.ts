@@ -3,7 +3,7 @@ import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { hasCode } from '../../../runtime/errors.ts';
+import type { CodedError } from '../../../runtime/errors.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { createKey, listKeys, loadKey, readPasswords } from './keystore.ts';
 import { parseNewPassword, parsePasswordCandidates } from './password-file.ts';
@@ -136,22 +136,26 @@ test('a file that is missing or readable by other users is rejected', async () =
   await assert.rejects(loadKey(`${path}.none`), { code: 'KEY_FILE_MISSING' });
 });
 
-test('a modified file is rejected with an error code, and no error reveals the seed', async () => {
+test('a modified file is rejected with an error that names the problem, and never reveals the seed', async () => {
   const { path } = await createKey(newKeyDirectory(), { unencrypted: true, seed });
   const text = readFileSync(path, 'utf8');
   const secret = Buffer.from(seed).toString('hex');
-  const refused = async (content: string): Promise<void> => {
+  const refused = async (content: string, problem = /./): Promise<void> => {
     writeFileSync(path, content);
-    await assert.rejects(
-      loadKey(path),
-      (error) => hasCode(error, 'KEY_FILE_INVALID') && !(error as Error).message.includes(secret.slice(0, 16)),
-    );
+    await assert.rejects(loadKey(path), (error: CodedError) => {
+      assert.match(error.message, problem);
+      return error.code === 'KEY_FILE_INVALID' && !error.message.includes(secret.slice(0, 16));
+    });
   };
   await refused('');
   await refused('null');
+  await refused('[]', /not a JSON object/);
+  await refused('{"kdf": "scrypt"}', /potoroo keys import/);
   await refused(text.slice(0, -5));
-  await refused(text.replace('"version": 1', '"version": 2'));
-  await refused(text.replace('"address"', '"extra": 1, "address"'));
+  await refused(text.replace('{', '{,'), /line 1, column 2/);
+  await refused(text.replace('"version": 1', '"version": 2'), /field version/);
+  await refused(text.replace('"address"', '"extra": 1, "address"'), /field extra/);
+  await refused(text.replace('"seed": "00', '"seed": "0'), /field seed/);
   await refused(text.replace(PUBLIC_KEY, PUBLIC_KEY.replace('03', '04')));
   await refused(text.replace(secret, secret.replace('0001', '0002')));
   await refused(`${text}${' '.repeat(20_000)}`);
@@ -159,23 +163,6 @@ test('a modified file is rejected with an error code, and no error reveals the s
     fc.asyncProperty(fc.json(), (json) => refused(json)),
     { numRuns: 30 },
   );
-});
-
-test('the error for a modified file names the file and the problem', async () => {
-  const { path } = await createKey(newKeyDirectory(), { unencrypted: true, seed });
-  const text = readFileSync(path, 'utf8');
-  const cases: [string, RegExp][] = [
-    [text.replace('"version": 1', '"version": 2'), /field version/],
-    [text.replace('"address"', '"extra": 1, "address"'), /field extra/],
-    [text.replace('"seed": "00', '"seed": "0'), /field seed/],
-    [text.replace('{', '{,'), /line 1, column 2/],
-    ['[]', /not a JSON object/],
-    ['{"kdf": "scrypt"}', /potoroo keys import/],
-  ];
-  for (const [content, message] of cases) {
-    writeFileSync(path, content);
-    await assert.rejects(loadKey(path), { code: 'KEY_FILE_INVALID', message });
-  }
 });
 
 test('the plaintext part of an encrypted file cannot be replaced', async () => {

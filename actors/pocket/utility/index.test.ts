@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { test } from 'node:test';
+import { afterEach, test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
 import { bodyRoot, decodeBlock, encodeBlock } from '../chain/blocks/block.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { MsgUpdateClientSchema } from '../chain/gen/ibc/client_pb.ts';
 import { POOL_DAO } from '../chain/state/pools.ts';
-import { decodeTransaction, signTransaction, transactionHash } from '../chain/transactions/transaction.ts';
+import { decodeTransaction, transactionHash } from '../chain/transactions/transaction.ts';
 import { doubleSign } from './testing/chain.ts';
-import { genesisText, NETWORK, send, signedAgain, testKeys } from './testing/fixtures.ts';
+import { genesisText, send, signedAgain, signMessage, testKeys } from './testing/fixtures.ts';
 import { World } from './testing/world.ts';
 
 const [alice, bob, carol, leader] = testKeys(1, 2, 3, 4);
@@ -27,11 +27,29 @@ function forgedBy(signer: typeof alice, offender: typeof alice): Uint8Array {
   return doubleSign({ ...offender, seed: signer.seed }, 1n, 8n);
 }
 
+const running: World[] = [];
+afterEach(async () => {
+  for (const { host } of running.splice(0)) await host.stop();
+});
+
 async function world(settings: object = {}, genesis = GENESIS): Promise<World> {
   const made = new World(genesis, settings);
+  running.push(made);
   await made.host.start();
   await made.host.advance(1_000);
   return made;
+}
+
+/** The first block of another node, to which these transactions were submitted. */
+async function otherBlock(...transactions: Uint8Array[]): Promise<Uint8Array> {
+  const other = await world();
+  await other.submit(...transactions);
+  return (await other.propose(leader.address)).block;
+}
+
+/** A block with its transactions replaced. */
+function withBody(block: Uint8Array, transactions: Uint8Array[]): Uint8Array {
+  return encodeBlock({ header: { ...decodeBlock(block).header, bodyRoot: bodyRoot(transactions) }, transactions });
 }
 
 test('from submission to commit', async () => {
@@ -55,7 +73,6 @@ test('from submission to commit', async () => {
   assert.deepEqual(await w.pendingHashes(), []);
   assert.deepEqual(w.reportedSizes, [1, 0]);
   assert.deepEqual(await w.submit(tx), [95]);
-  await w.host.stop();
 });
 
 test('every rejection has its error code and changes nothing', async () => {
@@ -79,7 +96,6 @@ test('every rejection has its error code and changes nothing', async () => {
   );
   assert.deepEqual(await w.pendingHashes(), [hashOf(good)]);
   assert.deepEqual(await w.restored(), [hashOf(good)]);
-  await w.host.stop();
 });
 
 test('an invalid signature is rejected at admission and in a block', async () => {
@@ -92,16 +108,8 @@ test('an invalid signature is rejected at admission and in a block', async () =>
 
   await w.submit(good);
   const { block } = await w.propose(leader.address);
-  const decoded = decodeBlock(block);
-  const forged = encodeBlock({
-    header: { ...decoded.header, bodyRoot: bodyRoot([damaged]) },
-    transactions: [damaged],
-  });
-  await assert.rejects(w.settle(w.utility.ask('execute', { block: forged })), {
-    code: 'BLOCK_INVALID',
-    message: /TX_SIGNATURE_INVALID/,
-  });
-  await w.host.stop();
+  const forged = withBody(block, [damaged]);
+  await assert.rejects(w.execute(forged), { code: 'BLOCK_INVALID', message: /TX_SIGNATURE_INVALID/ });
 });
 
 test('another node executes the block to the same hash; a modified block is rejected with the reason', async () => {
@@ -109,7 +117,7 @@ test('another node executes the block to the same hash; a modified block is reje
   const b = await world();
   await a.submit(send(alice, carol.address, 7n, 'a'), send(bob, bob.address, 7n, 'a'));
   const { block, blockHash } = await a.propose(leader.address);
-  const executed = await b.settle(b.utility.ask('execute', { block }));
+  const executed = await b.execute(block);
   assert.deepEqual(Buffer.from(executed.blockHash), Buffer.from(blockHash));
 
   const { header, transactions } = decodeBlock(block);
@@ -124,15 +132,11 @@ test('another node executes the block to the same hash; a modified block is reje
   ];
   for (const [message, change] of variants) {
     const changed = encodeBlock({ header: { ...header, ...change }, transactions });
-    await assert.rejects(b.settle(b.utility.ask('execute', { block: changed })), { code: 'BLOCK_INVALID', message });
+    await assert.rejects(b.execute(changed), { code: 'BLOCK_INVALID', message });
   }
   const orphan = encodeBlock({ header: { ...header, parentHash: new Uint8Array(32).fill(9) }, transactions });
-  await assert.rejects(b.settle(b.utility.ask('execute', { block: orphan })), { code: 'PARENT_UNKNOWN' });
-  await assert.rejects(b.settle(b.utility.ask('execute', { block: new Uint8Array([1, 2, 3]) })), {
-    code: 'BLOCK_INVALID',
-  });
-  await a.host.stop();
-  await b.host.stop();
+  await assert.rejects(b.execute(orphan), { code: 'PARENT_UNKNOWN' });
+  await assert.rejects(b.execute(new Uint8Array([1, 2, 3])), { code: 'BLOCK_INVALID' });
 });
 
 test('a run has priority over admission, and ends before a block with an invalid signature', async () => {
@@ -145,9 +149,9 @@ test('a run has priority over admission, and ends before a block with an invalid
     blocks.push(block);
   }
   // The state of the model does not cover signatures, so only their verification can refuse this block.
-  const { header, transactions: good } = decodeBlock(blocks.pop()!);
-  const transactions = good.map((bytes) => bytes.with(-20, bytes.at(-20)! ^ 1));
-  blocks.push(encodeBlock({ header: { ...header, bodyRoot: bodyRoot(transactions) }, transactions }));
+  const last = blocks.pop()!;
+  const forged = decodeBlock(last).transactions.map((bytes) => bytes.with(-20, bytes.at(-20)! ^ 1));
+  blocks.push(withBody(last, forged));
   const read = w.store.read.bind(w.store);
   let submitted: Promise<unknown> | undefined;
   let stagedAtAdmission = 0;
@@ -159,8 +163,6 @@ test('a run has priority over admission, and ends before a block with an invalid
   assert.deepEqual(await w.settle(w.utility.ask('executeRun', { blocks })), { executed: 4 });
   await submitted;
   assert.equal(stagedAtAdmission, 4);
-  await source.host.stop();
-  await w.host.stop();
 });
 
 test('a paused or unstaking validator does not propose, and its blocks are not executed', async () => {
@@ -172,14 +174,9 @@ test('a paused or unstaking validator does not propose, and its blocks are not e
     const at = b.store.validators.findIndex(({ address }) => toHex(address) === bob.hex);
     b.store.validators[at] = { ...b.store.validators[at]!, ...change };
     await assert.rejects(b.propose(bob.address), { code: 'PROPOSAL_INVALID', message: /not an active validator/ });
-    await assert.rejects(b.settle(b.utility.ask('execute', { block })), {
-      code: 'BLOCK_INVALID',
-      message: /not an active validator/,
-    });
+    await assert.rejects(b.execute(block), { code: 'BLOCK_INVALID', message: /not an active validator/ });
     await b.propose(leader.address);
-    await b.host.stop();
   }
-  await a.host.stop();
 });
 
 test('accepted transactions survive an actor crash and are rebroadcast', async () => {
@@ -187,31 +184,20 @@ test('accepted transactions survive an actor crash and are rebroadcast', async (
   const accepted = [0, 1, 2].map((n) => send(alice, carol.address, 1n, `${n}`));
   assert.deepEqual(await w.submit(...accepted), [0, 0, 0]);
   w.gossiped.length = 0;
-  await w.host.kill('utility');
-  await w.host.restart('utility');
-  await w.host.advance(1_000);
+  await w.restart();
   assert.deepEqual(await w.pendingHashes(), accepted.map(hashOf));
   assert.deepEqual(w.gossiped, accepted.map(hashOf));
   assert.deepEqual(w.reportedSizes.at(-1), 3);
-  await w.host.stop();
 });
 
 test('accepted transactions that are currently unfunded also survive an actor crash', async () => {
   const w = await world();
   const tx = send(alice, carol.address, 490_000n, 'a');
   assert.deepEqual(await w.submit(tx), [0]);
-  const other = await world();
-  await other.submit(send(alice, carol.address, 900_000n, 'elsewhere'));
-  const { block } = await other.propose(leader.address);
-  const { blockHash } = await w.settle(w.utility.ask('execute', { block }));
-  await w.commit(blockHash);
+  await w.follow(await otherBlock(send(alice, carol.address, 900_000n, 'elsewhere')));
   assert.deepEqual(await w.pendingHashes(), [hashOf(tx)], 'it waits for funds');
-  await w.host.kill('utility');
-  await w.host.restart('utility');
-  await w.host.advance(1_000);
+  await w.restart();
   assert.deepEqual(await w.pendingHashes(), [hashOf(tx)]);
-  await other.host.stop();
-  await w.host.stop();
 });
 
 test('transfers that an account can no longer fund do not keep other senders out of blocks', async () => {
@@ -219,10 +205,7 @@ test('transfers that an account can no longer fund do not keep other senders out
   const stuck = Array.from({ length: 20 }, (_, n) => send(alice, carol.address, 39_000n, `${n}`));
   assert.deepEqual(new Set(await w.submit(...stuck)), new Set([0]));
   // Alice spends it elsewhere. The remaining 35,000 cover three fees but no transfer.
-  const elsewhere = await world();
-  await elsewhere.submit(send(alice, carol.address, 955_000n, 'elsewhere'));
-  const { block } = await elsewhere.propose(leader.address);
-  await w.commit((await w.settle(w.utility.ask('execute', { block }))).blockHash);
+  await w.follow(await otherBlock(send(alice, carol.address, 955_000n, 'elsewhere')));
   assert.deepEqual(await w.pendingHashes(), stuck.slice(0, 3).map(hashOf));
   assert.deepEqual(await w.restored(), stuck.slice(0, 3).map(hashOf), 'the dropped ones stay dropped');
   assert.equal(w.reportedSizes.at(-1), 0, 'there is nothing to make blocks of');
@@ -231,12 +214,10 @@ test('transfers that an account can no longer fund do not keep other senders out
   assert.ok(w.reportedSizes.at(-1)! > 0);
   const next = await w.propose(leader.address);
   assert.deepEqual(decodeBlock(next.block).transactions.map(hashOf), [hashOf(tx)]);
-  await elsewhere.host.stop();
-  await w.host.stop();
 });
 
 test('for a transaction signed twice, one copy is kept durably and nothing is left behind in the journal', async () => {
-  const [w, other] = [await world(), await world()];
+  const w = await world();
   const one = send(alice, carol.address, 1n, 'a');
   const two = signedAgain(one, alice);
   w.emitGossip([one]);
@@ -244,19 +225,14 @@ test('for a transaction signed twice, one copy is kept durably and nothing is le
   const results = await w.settle(w.send(two));
   assert.deepEqual([results[0]?.code, results[0]?.hash], [35, hashOf(one)]);
   assert.deepEqual(await w.restored(), [hashOf(one)], 'what 35 promises');
-  await other.submit(two);
-  const { block } = await other.propose(leader.address);
-  await w.commit((await w.settle(w.utility.ask('execute', { block }))).blockHash);
+  await w.follow(await otherBlock(two));
   assert.deepEqual(await w.pendingHashes(), []);
   assert.deepEqual(await w.restored(), []);
-  await other.host.stop();
-  await w.host.stop();
 });
 
 test('a transaction that leaves the mempool while being journaled also leaves the journal', async () => {
-  const [w, empty] = [await world(), await world()];
-  const { block } = await empty.propose(leader.address);
-  const { blockHash } = await w.settle(w.utility.ask('execute', { block }));
+  const w = await world();
+  const { blockHash } = await w.execute(await otherBlock());
   let answer = (): void => undefined;
   const flushed = new Promise<void>((resolve) => {
     answer = resolve;
@@ -270,8 +246,6 @@ test('a transaction that leaves the mempool while being journaled also leaves th
   const results = await w.settle(submitted);
   assert.equal(results[0]?.code, 0);
   assert.deepEqual(await w.restored(), []);
-  await empty.host.stop();
-  await w.host.stop();
 });
 
 test('rows of table journal move to the file, and one of two signatures of a transaction is kept', async () => {
@@ -279,13 +253,10 @@ test('rows of table journal move to the file, and one of two signatures of a tra
   const one = send(alice, carol.address, 1n, 'a');
   const two = signedAgain(one, alice);
   w.store.write([one, two]);
-  await w.host.kill('utility');
-  await w.host.restart('utility');
-  await w.host.advance(1_000);
+  await w.restart();
   assert.deepEqual(await w.pendingHashes(), [hashOf(one)]);
   assert.equal(w.store.journal.size, 0);
   assert.deepEqual(await w.restored(), [hashOf(one)]);
-  await w.host.stop();
 });
 
 test('after a database failover, a transaction waits until the chain has the block that funded it again', async () => {
@@ -300,9 +271,8 @@ test('after a database failover, a transaction waits until the chain has the blo
   assert.ok(!(await w.restored()).includes(hashOf(tx)));
   assert.deepEqual(await w.submit(send(bob, alice.address, 1n, 'rewrites the file')), [0]);
   assert.ok(!(await w.restored()).includes(hashOf(tx)));
-  await w.commit((await w.settle(w.utility.ask('execute', { block }))).blockHash);
+  await w.follow(block);
   assert.ok((await w.pendingHashes()).includes(hashOf(tx)));
-  await w.host.stop();
 });
 
 test('consensus is notified that gossip-only transactions were lost in an actor crash', async () => {
@@ -310,11 +280,8 @@ test('consensus is notified that gossip-only transactions were lost in an actor 
   w.emitGossip([send(alice, carol.address, 1n, 'a')]);
   await w.host.advance(100);
   assert.equal(w.reportedSizes.at(-1), 1);
-  await w.host.kill('utility');
-  await w.host.restart('utility');
-  await w.host.advance(1_000);
+  await w.restart();
   assert.equal(w.reportedSizes.at(-1), 0);
-  await w.host.stop();
 });
 
 test('a transaction is not accepted if its journal write fails, and the retry is durable', async () => {
@@ -328,7 +295,6 @@ test('a transaction is not accepted if its journal write fails, and the retry is
   assert.deepEqual(await w.submit(tx), [35]);
   assert.deepEqual(w.gossiped, [hashOf(tx)]);
   assert.deepEqual(await w.restored(), [hashOf(tx)]);
-  await w.host.stop();
 });
 
 test('only admitted transactions from an observer are forwarded, and the observer is reported for invalid ones', async () => {
@@ -344,7 +310,6 @@ test('only admitted transactions from an observer are forwarded, and the observe
   await w.host.advance(100);
   assert.deepEqual(w.gossiped, [hashOf(good)], 'once');
   assert.deepEqual(w.penalized, ['other']);
-  await w.host.stop();
 });
 
 test('a gossiped transaction is not journaled until its sender submits it to this node', async () => {
@@ -357,11 +322,10 @@ test('a gossiped transaction is not journaled until its sender submits it to thi
   assert.deepEqual(w.gossiped, [], 'p2p forwards gossip itself');
   assert.deepEqual(await w.submit(tx), [35]);
   assert.deepEqual(await w.restored(), [hashOf(tx)]);
-  await w.host.stop();
 });
 
 test("a validator's transfers are verified once, when they are proposed or executed", async () => {
-  const [w, other] = [await world(), await world()];
+  const w = await world();
   const [first, second] = ['a', 'b'].map((nonce) => send(alice, carol.address, 1n, nonce)) as [Uint8Array, Uint8Array];
   const terms = {
     parent: w.store.tip.hash,
@@ -370,8 +334,7 @@ test("a validator's transfers are verified once, when they are proposed or execu
     proposer: leader.address,
     quorumCertificate: new Uint8Array(),
   };
-  await other.submit(first);
-  const { block } = await other.propose(leader.address);
+  const block = await otherBlock(first);
   const reads = w.store.reads;
   w.emitGossip([first, second]);
   await w.host.advance(100);
@@ -379,20 +342,18 @@ test("a validator's transfers are verified once, when they are proposed or execu
   assert.equal(w.reportedSizes.at(-1), 2, 'but they are worth a block');
   const proposal = await w.settle(w.utility.ask('propose', terms));
   assert.deepEqual(decodeBlock(proposal.block).transactions.map(hashOf), [first, second].map(hashOf));
-  await w.commit((await w.settle(w.utility.ask('execute', { block }))).blockHash);
+  await w.follow(block);
   assert.deepEqual(await w.pendingHashes(), [hashOf(second)]);
-  await other.host.stop();
-  await w.host.stop();
 });
 
 test("a validator's forged copy changes neither a client's answer nor a proposal, and does not make a block valid", async () => {
   const w = await world();
   const good = send(alice, carol.address, 1n, 'a');
   const forged = good.with(-20, good.at(-20)! ^ 1);
-  const { header } = decodeBlock((await w.propose(leader.address)).block);
+  const block = withBody((await w.propose(leader.address)).block, [forged]);
   w.emitGossip([forged]);
   await w.host.advance(100);
-  const block = encodeBlock({ header: { ...header, bodyRoot: bodyRoot([forged]) }, transactions: [forged] });
+
   const executed = assert.rejects(w.utility.ask('execute', { block }), { message: /TX_SIGNATURE_INVALID/ });
   const answers = w.send(forged, good);
   await w.host.advance(100);
@@ -405,7 +366,6 @@ test("a validator's forged copy changes neither a client's answer nor a proposal
   await w.host.advance(100);
   assert.deepEqual(decodeBlock((await w.propose(leader.address)).block).transactions.map(hashOf), [hashOf(good)]);
   assert.deepEqual(w.penalized, [], 'a validator may only have forwarded it');
-  await w.host.stop();
 });
 
 test('a validator whose gossip has wasted the time of a proposal is not waited for again', async () => {
@@ -418,7 +378,6 @@ test('a validator whose gossip has wasted the time of a proposal is not waited f
   w.emitGossip([send(alice, carol.address, 1n, 'b')]);
   await w.host.advance(100);
   assert.equal(w.store.reads, reads + 1, 'its gossip is admitted at once, in the background');
-  await w.host.stop();
 });
 
 test('clients that share a batch each get their own results', async () => {
@@ -434,7 +393,6 @@ test('clients that share a batch each get their own results', async () => {
     results.map((own) => own.map(({ hash }) => hash)),
     requests.map((own) => own.map(hashOf)),
   );
-  await w.host.stop();
 });
 
 test('many clients share a read and a journal write', async () => {
@@ -445,7 +403,6 @@ test('many clients share a read and a journal write', async () => {
   assert.ok(w.disk.flushes <= 5, `${w.disk.flushes} flushes, two of them for directories`);
   assert.ok(w.store.reads - before <= 3);
   assert.equal((await w.restored()).length, 40);
-  await w.host.stop();
 });
 
 test('pending transfers count against the balance', async () => {
@@ -454,7 +411,6 @@ test('pending transfers count against the balance', async () => {
   const rest = send(alice, carol.address, 490_000n, 'b');
   const more = send(alice, carol.address, 1n, 'c');
   assert.deepEqual(await w.submit(half, rest, more), [0, 0, 41]);
-  await w.host.stop();
 });
 
 test('limits reject new transactions, and accepted ones stay', async () => {
@@ -464,7 +420,6 @@ test('limits reject new transactions, and accepted ones stay', async () => {
   assert.deepEqual(await w.submit(send(bob, carol.address, 1n, 'a')), [0]);
   assert.deepEqual(await w.submit(send(bob, carol.address, 1n, 'b')), [212]);
   assert.equal((await w.pendingHashes()).length, 3);
-  await w.host.stop();
 });
 
 test('a block respects the genesis byte limit', async () => {
@@ -478,20 +433,14 @@ test('a block respects the genesis byte limit', async () => {
   assert.deepEqual(transactions.map(hashOf), txs.slice(0, transactions.length).map(hashOf));
   await w.commit(blockHash);
   assert.equal((await w.pendingHashes()).length, 100 - transactions.length);
-  await w.host.stop();
 });
 
 test('expired transactions are removed from the mempool and the journal', async () => {
   const w = await world();
   await w.submit(send(alice, carol.address, 1n, 'a', { validUntilHeight: 1n }));
-  const empty = await world();
-  const { block } = await empty.propose(leader.address);
-  const { blockHash } = await w.settle(w.utility.ask('execute', { block }));
-  await w.commit(blockHash);
+  await w.follow(await otherBlock());
   assert.deepEqual(await w.pendingHashes(), []);
   assert.deepEqual(await w.restored(), []);
-  await empty.host.stop();
-  await w.host.stop();
 });
 
 test('a missed commit is detected when persistence recovers', async () => {
@@ -505,7 +454,6 @@ test('a missed commit is detected when persistence recovers', async () => {
   await w.host.advance(2_000);
   assert.deepEqual(await w.pendingHashes(), []);
   assert.deepEqual(w.reportedSizes.at(-1), 0);
-  await w.host.stop();
 });
 
 test('evidence is admitted once per offence, journaled, gossiped, and placed first in a block', async () => {
@@ -530,7 +478,7 @@ test('evidence is admitted once per offence, journaled, gossiped, and placed fir
   const { block, blockHash } = await w.propose(leader.address);
   assert.deepEqual(decodeBlock(block).transactions.map(hashOf), [evidence, payment].map(hashOf));
   const other = await world({}, genesis);
-  const executed = await other.settle(other.utility.ask('execute', { block }));
+  const executed = await other.execute(block);
   assert.deepEqual(Buffer.from(executed.blockHash), Buffer.from(blockHash));
   const { actors } = w.store.states.get(toHex(blockHash))!.staged!.changes;
   assert.deepEqual(
@@ -539,38 +487,18 @@ test('evidence is admitted once per offence, journaled, gossiped, and placed fir
   );
   await w.commit(blockHash);
   assert.deepEqual(await w.pendingHashes(), []);
-  await other.host.stop();
-  await w.host.stop();
 });
 
 test('a block with evidence that proves nothing is invalid', async () => {
   const genesis = genesisText([leader, bob], []);
   const w = await world({}, genesis);
   const { block } = await w.propose(leader.address);
-  const { header } = decodeBlock(block);
-  for (const [reason, transaction] of [
+  for (const [message, evidence] of [
     [/EVIDENCE_SIGNATURE_INVALID/, forgedBy(alice, bob)],
     [/EVIDENCE_OFFENDER_UNKNOWN/, doubleSign(alice, 1n, 8n)],
   ] as const) {
-    const transactions = [transaction];
-    const changed = encodeBlock({ header: { ...header, bodyRoot: bodyRoot(transactions) }, transactions });
-    await assert.rejects(w.settle(w.utility.ask('execute', { block: changed })), {
-      code: 'BLOCK_INVALID',
-      message: reason,
-    });
+    await assert.rejects(w.execute(withBody(block, [evidence])), { code: 'BLOCK_INVALID', message });
   }
-  await w.host.stop();
-});
-
-test('evidence survives an actor crash', async () => {
-  const w = await world({}, genesisText([leader, bob], []));
-  const evidence = doubleSign(bob, 1n, 8n);
-  assert.deepEqual(await w.submit(evidence), [0]);
-  await w.host.kill('utility');
-  await w.host.restart('utility');
-  await w.host.advance(1_000);
-  assert.deepEqual(await w.pendingHashes(), [hashOf(evidence)]);
-  await w.host.stop();
 });
 
 test('out-of-range requests give coded errors', async () => {
@@ -585,7 +513,6 @@ test('out-of-range requests give coded errors', async () => {
     message: /certificate/,
   });
   await assert.rejects(w.submit(...Array.from({ length: 4_001 }, () => new Uint8Array())), { code: 'SUBMIT_TOO_MANY' });
-  await w.host.stop();
 });
 
 test('a page of the mempool holds at most 8 MB of IBC transactions', async () => {
@@ -595,10 +522,8 @@ test('a page of the mempool holds at most 8 MB of IBC transactions', async () =>
   const messages = [create(MsgUpdateClientSchema, { clientId: '07-tendermint-0', clientMessage })];
   const message = { type: 'utility.MessageIbc' as const, messages, signer: alice.address };
   for (let nonce = 0; nonce < 31; nonce++) {
-    const unsigned = { message, nonce: String(nonce), networkId: NETWORK, validUntilHeight: 9n };
-    assert.deepEqual(await w.submit(signTransaction(unsigned, alice.seed).bytes), [0]);
+    assert.deepEqual(await w.submit(signMessage(message, alice, { nonce: String(nonce) })), [0]);
   }
   await assert.rejects(w.settle(w.utility.ask('pending', { page: 1, perPage: 31 })), { code: 'PAGE_TOO_LARGE' });
   assert.equal((await w.settle(w.utility.ask('pending', { page: 1, perPage: 30 }))).transactions.length, 30);
-  await w.host.stop();
 });

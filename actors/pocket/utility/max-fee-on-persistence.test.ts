@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { test } from 'node:test';
 import { until } from '../../../test/support/command.ts';
-import { LedgerNode } from '../../../test/support/ledger-node.ts';
 import { documentedQueries } from '../../../test/support/sql-page.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import type { Message } from '../chain/transactions/messages.ts';
-import { signTransaction, transactionHash } from '../chain/transactions/transaction.ts';
-import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
-import type { OptionalFields } from './testing/chain.ts';
-import { genesisText, NETWORK, send, testKey } from './testing/fixtures.ts';
+import { transactionHash } from '../chain/transactions/transaction.ts';
+import { connect } from '../persistence/testing/harness.ts';
+import { testDatabase } from './testing/database.ts';
+import { changeOf, genesisText, send, signMessage, testKey } from './testing/fixtures.ts';
 
 const FEE = 10_000n;
 const [VALIDATOR, OWNER, ALICE, EXCHANGE] = [testKey(1), testKey(2), testKey(3), testKey(4)];
@@ -21,35 +20,14 @@ const GENESIS = genesisText(
   { protocol_version: 4, params: { acl_owner: OWNER.hex } },
 );
 
-let server: TestServer;
-const nodes: LedgerNode[] = [];
-before(async () => {
-  server = await testServer();
-});
-after(async () => {
-  for (const node of nodes) await node.stop();
-  await server.stop();
-});
-
-async function start(schema: string): Promise<LedgerNode> {
-  nodes.push(await LedgerNode.start(server, schema, GENESIS));
-  return nodes.at(-1)!;
-}
-
-function byOwner(message: Message, fields: OptionalFields = {}): Uint8Array {
-  return signTransaction({ message, nonce: 'n', networkId: NETWORK, validUntilHeight: 10n, ...fields }, OWNER.seed)
-    .bytes;
-}
-
-function change(name: string, value: bigint | number): Message {
-  return { type: 'utility.MessageChangeParameter', name, value: String(value), signer: OWNER.address };
-}
+const database = await testDatabase();
+const start = (schema: string) => database.startNode(schema, GENESIS);
 
 test('a transaction above its maximum fee is refused, and leaves the mempool when a fee or the price of growth rises', async () => {
   const [proposer, follower] = [await start('proposer'), await start('follower')];
   const codesOf = async (...all: Uint8Array[]) => (await follower.submit(...all)).map(({ code }) => code);
   const govern = async (message: Message, pending: number): Promise<void> => {
-    await proposer.submit(byOwner(message));
+    await proposer.submit(signMessage(message, OWNER));
     assert.equal((await proposer.decide(follower)).length, 1);
     await until('the drop', async () => (await follower.pending()) === pending);
   };
@@ -61,11 +39,11 @@ test('a transaction above its maximum fee is refused, and leaves the mempool whe
   assert.deepEqual(await codesOf(toOwner, ...toNew, ...unlimited, low), [0, 0, 0, 0, 0, 331]);
 
   const { stateBytes } = await proposer.persistence.ask('params', { at: null });
-  await govern(change('max_state_bytes', 2 * stateBytes), 3);
+  await govern(changeOf('max_state_bytes', 2 * stateBytes, OWNER), 3);
   assert.deepEqual(await codesOf(toOwner, ...toNew), [35, 331, 331]);
   assert.match((await follower.submit(toNew[0]!))[0]!.message, /including \d+ for the growth .* max_fee is 10005/);
 
-  await govern(change('message_send_fee', FEE + 1n), 2);
+  await govern(changeOf('message_send_fee', FEE + 1n, OWNER), 2);
   assert.deepEqual(await codesOf(toOwner, ...unlimited), [331, 35, 35]);
   assert.deepEqual((await follower.delivery()).dropped, [['max_fee', 3]]);
 });
@@ -78,11 +56,11 @@ test("SQL has memos, maximum fees and amounts, and the manual's query finds the 
     send(ALICE, EXCHANGE.address, 2n ** 99n, '2', { memo: longest }),
     send(ALICE, EXCHANGE.address, 5n, '3', { maxFee: FEE }),
     send(ALICE, OWNER.address, 9n, '4', { memo: 'user 17' }),
-    byOwner(change('message_send_fee', 1n), { memo: 'cheaper' }),
+    signMessage(changeOf('message_send_fee', 1n, OWNER), OWNER, { memo: 'cheaper' }),
   ];
   await node.submit(...transactions);
   await node.decide();
-  const sql = connect(server.url, 'deposits');
+  const sql = connect(database.server.url, 'deposits');
   const rowsOf = async (query: string) => [...(await sql.unsafe(query).values())];
   try {
     const hashes = transactions.map((bytes) => toHex(transactionHash(bytes)));

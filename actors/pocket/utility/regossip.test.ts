@@ -67,7 +67,7 @@ class Line {
     for (let block = 0; block < count; block++) {
       await this.deliver();
       const { block: bytes, blockHash } = await this.validator.propose(leader.address);
-      for (const node of this.nodes.slice(0, -1)) await node.settle(node.utility.ask('execute', { block: bytes }));
+      for (const node of this.nodes.slice(0, -1)) await node.execute(bytes);
       for (const node of this.nodes) await node.commit(blockHash);
     }
     await this.deliver();
@@ -144,7 +144,7 @@ test('a node that catches up repeats nothing until it follows new blocks', async
     missed.push(await line.validator.propose(leader.address));
     await line.validator.commit(missed.at(-1)!.blockHash);
   }
-  for (const { block } of missed) await origin.settle(origin.utility.ask('execute', { block }));
+  for (const { block } of missed) await origin.execute(block);
   await origin.submit(...transfers(1));
   await origin.commit(...missed.map(({ blockHash }) => blockHash));
   assert.equal(origin.gossiped.splice(0).length, 2, 'once at admission, and once before the rate of blocks shows');

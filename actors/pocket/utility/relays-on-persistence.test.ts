@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
-import { after, before, it } from 'node:test';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { checkAndRollBack, RealLedger } from '../../../test/support/real-ledger.ts';
+import { it } from 'node:test';
+import { checkAndRollBack, type RealLedger } from '../../../test/support/real-ledger.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { ACTOR_APP } from '../chain/state/actor.ts';
 import type { Message } from '../chain/transactions/messages.ts';
-import { signTransaction } from '../chain/transactions/transaction.ts';
-import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
-import { genesisText, NETWORK, stakedEntry, type TestKey, testKeys } from './testing/fixtures.ts';
+import { connect } from '../persistence/testing/harness.ts';
+import { editOf } from './testing/chain.ts';
+import { testDatabase } from './testing/database.ts';
+import { genesisText, SHORT_SESSIONS, signMessage, stakedEntry, type TestKey, testKeys } from './testing/fixtures.ts';
 import { claimOf, serve } from './testing/relays.ts';
 
 const STAKE = 15_000_000_000n;
@@ -22,46 +21,24 @@ const GENESIS = genesisText(
     tx_window_blocks: 50,
     applications: [stakedEntry(app, STAKE)],
     servicers: [{ ...stakedEntry(servicer, STAKE), output: owner.hex }],
-    params: {
-      blocks_per_session: '10',
-      session_grace: '1',
-      claim_window_open_offset: '1',
-      claim_window_close_offset: '4',
-      proof_window_close_offset: '4',
-    },
+    params: SHORT_SESSIONS,
   },
 );
 
-let server: TestServer;
-let directory: string;
-const ledgers: RealLedger[] = [];
-before(async () => {
-  server = await testServer();
-  directory = temporaryDirectory();
-});
-after(async () => {
-  for (const ledger of ledgers) await ledger.stop();
-  await server.stop();
-});
-
-async function start(schema: string): Promise<RealLedger> {
-  const options = { schema, genesis: GENESIS, snapshots: join(directory, schema), interval: 1 };
-  const ledger = await RealLedger.start(server.url, options);
-  ledgers.push(ledger);
-  return ledger;
-}
+const database = await testDatabase();
+const start = (schema: string) => database.startLedger(schema, GENESIS, 1);
 
 it('relays are claimed, proved and paid on the real database, also after a restart or from a snapshot at any moment', async () => {
   let ledger = await start('first');
   const tip = () => ledger.persistence.ask.tip({});
-  const sql = connect(server.url, 'first');
+  const sql = connect(database.server.url, 'first');
   const supply = async () => {
     const [row] = await sql`select (select sum(amount) from v_accounts) + (select sum(amount) from v_pools) as all`;
     return String(row!.all);
   };
   const all = await supply();
-  const sign = (message: Message, by: TestKey, height: bigint): Uint8Array =>
-    signTransaction({ message, nonce: message.type, networkId: NETWORK, validUntilHeight: height }, by.seed).bytes;
+  const sign = (message: Message, by: TestKey, validUntilHeight: bigint) =>
+    signMessage(message, by, { validUntilHeight });
 
   const blocks: Uint8Array[] = [];
   const restored: { other: RealLedger; from: bigint }[] = [];
@@ -76,19 +53,11 @@ it('relays are claimed, proved and paid on the real database, also after a resta
   );
   const claimId = { application: app.address, service: '0001', sessionHeight: 0n, sessionId: id };
   const served = serve(claimId, { servicer, gateway: app }, [700_000n, 300_000n]);
+  const edit = { ...editOf(app, STAKE + 5n), actorType: ACTOR_APP, chains: ['0001', '0002'], serviceUrl: '' };
   let proofSeed = new Uint8Array();
   for (let height = 1n; height <= 23n; height++) {
     const due: Uint8Array[] = [];
-    if (height === 4n) {
-      const edit = {
-        actorType: ACTOR_APP,
-        address: app.address,
-        chains: ['0001', '0002'],
-        amount: STAKE + 5n,
-        serviceUrl: '',
-      };
-      due.push(sign({ type: 'utility.MessageEditStake', ...edit, signer: app.address }, app, height));
-    }
+    if (height === 4n) due.push(sign(edit, app, height));
     if (height === 12n) due.push(sign(claimOf(served, servicer), servicer, height));
     if (height === 18n) due.push(sign(served.prove(proofSeed, servicer), servicer, height));
     blocks.push(await ledger.advance(due));
@@ -98,8 +67,7 @@ it('relays are claimed, proved and paid on the real database, also after a resta
     if ([8n, 15n, 19n].includes(height))
       restored.push({ other: await restore(ledger, height - 1n), from: height - 1n });
     if (![5n, 13n, 18n].includes(height)) continue;
-    await ledger.stop();
-    ledgers.splice(ledgers.indexOf(ledger), 1);
+    await database.stop(ledger);
     ledger = await start('first');
   }
   const { stateHash } = await tip();
@@ -128,12 +96,11 @@ it('relays are claimed, proved and paid on the real database, also after a resta
       `from ${from}`,
     );
   }
-  await ledger.stop();
-  ledgers.splice(ledgers.indexOf(ledger), 1);
-  await checkAndRollBack(server.url, 'first', GENESIS, 8n);
+  await database.stop(ledger);
+  await checkAndRollBack(database.server.url, 'first', GENESIS, 8n);
   ledger = await start('first');
   for (const block of blocks.slice(-8)) await ledger.follow(block);
-  assert.deepEqual(Buffer.from((await tip()).stateHash), Buffer.from(stateHash), 'after eight blocks were taken back');
+  assert.deepEqual(Buffer.from((await tip()).stateHash), Buffer.from(stateHash), 'after eight blocks were rolled back');
 });
 
 /** A node that starts from another node's snapshot of a height. */

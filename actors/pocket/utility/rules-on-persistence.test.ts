@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RealLedger } from '../../../test/support/real-ledger.ts';
 import type { Message } from '../chain/transactions/messages.ts';
-import { signTransaction } from '../chain/transactions/transaction.ts';
-import { testServer } from '../persistence/testing/harness.ts';
-import { genesisText, NETWORK, SHORT_SESSIONS, send, testKey } from './testing/fixtures.ts';
+import { testDatabase } from './testing/database.ts';
+import { changeOf, genesisText, SHORT_SESSIONS, send, signMessage, testKey, upgradeOf } from './testing/fixtures.ts';
 
 const [VALIDATOR, OWNER] = [testKey(1), testKey(2)];
 const UPGRADE_HEIGHT = 10n;
@@ -13,23 +11,18 @@ const genesis = genesisText([VALIDATOR], [[OWNER, 10n ** 15n]], {
   params: { ...SHORT_SESSIONS, acl_owner: OWNER.hex },
 });
 
-const signed = (message: Message): Uint8Array =>
-  signTransaction({ message, nonce: 'n', networkId: NETWORK, validUntilHeight: 15n }, OWNER.seed).bytes;
-const change = (name: string, value: number): Uint8Array =>
-  signed({ type: 'utility.MessageChangeParameter', name, value: String(value), signer: OWNER.address });
+const database = await testDatabase();
+const signed = (message: Message) => signMessage(message, OWNER, { validUntilHeight: 15n });
+const change = (name: string, value: number) => signed(changeOf(name, value, OWNER));
 const toNewAccount = (n: number): Uint8Array =>
   send(OWNER, testKey(10 + n).address, 1n, String(n), { validUntilHeight: 15n });
 
-test('kept rules equal fresh ones across forks, parameter changes, an upgrade and a rising price of growth', async (t) => {
-  const server = await testServer();
-  const start = (schema: string) => RealLedger.start(server.url, { schema, genesis });
+test('kept rules equal fresh ones across forks, parameter changes, an upgrade and a rising price of growth', async () => {
+  const start = (schema: string) => database.startLedger(schema, genesis);
   const [proposer, rival, follower, syncing] = [await start('a'), await start('b'), await start('c'), await start('d')];
-  t.after(async () => {
-    for (const ledger of [proposer, rival, follower, syncing]) await ledger.stop();
-    await server.stop();
-  });
+
   const state = () => proposer.persistence.ask.params({ at: null });
-  const upgrade = signed({ type: 'utility.MessageUpgrade', signer: OWNER.address, version: 4, height: UPGRADE_HEIGHT });
+  const upgrade = signed(upgradeOf(4, UPGRADE_HEIGHT, OWNER));
   const blocks = [await proposer.advance([change('message_send_fee', 7), upgrade])];
   const fork = [await rival.advance([change('message_send_fee', 9)])];
   while (blocks.length < UPGRADE_HEIGHT) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
-import { after, before, test } from 'node:test';
+import { test } from 'node:test';
 import fc from 'fast-check';
 import { assertHistoriesAddUp } from '../../../test/sql/views.ts';
 import { LedgerNode } from '../../../test/support/ledger-node.ts';
@@ -10,15 +10,21 @@ import { hasControlCharacter } from '../chain/encoding/text.ts';
 import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
 import { ACTOR_APP, ACTOR_SERVICER, ACTOR_TYPE_NAMES, ACTOR_VALIDATOR } from '../chain/state/actor.ts';
 import type { Message } from '../chain/transactions/messages.ts';
-import { signTransaction } from '../chain/transactions/transaction.ts';
-import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
+import { connect } from '../persistence/testing/harness.ts';
 import { healthyPeers, startNode } from '../rpc/testing/node.ts';
-import { prepareTransaction } from './core/prepared-transaction.ts';
-import { ledgerRules } from './core/rules.ts';
-import { doubleSign } from './testing/chain.ts';
-import { genesisText, NETWORK, SHORT_SESSIONS, stakedEntry, type TestKey, testKeys } from './testing/fixtures.ts';
-import { applyBlock } from './testing/ledger.ts';
+import { doubleSign, editOf, stakeOf } from './testing/chain.ts';
+import { testDatabase } from './testing/database.ts';
+import {
+  genesisText,
+  SHORT_SESSIONS,
+  sendOf,
+  signMessage,
+  stakedEntry,
+  type TestKey,
+  testKeys,
+} from './testing/fixtures.ts';
 import { claimOf, serve } from './testing/relays.ts';
+import { MessageChain } from './testing/service-chain.ts';
 
 const [founder, app, servicer, validator] = testKeys(1, 2, 3, 4);
 const ACTORS = [
@@ -30,11 +36,8 @@ const ACTORS = [
 const BALANCE = MAX_AMOUNT / 4n;
 const LARGEST_PARAM = String(2n ** 62n);
 
-let server: TestServer;
-before(async () => {
-  server = await testServer();
-});
-after(() => server.stop());
+const database = await testDatabase();
+const { server } = database;
 
 /** Text that means something to SQL, JSON, array literals, COPY or UTF-16. */
 const TRICKY = [
@@ -97,12 +100,9 @@ const oddValues = fc.record({
 });
 type OddValues = typeof oddValues extends fc.Arbitrary<infer T> ? T : never;
 
-function genesisOf({
-  genesisUrl,
-  genesisTime,
-  voteWeight,
-  unstakingBlocks,
-}: Pick<OddValues, 'genesisUrl' | 'genesisTime' | 'voteWeight' | 'unstakingBlocks'>): string {
+type GenesisValues = Pick<OddValues, 'genesisUrl' | 'genesisTime' | 'voteWeight' | 'unstakingBlocks'>;
+
+function genesisOf({ genesisUrl, genesisTime, voteWeight, unstakingBlocks }: GenesisValues): string {
   return genesisText(
     [founder],
     ACTORS.map(([, key]): [TestKey, bigint] => [key, BALANCE]),
@@ -139,11 +139,9 @@ async function commitEveryMessage(odd: OddValues): Promise<void> {
   const api = await startNode(healthyPeers(), {}, server.url);
   const sent: Uint8Array[] = [];
   let height = 0n;
-  const sign = (message: Message, { seed }: TestKey, isBound = odd.isBound): Uint8Array => {
-    const binding = isBound
-      ? { networkId: NETWORK, validUntilHeight: height + 1n }
-      : { networkId: '', validUntilHeight: 0n };
-    return signTransaction({ message, nonce: odd.nonce, ...binding }, seed).bytes;
+  const sign = (message: Message, by: TestKey, isBound = odd.isBound): Uint8Array => {
+    const binding = isBound ? { validUntilHeight: height + 1n } : { networkId: '', validUntilHeight: 0n };
+    return signMessage(message, by, { nonce: odd.nonce, ...binding });
   };
   const commit = async (...transactions: Uint8Array[]): Promise<void> => {
     for (const { code, message } of await node.submit(...transactions)) assert.equal(code, 0, message);
@@ -190,7 +188,7 @@ async function commitEveryMessage(odd: OddValues): Promise<void> {
     }
     const delegation = { application: app.address, gateway: odd.address, signer: app.address };
     await commit(sign({ type: 'utility.MessageDelegate', ...delegation }, app));
-    await commit(sign({ type: 'utility.MessageSend', from: app.address, to: odd.address, amount: odd.amount }, app));
+    await commit(sign(sendOf(app, odd.address, odd.amount), app));
     const [received] = await sql`select amount from account_at(${toHex(odd.address)}, ${String(height)})`;
     assert.equal(received?.amount, String(odd.amount));
 
@@ -258,82 +256,27 @@ const PLAIN = {
   unstakingBlocks: '8',
 } as const;
 
-test('control characters in a service URL are refused at admission', async (t) => {
-  const node = await LedgerNode.start(server, 'admission', genesisOf(PLAIN));
-  t.after(() => node.stop());
+const stake = (serviceUrl: string, amount = 5n) => ({ ...stakeOf(app, amount), actorType: ACTOR_APP, serviceUrl });
+const edit = (serviceUrl: string) => ({ ...editOf(app, 5n), actorType: ACTOR_APP, serviceUrl });
+
+test('control characters in a service URL are refused at admission', async () => {
+  const node = await database.startNode('admission', genesisOf(PLAIN));
   for (const character of ['\0', ...CONTROL]) {
-    const terms = { actorType: ACTOR_APP, chains: [], amount: 5n, serviceUrl: `a${character}b`, signer: app.address };
-    const messages: Message[] = [
-      { type: 'utility.MessageStake', ...terms, publicKey: app.publicKey, output: app.address },
-      { type: 'utility.MessageEditStake', ...terms, address: app.address },
-    ];
-    const signed = messages.map(
-      (message) => signTransaction({ message, nonce: '1', networkId: NETWORK, validUntilHeight: 5n }, app.seed).bytes,
-    );
-    assert.deepEqual(
-      (await node.submit(...signed)).map(({ code }) => code),
-      [70, 70],
-      JSON.stringify(character),
-    );
+    const signed = [stake, edit].map((messageOf) => signMessage(messageOf(`a${character}b`), app));
+    const codes = (await node.submit(...signed)).map(({ code }) => code);
+    assert.deepEqual(codes, [70, 70], JSON.stringify(character));
   }
 });
 
 test('a block is invalid only if it would store a NUL character', () => {
-  const genesis = genesisOf(PLAIN);
-  const rules = ledgerRules(parseGenesis(genesis));
-  const relays = {
-    actors: new Map([1, 2].map((type) => [type, new Map()])),
-    staked: new Map(),
-    sessions: [],
-    claims: [],
-    reports: [],
-    services: [],
-    cards: [],
-    serviceCount: 0,
-    served: new Set<string>(),
-    reportSeats: new Set<string>(),
-    seats: new Map(),
-    beacon: new Uint8Array(32),
-  };
-  const view = {
-    accounts: new Map([[app.hex, BALANCE]]),
-    pools: new Map(),
-    replayed: new Set<string>(),
-    validators: new Map(),
-    voters: [],
-    relays,
-  };
-  const terms = { actorType: ACTOR_APP, chains: [], amount: 5n, signer: app.address };
-  const stake = (serviceUrl: string, amount = 5n): Message => ({
-    type: 'utility.MessageStake',
-    ...terms,
-    amount,
-    serviceUrl,
-    publicKey: app.publicKey,
-    output: app.address,
-  });
-  const edit = (serviceUrl: string): Message => ({
-    type: 'utility.MessageEditStake',
-    ...terms,
-    serviceUrl,
-    address: app.address,
-  });
-  const codesOf = (...messages: Message[]): number[] => {
-    const transactions = messages.map((message) =>
-      prepareTransaction(
-        signTransaction({ message, nonce: '1', networkId: NETWORK, validUntilHeight: 5n }, app.seed).bytes,
-      ),
-    );
-    const block = { height: 1n, proposer: founder.address, timestamp_ms: 1n, parentSigners: null, transactions };
-    return applyBlock(view, block, rules).receipts.map(({ code }) => code);
-  };
-  assert.throws(() => codesOf(stake('a\0b')), { code: 'TX_SERVICE_URL_INVALID' });
-  assert.throws(() => codesOf(stake('a'), edit('\0')), { code: 'TX_SERVICE_URL_INVALID' });
+  const chain = new MessageChain(genesisOf(PLAIN));
+  assert.throws(() => chain.check(stake('a\0b')), { code: 'TX_SERVICE_URL_INVALID' });
+  assert.throws(() => chain.check(stake('a'), edit('\0')), { code: 'TX_SERVICE_URL_INVALID' });
   // Earlier releases could commit all of these.
-  assert.deepEqual(codesOf(stake(CONTROL.join(''))), [0]);
-  assert.deepEqual(codesOf(stake('a\0b', MAX_AMOUNT)), [41]);
-  assert.deepEqual(codesOf(edit('a\0b')), [71]);
-  assert.deepEqual(codesOf(stake('a\0b'), edit('ab')), [0, 0]);
+  assert.deepEqual(chain.check(stake(CONTROL.join(''))), [0]);
+  assert.deepEqual(chain.check(stake('a\0b', MAX_AMOUNT)), [41]);
+  assert.deepEqual(chain.check(edit('a\0b')), [71]);
+  assert.deepEqual(chain.check(stake('a\0b'), edit('ab')), [0, 0]);
 });
 
 test('a genesis file that cannot be stored is refused with the path of the entry', () => {

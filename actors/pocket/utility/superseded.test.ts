@@ -1,12 +1,20 @@
 import assert from 'node:assert/strict';
-import { after, before, type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { until } from '../../../test/support/command.ts';
-import { LedgerNode } from '../../../test/support/ledger-node.ts';
+import type { LedgerNode } from '../../../test/support/ledger-node.ts';
 import type { Message } from '../chain/transactions/messages.ts';
-import { signTransaction } from '../chain/transactions/transaction.ts';
-import { type TestServer, testServer } from '../persistence/testing/harness.ts';
 import { doubleSign, editOf } from './testing/chain.ts';
-import { genesisText, NETWORK, SHORT_SESSIONS, send, stakedEntry, type TestKey, testKeys } from './testing/fixtures.ts';
+import { testDatabase } from './testing/database.ts';
+import {
+  genesisText,
+  NETWORK,
+  SHORT_SESSIONS,
+  send,
+  signMessage,
+  stakedEntry,
+  type TestKey,
+  testKeys,
+} from './testing/fixtures.ts';
 import { claimOf, type Served, serve } from './testing/relays.ts';
 
 const STAKE = 15_000_000_000n;
@@ -25,42 +33,34 @@ const GENESIS = genesisText(
   },
 );
 
-let server: TestServer;
+const database = await testDatabase();
 let schemas = 0;
-before(async () => {
-  server = await testServer();
-});
-after(() => server.stop());
 
 /** Two nodes of one chain at height 10, and the relays that each servicer has served in the first session. */
-async function network(t: TestContext, config = {}) {
+async function network(config = {}) {
   const schema = `a_${schemas++}`;
-  const nodes = {
-    a: await LedgerNode.start(server, schema, GENESIS, config),
-    b: await LedgerNode.start(server, `b_${schemas}`, GENESIS),
-  };
-  t.after(() => Promise.all([nodes.a.stop(), nodes.b.stop()]));
-  const { id } = await nodes.a.persistence.ask('session', { application: app.address, service: '0001', height: 0n });
+  const a = await database.startNode(schema, GENESIS, config);
+  const b = await database.startNode(`b_${schemas}`, GENESIS);
+  const { id } = await a.persistence.ask('session', { application: app.address, service: '0001', height: 0n });
   const claimId = { application: app.address, service: '0001', sessionHeight: 0n, sessionId: id };
   const served = new Map<TestKey, Served>(
     servicers.map((key) => [key, serve(claimId, { servicer: key, gateway: app }, [5n])]),
   );
-  for (let height = 1; height <= 10; height++) await nodes.a.decide(nodes.b);
+  for (let height = 1; height <= 10; height++) await a.decide(b);
   const claim = (key: TestKey, nonce: string) => sign(claimOf(served.get(key)!, key), key, nonce, 15n);
-  return { nodes, ...nodes, schema, served, claim };
+  return { a, b, schema, served, claim };
 }
 
-function sign(message: Message, { seed }: TestKey, nonce: string, validUntilHeight: bigint): Uint8Array {
-  return signTransaction({ message, nonce, networkId: validUntilHeight > 0n ? NETWORK : '', validUntilHeight }, seed)
-    .bytes;
+function sign(message: Message, by: TestKey, nonce: string, validUntilHeight: bigint): Uint8Array {
+  return signMessage(message, by, { nonce, networkId: validUntilHeight > 0n ? NETWORK : '', validUntilHeight });
 }
 
 async function accept(node: LedgerNode, ...transactions: Uint8Array[]): Promise<void> {
   for (const { code, message } of await node.submit(...transactions)) assert.equal(code, 0, message);
 }
 
-test('a committed claim or proof removes competing ones from the mempool', async (t) => {
-  const { a, b, served, claim } = await network(t);
+test('a committed claim or proof removes competing ones from the mempool', async () => {
+  const { a, b, served, claim } = await network();
   await accept(a, ...twice.map((key) => claim(key, 'a')), claim(honest, 'a'));
   await accept(b, ...twice.map((key) => claim(key, 'b')));
   assert.equal((await b.decide(a)).length, 2);
@@ -77,8 +77,8 @@ test('a committed claim or proof removes competing ones from the mempool', async
   assert.equal(await a.pending(), 0);
 });
 
-test('claims that the ledger rejects take no room, even before the mempool learns of the block', async (t) => {
-  const { a, b, claim } = await network(t);
+test('claims that the ledger rejects take no room, even before the mempool learns of the block', async () => {
+  const { a, b, claim } = await network();
   await accept(a, ...twice.map((key) => claim(key, 'a')), claim(honest, 'a'));
   await accept(b, ...twice.map((key) => claim(key, 'b')));
   a.deliversEvents = false;
@@ -87,21 +87,21 @@ test('claims that the ledger rejects take no room, even before the mempool learn
   await until('the rejected claims to be dropped', async () => (await a.pending()) === 1);
 });
 
-test('a superseded claim is not restored from the journal', async (t) => {
-  const { nodes, b, schema, claim } = await network(t);
-  await accept(nodes.a, claim(twice[0]!, 'a'), claim(honest, 'a'));
+test('a superseded claim is not restored from the journal', async () => {
+  const { a, b, schema, claim } = await network();
+  await accept(a, claim(twice[0]!, 'a'), claim(honest, 'a'));
   await accept(b, claim(twice[0]!, 'b'));
-  nodes.a.deliversEvents = false;
-  await b.decide(nodes.a);
-  await nodes.a.stop();
-  nodes.a = await LedgerNode.start(server, schema, GENESIS);
+  a.deliversEvents = false;
+  await b.decide(a);
+  await database.stop(a);
+  const restarted = await database.startNode(schema, GENESIS);
   // Submissions wait until the journal is restored.
-  await nodes.a.submit();
-  assert.equal(await nodes.a.pending(), 1);
+  await restarted.submit();
+  assert.equal(await restarted.pending(), 1);
 });
 
-test('a claim without an expiry height is rejected, although the network accepts such transfers', async (t) => {
-  const { a, served } = await network(t);
+test('a claim without an expiry height is rejected, although the network accepts such transfers', async () => {
+  const { a, served } = await network();
   const transfer = send(honest, app.address, 1n, 'old', { networkId: '', validUntilHeight: 0n });
   const results = await a.submit(sign(claimOf(served.get(honest)!, honest), honest, 'old', 0n), transfer);
   assert.deepEqual(
@@ -110,8 +110,8 @@ test('a claim without an expiry height is rejected, although the network accepts
   );
 });
 
-test('a punishment removes the evidence that it covers', async (t) => {
-  const { a, b } = await network(t);
+test('a punishment removes the evidence that it covers', async () => {
+  const { a, b } = await network();
   await accept(a, ...[5n, 6n, 7n, 8n].map((height) => doubleSign(offender, height, 8n)));
   await accept(b, doubleSign(offender, 7n, 8n, 1));
   await b.decide(a);
@@ -119,8 +119,8 @@ test('a punishment removes the evidence that it covers', async (t) => {
   assert.deepEqual(await a.decide(b), [doubleSign(offender, 8n, 8n)]);
 });
 
-test('transfers that the ledger rejects do not count against the size of a proposal', async (t) => {
-  const { a } = await network(t, { max_proposed_transactions: 3 });
+test('transfers that the ledger rejects do not count against the size of a proposal', async () => {
+  const { a } = await network({ max_proposed_transactions: 3 });
   const transfer = (from: TestKey, nonce: number) => send(from, app.address, 1n, `${nonce}`, { validUntilHeight: 20n });
   // The mempool counts only the fee of a raised stake, so it cannot know that this one empties the account.
   const raise = sign(editOf(validator, STAKE + BALANCE - 10_000n), validator, 'raise', 20n);

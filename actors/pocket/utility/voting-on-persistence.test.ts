@@ -1,48 +1,33 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
-import { after, before, it } from 'node:test';
-import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { checkAndRollBack, RealLedger } from '../../../test/support/real-ledger.ts';
+import { it } from 'node:test';
+import { checkAndRollBack, type RealLedger } from '../../../test/support/real-ledger.ts';
 import { sign } from '../../../wasm/ed25519/ed25519.ts';
 import { decodeBlock, decodeHeader, encodeBlock } from '../chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT, voteSignBytes } from '../chain/consensus/consensus.ts';
 import { decodeValidatorSet } from '../chain/consensus/validators.ts';
 import { toHex } from '../chain/encoding/hex.ts';
-import { signTransaction } from '../chain/transactions/transaction.ts';
-import { type TestServer, testServer } from '../persistence/testing/harness.ts';
-import { genesisText, NETWORK, SHORT_SESSIONS, type TestKey, testKey } from './testing/fixtures.ts';
+import { testDatabase } from './testing/database.ts';
+import {
+  changeOf,
+  genesisText,
+  NETWORK,
+  SHORT_SESSIONS,
+  signMessage,
+  type TestKey,
+  testKey,
+} from './testing/fixtures.ts';
 
 const STAKE = 15_000_000_000n;
 const validators = [1, 2, 3, 4].map(testKey);
 const [owner, far] = [testKey(5), validators[3]!];
-const directory = temporaryDirectory();
-const running = new Set<RealLedger>();
-let server: TestServer;
-
-before(async () => {
-  server = await testServer();
-});
-after(async () => {
-  for (const ledger of running) await ledger.stop();
-  await server.stop();
-});
+const database = await testDatabase();
 
 function genesisOf(version: number): string {
   const params = { ...SHORT_SESSIONS, acl_owner: owner.hex, validator_maximum_missed_blocks: '100' };
   return genesisText(validators, [[owner, STAKE]], { protocol_version: version, params });
 }
 
-async function start(schema: string, version = 4): Promise<RealLedger> {
-  const options = { schema, genesis: genesisOf(version), snapshots: join(directory, schema), interval: 9 };
-  const ledger = await RealLedger.start(server.url, options);
-  running.add(ledger);
-  return ledger;
-}
-
-async function stop(ledger: RealLedger): Promise<void> {
-  running.delete(ledger);
-  await ledger.stop();
-}
+const start = (schema: string, version = 4) => database.startLedger(schema, genesisOf(version), 9);
 
 /** What decides the leaders and the quorum: the powers at the tip and after it, and the missed blocks. */
 async function votingOf({ persistence }: RealLedger) {
@@ -62,13 +47,7 @@ function lateVote(child: Uint8Array, { seed }: TestKey = far): Uint8Array {
 
 it('a change of the vote weight and late votes have the same effect after a restart, a snapshot and a rollback', async () => {
   let ledger = await start('first');
-  const message = {
-    type: 'utility.MessageChangeParameter',
-    name: 'vote_weight',
-    value: 'stake',
-    signer: owner.address,
-  } as const;
-  const change = signTransaction({ message, nonce: '1', networkId: NETWORK, validUntilHeight: 5n }, owner.seed).bytes;
+  const change = signMessage(changeOf('vote_weight', 'stake', owner), owner);
   let last = await ledger.advance([change], [far]);
   for (let height = 2; height <= 9; height++) last = await ledger.advance([], [far]);
   const switched = { voters: [1n], next: [STAKE], missed: 8 };
@@ -89,11 +68,11 @@ it('a change of the vote weight and late votes have the same effect after a rest
   const excused = { voters: [STAKE], next: [STAKE], missed: 0 };
   assert.deepEqual(await votingOf(joined), excused);
 
-  await stop(ledger);
+  await database.stop(ledger);
   ledger = await start('first');
   assert.deepEqual(await votingOf(ledger), excused);
-  await stop(ledger);
-  await checkAndRollBack(server.url, 'first', genesisOf(4), 2n);
+  await database.stop(ledger);
+  await checkAndRollBack(database.server.url, 'first', genesisOf(4), 2n);
   assert.deepEqual(await votingOf(await start('first')), { voters: [1n], next: [1n], missed: 7 });
 });
 

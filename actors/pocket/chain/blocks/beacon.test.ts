@@ -1,21 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeQc, STEP_COMMIT } from '../consensus/consensus.ts';
 import { encodeValidatorSet, validatorSet } from '../consensus/validators.ts';
 import { toHex } from '../encoding/hex.ts';
 import { decodeSnapshotManifest, encodeSnapshotManifest } from '../state/snapshots/snapshot.ts';
-import { TEST_NETWORK, type TestValidator, testHeaders, testQc, testValidators } from '../testing/fixtures.ts';
+import { TEST_NETWORK, testHeaderQc, testHeaders, testValidators } from '../testing/fixtures.ts';
 import { beaconOf, proveBeacon } from './beacon.ts';
 import { blockHash, decodeHeader, encodeHeader, type Header } from './block.ts';
 import { trustHeader, verifyDecided, verifyHeader } from './light-client.ts';
 
-const [outsider, ...validators] = testValidators(5) as [
-  TestValidator,
-  TestValidator,
-  TestValidator,
-  ...TestValidator[],
-];
-const [proposer, other] = validators;
+const all = testValidators(5);
+const [outsider, proposer, other] = [all[0]!, all[1]!, all[2]!];
+const validators = all.slice(1);
 const set = validatorSet(validators);
 const plain = testHeaders(5, () => validators);
 
@@ -33,11 +28,7 @@ function childOf(parent: Header, input: Partial<Parameters<typeof proveBeacon>[1
   };
 }
 
-function qcOf(header: Header): Uint8Array {
-  return encodeQc(
-    testQc(validators, { height: header.height, round: 0, step: STEP_COMMIT, blockHash: blockHash(header) }),
-  );
-}
+const qcOf = (header: Header) => testHeaderQc(header, validators);
 
 const follow = (trusted: Header, header: Header) => verifyHeader(trustHeader(trusted), header, qcOf(header), set);
 

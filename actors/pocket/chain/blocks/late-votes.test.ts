@@ -1,21 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fromBinary } from '@bufbuild/protobuf';
-import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
+import { sign } from '../../../../wasm/ed25519/ed25519.ts';
 import { encodeQc, type QuorumCertificate, STEP_COMMIT, STEP_PREPARE, voteSignBytes } from '../consensus/consensus.ts';
 import { validatorSet } from '../consensus/validators.ts';
-import { addressOf } from '../encoding/address.ts';
 import { toHex } from '../encoding/hex.ts';
 import { BlockHeaderSchema } from '../gen/block_pb.ts';
-import { testHeader } from '../testing/fixtures.ts';
+import { testHeader, testValidators } from '../testing/fixtures.ts';
 import { decodeHeader, encodeHeader, type Header } from './block.ts';
 import { presentValidators, verifyLateVotes } from './late-votes.ts';
 
-const keys = [1, 2, 3, 4, 5].map((byte) => {
-  const seed = new Uint8Array(32).fill(byte);
-  const publicKey = publicKeyOf(seed);
-  return { seed, publicKey, address: addressOf(publicKey), serviceUrl: '', power: 1n };
-});
+const keys = testValidators(5);
 const voters = validatorSet(keys.slice(0, 4));
 const parent = { parentHash: new Uint8Array(32).fill(8) };
 const base: Header = { ...testHeader(), height: 10n };

@@ -115,6 +115,7 @@ function joined(fields: readonly Uint8Array[]): Uint8Array {
 
 for (const [name, { prefix, bytes, again }] of Object.entries(SAMPLES)) {
   const notCanonical = { code: `${prefix}_NOT_CANONICAL` };
+  const refused = { code: new RegExp(`^${prefix}`) };
   const malformed = { code: `${prefix}_MALFORMED` };
 
   test(`${name}: the sample re-encodes to the same bytes, also from a Buffer`, () => {
@@ -138,10 +139,7 @@ for (const [name, { prefix, bytes, again }] of Object.entries(SAMPLES)) {
       if (name === 'block' && field[0] === 0x12) continue; // its list of transactions
       if (name === 'header' && field[0] === 0x42) continue; // its list of tree hashes
       // A repeated message field is merged, and the result may violate one of its own rules first.
-      assert.throws(
-        () => again(joined([bytes, field])),
-        (error: CodedError) => error.code.startsWith(prefix),
-      );
+      assert.throws(() => again(joined([bytes, field])), refused);
     }
   });
 
@@ -151,10 +149,7 @@ for (const [name, { prefix, bytes, again }] of Object.entries(SAMPLES)) {
       if (numbers.has(number)) continue;
       for (const type of [0, 2]) {
         const explicit = Uint8Array.of((number << 3) | type, 0);
-        assert.throws(
-          () => again(joined([bytes, explicit])),
-          (error: CodedError) => error.code.startsWith(prefix),
-        );
+        assert.throws(() => again(joined([bytes, explicit])), refused);
       }
     }
   });

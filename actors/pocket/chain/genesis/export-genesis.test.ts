@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { genesisText, stakedEntry, type TestKey, testKey } from '../../utility/testing/fixtures.ts';
+import { genesisText, stakedEntry, type TestKey, testKeys } from '../../utility/testing/fixtures.ts';
 import { MAX_STAKED_VALIDATORS } from '../consensus/validators.ts';
 import { addressOf } from '../encoding/address.ts';
 import { equalBytes, toHex } from '../encoding/hex.ts';
@@ -14,14 +14,7 @@ import { ExportLosses } from './export-losses.ts';
 import { genesisValidators, maxValidators } from './genesis.ts';
 import { parseGenesis } from './parse-genesis.ts';
 
-const [active, paused, app, leaver, servicer, owner] = [1, 2, 3, 4, 5, 6].map(testKey) as [
-  TestKey,
-  TestKey,
-  TestKey,
-  TestKey,
-  TestKey,
-  TestKey,
-];
+const [active, paused, app, leaver, servicer, owner] = testKeys(1, 2, 3, 4, 5, 6);
 const amountOf = (list: readonly Account[], address: Uint8Array) =>
   list.find((one) => equalBytes(one.address, address))?.amount;
 
@@ -99,18 +92,7 @@ test('an export leaves only the named validators active', () => {
   const actors = previous.validators.map((one) =>
     equalBytes(one.address, paused.address) ? { ...one, pausedHeight: 7n } : one,
   );
-  const { accounts, pools, params } = previous;
-  const state = {
-    timestamp_ms: 5_000n,
-    accounts,
-    pools,
-    params,
-    actors,
-    claims: [],
-    services: [],
-    groups: [],
-    reportCards: [],
-  };
+  const state = { ...previous, timestamp_ms: 5_000n, actors, claims: [] };
   const exportWith = (...keys: TestKey[]) =>
     exportGenesis(previous, state, { networkId: 'again', validators: keys.map(({ hex }) => hex) });
   const { list } = genesisValidators(exportWith(active, paused));

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hasCode } from '../../../../runtime/errors.ts';
 import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { addressOf } from '../encoding/address.ts';
@@ -81,11 +80,8 @@ test('a record that does not prove the claim is rejected, and the error names th
     ],
   ];
   for (const [problem, one, terms] of cases) {
-    assert.throws(
-      () => verifyRecord(encodeCountedRelay(one), { ...TERMS, ...terms }),
-      (error) => hasCode(error, 'RELAY_RECORD_INVALID') && (error as Error).message.includes(problem),
-      problem,
-    );
+    const refusal = { code: 'RELAY_RECORD_INVALID', message: new RegExp(problem) };
+    assert.throws(() => verifyRecord(encodeCountedRelay(one), { ...TERMS, ...terms }), refusal);
   }
 });
 

@@ -1,6 +1,15 @@
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
 import { BLOCK_VERSION, blockHash, bodyRoot, type Header } from '../blocks/block.ts';
-import { type QuorumCertificate, voteSignBytes } from '../consensus/consensus.ts';
+import {
+  type ConsensusMessage,
+  consensusSignBytes,
+  encodeQc,
+  MESSAGE_VOTE,
+  type QuorumCertificate,
+  STEP_COMMIT,
+  STEP_PREPARE,
+  voteSignBytes,
+} from '../consensus/consensus.ts';
 import { type Validator, validatorSet, validatorSetHash } from '../consensus/validators.ts';
 import { addressOf } from '../encoding/address.ts';
 import { compareBytes, toHex } from '../encoding/hex.ts';
@@ -50,6 +59,22 @@ export function testQc(
 ): QuorumCertificate {
   const signed = voteSignBytes({ networkId: TEST_NETWORK, ...vote });
   return { ...vote, signatures: signers.map(({ address, seed }) => ({ address, signature: sign(seed, signed) })) };
+}
+
+/** The encoded QC of a header in round 0. */
+export function testHeaderQc(header: Header, signers: readonly TestValidator[], step = STEP_COMMIT): Uint8Array {
+  return encodeQc(testQc(signers, { height: header.height, round: 0, step, blockHash: blockHash(header) }));
+}
+
+/** A signed PREPARE vote, unless `change` says otherwise. */
+export function testMessage(
+  { address, seed }: Pick<TestValidator, 'address' | 'seed'>,
+  change: Partial<ConsensusMessage> = {},
+): ConsensusMessage {
+  const view = { type: MESSAGE_VOTE, height: 7n, round: 2, step: STEP_PREPARE, networkId: TEST_NETWORK };
+  const content = { blockHash: new Uint8Array(32).fill(1), block: null, justify: null, proof: null, timeout: null };
+  const message = { ...view, ...content, address, ...change };
+  return { ...message, signature: sign(seed, consensusSignBytes(message)) };
 }
 
 /**

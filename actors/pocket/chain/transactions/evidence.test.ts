@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { sign } from '../../../../wasm/ed25519/ed25519.ts';
 import {
   type ConsensusMessage,
-  consensusSignBytes,
   MESSAGE_PROPOSE,
   MESSAGE_VOTE,
   STEP_COMMIT,
@@ -14,7 +12,7 @@ import {
   STEP_PREPARE,
 } from '../consensus/consensus.ts';
 import { compareBytes, toHex } from '../encoding/hex.ts';
-import { TEST_NETWORK, testValidators } from '../testing/fixtures.ts';
+import { TEST_NETWORK, type TestValidator, testMessage, testValidators } from '../testing/fixtures.ts';
 import { type Evidence, evidenceOf, findEvidenceProblem, verifyEvidence } from './evidence.ts';
 import {
   decodeTransaction,
@@ -25,28 +23,10 @@ import {
   transactionHash,
 } from './transaction.ts';
 
-const [alice, bob] = testValidators(2) as [ReturnType<typeof testValidators>[0], ReturnType<typeof testValidators>[0]];
+const [alice, bob] = testValidators(2) as [TestValidator, TestValidator];
 const hash = (byte: number) => new Uint8Array(32).fill(byte);
 
-/** A message as a validator sends it, signed. */
-function signedMessage(change: Partial<ConsensusMessage> = {}, by = alice): ConsensusMessage {
-  const message: ConsensusMessage = {
-    type: MESSAGE_VOTE,
-    height: 7n,
-    round: 2,
-    step: STEP_PREPARE,
-    blockHash: hash(1),
-    block: null,
-    justify: null,
-    proof: null,
-    timeout: null,
-    address: by.address,
-    signature: new Uint8Array(64),
-    networkId: TEST_NETWORK,
-    ...change,
-  };
-  return { ...message, signature: sign(by.seed, consensusSignBytes(message)) };
-}
+const signedMessage = (change: Partial<ConsensusMessage> = {}, by = alice) => testMessage(by, change);
 
 /** Builds evidence that is expected to exist. */
 function proof(a: ConsensusMessage, b: ConsensusMessage): Evidence {
@@ -87,7 +67,7 @@ test('messages that an honest validator may send are not evidence', () => {
   for (const [name, other] of others) assert.equal(evidenceOf(vote, other), null, name);
   const decide = (block: number) =>
     signedMessage({ type: MESSAGE_PROPOSE, step: STEP_DECIDE, blockHash: hash(block), justify: Uint8Array.of(block) });
-  assert.equal(evidenceOf(decide(1), decide(2)), null, 'certificates speak there, not the leader');
+  assert.equal(evidenceOf(decide(1), decide(2)), null, 'a DECIDE only repeats a certificate');
   assert.equal(evidenceOf(proposal(1), proposal(1, Uint8Array.of(5))), null, 'one block with two certificates');
 });
 

@@ -65,37 +65,17 @@ const chains = fc.uniqueArray(fc.stringMatching(/^[0-9A-Za-z]{4}$/), { maxLength
 const amount = fc.bigInt(1n, MAX_AMOUNT);
 const serviceUrl = fc.constantFrom('a:1', 'localhost:65535', 'http://a.b:80', 'https://[::1]:443', '10.0.0.1:42069');
 const actorType = fc.integer({ min: 1, max: 4 });
-const whole = { noNullPrototype: true } as const;
-const anyMessage: fc.Arbitrary<Message> = fc.oneof(
-  fc.record(
-    {
-      type: fc.constant('utility.MessageStake' as const),
-      publicKey: fc.uint8Array({ minLength: 32, maxLength: 32 }),
-      output: address,
-      actorType,
-      chains,
-      amount,
-      serviceUrl,
-      signer: address,
-    },
-    whole,
-  ),
-  fc.record(
-    {
-      type: fc.constant('utility.MessageEditStake' as const),
-      actorType,
-      address,
-      chains,
-      amount,
-      serviceUrl,
-      signer: address,
-    },
-    whole,
-  ),
-  ...(['utility.MessageUnstake', 'utility.MessagePause', 'utility.MessageUnpause'] as const).map((type) =>
-    fc.record({ type: fc.constant(type), actorType, address, signer: address }, whole),
-  ),
-);
+const terms = { chains, amount, serviceUrl };
+const publicKey = fc.uint8Array({ minLength: 32, maxLength: 32 });
+const messageOf = (type: Message['type'], fields: object) =>
+  fc.record({ type: fc.constant(type), actorType, signer: address, ...fields }, { noNullPrototype: true });
+const anyMessage = fc.oneof(
+  messageOf('utility.MessageStake', { ...terms, publicKey, output: address }),
+  messageOf('utility.MessageEditStake', { ...terms, address }),
+  messageOf('utility.MessageUnstake', { address }),
+  messageOf('utility.MessagePause', { address }),
+  messageOf('utility.MessageUnpause', { address }),
+) as fc.Arbitrary<Message>;
 
 test('any message round-trips through its transaction', () => {
   fc.assert(

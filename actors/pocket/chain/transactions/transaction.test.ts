@@ -60,6 +60,7 @@ const unsigned: fc.Arbitrary<UnsignedTransaction> = fc.record({
 /** Encodes a transaction with any field changed, bypassing the encoder's checks. */
 function wire(change: {
   typeUrl?: string;
+  value?: Uint8Array;
   send?: { fromAddress?: Uint8Array; toAddress?: Uint8Array; amount?: string };
   nonce?: string;
   signature?: { publicKey?: Uint8Array; signature?: Uint8Array };
@@ -74,7 +75,7 @@ function wire(change: {
     validUntilHeight: change.validUntilHeight ?? SAMPLE.validUntilHeight,
     msg: {
       typeUrl: change.typeUrl ?? 'type.googleapis.com/utility.MessageSend',
-      value: toBinary(MessageSendSchema, send),
+      value: change.value ?? toBinary(MessageSendSchema, send),
     },
     signature: { publicKey: SAMPLE.publicKey, signature: SAMPLE.signature, ...change.signature },
   };
@@ -171,14 +172,5 @@ test('the error for an invalid transfer amount gives the reason', () => {
 test('the embedded message must also be canonical', () => {
   const { from, to } = SEND;
   const value = Buffer.concat([Buffer.from([0x12, 20]), to, Buffer.from([0x0a, 20]), from, fromHex('1a0431303030')]);
-  const signature = { publicKey: SAMPLE.publicKey, signature: SAMPLE.signature };
-  const msg = { typeUrl: 'type.googleapis.com/utility.MessageSend', value: new Uint8Array(value) };
-  const transaction = create(TransactionSchema, {
-    msg,
-    nonce: 'n',
-    signature,
-    networkId: 'testnet',
-    validUntilHeight: 1n,
-  });
-  assert.throws(() => decodeTransaction(toBinary(TransactionSchema, transaction)), { code: 'TX_NOT_CANONICAL' });
+  assert.throws(() => decodeTransaction(wire({ value })), { code: 'TX_NOT_CANONICAL' });
 });

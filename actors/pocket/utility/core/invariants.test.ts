@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { max } from '../../chain/encoding/bigint.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import type { Message } from '../../chain/transactions/messages.ts';
 import { actorMessageOf, doubleSign, editOf, stakeOf, TestChain } from '../testing/chain.ts';
-import { genesisText, type TestKey, testKey } from '../testing/fixtures.ts';
+import { genesisText, sendOf, type TestKey, testKey } from '../testing/fixtures.ts';
 import { type PreparedTransaction, prepareTransaction } from './prepared-transaction.ts';
 
 const MINIMUM = 1_000_000n;
@@ -48,29 +48,20 @@ const anyBlock = fc.record({
 });
 type Action = typeof anyAction extends fc.Arbitrary<infer T> ? T : never;
 
-function messageOf(action: Exclude<Action, { do: 'evidence' }>): [Message, TestKey] {
+function transactionOf(chain: TestChain, action: Action): PreparedTransaction {
   const key = keys[action.who]!;
   switch (action.do) {
     case 'stake':
-      return [stakeOf(key, action.amount, { output: keys[action.output]! }), key];
+      return chain.signed(stakeOf(key, action.amount, { output: keys[action.output]! }));
     case 'edit':
-      return [editOf(key, action.amount), key];
+      return chain.signed(editOf(key, action.amount));
     case 'send':
-      return [
-        { type: 'utility.MessageSend', from: key.address, to: keys[action.to]!.address, amount: action.amount },
-        key,
-      ];
-    default: {
-      const signer = keys[action.signer ?? action.who]!;
-      return [actorMessageOf(action.do, key, signer), signer];
-    }
+      return chain.signed(sendOf(key, keys[action.to]!.address, action.amount));
+    case 'evidence':
+      return prepareTransaction(doubleSign(key, max(chain.height + 1n - action.age, 1n), MAX_AGE, action.variant));
+    default:
+      return chain.signed(actorMessageOf(action.do, key, keys[action.signer ?? action.who]!));
   }
-}
-
-function transactionOf(chain: TestChain, action: Action): PreparedTransaction {
-  if (action.do !== 'evidence') return chain.sign(...messageOf(action));
-  const height = chain.height + 1n > action.age ? chain.height + 1n - action.age : 1n;
-  return prepareTransaction(doubleSign(keys[action.who]!, height, MAX_AGE, action.variant));
 }
 
 /** Selects, in order, the transactions that a block may contain. */

@@ -4,15 +4,16 @@ import fc from 'fast-check';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
-import { genesisText, NETWORK, send, testKey } from '../testing/fixtures.ts';
+import { genesisText, NETWORK, send, testKeys } from '../testing/fixtures.ts';
 import { applyBlock, type LedgerBlock, type MapState, selectTransactions, touchedAccounts } from '../testing/ledger.ts';
+import { blockLimits } from '../testing/mempool.ts';
 import { type PreparedTransaction, prepareTransaction } from './prepared-transaction.ts';
 import { ledgerRules } from './rules.ts';
 import { validatorsByAddress } from './state-view.ts';
 
 const FEE = 10_000n;
-const keys = [1, 2, 3, 4].map(testKey);
-const [alice, bob, carol, leader] = keys as [(typeof keys)[0], (typeof keys)[0], (typeof keys)[0], (typeof keys)[0]];
+const keys = testKeys(1, 2, 3, 4);
+const [alice, bob, carol, leader] = keys;
 const genesis = parseGenesis(genesisText([leader], []));
 const rules = ledgerRules(genesis);
 const fees = toHex(POOL_FEE_COLLECTOR);
@@ -99,11 +100,8 @@ test('a transaction that violates its validity conditions makes the block invali
     assert.throws(() => applyBlock(view(rich), block([prepareTransaction(bytes)]), rules), { code }, code);
   }
   for (const last of [5n, 25n]) {
-    applyBlock(
-      view(rich),
-      block([prepareTransaction(send(alice, bob.address, 1n, 'a', { validUntilHeight: last }))]),
-      rules,
-    );
+    const bytes = send(alice, bob.address, 1n, 'a', { validUntilHeight: last });
+    applyBlock(view(rich), block([prepareTransaction(bytes)]), rules);
   }
   const unbound = prepareTransaction(send(alice, bob.address, 1n, 'a', { networkId: '', validUntilHeight: 0n }));
   applyBlock(view(rich), block([unbound]), { ...rules, allowV1Transactions: true });
@@ -208,16 +206,7 @@ test('the ledger matches a naive model, and neither creates nor loses funds', ()
 test("a proposer's selection always forms a valid block in which every sender pays in full", () => {
   fc.assert(
     fc.property(anyState, (plan) => {
-      const limits = {
-        bytes: 1_000_000,
-        overheadBytes: 0,
-        transactions: 1_000,
-        claims: 0,
-        proofs: 0,
-        reports: 0,
-        ibcBytes: 0,
-      };
-      const chosen = selectTransactions(planned(plan), plan.sends.map(prepared), rules, block([]), limits);
+      const chosen = selectTransactions(planned(plan), plan.sends.map(prepared), rules, block([]), blockLimits());
       const { receipts } = applyBlock(planned(plan), block(chosen), rules);
       assert.ok(receipts.every(({ code }) => code === 0));
     }),

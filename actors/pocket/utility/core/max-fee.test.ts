@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CodedError } from '../../../../runtime/errors.ts';
 import { seededRandom } from '../../../../runtime/random.ts';
 import { estimateGrowth } from '../../../../sdk/client/transactions/growth-estimate.ts';
 import { compareBytes } from '../../chain/encoding/hex.ts';
@@ -9,8 +8,8 @@ import { groupAddress } from '../../chain/state/groups/group.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import { decodeTransaction, encodeTransaction } from '../../chain/transactions/transaction.ts';
 import { doubleSign, type OptionalFields, stakeOf } from '../testing/chain.ts';
-import { testKey } from '../testing/fixtures.ts';
-import { applyBlock, applyGenerally, batchOf } from '../testing/ledger.ts';
+import { sendOf, testKey } from '../testing/fixtures.ts';
+import { applyBlock, applyGenerally, attempt, batchOf } from '../testing/ledger.ts';
 import { claimOf } from '../testing/relays.ts';
 import { ServiceChain } from '../testing/service-chain.ts';
 import { APP, SERVICERS, STAKE, serviceOf } from '../testing/service-network.ts';
@@ -26,7 +25,7 @@ const addressOf = (n: number): Uint8Array =>
     .fill(7)
     .with(18, n >> 8)
     .with(19, n);
-const sendTo = (to: Uint8Array) => ({ type: 'utility.MessageSend', from: APP.address, to, amount: 1n }) as const;
+const sendTo = (to: Uint8Array) => sendOf(APP, to);
 
 /** A chain whose state has this many bytes of room. Growth has a price once the room is less than the state. */
 function chainWithRoom(bytes: number): ServiceChain {
@@ -34,7 +33,7 @@ function chainWithRoom(bytes: number): ServiceChain {
 }
 
 function blockOf(chain: ServiceChain, message: Message, fields: OptionalFields) {
-  return { transactions: [chain.sign(message, APP, chain.height + 1n, fields)] };
+  return { transactions: [chain.signed(message, fields)] };
 }
 
 test('before protocol version 4, either field makes a block invalid on both paths', () => {
@@ -89,14 +88,7 @@ test('transfers with either field stay on the fast path, which equals the genera
   const chain = chainWithRoom(50_000);
   const random = seededRandom(3n);
   const pick = <T>(items: readonly T[]): T => items[Math.floor(random.fraction() * items.length)]!;
-  const attempt = (apply: () => { receipts: { code: number }[] }) => {
-    try {
-      return apply();
-    } catch (error) {
-      if (error instanceof CodedError) return error.code;
-      throw error;
-    }
-  };
+
   const seen = new Set<string>();
   for (let blocks = 0; blocks < 120; blocks++) {
     const cost = FEE + accountPrice(chain.rules);
@@ -105,7 +97,7 @@ test('transfers with either field stay on the fast path, which equals the genera
       const isLow = random.fraction() < 0.05;
       const maxFee = pick(isLow ? [FEE - 1n, cost - 1n] : [undefined, cost, 2n ** 53n + 1n, 2n ** 64n - 1n]);
       const to = addressOf(Math.floor(random.fraction() * 2_000));
-      return chain.sign(sendTo(pick([to, to, SERVICER.address])), APP, chain.height + 1n, {
+      return chain.signed(sendTo(pick([to, to, SERVICER.address])), {
         ...(memo && { memo }),
         ...(maxFee && { maxFee }),
       });
@@ -117,7 +109,7 @@ test('transfers with either field stay on the fast path, which equals the genera
       fast,
       attempt(() => applyGenerally(view, { ...block, transactions }, chain.rules)),
     );
-    const outcomes = typeof fast === 'string' ? [fast] : fast.receipts.map(({ code }) => code);
+    const outcomes = typeof fast === 'string' ? [fast.split(':')[0]] : fast.receipts.map(({ code }) => code);
     for (const outcome of outcomes) seen.add(`${cost === FEE ? 'free' : 'priced'} ${outcome}`);
     if (typeof fast !== 'string') chain.next({ transactions });
   }

@@ -4,9 +4,11 @@ import { toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { NO_HEIGHT } from '../../chain/state/actor.ts';
 import { POOL_VALIDATOR_STAKE } from '../../chain/state/pools.ts';
-import { actorMessageOf, doubleSign, editOf, stakeOf, TestChain } from '../testing/chain.ts';
-import { genesisText, type TestKey, testKeys } from '../testing/fixtures.ts';
+import type { Message } from '../../chain/transactions/messages.ts';
+import { actorMessageOf, doubleSign, editOf, stakeOf } from '../testing/chain.ts';
+import { genesisText, sendOf, type TestKey, testKeys } from '../testing/fixtures.ts';
 import { touchedAccounts } from '../testing/ledger.ts';
+import { MessageChain } from '../testing/service-chain.ts';
 import { prepareTransaction } from './prepared-transaction.ts';
 import { ledgerRules } from './rules.ts';
 
@@ -24,17 +26,18 @@ const PARAMS = {
 };
 
 /** Three validators with the minimum stake, and funds for two more. */
-function chain(validators: readonly TestKey[] = [alice, bob, carol], params: Record<string, string> = {}): TestChain {
+function chain(validators: readonly TestKey[] = [alice, bob, carol], params: Record<string, string> = {}) {
   const rich: [TestKey, bigint][] = [alice, bob, carol, dave, owner].map((key) => [key, 3n * STAKE]);
-  return new TestChain(genesisText(validators, rich, { params: { ...PARAMS, ...params } }));
+  return new MessageChain(genesisText(validators, rich, { params: { ...PARAMS, ...params } }));
 }
-const codes = (rows: readonly { code: number }[]) => rows.map(({ code }) => code);
+const evidence = (key: TestKey, height: bigint, variant = 0) =>
+  prepareTransaction(doubleSign(key, height, MAX_AGE, variant));
 const params = (values: Record<string, string>) => () =>
   ledgerRules(parseGenesis(genesisText([alice], [], { params: { ...PARAMS, ...values } })));
 
 test('a stake moves from the payer to the pool, and creates a validator for the next height', () => {
   const c = chain();
-  assert.deepEqual(codes(c.next({ transactions: [c.sign(stakeOf(dave, STAKE + 1n, { output: owner }), dave)] })), [0]);
+  assert.deepEqual(c.do(stakeOf(dave, STAKE + 1n, { output: owner })), [0]);
   assert.equal(c.balance(dave), 2n * STAKE - 1n - FEE);
   assert.equal(c.view.pools.get(POOL), 4n * STAKE + 1n);
   assert.deepEqual(c.validator(dave), {
@@ -58,34 +61,33 @@ test('a stake moves from the payer to the pool, and creates a validator for the 
 
 test('the owner of the funds may stake for an operator; a third party may not', () => {
   const c = chain();
-  c.next({ transactions: [c.sign(stakeOf(dave, STAKE, { output: owner, signer: owner }), owner)] });
+  c.do(stakeOf(dave, STAKE, { output: owner, signer: owner }));
   assert.equal(c.balance(owner), 2n * STAKE - FEE);
   assert.equal(c.validator(dave).stakedAmount, STAKE);
-  const outsider = c.sign(stakeOf(owner, STAKE, { output: owner, signer: alice }), alice);
-  assert.throws(() => c.execute({ transactions: [outsider] }), { code: 'TX_SIGNER_INVALID' });
+  assert.throws(() => c.check(stakeOf(owner, STAKE, { signer: alice })), { code: 'TX_SIGNER_INVALID' });
   const forged = c.sign(stakeOf(owner, STAKE), alice);
   assert.throws(() => c.execute({ transactions: [forged] }), { code: 'TX_SIGNER_INVALID' });
 });
 
 test('a failed transaction pays its fee, reports the reason and changes nothing else', () => {
-  const cases: [number, (c: TestChain) => ReturnType<TestChain['sign']>][] = [
-    [41, (c) => c.sign(stakeOf(dave, 3n * STAKE), dave)],
-    [45, (c) => c.sign(stakeOf(dave, STAKE - 1n), dave)],
-    [60, (c) => c.sign(stakeOf(alice, STAKE), alice)],
-    [71, (c) => c.sign(editOf(dave, STAKE), dave)],
-    [71, (c) => c.sign(actorMessageOf('Unstake', dave), dave)],
-    [71, (c) => c.sign(actorMessageOf('Pause', dave), dave)],
-    [71, (c) => c.sign(actorMessageOf('Unpause', dave), dave)],
-    [3, (c) => c.sign(actorMessageOf('Unstake', alice, bob), bob)],
-    [3, (c) => c.sign(editOf(alice, STAKE, bob), bob)],
-    [128, (c) => c.sign(editOf(alice, STAKE - 1n), alice)],
-    [41, (c) => c.sign(editOf(alice, 4n * STAKE), alice)],
-    [67, (c) => c.sign(actorMessageOf('Unpause', alice), alice)],
+  const cases: [number, Message][] = [
+    [41, stakeOf(dave, 3n * STAKE)],
+    [45, stakeOf(dave, STAKE - 1n)],
+    [60, stakeOf(alice, STAKE)],
+    [71, editOf(dave, STAKE)],
+    [71, actorMessageOf('Unstake', dave)],
+    [71, actorMessageOf('Pause', dave)],
+    [71, actorMessageOf('Unpause', dave)],
+    [3, actorMessageOf('Unstake', alice, bob)],
+    [3, editOf(alice, STAKE, bob)],
+    [128, editOf(alice, STAKE - 1n)],
+    [41, editOf(alice, 4n * STAKE)],
+    [67, actorMessageOf('Unpause', alice)],
   ];
-  for (const [code, make] of cases) {
+  for (const [code, message] of cases) {
     const c = chain();
     const before = c.view;
-    const tx = make(c);
+    const tx = c.signed(message);
     const reward = toHex(c.execute({}).block.proposer) === tx.sender ? FEE / 10n : 0n;
     const [receipt] = c.next({ transactions: [tx] });
     assert.equal(receipt?.code, code);
@@ -99,42 +101,37 @@ test('a failed transaction pays its fee, reports the reason and changes nothing 
 test('an actor type or chains that cannot be staked make the transaction invalid', () => {
   const c = chain();
   const message = stakeOf(dave, STAKE);
-  for (const actorType of [1, 2, 3]) {
-    const tx = c.sign({ ...message, actorType } as typeof message, dave);
-    assert.throws(() => c.execute({ transactions: [tx] }), { code: 'TX_ACTOR_TYPE' });
-  }
-  const withChain = c.sign({ ...message, chains: ['0001'] } as typeof message, dave);
-  assert.throws(() => c.execute({ transactions: [withChain] }), { code: 'TX_CHAINS_TOO_MANY' });
-  const toPool = c.sign({ ...message, output: POOL_VALIDATOR_STAKE } as typeof message, dave);
-  assert.throws(() => c.execute({ transactions: [toPool] }), { code: 'TX_RECIPIENT_POOL' });
+  for (const actorType of [1, 2, 3]) assert.throws(() => c.check({ ...message, actorType }), { code: 'TX_ACTOR_TYPE' });
+  assert.throws(() => c.check({ ...message, chains: ['0001'] }), { code: 'TX_CHAINS_TOO_MANY' });
+  assert.throws(() => c.check({ ...message, output: POOL_VALIDATOR_STAKE }), { code: 'TX_RECIPIENT_POOL' });
 });
 
 test('an edit pays the difference and replaces the URL', () => {
   const c = chain();
-  c.next({ transactions: [c.sign(editOf(alice, STAKE + 7n), alice)] });
+  c.do(editOf(alice, STAKE + 7n));
   assert.equal(c.validator(alice).stakedAmount, STAKE + 7n);
   assert.equal(c.validator(alice).serviceUrl, 'localhost:3');
   assert.equal(c.view.pools.get(POOL), 3n * STAKE + 7n);
   const before = c.validator(alice);
-  c.next({ transactions: [c.sign(editOf(alice, STAKE + 7n), alice)] });
+  c.do(editOf(alice, STAKE + 7n));
   assert.deepEqual(c.validator(alice), before);
 });
 
 test('an unstaking validator waits for the stated height, accepts no commands, and is paid out at the end of that height', () => {
   const c = chain();
-  c.next({ transactions: [c.sign(stakeOf(dave, STAKE, { output: owner }), dave)] });
-  c.next({ transactions: [c.sign(actorMessageOf('Unstake', dave, owner), owner)] });
+  c.do(stakeOf(dave, STAKE, { output: owner }));
+  c.do(actorMessageOf('Unstake', dave, owner));
   assert.equal(c.validator(dave).unstakingHeight, 6n);
   assert.ok(!c.active.includes(dave.hex));
-  const orders = [
+  const commands = [
     actorMessageOf('Unstake', dave),
     actorMessageOf('Pause', dave),
     actorMessageOf('Unpause', dave),
     editOf(dave, 2n * STAKE),
   ];
-  assert.deepEqual(codes(c.next({ transactions: orders.map((message) => c.sign(message, dave)) })), [54, 54, 54, 54]);
+  assert.deepEqual(c.do(...commands), [54, 54, 54, 54]);
   const before = c.balance(owner);
-  while (c.height < 5n) c.next();
+  c.to(5n);
   assert.equal(c.balance(owner), before, 'not before the height');
   const { result } = c.execute({});
   assert.deepEqual(
@@ -145,49 +142,43 @@ test('an unstaking validator waits for the stated height, accepts no commands, a
   assert.equal(c.balance(owner), before + STAKE);
   assert.equal(c.view.validators.has(dave.hex), false);
   assert.equal(c.view.pools.get(POOL), 3n * STAKE);
-  assert.deepEqual(codes(c.next({ transactions: [c.sign(stakeOf(dave, STAKE), dave)] })), [0], 'it may come back');
+  assert.deepEqual(c.do(stakeOf(dave, STAKE)), [0], 'it may come back');
 });
 
 test('an account that is paid out and spends in the same block has both in its balance', () => {
   const c = chain();
-  c.next({ transactions: [c.sign(actorMessageOf('Unstake', alice), alice)] });
-  while (c.height < 4n) c.next();
+  c.do(actorMessageOf('Unstake', alice));
+  c.to(4n);
   const before = c.balance(bob) + c.balance(alice);
   const { supply } = c;
-  c.next({
-    transactions: [c.sign({ type: 'utility.MessageSend', from: alice.address, to: bob.address, amount: 5n }, alice)],
-  });
+  c.do(sendOf(alice, bob.address, 5n));
   assert.equal(c.balance(alice) + c.balance(bob) + FEE, before + STAKE + 1_000n, 'bob proposed');
   assert.equal(c.supply, supply);
 });
 
 test('a pause cannot end before its minimum duration, and ending it resets the missed blocks', () => {
-  const c = chain();
-  c.next();
+  const c = chain().to(1n);
   c.next({ absent: [alice] });
   assert.equal(c.validator(alice).missedBlocks, 1n);
-  c.next({ transactions: [c.sign(actorMessageOf('Pause', alice), alice)] });
+  c.do(actorMessageOf('Pause', alice));
   assert.deepEqual([c.validator(alice).pausedHeight, c.active.length], [3n, 2]);
-  assert.deepEqual(codes(c.next({ transactions: [c.sign(actorMessageOf('Pause', alice), alice)] })), [65]);
-  assert.deepEqual(
-    codes(c.execute({ transactions: [c.sign(actorMessageOf('Unpause', alice), alice)] }).result.receipts),
-    [0],
-  );
+  assert.deepEqual(c.do(actorMessageOf('Pause', alice)), [65]);
+  assert.deepEqual(c.check(actorMessageOf('Unpause', alice)), [0]);
   const early = chain();
-  early.next({ transactions: [early.sign(actorMessageOf('Pause', alice), alice)] });
-  assert.deepEqual(codes(early.next({ transactions: [early.sign(actorMessageOf('Unpause', alice), alice)] })), [68]);
-  c.next({ transactions: [c.sign(actorMessageOf('Unpause', alice), alice)] });
+  early.do(actorMessageOf('Pause', alice));
+  assert.deepEqual(early.do(actorMessageOf('Unpause', alice)), [68]);
+  c.do(actorMessageOf('Unpause', alice));
   assert.deepEqual([c.validator(alice).pausedHeight, c.validator(alice).missedBlocks], [NO_HEIGHT, 0n]);
 });
 
 test('a validator that stays paused too long begins unstaking, once', () => {
   const c = chain();
-  c.next({ transactions: [c.sign(actorMessageOf('Pause', alice), alice)] });
-  while (c.height < 6n) c.next();
+  c.do(actorMessageOf('Pause', alice));
+  c.to(6n);
   assert.equal(c.validator(alice).unstakingHeight, NO_HEIGHT, 'five blocks are allowed');
   c.next();
   assert.equal(c.validator(alice).unstakingHeight, 11n);
-  while (c.height < 10n) c.next();
+  c.to(10n);
   assert.equal(c.validator(alice).unstakingHeight, 11n, 'not put off again');
   c.next();
   assert.equal(c.view.validators.has(alice.hex), false);
@@ -195,11 +186,11 @@ test('a validator that stays paused too long begins unstaking, once', () => {
 
 test('the last active validator can neither unstake nor pause', () => {
   const c = chain([alice]);
-  const orders = [actorMessageOf('Unstake', alice), actorMessageOf('Pause', alice)];
-  assert.deepEqual(codes(c.next({ transactions: orders.map((message) => c.sign(message, alice)) })), [214, 214]);
+  const commands = [actorMessageOf('Unstake', alice), actorMessageOf('Pause', alice)];
+  assert.deepEqual(c.do(...commands), [214, 214]);
   const two = chain([alice, bob]);
-  const both = [alice, bob].map((key) => two.sign(actorMessageOf('Unstake', key), key));
-  assert.deepEqual(codes(two.next({ transactions: both })), [0, 214], 'one of two in one block');
+  const both = [alice, bob].map((key) => actorMessageOf('Unstake', key));
+  assert.deepEqual(two.do(...both), [0, 214], 'one of two in one block');
 });
 
 test('a validator that misses consecutive blocks is paused and slashed; signing resets the count', () => {
@@ -244,9 +235,8 @@ test('a validator slashed below the minimum stake begins unstaking, unless it is
 });
 
 test('evidence slashes and pauses once per height, regardless of who submits it or how much is submitted', () => {
-  const c = chain();
-  c.next();
-  const tx = prepareTransaction(doubleSign(alice, 1n, MAX_AGE));
+  const c = chain().to(1n);
+  const tx = evidence(alice, 1n);
   const { supply } = c;
   const [receipt] = c.next({ transactions: [tx] });
   assert.deepEqual([receipt?.code, receipt?.signer.length, toHex(receipt!.recipient)], [0, 0, alice.hex]);
@@ -255,9 +245,9 @@ test('evidence slashes and pauses once per height, regardless of who submits it 
   const { stakedAmount, pausedHeight, punishedHeight, unstakingHeight } = c.validator(alice);
   assert.deepEqual([stakedAmount, pausedHeight, punishedHeight, unstakingHeight], [STAKE - burned, 2n, 1n, 6n]);
   assert.throws(() => c.execute({ transactions: [tx] }), { code: 'TX_COMMITTED' });
-  const other = prepareTransaction(doubleSign(alice, 1n, MAX_AGE, 1));
+  const other = evidence(alice, 1n, 1);
   assert.throws(() => c.execute({ transactions: [other] }), { code: 'EVIDENCE_PUNISHED' });
-  const later = prepareTransaction(doubleSign(alice, 2n, MAX_AGE));
+  const later = evidence(alice, 2n);
   c.next({ transactions: [later] });
   assert.equal(
     c.validator(alice).stakedAmount,
@@ -268,9 +258,8 @@ test('evidence slashes and pauses once per height, regardless of who submits it 
 });
 
 test('evidence is valid only within its maximum age, not before its height, and only against validators', () => {
-  const c = chain();
-  c.next();
-  const old = prepareTransaction(doubleSign(alice, 1n, MAX_AGE));
+  const c = chain().to(1n);
+  const old = evidence(alice, 1n);
   const cases: [string, Uint8Array][] = [
     ['EVIDENCE_TERMS', doubleSign(alice, 3n, MAX_AGE)],
     ['EVIDENCE_TERMS', doubleSign(alice, 1n, MAX_AGE + 1n)],
@@ -279,30 +268,28 @@ test('evidence is valid only within its maximum age, not before its height, and 
   for (const [code, bytes] of cases) {
     assert.throws(() => c.execute({ transactions: [prepareTransaction(bytes)] }), { code }, code);
   }
-  c.execute({ transactions: [prepareTransaction(doubleSign(alice, 2n, MAX_AGE))] });
-  while (c.height < 4n) c.next();
+  c.execute({ transactions: [evidence(alice, 2n)] });
+  c.to(4n);
   c.execute({ transactions: [old] });
   c.next();
   assert.throws(() => c.execute({ transactions: [old] }), { code: 'TX_EXPIRED' });
 });
 
 test('evidence cannot accuse a validator staked in the same block, because it was not verified against that key', () => {
-  const c = chain();
-  c.next();
-  const transactions = [c.sign(stakeOf(dave, STAKE), dave), prepareTransaction(doubleSign(dave, 1n, MAX_AGE))];
+  const c = chain().to(1n);
+  const transactions = [c.sign(stakeOf(dave, STAKE), dave), evidence(dave, 1n)];
   assert.throws(() => c.execute({ transactions }), { code: 'EVIDENCE_OFFENDER_UNKNOWN' });
   c.next({ transactions: transactions.slice(0, 1) });
-  assert.deepEqual(codes(c.next({ transactions: transactions.slice(1) })), [0]);
+  assert.equal(c.next({ transactions: transactions.slice(1) })[0]!.code, 0);
 });
 
 test('a validator that stakes again has no earlier punishment, and evidence from its previous stake has expired', () => {
-  const c = chain();
-  c.next();
-  c.next({ transactions: [prepareTransaction(doubleSign(alice, 1n, MAX_AGE))] });
+  const c = chain().to(1n);
+  c.next({ transactions: [evidence(alice, 1n)] });
   while (c.view.validators.has(alice.hex)) c.next();
-  c.next({ transactions: [c.sign(stakeOf(alice, STAKE), alice)] });
+  c.do(stakeOf(alice, STAKE));
   assert.equal(c.validator(alice).punishedHeight, 0n);
-  const old = prepareTransaction(doubleSign(alice, 1n, MAX_AGE, 1));
+  const old = evidence(alice, 1n, 1);
   assert.throws(() => c.execute({ transactions: [old] }), { code: 'TX_EXPIRED' });
 });
 
@@ -323,9 +310,6 @@ test('parameters that would let an offender unstake before punishment, or would 
 
 test('a message touches the paying accounts, and evidence touches none', () => {
   const c = chain();
-  const transactions = [
-    c.sign(actorMessageOf('Pause', alice, owner), owner),
-    prepareTransaction(doubleSign(bob, 1n, MAX_AGE)),
-  ];
+  const transactions = [c.sign(actorMessageOf('Pause', alice, owner), owner), evidence(bob, 1n)];
   assert.deepEqual(touchedAccounts(transactions, carol.address), [carol.hex, owner.hex]);
 });

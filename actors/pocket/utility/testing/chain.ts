@@ -1,11 +1,5 @@
-import { sign } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
-import {
-  type ConsensusMessage,
-  consensusSignBytes,
-  MESSAGE_VOTE,
-  STEP_COMMIT,
-} from '../../chain/consensus/consensus.ts';
+import { STEP_COMMIT } from '../../chain/consensus/consensus.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { paramsAfter, type Schedule } from '../../chain/governance/activation.ts';
@@ -14,13 +8,10 @@ import type { IbcEntry } from '../../chain/ibc/entries.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import { ACTOR_VALIDATOR, type Actor, isActive } from '../../chain/state/actor.ts';
 import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
+import { testMessage } from '../../chain/testing/fixtures.ts';
 import { evidenceOf } from '../../chain/transactions/evidence.ts';
-import type { Message } from '../../chain/transactions/messages.ts';
-import {
-  evidenceTransaction,
-  signTransaction,
-  type UnsignedTransaction,
-} from '../../chain/transactions/transaction.ts';
+import { type Message, type MessageEditStake, type MessageStake, signerOf } from '../../chain/transactions/messages.ts';
+import { evidenceTransaction, type UnsignedTransaction } from '../../chain/transactions/transaction.ts';
 import { sizeOfActors } from '../../persistence/core/state-size.ts';
 import type {
   ChangeSet,
@@ -39,8 +30,10 @@ import type { RelayView } from '../core/relays/relay-overlay.ts';
 import { relayRequest, relayView } from '../core/relays/relay-view.ts';
 import { type LedgerRules, ledgerRules, relaysAt, rulesAt } from '../core/rules.ts';
 import { touchedPools, validatorsByAddress } from '../core/state-view.ts';
-import { NETWORK, type TestKey } from './fixtures.ts';
+import { NETWORK, signMessage, type TestKey, testKey } from './fixtures.ts';
 import { applyBlock, type LedgerBlock, type MapState } from './ledger.ts';
+
+const KEYS = new Map(Array.from({ length: 12 }, (_, i) => testKey(i + 1)).map((key) => [key.hex, key]));
 
 export type OptionalFields = Pick<UnsignedTransaction, 'memo' | 'maxFee'>;
 
@@ -117,7 +110,7 @@ export class TestChain {
     return this.view.validators.get(hex)!;
   }
 
-  balance({ hex }: TestKey): bigint {
+  balance({ hex }: Pick<TestKey, 'hex'>): bigint {
     return this.view.accounts.get(hex) ?? 0n;
   }
 
@@ -142,14 +135,19 @@ export class TestChain {
     validUntilHeight = this.height + 5n,
     fields: OptionalFields = {},
   ): PreparedTransaction {
-    const unsigned = {
-      message,
-      nonce: String(++this.#nonce),
-      networkId: this.#genesisRules.networkId,
-      validUntilHeight,
-      ...fields,
-    };
-    return prepareTransaction(signTransaction(unsigned, by.seed).bytes);
+    const binding = { nonce: String(++this.#nonce), networkId: this.#genesisRules.networkId, validUntilHeight };
+    return prepareTransaction(signMessage(message, by, { ...binding, ...fields }));
+  }
+
+  /** Signs a message for the next block, with the key that it names. That must be one of the first twelve test keys. */
+  signed(message: Message, fields: OptionalFields = {}): PreparedTransaction {
+    return this.sign(message, KEYS.get(toHex(signerOf(message)!))!, this.height + 1n, fields);
+  }
+
+  /** The result codes of these messages in the next block, which is not added. Throws if it would be invalid. */
+  check(...messages: Message[]): number[] {
+    const transactions = messages.map((message) => this.signed(message));
+    return this.execute({ transactions }).result.receipts.map(({ code }) => code);
   }
 
   /** Adds a block, proposed by the first active validator. */
@@ -182,13 +180,7 @@ export class TestChain {
     return sha256(new TextEncoder().encode(`block ${height}`));
   }
 
-  #relaysFor({
-    height,
-    transactions,
-  }: {
-    height: bigint;
-    transactions: readonly PreparedTransaction[];
-  }): RelayView | null {
+  #relaysFor({ height, transactions }: LedgerBlock): RelayView | null {
     if (this.#relays === null || relaysAt(this.rules, height) === null) return null;
     const request = relayRequest(transactions, this.rules, height);
     return relayView(request, this.#relays.answer(request, this.hashOf(height - 1n)), this.rules);
@@ -233,7 +225,7 @@ export class TestChain {
   }
 }
 
-export function stakeOf(key: TestKey, amount: bigint, rest: { output?: TestKey; signer?: TestKey } = {}): Message {
+export function stakeOf(key: TestKey, amount: bigint, rest: { output?: TestKey; signer?: TestKey } = {}): MessageStake {
   return {
     type: 'utility.MessageStake',
     actorType: ACTOR_VALIDATOR,
@@ -246,7 +238,12 @@ export function stakeOf(key: TestKey, amount: bigint, rest: { output?: TestKey; 
   };
 }
 
-export function editOf(key: TestKey, amount: bigint, signer: TestKey = key): Message {
+/** The stake of an actor of any other type, for service 0001. */
+export function relayStakeOf(actorType: number, ...args: Parameters<typeof stakeOf>): MessageStake {
+  return { ...stakeOf(...args), actorType, chains: ['0001'] };
+}
+
+export function editOf(key: TestKey, amount: bigint, signer: TestKey = key): MessageEditStake {
   return {
     type: 'utility.MessageEditStake',
     actorType: ACTOR_VALIDATOR,
@@ -264,23 +261,8 @@ export function actorMessageOf(verb: 'Unstake' | 'Pause' | 'Unpause', key: TestK
 
 /** Encoded evidence of two COMMIT votes in one view. `variant` selects other block hashes. */
 export function doubleSign(key: TestKey, height: bigint, maxAge: bigint, variant = 0): Uint8Array {
-  const vote = (block: number): ConsensusMessage => {
-    const message: ConsensusMessage = {
-      type: MESSAGE_VOTE,
-      height,
-      round: 0,
-      step: STEP_COMMIT,
-      blockHash: new Uint8Array(32).fill(block),
-      block: null,
-      justify: null,
-      proof: null,
-      timeout: null,
-      address: key.address,
-      signature: new Uint8Array(64),
-      networkId: NETWORK,
-    };
-    return { ...message, signature: sign(key.seed, consensusSignBytes(message)) };
-  };
+  const view = { height, round: 0, step: STEP_COMMIT, networkId: NETWORK };
+  const vote = (block: number) => testMessage(key, { ...view, blockHash: new Uint8Array(32).fill(block) });
   const evidence = evidenceOf(vote(2 * variant + 1), vote(2 * variant + 2));
   return evidenceTransaction(evidence!, NETWORK, maxAge);
 }

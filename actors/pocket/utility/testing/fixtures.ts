@@ -3,6 +3,7 @@ import { ed25519 } from '@noble/curves/ed25519.js';
 import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import type { Message, MessageSend } from '../../chain/transactions/messages.ts';
 import {
   decodeTransaction,
   encodeTransaction,
@@ -30,6 +31,11 @@ export const NETWORK = 'test-1';
 
 export const testKeys = <N extends number[]>(...numbers: N) => numbers.map(testKey) as { [K in keyof N]: TestKey };
 
+/** The bytes of a transaction that is valid on NETWORK up to height 10, unless `rest` says otherwise. */
+export function signMessage(message: Message, { seed }: TestKey, rest: Partial<UnsignedTransaction> = {}): Uint8Array {
+  return signTransaction({ message, nonce: 'n', networkId: NETWORK, validUntilHeight: 10n, ...rest }, seed).bytes;
+}
+
 /** Signed bytes of a send. */
 export function send(
   from: TestKey,
@@ -38,8 +44,23 @@ export function send(
   nonce: string,
   rest: Partial<UnsignedTransaction> = {},
 ): Uint8Array {
-  const message = { type: 'utility.MessageSend' as const, from: from.address, to, amount };
-  return signTransaction({ message, nonce, networkId: NETWORK, validUntilHeight: 10n, ...rest }, from.seed).bytes;
+  return signMessage(sendOf(from, to, amount), from, { nonce, ...rest });
+}
+
+export function sendOf({ address: from }: Pick<TestKey, 'address'>, to: Uint8Array, amount = 1n): MessageSend {
+  return { type: 'utility.MessageSend', from, to, amount };
+}
+
+export function changeOf(name: string, value: string | number | bigint, by: Pick<TestKey, 'address'>) {
+  return { type: 'utility.MessageChangeParameter', name, value: String(value), signer: by.address } as const;
+}
+
+export function upgradeOf(version: number, height: bigint, by: TestKey) {
+  return { type: 'utility.MessageUpgrade', version, height, signer: by.address } as const;
+}
+
+export function featureOf(name: string, enabled: boolean, height: bigint, by: TestKey) {
+  return { type: 'utility.MessageFeature', name, enabled, height, signer: by.address } as const;
 }
 
 /** The same transaction with another valid signature, made with a different Ed25519 nonce. */

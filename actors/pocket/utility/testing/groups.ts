@@ -3,7 +3,7 @@ import { type GroupPolicy, groupAddress } from '../../chain/state/groups/group.t
 import { policyJson } from '../../chain/state/groups/group-json.ts';
 import type { ProposedMessage } from '../../chain/transactions/group-messages.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
-import type { TestKey } from './fixtures.ts';
+import { changeOf, sendOf, type TestKey } from './fixtures.ts';
 
 export function policyOf(
   members: readonly TestKey[],
@@ -31,11 +31,11 @@ export class TestGroup {
   }
 
   send(to: Uint8Array, amount: bigint): ProposedMessage {
-    return { type: 'utility.MessageSend', from: this.address, to, amount };
+    return sendOf(this, to, amount);
   }
 
   change(name: string, value: string): ProposedMessage {
-    return { type: 'utility.MessageChangeParameter', name, value, signer: this.address };
+    return changeOf(name, value, this);
   }
 
   update(policy: GroupPolicy): ProposedMessage {

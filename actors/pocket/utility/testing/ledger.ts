@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { CodedError } from '../../../../runtime/errors.ts';
 import { compareBytes } from '../../../../wasm/bytes.ts';
 import { hashSlices } from '../../../../wasm/hash/hash-slices.ts';
 import { joinByteList, splitByteList } from '../../chain/encoding/byte-list.ts';
@@ -148,6 +149,16 @@ export function applyGenerally(state: MapState, block: LedgerBlock, rules: Ledge
   });
   const changes = ledger.end(block.proposer);
   return { changes: { accounts: accounts.changes(), ...changes }, receipts };
+}
+
+/** The result, or why the block is invalid. */
+export function attempt(apply: () => BlockRows): BlockRows | string {
+  try {
+    return apply();
+  } catch (error) {
+    if (error instanceof CodedError) return `${error.code}: ${error.message}`;
+    throw error;
+  }
 }
 
 function ledgerOf(state: MapState, batch: TransactionBatch, terms: BlockTerms, rules: LedgerRules): BatchLedger {

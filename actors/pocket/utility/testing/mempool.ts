@@ -9,6 +9,11 @@ import { type PreparedTransaction, prepareTransaction } from '../core/prepared-t
 import { NETWORK } from './fixtures.ts';
 import { batchOf } from './ledger.ts';
 
+/** Room for ordinary transactions only, unless `limits` adds more. */
+export function blockLimits(limits: Partial<BlockLimits> = {}): BlockLimits {
+  return { bytes: 1e6, overheadBytes: 0, transactions: 99, claims: 0, proofs: 0, reports: 0, ibcBytes: 0, ...limits };
+}
+
 /** A mempool whose transactions go in and come out as objects. */
 export class TestMempool {
   readonly real: Mempool;
@@ -24,6 +29,12 @@ export class TestMempool {
   add(one: PreparedTransaction, cost: bigint, balance: bigint, isJournaled: boolean): void {
     const entry = this.real.add(batchOf([one]), 0, cost, balance);
     if (isJournaled) this.real.markJournaled(entry);
+  }
+
+  /** Adds a funded transaction, or throws if there is no room for it. */
+  admit(one: PreparedTransaction): void {
+    this.checkRoom(one);
+    this.add(one, 1n, 1_000n, false);
   }
 
   /** The hex hash of the pending transaction with the same replay key. */

@@ -1,6 +1,6 @@
-import { defineActor, listen, type Peer } from '../../../../runtime/actor/actor.ts';
+import { type Behaviour, defineActor, listen, type Peer } from '../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
-import type { ReplyOf, RequestOf } from '../../../../runtime/messaging/protocol.ts';
+import type { Protocol, ReplyOf, RequestOf } from '../../../../runtime/messaging/protocol.ts';
 import { unasked } from '../../../../runtime/testing/actors/unasked.ts';
 import { type HostedActor, SingleThreadHost } from '../../../../runtime/testing/single-thread.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
@@ -8,7 +8,7 @@ import { blockHash, decodeHeader, encodeHeader } from '../../chain/blocks/block.
 import { encodeQc, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
 import { joinByteList } from '../../chain/encoding/byte-list.ts';
 import { hexHashes } from '../../chain/encoding/hash-list.ts';
-import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
+import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import type { Actor } from '../../chain/state/actor.ts';
@@ -148,6 +148,11 @@ function stateHash({ accounts, pools, replayed }: Omit<State, 'hash'>): Uint8Arr
   return sha256(new TextEncoder().encode(String([rows(accounts), '|', rows(pools), '|', [...replayed].sort()])));
 }
 
+/** Handlers that drop every one-way message. */
+function ignored<P extends Protocol>({ tell }: P): Behaviour<P>['tell'] {
+  return Object.fromEntries(Object.keys(tell).map((type) => [type, () => undefined])) as never;
+}
+
 function persistenceOf(store: Store) {
   return defineActor<typeof persistenceProtocol, object>({
     protocol: persistenceProtocol,
@@ -189,8 +194,7 @@ function persistenceOf(store: Store) {
           });
           return { height, validators: [] };
         },
-        block: () => ({ block: null }),
-        blocks: () => ({ blocks: [] }),
+
         journaled: ({ after, limit }) => store.page(after, limit),
         forget: ({ hashes }) => {
           for (const hash of hashes) store.journal.delete(toHex(hash));
@@ -272,6 +276,15 @@ export class World {
     );
   }
 
+  execute(block: Uint8Array): Promise<{ blockHash: Uint8Array }> {
+    return this.settle(this.utility.ask('execute', { block }));
+  }
+
+  /** Executes and commits a block of another node. */
+  async follow(block: Uint8Array): Promise<void> {
+    await this.commit((await this.execute(block)).blockHash);
+  }
+
   /** A commit QC of all validators, with placeholder signatures. */
   #certificate(blockHash: Uint8Array, height: bigint): Uint8Array {
     const signatures = this.store.validators.map(({ address }) => ({ address, signature: new Uint8Array(64).fill(1) }));
@@ -284,6 +297,13 @@ export class World {
     return this.settle(
       Promise.all(hashes.map((blockHash) => this.#persistence!.ask('commit', { blockHash, commitQc }))),
     );
+  }
+
+  /** Kills utility, and gives its next incarnation a second. */
+  async restart(): Promise<void> {
+    await this.host.kill('utility');
+    await this.host.restart('utility');
+    await this.host.advance(1_000);
   }
 
   /** Kills utility, and returns the hex hashes that its next incarnation restores from the journal. */
@@ -299,13 +319,10 @@ export class World {
 
   async pendingHashes(): Promise<string[]> {
     const { transactions } = await this.settle(this.utility.ask('pending', { page: 1, perPage: 1_000 }));
-    return transactions.map(({ hash }) => toHex(fromHex(hash)));
+    return transactions.map(({ hash }) => hash);
   }
 
   #p2p() {
-    const notModelled = (): never => {
-      throw new CodedError('UNUSED', 'not modelled');
-    };
     return defineActor<typeof p2pProtocol, object>({
       protocol: p2pProtocol,
       uses: [],
@@ -320,34 +337,13 @@ export class World {
         this.emitConnected = (...addresses) => context.emit('connected', { validators: 0, addresses });
         return {
           tell: {
-            broadcast: () => undefined,
-            broadcastByReference: () => undefined,
-            verified: () => undefined,
-            view: () => undefined,
-            send: () => undefined,
-            remind: () => undefined,
-            accuse: () => undefined,
-            followBlocks: () => undefined,
-            seekPeers: () => undefined,
-            followCheckpoints: () => undefined,
-            gossipCheckpointVote: () => undefined,
-            checkpointVerdict: () => undefined,
-            invalidCheckpointVote: () => undefined,
-            relay: () => undefined,
+            ...ignored(p2pProtocol),
             worthless: ({ peerId }) => void this.penalized.push(peerId),
             gossip: (request) => {
               this.gossiped.push(...submitted(request).map((bytes) => toHex(transactionHash(bytes))));
             },
           },
-          ask: {
-            request: () => ({ response: new Uint8Array() }),
-            broadcasts: () => ({ self: '', mode: 'off' as const, broadcasts: [] }),
-            peers: notModelled,
-            checkpointVotes: notModelled,
-            plannedTree: notModelled,
-            peerList: notModelled,
-            changePeers: notModelled,
-          },
+          ask: unasked(p2pProtocol),
           stop: () => undefined,
         };
       },
@@ -355,9 +351,6 @@ export class World {
   }
 
   #consensus() {
-    const unused = () => {
-      throw new CodedError('UNUSED', 'not modelled');
-    };
     return defineActor<typeof consensusProtocol, object>({
       protocol: consensusProtocol,
       uses: [utilityProtocol, persistenceProtocol],
@@ -366,8 +359,8 @@ export class World {
         this.#utility = context.peer(utilityProtocol);
         this.#persistence = context.peer(persistenceProtocol);
         return {
-          tell: { follow: () => undefined },
-          ask: { state: unused, trigger: unused, setManual: unused },
+          tell: ignored(consensusProtocol),
+          ask: unasked(consensusProtocol),
           on: listen(utilityProtocol, { mempool: ({ transactions }) => void this.reportedSizes.push(transactions) }),
           stop: () => undefined,
         };

@@ -1,8 +1,8 @@
 import { sign } from '../../../../../wasm/ed25519/ed25519.ts';
-import { blockHash, encodeHeader, type Header } from '../../blocks/block.ts';
-import { encodeQc, STEP_COMMIT } from '../../consensus/consensus.ts';
+import { encodeHeader, type Header } from '../../blocks/block.ts';
+import { STEP_COMMIT } from '../../consensus/consensus.ts';
 import { validatorSet } from '../../consensus/validators.ts';
-import { TEST_NETWORK, type TestValidator, testQc } from '../../testing/fixtures.ts';
+import { TEST_NETWORK, type TestValidator, testHeaderQc } from '../../testing/fixtures.ts';
 import { type Checkpoint, checkpointOf, checkpointSet } from '../checkpoint.ts';
 import { type CheckpointVote, checkpointSignBytes, type VoteContent } from '../checkpoint-vote.ts';
 
@@ -25,7 +25,6 @@ export function shownHeader(
   next: readonly TestValidator[] = [],
   step = STEP_COMMIT,
 ) {
-  const qc = testQc(signers, { height: header.height, round: 0, step, blockHash: blockHash(header) });
   const validators = next.map(({ address, publicKey, power }) => ({ address, publicKey, power }));
-  return { header: encodeHeader(header), commitQc: encodeQc(qc), validators };
+  return { header: encodeHeader(header), commitQc: testHeaderQc(header, signers, step), validators };
 }

@@ -5,12 +5,12 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import { SparseMerkleTrie } from '../../../../../wasm/trie/trie.ts';
 import { blockHash, encodeHeader, type Header } from '../../blocks/block.ts';
 import { trustHeader } from '../../blocks/light-client.ts';
-import { encodeQc, STEP_COMMIT, STEP_PRECOMMIT } from '../../consensus/consensus.ts';
+import { STEP_PRECOMMIT } from '../../consensus/consensus.ts';
 import { validatorSet, validatorSetHash } from '../../consensus/validators.ts';
 import { compareBytes, toHex } from '../../encoding/hex.ts';
 import { genesisJson } from '../../genesis/genesis.ts';
 import { parseGenesis } from '../../genesis/parse-genesis.ts';
-import { TEST_NETWORK, testGenesis, testHeader, testQc, testValidators } from '../../testing/fixtures.ts';
+import { TEST_NETWORK, testGenesis, testHeader, testHeaderQc, testValidators } from '../../testing/fixtures.ts';
 import { encodeAccount } from '../account.ts';
 import { encodeActor } from '../actor.ts';
 import { claimKey, encodeClaim } from '../claim.ts';
@@ -122,10 +122,6 @@ function headerAt(height: bigint, change: Partial<Header> = {}): Header {
   };
 }
 
-function qcOf(header: Header, signers = validators, step = STEP_COMMIT): Uint8Array {
-  return encodeQc(testQc(signers, { height: header.height, round: 0, step, blockHash: blockHash(header) }));
-}
-
 function proofOf(tree: ProvableTree, key: Uint8Array, header = headerAt(7n)): StateProof {
   const trie = tries.get(tree)!;
   return {
@@ -134,7 +130,7 @@ function proofOf(tree: ProvableTree, key: Uint8Array, header = headerAt(7n)): St
     value: values[tree].find((entry) => toHex(entry[0]) === toHex(key))?.[1] ?? null,
     proof: encodeTrieProof(SparseMerkleTrie.compact(trie.prove(trieKeyOf(tree, key)))),
     header: encodeHeader(header),
-    commitQc: qcOf(header),
+    commitQc: testHeaderQc(header, validators),
     validators,
   };
 }
@@ -228,12 +224,12 @@ describe('a state proof', () => {
   test('is rejected if the header was not committed, or was committed by other validators', () => {
     const header = headerAt(7n);
     const forged: [Partial<StateProof>, string][] = [
-      [{ commitQc: qcOf(header, validators.slice(2)) }, 'QC_TOO_FEW_SIGNERS'],
-      [{ commitQc: qcOf(header, outsiders) }, 'QC_UNKNOWN_SIGNER'],
-      [{ commitQc: qcOf(header, validators, STEP_PRECOMMIT) }, 'LIGHT_QC_FOREIGN'],
-      [{ commitQc: qcOf(headerAt(6n)) }, 'LIGHT_QC_FOREIGN'],
+      [{ commitQc: testHeaderQc(header, validators.slice(2)) }, 'QC_TOO_FEW_SIGNERS'],
+      [{ commitQc: testHeaderQc(header, outsiders) }, 'QC_UNKNOWN_SIGNER'],
+      [{ commitQc: testHeaderQc(header, validators, STEP_PRECOMMIT) }, 'LIGHT_QC_FOREIGN'],
+      [{ commitQc: testHeaderQc(headerAt(6n), validators) }, 'LIGHT_QC_FOREIGN'],
       [{ commitQc: new Uint8Array() }, 'LIGHT_UNDECIDED'],
-      [{ validators: outsiders, commitQc: qcOf(header, outsiders) }, 'LIGHT_VALIDATORS_UNKNOWN'],
+      [{ validators: outsiders, commitQc: testHeaderQc(header, outsiders) }, 'LIGHT_VALIDATORS_UNKNOWN'],
       // Replace each validator's key with a key of the forger.
       [
         { validators: validators.map((one, n) => ({ ...one, publicKey: outsiders[n]!.publicKey })) },
@@ -263,16 +259,10 @@ describe('a state proof', () => {
       { proof: other.proof },
       { proof: absent.proof },
     ]) {
-      assert.throws(
-        () => verifyStateProof({ ...present, ...change }, trust),
-        (error) => error instanceof CodedError,
-      );
+      assert.throws(() => verifyStateProof({ ...present, ...change }, trust), CodedError);
     }
     assert.throws(() => verifyStateProof({ ...absent, value: other.value }, trust), { code: 'PROOF_WRONG' });
-    assert.throws(
-      () => verifyStateProof({ ...absent, key: other.key }, trust),
-      (error) => error instanceof CodedError,
-    );
+    assert.throws(() => verifyStateProof({ ...absent, key: other.key }, trust), CodedError);
   });
 
   test('is canonical: a second form for the same value is rejected', () => {
@@ -285,10 +275,7 @@ describe('a state proof', () => {
       Uint8Array.of(...present.proof, 0x28, 0x01),
     ];
     for (const proof of proofs) {
-      assert.throws(
-        () => check(text({ ...present, proof })),
-        (error) => error instanceof CodedError,
-      );
+      assert.throws(() => check(text({ ...present, proof })), CodedError);
     }
   });
 

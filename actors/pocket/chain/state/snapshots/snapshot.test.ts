@@ -170,11 +170,7 @@ describe('a validator set', () => {
 });
 
 function named(field: string) {
-  return (error: unknown): boolean => {
-    const { code, data } = error as { code?: string; data?: { field?: string } };
-    assert.deepEqual([code, data?.field], ['SNAPSHOT_MALFORMED', field]);
-    return true;
-  };
+  return { code: 'SNAPSHOT_MALFORMED', data: { field } };
 }
 
 function reencode(manifest: ReturnType<typeof decodeSnapshotManifest>): Uint8Array {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { CodedError } from '../../../../../runtime/errors.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
@@ -13,7 +12,14 @@ import type { Message } from '../../../chain/transactions/messages.ts';
 import { decodeTransaction, encodeTransaction, signedPart } from '../../../chain/transactions/transaction.ts';
 import { actorMessageOf, editOf, stakeOf } from '../../testing/chain.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from '../../testing/fixtures.ts';
-import { applyBatch, applyGenerally, type BlockRows, hashedBatch, type MapState } from '../../testing/ledger.ts';
+import {
+  applyBatch,
+  applyGenerally,
+  attempt,
+  type BlockRows,
+  hashedBatch,
+  type MapState,
+} from '../../testing/ledger.ts';
 import { prepareTransaction } from '../prepared-transaction.ts';
 import { ledgerRules } from '../rules.ts';
 import { validatorsByAddress } from '../state-view.ts';
@@ -125,16 +131,6 @@ function stateHash({ state, window }: Branch): string {
     .map(([hex, amount]) => encodeAccount({ address: Buffer.from(hex, 'hex'), amount }));
   const actors = [...state.validators.keys()].sort().map((hex) => encodeActor(state.validators.get(hex)!));
   return toHex(sha256(Buffer.concat([...balances, ...actors, Buffer.from(String([...window].sort()))])));
-}
-
-/** The result, or why the block is invalid. */
-function attempt(apply: () => BlockRows): BlockRows | string {
-  try {
-    return apply();
-  } catch (error) {
-    if (error instanceof CodedError) return `${error.code}: ${error.message}`;
-    throw error;
-  }
 }
 
 test('the fast path and the general ledger agree on every block of a forking chain', () => {

@@ -3,11 +3,10 @@ import { describe, it } from 'node:test';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { checkpointDigest, checkpointSignBytes, type VoteContent } from '../../../chain/ibc/checkpoint-vote.ts';
 import { testVote } from '../../../chain/ibc/testing/checkpoints.ts';
-import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
 import { falseCheckpointTransaction } from '../../../chain/transactions/transaction.ts';
-import { RelaySource } from '../../../persistence/testing/relay-source.ts';
-import { actorMessageOf, doubleSign, TestChain } from '../../testing/chain.ts';
+import { actorMessageOf, doubleSign } from '../../testing/chain.ts';
 import { genesisText, NETWORK, testKeys } from '../../testing/fixtures.ts';
+import { MessageChain } from '../../testing/service-chain.ts';
 import { getFalseVote, type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
 import { checkpointKeys } from './record.ts';
 
@@ -22,14 +21,13 @@ function trueContent(height: bigint): VoteContent {
 
 /** The ledger with the record, which is read as a node reads it. */
 class RecordingChain {
-  readonly chain: TestChain;
+  readonly chain: MessageChain;
   readonly values = new Map<string, Uint8Array>();
 
   constructor(features = ['ibc'], version = 2) {
     const params = { validator_unstaking_blocks: String(UNSTAKING), validator_minimum_stake: '1' };
     const rest = { protocol_version: version, max_block_bytes: 2_000_000, features, params };
-    const genesis = genesisText([alice, bob, carol], [[bob, STAKE]], rest);
-    this.chain = new TestChain(genesis, new RelaySource(genesis));
+    this.chain = new MessageChain(genesisText([alice, bob, carol], [[bob, STAKE]], rest));
   }
 
   /** Evidence against bob, unless another key is given. By default it differs from the truth in the header hash. */
@@ -160,8 +158,8 @@ it('from version 4 on, an abandoned branch costs one slash, even if it is longer
   for (const isUnstaking of [false, true]) {
     const recording = new RecordingChain(['ibc'], 4).advanceTo(5n);
     const { chain } = recording;
-    const own = { actorType: ACTOR_VALIDATOR, address: bob.address, signer: bob.address };
-    if (isUnstaking) recording.next(chain.sign({ type: 'utility.MessageUnstake', ...own }, bob, chain.height + 1n));
+
+    if (isUnstaking) recording.next(chain.signed(actorMessageOf('Unstake', bob)));
     recording.next(recording.evidence(2n));
     for (const height of [3n, chain.height, 1_000n]) {
       recording.next();
@@ -169,7 +167,7 @@ it('from version 4 on, an abandoned branch costs one slash, even if it is longer
     }
     assert.equal(recording.stake, slashed(1));
     if (isUnstaking) continue;
-    recording.advanceTo(12n).next(chain.sign({ type: 'utility.MessageUnpause', ...own }, bob, 13n));
+    recording.advanceTo(12n).next(chain.signed(actorMessageOf('Unpause', bob)));
     recording.refuse('EVIDENCE_PUNISHED', recording.evidence(4n));
     recording.next(recording.evidence(12n));
     assert.equal(recording.stake, slashed(2), 'a new offence is slashed again');

@@ -15,68 +15,46 @@ import { DEFAULT_OWNER, V2_PARAMS } from '../../../chain/state/params.ts';
 import { POOL_DAO } from '../../../chain/state/pools.ts';
 import type { GovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
-import { RelaySource } from '../../../persistence/testing/relay-source.ts';
-import { doubleSign, stakeOf, TestChain } from '../../testing/chain.ts';
-import { genesisText, SHORT_SESSIONS, stakedEntry, type TestKey, testKeys } from '../../testing/fixtures.ts';
+import { doubleSign, stakeOf } from '../../testing/chain.ts';
+import {
+  changeOf,
+  featureOf,
+  genesisText,
+  SHORT_SESSIONS,
+  sendOf,
+  stakedEntry,
+  type TestKey,
+  testKeys,
+  upgradeOf,
+} from '../../testing/fixtures.ts';
 import { TestMempool } from '../../testing/mempool.ts';
-import { claimOf, serve } from '../../testing/relays.ts';
+import { claimOf } from '../../testing/relays.ts';
+import { MessageChain } from '../../testing/service-chain.ts';
 import { dropOutdated } from '../mempool/admission.ts';
 import { prepareTransaction } from '../prepared-transaction.ts';
 import { checkGovernanceMessage } from './messages.ts';
 
 const STAKE = 15_000_000_000n;
 const DAO = toHex(POOL_DAO);
-const [validator, owner, other, app, servicer] = testKeys(1, 2, 3, 4, 5);
+const [validator, app, owner, other, servicer] = testKeys(1, 2, 3, 4, 5);
 
 /** A chain with sessions of ten blocks, one application and one servicer. */
-class GovernedChain extends TestChain {
-  readonly source: RelaySource;
-
-  constructor(params: Record<string, string> = {}, version = 2, skipUpgrades: number[] = []) {
-    const funded = [owner, other, app, servicer].map((key): [TestKey, bigint] => [key, 10n * STAKE]);
-    const genesis = genesisText([validator], funded, {
-      protocol_version: version,
-      relays_from_height: 0,
-      pools: [{ address: DAO, amount: '5000' }],
-      applications: [stakedEntry(app, STAKE)],
-      servicers: [stakedEntry(servicer, STAKE)],
-      params: { ...SHORT_SESSIONS, acl_owner: owner.hex, ...params },
-    });
-    const source = new RelaySource(genesis);
-    super(genesis, source, { relaysFrom: null, skipUpgrades });
-    this.source = source;
-  }
-
-  /** Puts messages into one block, and returns their result codes. */
-  do(...messages: Message[]): number[] {
-    const keyOf = (message: Message): TestKey => {
-      const signer = toHex('from' in message ? message.from : (message as GovernanceMessage).signer);
-      return [owner, other, app, servicer].find(({ hex }) => hex === signer)!;
-    };
-    const transactions = messages.map((message) => this.sign(message, keyOf(message), this.height + 1n));
-    return this.next({ transactions }).map(({ code }) => code);
-  }
+function governed(params: Record<string, string> = {}, version = 2, skipUpgrades: number[] = []): MessageChain {
+  const funded = [owner, other, app, servicer].map((key): [TestKey, bigint] => [key, 10n * STAKE]);
+  const genesis = genesisText([validator], funded, {
+    protocol_version: version,
+    relays_from_height: 0,
+    pools: [{ address: DAO, amount: '5000' }],
+    applications: [stakedEntry(app, STAKE)],
+    servicers: [stakedEntry(servicer, STAKE)],
+    params: { ...SHORT_SESSIONS, acl_owner: owner.hex, ...params },
+  });
+  return new MessageChain(genesis, { relaysFrom: null, skipUpgrades });
 }
 
-const set = (name: string, value: string | bigint, by = owner): GovernanceMessage => ({
-  type: 'utility.MessageChangeParameter',
-  name,
-  value: String(value),
-  signer: by.address,
-});
-const upgrade = (version: number, height: bigint, by = owner): GovernanceMessage => ({
-  type: 'utility.MessageUpgrade',
-  version,
-  height,
-  signer: by.address,
-});
-const feature = (name: string, enabled: boolean, height: bigint, by = owner): GovernanceMessage => ({
-  type: 'utility.MessageFeature',
-  name,
-  enabled,
-  height,
-  signer: by.address,
-});
+const set = (name: string, value: string | bigint, by = owner) => changeOf(name, value, by);
+const upgrade = (version: number, height: bigint, by = owner) => upgradeOf(version, height, by);
+const feature = (name: string, enabled: boolean, height: bigint, by = owner) => featureOf(name, enabled, height, by);
 const spend = (amount: bigint, to: Uint8Array = new Uint8Array(), by = owner): GovernanceMessage => ({
   type: 'utility.MessageDaoTreasury',
   action: to.length > 0 ? 'send' : 'burn',
@@ -84,7 +62,7 @@ const spend = (amount: bigint, to: Uint8Array = new Uint8Array(), by = owner): G
   amount,
   signer: by.address,
 });
-const transfer: Message = { type: 'utility.MessageSend', from: other.address, to: other.address, amount: 1n };
+const transfer = sendOf(other, other.address);
 
 test('every default lies within the range of its parameter', () => {
   for (const { name, defaultValue } of PARAM_SPECS.values())
@@ -92,7 +70,7 @@ test('every default lies within the range of its parameter', () => {
 });
 
 test('a changed fee applies from the next block', () => {
-  const chain = new GovernedChain();
+  const chain = governed();
   const before = chain.balance(other);
   assert.deepEqual(chain.do(set('message_send_fee', 7n), transfer), [0, 0]);
   chain.do(transfer);
@@ -100,7 +78,7 @@ test('a changed fee applies from the next block', () => {
 });
 
 test('only the owner of a parameter changes it, and only acl_owner changes owners', () => {
-  const chain = new GovernedChain();
+  const chain = governed();
   const byOther = [
     set('message_send_fee', 1n, other),
     upgrade(3, 10n, other),
@@ -117,7 +95,7 @@ test('only the owner of a parameter changes it, and only acl_owner changes owner
 });
 
 test('the built-in default owner authorises nothing', () => {
-  const { params } = new GovernedChain({ acl_owner: DEFAULT_OWNER });
+  const { params } = governed({ acl_owner: DEFAULT_OWNER });
   const view = { params, height: 1n, sessions: [], daoBalance: 10n, electorate: () => assert.fail() };
   const by = { ...owner, address: fromHex(DEFAULT_OWNER) };
   const messages = [
@@ -131,42 +109,19 @@ test('the built-in default owner authorises nothing', () => {
 });
 
 test('an invalid message gets its code and changes no parameter', () => {
-  const chain = new GovernedChain().to(1n);
+  const chain = governed().to(1n);
   const { params } = chain;
   const cases: [number, GovernanceMessage[]][] = [
     [85, ['nothing', 'protocol_version', 'upgrade_height', 'constructor'].map((name) => set(name, 3n))],
     [250, ['', '-1', '01', '1.5', '0x10', ' 1', '101'].map((value) => set('proposer_percentage_of_fees', value))],
     [250, [DEFAULT_OWNER, DAO, '0'.repeat(40), other.hex.toUpperCase(), '7'].map((value) => set('acl_owner', value))],
     [250, [`${app.hex},${app.hex}`, `${app.hex},`, 'x'].map((value) => set('fisherman_allow_list', value))],
-    [
-      250,
-      [
-        set('message_change_parameter_fee', 1_000_001n),
-        set('blocks_per_session', 0n),
-        set('validator_minimum_stake', 0n),
-      ],
-    ],
-    [
-      251,
-      [
-        set('blocks_per_session', 5n),
-        set('blocks_per_session', 3_000n),
-        set('session_grace', 2n),
-        set('proofs_per_block', 1n),
-      ],
-    ],
-    [
-      251,
-      [set('proof_missing_penalty', 0n), set('proof_window_close_offset', 500n), set('servicer_unstaking_blocks', 9n)],
-    ],
-    [
-      251,
-      [
-        set('validator_unstaking_blocks', 7n),
-        set('validator_max_evidence_age_in_blocks', 3_000n),
-        set('app_max_pause_blocks', 3n),
-      ],
-    ],
+    [250, [set('message_change_parameter_fee', 1_000_001n)]],
+    [250, [set('blocks_per_session', 0n), set('validator_minimum_stake', 0n)]],
+    [251, [set('blocks_per_session', 5n), set('blocks_per_session', 3_000n), set('session_grace', 2n)]],
+    [251, [set('proofs_per_block', 1n), set('proof_missing_penalty', 0n), set('proof_window_close_offset', 500n)]],
+    [251, [set('servicer_unstaking_blocks', 9n), set('validator_unstaking_blocks', 7n)]],
+    [251, [set('validator_max_evidence_age_in_blocks', 3_000n), set('app_max_pause_blocks', 3n)]],
     [252, [upgrade(2, 100n), upgrade(0, 100n)]],
     [253, [upgrade(3, 101n), upgrade(3, 1n), upgrade(3, 0n), feature('x', true, 0n), feature('x', true, 105n)]],
     [254, [feature('burn_fees', false, 100n)]],
@@ -182,14 +137,11 @@ test('an invalid message gets its code and changes no parameter', () => {
 });
 
 test('two changes in one block cannot together break a condition', () => {
-  assert.deepEqual(
-    new GovernedChain().do(set('app_max_pause_blocks', 10n), set('app_minimum_pause_blocks', 11n)),
-    [0, 251],
-  );
+  assert.deepEqual(governed().do(set('app_max_pause_blocks', 10n), set('app_minimum_pause_blocks', 11n)), [0, 251]);
 });
 
 test('sessions shrink only after the claim window has, and never under a pending upgrade', () => {
-  const chain = new GovernedChain();
+  const chain = governed();
   assert.deepEqual(chain.do(set('claim_window_close_offset', 1n), set('blocks_per_session', 3n)), [0, 251]);
   assert.deepEqual(
     chain.to(10n).do(upgrade(3, 30n), set('blocks_per_session', 3n), set('blocks_per_session', 5n)),
@@ -204,7 +156,7 @@ test('sessions shrink only after the claim window has, and never under a pending
 });
 
 test('a change drops the pending transactions that it makes invalid, and makes room for new evidence', () => {
-  const chain = new GovernedChain().to(1n);
+  const chain = governed().to(1n);
   const mempool = new TestMempool({ max_transactions: 9, max_bytes: 10_000, max_per_sender: 9 });
   const evidence = (maxAge: bigint) => prepareTransaction(doubleSign(validator, 1n, maxAge));
   const payment = chain.sign(transfer, other);
@@ -217,7 +169,7 @@ test('a change drops the pending transactions that it makes invalid, and makes r
 });
 
 test('the DAO pool transfers and burns', () => {
-  const chain = new GovernedChain({ message_dao_treasury_fee: '0' });
+  const chain = governed({ message_dao_treasury_fee: '0' });
   const [supply, before] = [chain.supply, chain.balance(app)];
   assert.deepEqual(chain.do(spend(3_000n, app.address), spend(2_001n), spend(2_000n)), [0, 255, 0]);
   assert.deepEqual([chain.pool(POOL_DAO), chain.balance(app) - before, supply - chain.supply], [0n, 3_000n, 2_000n]);
@@ -225,7 +177,7 @@ test('the DAO pool transfers and burns', () => {
 });
 
 test('a feature switches at its height, and a pending switch can be replaced or cancelled', () => {
-  const chain = new GovernedChain();
+  const chain = governed();
   const burned = (): bigint => {
     const { supply } = chain;
     chain.do(transfer);
@@ -246,7 +198,7 @@ test('a feature switches at its height, and a pending switch can be replaced or 
 });
 
 test('a node halts before the first version or feature that it lacks, unless that is cancelled', () => {
-  const chain = new GovernedChain();
+  const chain = governed();
   const needs = (height: bigint) => findHaltReason(chain.params, height, { relaysFrom: null })?.data.needs;
   chain.do(upgrade(98, 20n), upgrade(99, 30n), feature('constructor', true, 20n), feature('burn_fees', true, 10n));
   assert.deepEqual(pendingUpgrade(chain.params), { version: 99, height: 30n });
@@ -261,7 +213,7 @@ test('a node halts before the first version or feature that it lacks, unless tha
 for (const version of [2, 3, 4]) {
   test(`skip_upgrades cancels all that is scheduled for its heights, and nothing else (version ${version})`, () => {
     const schedule = { relaysFrom: null, skipUpgrades: [40, 10, 30] };
-    const chain = new GovernedChain({}, version, schedule.skipUpgrades);
+    const chain = governed({}, version, schedule.skipUpgrades);
     const needs = (height: bigint) => findHaltReason(chain.params, height, schedule)?.data.needs;
     chain.do(upgrade(99, 30n), feature('burn_fee', true, 30n), feature('burn_fees', true, 20n));
     assert.deepEqual(storedSkips(chain.to(22n).params), [], 'nothing was scheduled for height 10');
@@ -280,9 +232,9 @@ for (const version of [2, 3, 4]) {
 
 test('version 2 adds governance and stricter checks, and accepts evidence that outlives the transaction window', () => {
   const params = { validator_max_evidence_age_in_blocks: '100' };
-  const [older, newer] = [new GovernedChain(params, 1).to(1n), new GovernedChain(params).to(1n)];
+  const [older, newer] = [governed(params, 1).to(1n), governed(params).to(1n)];
   assert.throws(() => older.do(set('message_send_fee', 1n)), { code: 'TX_UNKNOWN_MESSAGE' });
-  const stake = { ...stakeOf(other, STAKE), actorType: ACTOR_APP, serviceUrl: 'a\u001b' } as Message;
+  const stake = { ...stakeOf(other, STAKE), actorType: ACTOR_APP, serviceUrl: 'a\u001b' };
   assert.deepEqual(older.do(stake), [0]);
   assert.throws(() => newer.do(stake), { code: 'TX_SERVICE_URL_INVALID' });
   const transactions = [prepareTransaction(doubleSign(validator, 1n, 100n))];
@@ -307,19 +259,9 @@ const anyChange = fc
 test('whatever governance changes, the chain continues and an open claim is paid on the terms of its session', () => {
   const changes = fc.array(fc.array(anyChange, { maxLength: 3 }), { minLength: 40, maxLength: 40 });
   const property = fc.property(changes, (blocks) => {
-    const chain = new GovernedChain({ proof_request_probability_ppm: '1000000', proposer_percentage_of_fees: '0' }).to(
-      1n,
-    );
+    const chain = governed({ proof_request_probability_ppm: '1000000', proposer_percentage_of_fees: '0' }).to(1n);
     const { supply } = chain;
-    const { id } = chain.source.session(
-      { application: app.address, service: '0001', height: 1n },
-      { height: 1n, hash: chain.hashOf(1n) },
-    );
-    const served = serve(
-      { application: app.address, service: '0001', sessionHeight: 0n, sessionId: id },
-      { servicer, gateway: app },
-      [5n],
-    );
+    const served = chain.served(servicer, [5n]);
     const session = () => chain.source.state.sessions.get(0n)!;
     const rules = sessionRules(session(), chain.rules.relays!);
     const { claimClose, proofClose } = sessionWindows(session(), rules.offsets);
@@ -337,12 +279,9 @@ test('whatever governance changes, the chain continues and an open claim is paid
       );
       assert.equal(chain.supply, supply);
     }
-    const stakes = [`${ACTOR_APP}/${app.hex}`, `${ACTOR_SERVICER}/${servicer.hex}`].map((key) =>
-      chain.source.state.actors.get(key),
-    );
-    assert.equal(stakes[1]!.stakedAmount, STAKE, 'the servicer was not fined');
+    assert.equal(chain.actor(ACTOR_SERVICER, servicer)!.stakedAmount, STAKE, 'the servicer was not fined');
     // A raised minimum stake can unstake the application, which is then paid out.
-    assert.equal(stakes[0]?.stakedAmount ?? STAKE - 210n, STAKE - 210n);
+    assert.equal(chain.actor(ACTOR_APP, app)?.stakedAmount ?? STAKE - 210n, STAKE - 210n);
     assert.deepEqual(chain.do(set('acl_owner', other.hex)), [0]);
   });
   fc.assert(property, { seed: 35, numRuns: 8 });

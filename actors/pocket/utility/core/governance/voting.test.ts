@@ -4,9 +4,9 @@ import { genesisJson } from '../../../chain/genesis/genesis.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { allowListInForce, openNetworkWarning, VOTE_WEIGHT_IN_FORCE } from '../../../chain/governance/voting-rules.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
-import { RelaySource } from '../../../persistence/testing/relay-source.ts';
-import { actorMessageOf, stakeOf, TestChain } from '../../testing/chain.ts';
-import { genesisText, SHORT_SESSIONS, type TestKey, testKeys } from '../../testing/fixtures.ts';
+import { actorMessageOf, stakeOf } from '../../testing/chain.ts';
+import { changeOf, genesisText, SHORT_SESSIONS, type TestKey, testKeys, upgradeOf } from '../../testing/fixtures.ts';
+import { MessageChain } from '../../testing/service-chain.ts';
 
 const STAKE = 15_000_000_000n;
 const [PARAM_VALUE_INVALID, PARAM_CONFLICT, LAST_VALIDATOR, VALIDATOR_NOT_LISTED] = [250, 251, 214, 340];
@@ -19,12 +19,11 @@ function genesisOf(entries: object, params: Record<string, string> = {}): string
 }
 
 /** Two validators of equal stake, and sessions of ten blocks. */
-class VotingChain extends TestChain {
+class VotingChain extends MessageChain {
   absent: TestKey[] = [];
 
   constructor(entries: object, params: Record<string, string> = {}) {
-    const genesis = genesisOf(entries, params);
-    super(genesis, new RelaySource(genesis));
+    super(genesisOf(entries, params));
   }
 
   get weight(): string | undefined {
@@ -37,12 +36,12 @@ class VotingChain extends TestChain {
   }
 
   /** Puts a message into the next block, and returns its result code. */
-  send(message: Message, by: TestKey): number {
-    return this.next({ transactions: [this.sign(message, by)], absent: this.absent })[0]!.code;
+  send(message: Message): number {
+    return this.next({ transactions: [this.signed(message)], absent: this.absent })[0]!.code;
   }
 
   set(name: string, value: string): number {
-    return this.send({ type: 'utility.MessageChangeParameter', name, value, signer: owner.address }, owner);
+    return this.send(changeOf(name, value, owner));
   }
 }
 
@@ -56,7 +55,7 @@ function listOf(...keys: TestKey[]): string {
 test('the switch to version 4 keeps the weight of the genesis file', () => {
   for (const weight of ['stake', 'validator']) {
     const chain = new VotingChain({ protocol_version: 3, vote_weight: weight });
-    chain.send({ type: 'utility.MessageUpgrade', version: 4, height: 10n, signer: owner.address }, owner);
+    chain.send(upgradeOf(4, 10n, owner));
     assert.equal(chain.to(9n).params.get('vote_weight'), undefined);
     assert.deepEqual([chain.to(10n).params.get('vote_weight'), chain.weight], [weight, weight]);
     assert.deepEqual([chain.to(21n).weight, chain.params.get('vote_weight_owner')], [weight, owner.hex]);
@@ -76,18 +75,18 @@ test('an allow list pauses the other validators, and keeps them out until it cha
   assert.equal(chain.set('validator_allow_list', listOf(a)), 0);
   assert.equal(chain.to(8n).active.length, 2);
   assert.deepEqual(chain.to(9n).active, [a.hex]);
-  assert.equal(chain.to(14n).send(actorMessageOf('Unpause', b), b), VALIDATOR_NOT_LISTED);
-  assert.equal(chain.send(actorMessageOf('Pause', a), a), LAST_VALIDATOR);
+  assert.equal(chain.to(14n).send(actorMessageOf('Unpause', b)), VALIDATOR_NOT_LISTED);
+  assert.equal(chain.send(actorMessageOf('Pause', a)), LAST_VALIDATOR);
   assert.equal(chain.set('validator_allow_list', ''), 0);
-  assert.equal(chain.send(stakeOf(newcomer, STAKE), newcomer), VALIDATOR_NOT_LISTED);
-  assert.equal(chain.to(19n).send(stakeOf(newcomer, STAKE), newcomer), 0);
-  assert.equal(chain.send(actorMessageOf('Unpause', b), b), 0);
+  assert.equal(chain.send(stakeOf(newcomer, STAKE)), VALIDATOR_NOT_LISTED);
+  assert.equal(chain.to(19n).send(stakeOf(newcomer, STAKE)), 0);
+  assert.equal(chain.send(actorMessageOf('Unpause', b)), 0);
 });
 
 test('a change is refused if the validators that sign would have no quorum', () => {
   const chain = new VotingChain({ vote_weight: 'stake' });
   chain.absent = [newcomer];
-  chain.send(stakeOf(newcomer, STAKE), newcomer);
+  chain.send(stakeOf(newcomer, STAKE));
   // It has not missed a block yet, but it has not signed one either.
   assert.equal(chain.set('vote_weight', 'validator'), PARAM_CONFLICT);
   for (const keys of [[owner], [newcomer], [a, newcomer]]) {
@@ -102,7 +101,7 @@ test('an accepted change waits while it would halt the chain', () => {
   const chain = new VotingChain({ vote_weight: 'stake' });
   assert.equal(chain.set('vote_weight', 'validator'), 0);
   chain.absent = [newcomer];
-  assert.equal(chain.to(8n).send(stakeOf(newcomer, STAKE), newcomer), 0);
+  assert.equal(chain.to(8n).send(stakeOf(newcomer, STAKE)), 0);
   assert.equal(chain.to(20n).weight, 'stake');
   chain.absent = [];
   assert.equal(chain.to(29n).weight, 'validator');
@@ -111,7 +110,7 @@ test('an accepted change waits while it would halt the chain', () => {
 test('an allow list waits if its validators have left meanwhile', () => {
   const chain = new VotingChain({ vote_weight: 'stake' });
   assert.equal(chain.set('validator_allow_list', listOf(a)), 0);
-  assert.equal(chain.send(actorMessageOf('Unstake', a), a), 0);
+  assert.equal(chain.send(actorMessageOf('Unstake', a)), 0);
   assert.deepEqual([chain.to(20n).active, allowListInForce(chain.params)], [[b.hex], '']);
 });
 

@@ -8,9 +8,9 @@ import { POOL_DAO, POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
 import { checkMessage } from '../../../chain/transactions/message-codecs.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { stakeOf } from '../../testing/chain.ts';
-import { SHORT_SESSIONS, type TestKey, testKey } from '../../testing/fixtures.ts';
+import { changeOf, SHORT_SESSIONS, sendOf, testKey } from '../../testing/fixtures.ts';
 import { approve, execute, policyOf, propose, revoke, TestGroup } from '../../testing/groups.ts';
-import { withChannel, withClients, withConnection } from '../../testing/ibc/endpoint.ts';
+import { linkChains } from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, RELAYER as CAROL, OWNER as DAVE, IbcChain, ibcGenesis } from '../../testing/ibc/ibc-chain.ts';
 import { batchOf } from '../../testing/ledger.ts';
 import { TransferRules } from '../batch/transfer-rules.ts';
@@ -34,26 +34,12 @@ function genesisOf(params: object = {}, rest: object = {}): string {
   });
 }
 
-function transfer(from: TestKey, to: Uint8Array, amount: bigint): Message {
-  return { type: 'utility.MessageSend', from: from.address, to, amount };
-}
-
 /** A chain on which both groups exist and have funds. */
 function funded(chain = new IbcChain(genesisOf())): IbcChain {
-  const results = chain.do(
-    WALLET.creation,
-    transfer(DAVE, WALLET.address, FUNDS),
-    transfer(DAVE, COUNCIL.address, FUNDS),
-  );
+  const results = chain.do(WALLET.creation, sendOf(DAVE, WALLET.address, FUNDS), sendOf(DAVE, COUNCIL.address, FUNDS));
   assert.deepEqual(results, ['ok', 'ok', 'ok']);
   return chain;
 }
-
-function wait(chain: IbcChain, blocks: number): void {
-  for (let block = 0; block < blocks; block++) chain.do();
-}
-
-const balanceOf = (chain: IbcChain, { hex }: { hex: string }): bigint => chain.view.accounts.get(hex) ?? 0n;
 
 test('a proposal runs once the threshold has been held for the delay, and a revocation restarts the delay', () => {
   const chain = funded();
@@ -63,7 +49,7 @@ test('a proposal runs once the threshold has been held for the delay, and a revo
     'APPROVAL_EXISTS',
     'APPROVAL_MISSING',
   ]);
-  wait(chain, 3);
+  chain.to(chain.height + 3n);
   assert.deepEqual(chain.do(execute(ALICE, 1n, change), approve(BOB, 1n, change)), ['PROPOSAL_NOT_EXECUTABLE', 'ok']);
   assert.deepEqual(chain.do(revoke(BOB, 1n, change), approve(BOB, 1n, change)), ['ok', 'ok']);
   // The threshold holds throughout, so these do not restart it.
@@ -77,19 +63,19 @@ test('a proposal runs once the threshold has been held for the delay, and a revo
 
 test('a group can be created, funded and used in one block, and its payee keeps an earlier balance', () => {
   const chain = new IbcChain(genesisOf());
-  chain.do(transfer(DAVE, PAYEE.address, 1n), transfer(DAVE, WALLET.address, 2n));
+  chain.do(sendOf(DAVE, PAYEE.address, 1n), sendOf(DAVE, WALLET.address, 2n));
   const supply = chain.supply;
   const payment = WALLET.send(PAYEE.address, 10n);
   const results = chain.do(
     WALLET.creation,
     WALLET.creation,
     propose(ALICE, payment),
-    transfer(DAVE, WALLET.address, 8n),
+    sendOf(DAVE, WALLET.address, 8n),
     approve(BOB, 1n, payment),
   );
   assert.deepEqual(results, ['ok', 'GROUP_EXISTS', 'ok', 'ok', 'ok']);
   assert.deepEqual(chain.created, ['proposal-1', 'approval-1', 'execution-1', `payee-${PAYEE.hex}`]);
-  assert.deepEqual([balanceOf(chain, WALLET), balanceOf(chain, PAYEE), chain.supply], [0n, 11n, supply]);
+  assert.deepEqual([chain.balance(WALLET), chain.balance(PAYEE), chain.supply], [0n, 11n, supply]);
 });
 
 test('a message that fails changes nothing, so the approval can be repeated', () => {
@@ -98,15 +84,15 @@ test('a message that fails changes nothing, so the approval can be repeated', ()
   assert.deepEqual(chain.do(propose(ALICE, payment)), ['ok']);
   const { changes, receipts } = chain.execute({ transactions: [chain.signed(approve(BOB, 1n, payment))] }).result;
   assert.deepEqual([receipts[0]!.code, changes.values], [41, []]);
-  assert.deepEqual(chain.do(transfer(DAVE, WALLET.address, 1n), approve(BOB, 1n, payment)), ['ok', 'ok']);
-  assert.equal(balanceOf(chain, PAYEE), FUNDS + 1n);
+  assert.deepEqual(chain.do(sendOf(DAVE, WALLET.address, 1n), approve(BOB, 1n, payment)), ['ok', 'ok']);
+  assert.equal(chain.balance(PAYEE), FUNDS + 1n);
 });
 
 test('an approval counts only for the message that it repeats', () => {
   const chain = funded();
   const [shown, stored] = [WALLET.send(PAYEE.address, 1n), WALLET.send(ALICE.address, FUNDS)];
   assert.deepEqual(chain.do(propose(ALICE, stored), approve(BOB, 1n, shown)), ['ok', 'PROPOSAL_MISMATCH']);
-  assert.equal(balanceOf(chain, WALLET), FUNDS);
+  assert.equal(chain.balance(WALLET), FUNDS);
 });
 
 test('a proposer that revokes cancels its proposal and frees its slot, whoever else has approved', () => {
@@ -125,7 +111,7 @@ test('each member has four open proposals, and the next message removes those th
   assert.deepEqual(chain.do(...five, propose(BOB, payment)), ['ok', 'ok', 'ok', 'ok', 'PROPOSALS_TOO_MANY', 'ok']);
   assert.deepEqual(chain.do(revoke(ALICE, 1n, payment), propose(ALICE, payment)), ['ok', 'ok']);
   assert.deepEqual(chain.created, ['revocation-1', 'cancellation-1', 'proposal-6']);
-  wait(chain, 8);
+  chain.to(chain.height + 8n);
   assert.deepEqual(chain.do(approve(CAROL, 2n, payment)), ['ok']);
   assert.deepEqual(chain.do(approve(CAROL, 3n, payment), propose(ALICE, payment)), ['PROPOSAL_UNKNOWN', 'ok']);
   assert.deepEqual(chain.created, ['proposal-7', 'expiry-3', 'expiry-4', 'expiry-5']);
@@ -154,18 +140,18 @@ test('a group stakes, manages and unstakes actors as their output address', () =
   const group = { ...PAYEE, address: WALLET.address };
   const stake = stakeOf(PAYEE, 20_000_000_000n, { output: group, signer: group });
   const on = { address: PAYEE.address, signer: WALLET.address };
-  run(1n, { ...stake, actorType: ACTOR_SERVICER, chains: ['0001'] } as Message);
+  run(1n, { ...stake, actorType: ACTOR_SERVICER, chains: ['0001'] });
   run(2n, { type: 'utility.MessagePause', actorType: ACTOR_SERVICER, ...on });
   run(3n, stake);
   run(4n, { type: 'utility.MessageUnstake', actorType: ACTOR_VALIDATOR, ...on });
-  assert.equal(balanceOf(chain, WALLET), FUNDS - 40_000_000_000n);
-  wait(chain, 8);
-  assert.equal(balanceOf(chain, WALLET), FUNDS - 20_000_000_000n);
+  assert.equal(chain.balance(WALLET), FUNDS - 40_000_000_000n);
+  chain.to(chain.height + 8n);
+  assert.equal(chain.balance(WALLET), FUNDS - 20_000_000_000n);
 });
 
 test("an IBC transfer of a group pays the transfer's fee, counts against the block's IBC bytes, and is refunded to the group", () => {
   const first = new IbcChain(genesisOf());
-  const [a, b] = withChannel(withConnection(withClients(first, new IbcChain(ibcGenesis('other-1'), first.clock))));
+  const [a, b] = linkChains(first, new IbcChain(ibcGenesis('other-1'), first.clock));
   const chain = funded(first);
   const message = a.transferOf({ from: WALLET.address, memo: 'x'.repeat(600), receiver: 'nobody' });
   const [proposal, approval] = [chain.signed(propose(ALICE, message)), chain.signed(approve(BOB, 1n, message))];
@@ -176,12 +162,12 @@ test("an IBC transfer of a group pays the transfer's fee, counts against the blo
     [approval.bytes.length, 0],
   );
   assert.deepEqual(chain.do(propose(ALICE, message), approve(BOB, 1n, message)), ['ok', 'ok']);
-  assert.equal(balanceOf(chain, WALLET), FUNDS - 100n);
+  assert.equal(chain.balance(WALLET), FUNDS - 100n);
   const packet = a.packet(1n);
   chain.clock.nowMs += 1_000_000n;
   b.chain.do();
   a.must(a.update(), a.timeOut(packet));
-  assert.equal(balanceOf(chain, WALLET), FUNDS);
+  assert.equal(chain.balance(WALLET), FUNDS);
 });
 
 test('a proposed message obeys the rules of the block, but an approval of one that no longer does can be revoked', () => {
@@ -211,30 +197,21 @@ test('a proposed message obeys the rules of the block, but an approval of one th
 
 test('malformed groups and proposals have no encoding', () => {
   const creating = (policy: ReturnType<typeof policyOf>): Message => new TestGroup(ALICE, policy).creation;
-  const stake = { ...stakeOf(PAYEE, 1n), signer: WALLET.address } as Message;
+  const stake = { ...stakeOf(PAYEE, 1n), signer: WALLET.address };
+  const tooMany = Array.from({ length: 21 }, (_, n) => testKey(n));
+  const chains = Array.from({ length: 2_100 }, (_, n) => String(1_000 + n));
   for (const [message, code] of [
     [creating(policyOf([], 0)), 'TX_GROUP_INVALID'],
     [creating(policyOf(MEMBERS, 4)), 'TX_GROUP_INVALID'],
     [creating(policyOf([ALICE, ALICE], 2)), 'TX_GROUP_INVALID'],
     [creating(policyOf([ALICE, { ...BOB, address: WALLET.address }], 1)), 'TX_GROUP_INVALID'],
-    [
-      creating(
-        policyOf(
-          Array.from({ length: 21 }, (_, n) => testKey(n)),
-          1,
-        ),
-      ),
-      'TX_GROUP_INVALID',
-    ],
+    [creating(policyOf(tooMany, 1)), 'TX_GROUP_INVALID'],
     [creating(policyOf(MEMBERS, 2, 0n, 9n)), 'TX_GROUP_INVALID'],
-    [propose(ALICE, transfer(BOB, ALICE.address, 1n)), 'TX_GROUP_INVALID'],
+    [propose(ALICE, sendOf(BOB, ALICE.address, 1n)), 'TX_GROUP_INVALID'],
     [approve(ALICE, 0n, WALLET.send(ALICE.address, 1n)), 'TX_GROUP_INVALID'],
     [propose(ALICE, WALLET.send(ALICE.address, 0n)), 'TX_AMOUNT_INVALID'],
     [propose(ALICE, propose(BOB, WALLET.send(ALICE.address, 1n))), 'TX_UNKNOWN_MESSAGE'],
-    [
-      propose(ALICE, { ...stake, chains: Array.from({ length: 2_100 }, (_, n) => String(1_000 + n)) } as Message),
-      'TX_TOO_LARGE',
-    ],
+    [propose(ALICE, { ...stake, chains }), 'TX_TOO_LARGE'],
   ] as [Message, string][]) {
     assert.throws(() => checkMessage(message), { code });
   }
@@ -246,7 +223,7 @@ test('no key can sign for a group, even with a colliding address, on either path
     const colliding = { ...chain.sign(message, ALICE), isPayersKey: true };
     assert.throws(() => checkStatelessRules(colliding, chain.rules, 2n), { code: 'TX_SIGNER_INVALID' });
   }
-  const batch = batchOf([chain.signed(transfer(ALICE, BOB.address, 1n))]);
+  const batch = batchOf([chain.signed(sendOf(ALICE, BOB.address, 1n))]);
   const rules = new TransferRules(chain.rules, 2n);
   assert.ok(rules.allows(batch, 0));
   batch.parties.set(WALLET.address);
@@ -258,7 +235,7 @@ test('only an owner proposes governance, and from version 4 the IBC escrow canno
   const escrow = toHex(POOL_IBC_ESCROW);
   const proposed = [WALLET.change('message_send_fee', '1'), COUNCIL.change('acl_owner', escrow)];
   assert.deepEqual(chain.do(...proposed.map((one) => propose(ALICE, one))), ['NOT_OWNER', 'PARAM_VALUE_INVALID']);
-  const handOver: Message = { ...COUNCIL.change('acl_owner', escrow), signer: DAVE.address } as Message;
+  const handOver = changeOf('acl_owner', escrow, DAVE);
   assert.deepEqual(new IbcChain(genesisOf({ acl_owner: DAVE.hex })).do(handOver), ['PARAM_VALUE_INVALID']);
   assert.deepEqual(new IbcChain(ibcGenesis('test-1')).do(handOver), ['ok']);
 });
@@ -273,7 +250,7 @@ test('in a full state, only the owning group can still propose, and it raises th
     approve(BOB, 1n, raise),
   );
   assert.deepEqual(results, ['STATE_FULL', 'STATE_FULL', 'ok', 'ok']);
-  wait(chain, 2);
+  chain.to(chain.height + 2n);
   assert.deepEqual([...chain.do(execute(CAROL, 1n, raise)), ...chain.do(WALLET.creation)], ['ok', 'ok']);
 });
 

@@ -4,16 +4,15 @@ import { create } from '@bufbuild/protobuf';
 import { seededRandom } from '../../../../../runtime/random.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { MsgRecoverClientSchema } from '../../../chain/gen/ibc/client_pb.ts';
-import { denomOf, encodeAck, pathPrefix } from '../../../chain/ibc/packet.ts';
+import { encodeAck } from '../../../chain/ibc/packet.ts';
 import { ACTOR_SERVICER } from '../../../chain/state/actor.ts';
-import { groupAddress } from '../../../chain/state/groups/group.ts';
 import { ENTRY_BYTES, stateSpaceOf } from '../../../chain/state/state-size.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { signTransaction } from '../../../chain/transactions/transaction.ts';
-import { actorMessageOf, stakeOf, type TestChain } from '../../testing/chain.ts';
-import { SHORT_SESSIONS, type TestKey, testKey } from '../../testing/fixtures.ts';
+import { actorMessageOf, stakeOf } from '../../testing/chain.ts';
+import { changeOf, SHORT_SESSIONS, sendOf, type TestKey, testKey, upgradeOf } from '../../testing/fixtures.ts';
 import { approve, policyOf, propose, TestGroup } from '../../testing/groups.ts';
-import { createClientOf, TRUSTING_MS, withChannel, withClients, withConnection } from '../../testing/ibc/endpoint.ts';
+import { createClientOf, linkChains, TRUSTING_MS, voucherAt } from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../testing/ibc/ibc-chain.ts';
 import { applyGenerally } from '../../testing/ledger.ts';
 import { claimOf } from '../../testing/relays.ts';
@@ -33,13 +32,7 @@ function newAddress(): Uint8Array {
   return address;
 }
 
-function sendOf(from: { address: Uint8Array }, to = newAddress(), amount = 1n) {
-  return { type: 'utility.MessageSend', from: from.address, to, amount } as const;
-}
-
-function change(name: string, value: number | string, { address: signer }: { address: Uint8Array }) {
-  return { type: 'utility.MessageChangeParameter', name, value: String(value), signer } as const;
-}
+const sendToNew = (from: { address: Uint8Array }) => sendOf(from, newAddress());
 
 const unanimous = (...keys: TestKey[]) => policyOf(keys, keys.length, 0n, 100n);
 
@@ -50,7 +43,7 @@ function serviceChain(params: Record<string, string> = {}, rest: object = {}): S
 /** Sets the limit so that this many bytes are free. The block before it creates the proposer's account. */
 function leaveFree(chain: ServiceChain | IbcChain, bytes: number, owner: TestKey): void {
   chain.do(sendOf(owner, owner.address));
-  chain.do(change('max_state_bytes', chain.stateBytes + bytes, owner));
+  chain.do(changeOf('max_state_bytes', chain.stateBytes + bytes, owner));
   assert.equal(chain.rules.space!.freeBytes, bytes);
 }
 
@@ -86,10 +79,11 @@ function fill(chain: ServiceChain | IbcChain, next: () => Message, perBlock = 3)
   assertRefused(chain, next());
 }
 
-function paidFor(chain: TestChain, key: TestKey, act: () => unknown): bigint {
-  const before = chain.balance(key);
-  act();
-  return before - chain.balance(key);
+/** Commits messages of one payer. Returns what they cost it, and their result codes. */
+function pay(chain: ServiceChain, payer: TestKey, ...messages: Message[]): [cost: bigint, codes: number[]] {
+  const before = chain.balance(payer);
+  const codes = chain.do(...messages);
+  return [before - chain.balance(payer), codes];
 }
 
 test('growth is free up to half of the limit, then doubles with each 1/32, and filling the rest costs 88 million POKT', () => {
@@ -111,24 +105,15 @@ test('a sender pays the price of the parent block for a new account, and nothing
   const chain = serviceChain({ state_byte_price: '40' });
   const emptied = testKey(9);
   chain.do(sendOf(APP, emptied.address, FEE + 1n));
-  assert.equal(
-    paidFor(chain, emptied, () => chain.do(sendOf(emptied))),
-    FEE + 1n,
-  );
+  assert.equal(pay(chain, emptied, sendToNew(emptied))[0], FEE + 1n);
   leaveFree(chain, 4 * ENTRY_BYTES, GOVERNOR);
   const price = chain.rules.space!.bytePrice * BigInt(ENTRY_BYTES);
   assert.ok(price > 0n);
   const twice = newAddress();
-  const sends = [sendOf(APP), sendOf(APP, twice), sendOf(APP, twice), sendOf(APP, emptied.address)];
-  assert.equal(
-    paidFor(chain, APP, () => assert.deepEqual(chain.do(...sends), [0, 0, 0, 0])),
-    4n * (FEE + 1n) + 2n * price,
-  );
+  const sends = [sendToNew(APP), sendOf(APP, twice), sendOf(APP, twice), sendOf(APP, emptied.address)];
+  assert.deepEqual(pay(chain, APP, ...sends), [4n * (FEE + 1n) + 2n * price, [0, 0, 0, 0]]);
   chain.do(sendOf(APP, emptied.address, 2n * FEE));
-  assert.equal(
-    paidFor(chain, emptied, () => assert.deepEqual(chain.do(sendOf(emptied)), [41])),
-    FEE,
-  );
+  assert.deepEqual(pay(chain, emptied, sendToNew(emptied)), [FEE, [41]]);
 });
 
 test('one block cannot pass the limit, even while growth is free', () => {
@@ -136,7 +121,7 @@ test('one block cannot pass the limit, even while growth is free', () => {
   const room = 100 * ENTRY_BYTES;
   leaveFree(chain, room, GOVERNOR);
   assert.equal(chain.rules.space!.bytePrice, 0n);
-  const codes = chain.do(...Array.from({ length: 102 }, () => sendOf(APP)));
+  const codes = chain.do(...Array.from({ length: 102 }, () => sendToNew(APP)));
   assert.deepEqual([codes.indexOf(STATE_FULL), chain.rules.space!.freeBytes], [100, 0]);
 });
 
@@ -150,7 +135,7 @@ test('the fast path equals the general ledger while growth is free, has a price 
     const fresh = Array.from({ length: 30 }, newAddress);
     const transactions = fresh.slice(0, 16).map((_, index) => {
       const from = index === 0 && chain.balance(poor) >= FEE ? poor : APP;
-      return chain.signed(sendOf(from, fresh[Math.floor(random.fraction() * fresh.length)]));
+      return chain.signed(sendOf(from, fresh[Math.floor(random.fraction() * fresh.length)]!));
     });
     const { block, result, view } = chain.execute({ transactions });
     assert.deepEqual(result, applyGenerally(view, block, chain.rules));
@@ -161,9 +146,9 @@ test('the fast path equals the general ledger while growth is free, has a price 
 
 test('stakes, services, delegations, revenue shares, groups and proposals each fill the state, and no further', () => {
   let count = 0;
-  const group = groupAddress(APP.address, unanimous(APP, SERVICER), 0);
+  const group = new TestGroup(APP, unanimous(APP, SERVICER));
   const ways: Record<string, () => Message> = {
-    accounts: () => sendOf(APP),
+    accounts: () => sendToNew(APP),
     stakes: () => stakeOf(testKey(100 + ++count), STAKE, { output: APP, signer: APP }),
     services: () => serviceOf(`s${100 + ++count}`, APP),
     delegations: () => ({
@@ -172,16 +157,12 @@ test('stakes, services, delegations, revenue shares, groups and proposals each f
       gateway: newAddress(),
       signer: APP.address,
     }),
-    groups: () => ({ type: 'utility.MessageGroupCreate', policy: unanimous(APP), salt: ++count, signer: APP.address }),
-    proposals: () => ({
-      type: 'utility.MessageGroupPropose',
-      message: sendOf({ address: group }),
-      signer: APP.address,
-    }),
+    groups: () => new TestGroup(APP, unanimous(APP), ++count).creation,
+    proposals: () => propose(APP, sendToNew(group)),
   };
   for (const next of Object.values(ways)) {
     const chain = serviceChain({ app_max_gateways: '100' });
-    chain.do({ type: 'utility.MessageGroupCreate', policy: unanimous(APP, SERVICER), salt: 0, signer: APP.address });
+    chain.do(group.creation);
     leaveFree(chain, 7_000, GOVERNOR);
     fill(chain, next);
   }
@@ -234,41 +215,29 @@ test('in a full state, claims settle, stakes are paid out, and the owner governs
   } as const;
   const pause = { ...actorMessageOf('Pause', SERVICERS[1]), actorType: ACTOR_SERVICER };
   const existing = sendOf(APP, SERVICER.address);
-  assert.deepEqual(chain.do(actorMessageOf('Unstake', leaver), pause, treasury, existing, sendOf(APP)), [
-    0,
-    0,
-    0,
-    0,
-    STATE_FULL,
-  ]);
+  const codes = chain.do(actorMessageOf('Unstake', leaver), pause, treasury, existing, sendToNew(APP));
+  assert.deepEqual(codes, [0, 0, 0, 0, STATE_FULL]);
   assert.deepEqual(chain.to(10n).do(claimOf(served, SERVICER)), [0]);
   assert.deepEqual(chain.to(16n).do(served.prove(chain.proofSeed(0n), SERVICER)), [0]);
-  assert.ok(paidFor(chain, SERVICER, () => chain.to(21n)) < 0n);
+  const unpaid = chain.balance(SERVICER);
+  assert.ok(chain.to(21n).balance(SERVICER) > unpaid);
   assert.equal(chain.view.accounts.get(toHex(output.address)), STAKE);
-  chain.do(change('max_state_bytes', 1_000_000, GOVERNOR));
-  assert.equal(
-    paidFor(chain, APP, () => chain.do(sendOf(APP))),
-    FEE + 1n,
-  );
+  chain.do(changeOf('max_state_bytes', 1_000_000, GOVERNOR));
+  assert.deepEqual(pay(chain, APP, sendToNew(APP)), [FEE + 1n, [0]]);
 });
 
 test('a group that owns the limit raises it in a full state, but its other proposals and other groups are refused', () => {
   const chain = serviceChain();
   const policy = unanimous(APP, SERVICER);
-  const [owner, other] = [0, 1].map((salt) => ({ address: groupAddress(APP.address, policy, salt) }));
-  chain.do(
-    ...[0, 1].map((salt): Message => ({ type: 'utility.MessageGroupCreate', policy, salt, signer: APP.address })),
-  );
+  const [owner, other] = [new TestGroup(APP, policy, 0), new TestGroup(APP, policy, 1)];
+  chain.do(owner.creation, other.creation);
   leaveFree(chain, 0, GOVERNOR);
-  chain.do(change('max_state_bytes_owner', toHex(owner!.address), GOVERNOR));
-  assertRefused(chain, propose(APP, sendOf(owner!)));
-  assertRefused(chain, propose(APP, { type: 'utility.MessageGroupUpdate', policy, signer: other!.address }));
-  const message = change('max_state_bytes', 1_000_000, owner!);
+  chain.do(changeOf('max_state_bytes_owner', owner.hex, GOVERNOR));
+  assertRefused(chain, propose(APP, sendToNew(owner)));
+  assertRefused(chain, propose(APP, other.update(policy)));
+  const message = changeOf('max_state_bytes', 1_000_000, owner);
   assert.deepEqual(chain.do(propose(APP, message)), [0]);
-  assert.deepEqual(
-    chain.do({ type: 'utility.MessageGroupApprove', proposal: 1n, message, signer: SERVICER.address }),
-    [0],
-  );
+  assert.deepEqual(chain.do(approve(SERVICER, 1n, message)), [0]);
   assert.equal(chain.rules.space!.maxBytes, 1_000_000);
 });
 
@@ -276,7 +245,7 @@ test('in a full state, the group that recovers clients can propose a recovery, a
   const [a] = linked();
   const { chain } = a;
   const [council, other] = [0, 1].map((salt) => new TestGroup(ALICE, unanimous(ALICE, BOB), salt));
-  chain.do(council!.creation, other!.creation, change('ibc_recovery_address', council!.hex, OWNER));
+  chain.do(council!.creation, other!.creation, changeOf('ibc_recovery_address', council!.hex, OWNER));
   chain.clock.nowMs += TRUSTING_MS;
   const creation = createClientOf(a.other.chain.snapshot());
   const recovery = create(MsgRecoverClientSchema, {
@@ -293,7 +262,7 @@ test('in a full state, the group that recovers clients can propose a recovery, a
 
 test('a transaction that never expires is invalid above half of the limit, because its replay key would stay', () => {
   const chain = serviceChain({}, { allow_v1_transactions: true });
-  const unbound = { message: change('state_byte_price', 0, APP), nonce: 'x', networkId: '', validUntilHeight: 0n };
+  const unbound = { message: changeOf('state_byte_price', 0, APP), nonce: 'x', networkId: '', validUntilHeight: 0n };
   const transactions = [prepareTransaction(signTransaction(unbound, APP.seed).bytes)];
   assert.equal(chain.execute({ transactions }).result.receipts.length, 1);
   leaveFree(chain, 5_000, GOVERNOR);
@@ -302,7 +271,7 @@ test('a transaction that never expires is invalid above half of the limit, becau
 
 test('the switch to version 4 sets the limit to at least four times the state', () => {
   const chain = new ServiceChain({}, { protocol_version: 3 });
-  chain.do({ type: 'utility.MessageUpgrade', version: 4, height: 10n, signer: GOVERNOR.address });
+  chain.do(upgradeOf(4, 10n, GOVERNOR));
   assert.equal(chain.to(8n).rules.space, null);
   assert.equal(chain.to(9n).rules.space!.maxBytes, 2 ** 30);
   Object.defineProperty(chain, 'stateBytes', { value: 2 ** 29 });
@@ -312,21 +281,21 @@ test('the switch to version 4 sets the limit to at least four times the state', 
 function linked() {
   const params = { ...SHORT_SESSIONS, acl_owner: OWNER.hex, state_byte_price: '1' };
   const first = new IbcChain(ibcGenesis('a-1', { protocol_version: 4, params }));
-  return withChannel(withConnection(withClients(first, new IbcChain(ibcGenesis('b'), first.clock))));
+  return linkChains(first, new IbcChain(ibcGenesis('b'), first.clock));
 }
 
 test('clients, connections, channels, packets, receipts and vouchers each fill the state, and no further', () => {
   const [a, b] = linked();
   const incoming = Array.from({ length: 12 }, () => b.send());
   a.must(a.update(), a.receive(incoming.pop()!));
-  const denom = denomOf(`${pathPrefix(a)}upokt`);
+  const denom = voucherAt(a);
   const ways: (() => Message)[] = [
     () => ibcOf([createClientOf(a.seen)]),
     () => ibcOf([a.connectionInit()]),
     () => ibcOf([a.channelInit()]),
     () => a.transferOf(),
     () => ibcOf([a.receive(incoming.pop()!)]),
-    () => ({ ...sendOf(BOB), type: 'utility.MessageVoucherSend', denom }),
+    () => ({ ...sendToNew(BOB), type: 'utility.MessageVoucherSend', denom }),
   ];
   for (const next of ways) {
     leaveFree(a.chain, 2_000, OWNER);
@@ -336,7 +305,7 @@ test('clients, connections, channels, packets, receipts and vouchers each fill t
 
 test('in a full state, client updates replace consensus states, and open packets are acknowledged, refunded and timed out', () => {
   const [a, b] = linked();
-  const denom = denomOf(`${pathPrefix(a)}upokt`);
+  const denom = voucherAt(a);
   const incoming = b.send({ receiver: ALICE.hex });
   a.must(a.update(), a.receive(incoming));
   const [sent, refused, late] = [a.send(), a.send({ receiver: 'nobody' }), a.send({ denom })];
@@ -362,7 +331,7 @@ test('in a full state, client updates replace consensus states, and open packets
 
 test('in a full state, closing a packet makes room for the client update that proves it', () => {
   const [a, b] = linked();
-  const denom = denomOf(`${pathPrefix(a)}upokt`);
+  const denom = voucherAt(a);
   const incoming = b.send({ receiver: ALICE.hex });
   a.must(a.update(), a.receive(incoming));
   // The last one empties a balance of vouchers, so its refund adds an entry.

@@ -4,10 +4,11 @@ import fc from 'fast-check';
 import { toBech32 } from '../../../chain/encoding/address-text.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { Packet } from '../../../chain/gen/ibc/channel_pb.ts';
-import { denomOf, encodeAck, parseTransferData, pathPrefix } from '../../../chain/ibc/packet.ts';
+import { encodeAck, parseTransferData } from '../../../chain/ibc/packet.ts';
 import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
 import { POOL_DAO } from '../../../chain/state/pools.ts';
-import { type Endpoint, escrowAt, withChannel, withClients, withConnection } from '../../testing/ibc/endpoint.ts';
+import { upgradeOf } from '../../testing/fixtures.ts';
+import { type Endpoint, escrowAt, linkChains, voucherAt } from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, OWNER } from '../../testing/ibc/ibc-chain.ts';
 
 const REFUSED = encodeAck('IBC_RECEIVER_INVALID');
@@ -16,14 +17,14 @@ const senderOf = ({ data }: Packet) => parseTransferData(data)!.sender;
 /** Two chains of version 3. The first has the prefix `left`, and the second the default. */
 function linked() {
   const first = new IbcChain(ibcGenesis('a-1', { address_prefix: 'left' }));
-  return withChannel(withConnection(withClients(first, new IbcChain(ibcGenesis('b'), first.clock))));
+  return linkChains(first, new IbcChain(ibcGenesis('b'), first.clock));
 }
 
 function upgrade({ chain }: Endpoint): void {
   const blocks = BigInt(chain.rules.params.get('blocks_per_session')!);
   const height = (chain.height / blocks + 2n) * blocks;
-  assert.deepEqual(chain.do({ type: 'utility.MessageUpgrade', version: 4, height, signer: OWNER.address }), ['ok']);
-  while (chain.height < height) chain.do();
+  assert.deepEqual(chain.do(upgradeOf(4, height, OWNER)), ['ok']);
+  chain.to(height);
 }
 
 test('packets from before and after the switch to version 4 are confirmed, refunded and timed out', () => {
@@ -59,7 +60,7 @@ test('in any order of packets and the switch, exactly the valid receivers are cr
     ].map((text): [string, number] => [text, Number.POSITIVE_INFINITY]),
   ];
   const [a, b] = linked();
-  const [voucherOnA, voucherOnB] = [a, b].map((end) => denomOf(`${pathPrefix(end)}upokt`)) as [string, string];
+  const [voucherOnA, voucherOnB] = [voucherAt(a), voucherAt(b)];
   const funds = a.send({ receiver: ALICE.hex, amount: 1_000n });
   b.must(b.update(), b.receive(funds));
   const order = fc.shuffledSubarray(receivers, { minLength: receivers.length });

@@ -24,21 +24,15 @@ const recoverOf = (subjectClientId: string, substituteClientId: string) =>
 test('a client is created only from valid, recent 07-tendermint states', () => {
   const [a] = withClients();
   const valid = createClientOf(a.seen);
-  const cases = [
-    [
-      'IBC_UNSUPPORTED',
-      { ...valid, clientState: { ...valid.clientState!, typeUrl: '/ibc.lightclients.wasm.v1.ClientState' } },
-    ],
+  const wasm = { ...valid.clientState!, typeUrl: '/ibc.lightclients.wasm.v1.ClientState' };
+  a.chain.expect([
+    ['IBC_UNSUPPORTED', { ...valid, clientState: wasm }],
     ['IBC_CLIENT_INVALID', { ...valid, consensusState: valid.clientState }],
     ['IBC_CLIENT_INVALID', createClientOf(a.seen, { proofSpecs: [] })],
     ['IBC_CLIENT_INVALID', createClientOf(a.seen, { upgradePath: ['x'.repeat(1_000)] })],
     ['IBC_CLIENT_EXPIRED', createClientOf(a.seen, { trustingPeriod: { seconds: 1n } })],
     ['ok', valid],
-  ] as const;
-  assert.deepEqual(
-    a.chain.do(...cases.map(([, message]) => ibcOf([message]))),
-    cases.map(([code]) => code),
-  );
+  ]);
   assert.deepEqual(a.chain.created, ['07-tendermint-1']);
 });
 

@@ -12,10 +12,11 @@ import { balanceKey } from '../../../chain/ibc/paths.ts';
 import { packAmounts } from '../../../chain/state/balance-list.ts';
 import { POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
-import { SHORT_SESSIONS } from '../../testing/fixtures.ts';
+import { changeOf, featureOf, SHORT_SESSIONS, sendOf } from '../../testing/fixtures.ts';
 import { createClientOf, withChannel } from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, FUNDS, IbcChain, ibcGenesis, ibcOf, OWNER, RELAYER } from '../../testing/ibc/ibc-chain.ts';
 import { batchOf } from '../../testing/ledger.ts';
+import { blockLimits } from '../../testing/mempool.ts';
 import { groupOverlay } from '../groups/group-view.ts';
 import { WriteJournal } from '../growth/write-journal.ts';
 import { Admission } from '../mempool/admission.ts';
@@ -25,61 +26,27 @@ import { IbcOverlay } from './overlay.ts';
 const [a] = withChannel();
 const WITHOUT_IBC = { features: [], params: { ...SHORT_SESSIONS, acl_owner: OWNER.hex } };
 const VOUCHER = denomOf('transfer/channel-0/uatom');
-const SEND = { type: 'utility.MessageSend', from: ALICE.address, to: BOB.address, amount: 60n } as const;
+const SEND = sendOf(ALICE, BOB.address, 60n);
 const VOUCHER_SEND = { ...SEND, type: 'utility.MessageVoucherSend', denom: VOUCHER } as const;
 const MESSAGES = [ibcOf([createClientOf(a.seen)]), a.transferOf(), VOUCHER_SEND];
-const LIMITS = {
-  bytes: 2_000_000,
-  overheadBytes: 0,
-  transactions: 99,
-  claims: 0,
-  proofs: 0,
-  reports: 0,
-  ibcBytes: 524_288,
-};
 
-const switchOf = (enabled: boolean, height: bigint): Message => ({
-  type: 'utility.MessageFeature',
-  name: 'ibc',
-  enabled,
-  height,
-  signer: OWNER.address,
-});
+const switchOf = (enabled: boolean, height: bigint) => featureOf('ibc', enabled, height, OWNER);
 
 function assertOff(chain: IbcChain): void {
-  for (const message of MESSAGES) {
-    assert.throws(() => chain.execute({ transactions: [chain.signed(message)] }), { code: 'TX_UNKNOWN_MESSAGE' });
-  }
+  for (const message of MESSAGES) assert.throws(() => chain.check(message), { code: 'TX_UNKNOWN_MESSAGE' });
 }
 
 /** Submits messages of accounts that hold 100 vouchers. Returns the mempool, and `ok` or the error code of each. */
 function admit(chain: IbcChain, messages: Message[], balance = FUNDS) {
   const { rules, height } = chain;
   const mempool = new Mempool({ max_transactions: 99, max_bytes: 2_400_000, max_per_sender: 99 }, rules.networkId);
-  const admission = new Admission(
-    batchOf(
-      messages.map((one) => chain.signed(one)),
-      rules.networkId,
-    ),
-    'gossip',
-    mempool,
-  );
+  const transactions = messages.map((one) => chain.signed(one));
+  const admission = new Admission(batchOf(transactions, rules.networkId), 'gossip', mempool);
   admission.precheck(rules, height + 1n);
   const vouchers = new Map([[balanceKey(ALICE.hex, VOUCHER), 100n]]);
   const balances = packAmounts(messages.map(() => balance));
-  admission.admit(
-    {
-      height,
-      balances,
-      vouchers,
-      replayed: new Set(),
-      validators: new Map(),
-      relays: null,
-      daoBalance: 0n,
-      groups: groupOverlay(),
-    },
-    rules,
-  );
+  const rest = { replayed: new Set<number>(), validators: new Map(), relays: null, daoBalance: 0n };
+  admission.admit({ height, balances, vouchers, groups: groupOverlay(), ...rest }, rules);
   const errors = new Map(admission.reply.refusals.map(({ index, message }) => [index, message.split(':')[0]]));
   return { mempool, codes: messages.map((_, index) => errors.get(index) ?? 'ok') };
 }
@@ -88,8 +55,7 @@ test('the feature brings its messages, parameters and pool at its height, and ke
   const chain = new IbcChain(ibcGenesis('a-1', WITHOUT_IBC));
   const toPool = { ...SEND, to: POOL_IBC_ESCROW };
   assert.deepEqual(chain.do(switchOf(true, 10n), toPool), ['ok', 'ok']);
-  while (chain.height < 8n) chain.do();
-  assertOff(chain);
+  assertOff(chain.to(8n));
   chain.do();
   assert.deepEqual(
     [...chain.params.keys()].filter((name) => /ibc|transfer/.test(name)),
@@ -100,25 +66,13 @@ test('the feature brings its messages, parameters and pool at its height, and ke
     [false, true],
   );
 
-  const raise: Message = {
-    type: 'utility.MessageChangeParameter',
-    name: 'ibc_fee_per_byte',
-    value: '3',
-    signer: OWNER.address,
-  };
-  assert.deepEqual(chain.do(...MESSAGES, raise, switchOf(false, 20n)), [
-    'ok',
-    'IBC_UNKNOWN',
-    'INSUFFICIENT_FUNDS',
-    'ok',
-    'ok',
-  ]);
+  const codes = chain.do(...MESSAGES, changeOf('ibc_fee_per_byte', 3, OWNER), switchOf(false, 20n));
+  assert.deepEqual(codes, ['ok', 'IBC_UNKNOWN', 'INSUFFICIENT_FUNDS', 'ok', 'ok']);
   assert.throws(() => chain.do(toPool), { code: 'TX_RECIPIENT_POOL' });
-  while (chain.height < 19n) chain.do();
-  assertOff(chain);
+  assertOff(chain.to(19n));
   chain.do(switchOf(true, 30n));
   assert.throws(() => chain.do(toPool), { code: 'TX_RECIPIENT_POOL' });
-  while (chain.height < 29n) chain.do();
+  chain.to(29n);
 
   const [twice, before] = [ibcOf([createClientOf(a.seen), createClientOf(a.seen)]), chain.balance(RELAYER)];
   chain.do(twice);
@@ -133,8 +87,7 @@ test('a network with a long ID or small blocks cannot have IBC', () => {
     assert.deepEqual(admit(chain, [switchOf(true, 10n)]).codes, ['FEATURE_INVALID']);
     // An earlier release admits and commits it.
     assert.deepEqual(chain.do(switchOf(true, 10n)), ['ok']);
-    while (chain.height < 10n) chain.do();
-    assertOff(chain);
+    assertOff(chain.to(10n));
     assert.equal(isIbcEnabled(chain.params, parseGenesis(chain.genesis)), false);
   }
 });
@@ -164,7 +117,7 @@ test('IBC transactions above ibc_bytes_per_block make a block invalid, and wait 
   assert.equal(a.chain.execute({ transactions: transactions.slice(1) }).result.receipts.length, 2);
   const { mempool, codes } = admit(a.chain, [large, large, a.transferOf(), large, large, SEND]);
   assert.deepEqual(codes, ['ok', 'ok', 'ok', 'ok', 'MEMPOOL_FULL', 'ok']);
-  assert.deepEqual(mempool.candidates(LIMITS), [0, 1, 2, 4]);
+  assert.deepEqual(mempool.candidates(blockLimits({ bytes: 2_000_000, ibcBytes: 524_288 })), [0, 1, 2, 4]);
   mempool.drop(mempool.page(0, 1));
   mempool.checkRoom(batchOf([transactions[0]!], a.chain.rules.networkId), 0);
 });

@@ -16,11 +16,7 @@ const versionOf = (identifier: string, ...features: string[]) => create(VersionS
 function assertRefused<M extends IbcMessage>({ chain }: Endpoint, valid: M, cases: [string, Partial<M>][]): void {
   const ends = () => [...chain.values.ibc].filter(([key]) => /^(connections|channelEnds|next)/.test(key));
   const before = ends();
-  const codes = chain.do(...cases.map(([, changed]) => ibcOf([{ ...valid, ...changed }])));
-  assert.deepEqual(
-    codes,
-    cases.map(([code]) => code),
-  );
+  chain.expect(cases.map(([code, changed]) => [code, { ...valid, ...changed }]));
   assert.deepEqual(ends(), before);
 }
 
@@ -81,10 +77,10 @@ test('each step of the connection handshake checks its state, version and proof'
   assertRefused(a, a.connectionConfirm(), [['IBC_STATE', {}]]);
   assertRefused(a, a.channelInit(), [['IBC_STATE', {}]]);
   assertRefused(b, b.sync().connectionConfirm(), [['IBC_PROOF_INVALID', {}]]);
-  assert.deepEqual(a.chain.do(ibcOf([a.connectionAck()]), ibcOf([a.connectionAck()]), ibcOf([a.channelInit()])), [
-    'ok',
-    'IBC_STATE',
-    'ok',
+  a.chain.expect([
+    ['ok', a.connectionAck()],
+    ['IBC_STATE', a.connectionAck()],
+    ['ok', a.channelInit()],
   ]);
   b.must(b.update(), b.connectionConfirm());
 });

@@ -4,25 +4,16 @@ import { create } from '@bufbuild/protobuf';
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import fc from 'fast-check';
 import { isSparse } from '../../../chain/encoding/density.ts';
-import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import { MsgRecoverClientSchema } from '../../../chain/gen/ibc/client_pb.ts';
 import { BlockIDFlag, ValidatorSetSchema } from '../../../chain/gen/ibc/cometbft_pb.ts';
 import { ClientStateSchema, ConsensusStateSchema, HeaderSchema } from '../../../chain/gen/ibc/tendermint_pb.ts';
 import { PROOF_SPECS } from '../../../chain/ibc/ics23/specs.ts';
 import { verifyNonMembership } from '../../../chain/ibc/ics23/verify.ts';
-import { checkIbcMessageForm } from '../../../chain/ibc/message-form.ts';
-import {
-  type IbcMessage,
-  type Packed,
-  pack,
-  packIbcMessage,
-  unpack,
-  unpackIbcMessage,
-} from '../../../chain/ibc/messages.ts';
+import { type Packed, pack, packIbcMessage, unpack } from '../../../chain/ibc/messages.ts';
 import { encodeAck } from '../../../chain/ibc/packet.ts';
-import { escrowKey } from '../../../chain/ibc/paths.ts';
+import { ifWellFormed } from '../../../chain/ibc/testing/mutations.ts';
 import { decodeMessage } from '../../../chain/transactions/message-codecs.ts';
-import { createClientOf, withChannel } from '../../testing/ibc/endpoint.ts';
+import { createClientOf, escrowAt, withChannel } from '../../testing/ibc/endpoint.ts';
 import { ibcOf, OWNER } from '../../testing/ibc/ibc-chain.ts';
 
 /** Of about 600. */
@@ -61,18 +52,6 @@ function encodable<T>(encode: (value: T) => Packed): (value: T) => Packed[] {
   };
 }
 
-/** The variants of a message that the mempool admits. */
-function admittedVariants(message: IbcMessage): IbcMessage[] {
-  const admit = (packed: Packed): IbcMessage => {
-    const decoded = unpackIbcMessage(packed);
-    checkIbcMessageForm(decoded);
-    return decoded;
-  };
-  return changesOf(message)
-    .flatMap(encodable(packIbcMessage))
-    .flatMap((packed) => nullIfInvalid(() => admit(packed)) ?? []);
-}
-
 test('a message that the mempool admits has a result, whatever its fields and its position in the block', () => {
   const [a, b] = withChannel();
   const [sent, late, incoming] = [
@@ -91,13 +70,13 @@ test('a message that the mempool admits has a result, whatever its fields and it
     create(MsgRecoverClientSchema, { subjectClientId: a.clientId, substituteClientId: '07-tendermint-1' }),
   ];
   const { supply } = a.chain;
-  const variants = valid.flatMap(admittedVariants);
+  const variants = valid.flatMap(changesOf).flatMap(encodable(packIbcMessage)).flatMap(ifWellFormed);
   const [sample] = fc.sample(fc.shuffledSubarray(variants, { minLength: VARIANTS, maxLength: VARIANTS }), 1);
   const transactions = [...sample!, ...valid].map((one) => ibcOf([one], OWNER));
   // Small blocks, because another message may read a key that this one lacks.
   while (transactions.length > 0) a.chain.do(...transactions.splice(0, 4));
   // One packet was delivered and one was refunded, each once.
-  assert.deepEqual([a.chain.supply, a.chain.amountAt(escrowKey(a.channelId, 'upokt'))], [supply, 100n]);
+  assert.deepEqual([a.chain.supply, escrowAt(a)], [supply, 100n]);
 });
 
 test('a header, proof or transaction of many empty entries is refused before it is decoded', () => {

@@ -5,32 +5,29 @@ import fc from 'fast-check';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import type { Packet } from '../../../chain/gen/ibc/channel_pb.ts';
 import { HeightSchema } from '../../../chain/gen/ibc/client_pb.ts';
-import { checkIbcMessageForm } from '../../../chain/ibc/message-form.ts';
-import { type IbcMessage, packIbcMessage, unpackIbcMessage } from '../../../chain/ibc/messages.ts';
-import { encodeAck, packetCommitment, pathPrefix } from '../../../chain/ibc/packet.ts';
+import { type IbcMessage, packIbcMessage } from '../../../chain/ibc/messages.ts';
+import { encodeAck, pathPrefix } from '../../../chain/ibc/packet.ts';
 import { ackKey, commitmentKey, denomKey, receiptKey } from '../../../chain/ibc/paths.ts';
 import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
-import { mutations } from '../../../chain/ibc/testing/mutations.ts';
+import { ifWellFormed, mutations } from '../../../chain/ibc/testing/mutations.ts';
 import { decodeDenom } from '../../../chain/ibc/values.ts';
 import { POOL_DAO, POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
+import { sendOf } from '../../testing/fixtures.ts';
 import {
   createClientOf,
   type Endpoint,
   escrowAt,
+  linkChains,
   voucherAt,
   withChannel,
-  withClients,
-  withConnection,
 } from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, FUNDS, IbcChain, ibcGenesis, ibcOf } from '../../testing/ibc/ibc-chain.ts';
 
 const SUCCESS = encodeAck(null);
 const bytesOf = (text: string) => new TextEncoder().encode(text);
-const poolOf = ({ chain }: Endpoint) => chain.view.pools.get(toHex(POOL_IBC_ESCROW)) ?? 0n;
+const poolOf = ({ chain }: Endpoint) => chain.pool(POOL_IBC_ESCROW);
 const tokensOf = (end: Endpoint) => [
   [...end.chain.values.token],
   poolOf(end),
@@ -43,15 +40,9 @@ function supplyAt({ chain }: Endpoint, denom: string): bigint {
   return bytes ? decodeDenom(bytes).supply : 0n;
 }
 
-/** Receives a packet that the other chain has committed without its ledger. */
-function receiveForged(to: Endpoint, packet: Packet): string {
-  to.sync({ values: { [commitmentKey(to.other, packet.sequence)]: packetCommitment(packet) } });
-  return to.chain.relay(to.receive(packet));
-}
-
 test('uPOKT goes to another chain, changes hands there and comes back', () => {
   // Protocol version 3, whose fees and packets must never change.
-  const [a, b] = withChannel(withConnection(withClients(new IbcChain(ibcGenesis('a-1')))));
+  const [a, b] = linkChains(new IbcChain(ibcGenesis('a-1')));
   const voucher = voucherAt(b);
   const supply = a.chain.supply;
   const fee = 10_000n + BigInt(a.chain.signed(a.transferOf({ memo: 'é"' })).bytes.length);
@@ -66,14 +57,9 @@ test('uPOKT goes to another chain, changes hands there and comes back', () => {
   );
   assert.equal(a.deliver(packet), null);
 
-  const sendOf = (amount: bigint): Message => ({
-    type: 'utility.MessageVoucherSend',
-    from: BOB.address,
-    to: ALICE.address,
-    amount,
-    denom: voucher,
-  });
-  assert.deepEqual(b.chain.do(sendOf(101n), sendOf(100n)), ['INSUFFICIENT_FUNDS', 'ok']);
+  const sendVouchers = (amount: bigint) =>
+    ({ ...sendOf(BOB, ALICE.address, amount), type: 'utility.MessageVoucherSend', denom: voucher }) as const;
+  assert.deepEqual(b.chain.do(sendVouchers(101n), sendVouchers(100n)), ['INSUFFICIENT_FUNDS', 'ok']);
   assert.deepEqual(
     [b.chain.vouchers(ALICE, voucher), b.chain.balance(ALICE), b.chain.balance(BOB)],
     [100n, FUNDS, FUNDS - 20_000n],
@@ -88,7 +74,7 @@ test('uPOKT goes to another chain, changes hands there and comes back', () => {
 
 test('a voucher travels on to a third chain and home', () => {
   const [a, b] = withChannel();
-  const [onward, c] = withChannel(withConnection(withClients(b.chain, new IbcChain(ibcGenesis('c-3'), b.chain.clock))));
+  const [onward, c] = linkChains(b.chain, new IbcChain(ibcGenesis('c-3'), b.chain.clock));
   const [first, second] = [voucherAt(b), voucherAt(c, `${pathPrefix(b)}upokt`)];
   const receiver = ALICE.hex;
   a.deliver(a.send({ receiver }));
@@ -109,7 +95,7 @@ test('a transfer that fails moves nothing and uses no sequence', () => {
 
 test('altered, misdirected, repeated and late packets move nothing', () => {
   const [a, b] = withChannel();
-  const [a2, b2] = withChannel(withConnection(withClients(a.chain, b.chain)));
+  const [a2, b2] = linkChains(a.chain, b.chain);
   const [packet, late] = [a.send(), a.send()];
   const valid = b.sync().receive(packet);
   const data = bytesOf(Buffer.from(packet.data).toString().replace('100', '900'));
@@ -124,11 +110,7 @@ test('altered, misdirected, repeated and late packets move nothing', () => {
     ['IBC_STATE', { destinationChannel: 'channel-0' }],
   ];
   const untouched = tokensOf(b);
-  const codes = b.chain.do(...cases.map(([, changed]) => ibcOf([{ ...valid, packet: { ...packet, ...changed } }])));
-  assert.deepEqual(
-    codes,
-    cases.map(([code]) => code),
-  );
+  b.chain.expect(cases.map(([code, changed]) => [code, { ...valid, packet: { ...packet, ...changed } }]));
   // The valid message is undone with the one after it.
   assert.equal(b.chain.relay(valid, { ...b.receive(late), proofHeight: undefined }), 'IBC_HEIGHT_UNKNOWN');
   assert.deepEqual(tokensOf(b), untouched);
@@ -143,7 +125,7 @@ test('a timeout height counts within the revision of the receiving chain', () =>
   const [a, b] = withChannel();
   const sent = b.send();
   const codeAt = (revisionNumber: bigint, revisionHeight: bigint) =>
-    receiveForged(a, {
+    a.receiveForged({
       ...sent,
       timeoutTimestamp: 0n,
       timeoutHeight: create(HeightSchema, { revisionNumber, revisionHeight }),
@@ -177,10 +159,7 @@ test('a packet is refunded once, after an error or a proven timeout', () => {
     ['ok', a.timeOut({ ...lost, sequence: 9n })],
   ];
   const [untouched, balance] = [tokensOf(a), a.chain.balance(ALICE)];
-  assert.deepEqual(
-    a.chain.do(...cases.map(([, message]) => ibcOf([message]))),
-    cases.map(([code]) => code),
-  );
+  a.chain.expect(cases);
   assert.deepEqual(tokensOf(a), untouched);
   const settling = [a.acknowledge(received, SUCCESS), a.acknowledge(refused, error), a.timeOut(lost)];
   a.must(...settling, ...settling);
@@ -217,14 +196,14 @@ test('invalid data, receivers and amounts get an error acknowledgement and move 
       data: bytesOf(JSON.stringify({ ...valid, ...changed })),
     };
     const before = tokensOf(a);
-    assert.deepEqual([receiveForged(a, packet), a.ackOf(packet)], ['ok', expected], JSON.stringify(changed));
+    assert.deepEqual([a.receiveForged(packet), a.ackOf(packet)], ['ok', expected], JSON.stringify(changed));
     if (expected !== null) assert.deepEqual(tokensOf(a), before);
   }
 });
 
 test('a dishonest chain cannot take more than the escrow of its own channel', () => {
   const [a, b] = withChannel();
-  const [honest] = withChannel(withConnection(withClients(a.chain, b.chain)));
+  const [honest] = linkChains(a.chain, b.chain);
   honest.send({ amount: 500n });
   const packet = a.send();
   const acknowledge = (ack: Uint8Array) =>
@@ -255,13 +234,9 @@ test('mutated messages get a result code and create no tokens', () => {
   a.chain.clock.nowMs = lost.timeoutTimestamp / NS_PER_MS;
   const valid = [
     ...[createClientOf(a.seen), a.update(), a.receive({ ...incoming, timeoutTimestamp: 0n })],
-    ...[
-      a.acknowledge(acked, encodeAck('IBC_RECEIVER_INVALID')),
-      a.timeOut(lost),
-      a.connectionInit(),
-      a.connectionTry(),
-    ],
-    ...[a.connectionAck(), a.connectionConfirm(), a.channelInit(), a.channelTry(), a.channelAck(), a.channelConfirm()],
+    ...[a.acknowledge(acked, encodeAck('IBC_RECEIVER_INVALID')), a.timeOut(lost)],
+    ...[a.connectionInit(), a.connectionTry(), a.connectionAck(), a.connectionConfirm()],
+    ...[a.channelInit(), a.channelTry(), a.channelAck(), a.channelConfirm()],
   ];
   a.must(valid[1]!);
   const mutated = valid
@@ -270,18 +245,13 @@ test('mutated messages get a result code and create no tokens', () => {
   const supply = a.chain.supply;
   const seen = new Set<string>();
   const property = fc.property(fc.array(fc.oneof(...mutated), { minLength: 40, maxLength: 40 }), (list) => {
-    const messages = list.flatMap((packed) => nullIfInvalid(() => wellFormed(unpackIbcMessage(packed))) ?? []);
+    const messages = list.flatMap(ifWellFormed);
     for (const code of a.chain.do(...messages.map((message) => ibcOf([message])))) seen.add(code);
     assert.deepEqual([a.chain.supply, poolOf(a), supplyAt(a, voucherAt(a))], [supply, escrowAt(a), 0n]);
   });
   fc.assert(property, { numRuns: 10, endOnFailure: true });
   assert.ok(seen.has('IBC_PROOF_INVALID') && seen.has('IBC_HEADER_INVALID'), [...seen].join());
 });
-
-function wellFormed(message: IbcMessage): IbcMessage {
-  checkIbcMessageForm(message);
-  return message;
-}
 
 test('after any order of transfers, deliveries and timeouts, each escrow equals the supply on the other chain', () => {
   const link = withChannel();

@@ -3,22 +3,16 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
 import type { Packet } from '../../../chain/gen/ibc/channel_pb.ts';
-import { packetCommitment, pathPrefix } from '../../../chain/ibc/packet.ts';
-import { channelKey, commitmentKey, nextSequenceSendKey, rateLimitKey } from '../../../chain/ibc/paths.ts';
+import { pathPrefix } from '../../../chain/ibc/packet.ts';
+import { channelKey, nextSequenceSendKey, rateLimitKey } from '../../../chain/ibc/paths.ts';
 import { availableOf, type Direction, decodeRateLimit, rateLimitAt } from '../../../chain/ibc/rate-limit.ts';
 import { NS_PER_MS } from '../../../chain/ibc/tendermint/time.ts';
 import { encodeUint64 } from '../../../chain/ibc/values.ts';
 import { ibcEntryBytes } from '../../../chain/state/state-size.ts';
 import { checkMessage, decodeMessage, encodeMessage } from '../../../chain/transactions/message-codecs.ts';
 import { isDecodable } from '../../../persistence/core/ibc/facts.ts';
-import {
-  type Endpoint,
-  escrowAt,
-  voucherAt,
-  withChannel,
-  withClients,
-  withConnection,
-} from '../../testing/ibc/endpoint.ts';
+import { featureOf } from '../../testing/fixtures.ts';
+import { type Endpoint, escrowAt, linkChains, voucherAt, withChannel } from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../testing/ibc/ibc-chain.ts';
 import { WriteJournal } from '../growth/write-journal.ts';
 import type { IbcContext } from './context.ts';
@@ -38,13 +32,12 @@ function availableAt({ chain, channelId }: Endpoint, direction: Direction, denom
   return availableOf(rateLimitAt(stored, chain.clock.nowMs), direction);
 }
 
-/** Lets `to` receive a packet that the other chain has committed without its ledger. */
-function receiveForged(to: Endpoint, model: Packet, sequence: bigint, amount: bigint) {
+/** Lets `to` receive a forged return of uPOKT, and returns its acknowledgement. */
+function forgeReturn(to: Endpoint, model: Packet, sequence: bigint, amount: bigint) {
   const data = { amount: String(amount), denom: `${pathPrefix(to.other)}upokt`, receiver: BOB.hex, sender: 'x' };
   const ends = { sourceChannel: to.other.channelId, destinationChannel: to.channelId };
   const packet = { ...model, ...ends, sequence, timeoutTimestamp: 0n, data: Buffer.from(JSON.stringify(data)) };
-  to.sync({ values: { [commitmentKey(to.other, sequence)]: packetCommitment(packet) } });
-  to.must(to.receive(packet));
+  assert.equal(to.receiveForged(packet), 'ok');
   return to.ackOf(packet);
 }
 
@@ -110,15 +103,15 @@ test('a forger takes at most the limit from an escrow, even with transfers of it
   a.deliver(model);
   limit(a, { maxInflow: 100n });
   const bait = a.send({ amount: 5_000n });
-  assert.deepEqual([receiveForged(a, model, 1n, 101n), receiveForged(a, model, 2n, 100n)], [REFUSED, null]);
+  assert.deepEqual([forgeReturn(a, model, 1n, 101n), forgeReturn(a, model, 2n, 100n)], [REFUSED, null]);
   a.chain.clock.nowMs += HOUR_MS / 2n;
   a.must(a.update(), a.timeOut(bait));
-  assert.deepEqual([receiveForged(a, model, 3n, 1n), escrowAt(a)], [REFUSED, 9_900n]);
+  assert.deepEqual([forgeReturn(a, model, 3n, 1n), escrowAt(a)], [REFUSED, 9_900n]);
   // Neither does a change of the limit grant a new quota.
   limit(a, { maxInflow: 100n, windowMs: 2n * HOUR_MS });
-  assert.equal(receiveForged(a, model, 4n, 1n), REFUSED);
+  assert.equal(forgeReturn(a, model, 4n, 1n), REFUSED);
   a.chain.clock.nowMs += 2n * HOUR_MS;
-  assert.deepEqual([receiveForged(a, model, 5n, 100n), escrowAt(a)], [null, 9_800n]);
+  assert.deepEqual([forgeReturn(a, model, 5n, 100n), escrowAt(a)], [null, 9_800n]);
 });
 
 test('only acl_owner sets and removes a limit, on a channel that exists, from protocol version 4', () => {
@@ -134,7 +127,7 @@ test('only acl_owner sets and removes a limit, on a channel that exists, from pr
   assert.deepEqual(a.chain.do(a.rateLimitOf(REMOVED), a.rateLimitOf(REMOVED), a.transferOf()), ['ok', 'ok', 'ok']);
   assert.equal(a.chain.values.token.has(rateLimitKey(a.channelId, 'upokt')), false);
 
-  const [old] = withChannel(withConnection(withClients(new IbcChain(ibcGenesis('a-1')))));
+  const [old] = linkChains(new IbcChain(ibcGenesis('a-1')));
   assert.throws(() => old.chain.do(old.rateLimitOf(closed)), { code: 'TX_UNKNOWN_MESSAGE', message: /version 4/ });
 });
 
@@ -142,9 +135,8 @@ test('a limit can be set while IBC is off, and holds from its first block', () =
   const [a] = withChannel();
   const switchTo = (enabled: boolean): void => {
     const height = (a.chain.height / 10n + 2n) * 10n;
-    const message = { type: 'utility.MessageFeature', name: 'ibc', enabled, height, signer: OWNER.address } as const;
-    assert.deepEqual(a.chain.do(message), ['ok']);
-    while (a.chain.height < height - 1n) a.chain.do();
+    assert.deepEqual(a.chain.do(featureOf('ibc', enabled, height, OWNER)), ['ok']);
+    a.chain.to(height - 1n);
   };
   switchTo(false);
   assert.throws(() => a.chain.do(ibcOf([a.channelInit()])), { code: 'TX_UNKNOWN_MESSAGE' });

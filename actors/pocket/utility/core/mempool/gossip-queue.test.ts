@@ -8,12 +8,8 @@ import { NETWORK, send, testKey } from '../../testing/fixtures.ts';
 import { DEFER_MS, GossipQueue, MAX_PEER_BYTES, type TakenGossip } from './gossip-queue.ts';
 
 const alice = testKey(1);
-const [a, b, c, d] = ['a', 'b', 'c', 'd'].map((nonce) => Uint8Array.from(send(alice, alice.address, 1n, nonce))) as [
-  Uint8Array,
-  Uint8Array,
-  Uint8Array,
-  Uint8Array,
-];
+const transfer = (nonce: string) => Uint8Array.from(send(alice, alice.address, 1n, nonce));
+const [a, b, c, d] = [transfer('a'), transfer('b'), transfer('c'), transfer('d')];
 const JUNK = Uint8Array.of(1);
 
 const from = (peerId: string, ...transactions: Uint8Array[]) => ({

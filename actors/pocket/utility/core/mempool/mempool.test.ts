@@ -4,9 +4,8 @@ import fc from 'fast-check';
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import { joinHashes } from '../../../chain/encoding/hash-list.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
-import { signTransaction } from '../../../chain/transactions/transaction.ts';
 import { doubleSign } from '../../testing/chain.ts';
-import { NETWORK, send, testKey } from '../../testing/fixtures.ts';
+import { send, signMessage, testKey } from '../../testing/fixtures.ts';
 import { batchOf } from '../../testing/ledger.ts';
 import { TestMempool } from '../../testing/mempool.ts';
 import type { BlockLimits } from '../block-space.ts';
@@ -84,15 +83,8 @@ test('unfunded transactions are evicted when the mempool is nearly full, startin
   assert.deepEqual(mempool.real.dropUnfunded().count, 0, 'there is room');
   const last = tx(2, 3);
   mempool.add(last, 10n, 1_000n, true);
-  assert.deepEqual(
-    mempool.real.dropUnfunded().journaled,
-    joinHashes(
-      many
-        .slice(8)
-        .reverse()
-        .map(({ hash }) => hash),
-    ),
-  );
+  const evicted = many.slice(8).toReversed();
+  assert.deepEqual(mempool.real.dropUnfunded().journaled, joinHashes(evicted.map(({ hash }) => hash)));
   assert.deepEqual(mempool.page(0, 99), [...many.slice(0, 8), ...few, ...rich, last]);
 });
 
@@ -179,17 +171,13 @@ test("claims and proofs have reserved capacity, one per seat, and precede transf
       type === 'Claim'
         ? { type: 'utility.MessageClaim', ...claimId, root: new Uint8Array(48) }
         : { type: 'utility.MessageProof', ...claimId, record: Uint8Array.of(1), path };
-    const unsigned = { message, nonce, networkId: NETWORK, validUntilHeight: 10n };
-    return prepareTransaction(signTransaction(unsigned, keys[servicer]!.seed).bytes);
+    return prepareTransaction(signMessage(message, keys[servicer]!, { nonce }));
   };
   const payment = tx(0, 0);
   const mempool = new TestMempool({ max_transactions: 1, max_bytes: payment.bytes.length, max_per_sender: 1 });
   mempool.add(payment, 1n, 100n, true);
   const claims = [claim(0, 'Claim'), claim(1, 'Claim'), claim(0, 'Proof')];
-  for (const one of claims) {
-    mempool.checkRoom(one);
-    mempool.add(one, 1n, 100n, true);
-  }
+  for (const one of claims) mempool.admit(one);
   assert.throws(() => mempool.checkRoom(claim(0, 'Claim', '2')), { code: 'SENDER_LIMIT' });
   assert.throws(() => mempool.checkRoom(tx(1, 0)), { code: 'MEMPOOL_FULL' });
   assert.deepEqual(mempool.candidates(limitsOf(100_000, 9, 0, 9)), [...claims, payment]);
@@ -220,10 +208,7 @@ test('pending evidence is limited per offender', () => {
   const mempool = new TestMempool({ max_transactions: 1, max_bytes: 1, max_per_sender: 1 });
   const evidence = (offender: number, height: number) =>
     prepareTransaction(doubleSign(keys[offender]!, BigInt(height), 100n));
-  for (let height = 1; height <= 16; height++) {
-    mempool.checkRoom(evidence(0, height));
-    mempool.add(evidence(0, height), 0n, 0n, true);
-  }
+  for (let height = 1; height <= 16; height++) mempool.admit(evidence(0, height));
   assert.throws(() => mempool.checkRoom(evidence(0, 17)), { code: 'SENDER_LIMIT' });
   mempool.checkRoom(evidence(1, 17));
 });

@@ -3,9 +3,8 @@ import { test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
 import { MsgUpdateClientSchema } from '../../../chain/gen/ibc/client_pb.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
-import { signTransaction } from '../../../chain/transactions/transaction.ts';
 import { doubleSign } from '../../testing/chain.ts';
-import { NETWORK, send, testKey } from '../../testing/fixtures.ts';
+import { send, signMessage, testKey } from '../../testing/fixtures.ts';
 import { TestMempool } from '../../testing/mempool.ts';
 import { type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
 import type { BlockLoad } from './offer-schedule.ts';
@@ -20,8 +19,7 @@ function ibc(nonce: number): PreparedTransaction {
   const clientMessage = { typeUrl: '/ibc.lightclients.tendermint.v1.Header', value: new Uint8Array(20_000) };
   const update = create(MsgUpdateClientSchema, { clientId: '07-tendermint-0', clientMessage });
   const message: Message = { type: 'utility.MessageIbc', messages: [update], signer: alice.address };
-  const unsigned = { message, nonce: `${nonce}`, networkId: NETWORK, validUntilHeight: 10n };
-  return prepareTransaction(signTransaction(unsigned, alice.seed).bytes);
+  return prepareTransaction(signMessage(message, alice, { nonce: `${nonce}` }));
 }
 
 /** Each transaction costs 1. Entries are numbered in order. */

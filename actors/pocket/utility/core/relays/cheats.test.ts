@@ -5,11 +5,10 @@ import { splitPayment } from '../../../chain/relays/payment.ts';
 import { readUnitSum } from '../../../chain/relays/relay-path.ts';
 import { ACTOR_SERVICER, isActive } from '../../../chain/state/actor.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
-import { RelaySource } from '../../../persistence/testing/relay-source.ts';
-import { TestChain } from '../../testing/chain.ts';
 import { CHEATS } from '../../testing/cheats.ts';
 import { genesisText, stakedEntry, type TestKey, testKey } from '../../testing/fixtures.ts';
 import { claimOf, serve } from '../../testing/relays.ts';
+import { MessageChain } from '../../testing/service-chain.ts';
 
 const STAKE = 15_000_000_000n;
 const SESSIONS = 100n;
@@ -39,14 +38,13 @@ test('over a hundred sessions, honest servicers are paid exactly and cheaters ar
       params: { ...TIMES, proof_window_close_offset: '0', proof_request_probability_ppm: '1000000' },
     },
   );
-  const source = new RelaySource(genesis);
-  const chain = new TestChain(genesis, source);
+  const chain = new MessageChain(genesis);
   const { supply } = chain;
   const fee = chain.rules.fees.get('message_claim_fee')!;
   let [earned, spent, refused] = [0n, 0n, 0];
-  /** Executes a block with these if it is valid; otherwise reports why they were rejected. */
-  const attempt = (message: Message, by: TestKey): ReturnType<typeof chain.sign> | null => {
-    const one = chain.sign(message, by, chain.height + 1n);
+  /** The signed message, or null if it would make the next block invalid. */
+  const attempt = (message: Message) => {
+    const one = chain.signed(message);
     try {
       chain.execute({ transactions: [one] });
       return one;
@@ -60,27 +58,24 @@ test('over a hundred sessions, honest servicers are paid exactly and cheaters ar
     }
   };
   for (let session = 0n; session < SESSIONS * 4n; session += 4n) {
-    const tip = { height: chain.height, hash: chain.hashOf(chain.height) };
-    const { id } = source.session({ application: app.address, service: '0001', height: session }, tip);
+    const { id } = chain.session(session);
     const claimId = { application: app.address, service: '0001', sessionHeight: session, sessionId: id };
-    while (chain.height < session + 3n) chain.next();
+    chain.to(session + 3n);
     const units = 400_000n + session;
     const served = serve(claimId, { servicer: honest, gateway: app }, [units, 1n]);
-    const present = cheats.filter(({ hex }) => {
-      const actor = source.state.actors.get(`${ACTOR_SERVICER}/${hex}`);
+    const present = cheats.filter((cheat) => {
+      const actor = chain.actor(ACTOR_SERVICER, cheat);
       return actor !== undefined && isActive(actor);
     });
     const lies = present.map((cheat) => ({ cheat, lie: ways[cheats.indexOf(cheat)]!(claimId, cheat, app) }));
-    assert.equal(
-      attempt(claimOf({ ...served, place: { ...served.place, servicer: outsider.address } }, outsider), outsider),
-      null,
-    );
+    const foreign = { ...served, place: { ...served.place, servicer: outsider.address } };
+    assert.equal(attempt(claimOf(foreign, outsider)), null);
     const claims = [[served, honest] as const, ...lies.map(({ cheat, lie }) => [lie, cheat] as const)];
-    chain.next({ transactions: claims.map(([one, by]) => chain.sign(claimOf(one, by), by, chain.height + 1n)) });
+    chain.do(...claims.map(([one, by]) => claimOf(one, by)));
     // The proof window opens two blocks later, and its first block is its last.
     chain.next();
     const seed = chain.hashOf(session + 5n);
-    const proofs = claims.map(([one, by]) => attempt(one.prove(seed, by), by));
+    const proofs = claims.map(([one, by]) => attempt(one.prove(seed, by)));
     assert.ok(proofs[0] !== null, `the honest one proves what it has served at ${session}`);
     assert.ok(
       proofs.slice(1).every((one) => one === null),
@@ -90,10 +85,9 @@ test('over a hundred sessions, honest servicers are paid exactly and cheaters ar
     earned += splitPayment(readUnitSum(served.root) * 42n).servicer;
     spent += 2n * fee;
     assert.equal(chain.balance(honest), STAKE + earned - spent);
-    for (const { hex } of cheats)
-      assert.ok((chain.view.accounts.get(hex) ?? 0n) <= STAKE, 'no cheat has earned anything');
+    for (const cheat of cheats) assert.ok(chain.balance(cheat) <= STAKE, 'no cheat has earned anything');
   }
-  const stakes = cheats.map(({ hex }) => source.state.actors.get(`${ACTOR_SERVICER}/${hex}`)?.stakedAmount ?? 0n);
+  const stakes = cheats.map((cheat) => chain.actor(ACTOR_SERVICER, cheat)?.stakedAmount ?? 0n);
   const lost = stakes.reduce((sum, stake) => sum + STAKE - stake, 0n);
   assert.equal(chain.supply, supply - lost, 'what cheats have lost is burned, and nothing else');
   assert.ok(lost > 4n * STAKE && refused > 300, `${lost} lost, ${refused} refused`);

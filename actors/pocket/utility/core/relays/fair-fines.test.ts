@@ -4,18 +4,12 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { buildReportProof } from '../../../chain/relays/report-proof.ts';
 import { datedCardsKey, encodeReportCards } from '../../../chain/state/report-cards.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
+import { changeOf, sendOf } from '../../testing/fixtures.ts';
 import { claimOf } from '../../testing/relays.ts';
 import { ServiceChain } from '../../testing/service-chain.ts';
 import { APP, FISHERMAN, GOVERNOR, reportOn, SERVICERS, serviceOf } from '../../testing/service-network.ts';
 
 const [servicer, other] = SERVICERS;
-
-const setParam = (name: string, value: string): Message => ({
-  type: 'utility.MessageChangeParameter',
-  name,
-  value,
-  signer: GOVERNOR.address,
-});
 
 /** Settles a report of the session at `start`, in which no answer was correct. */
 function reportBadly(chain: ServiceChain, start: bigint, count: number): void {
@@ -41,8 +35,8 @@ test('a claim pays for its proof, so an empty account and a higher fee cause no 
   chain.to(10n).do(claimOf(served, servicer));
   assert.equal(before - chain.balance(servicer), 2_000n);
   const everything = chain.balance(servicer) - 10_000n;
-  chain.do({ type: 'utility.MessageSend', from: servicer.address, to: APP.address, amount: everything });
-  chain.do(setParam('message_proof_fee', '1000000'));
+  chain.do(sendOf(servicer, APP.address, everything));
+  chain.do(changeOf('message_proof_fee', '1000000', GOVERNOR));
   assert.equal(chain.balance(servicer), 0n);
   assert.deepEqual(chain.to(16n).do(served.prove(chain.proofSeed(0n), servicer)), [0]);
   assert.ok(chain.to(30n).balance(servicer) > 0n);
@@ -91,8 +85,8 @@ test('a change of the price or of its parameters does not change the estimated t
   const changes = [
     serviceOf('0001', GOVERNOR, { computeUnits: 1n }),
     serviceOf('0001', GOVERNOR, { computeUnits: 100_000n }),
-    setParam('compute_units_to_tokens_multiplier', '42000'),
-    setParam('compute_unit_cost_granularity', '1000000000'),
+    changeOf('compute_units_to_tokens_multiplier', '42000', GOVERNOR),
+    changeOf('compute_unit_cost_granularity', '1000000000', GOVERNOR),
   ];
   for (const change of changes) {
     // Hardly any claim is drawn for a proof, so a root needs only its sum.

@@ -12,10 +12,9 @@ import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR } from '../
 import { policyJson } from '../../../chain/state/groups/group-json.ts';
 import { ALL_POOLS } from '../../../chain/state/pools.ts';
 import { cardScore, completeCards } from '../../../chain/state/report-cards.ts';
-import { type Message, signerOf } from '../../../chain/transactions/messages.ts';
+import type { Message } from '../../../chain/transactions/messages.ts';
 import { evidenceTransaction } from '../../../chain/transactions/transaction.ts';
-import { RelaySource } from '../../../persistence/testing/relay-source.ts';
-import { type OptionalFields, TestChain } from '../../testing/chain.ts';
+import type { OptionalFields } from '../../testing/chain.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from '../../testing/fixtures.ts';
 import { policyOf, TestGroup } from '../../testing/groups.ts';
 import { PlainLedger, type Verdict } from '../../testing/model/plain-ledger.ts';
@@ -24,6 +23,7 @@ import { STAKE_POOLS, TYPE_NAMES } from '../../testing/model/plain-state.ts';
 import { randomFields } from '../../testing/model/random-fields.ts';
 import { GROUP_OWNED_PARAM, RandomGroups } from '../../testing/model/random-groups.ts';
 import { type Action, RandomMessages, SERVICES } from '../../testing/model/random-messages.ts';
+import { MessageChain } from '../../testing/service-chain.ts';
 import { type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
 
 const KEYS = [1, 2, 3, 4, 5, 6].map(testKey);
@@ -92,8 +92,7 @@ function genesisOf(version: 1 | 2 | 4, more: object = {}): string {
 /** The real ledger and the model, side by side. */
 class Pair {
   readonly plain: PlainLedger;
-  readonly #source: RelaySource;
-  readonly #chain: TestChain;
+  readonly #chain: MessageChain;
   readonly #supply: bigint;
   readonly #random = seededRandom(7n);
   /** How often each outcome occurred. */
@@ -101,8 +100,7 @@ class Pair {
 
   constructor(genesis: string, seen: Map<string, number>) {
     this.plain = new PlainLedger(parseGenesis(genesis), KEYS);
-    this.#source = new RelaySource(genesis);
-    this.#chain = new TestChain(genesis, this.#source);
+    this.#chain = new MessageChain(genesis);
     this.#supply = this.#chain.supply;
     this.#seen = seen;
   }
@@ -118,7 +116,7 @@ class Pair {
       // The stakes of the first block must succeed.
       const chance = height === 1n ? 0 : this.plain.state.isVersion4 ? 0.3 : 0.02;
       const fields = randomFields(this.#random, message, chance);
-      const transaction = this.#sign(message, height, fields);
+      const transaction = this.#sign(message, fields);
       const verdict = this.plain.apply(message, isSound, fields);
       for (const field of Object.keys(fields)) this.#count(`${field} ${verdict}`);
       this.#count(`${message.type.slice('utility.Message'.length)} ${verdict}`);
@@ -145,10 +143,10 @@ class Pair {
     this.#checkSupply();
   }
 
-  #sign(message: Message, height: bigint, fields: OptionalFields): PreparedTransaction {
+  #sign(message: Message, fields: OptionalFields): PreparedTransaction {
     if (message.type === 'utility.MessageDoubleSign')
       return prepareTransaction(evidenceTransaction(message, NETWORK, 8n));
-    return this.#chain.sign(message, KEYS.find(({ hex }) => hex === toHex(signerOf(message)!))!, height, fields);
+    return this.#chain.signed(message, fields);
   }
 
   #count(outcome: string): void {
@@ -157,7 +155,7 @@ class Pair {
 
   #realState() {
     const { view, params, height } = this.#chain;
-    const { actors, records } = this.#source.state;
+    const { actors, records } = this.#chain.source.state;
     const pools = ALL_POOLS.map(({ name, address }) => [name, view.pools.get(toHex(address)) ?? 0n] as const);
     return {
       height,

@@ -3,27 +3,25 @@ import { test } from 'node:test';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { computeDraw, needsProof } from '../../../chain/relays/claim-draw.ts';
 import { missingProofFine, splitPayment } from '../../../chain/relays/payment.ts';
-import { ACTOR_APP, ACTOR_SERVICER, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
+import { ACTOR_APP, ACTOR_SERVICER, NO_HEIGHT } from '../../../chain/state/actor.ts';
 import { claimKey } from '../../../chain/state/claim.ts';
 import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD, POOL_SERVICER_STAKE } from '../../../chain/state/pools.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
-import { RelaySource } from '../../../persistence/testing/relay-source.ts';
-import { TestChain } from '../../testing/chain.ts';
-import { genesisText, type TestKey, testKeys } from '../../testing/fixtures.ts';
-import { claimOf, type Served, serve } from '../../testing/relays.ts';
+import { actorMessageOf, relayStakeOf, TestChain } from '../../testing/chain.ts';
+import { genesisText, SHORT_SESSIONS, type TestKey, testKeys } from '../../testing/fixtures.ts';
+import { claimOf, type Served } from '../../testing/relays.ts';
+import { MessageChain } from '../../testing/service-chain.ts';
 
 const STAKE = 15_000_000_000n;
 const FEE = 10_000n;
 const [validator, app, first, second, gateway, owner] = testKeys(1, 2, 3, 4, 5, 6);
+const APP_STAKE = { ...relayStakeOf(ACTOR_APP, app, STAKE), serviceUrl: '' };
+const DELEGATE = { type: 'utility.MessageDelegate', application: app.address, signer: app.address } as const;
 /** Sessions of ten blocks; claims in the second to the sixth after them, proofs in the eighth to the twelfth. */
 const PARAMS = {
-  blocks_per_session: '10',
+  ...SHORT_SESSIONS,
   servicers_per_session: '2',
-  session_grace: '1',
-  claim_window_open_offset: '1',
-  claim_window_close_offset: '4',
   proof_window_open_offset: '2',
-  proof_window_close_offset: '4',
   app_unstaking_blocks: '40',
   servicer_unstaking_blocks: '40',
   app_minimum_pause_blocks: '1',
@@ -31,84 +29,35 @@ const PARAMS = {
   app_max_gateways: '1',
 };
 
-/** A chain with relays active from genesis. */
-class RelayChain extends TestChain {
-  readonly source: RelaySource;
-
-  constructor(params: Record<string, string> = {}) {
-    const rich = [validator, app, first, second, owner].map((key): [TestKey, bigint] => [key, 10n * STAKE]);
-    const rest = { relays_from_height: 0, tx_window_blocks: 50, params: { ...PARAMS, ...params } };
-    const genesis = genesisText([validator], rich, rest);
-    const source = new RelaySource(genesis);
-    super(genesis, source);
-    this.source = source;
-  }
-
-  actor(type: number, { hex }: TestKey): Actor | undefined {
-    return this.source.state.actors.get(`${type}/${hex}`);
-  }
-
-  /** Puts messages into one block, each signed by its signer, and returns their result codes. */
-  do(...messages: [Message, TestKey][]): number[] {
-    const transactions = messages.map(([message, by]) => this.sign(message, by, this.height + 1n));
-    return this.next({ transactions }).map(({ code }) => code);
-  }
-
-  session(height = 0n) {
-    const tip = { height: this.height, hash: this.hashOf(this.height) };
-    return this.source.session({ application: app.address, service: '0001', height }, tip);
-  }
-
-  /** Relays of the current session. */
-  served(servicer: TestKey, units: bigint[], by = app): Served {
-    const { id, height } = this.session(this.height);
-    const claimId = { application: app.address, service: '0001', sessionHeight: height, sessionId: id };
-    return serve(claimId, { servicer, gateway: by }, units);
-  }
-
-  claim({ place: claimId }: Served) {
-    return this.source.state.records.claim.get(toHex(claimKey(claimId)));
-  }
-}
-
-function stakeOf(
-  type: number,
-  key: TestKey,
-  rest: { amount?: bigint; chains?: string[]; output?: TestKey } = {},
-): Message {
-  return {
-    type: 'utility.MessageStake',
-    actorType: type,
-    publicKey: key.publicKey,
-    signer: key.address,
-    chains: rest.chains ?? ['0001'],
-    amount: rest.amount ?? STAKE,
-    serviceUrl: type === ACTOR_APP ? '' : 'localhost:8545',
-    output: (rest.output ?? key).address,
-  };
-}
-const staked = (params = {}): RelayChain => {
-  const chain = new RelayChain(params);
+/** A chain with relays from genesis, on which an application and two servicers have staked in block 1. */
+function staked(params: Record<string, string> = {}): MessageChain {
+  const rich = [validator, app, first, second, owner].map((key): [TestKey, bigint] => [key, 10n * STAKE]);
+  const rest = { relays_from_height: 0, tx_window_blocks: 50, params: { ...PARAMS, ...params } };
+  const chain = new MessageChain(genesisText([validator], rich, rest));
   const codes = chain.do(
-    [stakeOf(ACTOR_APP, app), app],
-    [stakeOf(ACTOR_SERVICER, first, { output: owner }), first],
-    [stakeOf(ACTOR_SERVICER, second), second],
+    APP_STAKE,
+    relayStakeOf(ACTOR_SERVICER, first, STAKE, { output: owner }),
+    relayStakeOf(ACTOR_SERVICER, second, STAKE),
   );
   assert.deepEqual(codes, [0, 0, 0]);
   return chain;
-};
+}
+
+function storedClaim(chain: MessageChain, { place }: Served) {
+  return chain.source.state.records.claim.get(toHex(claimKey(place)));
+}
 
 test('applications and servicers stake into their own pools, pause, unstake and get their stake back', () => {
   const chain = staked();
   assert.deepEqual([chain.pool(POOL_APP_STAKE), chain.pool(POOL_SERVICER_STAKE)], [STAKE, 2n * STAKE]);
   assert.equal(chain.balance(app), 9n * STAKE - FEE);
   const on = { actorType: ACTOR_APP, address: app.address, signer: app.address };
-  assert.deepEqual(chain.do([{ type: 'utility.MessagePause', ...on }, app]), [0]);
+  assert.deepEqual(chain.do({ type: 'utility.MessagePause', ...on }), [0]);
   assert.equal(chain.actor(ACTOR_APP, app)?.pausedHeight, 2n);
   chain.to(5n);
   assert.equal(chain.actor(ACTOR_APP, app)?.unstakingHeight, NO_HEIGHT);
   assert.equal(chain.to(6n).actor(ACTOR_APP, app)?.unstakingHeight, 46n, 'paused too long');
-  assert.deepEqual(chain.do([{ type: 'utility.MessageUnpause', ...on }, app]), [54]);
+  assert.deepEqual(chain.do({ type: 'utility.MessageUnpause', ...on }), [54]);
   chain.to(45n);
   const before = chain.balance(app);
   chain.next();
@@ -133,16 +82,14 @@ test('a session keeps the members that it started with, whatever they do during 
     address: app.address,
     serviceUrl: '',
   };
-  const delegate = { type: 'utility.MessageDelegate' as const, application: app.address, signer: app.address };
+
+  const unstake = { ...actorMessageOf('Unstake', second), actorType: ACTOR_SERVICER };
   const codes = chain.do(
-    [{ ...edit, chains: ['0002'], amount: 2n * STAKE, signer: app.address }, app],
-    [{ ...delegate, gateway: gateway.address }, app],
-    [{ ...delegate, gateway: owner.address }, app],
-    [{ ...delegate, type: 'utility.MessageUndelegate', gateway: owner.address }, app],
-    [
-      { type: 'utility.MessageUnstake', actorType: ACTOR_SERVICER, address: second.address, signer: second.address },
-      second,
-    ],
+    { ...edit, chains: ['0002'], amount: 2n * STAKE, signer: app.address },
+    { ...DELEGATE, gateway: gateway.address },
+    { ...DELEGATE, gateway: owner.address },
+    { ...DELEGATE, type: 'utility.MessageUndelegate', gateway: owner.address },
+    unstake,
   );
   assert.deepEqual(codes, [0, 0, 233, 234, 0]);
   const same = chain.session(15n);
@@ -161,22 +108,21 @@ test('a session keeps the members that it started with, whatever they do during 
 test('a proven claim is paid from the stake to the servicer, the DAO and the proposers', () => {
   const chain = staked().to(15n);
   const served = chain.served(first, [100_000n, 400_000n, 100_000n]);
-  const supply = (): bigint => [...chain.view.accounts.values(), ...chain.view.pools.values()].reduce((a, b) => a + b);
-  const all = supply();
+  const { supply } = chain;
   chain.to(19n);
-  assert.throws(() => chain.do([claimOf(served, first), first]), { code: 'WINDOW_CLOSED' }, 'too early');
+  assert.throws(() => chain.do(claimOf(served, first)), { code: 'WINDOW_CLOSED' }, 'too early');
   chain.next();
-  assert.deepEqual(chain.do([claimOf(served, first), first]), [0]);
+  assert.deepEqual(chain.do(claimOf(served, first)), [0]);
   const amount = 600_000n * 42n;
   assert.equal(chain.actor(ACTOR_APP, app)?.stakedAmount, STAKE - amount);
   assert.equal(chain.pool(POOL_APP_STAKE), STAKE, 'until it is settled');
-  assert.deepEqual([chain.claim(served)?.amount, chain.claim(served)?.settleHeight], [amount, 31n]);
+  assert.deepEqual([storedClaim(chain, served)?.amount, storedClaim(chain, served)?.settleHeight], [amount, 31n]);
   chain.to(25n);
   const prove = served.prove(chain.hashOf(26n), owner);
-  assert.throws(() => chain.do([prove, owner]), { code: 'WINDOW_CLOSED' });
+  assert.throws(() => chain.do(prove), { code: 'WINDOW_CLOSED' });
   chain.next();
-  assert.deepEqual(chain.do([prove, owner]), [0]);
-  assert.equal(chain.claim(served)?.proved, true);
+  assert.deepEqual(chain.do(prove), [0]);
+  assert.equal(storedClaim(chain, served)?.proved, true);
   chain.to(30n);
   const before = { owner: chain.balance(owner), dao: chain.pool(POOL_DAO) };
   chain.next();
@@ -185,17 +131,17 @@ test('a proven claim is paid from the stake to the servicer, the DAO and the pro
   assert.equal(chain.pool(POOL_DAO), before.dao + dao + ofService);
   assert.equal(chain.pool(POOL_PROPOSER_REWARD), proposer);
   assert.equal(chain.pool(POOL_APP_STAKE), STAKE - amount);
-  assert.equal(chain.claim(served), undefined);
+  assert.equal(storedClaim(chain, served), undefined);
   const reward = chain.balance(validator);
   chain.next();
   assert.equal(chain.balance(validator), reward + proposer / 10n, 'a tenth of the pool a block, of sessions of ten');
-  assert.equal(supply(), all);
+  assert.equal(chain.supply, supply);
 });
 
 test('a claim that lacks a required proof is refunded, and the servicer is slashed', () => {
   const chain = staked().to(15n);
   const served = chain.served(first, [1_000_000n]);
-  chain.to(21n).do([claimOf(served, first), first]);
+  chain.to(21n).do(claimOf(served, first));
   const fine = missingProofFine(1_000_000n * 42n, chain.rules.relays!);
   assert.equal(fine, 320_000_000n);
   chain.to(32n);
@@ -216,8 +162,8 @@ test('a claim not selected for proof is paid if its servicer could have covered 
   };
   // The fine for twenty million units is 16,800 POKT.
   const [small, large] = [spared(first, 1, 1_000n), spared(second, 20, 1_000_000n)];
-  chain.to(20n).do([claimOf(small, first), first], [claimOf(large, second), second]);
-  const { amount } = chain.claim(small)!;
+  chain.to(20n).do(claimOf(small, first), claimOf(large, second));
+  const { amount } = storedClaim(chain, small)!;
   chain.to(30n);
   const before = [chain.balance(owner), chain.balance(second)];
   chain.next();
@@ -249,13 +195,13 @@ test('an invalid claim or proof makes the block invalid, and the error gives the
     ['CLAIM_ROOT', tries({ ...claim, root: new Uint8Array(48) }, first)],
   ];
   for (const [code, attempt] of cases) assert.throws(attempt, { code }, code);
-  assert.throws(() => chain.do([claim, first], [claim, first]), { code: 'CLAIM_EXISTS' });
-  chain.do([claim, first]);
+  assert.throws(() => chain.do(claim, claim), { code: 'CLAIM_EXISTS' });
+  chain.do(claim);
   assert.throws(tries(claim, first), { code: 'CLAIM_EXISTS' });
 
   chain.to(26n);
   const proof = served.prove(chain.hashOf(26n), first) as Extract<Message, { type: 'utility.MessageProof' }>;
-  const other = served.prove(chain.hashOf(7n), first) as typeof proof;
+
   const foreign = chain.served(first, [600_000n]).prove(chain.hashOf(26n), first) as typeof proof;
   const wrong: [string, () => unknown][] = [
     ['CLAIM_UNKNOWN', tries({ ...proof, servicer: second.address, signer: second.address }, second)],
@@ -266,40 +212,35 @@ test('an invalid claim or proof makes the block invalid, and the error gives the
     ['WINDOW_CLOSED', tries(proof, first, 40n)],
   ];
   for (const [code, attempt] of wrong) assert.throws(attempt, { code }, code);
-  assert.notDeepEqual(other.record.length, 0);
-  chain.do([proof, first]);
+
+  chain.do(proof);
   assert.throws(tries(proof, first), { code: 'PROOF_NOT_NEEDED' });
 });
 
 test('relays signed by a gateway count for the sessions after the delegation to it', () => {
   const chain = staked();
-  const delegate = { application: app.address, gateway: gateway.address, signer: app.address };
-  chain.do([{ type: 'utility.MessageDelegate', ...delegate }, app]);
+
+  chain.do({ ...DELEGATE, gateway: gateway.address });
   chain.to(15n);
-  const [served, strange] = [chain.served(first, [600_000n], gateway), chain.served(second, [600_000n], owner)];
-  chain.to(21n).do([claimOf(served, first), first], [claimOf(strange, second), second]);
+  const [served, foreign] = [chain.served(first, [600_000n], gateway), chain.served(second, [600_000n], owner)];
+  chain.to(21n).do(claimOf(served, first), claimOf(foreign, second));
   chain.to(26n);
   const seed = chain.hashOf(26n);
-  assert.throws(() => chain.do([strange.prove(seed, second), second]), { code: 'PROOF_INVALID' });
-  assert.deepEqual(chain.do([served.prove(seed, first), first]), [0]);
+  assert.throws(() => chain.do(foreign.prove(seed, second)), { code: 'PROOF_INVALID' });
+  assert.deepEqual(chain.do(served.prove(seed, first)), [0]);
 });
 
 test('a block may contain no relay-related transactions before relays are activated', () => {
   const genesis = genesisText([validator], [[app, 10n * STAKE]], { tx_window_blocks: 50 });
   const without = new TestChain(genesis);
-  const stake = without.sign(stakeOf(ACTOR_APP, app), app);
-  assert.throws(() => without.execute({ transactions: [stake] }), { code: 'TX_ACTOR_TYPE' });
-  const delegate = { application: app.address, gateway: gateway.address, signer: app.address };
-  const message = without.sign({ type: 'utility.MessageDelegate', ...delegate }, app);
-  assert.throws(() => without.execute({ transactions: [message] }), { code: 'TX_UNKNOWN_MESSAGE' });
+  assert.throws(() => without.check(APP_STAKE), { code: 'TX_ACTOR_TYPE' });
+  assert.throws(() => without.check({ ...DELEGATE, gateway: gateway.address }), { code: 'TX_UNKNOWN_MESSAGE' });
 
-  const later = new TestChain(genesis, new RelaySource(genesis, 60), { relaysFrom: 60 });
-  while (later.height < 58n) later.next();
-  const early = later.sign(stakeOf(ACTOR_APP, app), app);
-  assert.throws(() => later.execute({ transactions: [early] }), { code: 'TX_ACTOR_TYPE' });
+  const later = new MessageChain(genesis, { relaysFrom: 60 }).to(58n);
+  assert.throws(() => later.check(APP_STAKE), { code: 'TX_ACTOR_TYPE' });
   assert.deepEqual(later.execute({}).result.changes.values, []);
   later.next();
-  const { changes } = later.execute({ transactions: [later.sign(stakeOf(ACTOR_APP, app), app)] }).result;
+  const { changes } = later.execute({ transactions: [later.signed(APP_STAKE)] }).result;
   assert.equal(changes.actors[0]?.type, ACTOR_APP);
   assert.equal(changes.values.filter(({ tree }) => tree === 'session').length, 1);
   assert.ok(changes.values.filter(({ tree }) => tree === 'params').length > 30);

@@ -4,13 +4,11 @@ import { buildReport, buildReportProof } from '../../../chain/relays/report-proo
 import { ACTOR_FISHERMAN, ACTOR_GATEWAY, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
 import { POOL_DAO } from '../../../chain/state/pools.ts';
 import { reportCardsJson } from '../../../chain/state/record-json.ts';
-import type { Message } from '../../../chain/transactions/messages.ts';
-import { RelaySource } from '../../../persistence/testing/relay-source.ts';
-import { TestChain } from '../../testing/chain.ts';
-import { SHORT_SESSIONS, stakedEntry, type TestKey } from '../../testing/fixtures.ts';
-import { TestMempool } from '../../testing/mempool.ts';
+import { actorMessageOf, relayStakeOf } from '../../testing/chain.ts';
+import { changeOf, SHORT_SESSIONS, sendOf, stakedEntry, type TestKey } from '../../testing/fixtures.ts';
+import { blockLimits, TestMempool } from '../../testing/mempool.ts';
 import { claimOf } from '../../testing/relays.ts';
-import { Version2Chain } from '../../testing/service-chain.ts';
+import { MessageChain, Version2Chain } from '../../testing/service-chain.ts';
 import {
   APP,
   FISHERMAN,
@@ -139,35 +137,20 @@ test('an invalid report makes its block invalid, and reports have their own room
   }
 
   const mempool = new TestMempool({ max_transactions: 1, max_bytes: 10_000, max_per_sender: 1 });
-  const transfer: Message = { type: 'utility.MessageSend', from: FISHERMAN.address, to: APP.address, amount: 1n };
-  for (const one of [transfer, first!, second!, third!].map((message) => chain.signed(message))) {
-    mempool.checkRoom(one);
-    mempool.add(one, 1n, STAKE, false);
-  }
+  const transfer = sendOf(FISHERMAN, APP.address);
+  for (const message of [transfer, first!, second!, third!]) mempool.admit(chain.signed(message));
   assert.throws(() => mempool.checkRoom(chain.signed({ ...first!, correct: 0 })), { code: 'SENDER_LIMIT' });
-  const limits = { bytes: 10_000, overheadBytes: 0, transactions: 9, claims: 0, proofs: 0, reports: 2, ibcBytes: 0 };
+
   assert.deepEqual(
-    mempool.candidates(limits).map(({ transaction }) => transaction.message.type),
+    mempool.candidates(blockLimits({ reports: 2 })).map(({ transaction }) => transaction.message.type),
     [first!.type, first!.type, transfer.type],
   );
 });
 
 test('only listed fishermen can stake and are seated', () => {
   const chain = new Version2Chain();
-  const terms = { actorType: ACTOR_FISHERMAN, chains: ['0001'], amount: STAKE, serviceUrl: 'localhost:1' };
-  const stake: Message = {
-    type: 'utility.MessageStake',
-    ...terms,
-    publicKey: OWNER.publicKey,
-    output: OWNER.address,
-    signer: OWNER.address,
-  };
-  const list: Message = {
-    type: 'utility.MessageChangeParameter',
-    name: 'fisherman_allow_list',
-    value: OWNER.hex,
-    signer: GOVERNOR.address,
-  };
+  const stake = relayStakeOf(ACTOR_FISHERMAN, OWNER, STAKE);
+  const list = changeOf('fisherman_allow_list', OWNER.hex, GOVERNOR);
   assert.deepEqual(chain.do(stake, list), [272, 0]);
   assert.deepEqual(chain.do(stake), [0]);
   const seated = () => chain.session().fishermen.map(({ address }) => address);
@@ -180,16 +163,7 @@ test('only listed fishermen can stake and are seated', () => {
 
 test("another account cannot stake a listed fisherman's or a gateway's key, which would let it act as the output address", () => {
   const chain = new Version2Chain({ fisherman_allow_list: OWNER.hex });
-  const stake = (actorType: number, { address: signer }: TestKey): Message => ({
-    type: 'utility.MessageStake',
-    actorType,
-    chains: ['0001'],
-    amount: STAKE,
-    serviceUrl: 'localhost:1',
-    publicKey: OWNER.publicKey,
-    output: APP.address,
-    signer,
-  });
+  const stake = (type: number, signer: TestKey) => relayStakeOf(type, OWNER, STAKE, { output: APP, signer });
   for (const type of [ACTOR_FISHERMAN, ACTOR_GATEWAY]) {
     assert.throws(() => chain.check(stake(type, APP)), { code: 'TX_SIGNER_INVALID' });
     assert.deepEqual(chain.do(stake(type, OWNER)), [0]);
@@ -201,13 +175,8 @@ test('a fisherman stays until its reports are settled, and the cards of a servic
   const params = { fisherman_unstaking_blocks: '8', servicer_unstaking_blocks: '30' };
   const chain = new Version2Chain(params, { servicers: [stakedEntry(SERVICERS[0], STAKE)] });
   const report = reportOn(chain.served(SERVICERS[0], [1n]), 1);
-  const leave = (actorType: number, { address }: TestKey): Message => ({
-    type: 'utility.MessageUnstake',
-    actorType,
-    address,
-    signer: address,
-  });
-  chain.do(leave(ACTOR_FISHERMAN, FISHERMAN), leave(ACTOR_SERVICER, SERVICERS[0]));
+  const unstake = (actorType: number, key: TestKey) => ({ ...actorMessageOf('Unstake', key), actorType });
+  chain.do(unstake(ACTOR_FISHERMAN, FISHERMAN), unstake(ACTOR_SERVICER, SERVICERS[0]));
   chain.to(14n).do(report.message);
   assert.equal(chain.to(24n).actor(ACTOR_FISHERMAN, FISHERMAN)?.unstakingHeight, 25n);
   assert.equal(chain.to(25n).balance(FISHERMAN), 11n * STAKE - 20_000n - 160_000n, 'it is fined before it is paid out');
@@ -216,7 +185,7 @@ test('a fisherman stays until its reports are settled, and the cards of a servic
     { servicer: SERVICERS[0].hex, cards: [{ service: '0001', reports: [{ samples: 2, correct: 1 }] }] },
   ];
   const carded = new Version2Chain(params, { report_cards });
-  carded.do(leave(ACTOR_SERVICER, SERVICERS[0]));
+  carded.do(unstake(ACTOR_SERVICER, SERVICERS[0]));
   assert.equal(cardOf(carded.to(30n), SERVICERS[0])?.score_ppm, 500_000);
   assert.equal(cardOf(carded.to(31n), SERVICERS[0]), undefined);
 });
@@ -224,10 +193,9 @@ test('a fisherman stays until its reports are settled, and the cards of a servic
 test('an unlisted fisherman of an older genesis file cannot report on the last session of version 1', () => {
   const genesis = serviceGenesis({}, { protocol_version: 1, relays_from_height: 0, params: SHORT_SESSIONS });
   const upgradeV2 = { height: 10, owner: GOVERNOR.hex };
-  const chain = new TestChain(genesis, new RelaySource(genesis), { relaysFrom: null, upgradeV2 });
-  while (chain.height < 10n) chain.next();
+  const chain = new MessageChain(genesis, { relaysFrom: null, upgradeV2 }).to(10n);
   const id = { fisherman: FISHERMAN.address, servicer: SERVICERS[0].address, application: APP.address };
   const unanswered = [{ record: null, isCorrect: false, latencyMs: 0 }];
   const report = buildReport({ ...id, service: '0001', sessionHeight: 0n }, unanswered, FISHERMAN.address);
-  assert.throws(() => chain.execute({ transactions: [chain.sign(report, FISHERMAN)] }), { code: 'NOT_IN_SESSION' });
+  assert.throws(() => chain.check(report), { code: 'NOT_IN_SESSION' });
 });

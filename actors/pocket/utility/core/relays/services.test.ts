@@ -10,6 +10,7 @@ import { serviceJson } from '../../../chain/state/record-json.ts';
 import type { Message, MessageProof } from '../../../chain/transactions/messages.ts';
 import { buildRelayLayer } from '../../../persistence/core/relays/layer.ts';
 import { RelayView } from '../../../persistence/core/relays/relay-view.ts';
+import { actorMessageOf, relayStakeOf } from '../../testing/chain.ts';
 import { stakedEntry, type TestKey, testKey } from '../../testing/fixtures.ts';
 import { claimOf, type Served, serve } from '../../testing/relays.ts';
 import { Version2Chain } from '../../testing/service-chain.ts';
@@ -153,14 +154,12 @@ test("below the base target, a proof needs the servicer's VRF proof and a relay 
 test("revenue shares are set by the output address, and those of the session's start divide the pay", () => {
   const chain = new Version2Chain({}, { servicers: [{ ...stakedEntry(SERVICER, STAKE), output: OWNER.hex }] });
   const partner = testKey(20);
-  const share = (signer: TestKey, basisPoints: number, address = partner.address): Message => {
-    return {
-      type: 'utility.MessageRevenueShare',
-      servicer: SERVICER.address,
-      shares: [{ address, basisPoints }],
-      signer: signer.address,
-    };
-  };
+  const share = (signer: TestKey, basisPoints: number, address = partner.address): Message => ({
+    type: 'utility.MessageRevenueShare',
+    servicer: SERVICER.address,
+    shares: [{ address, basisPoints }],
+    signer: signer.address,
+  });
   assert.deepEqual(chain.do(share(SERVICER, 10_000), share(APP, 1), share(OWNER, 2_500)), [3, 3, 0]);
   assert.throws(() => chain.check(share(OWNER, 1, POOL_GATEWAY_STAKE)), { code: 'TX_RECIPIENT_POOL' });
   const served = chain.to(10n).served(SERVICER, [1_000n]);
@@ -197,18 +196,9 @@ test("half of the seats go to the application's zone, and a new zone applies fro
 
 test('a gateway stakes into its own pool and gets its stake back', () => {
   const chain = new Version2Chain({ gateway_unstaking_blocks: '30' });
-  const on = { actorType: ACTOR_GATEWAY, signer: OWNER.address };
-  const terms = {
-    publicKey: OWNER.publicKey,
-    chains: ['0001'],
-    serviceUrl: 'https://gateway.example.org:443',
-    output: OWNER.address,
-  };
-  const stake = (amount: bigint): Message => ({ type: 'utility.MessageStake', ...on, ...terms, amount });
-  assert.deepEqual(
-    chain.do(stake(STAKE - 1n), stake(STAKE), { type: 'utility.MessageUnstake', ...on, address: OWNER.address }),
-    [45, 0, 0],
-  );
+  const stake = (amount: bigint) => relayStakeOf(ACTOR_GATEWAY, OWNER, amount);
+  const unstake = { ...actorMessageOf('Unstake', OWNER), actorType: ACTOR_GATEWAY };
+  assert.deepEqual(chain.do(stake(STAKE - 1n), stake(STAKE), unstake), [45, 0, 0]);
   assert.equal(chain.to(30n).pool(POOL_GATEWAY_STAKE), STAKE);
   assert.deepEqual([chain.to(31n).pool(POOL_GATEWAY_STAKE), chain.balance(OWNER)], [0n, 10n * STAKE - 3n * FEE]);
 });

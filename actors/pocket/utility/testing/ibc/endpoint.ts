@@ -32,6 +32,7 @@ import {
   destinationOf,
   encodeAck,
   ICS20_VERSION,
+  packetCommitment,
   pathPrefix,
   sourceOf,
 } from '../../../chain/ibc/packet.ts';
@@ -207,6 +208,12 @@ export class Endpoint {
     return create(MsgRecvPacketSchema, { packet, proofCommitment, proofHeight: this.seen.height });
   }
 
+  /** Receives a packet that the other chain has committed without its ledger. Returns `ok` or the error code. */
+  receiveForged(packet: Packet): string {
+    this.sync({ values: { [commitmentKey(this.other, packet.sequence)]: packetCommitment(packet) } });
+    return this.chain.relay(this.receive(packet));
+  }
+
   acknowledge(packet: Packet, acknowledgement: Uint8Array) {
     const proofAcked = this.seen.prove(ackKey(destinationOf(packet), packet.sequence));
     return create(MsgAcknowledgementSchema, { packet, acknowledgement, proofAcked, proofHeight: this.seen.height });
@@ -287,6 +294,10 @@ export function withChannel([a, b]: Link = withConnection()): Link {
   b.must(b.update(), b.channelConfirm());
   return [a, b];
 }
+
+/** A channel between two chains, from their clients on. */
+export const linkChains = (first: IbcChain, second?: IbcChain): Link =>
+  withChannel(withConnection(withClients(first, second)));
 
 export const escrowAt = ({ chain, channelId }: Endpoint, denom = 'upokt') =>
   chain.amountAt(escrowKey(channelId, denom));

@@ -1,7 +1,7 @@
+import assert from 'node:assert/strict';
 import { create, fromBinary } from '@bufbuild/protobuf';
 import { sign } from '../../../../../wasm/ed25519/ed25519.ts';
 import { validatorSet } from '../../../chain/consensus/validators.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
 import { SignedHeaderSchema, ValidatorSetSchema } from '../../../chain/gen/ibc/cometbft_pb.ts';
 import { type ConsensusState, type Header, HeaderSchema } from '../../../chain/gen/ibc/tendermint_pb.ts';
 import { checkpointOf, checkpointSet, encodeCheckpointSet, encodeSignedHeader } from '../../../chain/ibc/checkpoint.ts';
@@ -14,17 +14,16 @@ import { provableState } from '../../../chain/ibc/testing/provable-state.ts';
 import { decodeTokenAmount } from '../../../chain/ibc/values.ts';
 import { ibcEntryBytes } from '../../../chain/state/state-size.ts';
 import { testHeader } from '../../../chain/testing/fixtures.ts';
-import { type Message, signerOf } from '../../../chain/transactions/messages.ts';
+import type { Message } from '../../../chain/transactions/messages.ts';
 import { IbcState } from '../../../persistence/core/ibc/ibc-state.ts';
 import type { ChangeSet, IbcRequest } from '../../../persistence/protocol.ts';
 import { RelaySource } from '../../../persistence/testing/relay-source.ts';
-import type { PreparedTransaction } from '../../core/prepared-transaction.ts';
 import { TestChain } from '../chain.ts';
-import { genesisText, SHORT_SESSIONS, type TestKey, testKey } from '../fixtures.ts';
+import { genesisText, SHORT_SESSIONS, type TestKey, testKeys } from '../fixtures.ts';
 
-const KEYS = [1, 2, 3, 4, 5].map(testKey);
-const VALIDATOR = KEYS[0]!;
-export const [ALICE, BOB, RELAYER, OWNER] = KEYS.slice(1) as [TestKey, TestKey, TestKey, TestKey];
+const KEYS = testKeys(1, 2, 3, 4, 5);
+const [VALIDATOR] = KEYS;
+export const [, ALICE, BOB, RELAYER, OWNER] = KEYS;
 export const FUNDS = 10n ** 12n;
 
 /** A network with IBC on from its genesis. OWNER governs it and recovers its clients. */
@@ -106,10 +105,9 @@ export class IbcChain extends TestChain {
     this.values = source.values;
   }
 
-  /** Signs a message for the next block, with the key that it names. */
-  signed(message: Message): PreparedTransaction {
-    const signer = toHex(signerOf(message)!);
-    return this.sign(message, KEYS.find(({ hex }) => hex === signer)!, this.height + 1n);
+  override to(height: bigint): this {
+    while (this.height < height) this.do();
+    return this;
   }
 
   /** Commits a block with a transaction for each message. Returns `ok` or the error code of each. */
@@ -126,6 +124,12 @@ export class IbcChain extends TestChain {
   /** Commits one MessageIbc of RELAYER. */
   relay(...messages: IbcMessage[]): string {
     return this.do(ibcOf(messages))[0]!;
+  }
+
+  /** Commits a MessageIbc of RELAYER for each case in one block, and asserts its result. */
+  expect(cases: readonly (readonly [result: string, message: IbcMessage])[]): void {
+    const expected = cases.map(([result]) => result);
+    assert.deepEqual(this.do(...cases.map(([, message]) => ibcOf([message]))), expected);
   }
 
   vouchers({ hex }: TestKey, denom: string): bigint {
