@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { seededFraction } from '../../actors/pocket/chain/relays/proof-lottery.ts';
 import {
   BASE_TARGET,
   claimedAmount,
@@ -9,11 +8,10 @@ import {
   estimatedComputeUnits,
   nextAverage,
   nextTarget,
-  proofPath,
-  relayMultiplier,
 } from '../../actors/pocket/chain/relays/relay-mining.ts';
 import { HashKernel } from '../../wasm/hash/kernel.ts';
 import { packRelays, relayDifficulty } from '../../wasm/relay/difficulty.ts';
+import { proofPath, relayMultiplier, seededFraction } from './poktroll.ts';
 import type { Tally } from './tally.ts';
 
 /** The file's own form; its `meta` explains the fields. Byte strings are hex, numbers are decimal text. */

@@ -1,5 +1,4 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { fromHex, toHex } from '../encoding/hex.ts';
 
 /**
@@ -21,12 +20,6 @@ const REST = 2n ** SHIFT - ALPHA;
 /** Products and their sum are rounded to the nearest value with this many bits, to match the published chain. */
 const MANTISSA_BITS = 64;
 
-/** A rational number. */
-export interface Fraction {
-  readonly numerator: bigint;
-  readonly denominator: bigint;
-}
-
 /** @throws CodedError RELAY_TARGET_INVALID if it is not 32 bytes, or is 0 so that no relay would count */
 export function decodeTarget(target: Uint8Array): bigint {
   const value = target.length === TARGET_BYTES ? BigInt(`0x${toHex(target)}`) : 0n;
@@ -43,12 +36,6 @@ export function encodeTarget(target: bigint): Uint8Array {
 /** The share of relays that count, for display. */
 export function relayProbability(target: bigint): number {
   return Number(target) / Number(BASE_TARGET);
-}
-
-/** The number of relays that one counted relay represents: the reciprocal of the probability of counting. */
-export function relayMultiplier(target: bigint): Fraction {
-  const divisor = greatestCommonDivisor(BASE_TARGET, target);
-  return { numerator: BASE_TARGET / divisor, denominator: target / divisor };
 }
 
 /**
@@ -85,18 +72,6 @@ export function claimedAmount(
   return (claimed * BASE_TARGET * rate.multiplier) / (target * rate.granularity);
 }
 
-/**
- * The path whose closest leaf a claim must prove.
- * @param blockHash the hash of the block before the proof window opens
- */
-export function proofPath(blockHash: Uint8Array, sessionId: string): Uint8Array {
-  const id = new TextEncoder().encode(sessionId);
-  const bytes = new Uint8Array(blockHash.length + id.length);
-  bytes.set(blockHash);
-  bytes.set(id, blockHash.length);
-  return sha256(bytes);
-}
-
 /** Rounds to the highest 64 bits, with ties to even. */
 function toMantissa(value: bigint): bigint {
   const excess = BigInt(Math.max(0, value.toString(2).length - MANTISSA_BITS));
@@ -113,8 +88,4 @@ function requireCount(count: bigint): void {
   throw new CodedError('RELAY_ESTIMATE_INVALID', 'the target and estimated numbers of relays must be positive', {
     count,
   });
-}
-
-function greatestCommonDivisor(a: bigint, b: bigint): bigint {
-  return b === 0n ? a : greatestCommonDivisor(b, a % b);
 }

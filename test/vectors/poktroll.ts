@@ -1,10 +1,7 @@
-import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { BASE_TARGET } from '../../actors/pocket/chain/relays/relay-mining.ts';
+import { sha256 } from '../../wasm/hash/hash.ts';
 
-/**
- * Decides whether a claim needs a proof, exactly as the published chain does: by the first number from Go's math/rand,
- * seeded with a varint read from a digest (relay mining, B5). The draw is only as fine as that seed, and half of all
- * seeds come from a single byte.
- */
+/** The rules of poktroll that the vectors cover, but that Potoroo's ledger does not use. */
 
 const INT32_MAX = 2n ** 31n - 1n;
 /** The seed that Go substitutes for 0. */
@@ -26,7 +23,10 @@ const MOST = 1 - Number.EPSILON / 2;
 /** The maximum length of a 64-bit varint. */
 const VARINT_BYTES = 10;
 
-/** A deterministic number in [0, 1) for these bytes. */
+/**
+ * The number in [0, 1) that decides whether a claim needs a proof: the first from Go's math/rand, seeded with a varint
+ * read from a digest. The draw is only as fine as that seed, and half of all seeds come from a single byte.
+ */
 export function seededFraction(bytes: Uint8Array): number {
   const seed = seedOf(sha256(bytes));
   const drawn = BigInt.asUintN(DRAWN_BITS, wordOf(seed, FIRST) + wordOf(seed, SECOND));
@@ -60,4 +60,22 @@ function wordOf(seed: bigint, { index, mixed }: { index: number; mixed: bigint }
 /** The multiplicative generator that seeds the main one: 48271 x modulo 2^31 - 1. */
 function nextValue(x: bigint): bigint {
   return (48_271n * x) % INT32_MAX;
+}
+
+/** The number of relays that one counted relay represents: the reciprocal of the probability of counting. */
+export function relayMultiplier(target: bigint): { numerator: bigint; denominator: bigint } {
+  const divisor = greatestCommonDivisor(BASE_TARGET, target);
+  return { numerator: BASE_TARGET / divisor, denominator: target / divisor };
+}
+
+function greatestCommonDivisor(a: bigint, b: bigint): bigint {
+  return b === 0n ? a : greatestCommonDivisor(b, a % b);
+}
+
+/**
+ * The path whose closest leaf a claim must prove.
+ * @param blockHash the hash of the block before the proof window opens
+ */
+export function proofPath(blockHash: Uint8Array, sessionId: string): Uint8Array {
+  return sha256(Buffer.concat([blockHash, Buffer.from(sessionId)]));
 }
