@@ -105,7 +105,7 @@ export async function listKeys(directory: string): Promise<KeyListing> {
   for (const fileName of await fileNames(directory)) {
     const path = join(directory, fileName);
     try {
-      keys.push(infoOf(await readKeyFile(path), path, fileName));
+      keys.push(await readKeyInfo(path));
     } catch (error) {
       broken.push({ path, error: toErrorRecord(error) });
     }
@@ -115,7 +115,7 @@ export async function listKeys(directory: string): Promise<KeyListing> {
 
 /** A key file's unencrypted fields. @throws CodedError KEY_FILE_MISSING, KEY_FILE_PERMISSIONS, KEY_FILE_INVALID */
 export async function readKeyInfo(path: string): Promise<KeyInfo> {
-  return infoOf(await readKeyFile(path), path, basename(path));
+  return infoOf(await readKeyFile(path), path);
 }
 
 /**
@@ -125,7 +125,7 @@ export async function readKeyInfo(path: string): Promise<KeyInfo> {
 export async function loadKey(path: string, ...passwords: readonly string[]): Promise<LoadedKey> {
   const file = await readKeyFile(path);
   const seed = await openSeed(file, path, passwords);
-  return { ...infoOf(file, path, basename(path)), seed };
+  return { ...infoOf(file, path), seed };
 }
 
 /** Reads the candidate passwords from a private file. @throws CodedError KEY_FILE_MISSING, KEY_FILE_PERMISSIONS */
@@ -133,7 +133,8 @@ export async function readPasswords(path: string): Promise<string[]> {
   return parsePasswordCandidates(await readSecret(path), path);
 }
 
-function infoOf(file: KeyFile, path: string, fileName: string): KeyInfo {
+function infoOf(file: KeyFile, path: string): KeyInfo {
+  const fileName = basename(path);
   return {
     path,
     name: fileName.endsWith(ENDING) ? fileName.slice(0, -ENDING.length) : fileName,

@@ -6,9 +6,9 @@ import { ADDRESS_BYTES } from '../encoding/address.ts';
 import {
   type CodePrefix,
   decodeCanonical,
+  defineFormat,
   encodeCanonical,
   ensure,
-  type Format,
   isUint64,
   NETWORK_ID,
 } from '../encoding/canonical.ts';
@@ -84,18 +84,8 @@ export interface LocatedBlock {
   readonly transactions: Slices;
 }
 
-const HEADER: Format<typeof BlockHeaderSchema> = {
-  schema: BlockHeaderSchema,
-  name: 'block header',
-  prefix: 'HEADER',
-  maxBytes: MAX_HEADER_BYTES,
-};
-const BLOCK: Format<typeof BlockSchema> = {
-  schema: BlockSchema,
-  name: 'block',
-  prefix: 'BLOCK',
-  maxBytes: MAX_BLOCK_BYTES,
-};
+const HEADER = defineFormat(BlockHeaderSchema, 'block header', 'HEADER', MAX_HEADER_BYTES);
+const BLOCK = defineFormat(BlockSchema, 'block', 'BLOCK', MAX_BLOCK_BYTES);
 
 /** The names of the trees are sorted here. @throws HEADER_MALFORMED */
 export function encodeHeader(header: Header): Uint8Array {

@@ -1,4 +1,4 @@
-import { decodeCanonical, encodeCanonical, type Format } from '../encoding/canonical.ts';
+import { decodeCanonical, defineFormat, encodeCanonical } from '../encoding/canonical.ts';
 import { nullIfInvalid } from '../encoding/invalid-data.ts';
 import { MAX_QC_BYTES } from '../encoding/sizes.ts';
 import { HeaderCertificatesSchema } from '../gen/block_pb.ts';
@@ -15,12 +15,7 @@ export interface HeaderCertificates {
   lateVotes?: Uint8Array;
 }
 
-const CERTIFICATES: Format<typeof HeaderCertificatesSchema> = {
-  schema: HeaderCertificatesSchema,
-  name: 'certificates of a header',
-  prefix: 'HEADER',
-  maxBytes: MAX_QC_BYTES,
-};
+const CERTIFICATES = defineFormat(HeaderCertificatesSchema, 'certificates of a header', 'HEADER', MAX_QC_BYTES);
 /** The tag of `late_votes`. A QC begins with the tag of its height. */
 const LATE_VOTES_TAG = 0x42;
 

@@ -1,6 +1,15 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { MAX_VALIDATORS } from '../consensus/validators.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format, isUint32, isUint64 } from '../encoding/canonical.ts';
+import {
+  decodeCanonical,
+  defineFormat,
+  encodeCanonical,
+  ensure,
+  ensureVersion,
+  isUint32,
+  isUint64,
+  nullIfEmpty,
+} from '../encoding/canonical.ts';
 import {
   HASH_BYTES,
   MAX_BLOCK_BYTES,
@@ -71,18 +80,8 @@ export type SyncResponse =
   | { kind: 'chunk' /** Null: there is none. */; chunk: Uint8Array | null }
   | { kind: 'checkpoint'; votes: Uint8Array[] };
 
-const REQUEST: Format<typeof SyncRequestSchema> = {
-  schema: SyncRequestSchema,
-  name: 'sync request',
-  prefix: 'SYNC',
-  maxBytes: MAX_REQUEST_BYTES,
-};
-const RESPONSE: Format<typeof SyncResponseSchema> = {
-  schema: SyncResponseSchema,
-  name: 'sync response',
-  prefix: 'SYNC',
-  maxBytes: MAX_SYNC_RESPONSE_BYTES,
-};
+const REQUEST = defineFormat(SyncRequestSchema, 'sync request', 'SYNC', MAX_REQUEST_BYTES);
+const RESPONSE = defineFormat(SyncResponseSchema, 'sync response', 'SYNC', MAX_SYNC_RESPONSE_BYTES);
 
 /** @throws SYNC_MALFORMED */
 export function encodeSyncRequest(request: SyncRequest): Uint8Array {
@@ -96,7 +95,7 @@ export function encodeSyncRequest(request: SyncRequest): Uint8Array {
 /** @throws SYNC_* */
 export function decodeSyncRequest(bytes: Uint8Array): SyncRequest {
   const { version, request } = decodeCanonical(REQUEST, bytes);
-  checkVersion(version);
+  ensureVersion(version, SYNC_VERSION, 'SYNC', 'sync');
   const decoded = requestOf(request);
   checkRequest(decoded);
   return decoded;
@@ -149,7 +148,7 @@ function wireOf(response: SyncResponse) {
 /** @throws SYNC_* */
 export function decodeSyncResponse(bytes: Uint8Array): SyncResponse {
   const { version, response } = decodeCanonical(RESPONSE, bytes);
-  checkVersion(version);
+  ensureVersion(version, SYNC_VERSION, 'SYNC', 'sync');
   const decoded = responseOf(response);
   checkResponse(decoded);
   return decoded;
@@ -174,20 +173,16 @@ function responseOf(response: WireResponse['response']): SyncResponse {
       return { kind: 'metadata', metadata: { minHeight, maxHeight, tipHash, snapshots } };
     }
     case 'block':
-      return { kind: 'block', block: presence(response.value.block) };
+      return { kind: 'block', block: nullIfEmpty(response.value.block) };
     case 'manifest':
-      return { kind: 'manifest', manifest: presence(response.value.manifest) };
+      return { kind: 'manifest', manifest: nullIfEmpty(response.value.manifest) };
     case 'chunk':
-      return { kind: 'chunk', chunk: presence(response.value.chunk) };
+      return { kind: 'chunk', chunk: nullIfEmpty(response.value.chunk) };
     case 'checkpoint':
       return { kind: 'checkpoint', votes: response.value.votes };
     default:
       throw missing('response');
   }
-}
-
-function presence(bytes: Uint8Array): Uint8Array | null {
-  return bytes.length > 0 ? bytes : null;
 }
 
 function checkRequest(request: SyncRequest): void {
@@ -258,9 +253,4 @@ function checkPresent(field: string, bytes: Uint8Array, maxBytes: number): void 
 
 function missing(field: string): CodedError {
   return new CodedError('SYNC_MALFORMED', `${field}: is missing`, { field });
-}
-
-function checkVersion(version: number): void {
-  if (version === SYNC_VERSION) return;
-  throw new CodedError('SYNC_VERSION_UNSUPPORTED', `this node supports only sync version ${SYNC_VERSION}`, { version });
 }

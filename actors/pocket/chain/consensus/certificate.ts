@@ -1,9 +1,7 @@
-import { CodedError } from '../../../../runtime/errors.ts';
 import { verify } from '../../../../wasm/ed25519/ed25519.ts';
 import { addressOf } from '../encoding/address.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format, NETWORK_ID } from '../encoding/canonical.ts';
+import { check, decodeCanonical, defineFormat, encodeCanonical, ensure, NETWORK_ID } from '../encoding/canonical.ts';
 import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';
-import type { ChainErrorCode } from '../errors.ts';
 import { StreamCertificateSchema, StreamCertificateSignBytesSchema } from '../gen/consensus_pb.ts';
 
 const CERTIFICATE_VERSION = 1;
@@ -27,12 +25,7 @@ export interface StreamCertificate {
   signature: Uint8Array;
 }
 
-const CERTIFICATE: Format<typeof StreamCertificateSchema> = {
-  schema: StreamCertificateSchema,
-  name: 'stream certificate',
-  prefix: 'CERTIFICATE',
-  maxBytes: MAX_CERTIFICATE_BYTES,
-};
+const CERTIFICATE = defineFormat(StreamCertificateSchema, 'stream certificate', 'CERTIFICATE', MAX_CERTIFICATE_BYTES);
 
 /** @throws CERTIFICATE_MALFORMED */
 export function encodeCertificate(certificate: StreamCertificate): Uint8Array {
@@ -109,8 +102,4 @@ function checkForm({ networkId, peerId, expiresMs, publicKey, signature }: Strea
   ensure(isTime, 'CERTIFICATE', 'expires_ms', 'must be whole milliseconds since 1970');
   ensure(publicKey.length === PUBLIC_KEY_BYTES, 'CERTIFICATE', 'public_key', 'must be 32 bytes');
   ensure(signature.length === SIGNATURE_BYTES, 'CERTIFICATE', 'signature', 'must be 64 bytes');
-}
-
-function check(ok: boolean, code: ChainErrorCode, message: string, data: Record<string, unknown> = {}): void {
-  if (!ok) throw new CodedError(code, message, data);
 }

@@ -6,12 +6,14 @@ import { HEX_ADDRESS } from '../encoding/address-text.ts';
 import {
   type CodePrefix,
   decodeCanonical,
+  defineFormat,
   encodeCanonical,
   ensure,
-  type Format,
+  ensureVersion,
   isUint32,
   isUint64,
   NETWORK_ID,
+  nullIfEmpty,
 } from '../encoding/canonical.ts';
 import { compareBytes, fromHex, toHex } from '../encoding/hex.ts';
 import {
@@ -98,18 +100,8 @@ export interface SignedView {
   justify: Uint8Array | null;
 }
 
-const QC: Format<typeof QuorumCertificateSchema> = {
-  schema: QuorumCertificateSchema,
-  name: 'quorum certificate',
-  prefix: 'QC',
-  maxBytes: MAX_QC_BYTES,
-};
-const MESSAGE: Format<typeof HotstuffMessageSchema> = {
-  schema: HotstuffMessageSchema,
-  name: 'consensus message',
-  prefix: 'CONSENSUS',
-  maxBytes: MAX_CONSENSUS_MESSAGE_BYTES,
-};
+const QC = defineFormat(QuorumCertificateSchema, 'quorum certificate', 'QC', MAX_QC_BYTES);
+const MESSAGE = defineFormat(HotstuffMessageSchema, 'consensus message', 'CONSENSUS', MAX_CONSENSUS_MESSAGE_BYTES);
 
 /** The signatures are sorted here. @throws QC_MALFORMED, QC_DUPLICATE_SIGNER */
 export function encodeQc(qc: QuorumCertificate): Uint8Array {
@@ -130,7 +122,7 @@ export function encodeQc(qc: QuorumCertificate): Uint8Array {
 /** Decodes a QC and checks its form. verifyQc checks its signatures. @throws QC_* */
 export function decodeQc(bytes: Uint8Array): QuorumCertificate {
   const wire = decodeCanonical(QC, bytes);
-  checkVersion(wire.version, 'QC');
+  ensureVersion(wire.version, CONSENSUS_VERSION, 'QC', 'consensus');
   const { height, round, step, blockHash } = wire;
   const partials = wire.thresholdSignature?.signatures ?? [];
   const signatures = partials.map(({ address, signature }) => ({ address: addressIn(address, 'QC'), signature }));
@@ -166,7 +158,7 @@ export function encodeConsensusMessage(message: ConsensusMessage): Uint8Array {
  */
 export function decodeConsensusMessage(bytes: Uint8Array): ConsensusMessage {
   const wire = decodeCanonical(MESSAGE, bytes);
-  checkVersion(wire.version, 'CONSENSUS');
+  ensureVersion(wire.version, CONSENSUS_VERSION, 'CONSENSUS', 'consensus');
   ensure(wire.partialSignature !== undefined, 'CONSENSUS', 'partial_signature', 'is missing');
   const { type, height, step, round, networkId, partialSignature } = wire;
   const message: ConsensusMessage = {
@@ -342,17 +334,6 @@ function checkView({ height, round }: { height: bigint; round: number }, prefix:
   ensure(isUint32(round), prefix, 'round', 'must be from 0 to 2^32 - 1');
 }
 
-function checkVersion(version: number, prefix: 'QC' | 'CONSENSUS'): void {
-  if (version === CONSENSUS_VERSION) return;
-  throw new CodedError(
-    `${prefix}_VERSION_UNSUPPORTED`,
-    `this node supports only consensus version ${CONSENSUS_VERSION}`,
-    {
-      version,
-    },
-  );
-}
-
 function isVoteStep(step: number): boolean {
   return step === STEP_PREPARE || step === STEP_PRECOMMIT || step === STEP_COMMIT;
 }
@@ -360,8 +341,4 @@ function isVoteStep(step: number): boolean {
 function addressIn(hex: string, prefix: CodePrefix): Uint8Array {
   ensure(HEX_ADDRESS.test(hex), prefix, 'address', 'must be 40 lower-case hex digits');
   return fromHex(hex);
-}
-
-function nullIfEmpty(bytes: Uint8Array): Uint8Array | null {
-  return bytes.length === 0 ? null : bytes;
 }

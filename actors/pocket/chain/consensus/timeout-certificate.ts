@@ -1,7 +1,15 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { verifyAll } from '../../../../wasm/ed25519/ed25519.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format, isUint32, isUint64 } from '../encoding/canonical.ts';
+import {
+  decodeCanonical,
+  defineFormat,
+  encodeCanonical,
+  ensure,
+  ensureVersion,
+  isUint32,
+  isUint64,
+} from '../encoding/canonical.ts';
 import { compareBytes, toHex } from '../encoding/hex.ts';
 import { HASH_BYTES, MAX_TIMEOUT_CERTIFICATE_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';
 import { TimeoutCertificateSchema } from '../gen/consensus_pb.ts';
@@ -29,12 +37,12 @@ export interface TimeoutCertificate {
   readonly entries: readonly RoundEntry[];
 }
 
-const CERTIFICATE: Format<typeof TimeoutCertificateSchema> = {
-  schema: TimeoutCertificateSchema,
-  name: 'timeout certificate',
-  prefix: 'TIMEOUT',
-  maxBytes: MAX_TIMEOUT_CERTIFICATE_BYTES,
-};
+const CERTIFICATE = defineFormat(
+  TimeoutCertificateSchema,
+  'timeout certificate',
+  'TIMEOUT',
+  MAX_TIMEOUT_CERTIFICATE_BYTES,
+);
 
 /** The entries are sorted here. @throws TIMEOUT_MALFORMED */
 export function encodeTimeoutCertificate({ height, round, entries }: TimeoutCertificate): Uint8Array {
@@ -46,11 +54,7 @@ export function encodeTimeoutCertificate({ height, round, entries }: TimeoutCert
 /** Decodes a certificate and checks its form. verifyTimeoutCertificate checks its signatures. @throws TIMEOUT_* */
 export function decodeTimeoutCertificate(bytes: Uint8Array): TimeoutCertificate {
   const { version, height, round, entries } = decodeCanonical(CERTIFICATE, bytes);
-  if (version !== TIMEOUT_VERSION) {
-    throw new CodedError('TIMEOUT_VERSION_UNSUPPORTED', `this node supports only timeout version ${TIMEOUT_VERSION}`, {
-      version,
-    });
-  }
+  ensureVersion(version, TIMEOUT_VERSION, 'TIMEOUT', 'timeout');
   const certificate = {
     height,
     round,

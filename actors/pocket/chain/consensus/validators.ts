@@ -2,7 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import { HEX_ADDRESS } from '../encoding/address-text.ts';
 import { formatAmount, parseAmount } from '../encoding/amounts.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format } from '../encoding/canonical.ts';
+import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../encoding/canonical.ts';
 import { compareBytes, equalBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { ValidatorSetSchema } from '../gen/state_pb.ts';
 import { ACTOR_VALIDATOR, type Actor, isActive } from '../state/actor.ts';
@@ -14,12 +14,12 @@ export const MAX_STAKED_VALIDATORS = 2 * MAX_VALIDATORS;
 
 /** The encoded size of one validator: hex address and key, power, and framing. */
 const MAX_ENCODED_BYTES = 160;
-const VALIDATOR_SET: Format<typeof ValidatorSetSchema> = {
-  schema: ValidatorSetSchema,
-  name: 'validator set',
-  prefix: 'VALIDATORS',
-  maxBytes: MAX_VALIDATORS * MAX_ENCODED_BYTES,
-};
+const VALIDATOR_SET = defineFormat(
+  ValidatorSetSchema,
+  'validator set',
+  'VALIDATORS',
+  MAX_VALIDATORS * MAX_ENCODED_BYTES,
+);
 const KEY_HEX = /^[0-9a-f]{64}$/;
 /** As encodeValidatorSet writes it: 1 is empty. */
 const POWER = /^(?:|0|[2-9]|[1-9][0-9]{1,38})$/;

@@ -7,6 +7,7 @@ import {
   toBinary,
 } from '@bufbuild/protobuf';
 import { CodedError } from '../../../../runtime/errors.ts';
+import type { ChainErrorCode } from '../errors.ts';
 import { isSparse } from './density.ts';
 import { equalBytes } from './hex.ts';
 import { readCanonical } from './wire-reader.ts';
@@ -43,6 +44,16 @@ export interface Format<D extends DescMessage> {
   maxBytes: number;
   /** Set for large input whose lists have no other limit before it is decoded: see `isSparse`. */
   mustBeSparse?: boolean;
+}
+
+/* @__NO_SIDE_EFFECTS__ */
+export function defineFormat<D extends DescMessage>(
+  schema: D,
+  name: string,
+  prefix: CodePrefix,
+  maxBytes: number,
+): Format<D> {
+  return { schema, name, prefix, maxBytes };
 }
 
 /** The canonical encoding of a message: fields in numeric order, defaults omitted. */
@@ -106,6 +117,28 @@ function decodeGenerally<D extends DescMessage>(format: Format<D>, bytes: Uint8A
 /** Raises `<prefix>_MALFORMED` with the field's name, unless `ok`. */
 export function ensure(ok: boolean, prefix: CodePrefix, field: string, rule: string): asserts ok {
   if (!ok) throw new CodedError(`${prefix}_MALFORMED`, `${field}: ${rule}`, { field });
+}
+
+/** Raises a coded error unless `ok`. */
+export function check(
+  ok: boolean,
+  code: ChainErrorCode,
+  message: string,
+  data: Record<string, unknown> = {},
+): asserts ok {
+  if (!ok) throw new CodedError(code, message, data);
+}
+
+/** Raises `<prefix>_VERSION_UNSUPPORTED` for any other version of a format. @param name of the format in the message */
+export function ensureVersion(version: number, supported: number, prefix: CodePrefix, name: string): void {
+  if (version === supported) return;
+  const message = `this node supports only ${name} version ${supported}`;
+  throw new CodedError(`${prefix}_VERSION_UNSUPPORTED`, message, { version });
+}
+
+/** Protobuf cannot tell absent bytes from empty ones. */
+export function nullIfEmpty(bytes: Uint8Array): Uint8Array | null {
+  return bytes.length === 0 ? null : bytes;
 }
 
 /** True for a height that fits the wire. */

@@ -3,14 +3,14 @@ import { hashMany } from '../../../../wasm/hash/hash-many.ts';
 import { hashSlices } from '../../../../wasm/hash/hash-slices.ts';
 import { sha256Batch } from '../../../../wasm/hash/sha256-batch.ts';
 import { copyBytes, type Slices } from '../../../../wasm/slices.ts';
+import { HASH_BYTES } from './sizes.ts';
 
-const HASH_BYTES = 32;
 const INNER_BYTES = 1 + 2 * HASH_BYTES;
 
 /**
- * The RFC 6962 Merkle root with SHA-256: leaf = H(0x00 ‖ bytes), inner = H(0x01 ‖ left ‖ right). The left subtree holds
- * the largest power of two below the count, so different lists have different roots. The root of an empty list is 32
- * zero bytes.
+ * The RFC 6962 Merkle root with SHA-256: leaf = H(0x00 ‖ bytes), inner = H(0x01 ‖ left ‖ right). The left subtree
+ * holds the largest power of two below the count, so different lists have different roots. The root of an empty list
+ * is 32 zero bytes.
  */
 export function merkleRoot(leaves: readonly Uint8Array[]): Uint8Array {
   return rootOfDigests(hashMany('sha256', encodeLeaves(leaves)));

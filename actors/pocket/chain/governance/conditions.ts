@@ -1,4 +1,5 @@
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
+import { max } from '../encoding/bigint.ts';
 import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
 import { type RelayRules, relayRules } from '../relays/relay-rules.ts';
 import { sessionRules } from '../relays/session-rules.ts';
@@ -98,7 +99,7 @@ function staticConditions(params: Params, next: RelayRules): Condition[] {
 function sessionConditions(params: Params, next: RelayRules, { height, sessions }: ChainMoment): Condition[] {
   const windows = sessions.map((session) => sessionWindows(session, sessionRules(session, next).offsets));
   const current = windows.at(-1)!;
-  const settled = windows.reduce((last, { lastSettlement }) => (lastSettlement > last ? lastSettlement : last), height);
+  const settled = windows.reduce((last, { lastSettlement }) => max(last, lastSettlement), height);
   const heights = [
     pendingUpgrade(params)?.height ?? null,
     ...listFeatures(params).map(({ switchHeight }) => switchHeight),

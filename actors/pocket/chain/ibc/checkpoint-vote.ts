@@ -2,7 +2,7 @@ import { create } from '@bufbuild/protobuf';
 import { verify } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format } from '../encoding/canonical.ts';
+import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../encoding/canonical.ts';
 import { HASH_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';
 import { CheckpointVoteSchema, type CheckpointVote as WireVote } from '../gen/consensus_pb.ts';
 import { BlockIDFlag, BlockIDSchema, type Commit } from '../gen/ibc/cometbft_pb.ts';
@@ -21,12 +21,7 @@ export const CHECKPOINT_DIGEST_BYTES = 16;
 /** CometBFT's heights are signed. */
 const MAX_HEIGHT = 2n ** 63n - 1n;
 
-const VOTE: Format<typeof CheckpointVoteSchema> = {
-  schema: CheckpointVoteSchema,
-  name: 'checkpoint vote',
-  prefix: 'CHECKPOINT',
-  maxBytes: MAX_CHECKPOINT_VOTE_BYTES,
-};
+const VOTE = defineFormat(CheckpointVoteSchema, 'checkpoint vote', 'CHECKPOINT', MAX_CHECKPOINT_VOTE_BYTES);
 
 export function encodeCheckpointVote(vote: CheckpointVote): Uint8Array {
   return encodeCanonical(CheckpointVoteSchema, vote);

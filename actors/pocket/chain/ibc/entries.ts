@@ -1,4 +1,4 @@
-import { decodeCanonical, encodeCanonical, ensure, type Format } from '../encoding/canonical.ts';
+import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../encoding/canonical.ts';
 import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
 import { SnapshotEntrySchema } from '../gen/snapshot_pb.ts';
 import { IBC_KEY, IBC_TREES } from './paths.ts';
@@ -21,12 +21,7 @@ export interface IbcChange extends IbcKey {
   readonly value: Uint8Array | null;
 }
 
-const SNAPSHOT_ENTRY: Format<typeof SnapshotEntrySchema> = {
-  schema: SnapshotEntrySchema,
-  name: 'snapshot entry',
-  prefix: 'SNAPSHOT',
-  maxBytes: MAX_VALUE_BYTES,
-};
+const SNAPSHOT_ENTRY = defineFormat(SnapshotEntrySchema, 'snapshot entry', 'SNAPSHOT', MAX_VALUE_BYTES);
 
 export function isIbcTree(tree: string): tree is IbcTree {
   return IBC_TREES.some((name) => name === tree);

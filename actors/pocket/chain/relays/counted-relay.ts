@@ -2,7 +2,7 @@ import type { MessageShape } from '@bufbuild/protobuf';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { addressOf } from '../encoding/address.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format } from '../encoding/canonical.ts';
+import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../encoding/canonical.ts';
 import { compareBytes, equalBytes } from '../encoding/hex.ts';
 import { SIGNATURE_BYTES } from '../encoding/sizes.ts';
 import { CountedRelaySchema, type BatchSignature as WireSignature } from '../gen/relay_pb.ts';
@@ -12,12 +12,7 @@ import { ANSWER, decodeRelayMeta, decodeRelayResult, MAX_RELAYS, type RelayMeta 
 /** Two batches of MAX_RELAYS have paths of eight digests each: some 900 bytes. */
 export const MAX_RECORD_BYTES = 1_024;
 
-const RECORD: Format<typeof CountedRelaySchema> = {
-  schema: CountedRelaySchema,
-  name: 'record of a relay',
-  prefix: 'RELAY',
-  maxBytes: MAX_RECORD_BYTES,
-};
+const RECORD = defineFormat(CountedRelaySchema, 'record of a relay', 'RELAY', MAX_RECORD_BYTES);
 
 /** Proof that a relay was requested and answered. It does not contain the payloads. */
 export interface CountedRelay {

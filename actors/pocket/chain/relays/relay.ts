@@ -1,7 +1,7 @@
 import type { DescMessage, MessageShape } from '@bufbuild/protobuf';
 import { BinaryReader } from '@bufbuild/protobuf/wire';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format } from '../encoding/canonical.ts';
+import { decodeCanonical, defineFormat, encodeCanonical, ensure, type Format } from '../encoding/canonical.ts';
 import { HASH_BYTES, PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';
 import { SERVICE_ID } from '../encoding/text.ts';
 import {
@@ -126,18 +126,12 @@ export interface RelayResult {
   readonly payloadHash: Uint8Array;
 }
 
-const format = <D extends DescMessage>(schema: D, name: string, maxBytes = MAX_RELAY_BYTES): Format<D> => ({
-  schema,
-  name,
-  maxBytes,
-  prefix: 'RELAY',
-});
-const BATCH = format(RelayBatchSchema, 'batch of relays');
-const ANSWERS = format(RelayAnswersSchema, 'batch of answers');
-const REQUEST = format(HttpRequestSchema, 'request in a relay');
-const RESPONSE = format(HttpResponseSchema, 'response in a relay');
-const META = format(RelayMetaSchema, 'signed relay', 256);
-const RESULT = format(RelayResultSchema, 'signed answer', 128);
+const BATCH = defineFormat(RelayBatchSchema, 'batch of relays', 'RELAY', MAX_RELAY_BYTES);
+const ANSWERS = defineFormat(RelayAnswersSchema, 'batch of answers', 'RELAY', MAX_RELAY_BYTES);
+const REQUEST = defineFormat(HttpRequestSchema, 'request in a relay', 'RELAY', MAX_RELAY_BYTES);
+const RESPONSE = defineFormat(HttpResponseSchema, 'response in a relay', 'RELAY', MAX_RELAY_BYTES);
+const META = defineFormat(RelayMetaSchema, 'signed relay', 'RELAY', 256);
+const RESULT = defineFormat(RelayResultSchema, 'signed answer', 'RELAY', 128);
 
 const METHOD = /^[A-Z]{1,16}$/;
 const PATH = /^\/[!-~]*$/;
@@ -247,9 +241,9 @@ export function decodeRelayResult(bytes: Uint8Array): RelayResult {
 }
 
 /** Decodes a message that has a repeated field. The result has views into `bytes`. */
-function decodeInPlace<D extends DescMessage>(messageFormat: Format<D>, bytes: Uint8Array): MessageShape<D> {
-  ensure(hasFewFields(bytes), 'RELAY', messageFormat.name, `must be protobuf with at most ${MAX_FIELDS} fields`);
-  return decodeCanonical(messageFormat, bytes, true);
+function decodeInPlace<D extends DescMessage>(format: Format<D>, bytes: Uint8Array): MessageShape<D> {
+  ensure(hasFewFields(bytes), 'RELAY', format.name, `must be protobuf with at most ${MAX_FIELDS} fields`);
+  return decodeCanonical(format, bytes, true);
 }
 
 function hasFewFields(bytes: Uint8Array): boolean {

@@ -1,6 +1,6 @@
 import { ADDRESS_BYTES, parseAddress } from '../encoding/address.ts';
 import { formatAmount, parseAmount } from '../encoding/amounts.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format } from '../encoding/canonical.ts';
+import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../encoding/canonical.ts';
 import { toHex } from '../encoding/hex.ts';
 import { AccountSchema } from '../gen/state_pb.ts';
 
@@ -13,12 +13,7 @@ export interface Account {
 
 /** An address, an amount of 39 digits, and the framing. */
 const MAX_VALUE_BYTES = 96;
-const ACCOUNT: Format<typeof AccountSchema> = {
-  schema: AccountSchema,
-  name: 'account',
-  prefix: 'STATE',
-  maxBytes: MAX_VALUE_BYTES,
-};
+const ACCOUNT = defineFormat(AccountSchema, 'account', 'STATE', MAX_VALUE_BYTES);
 
 /** The value of an account or a pool in its trie. @throws STATE_MALFORMED, AMOUNT_INVALID */
 export function encodeAccount(account: Account): Uint8Array {

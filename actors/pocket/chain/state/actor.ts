@@ -1,6 +1,6 @@
 import { ADDRESS_BYTES, parseAddress } from '../encoding/address.ts';
 import { formatAmount, parseAmount } from '../encoding/amounts.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format, isUint64 } from '../encoding/canonical.ts';
+import { decodeCanonical, defineFormat, encodeCanonical, ensure, isUint64 } from '../encoding/canonical.ts';
 import { fromHex, toHex } from '../encoding/hex.ts';
 import { MAX_VALUE_BYTES, PUBLIC_KEY_BYTES } from '../encoding/sizes.ts';
 import { ActorSchema } from '../gen/state_pb.ts';
@@ -27,12 +27,7 @@ export function stakesItself(type: number): boolean {
 /** Height of an event that has not happened: not paused, not unstaking. */
 export const NO_HEIGHT = -1n;
 
-const ACTOR: Format<typeof ActorSchema> = {
-  schema: ActorSchema,
-  name: 'actor',
-  prefix: 'STATE',
-  maxBytes: MAX_VALUE_BYTES,
-};
+const ACTOR = defineFormat(ActorSchema, 'actor', 'STATE', MAX_VALUE_BYTES);
 
 /** An actor's earlier values, kept for open sessions after it has changed. */
 export interface Term extends ActorOptions {

@@ -1,7 +1,7 @@
 import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { formatAmount, parseAmount } from '../encoding/amounts.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format, isUint64 } from '../encoding/canonical.ts';
+import { decodeCanonical, defineFormat, encodeCanonical, ensure, isUint64 } from '../encoding/canonical.ts';
 import { HASH_BYTES } from '../encoding/sizes.ts';
 import { SERVICE_ID } from '../encoding/text.ts';
 import { ClaimSchema } from '../gen/state_pb.ts';
@@ -32,7 +32,12 @@ export interface Claim extends ClaimId {
   settleHeight: bigint;
 }
 
-const CLAIM: Format<typeof ClaimSchema> = { schema: ClaimSchema, name: 'claim', prefix: 'STATE', maxBytes: 512 };
+const CLAIM = defineFormat(ClaimSchema, 'claim', 'STATE', 512);
+
+/** The identifying fields alone. */
+export function claimIdOf({ servicer, application, service, sessionHeight }: ClaimId): ClaimId {
+  return { servicer, application, service, sessionHeight };
+}
 
 /** The value of a claim in its trie. @throws STATE_MALFORMED, AMOUNT_INVALID */
 export function encodeClaim(claim: Claim): Uint8Array {
@@ -42,27 +47,16 @@ export function encodeClaim(claim: Claim): Uint8Array {
 
 /** Reads what encodeClaim wrote. @throws STATE_*, AMOUNT_INVALID */
 export function decodeClaim(bytes: Uint8Array): Claim {
-  const { servicer, application, service, sessionHeight, root, amount, proved, settleHeight } = decodeCanonical(
-    CLAIM,
-    bytes,
-  );
-  const claim = {
-    servicer,
-    application,
-    service,
-    sessionHeight,
-    root,
-    amount: parseAmount(amount),
-    proved,
-    settleHeight,
-  };
+  const wire = decodeCanonical(CLAIM, bytes);
+  const { root, proved, settleHeight } = wire;
+  const claim = { ...claimIdOf(wire), root, amount: parseAmount(wire.amount), proved, settleHeight };
   check(claim);
   return claim;
 }
 
 /** Its key there. */
-export function claimKey({ servicer, application, service, sessionHeight }: ClaimId): Uint8Array {
-  return sha3_256(encodeCanonical(ClaimSchema, { servicer, application, service, sessionHeight }));
+export function claimKey(id: ClaimId): Uint8Array {
+  return sha3_256(encodeCanonical(ClaimSchema, claimIdOf(id)));
 }
 
 /** The fields that the servicer submitted, encoded as input to the draw. */

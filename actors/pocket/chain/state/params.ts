@@ -1,4 +1,4 @@
-import { decodeCanonical, encodeCanonical, ensure, type Format, isUint64 } from '../encoding/canonical.ts';
+import { decodeCanonical, defineFormat, encodeCanonical, ensure, isUint64 } from '../encoding/canonical.ts';
 import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
 import { ParamSchema } from '../gen/state_pb.ts';
 import { PARAM_SPECS, type ParamSpec } from '../governance/parameters.ts';
@@ -46,12 +46,7 @@ export function addedByRelays(params: ReadonlyMap<string, string>): [string, str
   return [...RELAY_PARAMS].filter(lacks);
 }
 
-const PARAM: Format<typeof ParamSchema> = {
-  schema: ParamSchema,
-  name: 'parameter',
-  prefix: 'STATE',
-  maxBytes: MAX_VALUE_BYTES,
-};
+const PARAM = defineFormat(ParamSchema, 'parameter', 'STATE', MAX_VALUE_BYTES);
 
 /** True for a parameter whose value is an address. */
 export function isOwnerParam(name: string): boolean {

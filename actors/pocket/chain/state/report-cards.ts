@@ -1,5 +1,5 @@
 import { ADDRESS_BYTES } from '../encoding/address.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format, isUint32, isUint64 } from '../encoding/canonical.ts';
+import { decodeCanonical, defineFormat, encodeCanonical, ensure, isUint32, isUint64 } from '../encoding/canonical.ts';
 import { toHex } from '../encoding/hex.ts';
 import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
 import { SERVICE_ID } from '../encoding/text.ts';
@@ -53,12 +53,7 @@ export interface ReportCards {
   readonly cards: readonly ReportCard[];
 }
 
-const CARDS: Format<typeof ReportCardsSchema> = {
-  schema: ReportCardsSchema,
-  name: 'list of report cards',
-  prefix: 'STATE',
-  maxBytes: MAX_VALUE_BYTES,
-};
+const CARDS = defineFormat(ReportCardsSchema, 'list of report cards', 'STATE', MAX_VALUE_BYTES);
 
 /** The key of a servicer's dated cards. */
 export function datedCardsKey(servicer: Uint8Array): Uint8Array {

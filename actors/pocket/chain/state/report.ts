@@ -1,6 +1,6 @@
 import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format, isUint32, isUint64 } from '../encoding/canonical.ts';
+import { decodeCanonical, defineFormat, encodeCanonical, ensure, isUint32, isUint64 } from '../encoding/canonical.ts';
 import { HASH_BYTES } from '../encoding/sizes.ts';
 import { SERVICE_ID } from '../encoding/text.ts';
 import { ReportSchema } from '../gen/state_pb.ts';
@@ -36,7 +36,7 @@ export interface Report extends ReportId, Measurements {
   settleHeight: bigint;
 }
 
-const REPORT: Format<typeof ReportSchema> = { schema: ReportSchema, name: 'report', prefix: 'STATE', maxBytes: 512 };
+const REPORT = defineFormat(ReportSchema, 'report', 'STATE', 512);
 
 /** The identifying fields alone. */
 export function reportIdOf({ fisherman, servicer, application, service, sessionHeight }: ReportId): ReportId {

@@ -1,7 +1,14 @@
 import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { formatAmount, parseAmount } from '../encoding/amounts.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format, isUint64 } from '../encoding/canonical.ts';
+import {
+  decodeCanonical,
+  defineFormat,
+  encodeCanonical,
+  ensure,
+  isUint64,
+  nullIfEmpty,
+} from '../encoding/canonical.ts';
 import { equalBytes } from '../encoding/hex.ts';
 import { HASH_BYTES, MAX_VALUE_BYTES } from '../encoding/sizes.ts';
 import { hasControlCharacter, SERVICE_ID } from '../encoding/text.ts';
@@ -41,12 +48,7 @@ export interface Service {
   readonly paid: bigint;
 }
 
-const SERVICE: Format<typeof ServiceSchema> = {
-  schema: ServiceSchema,
-  name: 'service',
-  prefix: 'STATE',
-  maxBytes: MAX_VALUE_BYTES,
-};
+const SERVICE = defineFormat(ServiceSchema, 'service', 'STATE', MAX_VALUE_BYTES);
 
 /** What applies to an ID that is not in the state: one unit per call, every relay counts, and no owner. */
 export function defaultService(id: string): Service {
@@ -106,7 +108,7 @@ export function decodeService(bytes: Uint8Array): Service {
     id,
     name,
     average,
-    owner: owner.length === 0 ? null : owner,
+    owner: nullIfEmpty(owner),
     now: readSettings(now),
     terms: terms.map((term) => ({ until: term.until, ...readSettings(term) })),
     paid: parseAmount(paid),
@@ -120,7 +122,7 @@ function writeSettings(settings: ServiceSettings) {
 }
 
 function readSettings(wire: WireTerm): ServiceSettings {
-  return { ...copyPrices(wire), target: wire.target.length === 0 ? null : wire.target };
+  return { ...copyPrices(wire), target: nullIfEmpty(wire.target) };
 }
 
 function check({ id, name, owner, now, terms, average }: Service): void {

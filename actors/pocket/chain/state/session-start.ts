@@ -1,4 +1,4 @@
-import { decodeCanonical, encodeCanonical, ensure, type Format, isUint64 } from '../encoding/canonical.ts';
+import { decodeCanonical, defineFormat, encodeCanonical, ensure, isUint64 } from '../encoding/canonical.ts';
 import { HASH_BYTES } from '../encoding/sizes.ts';
 import { SessionStartSchema } from '../gen/state_pb.ts';
 
@@ -22,12 +22,7 @@ export interface SessionStart {
   params: SessionParam[];
 }
 
-const SESSION_START: Format<typeof SessionStartSchema> = {
-  schema: SessionStartSchema,
-  name: 'start of a session',
-  prefix: 'STATE',
-  maxBytes: 8_192,
-};
+const SESSION_START = defineFormat(SessionStartSchema, 'start of a session', 'STATE', 8_192);
 
 /** The value of a session in its trie. @throws STATE_MALFORMED */
 export function encodeSessionStart(session: SessionStart): Uint8Array {

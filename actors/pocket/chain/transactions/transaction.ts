@@ -1,11 +1,9 @@
-import { CodedError } from '../../../../runtime/errors.ts';
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha3_256, sha256 } from '../../../../wasm/hash/hash.ts';
-import { decodeCanonical, encodeCanonical, type Format, isUint64, NETWORK_ID } from '../encoding/canonical.ts';
+import { check, decodeCanonical, encodeCanonical, type Format, isUint64, NETWORK_ID } from '../encoding/canonical.ts';
 import { toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES, PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';
 import { withoutField } from '../encoding/wire-reader.ts';
-import type { ChainErrorCode } from '../errors.ts';
 import { TransactionSchema } from '../gen/transaction_pb.ts';
 import type { CheckpointVote } from '../ibc/vote-types.ts';
 import type { Evidence } from './evidence.ts';
@@ -236,8 +234,4 @@ function checkSignatureForm({ message, publicKey, signature }: Transaction): voi
   check(signatureBytes === SIGNATURE_BYTES, 'TX_SIGNATURE_LENGTH', 'an ed25519 signature is 64 bytes', {
     signature_bytes: signatureBytes,
   });
-}
-
-function check(ok: boolean, code: ChainErrorCode, message: string, data: Record<string, unknown> = {}): void {
-  if (!ok) throw new CodedError(code, message, data);
 }

@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
+import { max } from '../../chain/encoding/bigint.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { listsAddress } from '../../chain/governance/param-value.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
@@ -79,8 +80,7 @@ export function stake(state: BlockState, message: MessageStake): void {
 
 /** @throws INSUFFICIENT_FUNDS, STAKE_LOWERED, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
 export function editStake(state: BlockState, message: MessageEditStake): void {
-  const actor = authorizedActor(state, message);
-  requireNotUnstaking(actor);
+  const actor = requireEditableActor(state, message);
   if (message.amount < actor.stakedAmount) {
     throw refuse('STAKE_LOWERED', actor, `has staked ${actor.stakedAmount} uPOKT, and a stake cannot be lowered`);
   }
@@ -98,16 +98,14 @@ export function editStake(state: BlockState, message: MessageEditStake): void {
 
 /** @throws LAST_VALIDATOR, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
 export function unstake(state: BlockState, message: MessageUnstake): void {
-  const actor = authorizedActor(state, message);
-  requireNotUnstaking(actor);
+  const actor = requireEditableActor(state, message);
   requireOthers(state, actor);
   beginUnstaking(state, actor);
 }
 
 /** @throws LAST_VALIDATOR, ACTOR_PAUSED, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
 export function pause(state: BlockState, message: MessagePause): void {
-  const actor = authorizedActor(state, message);
-  requireNotUnstaking(actor);
+  const actor = requireEditableActor(state, message);
   if (actor.pausedHeight !== NO_HEIGHT) {
     throw refuse('ACTOR_PAUSED', actor, `has been paused since height ${actor.pausedHeight}`);
   }
@@ -117,8 +115,7 @@ export function pause(state: BlockState, message: MessagePause): void {
 
 /** @throws ACTOR_NOT_PAUSED, UNPAUSE_TOO_EARLY, VALIDATOR_NOT_LISTED, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
 export function unpause(state: BlockState, message: MessageUnpause): void {
-  const actor = authorizedActor(state, message);
-  requireNotUnstaking(actor);
+  const actor = requireEditableActor(state, message);
   if (actor.pausedHeight === NO_HEIGHT) throw refuse('ACTOR_NOT_PAUSED', actor, 'is not paused');
   requirePermitted(state, actor);
   const first = actor.pausedHeight + stakingRules(state.rules, actor.type).minimumPauseBlocks;
@@ -132,7 +129,7 @@ export function unpause(state: BlockState, message: MessageUnpause): void {
 export function beginUnstaking(state: BlockState, actor: Actor): void {
   const { unstakingBlocks } = stakingRules(state.rules, actor.type);
   const heights = [state.height + unstakingBlocks, ...openSettlements(state, actor)];
-  const unstakingHeight = heights.reduce((latest, height) => (height > latest ? height : latest));
+  const unstakingHeight = heights.reduce(max);
   actorsOfType(state, actor.type).put({ ...actor, unstakingHeight });
 }
 
@@ -170,15 +167,17 @@ export function unstakeLongPaused(state: BlockState): void {
   }
 }
 
-function authorizedActor(
+/**
+ * The actor, if the signer controls it and it is not unstaking.
+ * @throws ACTOR_UNKNOWN, TX_SIGNER_INVALID, ACTOR_STATUS
+ */
+export function requireEditableActor(
   state: BlockState,
-  message: { actorType: number; address: Uint8Array; signer: Uint8Array },
+  { actorType: type, address, signer }: Omit<MessageUnstake, 'type'>,
 ): Actor {
-  return requireAuthorizedActor(
-    actorsOfType(state, message.actorType),
-    { type: message.actorType, address: message.address },
-    message.signer,
-  );
+  const actor = requireAuthorizedActor(actorsOfType(state, type), { type, address }, signer);
+  requireNotUnstaking(actor);
+  return actor;
 }
 
 /** Returns the actor if the signer is its operator or output address. @throws ACTOR_UNKNOWN, TX_SIGNER_INVALID */

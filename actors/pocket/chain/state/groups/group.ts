@@ -1,7 +1,7 @@
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { equalRanges } from '../../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../encoding/address.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format } from '../../encoding/canonical.ts';
+import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../../encoding/canonical.ts';
 import { compareBytes, equalBytes } from '../../encoding/hex.ts';
 import { MAX_VALUE_BYTES } from '../../encoding/sizes.ts';
 import { GroupSchema, MessageGroupCreateSchema } from '../../gen/group_pb.ts';
@@ -54,12 +54,7 @@ export interface Group {
   readonly proposals: readonly ProposalSummary[];
 }
 
-const GROUP: Format<typeof GroupSchema> = {
-  schema: GroupSchema,
-  name: 'group',
-  prefix: 'STATE',
-  maxBytes: MAX_VALUE_BYTES,
-};
+const GROUP = defineFormat(GroupSchema, 'group', 'STATE', MAX_VALUE_BYTES);
 
 export function newGroup(address: Uint8Array, policy: GroupPolicy): Group {
   return { address, policy, lastProposal: 0n, proposals: [] };

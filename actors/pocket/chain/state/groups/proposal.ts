@@ -1,5 +1,5 @@
 import { ADDRESS_BYTES } from '../../encoding/address.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format } from '../../encoding/canonical.ts';
+import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../../encoding/canonical.ts';
 import { MAX_VALUE_BYTES } from '../../encoding/sizes.ts';
 import { GroupProposalSchema } from '../../gen/group_pb.ts';
 import { copySummary, isAddressSet, isValidSummary, type ProposalSummary } from './group.ts';
@@ -20,12 +20,7 @@ export interface Proposal extends ProposalSummary {
   readonly executableHeight: bigint;
 }
 
-const PROPOSAL: Format<typeof GroupProposalSchema> = {
-  schema: GroupProposalSchema,
-  name: 'proposal',
-  prefix: 'STATE',
-  maxBytes: MAX_VALUE_BYTES,
-};
+const PROPOSAL = defineFormat(GroupProposalSchema, 'proposal', 'STATE', MAX_VALUE_BYTES);
 
 /** The key in the trie: the group's address, then the ID in 8 big-endian bytes. */
 export function proposalKey({ group, id }: Pick<Proposal, 'group' | 'id'>): Uint8Array {

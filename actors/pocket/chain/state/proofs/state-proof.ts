@@ -10,7 +10,7 @@ import {
   verifyHeader,
 } from '../../blocks/light-client.ts';
 import { type Validator, type ValidatorSet, validatorSet, validatorSetHash } from '../../consensus/validators.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format } from '../../encoding/canonical.ts';
+import { decodeCanonical, defineFormat, encodeCanonical, ensure, nullIfEmpty } from '../../encoding/canonical.ts';
 import { equalBytes, toHex } from '../../encoding/hex.ts';
 import { HASH_BYTES } from '../../encoding/sizes.ts';
 import { TrieProofSchema } from '../../gen/proof_pb.ts';
@@ -62,12 +62,7 @@ export interface Proven {
 }
 
 /** A trie proof of 256 side nodes takes 8.8 KB. */
-const TRIE_PROOF: Format<typeof TrieProofSchema> = {
-  schema: TrieProofSchema,
-  name: 'trie proof',
-  prefix: 'PROOF',
-  maxBytes: 16_384,
-};
+const TRIE_PROOF = defineFormat(TrieProofSchema, 'trie proof', 'PROOF', 16_384);
 
 /** Trusts the validators of a genesis file. A client follows later changes of the set from there. */
 export function trustGenesis(genesis: Genesis): Trust {
@@ -85,8 +80,7 @@ export function encodeTrieProof(proof: CompactProof): Uint8Array {
 /** @throws PROOF_* */
 function decodeTrieProof(bytes: Uint8Array): CompactProof {
   const { sideNodes, nonMembershipLeaf, bitMask, numSideNodes } = decodeCanonical(TRIE_PROOF, bytes);
-  const nonMembershipLeafData = nonMembershipLeaf.length === 0 ? null : nonMembershipLeaf;
-  return { sideNodes, nonMembershipLeafData, bitMask, numSideNodes, siblingData: null };
+  return { sideNodes, nonMembershipLeafData: nullIfEmpty(nonMembershipLeaf), bitMask, numSideNodes, siblingData: null };
 }
 
 /**

@@ -4,7 +4,14 @@ import { hasValidBeaconProof } from '../../blocks/beacon.ts';
 import { blockHash, decodeHeader, type Header } from '../../blocks/block.ts';
 import { decodeQc, STEP_COMMIT } from '../../consensus/consensus.ts';
 import { decodeValidatorSet, type ValidatorSet, validatorSetHash } from '../../consensus/validators.ts';
-import { decodeCanonical, encodeCanonical, ensure, type Format, isUint32 } from '../../encoding/canonical.ts';
+import {
+  decodeCanonical,
+  defineFormat,
+  encodeCanonical,
+  ensure,
+  ensureVersion,
+  isUint32,
+} from '../../encoding/canonical.ts';
 import { equalBytes } from '../../encoding/hex.ts';
 import { HASH_BYTES, MAX_QC_BYTES, MAX_VALUE_BYTES } from '../../encoding/sizes.ts';
 import { SnapshotChunkSchema, SnapshotManifestSchema } from '../../gen/snapshot_pb.ts';
@@ -87,18 +94,8 @@ export interface SnapshotChunk {
   values: Uint8Array[];
 }
 
-const MANIFEST: Format<typeof SnapshotManifestSchema> = {
-  schema: SnapshotManifestSchema,
-  name: 'snapshot manifest',
-  prefix: 'SNAPSHOT',
-  maxBytes: MAX_SNAPSHOT_MANIFEST_BYTES,
-};
-const CHUNK: Format<typeof SnapshotChunkSchema> = {
-  schema: SnapshotChunkSchema,
-  name: 'snapshot chunk',
-  prefix: 'SNAPSHOT',
-  maxBytes: MAX_SNAPSHOT_CHUNK_BYTES,
-};
+const MANIFEST = defineFormat(SnapshotManifestSchema, 'snapshot manifest', 'SNAPSHOT', MAX_SNAPSHOT_MANIFEST_BYTES);
+const CHUNK = defineFormat(SnapshotChunkSchema, 'snapshot chunk', 'SNAPSHOT', MAX_SNAPSHOT_CHUNK_BYTES);
 
 /** @throws SNAPSHOT_MALFORMED, or the errors of its parts: only a consistent manifest can be encoded */
 export function encodeSnapshotManifest(parts: ManifestParts): Uint8Array {
@@ -117,7 +114,7 @@ export function encodeSnapshotManifest(parts: ManifestParts): Uint8Array {
  */
 export function decodeSnapshotManifest(bytes: Uint8Array): SnapshotManifest {
   const wire = decodeCanonical(MANIFEST, bytes);
-  checkVersion(wire.version);
+  ensureVersion(wire.version, SNAPSHOT_VERSION, 'SNAPSHOT', 'snapshot');
   const chunks = wire.chunks.map(({ tree, hash, bytes, rows }) => ({ tree: treeOf(tree), hash, bytes, rows }));
   const manifest = manifestOf({ header: wire.header, commitQc: wire.commitQc, voters: wire.voters, chunks });
   const { height, networkId } = manifest.header;
@@ -139,7 +136,7 @@ export function encodeSnapshotChunk(chunk: SnapshotChunk): Uint8Array {
 /** Reads a chunk; the values are not decoded. @throws SNAPSHOT_* */
 export function decodeSnapshotChunk(bytes: Uint8Array): SnapshotChunk {
   const wire = decodeCanonical(CHUNK, bytes);
-  checkVersion(wire.version);
+  ensureVersion(wire.version, SNAPSHOT_VERSION, 'SNAPSHOT', 'snapshot');
   checkValues(wire.values);
   return { tree: treeOf(wire.tree), values: wire.values };
 }
@@ -205,11 +202,4 @@ function treeOf(name: string): SnapshotTree {
   const tree = SNAPSHOT_TREES.find((known) => known === name);
   ensure(tree !== undefined, 'SNAPSHOT', 'tree', `must be one of ${SNAPSHOT_TREES.join(', ')}`);
   return tree;
-}
-
-function checkVersion(version: number): void {
-  if (version === SNAPSHOT_VERSION) return;
-  throw new CodedError('SNAPSHOT_VERSION_UNSUPPORTED', `this node supports only snapshot version ${SNAPSHOT_VERSION}`, {
-    version,
-  });
 }

@@ -1,5 +1,6 @@
 import { MESSAGE_VOTE } from '../../consensus/consensus.ts';
 import { stepName } from '../../consensus/step-name.ts';
+import { check } from '../../encoding/canonical.ts';
 import { toHex } from '../../encoding/hex.ts';
 import {
   MessageDoubleSignSchema,
@@ -9,7 +10,7 @@ import {
 import { type CheckpointVote, findVoteProblem, readCheckpointVote } from '../../ibc/checkpoint-vote.ts';
 import { type Evidence, findEvidenceProblem, type Statement } from '../evidence.ts';
 import type { MessageFalseCheckpoint } from '../messages.ts';
-import { check, row } from './row.ts';
+import { row } from './row.ts';
 
 const falseCheckpoint = row('utility.MessageFalseCheckpoint', MessageFalseCheckpointSchema, {
   requires: 'ibc',

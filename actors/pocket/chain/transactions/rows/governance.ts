@@ -1,4 +1,5 @@
 import { formatAmount } from '../../encoding/amounts.ts';
+import { check } from '../../encoding/canonical.ts';
 import { toHex } from '../../encoding/hex.ts';
 import {
   MessageChangeParameterSchema,
@@ -9,7 +10,7 @@ import {
 import { MAX_PARAM_CHARACTERS } from '../../governance/param-value.ts';
 import { FEATURE_NAME } from '../../governance/protocol-state.ts';
 import type { MessageDaoTreasury } from '../governance-messages.ts';
-import { check, checkAddress, checkAmount, readAmount, row, upokt } from './row.ts';
+import { checkAddress, checkAmount, readAmount, row, upokt } from './row.ts';
 
 const MAX_VERSION = 65_535;
 /** Heights are JSON numbers in the API. */

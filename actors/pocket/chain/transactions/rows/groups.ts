@@ -1,4 +1,4 @@
-import { isUint32 } from '../../encoding/canonical.ts';
+import { check, isUint32 } from '../../encoding/canonical.ts';
 import { toHex } from '../../encoding/hex.ts';
 import {
   MessageGroupApproveSchema,
@@ -28,7 +28,7 @@ import {
 import { GOVERNANCE_ROWS } from './governance.ts';
 import { IBC_ROWS } from './ibc.ts';
 import { DELEGATION_ROWS } from './relays.ts';
-import { check, checkAddress, type MessageRow, row } from './row.ts';
+import { checkAddress, type MessageRow, row } from './row.ts';
 import { SEND_ROW } from './send.ts';
 import { SERVICE_ROWS } from './services.ts';
 import { STAKING_ROWS } from './staking.ts';

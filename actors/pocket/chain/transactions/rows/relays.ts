@@ -1,4 +1,5 @@
 import { VRF_PROOF_BYTES } from '../../consensus/ecvrf.ts';
+import { check } from '../../encoding/canonical.ts';
 import { toHex } from '../../encoding/hex.ts';
 import {
   MessageClaimSchema,
@@ -7,9 +8,9 @@ import {
   MessageUndelegateSchema,
 } from '../../gen/message_pb.ts';
 import { ACTOR_APP, ACTOR_SERVICER } from '../../state/actor.ts';
-import { CLAIM_ROOT_BYTES, type ClaimId } from '../../state/claim.ts';
+import { CLAIM_ROOT_BYTES, type ClaimId, claimIdOf } from '../../state/claim.ts';
 import type { MessageDelegate } from '../messages.ts';
-import { type ActorRef, check, checkAddress, checkOnClaim, row } from './row.ts';
+import { type ActorRef, checkAddress, checkOnClaim, row, sameFields } from './row.ts';
 
 type OnGateway = Omit<MessageDelegate, 'type'>;
 
@@ -21,8 +22,7 @@ const onGateway = {
     gateway: toHex(gateway),
     signer: toHex(signer),
   }),
-  wire: ({ application, gateway, signer }: OnGateway) => ({ application, gateway, signer }),
-  read: ({ application, gateway, signer }: OnGateway) => ({ application, gateway, signer }),
+  ...sameFields(({ application, gateway, signer }: OnGateway) => ({ application, gateway, signer })),
   check({ application, gateway, signer }: OnGateway): void {
     checkAddress('application', application);
     checkAddress('gateway', gateway);
@@ -36,14 +36,7 @@ const claim = row('utility.MessageClaim', MessageClaimSchema, {
   actors: claimActors,
   json: (message) => ({ ...claimIdJson(message), root: toHex(message.root), signer: toHex(message.signer) }),
   wire: ({ type: _, ...fields }) => fields,
-  read: ({ servicer, application, service, sessionHeight, root, signer }) => ({
-    servicer,
-    application,
-    service,
-    sessionHeight,
-    root,
-    signer,
-  }),
+  read: (wire) => ({ ...claimIdOf(wire), root: wire.root, signer: wire.signer }),
   check(message) {
     checkOnClaim(message);
     const { length } = message.root;
@@ -59,14 +52,11 @@ const proof = row('utility.MessageProof', MessageProofSchema, {
   actors: claimActors,
   json: (message) => ({ ...claimIdJson(message), record: toHex(message.record), signer: toHex(message.signer) }),
   wire: ({ type: _, ...fields }) => fields,
-  read: ({ servicer, application, service, sessionHeight, vrfProof, record, path, signer }) => {
+  read: ({ vrfProof, record, path, signer, ...id }) => {
     check(path?.nonMembershipLeaf.length === 0, 'TX_CLAIM_INVALID', 'the path must be a membership proof');
     const { sideNodes, bitMask, numSideNodes } = path;
     return {
-      servicer,
-      application,
-      service,
-      sessionHeight,
+      ...claimIdOf(id),
       record,
       signer,
       ...(vrfProof.length === 0 ? {} : { vrfProof }),

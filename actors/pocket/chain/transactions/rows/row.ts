@@ -2,10 +2,9 @@ import type { DescMessage, MessageInitShape, MessageShape } from '@bufbuild/prot
 import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
 import { ADDRESS_BYTES } from '../../encoding/address.ts';
 import { MAX_AMOUNT, parseAmount } from '../../encoding/amounts.ts';
-import { decodeCanonical, encodeCanonical, type Format } from '../../encoding/canonical.ts';
+import { check, decodeCanonical, encodeCanonical, type Format } from '../../encoding/canonical.ts';
 import { MAX_TRANSACTION_BYTES } from '../../encoding/sizes.ts';
 import { SERVICE_ID } from '../../encoding/text.ts';
-import type { ChainErrorCode } from '../../errors.ts';
 import type { ProtocolRule } from '../../governance/versions.ts';
 import type { ClaimId } from '../../state/claim.ts';
 import type { Message } from '../messages.ts';
@@ -70,6 +69,13 @@ export function row<T extends Message['type'], D extends DescMessage, J>(
   };
 }
 
+export type Fields<M> = Omit<M, 'type'>;
+
+/** For a message with the same fields on the wire and in the code: one function copies them in both directions. */
+export function sameFields<M, W>(copy: (message: M) => W) {
+  return { wire: copy, read: copy };
+}
+
 export function upokt(amount: bigint): { amount: string; denom: 'upokt' } {
   return { amount: amount.toString(), denom: 'upokt' };
 }
@@ -91,15 +97,6 @@ export function checkAddress(field: string, address: Uint8Array): void {
     field,
     bytes: address.length,
   });
-}
-
-export function check(
-  ok: boolean,
-  code: ChainErrorCode,
-  message: string,
-  data: Record<string, unknown> = {},
-): asserts ok {
-  if (!ok) throw new CodedError(code, message, data);
 }
 
 export function checkAmount(amount: bigint): void {

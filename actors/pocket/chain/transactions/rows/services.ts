@@ -1,3 +1,4 @@
+import { check } from '../../encoding/canonical.ts';
 import { toHex } from '../../encoding/hex.ts';
 import { SERVICE_ID } from '../../encoding/text.ts';
 import {
@@ -13,14 +14,7 @@ import { measurementsJson, pricesJson, reportIdJson } from '../../state/record-j
 import { findMeasurementsProblem, reportedFields, reportIdOf } from '../../state/report.ts';
 import { isServiceName, SERVICE_NAME_FIX } from '../../state/service.ts';
 import type { MessageReport, MessageReportProof, MessageRevenueShare, MessageService } from '../service-messages.ts';
-import { type ActorRef, check, checkAddress, checkOnClaim, row } from './row.ts';
-
-type Fields<M> = Omit<M, 'type'>;
-
-/** These messages have the same fields on the wire and in the code, so one function copies them in both directions. */
-function sameFields<M, W>(copy: (message: M) => W) {
-  return { wire: copy, read: copy };
-}
+import { type ActorRef, checkAddress, checkOnClaim, type Fields, row, sameFields } from './row.ts';
 
 const service = row('utility.MessageService', MessageServiceSchema, {
   requires: { rule: 'services', what: 'Adding a service' },

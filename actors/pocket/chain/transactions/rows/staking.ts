@@ -1,5 +1,6 @@
 import { addressOf } from '../../encoding/address.ts';
 import { formatAmount } from '../../encoding/amounts.ts';
+import { check } from '../../encoding/canonical.ts';
 import { toHex } from '../../encoding/hex.ts';
 import { PUBLIC_KEY_BYTES } from '../../encoding/sizes.ts';
 import {
@@ -13,7 +14,7 @@ import { ACTOR_APP, ACTOR_GATEWAY, ACTOR_TYPE_NAMES, ACTOR_VALIDATOR } from '../
 import { actorOptions, actorOptionsJson, GEO_ZONE_FIX, isGeoZone } from '../../state/actor-options.ts';
 import type { MessageEditStake, MessageStake, MessageUnstake } from '../messages.ts';
 import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../service-url.ts';
-import { type ActorRef, check, checkAddress, checkAmount, checkChain, readAmount, row, upokt } from './row.ts';
+import { type ActorRef, checkAddress, checkAmount, checkChain, readAmount, row, sameFields, upokt } from './row.ts';
 
 /** Names of the actor types in parameters, by type. */
 const ACTOR_PARAM_NAMES = ['', 'app', 'servicer', 'fisherman', 'validator', 'gateway'] as const;
@@ -80,7 +81,6 @@ export const STAKING_ROWS = [
 
 /** The definition of a message that only names an actor. */
 function onActor(verb: string) {
-  const copy = ({ actorType, address, signer }: OnActor): OnActor => ({ actorType, address, signer });
   return {
     fee: actorFee(verb),
     actors: namedActor,
@@ -89,8 +89,7 @@ function onActor(verb: string) {
       address: toHex(address),
       signer: toHex(signer),
     }),
-    wire: copy,
-    read: copy,
+    ...sameFields(({ actorType, address, signer }: OnActor) => ({ actorType, address, signer })),
     check: checkOnActor,
   };
 }

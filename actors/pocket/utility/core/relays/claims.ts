@@ -9,7 +9,7 @@ import { BASE_TARGET, decodeTarget } from '../../../chain/relays/relay-mining.ts
 import { CLAIM_TRIE, readUnitSum, verifyRelayPath } from '../../../chain/relays/relay-path.ts';
 import { settlementHeight } from '../../../chain/relays/windows.ts';
 import { ACTOR_APP, ACTOR_SERVICER, termAt } from '../../../chain/state/actor.ts';
-import type { Claim } from '../../../chain/state/claim.ts';
+import { type Claim, claimIdOf } from '../../../chain/state/claim.ts';
 import type { MessageClaim, MessageProof } from '../../../chain/transactions/messages.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import { requireAuthorizedActor } from '../staking.ts';
@@ -46,10 +46,7 @@ export function validateClaim(
   const { target } = relays.settingsOf(service, session);
   const value = priceOfUnits(units, relays.rulesOf(session), target === null ? BASE_TARGET : decodeTarget(target));
   return {
-    servicer,
-    application,
-    service,
-    sessionHeight,
+    ...claimIdOf(message),
     root,
     amount: min(value, claimCap(stake, chains.length, seats)),
     proved: false,

@@ -3,7 +3,7 @@ import { compareBytes, equalBytes, toHex } from '../../../chain/encoding/hex.ts'
 import { ACTOR_APP, type Actor } from '../../../chain/state/actor.ts';
 import type { MessageDelegate, MessageUndelegate } from '../../../chain/transactions/messages.ts';
 import { actorsOfType, type BlockState } from '../block-state.ts';
-import { requireAuthorizedActor, requireNotUnstaking } from '../staking.ts';
+import { requireEditableActor } from '../staking.ts';
 
 /**
  * Lets a gateway sign for an application from the next session on.
@@ -33,13 +33,7 @@ export function undelegate(state: BlockState, message: MessageUndelegate): void 
 }
 
 function authorizedActor(state: BlockState, { application, signer }: MessageDelegate | MessageUndelegate): Actor {
-  const actor = requireAuthorizedActor(
-    actorsOfType(state, ACTOR_APP),
-    { type: ACTOR_APP, address: application },
-    signer,
-  );
-  requireNotUnstaking(actor);
-  return actor;
+  return requireEditableActor(state, { actorType: ACTOR_APP, address: application, signer });
 }
 
 function without({ gateways }: Actor, gateway: Uint8Array): Uint8Array[] {

@@ -1,6 +1,6 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR, type Actor, termAt } from '../../../chain/state/actor.ts';
-import { claimKey } from '../../../chain/state/claim.ts';
+import { claimIdOf, claimKey } from '../../../chain/state/claim.ts';
 import { reportIdOf, reportKey } from '../../../chain/state/report.ts';
 import { effectiveMessage } from '../../../chain/transactions/group-messages.ts';
 import { actorsOf } from '../../../chain/transactions/message-codecs.ts';
@@ -26,9 +26,7 @@ export function relayRequest(
     height,
     pausedSince: pausedSince.filter((one) => one.height >= 0n),
     actors: messages.flatMap(actorsOf),
-    claims: messages
-      .filter(isClaimOrProof)
-      .map(({ servicer, application, service, sessionHeight }) => ({ servicer, application, service, sessionHeight })),
+    claims: messages.filter(isClaimOrProof).map(claimIdOf),
     reports: messages.filter(isReportOrProof).map(reportIdOf),
     services: messages.flatMap((message) => (message.type === 'utility.MessageService' ? message.id : [])),
   };
