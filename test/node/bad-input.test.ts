@@ -3,7 +3,6 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { multiaddr } from '@multiformats/multiaddr';
-import postgres from 'postgres';
 import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
@@ -11,7 +10,8 @@ import { seededRandom } from '../../runtime/random.ts';
 import { refusingPort } from '../../runtime/testing/refusing-port.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
-import { type Outcome, potoroo, until } from '../support/command.ts';
+import { openSql } from '../support/checks/chain-audit.ts';
+import { type Outcome, potoroo, potorooOrThrow, until } from '../support/command.ts';
 import { BrokenHome } from '../support/faults/broken-home.ts';
 import { encodeRaw, otherSignature, type RawTransaction, rawTransaction } from '../support/faults/raw-transaction.ts';
 import { startUnknownPeer } from '../support/faults/unknown-peer.ts';
@@ -39,11 +39,11 @@ before(async () => {
   seeds = node.accountSeeds;
   // Never finishes its headers. Its response is checked after the other tests.
   slowClient = exchange(node.entry.ports.rpc, 'POST /v1/query/height HTTP/1.1\r\nhost: x\r\n');
-  const port = await refusingPort();
+  const url = `postgresql://me:secret@127.0.0.1:${await refusingPort()}/x`;
   withoutDatabase = refusesToStart(
-    new BrokenHome(node, 'no_database', { database: { url: `postgresql://me:secret@127.0.0.1:${port}/x` } }),
+    new BrokenHome(node, 'no_database').configure({ database: { url } }),
     'DATABASE_UNREACHABLE',
-    new RegExp(`postgresql://me@127\\.0\\.0\\.1:${port}/x does not answer.*Start it, or correct database\\.url`),
+    /postgresql:\/\/me@127\.0\.0\.1:\d+\/x does not answer.*Start it, or correct database\.url/,
   );
   // The failure is reported where it is awaited.
   withoutDatabase.catch(() => undefined);
@@ -149,7 +149,7 @@ describe('an invalid transaction', { timeout: 120_000 }, () => {
   });
 
   it('is recognised as a duplicate: code 35 if pending, 95 if committed, even with another signature', async () => {
-    const first = await payment({ amount: '25000', to: addressOf(publicKeyOf(new Uint8Array(32).fill(9))) });
+    const first = await payment({ amount: '25000', to: new Uint8Array(20).fill(8) });
     const bytes = encodeRaw(first);
     const twin = encodeRaw({ ...first, signature: otherSignature(first) });
     const both = await node.post(SUBMIT_BATCH, { raw_hex_bytes: [bytes, twin, bytes].map(toHex) });
@@ -164,6 +164,11 @@ describe('an invalid transaction', { timeout: 120_000 }, () => {
 
   it('is rejected if the balance does not cover it together with the pending ones', async () => {
     const poor = new Uint8Array(32).fill(9);
+    const to = addressOf(publicKeyOf(poor));
+    const balance = async () => (await node.post('/v1/query/balance', { address: toHex(to) })).body.balance;
+    await submit(encodeRaw(await payment({ amount: '25000', to })));
+    await until('the funds', async () => (await balance()) === 25_000);
+    await node.commits();
     const each = async (): Promise<Uint8Array> => encodeRaw(await payment({ amount: '1' }, poor));
     const batch = await Promise.all([each(), each(), each(), each()]);
     const { body } = await node.post(SUBMIT_BATCH, { raw_hex_bytes: batch.map(toHex) });
@@ -175,8 +180,7 @@ describe('an invalid transaction', { timeout: 120_000 }, () => {
     );
     assert.match(results[2]!.message, /^INSUFFICIENT_FUNDS: The account has 25000 uPOKT; .* need 30003\.$/);
     await node.commits(2);
-    const { balance } = (await node.post('/v1/query/balance', { address: toHex(addressOf(publicKeyOf(poor))) })).body;
-    assert.equal(balance, 25_000 - 2 * (SEND_FEE_UPOKT + 1));
+    assert.equal(await balance(), 25_000 - 2 * (SEND_FEE_UPOKT + 1));
     await refused(batch[3]!, 41, 'INSUFFICIENT_FUNDS');
   });
 });
@@ -323,95 +327,63 @@ function failed({ code: exit, stdout, stderr }: Outcome, code: string, advice: R
 }
 
 describe('a broken home', { timeout: 240_000 }, () => {
-  const cases: [string, (name: string) => BrokenHome, string, RegExp][] = [
-    [
-      'unknown_key',
-      (name) => new BrokenHome(node, name).edit('config.json', (text) => text.replace('"rpc":{', '"rpc":{"prot":1,')),
+  /** By the name of the home and of its schema. */
+  const cases: Record<string, [code: string, advice: RegExp, damage: (home: BrokenHome) => BrokenHome]> = {
+    unknown_key: [
       'CONFIG_INVALID',
       /config\.json: line 1: rpc\.prot is 1: .*Remove it, or use one of host, port,/,
+      (home) => home.edit('config.json', (text) => text.replace('"rpc":{', '"rpc":{"prot":1,')),
     ],
-    [
-      'wrong_value',
-      (name) => new BrokenHome(node, name, { rpc: { port: 70_000 } }),
+    wrong_value: [
       'CONFIG_INVALID',
       /rpc\.port is 70000: .*TCP port/,
+      (home) => home.configure({ rpc: { port: 70_000 } }),
     ],
-    ['no_json', (name) => new BrokenHome(node, name).write('config.json', '{'), 'CONFIG_UNREADABLE', /config\.json/],
-    [
-      'genesis_twice',
-      (name) => new BrokenHome(node, name).edit('genesis.json', duplicateAccount),
-      'GENESIS_DUPLICATE_ADDRESS',
-      /[0-9a-f]{40}/,
-    ],
-    [
-      'genesis_unknown',
-      (name) => new BrokenHome(node, name).edit('genesis.json', (text) => text.replace('{', '{"chian_id":"x",')),
+    no_json: ['CONFIG_UNREADABLE', /config\.json/, (home) => home.write('config.json', '{')],
+    genesis_twice: ['GENESIS_DUPLICATE_ADDRESS', /[0-9a-f]{40}/, (home) => home.edit('genesis.json', duplicateAccount)],
+    genesis_unknown: [
       'GENESIS_INVALID',
       /chian_id.*remove it/,
+      (home) => home.edit('genesis.json', (text) => text.replace('{', '{"chian_id":"x",')),
     ],
-    ['genesis_text', (name) => new BrokenHome(node, name).write('genesis.json', 'garbage'), 'GENESIS_INVALID', /JSON/],
-    [
-      'no_genesis',
-      (name) => new BrokenHome(node, name, { genesis_file: 'absent.json' }),
-      'GENESIS_UNREADABLE',
-      /absent\.json/,
-    ],
-    [
-      'open_key',
-      (name) => {
-        const home = new BrokenHome(node, name);
-        return home.write('keys/validator.json', home.read('keys/validator.json'), 0o644);
-      },
+    genesis_text: ['GENESIS_INVALID', /JSON/, (home) => home.write('genesis.json', 'garbage')],
+    no_genesis: ['GENESIS_UNREADABLE', /absent\.json/, (home) => home.configure({ genesis_file: 'absent.json' })],
+    open_key: [
       'KEY_FILE_PERMISSIONS',
       /validator\.json is open to other users: chmod 600/,
+      (home) => home.write('keys/validator.json', home.read('keys/validator.json'), 0o644),
     ],
-    [
-      'broken_record',
-      (name) => new BrokenHome(node, name).write('signer/record', 'garbage'),
+    broken_record: [
       'SIGNER_RECORD_CORRUPT',
       /record are damaged.*Do not delete/,
+      (home) => home.write('signer/record', 'garbage'),
     ],
-    [
-      'broken_place',
-      (name) => new BrokenHome(node, name, { database: { url: '' } }).write('database/place.json', '{"version":1'),
+    broken_place: [
       'EMBEDDED_PLACE',
       /place\.json is damaged/,
+      (home) => home.configure({ database: { url: '' } }).write('database/place.json', '{"version":1'),
     ],
-    [
-      'busy_p2p',
-      (name) => new BrokenHome(node, name, { p2p: { listen: [node.entry.p2p_address] } }),
+    busy_p2p: [
       'PORT_BUSY',
       /change p2p\.listen/,
+      (home) => home.configure({ p2p: { listen: [node.entry.p2p_address] } }),
     ],
-    [
-      'busy_rpc',
-      (name) => new BrokenHome(node, name, { rpc: { port: node.entry.ports.rpc } }),
-      'PORT_BUSY',
-      /change rpc\.port/,
-    ],
-    [
-      'busy_metrics',
-      (name) => new BrokenHome(node, name, { telemetry: { port: node.entry.ports.metrics } }),
+    busy_rpc: ['PORT_BUSY', /change rpc\.port/, (home) => home.configure({ rpc: { port: node.entry.ports.rpc } })],
+    busy_metrics: [
       'PORT_BUSY',
       /change telemetry\.port/,
+      (home) => home.configure({ telemetry: { port: node.entry.ports.metrics } }),
     ],
-    [
-      'newer_schema',
-      (name) => new BrokenHome(node, name),
-      'DATABASE_SCHEMA_NEWER',
-      /schema newer_schema has version 99, .*database\.schema/,
-    ],
-  ];
+    newer_schema: ['DATABASE_SCHEMA_NEWER', /schema newer_schema has version 99, .*database\.schema/, (home) => home],
+  };
 
   unchanging('does not start, and suggests a fix', async () => {
     await newerSchema('newer_schema');
     // Two at a time, because some of them wait.
-    const waiting = [...cases].reverse();
+    const waiting = Object.entries(cases).values();
     const worker = async (): Promise<void> => {
-      for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
-        const [name, make, code, advice] = next;
-        await refusesToStart(make(name), code, advice);
-      }
+      for (const [name, [code, advice, damage]] of waiting)
+        await refusesToStart(damage(new BrokenHome(node, name)), code, advice);
     };
     await Promise.all([worker(), worker(), withoutDatabase]);
     const record = readFileSync(join(node.directory, 'broken', 'broken_record', 'signer', 'record'), 'utf8');
@@ -423,10 +395,6 @@ describe('a broken home', { timeout: 240_000 }, () => {
   });
 });
 
-function databaseUrl(): string {
-  return node.entry.psql_url!.split('?')[0]!;
-}
-
 function duplicateAccount(text: string): string {
   const genesis = JSON.parse(text) as { accounts: unknown[] };
   genesis.accounts.push(genesis.accounts[0]);
@@ -435,9 +403,7 @@ function duplicateAccount(text: string): string {
 
 /** A schema as a later version of this program would leave it. */
 async function newerSchema(schema: string): Promise<void> {
-  const { hostname, username, pathname } = new URL(databaseUrl());
-  const socket = { host: decodeURIComponent(hostname), username, database: pathname.slice(1) };
-  const sql = postgres({ ...socket, path: join(socket.host, '.s.PGSQL.5432'), max: 1, onnotice: () => undefined });
+  const sql = openSql(node.entry.psql_url!);
   try {
     await sql.unsafe(`create schema ${schema};
       create table ${schema}.migration (like potoroo.migration including all);
@@ -464,8 +430,7 @@ describe('an invalid command line', { timeout: 120_000 }, () => {
     const keys = join(directory, 'keys');
     const password = join(directory, 'password');
     writeFileSync(password, 'right\n');
-    const made = await potoroo('keys', 'create', '--name', 'a', '--password-file', password, '--keys-dir', keys);
-    assert.equal(made.code, 0, made.stderr);
+    await potorooOrThrow('keys', 'create', '--name', 'a', '--password-file', password, '--keys-dir', keys);
     writeFileSync(password, 'wrong\n');
     const to = '00'.repeat(20);
     const at = ['--node', node.entry.rpc_url];
@@ -488,35 +453,23 @@ describe('an invalid command line', { timeout: 120_000 }, () => {
   });
 });
 
-describe('after all the bad input', () => {
-  it('the slow client was disconnected', { timeout: 30_000 }, async () => {
-    assert.match(await slowClient, /^HTTP\/1\.1 408 .*"code":"REQUEST_TIMEOUT"/s);
-  });
+it('stalling clients are disconnected, the log is short and has no secret, and the node stops gracefully', {
+  timeout: 90_000,
+}, async () => {
+  assert.match(await slowClient, /^HTTP\/1\.1 408 .*"code":"REQUEST_TIMEOUT"/s);
+  await Promise.all(cutOff);
 
-  it('the stalling peers were disconnected', { timeout: 30_000 }, async () => {
-    await Promise.all(cutOff);
-  });
+  const { log } = node;
+  const entries = (log.match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line) as { level: string; msg: string });
+  const ofLevel = (...levels: string[]) => entries.filter(({ level }) => levels.includes(level));
+  assert.deepEqual(ofLevel('error', 'fatal'), []);
+  assert.ok(ofLevel('warn').length < 10, JSON.stringify(ofLevel('warn')));
+  const other = ofLevel('info').filter(({ msg }) => !['block committed', 'migrating the schema'].includes(msg));
+  assert.ok(other.length < 30, `${other.length} lines`);
+  for (const secret of secrets()) assert.equal(log.includes(secret), false);
 
-  it('the log is short, and contains no internal error and no secret', () => {
-    const { log } = node;
-    const lines = log.split('\n').filter((line) => line.startsWith('{'));
-    const entries = lines.map((line) => JSON.parse(line) as { level: string; msg: string });
-    assert.deepEqual(
-      entries.filter(({ level }) => level === 'error' || level === 'fatal'),
-      [],
-    );
-    const warnings = entries.filter(({ level }) => level === 'warn');
-    assert.ok(warnings.length < 10, JSON.stringify(warnings));
-    const progress = ['block committed', 'migrating the schema'];
-    const other = entries.filter(({ level, msg }) => level === 'info' && !progress.includes(msg));
-    assert.ok(other.length < 30, `${other.length} lines`);
-    for (const secret of secrets()) assert.equal(log.includes(secret), false);
-  });
-
-  it('the node shuts down gracefully', async () => {
-    assert.equal(await node.stop(), 0);
-    assert.match(node.log, /"msg":"stopped"/);
-  });
+  assert.equal(await node.stop(), 0);
+  assert.match(node.log, /"msg":"stopped"/);
 });
 
 /** Every seed of the network, in hex. */

@@ -1,30 +1,30 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { after, test } from 'node:test';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { chooseAdditionalPorts } from '../../local-network/ports.ts';
 import { orNull } from '../../runtime/errors.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { addressToBech32, Client, type Message, messages, signerFromKey } from '../../sdk/client.ts';
-import { BIN, until } from '../support/command.ts';
-import { editConfig } from '../support/edit-config.ts';
+import { until } from '../support/command.ts';
+import { editConfig, editGenesis } from '../support/edit-config.ts';
 import { pasteIntoShell, shellBlocks } from '../support/pages.ts';
 import { RunningCommand } from '../support/running-command.ts';
 
 const directory = temporaryDirectory();
 const layout = homeLayout(join(directory, 'home'));
+const [setUp, propose, approve, replace, pay] = shellBlocks('docs/operate/groups.md');
 let node: RunningCommand | undefined;
 let client: Client;
 
-after(() => node?.end('SIGTERM'));
+const paste = (commands: string) => pasteIntoShell(directory, commands, { POTOROO_HOME: layout.home });
 
-function paste(commands: string): Promise<string> {
-  return pasteIntoShell(directory, `export PATH="${dirname(BIN)}:$PATH" POTOROO_HOME="$PWD/home"\n${commands}`);
-}
-
-async function startNode(): Promise<Client> {
+before(async () => {
+  await paste(setUp!);
+  // The page waits twice for ten blocks.
+  editGenesis(layout, { address_prefix: 'test', block_interval_ms: 250, empty_block_interval_ms: 250 });
   const [rpc, p2p, metrics] = await chooseAdditionalPorts([], 3);
   editConfig(layout, (config) => ({
     ...config,
@@ -33,36 +33,25 @@ async function startNode(): Promise<Client> {
     telemetry: { port: metrics },
   }));
   node = new RunningCommand('start', '--home', layout.home);
-  const client = new Client(`http://127.0.0.1:${rpc}`);
+  client = new Client(`http://127.0.0.1:${rpc}`);
   await until('the first block', async () => (await orNull(client.health(), 'NODE_UNREACHABLE'))?.ready);
-  return client;
-}
+});
+after(() => node?.end());
 
 async function keyOf(name: string) {
   return signerFromKey((await loadKey(join(layout.keys, `${name}.json`))).seed);
 }
 
 test('a 2-of-3 group owns a network as in docs/operate/groups.md, and one member alone can do nothing', async () => {
-  const [setUp, propose, approve, replace, pay] = shellBlocks('docs/operate/groups.md') as [
-    string,
-    string,
-    string,
-    string,
-    string,
-  ];
-  await paste(setUp);
-  const genesis = { ...JSON.parse(readFileSync(layout.genesis, 'utf8')), address_prefix: 'test' };
-  writeFileSync(layout.genesis, JSON.stringify(genesis));
-  client = await startNode();
   const [alice, bob, carol, dave] = await Promise.all([keyOf('alice'), keyOf('bob'), keyOf('carol'), keyOf('dave')]);
-  const group: string = genesis.groups[0].address;
+  const group: string = JSON.parse(readFileSync(layout.genesis, 'utf8')).groups[0].address;
   const owners = [...(await client.params())].filter(([name]) => name.endsWith('_owner'));
   assert.deepEqual(new Set(owners.map(([, owner]) => owner)), new Set([group]));
   const refuses = (key: typeof alice, message: Message, reason: RegExp) =>
     assert.rejects(client.send(key, message), { code: 'TX_REFUSED', message: reason });
 
   assert.match(
-    await paste(propose),
+    await paste(propose!),
     /^proposal 1 +utility\.MessageChangeParameter, approvals: 1, below the threshold/m,
   );
   const first = { proposal: (await client.proposal(group, 1))!, signer: alice.address };
@@ -77,25 +66,25 @@ test('a 2-of-3 group owns a network as in docs/operate/groups.md, and one member
   await refuses(dave, messages.approve({ ...first, signer: dave.address }), /NOT_MEMBER/);
   assert.equal((await client.params()).get('message_send_fee'), '10000');
 
-  const output = await paste(approve);
+  const output = await paste(approve!);
   const [approved, executed] = [...output.matchAll(/committed at height (\d+)/g)].map(([, height]) => Number(height));
   assert.ok(executed! >= approved! + 10, output);
   assert.match(output, /proposal 1 was executed\n.*^value +20000$/ms);
 
-  assert.match(await paste(replace), new RegExp(`^${group} +2 of 3 +10$`, 'm'));
+  assert.match(await paste(replace!), new RegExp(`^${group} +2 of 3 +10$`, 'm'));
   assert.deepEqual((await client.group(group))!.members, [alice, bob, dave].map(({ address }) => address).sort());
   await refuses(carol, messages.propose({ message: first.proposal.message, signer: carol.address }), /NOT_MEMBER/);
 
-  const before = await client.balance(carol.address);
-  assert.match(await paste(pay), /proposal 1 was executed/);
-  assert.equal(await client.balance(carol.address), before + 3_000n);
+  const funds = await client.balance(carol.address);
+  assert.match(await paste(pay!), /proposal 1 was executed/);
+  assert.equal(await client.balance(carol.address), funds + 3_000n);
 });
 
 test("commands take Bech32 with the network's prefix, online and offline, and send nothing to another prefix", async () => {
   const [alice, carol] = await Promise.all([keyOf('alice'), keyOf('carol')]);
   const group = (await client.params()).get('acl_owner')!;
   const [from, to, owner] = [alice.address, carol.address, group].map((address) => addressToBech32(address, 'test'));
-  const before = await client.balance(to!);
+  const funds = await client.balance(to!);
   const output = await paste(`
 potoroo account send alice ${addressToBech32(carol.address)} 1 2>&1 || echo "exit $?"
 potoroo account send ${from} ${to!.toUpperCase()} 5 --generate-only > bech32.json
@@ -106,7 +95,7 @@ potoroo governance change-parameter ${from} message_send_fee_owner ${to} --group
   assert.match(output, /^error ADDRESS_INVALID: .* its prefix is poto, not test\nexit 2$/m);
   assert.match(output, new RegExp(`^to +${carol.address} +${to}$`, 'm'));
   assert.match(output, new RegExp(`^${carol.address}$`, 'm'));
-  assert.equal(await client.balance(carol.address), before + 5n);
+  assert.equal(await client.balance(carol.address), funds + 5n);
   const exported = JSON.parse(readFileSync(join(directory, 'exported.json'), 'utf8'));
   assert.deepEqual([exported.address_prefix, exported.params.acl_owner], ['test', carol.address]);
 });

@@ -2,32 +2,45 @@
  * A validator whose signer is another process. It is the only validator, so its blocks show whether the signer signs.
  * cluster.test.ts covers one among others, which follows their chain while its signer is down.
  */
+
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Health } from '../../actors/pocket/api/routes/node.ts';
 import { localnetLayout } from '../../local-network/files.ts';
 import { prepareNetwork } from '../../local-network/setup/network.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { until } from '../support/command.ts';
+import { editGenesis } from '../support/edit-config.ts';
 import { MovedSigner, NOBODY } from '../support/faults/moved-signer.ts';
+import { fetchJson, fetchText } from '../support/http.ts';
 import { RunningCommand } from '../support/running-command.ts';
+
+const BLOCK_MS = 250;
+/** Long enough to tell that a chain has halted. */
+const WATCH_MS = 4 * BLOCK_MS;
 
 const directory = temporaryDirectory();
 let node: HomeLayout;
 let signer: MovedSigner;
 let validator: RunningCommand;
 
-function ask(route: string): Promise<Response> {
-  return fetch(`${readFileSync(node.rpcAddress, 'utf8').trim()}${route}`);
+function urlOf(route: string): string {
+  return readFileSync(node.rpcAddress, 'utf8').trim() + route;
+}
+
+async function startValidator(): Promise<void> {
+  validator = new RunningCommand('start', '--home', node.home);
+  await validator.waitForOutput(/node .*: rpc http/);
 }
 
 /** Resolves when the health route's reason about the signer matches. It is empty if there is none. */
 async function waitForSignerReason(expected: RegExp): Promise<void> {
   await until(`signer: ${expected}`, async () => {
-    const { ready, reasons } = (await (await ask('/v1/health')).json()) as { ready: boolean; reasons: string[] };
+    const { ready, reasons } = await fetchJson<Health>(urlOf('/v1/health'));
     const reason = reasons.find((one) => one.startsWith('signer: ')) ?? '';
     return ready && expected.test(reason);
   });
@@ -35,10 +48,7 @@ async function waitForSignerReason(expected: RegExp): Promise<void> {
 
 /** Retries, because the API starts before the database has a block. */
 function height(): Promise<number> {
-  return until('the height', async () => {
-    const response = await ask('/v1/query/height');
-    return ((await response.json()) as { height?: number }).height;
-  });
+  return until('the height', async () => (await fetchJson<{ height?: number }>(urlOf('/v1/query/height'))).height);
 }
 
 /** Resolves once the node has committed more blocks. */
@@ -54,9 +64,9 @@ before(async () => {
     relays: false,
   });
   node = homeLayout(nodes[0]!.home);
+  editGenesis(node, { block_interval_ms: BLOCK_MS, empty_block_interval_ms: BLOCK_MS });
   signer = await MovedSigner.from(node, join(directory, 'signer'));
-  validator = new RunningCommand('start', '--home', node.home);
-  await validator.waitForOutput(/node .*: rpc http/);
+  await startValidator();
   await commits(2);
 });
 after(async () => {
@@ -73,7 +83,7 @@ describe('a validator with a remote signer', () => {
   it('has a signer that answers probes and counts its signatures', async () => {
     const [, url] = await signer.process.waitForOutput(/metrics at (\S+)\/metrics/);
     assert.equal((await fetch(`${url}/health?ready`)).status, 200);
-    assert.match(await (await fetch(`${url}/metrics`)).text(), /^potoroo_signer_signatures_total\S* [1-9]/m);
+    assert.match(await fetchText(`${url}/metrics`), /^potoroo_signer_signatures_total\S* [1-9]/m);
   });
 
   it('halts when its signer is killed, and resumes when the signer restarts', async () => {
@@ -81,42 +91,37 @@ describe('a validator with a remote signer', () => {
     await validator.waitForOutput(/remote signer is unreachable/);
     await waitForSignerReason(/^signer: SIGNER_UNREACHABLE: /);
     const stopped = await height();
-    await sleep(3_000);
+    await sleep(WATCH_MS);
     assert.ok((await height()) <= stopped + 1, 'nothing is decided without signatures');
     signer.serve();
     await commits(3);
     await waitForSignerReason(/^$/);
-    assert.equal(await validator.end('SIGTERM'), 0, 'the node shuts down gracefully');
     const { verdict, height: signed } = await signer.status();
     assert.equal(verdict, 'ready');
     assert.ok(signed > stopped);
-    validator = new RunningCommand('start', '--home', node.home);
-    await validator.waitForOutput(/node .*: rpc http/);
-    await commits(2);
   });
 
   it('reports what it waits for when it starts and has never reached its signer', async () => {
-    await validator.end('SIGTERM');
+    assert.equal(await validator.end('SIGTERM'), 0, 'the node shuts down gracefully');
     await signer.process.end('SIGTERM');
     rmSync(join(node.keys, 'signer-link.key.met'));
-    validator = new RunningCommand('start', '--home', node.home);
-    await validator.waitForOutput(/node .*: rpc http/);
+    await startValidator();
     await until('it has tried its signer', async () => {
-      const answer = await ask('/v1/consensus/state');
+      const answer = await fetch(urlOf('/v1/consensus/state'));
       assert.equal(answer.status, 503);
       const { code, message } = (await answer.json()) as { code: string; message: string };
       return code === 'CONSENSUS_STARTING' && message.includes('SIGNER_UNREACHABLE');
     });
     signer.serve();
     await commits(2);
-    assert.equal((await ask('/v1/consensus/state')).status, 200);
+    assert.equal((await fetch(urlOf('/v1/consensus/state'))).status, 200);
   });
 
   it('is refused by a signer that does not allow it, until it does', async () => {
     assert.equal(await signer.process.end('SIGINT'), 0, 'Ctrl-C shuts it down gracefully');
     await signer.serve(NOBODY).waitForOutput(/refused a node that is not listed in --allow/);
     const before = await height();
-    await sleep(2_000);
+    await sleep(WATCH_MS);
     assert.equal(await height(), before);
     await signer.process.end('SIGINT');
     signer.serve();
@@ -129,8 +134,7 @@ describe('a validator with a remote signer', () => {
     cpSync(record, join(directory, 'backup'));
     renameSync(record, join(directory, 'original'));
     cpSync(join(directory, 'backup'), record);
-    signer.serve();
-    assert.equal(await signer.process.end('SIGCONT'), 1);
+    assert.equal(await signer.serve().exit, 1);
     assert.match(signer.process.output, /error SIGNER_RECORD_COPIED: .*potoroo signer accept/);
     renameSync(join(directory, 'original'), record);
     signer.serve();

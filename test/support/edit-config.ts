@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { writeConfig } from '../../config/home.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
 import type { HomeLayout } from '../../runtime/files/home-layout.ts';
@@ -6,4 +6,9 @@ import type { HomeLayout } from '../../runtime/files/home-layout.ts';
 /** Replaces a home's configuration with the result of `change`. */
 export function editConfig(home: HomeLayout, change: (config: NodeConfigInput) => NodeConfigInput): void {
   writeConfig(home, change(JSON.parse(readFileSync(home.config, 'utf8')) as NodeConfigInput));
+}
+
+/** Overrides entries of a home's genesis file. */
+export function editGenesis(home: HomeLayout, entries: object): void {
+  writeFileSync(home.genesis, JSON.stringify({ ...JSON.parse(readFileSync(home.genesis, 'utf8')), ...entries }));
 }

@@ -1,9 +1,7 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type RunningNode, startNode } from '../../actors/nodes/pocket.ts';
-import type { Genesis } from '../../actors/pocket/chain/genesis/genesis.ts';
-import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { loadConfig } from '../../config/load.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { type LocalnetLayout, localnetLayout, type NodeStatus } from '../../local-network/files.ts';
@@ -16,8 +14,9 @@ import { createLog } from '../../runtime/logging/logging.ts';
 import type { Fault } from '../../runtime/supervision/child-spec.ts';
 import { latestHeight } from '../../sdk/node/block-hashes.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
-import { assertOneChain, loadOn } from './checks/load.ts';
+import { assertOneChain, loadKeysOf, loadOn } from './checks/load.ts';
 import { type Poll, retryUntil } from './command.ts';
+import { editGenesis } from './edit-config.ts';
 
 /** The entries of a home that `wipeHome` keeps. */
 const KEPT = new Set(['config.json', 'genesis.json', 'keys', 'signer']);
@@ -33,8 +32,6 @@ export class InProcessNetwork {
   readonly clients: readonly NodeClient[];
   readonly driver: LoadDriver;
   readonly #layout: LocalnetLayout;
-  readonly #genesis: Genesis;
-  readonly #seed: Uint8Array;
   readonly #change: (config: NodeConfig) => NodeConfig;
   readonly #nodes = new Map<number, RunningNode>();
 
@@ -48,8 +45,6 @@ export class InProcessNetwork {
     this.#layout = layout;
     this.entries = entries;
     this.#change = change;
-    this.#genesis = parseGenesis(readFileSync(join(layout.home(1), 'genesis.json'), 'utf8'));
-    this.#seed = Buffer.from(readFileSync(layout.loadSeed, 'utf8').trim(), 'hex');
     const urls = entries.map((node) => node.rpc_url);
     this.clients = urls.map((url) => new NodeClient(url));
     this.driver = loadOn(layout, urls.slice(0, loaded), rate);
@@ -72,10 +67,7 @@ export class InProcessNetwork {
   ): Promise<InProcessNetwork> {
     const layout = localnetLayout(mkdtempSync(join(tmpdir(), 'potoroo-network-')));
     const { nodes } = await prepareNetwork(layout, { validators, databaseUrl: undefined, relays: false });
-    for (const { home } of nodes) {
-      const file = homeLayout(home).genesis;
-      writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), ...genesis }));
-    }
+    for (const { home } of nodes) editGenesis(homeLayout(home), genesis);
     const network = new InProcessNetwork(layout, nodes, rate, change, loaded);
     await Promise.all(nodes.map(({ number }) => network.startNode(number)));
     if (rate > 0) await network.driver.start();
@@ -111,7 +103,7 @@ export class InProcessNetwork {
 
   /** An endless supply of transactions that the load driver does not track. */
   transactions(): TransactionSource {
-    return new TransactionSource({ seed: this.#seed, ...this.#genesis });
+    return new TransactionSource(loadKeysOf(this.#layout));
   }
 
   /** Polls a condition, and retries if it throws. */

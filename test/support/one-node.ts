@@ -3,6 +3,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import type { NodeStatus } from '../../local-network/files.ts';
 import { seedsIn } from './account-seeds.ts';
+import { fetchText } from './http.ts';
 import { LocalNetwork } from './local-network.ts';
 
 /** Sends bytes to a port, and returns everything received until the other end closes. */
@@ -90,12 +91,12 @@ export class OneNode {
 
   /** Resolves once the node has committed more blocks. */
   async commits(blocks = 1): Promise<void> {
-    await this.#network.reaches((await this.height()) + blocks);
+    await this.#network.advances(blocks);
   }
 
   /** The value of a metric, summed over the series that have this label. */
   async metric(name: string, label = ''): Promise<number> {
-    const text = await (await fetch(`${this.entry.metrics_url}/metrics`)).text();
+    const text = await fetchText(`${this.entry.metrics_url}/metrics`);
     const lines = text.split('\n').filter((line) => line.startsWith(`${name}{`) && line.includes(label));
     return lines.reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
   }

@@ -10,17 +10,15 @@ import { latestHeight } from '../../../sdk/node/block-hashes.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { until } from '../command.ts';
 
+/** What it takes to sign transfers from a local network's load accounts. */
+export function loadKeysOf(layout: LocalnetLayout) {
+  const { networkId, txWindowBlocks } = parseGenesis(readFileSync(homeLayout(layout.home(1)).genesis, 'utf8'));
+  return { seed: Buffer.from(readFileSync(layout.loadSeed, 'utf8').trim(), 'hex'), networkId, txWindowBlocks };
+}
+
 /** A load driver for a local network that remembers every accepted transaction. */
 export function loadOn(layout: LocalnetLayout, urls: readonly string[], rate: number): LoadDriver {
-  const genesis = parseGenesis(readFileSync(homeLayout(layout.home(1)).genesis, 'utf8'));
-  return new LoadDriver({
-    urls,
-    rate,
-    seed: Buffer.from(readFileSync(layout.loadSeed, 'utf8').trim(), 'hex'),
-    networkId: genesis.networkId,
-    txWindowBlocks: genesis.txWindowBlocks,
-    remember: true,
-  });
+  return new LoadDriver({ urls, rate, ...loadKeysOf(layout), remember: true });
 }
 
 /** Stops the load. Every accepted transaction must be committed once on every node, and the chains must be equal. */

@@ -10,7 +10,7 @@ import type { OneNode } from '../one-node.ts';
 export class BrokenHome {
   readonly home: string;
 
-  constructor(node: OneNode, name: string, change: NodeConfigInput = {}) {
+  constructor(node: OneNode, name: string) {
     const original = node.entry.home;
     this.home = join(node.directory, 'broken', name);
     mkdirSync(join(this.home, 'signer'), { recursive: true, mode: 0o700 });
@@ -21,7 +21,6 @@ export class BrokenHome {
       p2p: { listen: ['/ip4/127.0.0.1/tcp/0'] },
       rpc: { port: 0 },
       telemetry: { port: 0 },
-      ...change,
     };
     this.write('config.json', JSON.stringify(config));
   }
@@ -32,6 +31,11 @@ export class BrokenHome {
     writeFileSync(path, content);
     chmodSync(path, mode);
     return this;
+  }
+
+  /** Replaces these sections of the configuration. */
+  configure(sections: NodeConfigInput): this {
+    return this.edit('config.json', (text) => JSON.stringify({ ...JSON.parse(text), ...sections }));
   }
 
   /** Replaces a file with the result of `change`. */

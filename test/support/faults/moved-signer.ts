@@ -56,19 +56,8 @@ export class MovedSigner {
 
   /** Starts the signer on its previous port. @param allowed the peer that it signs for; by default its own node */
   serve(allowed = this.#peerId): RunningCommand {
-    const listen = `127.0.0.1:${this.#port}`;
-    this.process = new RunningCommand(
-      'signer',
-      'serve',
-      '--home',
-      this.home.home,
-      '--listen',
-      listen,
-      '--allow',
-      allowed,
-      '--metrics',
-      '127.0.0.1:0',
-    );
+    const addresses = ['--listen', `127.0.0.1:${this.#port}`, '--metrics', '127.0.0.1:0'];
+    this.process = new RunningCommand('signer', 'serve', '--home', this.home.home, '--allow', allowed, ...addresses);
     return this.process;
   }
 
