@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it, type TestContext } from 'node:test';
+import { after, before, test } from 'node:test';
 import { create, fromBinary } from '@bufbuild/protobuf';
 import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { SignedHeaderSchema, ValidatorSetSchema } from '../../actors/pocket/chain/gen/ibc/cometbft_pb.ts';
@@ -16,16 +15,16 @@ import { testCheckpoint, testVote } from '../../actors/pocket/chain/ibc/testing/
 import { testHeader, testValidators } from '../../actors/pocket/chain/testing/fixtures.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { seedOf, testNode } from '../../actors/pocket/p2p/testing/network.ts';
-import { type NodeCommand, sendNodeCommand } from '../../local-network/control.ts';
 import { localnetLayout } from '../../local-network/files.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { openSql } from '../support/checks/chain-audit.ts';
-import { potoroo } from '../support/command.ts';
+import { potoroo, potorooJson } from '../support/command.ts';
 import { editConfig } from '../support/edit-config.ts';
 import { MovedSigner } from '../support/faults/moved-signer.ts';
 import { wipeHome } from '../support/in-process-network.ts';
 import { LocalNetwork } from '../support/local-network.ts';
+import { step } from '../support/step.ts';
 
 /** The scenario `checkpoints`: four real validators, from turning the feature `ibc` on until turning it off. */
 
@@ -37,7 +36,7 @@ const GENESIS = {
   params: { validator_maximum_missed_blocks: '100000', validator_minimum_stake: '1' },
 };
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-checkpoints-'));
+const directory = temporaryDirectory();
 let network: LocalNetwork;
 let clients: NodeClient[];
 let signer: MovedSigner | undefined;
@@ -45,21 +44,10 @@ let signer: MovedSigner | undefined;
 let first: number;
 let change: number;
 
-const home = (node: number) => homeLayout(network.node(node).home);
-const genesis = () => parseGenesis(readFileSync(home(1).genesis, 'utf8'));
-const control = (action: NodeCommand['action'], nodes: number[]) =>
-  Promise.all(nodes.map((node) => sendNodeCommand(localnetLayout(network.directory), { action, node })));
-
-async function run(...parameters: string[]) {
-  const { code, stdout, stderr } = await potoroo(...parameters, '--json');
-  assert.equal(code, 0, stderr);
-  return JSON.parse(stdout);
-}
+const genesis = () => parseGenesis(readFileSync(network.home(1).genesis, 'utf8'));
 
 async function checkpointerPhase(node: number): Promise<string | undefined> {
-  const { actors } = (await clients[node - 1]!.getJson('/v1/node/actors')) as {
-    actors: { name: string; phase: string }[];
-  };
+  const { actors } = await network.query<{ actors: { name: string; phase: string }[] }>(node, '/v1/node/actors');
   return actors.find(({ name }) => name === 'checkpointer')?.phase;
 }
 
@@ -110,25 +98,23 @@ async function switchFeature(state: 'on' | 'off'): Promise<number> {
   // A feature switches at the start of a session.
   const height = 10 * Math.ceil((await network.height(1)) / 10) + 100;
   const owner = localnetLayout(network.directory).ownerKey;
-  await run('governance', 'feature', owner, 'ibc', state, String(height), '--wait', '--dir', network.directory);
+  await network.json('governance', 'feature', owner, 'ibc', state, String(height), '--wait');
   return height;
 }
 
 async function keyOf(node: number) {
-  const { seed, publicKey, address } = await loadKey((node === 4 ? signer!.home : home(node)).validatorKey);
+  const { seed, publicKey, address } = await loadKey((node === 4 ? signer!.home : network.home(node)).validatorKey);
   return { ...testValidators(1)[0]!, seed, publicKey: fromHex(publicKey), address: fromHex(address) };
 }
 
 async function stakeOf(node: number): Promise<bigint> {
-  const list: { address: string; staked_amount: string }[] = await run('validator', 'list', '--dir', network.directory);
+  const list: { address: string; staked_amount: string }[] = await network.json('validator', 'list');
   const address = toHex((await keyOf(node)).address);
   return BigInt(list.find((one) => one.address === address)!.staked_amount);
 }
 
 before(async () => {
-  const file = join(directory, 'genesis.json');
-  writeFileSync(file, JSON.stringify(GENESIS));
-  network = new LocalNetwork(join(directory, 'network'), '--genesis', file, '--no-relays');
+  network = LocalNetwork.withGenesis(join(directory, 'network'), GENESIS, '--no-relays');
   await network.allRunning();
   clients = network.nodes.map(({ rpc_url }) => new NodeClient(rpc_url));
 });
@@ -137,23 +123,10 @@ after(async () => {
   for (const client of clients) client.close();
   await network.end();
   await signer?.process.end('SIGTERM');
-  rmSync(directory, { recursive: true, force: true });
 });
 
-let hasFailed = false;
-
-/** Each step builds on the one before, so all after a failure are skipped. */
-function step(name: string, body: (t: TestContext) => Promise<void>): void {
-  it(name, async (t) => {
-    if (hasFailed) return t.skip('an earlier step failed');
-    hasFailed = true;
-    await body(t);
-    hasFailed = false;
-  });
-}
-
-describe('checkpoints on four validators', () => {
-  step('have no actor until governance turns the feature on, and begin at its height', async () => {
+test('checkpoints on four validators', async (t) => {
+  await step('have no actor until governance turns the feature on, and begin at its height', async () => {
     await network.reaches(3);
     assert.equal(await checkpointerPhase(1), undefined);
     await assert.rejects(checkpoint(1, 0), /CHECKPOINT_NOT_FOUND|no complete checkpoint/);
@@ -163,21 +136,22 @@ describe('checkpoints on four validators', () => {
     await assert.rejects(checkpoint(1, first - 1), /no complete checkpoint/);
   });
 
-  step('are complete for every height after kill -9 of all nodes, one of which now has a remote signer', async () => {
+  await step('are complete after kill -9 of all nodes, one of which now has a remote signer', async () => {
     const height = await network.height(1);
-    await control('kill', ALL);
-    signer = await MovedSigner.from(home(4), join(directory, 'signer'));
+    await network.control('kill', ...ALL);
+    signer = await MovedSigner.from(network.home(4), join(directory, 'signer'));
     // For the next step: the second crash makes a group back off.
-    for (const node of [1, 2]) editConfig(home(node), (config) => ({ ...config, supervision: { max_restarts: 1 } }));
-    await control('start', ALL);
+    for (const node of [1, 2])
+      editConfig(network.home(node), (config) => ({ ...config, supervision: { max_restarts: 1 } }));
+    await network.control('start', ...ALL);
     await stored(ALL, first, height + 10);
   });
 
-  step('complete a change of the set that happened while half of the checkpointers were down', async () => {
+  await step('complete a change of the set that happened while half of the checkpointers were down', async () => {
     const crash = async (node: number) => {
       const phase = await checkpointerPhase(node);
       if (phase === 'running')
-        await potoroo('actor', 'kill', 'checkpointer', '--by', 'throw', '--home', home(node).home);
+        await potoroo('actor', 'kill', 'checkpointer', '--by', 'throw', '--home', network.home(node).home);
       return phase === 'resting';
     };
     await Promise.all([1, 2].map((node) => network.until(`the group of node ${node} backs off`, () => crash(node))));
@@ -189,7 +163,7 @@ describe('checkpoints on four validators', () => {
     const signedHeader = encodeSignedHeader(forged, new Map([[toHex(offender.address), signature]]));
     const file = join(directory, 'forged.json');
     writeFileSync(file, JSON.stringify({ signed_header: toHex(signedHeader) }));
-    const { results } = await run('ibc', 'evidence', file, '--dir', network.directory);
+    const { results } = await network.json('ibc', 'evidence', file);
     const committed = () =>
       clients[0]!.postJson('/v1/query/tx', { hash: results[0].hash }) as Promise<{ height: number }>;
     change = await network.until('the evidence is committed', async () => (await committed()).height || undefined);
@@ -206,18 +180,15 @@ describe('checkpoints on four validators', () => {
     await follow(2, [first, change, change + 1, await network.height(2)]);
   });
 
-  step(
-    'are fetched by a node that syncs from genesis: the changes of the set by itself, other heights on request',
-    async () => {
-      await control('stop', [3]);
-      wipeHome(home(3).home);
-      await control('start', [3]);
-      await stored([3], change);
-      await follow(3, [first, change, await network.height(3)]);
-    },
-  );
+  await step('are fetched by a node that syncs from genesis: set changes by itself, others on request', async () => {
+    await network.control('stop', 3);
+    wipeHome(network.home(3).home);
+    await network.control('start', 3);
+    await stored([3], change);
+    await follow(3, [first, change, await network.height(3)]);
+  });
 
-  step('a false vote in gossip is reported by the node that receives it', async (t) => {
+  await step('a false vote in gossip is reported by the node that receives it', async () => {
     const [offender, stake] = [await keyOf(2), await stakeOf(2)];
     const peers = [`/ip4/127.0.0.1/tcp/${network.node(1).ports.p2p}`];
     const peer = await testNode({ genesis: genesis(), seed: seedOf(9), peers, discover: false });
@@ -235,11 +206,11 @@ describe('checkpoints on four validators', () => {
     });
   });
 
-  step('stop with their actor when the feature is turned off, and leave a sound database', async () => {
+  await step('stop with their actor when the feature is turned off, and leave a sound database', async () => {
     const last = (await switchFeature('off')) - 1;
     await network.reaches(last + 1);
     await network.until('the checkpointer has stopped', async () => (await checkpointerPhase(1)) === undefined);
     assert.ok((await checkpoint(1, 0)).header!.height <= last);
-    await run('db', 'check', '--home', home(1).home);
+    await potorooJson('db', 'check', '--home', network.home(1).home);
   });
 });

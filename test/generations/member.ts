@@ -9,7 +9,7 @@ import { NodeClient } from '../../sdk/node/node-client.ts';
 import { editConfig } from '../support/edit-config.ts';
 import type { DelayedLink } from './link.ts';
 
-export interface MemberParts {
+interface MemberOptions {
   readonly name: string;
   readonly process: LocalNode;
   readonly ports: NodePorts;
@@ -33,15 +33,15 @@ export class Member {
   readonly home: HomeLayout;
   readonly client: NodeClient;
 
-  constructor(parts: MemberParts) {
-    this.name = parts.name;
-    this.process = parts.process;
-    this.ports = parts.ports;
-    this.peerId = parts.peerId;
-    this.signer = parts.signer;
-    this.link = parts.link;
-    this.home = homeLayout(parts.process.status.home);
-    this.client = new NodeClient(`http://127.0.0.1:${parts.ports.rpc}`);
+  constructor(options: MemberOptions) {
+    this.name = options.name;
+    this.process = options.process;
+    this.ports = options.ports;
+    this.peerId = options.peerId;
+    this.signer = options.signer;
+    this.link = options.link;
+    this.home = homeLayout(options.process.status.home);
+    this.client = new NodeClient(`http://127.0.0.1:${options.ports.rpc}`);
   }
 
   get isRunning(): boolean {

@@ -1,6 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { BlockHashes } from '../../actors/pocket/api/routes/blocks.ts';
 import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
@@ -14,14 +13,13 @@ import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { loadNodeKey } from '../../runtime/libp2p/node-key.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import { signerFromKey } from '../../sdk/client.ts';
-import { BIN, type Poll, retryUntil } from '../support/command.ts';
+import { BIN, type Poll, pauseBetweenPolls, retryUntil } from '../support/command.ts';
 import { DelayedLink } from './link.ts';
 import { Member } from './member.ts';
 import type { Size } from './sizes.ts';
 
 /** Many times what any one step takes on two idle cores. */
 const LIMIT_MS = 300_000;
-/** Added to the pause between polls, because their queries compete with the nodes for the CPU. */
 const PAUSE_MS = 200;
 /** A dozen nodes share the cores, and several start at once. An actor that waits for the CPU has not stalled. */
 const STALL_TIMEOUT_MS = 60_000;
@@ -134,8 +132,7 @@ export class Network {
 
   /** Polls until there is a result. A failed request is repeated, and the last failure is reported at the limit. */
   until<T>(what: string, poll: Poll<T>): Promise<T> {
-    let polls = 0;
-    return retryUntil(what, poll, LIMIT_MS, () => polls++ > 0 && sleep(PAUSE_MS));
+    return retryUntil(what, poll, LIMIT_MS, pauseBetweenPolls(PAUSE_MS));
   }
 
   async stop(): Promise<void> {

@@ -18,7 +18,7 @@ export interface Scenario {
   readonly released: string | undefined;
 }
 
-export async function runScenario(scenario: Scenario): Promise<void> {
+export async function runSteps(scenario: Scenario): Promise<void> {
   const { network, transactions, privacy, released } = scenario;
   const founders = await startFounders(scenario);
   const [sentry, archive] = founders.sentries;

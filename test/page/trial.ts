@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { after, before, describe, type TestContext, test } from 'node:test';
 import { parseArgs } from 'node:util';
-import type { Browser, BrowserContext, Page, Request } from 'playwright-core';
+import type { Browser, BrowserContextOptions, Page, Request } from 'playwright-core';
 import { subscribeEvents } from '../../actors/pocket/api/routes/events.ts';
 import { listValidatorChanges } from '../../actors/pocket/api/routes/proofs.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import {
   addressToBech32,
   Client,
@@ -23,8 +23,8 @@ import { LocalNetwork } from '../support/local-network.ts';
 import { collectErrors, findCutContent, launchBrowser, skip } from './browser.ts';
 
 /**
- * The scenario `page`: the web page in a real browser, on a local network. With POTOROO_PICTURES=DIRECTORY it saves a screenshot of
- * each view there.
+ * The scenario `page`: the web page in a real browser, on a local network. With POTOROO_PICTURES=DIRECTORY it saves a
+ * screenshot of each view there.
  */
 
 /** A short run has one validator, and tries each screen size in only one colour scheme. */
@@ -33,7 +33,8 @@ const screenshots = process.env.POTOROO_PICTURES ?? '';
 
 const axe = readFileSync(new URL('../../../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8');
 
-let directory = '';
+type OpenOptions = BrowserContextOptions & { readonly tolerated?: RegExp };
+
 let network: LocalNetwork;
 let browser: Browser;
 let url = '';
@@ -42,15 +43,14 @@ let examples: Record<'succeeded' | 'failed', { readonly hash: string; readonly h
 
 describe('the web page', { skip }, () => {
   before(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'potoroo-page-'));
-    network = new LocalNetwork(join(directory, 'net'), '--validators', short ? '1' : '4');
+    network = new LocalNetwork(join(temporaryDirectory(), 'net'), '--validators', short ? '1' : '4');
     await network.allRunning();
     await network.reaches(3);
     url = `${network.node(1).rpc_url}/`;
     examples = {
       succeeded: await commit(
         3,
-        ({ address }) => messages.send({ from: address, to: accounts()[1]!, amount: 2_500_000n }),
+        ({ address }) => messages.send({ from: address, to: network.accounts[1]!, amount: 2_500_000n }),
         'Rent',
       ),
       // The account has no stake.
@@ -62,30 +62,28 @@ describe('the web page', { skip }, () => {
   after(async () => {
     await browser?.close();
     await network?.end();
-    rmSync(directory, { recursive: true, force: true });
   });
 
-  /** Opens the page, and collects the browser's errors. */
-  async function open(view = '', options: Parameters<Browser['newContext']>[0] = {}) {
+  /** Opens the page until the test ends. The test fails if the browser reports an error that is not `tolerated`. */
+  async function open(t: TestContext, view = '', { tolerated, ...options }: OpenOptions = {}): Promise<Page> {
     const context = await browser.newContext({ viewport: { width: 1600, height: 1000 }, ...options });
     const page = await context.newPage();
     const errors = collectErrors(page);
+    t.after(async () => {
+      await context.close();
+      assert.deepEqual(
+        errors.filter((error) => !tolerated?.test(error)),
+        [],
+      );
+    });
     await page.goto(url + view);
-    return { page, context, errors };
+    return page;
   }
-
-  async function close({ context, errors }: { context: BrowserContext; errors: string[] }): Promise<void> {
-    await context.close();
-    assert.deepEqual(errors, []);
-  }
-
-  const accounts = (): string[] =>
-    readdirSync(join(directory, 'net', 'accounts')).map((name) => name.replace('.json', ''));
 
   /** Sends a message, and waits for its block. @param key the index of a funded account, or a key file */
   async function commit(key: number | string, build: (signer: LocalSigner) => Message, memo = '') {
     const { seed } = await loadKey(
-      typeof key === 'string' ? key : join(network.directory, 'accounts', `${accounts()[key]}.json`),
+      typeof key === 'string' ? key : join(network.directory, 'accounts', `${network.accounts[key]}.json`),
     );
     const [client, signer] = [new Client(url), signerFromKey(seed)];
     const signed = await signTransaction(await client.prepare(build(signer), { memo }), signer);
@@ -96,16 +94,15 @@ describe('the web page', { skip }, () => {
     return (await page.locator('.latest .huge').textContent()) ?? '';
   }
 
-  test('the first view shows the latest block, and updates', async () => {
-    const { page, ...rest } = await open();
+  test('the first view shows the latest block, and updates', async (t) => {
+    const page = await open(t);
     await page.locator('.latest .huge a').waitFor();
     const before = await latest(page);
     await page.waitForFunction((old) => document.querySelector('.latest .huge')?.textContent !== old, before);
-    await close(rest);
   });
 
-  test('the page names the network, and explains every colour of the block bars', async () => {
-    const { page, ...rest } = await open();
+  test('the page names the network, and explains every colour of the block bars', async (t) => {
+    const page = await open(t);
     const { network_id: networkId } = network.status;
     await page.getByRole('banner').getByText(networkId).waitFor();
     await page.waitForFunction((title) => document.title === title, `Network · ${networkId} · Potoroo`);
@@ -117,11 +114,10 @@ describe('the web page', { skip }, () => {
     const legend = new Set(await colorsOf('.block-bars .legend i'));
     assert.equal(legend.size, 3);
     for (const color of await colorsOf('.block-bars a i')) assert.ok(legend.has(color), color);
-    await close(rest);
   });
 
-  test('on a phone the validators come before the charts, and each navigation takes one line', async () => {
-    const { page, ...rest } = await open();
+  test('on a phone the validators come before the charts, and each navigation takes one line', async (t) => {
+    const page = await open(t);
     const topsOf = (selector: string) =>
       page.$$eval(selector, (all) => all.map((one) => one.getBoundingClientRect().top));
     const areValidatorsFirst = async () => (await topsOf('.validators'))[0]! < (await topsOf('.figures'))[0]!;
@@ -140,34 +136,21 @@ describe('the web page', { skip }, () => {
       );
       assert.ok(Math.max(...edges) <= width, `the tabs and the current section are visible at ${width} px`);
     }
-    await close(rest);
   });
 
-  test('a transfer from the command line appears without a reload', async () => {
-    const [from, to] = accounts() as [string, string];
-    const { page, ...rest } = await open(`#/account/${to}`);
+  test('a transfer from the command line appears without a reload', async (t) => {
+    const [from, to] = network.accounts as [string, string];
+    const page = await open(t, `#/account/${to}`);
     await page.getByRole('heading', { name: 'Transactions' }).waitFor();
-    const sent = await potoroo(
-      'account',
-      'send',
-      from,
-      to,
-      '1234567',
-      '--wait',
-      '--json',
-      '--dir',
-      join(directory, 'net'),
-    );
-    assert.equal(sent.code, 0, sent.stderr);
+    await network.json('account', 'send', from, to, '1234567', '--wait');
     await page
       .locator('td .received', { hasText: /1.234567/ })
       .first()
       .waitFor();
-    await close(rest);
   });
 
-  test('a crashed actor turns red, then green again', async () => {
-    const { page, ...rest } = await open('#/node');
+  test('a crashed actor turns red, then green again', async (t) => {
+    const page = await open(t, '#/node');
     const row = page.locator('.actors tbody tr', { hasText: 'utility' });
     await row.and(page.locator('.up')).waitFor();
     // The row is red for a moment only, which polling can miss.
@@ -183,10 +166,9 @@ describe('the web page', { skip }, () => {
     assert.equal((await killed).code, 0);
     await row.getByRole('link').click();
     await page.getByRole('heading', { name: /utility crashed/ }).waitFor();
-    await close(rest);
   });
 
-  test('user-supplied chain data is rendered as text', async () => {
+  test('user-supplied chain data is rendered as text', async (t) => {
     const markup = '<img src="x" onerror="document.title=1"><b>bold</b>';
     // Nobody calls an application, so the chain takes any text as its URL.
     const stake = { actorType: 'application', amount: 15_000_000_000n, chains: ['0001'], serviceUrl: markup } as const;
@@ -195,8 +177,8 @@ describe('the web page', { skip }, () => {
       ({ address, publicKey }) => messages.stake({ ...stake, signer: address, publicKey }),
       '<b>memo</b>\u200b',
     );
-    const { page, ...rest } = await open();
-    const views = [`transaction/${hash}`, `account/${accounts()[2]}`, 'staked/apps'];
+    const page = await open(t);
+    const views = [`transaction/${hash}`, `account/${network.accounts[2]}`, 'staked/apps'];
     for (const view of views) {
       await page.goto(`${url}#/${view}`);
       await page.getByText(markup).waitFor();
@@ -204,11 +186,10 @@ describe('the web page', { skip }, () => {
     }
     await page.goto(`${url}#/transaction/${hash}`);
     await page.getByText('<b>memo</b>\\u{200b}').waitFor();
-    await close(rest);
   });
 
-  test('a transaction shows whether it succeeded, and its time', async () => {
-    const { page, ...rest } = await open('', { locale: 'en-GB', timezoneId: 'Asia/Tokyo' });
+  test('a transaction shows whether it succeeded, and its time', async (t) => {
+    const page = await open(t, '', { locale: 'en-GB', timezoneId: 'Asia/Tokyo' });
     for (const [result, { hash, height }] of Object.entries(examples)) {
       await page.goto(`${url}#/transaction/${hash}`);
       await page.locator('header .result', { hasText: result }).waitFor();
@@ -216,21 +197,20 @@ describe('the web page', { skip }, () => {
       const shown = await page.locator('main time').getAttribute('datetime');
       const tokyo = new Date(shown!).toLocaleTimeString('en-GB', { timeZone: 'Asia/Tokyo' });
       assert.match((await page.locator('main time').textContent())!, new RegExp(`${tokyo} GMT\\+9`));
-      for (const view of [`account/${accounts()[3]}`, `block/${height}`]) {
+      for (const view of [`account/${network.accounts[3]}`, `block/${height}`]) {
         await page.goto(`${url}#/${view}`);
         const row = page.locator('tr', { has: page.locator(`a[title="${hash}"]`) });
         assert.equal(await row.locator('.result').textContent(), result, view);
       }
       assert.equal(await page.locator('.properties time').getAttribute('datetime'), shown, 'the time of its block');
     }
-    await page.goto(`${url}#/account/${accounts()[3]}`);
+    await page.goto(`${url}#/account/${network.accounts[3]}`);
     await page.getByText('-2.5 POKT').waitFor();
-    await close(rest);
   });
 
-  test('a balance proof is verified in the browser, also after the validator set has changed', async () => {
-    const { page, ...rest } = await open(`#/account/${accounts()[0]}`);
-    const { context } = rest;
+  test('a balance proof is verified in the browser, also after the validator set has changed', async (t) => {
+    const page = await open(t, `#/account/${network.accounts[0]}`);
+    const context = page.context();
     await page.getByRole('button', { name: 'Verify this balance' }).click();
     await page.getByRole('heading', { name: 'Verified by your browser' }).waitFor();
 
@@ -262,12 +242,11 @@ describe('the web page', { skip }, () => {
     await page.locator('.proof input').fill((await client.block({ height })).blockHash);
     await page.getByRole('button', { name: 'Trust this block' }).click();
     await page.getByRole('heading', { name: 'Verified by your browser' }).waitFor();
-    await close(rest);
   });
 
-  test('an account is found and shown in Bech32, but not with the prefix of another network', async () => {
-    const [account] = accounts() as [string];
-    const { page, context } = await open();
+  test('an account is found and shown in Bech32, but not with the prefix of another network', async (t) => {
+    const [account] = network.accounts as [string];
+    const page = await open(t, '', { tolerated: /./ });
     const search = async (text: string): Promise<void> => {
       await page.getByRole('searchbox').fill(text);
       await page.keyboard.press('Enter');
@@ -277,11 +256,10 @@ describe('the web page', { skip }, () => {
     assert.equal(new URL(page.url()).hash, `#/account/${account}`);
     await search(addressToBech32(account, 'cosmos'));
     await page.getByText('its prefix is cosmos, not poto').waitFor();
-    await context.close();
   });
 
-  test('everything is reachable by keyboard alone', async () => {
-    const { page, ...rest } = await open();
+  test('everything is reachable by keyboard alone', async (t) => {
+    const page = await open(t);
     await page.locator('.latest .huge a').waitFor();
     await page.keyboard.press('Tab');
     assert.equal(await page.evaluate(() => document.activeElement?.textContent?.trim()), 'Skip to content');
@@ -292,18 +270,17 @@ describe('the web page', { skip }, () => {
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { name: 'Node', exact: true }).waitFor();
     await page.keyboard.press('/');
-    await page.keyboard.type(`0x${accounts()[0]!.toUpperCase()}`);
+    await page.keyboard.type(`0x${network.accounts[0]!.toUpperCase()}`);
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { name: 'Account' }).waitFor();
     await page.keyboard.press('/');
     await page.keyboard.type('nothing like it');
     await page.keyboard.press('Enter');
     await page.getByRole('alert').waitFor();
-    await close(rest);
   });
 
-  test('a tab has one connection for its subscriptions, and none while it is hidden', async () => {
-    const { page, ...rest } = await open('#/node');
+  test('a tab has one connection for its subscriptions, and none while it is hidden', async (t) => {
+    const page = await open(t, '#/node');
     await page.locator('.state.up').waitFor();
     const streams = new Set<Request>();
     page.on('request', (request) => request.url().includes(subscribeEvents.path) && streams.add(request));
@@ -323,11 +300,10 @@ describe('the web page', { skip }, () => {
     );
     await setHidden(true);
     await network.until('no connection', () => streams.size === 0);
-    await close(rest);
   });
 
-  test('a page whose live events are refused says why, and polls', async () => {
-    const { page, context } = await open();
+  test('a page whose live events are refused says why, and polls', async (t) => {
+    const page = await open(t, '', { tolerated: /./ });
     const json = { code: 'RPC_BUSY', message: 'Too many subscribers.' };
     await page.route(`**${subscribeEvents.path}*`, (route) => route.fulfill({ status: 503, json }));
     await page.reload();
@@ -338,22 +314,16 @@ describe('the web page', { skip }, () => {
     await page.waitForFunction((old) => document.querySelector('.latest .huge')?.textContent !== old, before);
     await page.unrouteAll();
     await page.locator('.state.up').waitFor();
-    await context.close();
   });
 
-  test('the page waits for a node that restarts', async () => {
-    const { page, context, errors } = await open();
+  test('the page waits for a node that restarts', async (t) => {
+    const page = await open(t, '', { tolerated: /ERR_|Failed to load/ });
     await page.locator('.latest .huge a').waitFor();
-    assert.equal((await potoroo('localnet', 'node', 'kill', '1', '--dir', network.directory)).code, 0);
+    await network.control('kill', 1);
     await page.getByText('The node is not responding.').waitFor();
-    assert.equal((await potoroo('localnet', 'node', 'start', '1', '--dir', network.directory)).code, 0);
+    await network.control('start', 1);
     await page.getByText('The node is not responding.').waitFor({ state: 'detached' });
     await page.locator('.state.up').waitFor();
-    await context.close();
-    assert.deepEqual(
-      errors.filter((error) => !/ERR_|Failed to load/.test(error)),
-      [],
-    );
   });
 
   describe('every view renders in every colour scheme', () => {
@@ -362,8 +332,8 @@ describe('the web page', { skip }, () => {
       (['light', 'dark'] as const).map((colorScheme) => ({ name: `${size} ${colorScheme}`, viewport, colorScheme })),
     );
     for (const { name, ...variant } of short ? variants.slice(1, 3) : variants) {
-      test(name, async () => {
-        const { page, ...rest } = await open('', variant);
+      test(name, async (t) => {
+        const page = await open(t, '', variant);
         await page.locator('.latest .huge a').waitFor();
         const [validator] = network.nodes.map(({ address }) => address);
         const { servicers } = network.status.relays!;
@@ -371,7 +341,7 @@ describe('the web page', { skip }, () => {
           ...['network', 'node', 'explore', 'blocks', 'block/2', 'block/0', 'transactions'],
           ...Object.values(examples).map(({ hash }) => `transaction/${hash}`),
           ...[
-            `account/${accounts()[3]}`,
+            `account/${network.accounts[3]}`,
             `account/${validator}`,
             `account/${servicers[0]!.address}`,
             `balances/${validator}`,
@@ -388,7 +358,6 @@ describe('the web page', { skip }, () => {
           }
           assert.deepEqual(await findAccessibilityViolations(page), [], view);
         }
-        await close(rest);
       });
     }
   });

@@ -1,6 +1,7 @@
 import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http';
-import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
+import { closeHttp } from '../../runtime/http/listen.ts';
 import type { Random } from '../../runtime/random.ts';
+import { listenLocally } from '../support/http.ts';
 
 /** The share of requests with each fault: closed before a node has it, after its response, or within the response. */
 const FAULT_RATE = 0.04;
@@ -21,7 +22,7 @@ export class Balancer {
 
   /** Returns its URL. */
   listen(): Promise<string> {
-    return listenHttp(this.#server, { host: '127.0.0.1', port: 0, section: '', address_file: '' });
+    return listenLocally(this.#server);
   }
 
   close(): Promise<void> {

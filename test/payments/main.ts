@@ -6,12 +6,10 @@
  * SIGKILL. It passes if every payment is made exactly once, and a subscription through the same balancer reports each
  * once.
  */
+
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -26,6 +24,8 @@ import { Client, signerFromKey, toHex } from '../../sdk/client.ts';
 import { seedsIn } from '../support/account-seeds.ts';
 import { BIN, until } from '../support/command.ts';
 import { editConfig } from '../support/edit-config.ts';
+import { RunningProcess } from '../support/running-command.ts';
+import { runScenario } from '../support/scenario.ts';
 import { Balancer } from './balancer.ts';
 import { amountOf, recipientOf } from './payments.ts';
 
@@ -73,16 +73,18 @@ async function runPayer(network: Localnet, args: readonly string[]): Promise<Rec
   const counts: Record<string, number> = { kills: 0 };
   const program = fileURLToPath(new URL('./payer.js', import.meta.url));
   for (;;) {
-    const payer = spawn(process.execPath, [program, ...args], { stdio: ['ignore', 'pipe', 'inherit'], signal });
+    const payer = new RunningProcess([process.execPath, program, ...args], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+      signal,
+    });
     let left = Math.ceil(MAX_PAYMENTS_PER_RUN * (0.5 + random.fraction() / 2));
-    createInterface(payer.stdout).on('line', (line) => {
+    createInterface(payer.child.stdout!).on('line', (line) => {
       const [event = ''] = line.split(' ');
       counts[event] = (counts[event] ?? 0) + 1;
-      if (event === 'signed' && --left === 0) payer.kill('SIGKILL');
+      if (event === 'signed' && --left === 0) payer.child.kill('SIGKILL');
     });
-    const [code, killedBy] = await once(payer, 'close');
-    if (code === 0) return counts;
-    assert.equal(killedBy, 'SIGKILL', 'the program failed');
+    if ((await payer.exit) === 0) return counts;
+    assert.equal(payer.child.signalCode, 'SIGKILL', 'the program failed');
     report(`killed the program after ${counts.signed} payments`);
     if (counts.kills!++ % 2 === 1) continue;
     const goal = (await until('a height', async () => (await network.topHeight()) || false, LIMIT_MS)) + OUTAGE_BLOCKS;
@@ -100,29 +102,27 @@ async function watchPayments(client: Client, sender: string): Promise<string[]> 
 }
 
 report(`seed ${flags.seed}`);
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-payments-'));
-const [genesis, keyFile] = [join(directory, 'genesis.json'), join(directory, 'payer.key')];
-writeFileSync(genesis, JSON.stringify({ block_interval_ms: BLOCK_MS, empty_block_interval_ms: BLOCK_MS }));
-const layout = localnetLayout(join(directory, 'localnet'));
-const status = await prepareNetwork(layout, {
-  validators: 1,
-  fullNodes: 2,
-  databaseUrl: undefined,
-  relays: false,
-  genesis,
-});
-editConfig(homeLayout(layout.home(PRUNING)), (config) => ({
-  ...config,
-  database: { ...config.database, retention: KEPT_BLOCKS, proof_heights: 0 },
-}));
-const seed = seedsIn(layout.accounts)[0]!;
-writeFileSync(keyFile, toHex(seed));
-const urls = status.nodes.map(({ rpc_url }) => rpc_url);
-const network = new Localnet(layout, status, { script: BIN, note: report });
-const balancer = new Balancer(urls, randomFor(2n));
-const killNodes = (): void => network.killNow();
-process.once('exit', killNodes);
-try {
+await runScenario('payments', async ({ directory, defer }) => {
+  const [genesis, keyFile] = [join(directory, 'genesis.json'), join(directory, 'payer.key')];
+  writeFileSync(genesis, JSON.stringify({ block_interval_ms: BLOCK_MS, empty_block_interval_ms: BLOCK_MS }));
+  const layout = localnetLayout(join(directory, 'localnet'));
+  const status = await prepareNetwork(layout, {
+    validators: 1,
+    fullNodes: 2,
+    databaseUrl: undefined,
+    relays: false,
+    genesis,
+  });
+  editConfig(homeLayout(layout.home(PRUNING)), (config) => ({
+    ...config,
+    database: { ...config.database, retention: KEPT_BLOCKS, proof_heights: 0 },
+  }));
+  const seed = seedsIn(layout.accounts)[0]!;
+  writeFileSync(keyFile, toHex(seed));
+  const urls = status.nodes.map(({ rpc_url }) => rpc_url);
+  const network = new Localnet(layout, status, { script: BIN, note: report });
+  const balancer = new Balancer(urls, randomFor(2n));
+  defer(() => Promise.all([network.stop(), balancer.close()]));
   await network.start();
   const archive = new Client(urls[VALIDATOR - 1]!);
   await until('the first block', async () => (await network.topHeight()) > 0, LIMIT_MS);
@@ -147,8 +147,4 @@ try {
   const faults = { ...balancer.counts, kills: counts.kills, expired: counts.expired, pruned: blocksFrom > 1n };
   for (const [fault, count] of Object.entries(faults)) assert.ok(count, `the run lacks this fault: ${fault}`);
   report(`passed: ${payments} payments were made exactly once`);
-} finally {
-  await Promise.all([network.stop(), balancer.close()]);
-}
-process.off('exit', killNodes);
-rmSync(directory, { recursive: true, force: true });
+});

@@ -1,12 +1,13 @@
 /** Runs proxies and a node as real processes against python-cardano, with mainnet blocks. See README.md. */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { OldNode, offerTransaction, subscribe } from '../../actors/byron/legacy/testing/old-node.ts';
 import { submitTransaction } from '../../actors/byron/network/submit.ts';
 import { chooseAdditionalPorts } from '../../local-network/ports.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { toHex } from '../../wasm/bytes.ts';
 import { potoroo, potorooOrThrow, until } from '../support/command.ts';
 import { ROOT } from '../support/pages.ts';
@@ -35,7 +36,7 @@ const blockFile = join(fixtures, 'mainnet', 'epoch0-first-2300.cbor');
 const readJson = (...path: string[]) => JSON.parse(readFileSync(join(...path), 'utf8'));
 const hashes: string[] = readJson(fixtures, 'mainnet', 'epoch0.index.json').rows.map((row: unknown[]) => row[7]);
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-legacy-'));
+const directory = temporaryDirectory();
 const cleanups: (() => unknown)[] = [];
 const [oldPort, inboundPort, outboundPort, proxyPort, nodePort] = (await chooseAdditionalPorts([], 5)) as [
   number,
@@ -63,15 +64,8 @@ function initHome(name: string, port: number, ...peerPorts: number[]): Promise<v
 }
 
 async function startNode(command: string, name: string, ...options: string[]): Promise<RunningCommand> {
-  const node = new RunningCommand(
-    'byron',
-    command,
-    '--home',
-    join(directory, name),
-    '--log-format',
-    'text',
-    ...options,
-  );
+  const home = join(directory, name);
+  const node = new RunningCommand('byron', command, '--home', home, '--log-format', 'text', ...options);
   cleanups.push(() => node.end('SIGTERM'));
   await node.waitForOutput(/is up/);
   return node;
@@ -80,14 +74,8 @@ async function startNode(command: string, name: string, ...options: string[]): P
 /** Waits until a node has the first `count` objects, and compares their hashes. */
 async function checkChain(name: string, count: number): Promise<void> {
   const range = ['--from', 'origin', '--count', `${count}`, '--json'];
-  const { stdout, stderr } = await potoroo(
-    'byron',
-    'follow',
-    join(directory, name, 'node.socket'),
-    '--genesis',
-    genesis,
-    ...range,
-  );
+  const socket = join(directory, name, 'node.socket');
+  const { stdout, stderr } = await potoroo('byron', 'follow', socket, '--genesis', genesis, ...range);
   const events = stdout.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line)]));
   assert.deepEqual(
     events.flatMap(({ hash }) => hash || []),
@@ -154,5 +142,4 @@ try {
   console.log('ok  a transaction crossed each way');
 } finally {
   await Promise.all(cleanups.map((cleanup) => cleanup()));
-  rmSync(directory, { recursive: true, force: true });
 }

@@ -1,32 +1,27 @@
 /** The scenario `peers`: a Byron node with third-party programs. See README.md. */
+
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { record } from '../../actors/byron/chain/cbor-writer.ts';
 import { addressOf, genesisText, MAGIC, pay, RICH, RICH_INPUT } from '../../actors/byron/chain/testing/fixtures.ts';
 import { bytesOf, FIRST, type Grown, grow } from '../../actors/byron/storage/testing/chains.ts';
 import { startNode } from '../../actors/byron/testing/node.ts';
 import { findFreePort } from '../../runtime/testing/free-port.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { toHex } from '../../wasm/bytes.ts';
-import { until } from '../support/command.ts';
+import { outputOf, runProgram, until } from '../support/command.ts';
 import { CACHE } from '../support/programs.ts';
 import { RunningProcess } from '../support/running-command.ts';
+import { step } from '../support/step.ts';
 
-const run = promisify(execFile);
-const directory = mkdtempSync(join(tmpdir(), 'peers-'));
+const directory = temporaryDirectory();
 const chain = [FIRST, ...grow(FIRST, 300)];
 const branch = grow(chain[280]!, 40, 1);
 
 /** The output of a program, whatever its exit code. */
-async function outputOf(program: string, ...args: readonly (string | number)[]): Promise<string> {
-  try {
-    return (await run(program, args.map(String), { timeout: 30_000 })).stdout.trim();
-  } catch (error) {
-    return String((error as { stdout?: string }).stdout).trim();
-  }
+async function run(program: string, ...args: readonly (string | number)[]): Promise<string> {
+  return (await runProgram([program, ...args.map(String)], { timeout: 30_000 })).stdout.trim();
 }
 
 /** A transaction that spends the genesis UTxO, and its ID. */
@@ -43,23 +38,23 @@ async function asClient(program: string): Promise<void> {
   const tcp = `127.0.0.1:${node.port}`;
   const hashes = chain.map(({ hash }) => toHex(hash));
   const body = `body ${chain.at(-1)!.bytes.length - 2}`;
-  assert.deepEqual((await outputOf(program, 'follow', tcp, MAGIC, chain.length)).split('\n'), [...hashes, body]);
-  assert.deepEqual((await outputOf(program, 'follow', node.socket, MAGIC, chain.length)).split('\n'), hashes);
-  assert.match(await outputOf(program, 'follow', tcp, MAGIC + 1, 1), /^error/);
-  assert.match(await outputOf(program, 'follow', node.socket, MAGIC + 1, 1), /^error/);
+  assert.deepEqual((await run(program, 'follow', tcp, MAGIC, chain.length)).split('\n'), [...hashes, body]);
+  assert.deepEqual((await run(program, 'follow', node.socket, MAGIC, chain.length)).split('\n'), hashes);
+  assert.match(await run(program, 'follow', tcp, MAGIC + 1, 1), /^error/);
+  assert.match(await run(program, 'follow', node.socket, MAGIC + 1, 1), /^error/);
 
   const [id, transaction] = payment(1_000_000n);
-  assert.equal(await outputOf(program, 'offer', tcp, MAGIC, id, transaction), 'taken');
+  assert.equal(await run(program, 'offer', tcp, MAGIC, id, transaction), 'taken');
   assert.equal(await pending(), 1);
   // A double spend.
   assert.match(
-    await outputOf(program, 'submit', node.socket, MAGIC, payment(2_000_000n)[1]),
+    await run(program, 'submit', node.socket, MAGIC, payment(2_000_000n)[1]),
     /^(rejected 8182008200820182|error)/,
   );
   await node.stop();
 
   const other = await startNode({ blocks: bytesOf(chain) });
-  assert.equal(await outputOf(program, 'submit', other.socket, MAGIC, transaction), 'accepted');
+  assert.equal(await run(program, 'submit', other.socket, MAGIC, transaction), 'accepted');
   assert.equal((await other.storage.ask('mempool', {})).count, 1);
   await other.stop();
 }
@@ -90,23 +85,12 @@ async function asServer(program: string): Promise<void> {
 
 const source = (name: string): string => new URL(`../../../test/peers/${name}`, import.meta.url).pathname;
 const gouroboros = join(directory, 'gouroboros');
-await run('go', ['build', '-o', gouroboros], { cwd: source('gouroboros') });
+await outputOf(['go', 'build', '-o', gouroboros], { cwd: source('gouroboros') });
 const target = join(CACHE, 'pallas');
-await run('cargo', ['build', '--release', '--target-dir', target], { cwd: source('pallas'), maxBuffer: 10_000_000 });
+await outputOf(['cargo', 'build', '--release', '--target-dir', target], { cwd: source('pallas') });
 const programs = { gouroboros, pallas: join(target, 'release/pallas-peer') };
 
-let [passed, failed] = [0, 0];
 for (const [name, program] of Object.entries(programs)) {
-  for (const test of [asClient, asServer]) {
-    try {
-      await test(program);
-      passed++;
-    } catch (error) {
-      failed++;
-      console.error(`${name} ${test.name}:`, error);
-    }
-  }
+  for (const test of [asClient, asServer]) await step(`${name} ${test.name}`, () => test(program));
 }
-rmSync(directory, { recursive: true, force: true });
-console.log(`${passed} passed, ${failed} failed`);
-process.exit(failed > 0 ? 1 : 0);
+process.exit(0);

@@ -1,7 +1,7 @@
 /** Follows docs/operate/restart.md after two of four validators are lost: [--split]. See README.md. */
+
 import assert from 'node:assert/strict';
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { denomOf, NATIVE_DENOM, pathPrefix } from '../../actors/pocket/chain/ibc/packet.ts';
 import { TRANSFER_PORT } from '../../actors/pocket/chain/ibc/paths.ts';
@@ -10,9 +10,11 @@ import { updateIbcConfig } from '../../config/ibc.ts';
 import type { NodeStatus } from '../../local-network/files.ts';
 import { PotorooNode } from '../ibc/support/potoroo-node.ts';
 import { until } from '../support/command.ts';
+import { fetchText } from '../support/http.ts';
 import { LocalNetwork } from '../support/local-network.ts';
-import { codeBlocks, pasteIntoShell, ROOT } from '../support/pages.ts';
+import { codeBlocks, pasteIntoShell } from '../support/pages.ts';
 import { RunningCommand } from '../support/running-command.ts';
+import { runScenario } from '../support/scenario.ts';
 import { step } from '../support/step.ts';
 
 /** Longer than the pause between two steps of a handshake on a busy machine. */
@@ -24,25 +26,18 @@ const VOUCHER = denomOf(pathPrefix({ portId: TRANSFER_PORT, channelId: CHANNEL }
 /** Where the vouchers go home to. It pays no fees, so its balance is exact. */
 const RECEIVER = 'ab'.repeat(20);
 const MANUAL = codeBlocks(join('docs', 'operate', 'restart.md'), 'sh');
+const GENESIS = { features: ['ibc'], params: { validator_unstaking_blocks: '2419200' } };
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-recovery-'));
-// The embedded database may run as another user.
-chmodSync(directory, 0o755);
-const sides = { pocket: startSide('pocket', 4), other: startSide('other', 1) };
-const { pocket, other } = sides;
+let directory: string;
+let pocket: LocalNetwork;
+let other: LocalNetwork;
 const restarted: RunningCommand[] = [];
 
 function startSide(name: string, validators: number): LocalNetwork {
-  const file = join(directory, `${name}.json`);
-  writeFileSync(file, JSON.stringify({ features: ['ibc'], params: { validator_unstaking_blocks: '2419200' } }));
-  return new LocalNetwork(join(directory, name), '--genesis', file, '--validators', String(validators), '--no-relays');
+  return LocalNetwork.withGenesis(join(directory, name), GENESIS, '--validators', String(validators), '--no-relays');
 }
 
-function shell(commands: string, variables: Record<string, string> = {}): Promise<string> {
-  const exported = Object.entries(variables).map(([name, value]) => `${name}='${value}'`);
-  return pasteIntoShell(directory, `export PATH='${join(ROOT, 'bin')}':$PATH ${exported.join(' ')}\n${commands}`);
-}
-
+const shell = (commands: string, variables = {}) => pasteIntoShell(directory, commands, variables);
 const urlOf = (side: LocalNetwork): string => side.node(1).rpc_url;
 /** The owner of a network relays, holds its vouchers, and recovers its clients. */
 const ownerOf = (side: LocalNetwork) => side.status.governance!;
@@ -62,7 +57,7 @@ const heightAt = (url: string): Promise<bigint> => ask(url, (node) => node.heigh
 async function link(): Promise<void> {
   await Promise.all([pocket.allRunning(), other.allRunning()]);
   await Promise.all([pocket.reaches(3), other.reaches(3)]);
-  for (const [name, side] of Object.entries(sides)) {
+  for (const [name, side] of Object.entries({ pocket, other })) {
     await shell(`potoroo ibc add-chain ${name} ${urlOf(side)} --key-file ${ownerOf(side).owner}`);
   }
   const { owner, address } = ownerOf(other);
@@ -85,12 +80,10 @@ function sendBothWays(amount: number, timeout: string): Promise<unknown> {
 
 /** @returns the validators that remain */
 async function loseHalf(): Promise<NodeStatus[]> {
-  for (const number of [3, 4]) await shell(`potoroo localnet node kill ${number} --dir pocket`);
+  await pocket.control('kill', 3, 4);
   const remaining = pocket.nodes.slice(0, 2);
   await pocket.until('both have halted at one height', async () => {
-    const health = await Promise.all(
-      remaining.map(async ({ rpc_url }) => (await fetch(`${rpc_url}/v1/health`)).text()),
-    );
+    const health = await Promise.all(remaining.map(({ rpc_url }) => fetchText(`${rpc_url}/v1/health`)));
     return health.every((text) => text.includes('NO_QUORUM')) && (await pocket.height(1)) === (await pocket.height(2));
   });
   return remaining;
@@ -148,7 +141,11 @@ potoroo start --home joiner --halt-height ${height}
 potoroo db check --home joiner`);
 }
 
-try {
+await runScenario('recovery', async (scenario) => {
+  directory = scenario.directory;
+  [pocket, other] = [startSide('pocket', 4), startSide('other', 1)];
+  scenario.defer(() => Promise.all([pocket, other, ...restarted].map((one) => one.end())));
+  scenario.onFailure(() => restarted.map(({ output }) => output.slice(-4_000)).join('\n'));
   await step('the networks open a channel', link);
   await step('each gets vouchers, and leaves two packets in flight', async () => {
     await sendBothWays(1_000, '1h');
@@ -160,10 +157,4 @@ try {
   await step('the other network recovers its client, and the packets settle', recover);
   await step('all vouchers go home', () => sendHome(1_030));
   await step('a new node joins the restarted chain', joinNewChain);
-} catch (error) {
-  for (const { output } of restarted) console.error(output.slice(-4_000));
-  throw error;
-} finally {
-  await Promise.all([pocket.end(), other.end(), ...restarted.map((node) => node.end('SIGTERM'))]);
-  rmSync(directory, { recursive: true, force: true });
-}
+});

@@ -1,29 +1,21 @@
-/** The scenario `client-package` packs `potoroo-client`, and uses it in an empty project with the tools that its users have. */
+/** The scenario `client-package` packs `potoroo-client`, and uses it in an empty project with its users' tools. */
+
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { promisify } from 'node:util';
 import type { Browser } from 'playwright-core';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { version } from '../../cli/version.ts';
-import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
+import { closeHttp } from '../../runtime/http/listen.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import * as library from '../../sdk/client.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 import { collectErrors, launchBrowser } from '../page/browser.ts';
+import { outputOf } from '../support/command.ts';
 import { withExtraCertificates } from '../support/environment.ts';
+import { listenLocally } from '../support/http.ts';
 import { OneNode } from '../support/one-node.ts';
 import { ROOT } from '../support/pages.ts';
 
@@ -39,16 +31,12 @@ const TYPE_CHECK = `
 export const wrong = (client: Client): Promise<string> => client.height();
 `;
 
-const project = mkdtempSync(join(tmpdir(), 'potoroo-client-'));
+const project = temporaryDirectory();
 const installed = join(project, 'node_modules', 'potoroo-client');
 const tarball = join(project, `potoroo-client-${version()}.tgz`);
 
-async function run(program: string, ...args: string[]): Promise<string> {
-  const options = { cwd: project, env: withExtraCertificates() };
-  const { stdout } = await promisify(execFile)(program, args, options).catch((error) =>
-    assert.fail(`${error}\n${error.stdout}`),
-  );
-  return stdout;
+function run(...command: string[]): Promise<string> {
+  return outputOf(command, { cwd: project, env: withExtraCertificates() });
 }
 
 function write(path: string, text: string): void {
@@ -75,15 +63,12 @@ describe('the client package', () => {
     write('package.json', '{ "private": true }');
     await run('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', tarball, VITE);
     symlinkSync(ROOT, join(project, 'node_modules', 'potoroo'));
-    siteUrl = await listenHttp(site, { host: '127.0.0.1', port: 0, section: '', address_file: '' });
+    siteUrl = await listenLocally(site);
     process.env.POTOROO_RPC__CORS_ORIGINS = siteUrl;
     node = await OneNode.start(join(project, 'network'));
     browser = await launchBrowser();
   });
-  after(async () => {
-    await Promise.all([browser?.close(), node?.stop(), closeHttp(site)]);
-    rmSync(project, { recursive: true, force: true });
-  });
+  after(() => Promise.all([browser?.close(), node?.stop(), closeHttp(site)]));
 
   /** Builds a page with Vite, and opens it. @param script sets `result` to a promise */
   async function runPage(name: string, script: string) {

@@ -1,45 +1,39 @@
 /** Follows docs/operate/sentries.md on real nodes. Both validators are needed, so the hidden one must vote. */
+
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
+import type { Health } from '../../actors/pocket/api/routes/node.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { editConfig } from '../support/edit-config.ts';
 import { LocalNetwork } from '../support/local-network.ts';
-import { pasteIntoShell, ROOT, shellBlocks } from '../support/pages.ts';
+import { pasteIntoShell, readPage, shellBlocks } from '../support/pages.ts';
 
-const PAGE = readFileSync(join(ROOT, 'docs', 'operate', 'sentries.md'), 'utf8');
+const PAGE = 'docs/operate/sentries.md';
 const [OPEN, HIDDEN, SENTRY_A, SENTRY_B] = [1, 2, 3, 4];
 
 /** The blocks of the numbered steps, which are indented. */
 function blocksOf(language: string): string[] {
-  return [...PAGE.matchAll(/^ +```(\w+)\n(.*?)^ +```$/gms)].flatMap(([, kind, code]) =>
+  return [...readPage(PAGE).matchAll(/^ +```(\w+)\n(.*?)^ +```$/gms)].flatMap(([, kind, code]) =>
     kind === language ? code! : [],
   );
 }
 
 test('a running validator is hidden as the manual says, and votes while either sentry is frozen or dead', async (t) => {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-sentries-'));
+  const directory = temporaryDirectory();
   const options = ['--validators', '2', '--full-nodes', '2', '--no-relays'];
   const network = LocalNetwork.quick(join(directory, 'network'), ...options);
-  t.after(async () => {
-    await network.end();
-    rmSync(directory, { recursive: true, force: true });
-  });
+  t.after(() => network.end());
   await network.allRunning();
   const paste = (number: number, commands: string): Promise<string> =>
-    pasteIntoShell(directory, `export POTOROO_HOME='${network.node(number).home}'\n${commands}`);
+    pasteIntoShell(directory, commands, { POTOROO_HOME: network.node(number).home });
   const configure = (number: number, text: string): void =>
-    editConfig(homeLayout(network.node(number).home), (config) => ({
+    editConfig(network.home(number), (config) => ({
       ...config,
       p2p: { ...config.p2p, ...JSON.parse(text).p2p },
     }));
-  const reasons = async (): Promise<string> => {
-    const response = await fetch(`${network.node(HIDDEN).rpc_url}/v1/health`);
-    return ((await response.json()) as { reasons: string[] }).reasons.join();
-  };
-  const makesBlocks = async (): Promise<void> => network.reaches((await network.height(OPEN)) + 6, [OPEN, HIDDEN]);
+  const reasons = async () => (await network.query<Health>(HIDDEN, '/v1/health')).reasons.join();
+  const makesBlocks = () => network.advances(6, [OPEN, HIDDEN]);
 
   const [printPeerId, reload, check] = blocksOf('sh');
   const [sentryConfig, validatorConfig] = blocksOf('json');
@@ -60,8 +54,7 @@ test('a running validator is hidden as the manual says, and votes while either s
   await network.until('a status without problems', async () => /problem +none/.test(await paste(HIDDEN, check!)));
   await makesBlocks();
   for (const number of [OPEN, SENTRY_A, SENTRY_B]) {
-    const response = await fetch(`${network.node(number).rpc_url}/v1/p2p/peers`);
-    const { peers } = (await response.json()) as { peers: { connected: boolean }[] };
+    const { peers } = await network.query<{ peers: { connected: boolean }[] }>(number, '/v1/p2p/peers');
     // The other validator still dials the address from the time when this one was public.
     const shown = peers.filter(({ connected }) => connected || number !== OPEN);
     assert.ok(!JSON.stringify(shown).includes(validatorId), `node ${number} shows the validator`);
@@ -72,25 +65,21 @@ test('a running validator is hidden as the manual says, and votes while either s
   await makesBlocks().finally(() => process.kill(frozen, 'SIGCONT'));
   await network.until('the sentry is back', async () => (await reasons()) === '');
 
-  const kill = (number: number) => paste(OPEN, `potoroo localnet node kill ${number} --dir network`);
-  await kill(SENTRY_B);
+  await network.control('kill', SENTRY_B);
   await makesBlocks();
   assert.equal(await reasons(), `route: SENTRY_UNREACHABLE ${addresses[1]}`);
-  await kill(SENTRY_A);
+  await network.control('kill', SENTRY_A);
   await network.until('the lost quorum', async () => /SENTRY_UNREACHABLE.*NO_QUORUM/.test(await reasons()));
-  await paste(OPEN, `potoroo localnet node start ${SENTRY_B} --dir network`);
+  await network.control('start', SENTRY_B);
   await makesBlocks();
 });
 
 test('a new validator joins a local network behind a sentry as the manual says', async (t) => {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-sentries-'));
+  const directory = temporaryDirectory();
   const network = new LocalNetwork(join(directory, 'localnet'), '--validators', '1', '--no-relays');
-  t.after(async () => {
-    await network.end();
-    rmSync(directory, { recursive: true, force: true });
-  });
+  t.after(() => network.end());
   await network.allRunning();
-  const [start, check] = shellBlocks(join('docs', 'operate', 'sentries.md'));
+  const [start, check] = shellBlocks(PAGE);
   // The new validator has most of the stake, so a transfer is committed only with its votes.
   const script = `trap 'kill $(jobs -p); wait' EXIT
 ${start}

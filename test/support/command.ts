@@ -48,6 +48,12 @@ export async function retryUntil<T>(what: string, poll: Poll<T>, limitMs = LIMIT
   });
 }
 
+/** A `beforePoll` for `retryUntil`, for polls that would compete with the nodes for the CPU. */
+export function pauseBetweenPolls(pauseMs: number): () => unknown {
+  let polls = 0;
+  return () => polls++ > 0 && sleep(pauseMs);
+}
+
 export interface Outcome {
   /** Null if a signal killed the program. */
   readonly code: number | null;

@@ -13,7 +13,10 @@ export class RunningProcess {
   stdout = '';
 
   /** @param log a file that gets the output instead of `output` */
-  constructor([program, ...parameters]: readonly string[], { log, ...options }: SpawnOptions & { log?: string } = {}) {
+  constructor(
+    [program, ...parameters]: readonly string[],
+    { log, ...options }: SpawnOptions & { log?: string | undefined } = {},
+  ) {
     const sink = log === undefined ? 'pipe' : openSync(log, 'a');
     this.child = spawn(program!, parameters, { stdio: ['ignore', sink, sink], ...options });
     if (sink !== 'pipe') closeSync(sink);

@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { promisify } from 'node:util';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { protocolVersion } from '../../actors/pocket/chain/governance/protocol-state.ts';
 import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
@@ -16,8 +14,9 @@ import type { NodeConfigInput } from '../../config/schema.ts';
 import { localnetLayout, readStatus } from '../../local-network/files.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import type * as Sdk from '../../sdk/client.ts';
-import { BIN } from '../support/command.ts';
+import { BIN, outputOf, potorooWithin } from '../support/command.ts';
 import { editConfig } from '../support/edit-config.ts';
+import { postJson } from '../support/http.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 import { ROOT } from '../support/pages.ts';
 
@@ -37,8 +36,8 @@ const scratch = mkdtempSync(join(tmpdir(), 'potoroo-upgrade-'));
 const directory = join(scratch, 'net');
 const follower = join(scratch, 'follower');
 
-async function run(bin: string, ...parameters: string[]): Promise<string> {
-  return (await promisify(execFile)(process.execPath, [bin, ...parameters], { timeout: COMMAND_LIMIT_MS })).stdout;
+function run(bin: string, ...parameters: string[]): Promise<string> {
+  return outputOf([process.execPath, bin, ...parameters], { timeout: COMMAND_LIMIT_MS });
 }
 
 async function json(...parameters: string[]) {
@@ -92,7 +91,7 @@ async function withTransfers(network: LocalNetwork, work: () => Promise<void>): 
     }),
   ]);
   const { height } = await transfer();
-  const { sha256 } = pinGenesis(homeLayout(network.node(1).home).genesis).source;
+  const { sha256 } = pinGenesis(network.home(1).genesis).source;
   const proven = await client.verifiedBalance(recipient.hex, await client.trustGenesis(sha256), { minHeight: height });
   assert.equal(proven.amount, sent + 1n);
   console.log(`${module} sent ${proven.amount} transfers meanwhile, and verified the recipient's balance`);
@@ -125,22 +124,17 @@ async function withRelays(network: LocalNetwork, work: () => Promise<void>): Pro
 async function switchTo(network: LocalNetwork, owner: string, version: number): Promise<void> {
   const { home, rpc_url } = network.node(1);
   const { networkId } = readGenesis(homeLayout(home).genesis).genesis;
-  const post = (path: string, body: object) =>
-    fetch(rpc_url + path, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify(body),
-    });
-  const submit = async (bytes: Uint8Array): Promise<number> => {
-    const response = await post('/v1/client/broadcast_tx_sync', { raw_hex_bytes: toHex(bytes) });
-    return ((await response.json()) as { code: number }).code;
-  };
+  const submit = async (bytes: Uint8Array): Promise<number> =>
+    (await network.query<{ code: number }>(1, '/v1/client/broadcast_tx_sync', { raw_hex_bytes: toHex(bytes) })).code;
   const sender = testKey(1);
   const commit = async (nonce: string): Promise<Uint8Array> => {
     const bytes = send(sender, sender.address, 1n, nonce, { networkId, validUntilHeight: 900n });
     assert.equal(await submit(bytes), 0);
     const hash = toHex(transactionHash(bytes));
-    await network.until('the transfer is committed', async () => (await post('/v1/query/tx', { hash })).ok);
+    await network.until(
+      'the transfer is committed',
+      async () => (await postJson(`${rpc_url}/v1/query/tx`, { hash })).ok,
+    );
     return bytes;
   };
   await pay(sender.hex, 1_000_000);
@@ -163,7 +157,7 @@ async function crossVersions(network: LocalNetwork, owner: string, from: number)
   await govern(owner, 'feature', 'burn_fees', 'on', 'next');
   for (let version = Math.max(from, 2) + 1; version <= LATEST_VERSION; version++)
     await switchTo(network, owner, version);
-  await network.reaches((await network.height(1)) + 8);
+  await network.advances(8);
   const { protocol_version, features } = await json('query', 'params', '--dir', directory);
   assert.deepEqual([protocol_version, features[0].enabled], [LATEST_VERSION, true]);
   assert.equal((await pay(testKey(1).hex, 1)).fee, 20_000);
@@ -219,10 +213,9 @@ async function upgradeAndHalt(network: LocalNetwork, owner: string, version: num
 /** Starts the exported chain with its four validators, in homes of their own. */
 async function restart(homes: readonly string[], stop: number): Promise<void> {
   for (const home of homes) assert.equal(Number((await json('db', 'check', '--home', home)).height), stop - 1);
-  await assert.rejects(run(BIN, 'start', '--home', homes[0]!), {
-    code: 1,
-    stderr: new RegExp(`UPGRADE_NEEDED.*protocol version ${UNKNOWN_VERSION}`),
-  });
+  const { code, stderr } = await potorooWithin(COMMAND_LIMIT_MS, ['start', '--home', homes[0]!]);
+  assert.equal(code, 1);
+  assert.match(stderr, new RegExp(`UPGRADE_NEEDED.*protocol version ${UNKNOWN_VERSION}`));
   console.log(`all nodes stopped after block ${stop - 1}, also after a restart`);
   const file = join(scratch, 'restart.json');
   await json('genesis', 'export', file, '--home', homes[0]!, '--chain-id', 'restarted');

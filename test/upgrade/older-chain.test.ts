@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -30,6 +28,7 @@ import { NodeClient } from '../../sdk/node/node-client.ts';
 import { assertHistoriesAddUp, readViews, untilRowsFilled } from '../sql/views.ts';
 import { until } from '../support/command.ts';
 import { RealLedger } from '../support/real-ledger.ts';
+import { RunningProcess } from '../support/running-command.ts';
 
 interface OlderChain {
   readonly genesis: string;
@@ -150,13 +149,12 @@ async function killMigration(schema: string, version: number): Promise<void> {
     create trigger hold before insert on migration for each row when (new.version = ${version}) execute function hold();
     select pg_advisory_lock(1)`);
   const script = fileURLToPath(new URL('../../actors/pocket/persistence/testing/migrator.js', import.meta.url));
-  const child = spawn(process.execPath, [script, server.url, schema], { stdio: 'inherit' });
+  const child = new RunningProcess([process.execPath, script, server.url, schema], { stdio: 'inherit' });
   await until(
     `migration ${version}`,
     async () => (await sql`select from pg_locks where not granted and objid = 1`).length > 0,
   );
-  child.kill('SIGKILL');
-  await once(child, 'exit');
+  await child.end('SIGKILL');
   await sql`select pg_advisory_unlock(1)`;
   await sql`drop function hold cascade`;
   await sql.end();

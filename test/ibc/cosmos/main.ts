@@ -1,7 +1,5 @@
 /** `npm run test:e2e -- ibc -- [PART…]`. See ../README.md. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { chooseParts, runScenario } from '../../support/scenario.ts';
 import { step } from '../../support/step.ts';
 import { buildProgram } from './programs.ts';
 import { auditWorld } from './scenarios/audit.ts';
@@ -28,14 +26,7 @@ const SCENARIOS: Record<string, (world: World) => Promise<void>> = {
   'validator-change': testValidatorChange,
   'false-checkpoints': testFalseCheckpoints,
 };
-const NAMES = ['proofs', ...Object.keys(SCENARIOS)];
-
-const chosen = process.argv.length > 2 ? process.argv.slice(2) : NAMES;
-const unknown = chosen.find((name) => !NAMES.includes(name));
-if (unknown !== undefined) {
-  console.error(`"${unknown}" is not one of ${NAMES.join(', ')}.`);
-  process.exit(2);
-}
+const chosen = chooseParts(['proofs', ...Object.keys(SCENARIOS)]);
 
 const failed: string[] = [];
 /** A failure does not stop the other scenarios. */
@@ -46,22 +37,15 @@ async function attempt(name: string, run: () => Promise<void>): Promise<void> {
   });
 }
 
-// Exit handlers stop the nodes and the Cosmos chains.
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
+await runScenario('ibc-cosmos', async ({ directory }) => {
+  const checker = buildProgram('ics23check');
+  if (chosen.includes('proofs')) await attempt('proofs', () => testGeneratedProofs(checker));
 
-const checker = buildProgram('ics23check');
-if (chosen.includes('proofs')) await attempt('proofs', () => testGeneratedProofs(checker));
-
-const scenarios = Object.entries(SCENARIOS).filter(([name]) => chosen.includes(name));
-if (scenarios.length > 0) {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-ibc-cosmos-'));
-  console.log(`The logs are in ${directory}, which is removed if the test passes.`);
+  const scenarios = Object.entries(SCENARIOS).filter(([name]) => chosen.includes(name));
   const runAll = async (world: World): Promise<void> => {
     for (const [name, run] of scenarios) await attempt(name, () => run(world));
     await attempt('audit', () => auditWorld(world, checker));
   };
-  await attempt('setup', () => step('start, run and stop the chains', () => withWorld(directory, runAll)));
-  if (failed.length === 0) rmSync(directory, { recursive: true, force: true });
-}
-console.log(failed.length === 0 ? 'All passed.' : `Failed: ${failed.join(', ')}.`);
-process.exit(failed.length === 0 ? 0 : 1);
+  if (scenarios.length > 0) await step('start, run and stop the chains', () => withWorld(directory, runAll));
+  if (failed.length > 0) throw new Error(`These parts failed: ${failed.join(', ')}.`);
+});

@@ -1,7 +1,7 @@
 /** `npm run test:e2e -- ibc-relayer -- [PART…]`. See ../README.md. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+
 import { join } from 'node:path';
+import { chooseParts, runScenario } from '../../support/scenario.ts';
 import { step } from '../../support/step.ts';
 import { cli } from '../cosmos/cli.ts';
 import { type Network, withNetwork } from '../cosmos/network.ts';
@@ -19,21 +19,10 @@ const PARTS: Record<string, (setup: Setup) => Promise<void>> = {
   recovery: testRecoveryManual,
 };
 
-const chosen = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(PARTS);
-const unknown = chosen.find((name) => !Object.hasOwn(PARTS, name));
-if (unknown !== undefined) {
-  console.error(`"${unknown}" is not one of ${Object.keys(PARTS).join(', ')}.`);
-  process.exit(2);
-}
-
-// Exit handlers stop the node and the Cosmos chains.
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
-
+const chosen = chooseParts(Object.keys(PARTS));
 const program = buildProgram('chain10');
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-ibc-relayer-'));
-console.log(`The logs are in ${directory}, which is removed if the test passes.`);
 
-async function runParts(network: Network): Promise<void> {
+async function runParts(network: Network, directory: string): Promise<void> {
   await step('start Potoroo, and turn IBC on', () => network.localnet.start().then(() => network.activateIbc()));
   const keyFile = join(directory, 'cosmos-relayer.json');
   const key = await cli<{ cosmos_address: string }>('ibc', 'key', 'create', keyFile, '--unencrypted');
@@ -42,7 +31,6 @@ async function runParts(network: Network): Promise<void> {
   await step('db check passes, with its token audit', () => cli('db', 'check', '--home', network.layout.home(1)));
 }
 
-await withNetwork(directory, runParts, 1);
-rmSync(directory, { recursive: true, force: true });
-console.log('All passed.');
-process.exit(0);
+await runScenario('ibc-relayer', ({ directory }) =>
+  withNetwork(directory, (network) => runParts(network, directory), 1),
+);

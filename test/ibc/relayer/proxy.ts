@@ -1,8 +1,8 @@
 /** Proxies that behave like public endpoints. */
-import { once } from 'node:events';
+
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { listenLocally } from '../../support/http.ts';
 
 /** After this many requests, all are refused for a second. So the limit is reached on a slow machine too. */
 const BURST = 100;
@@ -69,10 +69,8 @@ async function startProxy(target: string, answer: (exchange: Exchange) => Promis
       response.destroy();
     }
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const proxy: FaultyProxy = {
-    url,
+    url: await listenLocally(server),
     faults,
     isFaulty: false,
     alter: (_, body) => body,

@@ -1,12 +1,10 @@
 import assert from 'node:assert/strict';
-import { symlinkSync } from 'node:fs';
-import { join } from 'node:path';
 import { MsgRecoverClient } from 'cosmjs-types/ibc/core/client/v1/tx';
 import { clientStatus, expiryNs } from '../../../actors/pocket/ibc-relayer/core/client.ts';
 import { LightClient } from '../../../actors/pocket/ibc-relayer/light-client.ts';
 import { type CosmosPeer, startCosmosPeer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
 import { listKeys } from '../../../actors/pocket/keys/keystore.ts';
-import { BIN, until } from '../../support/command.ts';
+import { until } from '../../support/command.ts';
 import { codeBlocks, pasteIntoShell } from '../../support/pages.ts';
 import { step } from '../../support/step.ts';
 import { cli, WAIT_LIMIT_MS } from '../cosmos/cli.ts';
@@ -15,7 +13,7 @@ import { Link, openSequences } from '../cosmos/link.ts';
 import { cosmosUser, potorooUser } from '../cosmos/users.ts';
 import type { Setup } from './setup.ts';
 
-const PAGE = join('docs', 'ibc', 'recovery.md');
+const PAGE = 'docs/ibc/recovery.md';
 /** Longer than the pause between two steps of a handshake on a busy machine. */
 const TRUSTING_PERIOD = '45s';
 /** Three weeks, instead of two. */
@@ -37,14 +35,7 @@ export async function testRecoveryManual({ network, program, keyFile, relayerAdd
   const link = await step('recovery: open a channel', () => Link.open(directory, hub, pocket, TRUSTING_PERIOD));
   const there = outbound(link.from(pocket.user));
   const { client } = there.to;
-  symlinkSync(BIN, join(directory, 'potoroo'));
-  const follow = (heading: string): Promise<string> =>
-    pasteIntoShell(
-      directory,
-      codeBlocks(PAGE, 'sh')
-        .get(heading)!
-        .replace(/^potoroo/gm, './potoroo'),
-    );
+  const follow = (heading: string) => pasteIntoShell(directory, codeBlocks(PAGE, 'sh').get(heading)!);
 
   await step('recovery: the unstaking time changes, and the client on ibc-go expires', async () => {
     await deliver(there, 50n);

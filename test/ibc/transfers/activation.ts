@@ -11,11 +11,10 @@ export async function activateAsDocumented(directory: string): Promise<void> {
   try {
     await network.allRunning();
     await pasteIntoShell(directory, commands);
-    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' };
-    await network.until('a checkpoint', async () => {
-      const response = await fetch(`${network.node(1).rpc_url}/v1/ibc/checkpoint`, request);
-      return (await response.text()).includes('signed_header');
-    });
+    await network.until(
+      'a checkpoint',
+      async () => 'signed_header' in (await network.query<object>(1, '/v1/ibc/checkpoint', {})),
+    );
   } finally {
     await network.end();
   }

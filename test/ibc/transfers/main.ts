@@ -2,18 +2,17 @@
 
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { linkNetworks } from '../../../cli/commands/localnet/ibc/link.ts';
-import { ibcLocalnetLayout, SIDES } from '../../../local-network/files.ts';
+import { type IbcLocalnetLayout, ibcLocalnetLayout, SIDES } from '../../../local-network/files.ts';
 import { type NetworkPair, withNetworkPair } from '../../../local-network/ibc/pair.ts';
 import { writeRelayerConfig } from '../../../local-network/ibc/relayer.ts';
 import type { LocalNode } from '../../../local-network/local-node.ts';
 import { numbersFrom } from '../../killsweep/random.ts';
 import { BIN, potorooOrThrow } from '../../support/command.ts';
+import { runScenario } from '../../support/scenario.ts';
 import { step } from '../../support/step.ts';
 import { activateAsDocumented } from './activation.ts';
 import {
@@ -53,7 +52,6 @@ assert.ok(Number.isSafeInteger(seed), '--seed must be a whole number');
 const isThorough = count >= THOROUGH_TRANSFERS;
 const minKills = isThorough ? KILLS_PER_ROUND : SHORT_RUN_KILLS;
 
-const layout = ibcLocalnetLayout(mkdtempSync(join(tmpdir(), 'potoroo-ibc-transfers-')));
 /** Processes that exited without being killed. */
 const crashes: string[] = [];
 const host = { script: BIN, note: (text: string) => void crashes.push(text) };
@@ -158,7 +156,7 @@ async function runTransfers(networks: NetworkPair, users: UsersBySide, relayers:
   await step('all nodes agree, and db check passes on each', () => auditNodes(networks));
 }
 
-async function run(networks: NetworkPair): Promise<void> {
+async function run(layout: IbcLocalnetLayout, networks: NetworkPair): Promise<void> {
   await step('start and link two networks', async () => {
     await Promise.all(SIDES.map((side) => networks[side].start()));
     writeRelayerConfig(layout, networks);
@@ -174,18 +172,13 @@ async function run(networks: NetworkPair): Promise<void> {
   }
 }
 
-console.log(`seed ${seed}, in ${layout.directory}`);
-try {
-  await step('transfers under kills', () => withNetworkPair(layout, { validators, databaseUrl: undefined }, host, run));
-  await step('turn IBC on in a running network', () => activateAsDocumented(join(layout.directory, 'activation')));
-  if (isThorough)
-    await step('interrupt and resume localnet --ibc', () => interruptAndResume(join(layout.directory, 'resume')));
-  rmSync(layout.directory, { recursive: true, force: true });
-} catch (error) {
-  console.error(
-    error,
-    `\nThe logs are in ${layout.directory}. To repeat the run, use the same arguments with --seed ${seed}.`,
+console.log(`To repeat this run, use the same arguments with --seed ${seed}.`);
+await runScenario('ibc-transfers', async ({ directory }) => {
+  const layout = ibcLocalnetLayout(directory);
+  await step('transfers under kills', () =>
+    withNetworkPair(layout, { validators, databaseUrl: undefined }, host, (networks) => run(layout, networks)),
   );
-  // Transfers may still be waiting for the stopped nodes.
-  process.exit(1);
-}
+  await step('turn IBC on in a running network', () => activateAsDocumented(join(directory, 'activation')));
+  if (isThorough)
+    await step('interrupt and resume localnet --ibc', () => interruptAndResume(join(directory, 'resume')));
+});

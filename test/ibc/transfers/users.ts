@@ -1,13 +1,12 @@
 import { randomInt } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { denomOf, NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
 import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
 import { POOL_IBC_ESCROW } from '../../../actors/pocket/chain/state/pools.ts';
 import type { LocalnetLayout, LocalnetStatus, Side } from '../../../local-network/files.ts';
 import { type LoadAccount, loadAccounts } from '../../../local-network/load/accounts.ts';
-import { toErrorRecord } from '../../../runtime/errors.ts';
+import { loadKeysOf } from '../../support/checks/load.ts';
+import { pauseBetweenPolls, retryUntil } from '../../support/command.ts';
 import { PotorooNode, type Receipt } from '../support/potoroo-node.ts';
 import { canTimeOut, opposite, type Transfer, USERS } from './plan.ts';
 
@@ -29,7 +28,7 @@ export class Users {
   readonly nodes: readonly PotorooNode[];
 
   constructor(layout: LocalnetLayout, status: LocalnetStatus) {
-    this.accounts = loadAccounts(Buffer.from(readFileSync(layout.loadSeed, 'utf8').trim(), 'hex')).slice(0, USERS);
+    this.accounts = loadAccounts(loadKeysOf(layout).seed).slice(0, USERS);
     this.nodes = status.nodes.map((node) => new PotorooNode(node.rpc_url));
   }
 
@@ -38,17 +37,9 @@ export class Users {
   }
 
   /** Tries random nodes until one gives a result other than undefined. */
-  async ask<T>(what: string, request: (node: PotorooNode) => Promise<T | undefined>): Promise<T> {
-    let lastError = 'none';
-    for (const endMs = performance.now() + WAIT_LIMIT_MS; performance.now() < endMs; await sleep(POLL_MS)) {
-      try {
-        const result = await request(this.nodes[randomInt(this.nodes.length)]!);
-        if (result !== undefined) return result;
-      } catch (error) {
-        lastError = toErrorRecord(error).message;
-      }
-    }
-    throw new Error(`not within ${WAIT_LIMIT_MS} ms: ${what}. Last error: ${lastError}`);
+  ask<T>(what: string, request: (node: PotorooNode) => Promise<T | undefined>): Promise<T> {
+    const poll = () => request(this.nodes[randomInt(this.nodes.length)]!);
+    return retryUntil(what, poll, WAIT_LIMIT_MS, pauseBetweenPolls(POLL_MS));
   }
 
   balances(): Promise<Map<string, bigint>[]> {

@@ -1,13 +1,14 @@
-import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import type { ApiAccess, KubernetesApi } from '../../../cli/commands/kubernetes/api.ts';
-import { until } from '../../support/command.ts';
+import { outputOf, until } from '../../support/command.ts';
 import { startControlPlane } from './control-plane.ts';
 import { Kubelet } from './kubelet.ts';
 import { findPodUser } from './pod-user.ts';
 
-const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
 const DELETE_MS = 180_000;
+/** For pods to start, or a chain to make some blocks. */
+export const WAIT_MS = 240_000;
+export const RPC_PORT = 50_832;
 
 /** A real control plane, with a stand-in for its nodes. */
 export interface Cluster {
@@ -43,14 +44,6 @@ export async function startCluster(directory: string, released: string | undefin
   });
   // Nothing else is inherited, so that neither tool can reach the user's own cluster.
   const env = { PATH: process.env.PATH, HOME: directory, KUBECONFIG: kubeconfig };
-  const run = (program: string, args: readonly string[], input = ''): Promise<string> =>
-    new Promise((resolve, reject) => {
-      const child = execFile(program, args, { env, maxBuffer: MAX_OUTPUT_BYTES }, (error, stdout, stderr) =>
-        error ? reject(new Error(`${program} ${args.join(' ')} failed:\n${stdout}${stderr}`)) : resolve(stdout),
-      );
-      // A program that exits without reading its input is reported through its exit code.
-      child.stdin!.on('error', () => undefined).end(input);
-    });
   return {
     api,
     access,
@@ -58,8 +51,8 @@ export async function startCluster(directory: string, released: string | undefin
     kubeconfig,
     directory,
     released,
-    kubectl: (args, input) => run('kubectl', args, input),
-    helm: (args) => run('helm', args),
+    kubectl: (args, input) => outputOf(['kubectl', ...args], { env, input }),
+    helm: (args) => outputOf(['helm', ...args], { env }),
     async createNamespace(name) {
       const labels = Object.fromEntries(
         ['enforce', 'warn'].map((mode) => [`pod-security.kubernetes.io/${mode}`, 'restricted']),

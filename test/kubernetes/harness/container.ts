@@ -2,10 +2,10 @@ import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:
 import { dirname, join } from 'node:path';
 import { type ApiAccess, type KubernetesApi, SERVICE_ACCOUNT_DIRECTORY } from '../../../cli/commands/kubernetes/api.ts';
 import { BIN } from '../../support/command.ts';
-import type { Command } from './child.ts';
 import { writeKubeconfig } from './kubeconfig.ts';
 import type { Container, EnvVar, KeyRef, Metadata, Pod, Projection, Selection, Volume } from './objects.ts';
 import { createVolumeDirectory } from './pod-user.ts';
+import type { Command } from './process-group.ts';
 
 /** Turns a container's specification into a local command, with directories in place of its volumes. */
 
@@ -84,7 +84,7 @@ export async function refreshDownwardVolumes(node: NodeContext, sandbox: Sandbox
   for (const volume of sandbox.pod.spec.volumes ?? []) if (volume.downwardAPI) await mountVolume(node, sandbox, volume);
 }
 
-/** Rewrites a path below a mount point, also after `--option=`. Any other absolute path would be one of this machine. */
+/** Rewrites a path below a mount point, also after `--option=`. Any other path would be one of this machine. */
 function toLocalPath(text: string, mounts: ReadonlyMap<string, string>): string {
   const [, option = '', path] = /^(--[\w-]+=)?(\/.*)$/.exec(text) ?? [];
   if (path === undefined) return text;
@@ -95,7 +95,7 @@ function toLocalPath(text: string, mounts: ReadonlyMap<string, string>): string 
   return option + mounts.get(mountPath) + path.slice(mountPath.length);
 }
 
-/** Client libraries read the token from a fixed path, which cannot be mounted here. They get it through KUBECONFIG instead. */
+/** Client libraries get the token through KUBECONFIG, because its fixed path cannot be mounted here. */
 function apiEnvironment({ access }: NodeContext, sandbox: Sandbox, account: string | undefined): NodeJS.ProcessEnv {
   if (account === undefined) return {};
   const kubeconfig = join(account, 'kubeconfig');
@@ -145,7 +145,7 @@ async function mountVolume(node: NodeContext, sandbox: Sandbox, volume: Volume):
   return directory;
 }
 
-/** In a cluster, root owns these files and the pod reads them through its group. Other users of this machine must not. */
+/** In a cluster, root owns these files and the pod reads them through its group. Other users here must not. */
 function writeMounted(path: string, content: string | Buffer, mode: number): void {
   rmSync(path, { force: true });
   mkdirSync(dirname(path), { recursive: true });

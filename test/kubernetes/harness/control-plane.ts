@@ -1,11 +1,11 @@
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ApiAccess, KubernetesApi } from '../../../cli/commands/kubernetes/api.ts';
+import { KubernetesApi } from '../../../cli/commands/kubernetes/api.ts';
 import { chooseAdditionalPorts } from '../../../local-network/ports.ts';
 import { until } from '../../support/command.ts';
-import { Child } from './child.ts';
 import { writeKubeconfig } from './kubeconfig.ts';
+import { ProcessGroup } from './process-group.ts';
 
 /** An overloaded machine needs more than a minute. */
 const START_MS = 240_000;
@@ -22,28 +22,20 @@ const CONTROLLERS = [
   'root-ca-cert-publisher',
 ];
 
-export interface ControlPlane {
-  /** An administrator's access. */
-  readonly access: ApiAccess;
-  readonly api: KubernetesApi;
-  readonly kubeconfig: string;
-  stop(): Promise<void>;
-}
-
 /** Starts etcd, kube-apiserver and kube-controller-manager on 127.0.0.1. Their logs are in `directory`. */
-export async function startControlPlane(directory: string): Promise<ControlPlane> {
+export async function startControlPlane(directory: string) {
   const at = (name: string): string => join(directory, name);
-  const children = new Map<string, Child>();
+  const children = new Map<string, ProcessGroup>();
   const start = (program: string, flags: Readonly<Record<string, string | number | boolean>>): void => {
     const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
     const env = { PATH: process.env.PATH };
-    children.set(program, new Child({ program, args, env, cwd: directory }, at(`${program}.log`)));
+    children.set(program, new ProcessGroup({ program, args, env, cwd: directory }, at(`${program}.log`)));
   };
   const waitFor = <T>(what: string, poll: () => T | false | Promise<T | false>): Promise<T> =>
     until(
       what,
       () => {
-        const [ended] = [...children].find(([, child]) => !child.isRunning) ?? [];
+        const [ended] = [...children].find(([, child]) => child.hasExited) ?? [];
         if (ended !== undefined) throw new Error(`${ended} exited: see ${at(`${ended}.log`)}`);
         return poll();
       },
@@ -100,6 +92,7 @@ export async function startControlPlane(directory: string): Promise<ControlPlane
   });
   await waitFor('the controllers', () => exists('/api/v1/namespaces/default/serviceaccounts/default'));
   return {
+    /** An administrator's access. */
     access,
     api,
     kubeconfig,

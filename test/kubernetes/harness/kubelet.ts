@@ -19,7 +19,7 @@ export interface RunningPod {
   readonly pod: Pod;
 }
 
-/** Stands in for the scheduler, the kubelet and the cluster's DNS. Every pod runs as local processes on a loopback address of its own. */
+/** Stands in for the scheduler, the kubelet and the cluster's DNS. Pods are local processes on loopback addresses. */
 export class Kubelet {
   readonly #node: NodeContext;
   /** Every pod so far, by UID, oldest first. The logs of a deleted pod stay readable. */

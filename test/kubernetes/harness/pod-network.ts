@@ -5,8 +5,8 @@ import { isIP, type ListenOptions, Server } from 'node:net';
 import os from 'node:os';
 
 /**
- * Preloaded into every thread of a pod's processes, in place of a network namespace and the cluster's DNS. The pod has one
- * loopback address, and names resolve only through the records that the kubelet stand-in writes.
+ * Preloaded into every thread of a pod's processes, in place of a network namespace and the cluster's DNS. The pod has
+ * one loopback address, and names resolve only through the records that the kubelet stand-in writes.
  */
 
 const { STAND_IN_POD_IP: podIp, STAND_IN_NAMESPACE: namespace, STAND_IN_DNS_FILE: dnsFile } = process.env;

@@ -1,8 +1,7 @@
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { Child, type Command } from './child.ts';
 import {
   entryPointOf,
   type NodeContext,
@@ -13,9 +12,12 @@ import {
 } from './container.ts';
 import type { Container, Pod } from './objects.ts';
 import { runProbes } from './probes.ts';
+import { type Command, ProcessGroup } from './process-group.ts';
 
 /** A kubelet backs off from 10 s to 5 minutes. */
 const RESTART_MS = 1_000;
+/** The exit code of a container that was killed. */
+const KILLED = 137;
 
 interface ContainerStatus {
   readonly name: string;
@@ -39,7 +41,7 @@ export class PodRunner implements Sandbox {
   readonly #startTime = now();
   #phase: 'Pending' | 'Running' | 'Succeeded' | 'Failed' = 'Pending';
   #readiness = { isReady: false, since: now() };
-  #child: Child | undefined;
+  #child: ProcessGroup | undefined;
   #command: Command | undefined;
   #isStopping = false;
   #isFinished = false;
@@ -68,7 +70,7 @@ export class PodRunner implements Sandbox {
   }
 
   get hasProcess(): boolean {
-    return this.#child?.isRunning ?? false;
+    return this.#child?.hasExited === false;
   }
 
   /** True if no process runs, and none will start. */
@@ -114,12 +116,10 @@ export class PodRunner implements Sandbox {
   /** Like `kubectl exec POD -- potoroo ARGS`. Resolves with the output, or rejects with it. */
   async exec(args: readonly string[]): Promise<string> {
     if (!this.hasProcess) throw new Error(`${this.pod.metadata.name} has no running container`);
-    const file = join(this.directory, 'exec.log');
-    writeFileSync(file, '');
-    const code = await new Child(withArguments(this.#command!, args), file).exited;
-    const output = readFileSync(file, 'utf8');
-    if (code !== 0) throw new Error(`potoroo ${args.join(' ')} exited with ${code}:\n${output}`);
-    return output;
+    const command = new ProcessGroup(withArguments(this.#command!, args));
+    const code = await command.exit;
+    if (code !== 0) throw new Error(`potoroo ${args.join(' ')} exited with ${code}:\n${command.output}`);
+    return command.output;
   }
 
   kill(): void {
@@ -158,14 +158,14 @@ export class PodRunner implements Sandbox {
   }
 
   /** Undefined if the container cannot start yet. Its status then says why. */
-  async #start(container: Container, status: ContainerStatus): Promise<Child | undefined> {
+  async #start(container: Container, status: ContainerStatus): Promise<ProcessGroup | undefined> {
     const isPulled = entryPointOf(this.#node, container.image) !== undefined;
     try {
       if (!isPulled) throw new Error(`there is no image ${container.image}`);
       const command = await prepareContainer(this.#node, this, container);
       if (this.#isStopping) return undefined;
       this.#command = command;
-      this.#child = new Child(command, this.logFile);
+      this.#child = new ProcessGroup(command, this.logFile);
     } catch (error) {
       const { message } = error as Error;
       status.state = { waiting: { reason: isPulled ? 'CreateContainerConfigError' : 'ErrImagePull', message } };
@@ -176,7 +176,7 @@ export class PodRunner implements Sandbox {
     return this.#child;
   }
 
-  async #supervise(container: Container, status: ContainerStatus, child: Child): Promise<number> {
+  async #supervise(container: Container, status: ContainerStatus, child: ProcessGroup): Promise<number> {
     const isMain = this.pod.spec.containers.includes(container);
     const startedAt = now();
     const setReady = (isReady: boolean): void => {
@@ -196,7 +196,7 @@ export class PodRunner implements Sandbox {
       };
       void runProbes(container, this.ip, { onStarted, onReadiness: setReady, onFailed }, probing.signal);
     }
-    const exitCode = await child.exited;
+    const exitCode = (await child.exit) ?? KILLED;
     probing.abort();
     setReady(false);
     status.started = false;

@@ -9,7 +9,7 @@ const FS_GROUP_MODE = 0o2775;
 
 /**
  * The user and group ID for pods. As in a cluster, root then owns the volumes, and pods reach them through their group.
- * Undefined if the test is not run by root, or if other users cannot read the checkout. Pods then run as the test's own user.
+ * Undefined without root, or if other users cannot read the checkout. Pods then run as the test's own user.
  */
 export function findPodUser(): number | undefined {
   if (process.getuid!() !== 0) return undefined;

@@ -8,7 +8,7 @@ export interface ProbeListener {
   onFailed(): void;
 }
 
-/** Runs the probes of a container until `signal` aborts. Liveness and readiness begin after the startup probe has passed. */
+/** Runs the probes of a container until `signal` aborts. Liveness and readiness begin after the startup probe. */
 export async function runProbes(
   container: Container,
   ip: string,

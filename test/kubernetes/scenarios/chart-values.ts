@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { ROOT } from '../../support/pages.ts';
-import type { Cluster } from '../harness/cluster.ts';
+import { ROOT, readPage } from '../../support/pages.ts';
+import { type Cluster, WAIT_MS } from '../harness/cluster.ts';
 
-/** The checks of the chart that start no pod. */
+/** Values for the chart, and the checks of it that start no pod. */
 
 export const CHART = join(ROOT, 'deploy/helm/potoroo');
+
+/** Makes Helm wait until the pods are ready. */
+export const HELM_WAIT = ['--wait', `--timeout=${WAIT_MS / 1_000}s`];
 
 const ADDRESS = 'ab'.repeat(20);
 const EXPOSED = { type: 'LoadBalancer', externalTrafficPolicy: 'Local', annotations: { 'example.org/pool': 'public' } };
@@ -120,13 +123,13 @@ export function valuesOption({ directory }: Cluster, values: object): string {
 
 /** The examples in the manual. Each builds on those before it. */
 function documentedValues(): object[] {
-  const page = readFileSync(join(ROOT, 'docs/operate/kubernetes.md'), 'utf8');
+  const page = readPage('docs/operate/kubernetes.md');
   const examples = [...page.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, text]) => parse(text!));
   assert.ok(examples.length > 0);
   return examples.map((_, index) => Object.assign({}, ...examples.slice(0, index + 1)));
 }
 
-/** Lints the chart and has the API server validate what it renders. Pod Security reports through warnings, so they are errors. */
+/** Lints the chart and has the API server validate what it renders. Pod Security only warns, so warnings fail. */
 export async function checkValidValues(cluster: Cluster, namespace: string): Promise<void> {
   const apply = ['apply', '-n', namespace, '--dry-run=server', '--validate=strict', '--warnings-as-errors', '-f', '-'];
   for (const crd of MONITORING_CRDS) {

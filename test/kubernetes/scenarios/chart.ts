@@ -10,18 +10,17 @@ import { hashGenesisText } from '../../../cli/commands/init/genesis.ts';
 import { KubernetesApi } from '../../../cli/commands/kubernetes/api.ts';
 import { newDevnetKey } from '../../../config/devnet.ts';
 import { potorooOrThrow, until } from '../../support/command.ts';
+import { fetchText, postJson } from '../../support/http.ts';
 import { step } from '../../support/step.ts';
-import type { Cluster } from '../harness/cluster.ts';
+import { type Cluster, RPC_PORT, WAIT_MS } from '../harness/cluster.ts';
 import type { List, Metadata, Pod } from '../harness/objects.ts';
-import { CHART, checkInvalidValues, checkValidValues, valuesOption } from './chart-values.ts';
+import { CHART, checkInvalidValues, checkValidValues, HELM_WAIT, valuesOption } from './chart-values.ts';
 import { annotateMaintenance } from './maintenance.ts';
 
 const DEVNET = 'devnet';
 const JOINED = 'joined';
-const WAIT_MS = 240_000;
 const VALIDATORS = [1, 2, 3, 4].map((number) => `potoroo-validator-${number}-0`);
 const FULL_NODE = 'potoroo-full-node-0';
-const RPC_PORT = 50_832;
 const METRICS_PORT = 9_100;
 
 interface Stored {
@@ -57,9 +56,8 @@ export async function chartScenario(cluster: Cluster): Promise<void> {
 
 /** Installs or upgrades the release, and waits until its pods are ready. */
 async function install(cluster: Cluster, namespace: string, values: object, ...options: string[]): Promise<void> {
-  const wait = ['--wait', `--timeout=${WAIT_MS / 1_000}s`];
   const release = ['potoroo', CHART, '-n', namespace, valuesOption(cluster, values)];
-  assert.match(await cluster.helm(['upgrade', '--install', ...release, ...wait, ...options]), /port-forward/);
+  assert.match(await cluster.helm(['upgrade', '--install', ...release, ...HELM_WAIT, ...options]), /port-forward/);
 }
 
 async function checkBlocks(cluster: Cluster): Promise<void> {
@@ -72,9 +70,9 @@ async function checkRelay(cluster: Cluster): Promise<void> {
   const { kubelet } = cluster;
   const gateway = kubelet.running().find(({ name }) => name.startsWith('potoroo-gateway-'))!.name;
   const before = await heightOf(cluster, DEVNET, FULL_NODE);
-  const relayed = await fetchJson<{ height: number }>(`${kubelet.url(DEVNET, gateway, 8_800)}/v1/0001/v1/query/height`);
+  const relayed = await fetchOk<{ height: number }>(`${kubelet.url(DEVNET, gateway, 8_800)}/v1/0001/v1/query/height`);
   assert.ok(relayed.height >= before);
-  const scrape = async (pod: string) => (await fetch(`${kubelet.url(DEVNET, pod, METRICS_PORT)}/metrics`)).text();
+  const scrape = (pod: string) => fetchText(`${kubelet.url(DEVNET, pod, METRICS_PORT)}/metrics`);
   const isCounted = async () => /^potoroo_servicer_relays_total\S* [1-9]/m.test(await scrape('potoroo-servicer-1-0'));
   await until("the relay in the servicer's metrics", isCounted);
   for (const pod of [gateway, 'potoroo-servicer-1-0']) {
@@ -123,15 +121,12 @@ async function checkBudget({ api }: Cluster): Promise<void> {
 async function checkRestart(cluster: Cluster): Promise<void> {
   const name = VALIDATORS[3]!;
   cluster.kubelet.kill(DEVNET, name);
-  await until(
-    'the restart',
-    async () => {
-      const { status } = await cluster.api.request<Pod>('GET', `/api/v1/namespaces/${DEVNET}/pods/${name}`);
-      const isReady = status!.conditions!.some(({ type, status }) => type === 'Ready' && status === 'True');
-      return isReady && status!.containerStatuses![0]!.restartCount === 1;
-    },
-    WAIT_MS,
-  );
+  const isRestarted = async (): Promise<boolean> => {
+    const { status } = await cluster.api.request<Pod>('GET', `/api/v1/namespaces/${DEVNET}/pods/${name}`);
+    const isReady = status!.conditions!.some(({ type, status }) => type === 'Ready' && status === 'True');
+    return isReady && status!.containerStatuses![0]!.restartCount === 1;
+  };
+  await until('the restart', isRestarted, WAIT_MS);
   await awaitProposal(cluster, JSON.parse(await readKeyFile(cluster, 'potoroo-validator-4')).address);
 }
 
@@ -143,8 +138,7 @@ async function checkBusyApi({ kubelet }: Cluster): Promise<void> {
   try {
     // The node closes a connection only when it has no room left.
     await Promise.any(sockets.map((socket) => once(socket.resume(), 'close')));
-    for (const path of ['/health', '/health?ready'])
-      await fetchJson(kubelet.url(DEVNET, FULL_NODE, METRICS_PORT) + path);
+    for (const path of ['/health', '/health?ready']) await fetchOk(kubelet.url(DEVNET, FULL_NODE, METRICS_PORT) + path);
   } finally {
     for (const socket of sockets) socket.destroy();
   }
@@ -191,7 +185,7 @@ async function checkUpgrade(cluster: Cluster): Promise<void> {
   await checkRelay(cluster);
 }
 
-/** A validator with an encrypted key joins from a genesis file and is staked. Then a full node downloads the genesis. */
+/** A validator with an encrypted key joins from a genesis file and stakes. Then a full node downloads the genesis. */
 async function checkJoin(cluster: Cluster): Promise<void> {
   const { directory, kubelet } = cluster;
   const database = await testServer();
@@ -275,18 +269,8 @@ async function stake(cluster: Cluster, publicKey: string, serviceUrl: string): P
   const owner = join(cluster.directory, 'owner.json');
   writeFileSync(owner, await readKeyFile(cluster, 'potoroo-owner'), { mode: 0o600 });
   const node = cluster.kubelet.url(DEVNET, FULL_NODE, RPC_PORT);
-  await potorooOrThrow(
-    'validator',
-    'stake',
-    owner,
-    '20000000000',
-    serviceUrl,
-    '--operator',
-    publicKey,
-    '--node',
-    node,
-    '--wait',
-  );
+  const options = ['--operator', publicKey, '--node', node, '--wait'];
+  await potorooOrThrow('validator', 'stake', owner, '20000000000', serviceUrl, ...options);
 }
 
 async function readKeyFile({ api }: Cluster, secret: string): Promise<string> {
@@ -311,19 +295,16 @@ async function awaitProposal(cluster: Cluster, address: string): Promise<void> {
 async function awaitHeader(cluster: Cluster, namespace: string, pod: string, height: number): Promise<Header> {
   await until(`block ${height} on ${pod}`, async () => (await heightOf(cluster, namespace, pod)) >= height, WAIT_MS);
   const url = `${cluster.kubelet.url(namespace, pod, RPC_PORT)}/v1/query/block`;
-  const { block } = await fetchJson<{ block: { block_header: Header } }>(url, {
-    height,
-  });
+  const { block } = await fetchOk<{ block: { block_header: Header } }>(url, { height });
   return block.block_header;
 }
 
 async function heightOf({ kubelet }: Pick<Cluster, 'kubelet'>, namespace: string, pod: string): Promise<number> {
-  return (await fetchJson<{ height: number }>(`${kubelet.url(namespace, pod, RPC_PORT)}/v1/query/height`)).height;
+  return (await fetchOk<{ height: number }>(`${kubelet.url(namespace, pod, RPC_PORT)}/v1/query/height`)).height;
 }
 
-async function fetchJson<T>(url: string, body?: object): Promise<T> {
-  const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
-  const response = await fetch(url, { ...(body && post), signal: AbortSignal.timeout(WAIT_MS) });
+async function fetchOk<T>(url: string, body?: object): Promise<T> {
+  const response = await (body === undefined ? fetch(url) : postJson(url, body));
   const text = await response.text();
   assert.equal(response.status, 200, `${url}: ${text}`);
   return JSON.parse(text);

@@ -1,27 +1,23 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
 import { parse } from 'yaml';
 import { Client } from '../../../sdk/client.ts';
-import { BIN, potoroo, until } from '../../support/command.ts';
+import { outputOf, potorooOrThrow, until } from '../../support/command.ts';
 import { withExtraCertificates } from '../../support/environment.ts';
-import { codeBlocks } from '../../support/pages.ts';
+import { codeBlocks, ROOT, readPage } from '../../support/pages.ts';
 import { step } from '../../support/step.ts';
-import type { Cluster } from '../harness/cluster.ts';
+import { type Cluster, RPC_PORT } from '../harness/cluster.ts';
 import type { RunningPod } from '../harness/kubelet.ts';
 import { CHART, valuesOption } from './chart-values.ts';
 import { annotateMaintenance } from './maintenance.ts';
 import { checkInvalidResources } from './operator-resources.ts';
 
-const ROOT = join(BIN, '../..');
 const NAMESPACE = 'operated';
 /** The name of the resource in the manual. */
 const NAME = 'devnet';
 const RESOURCE = `/apis/potoroo.dev/v1alpha1/namespaces/${NAMESPACE}/potoroonetworks/${NAME}`;
-const RPC_PORT = 50_832;
 const WAIT_MS = 300_000;
 const WATCH_MS = 100;
 /** Far above any round timeout that a running chain reaches, even on a busy machine. */
@@ -69,7 +65,7 @@ export async function operatorScenario(cluster: Cluster): Promise<void> {
 
 async function build(): Promise<void> {
   const cwd = join(ROOT, 'operator');
-  const npm = (...args: string[]) => promisify(execFile)('npm', args, { cwd, env: withExtraCertificates() });
+  const npm = (...args: string[]) => outputOf(['npm', ...args], { cwd, env: withExtraCertificates() });
   if (!existsSync(join(cwd, 'node_modules'))) await npm('ci', '--no-audit', '--no-fund');
   await npm('run', 'build');
 }
@@ -85,20 +81,18 @@ async function install(cluster: Cluster): Promise<void> {
 
 /** The first resource in the manual. */
 function documentedNetwork(): string {
-  return /```yaml\n(apiVersion: potoroo[^`]+)```/.exec(
-    readFileSync(join(ROOT, 'docs/operate/operator.md'), 'utf8'),
-  )![1]!;
+  return /```yaml\n(apiVersion: potoroo[^`]+)```/.exec(readPage('docs/operate/operator.md'))![1]!;
 }
 
 async function checkWrongParameter(cluster: Cluster): Promise<void> {
   const resource = `${documentedNetwork()}  genesis:\n    params: { validator_maximum_missed_block: 5 }\n`;
-  await cluster.kubectl(['apply', '-n', NAMESPACE, '-f', '-'], resource);
+  await apply(cluster, resource);
   const message = await awaitReason(cluster, 'InvalidSpec');
   assert.match(message, /spec\.genesis\.params\.validator_maximum_missed_block is .*unknown parameter/);
 }
 
 async function create(cluster: Cluster): Promise<void> {
-  await cluster.kubectl(['apply', '-n', NAMESPACE, '-f', '-'], documentedNetwork());
+  await apply(cluster, documentedNetwork());
   await awaitReady(cluster, [1, 2, 3, 4]);
   await kubectl(cluster, 'wait', '--for=condition=Ready', `potoroonetwork/${NAME}`, `--timeout=${WAIT_MS}ms`);
   assert.match(await kubectl(cluster, 'get', 'potnet'), /VALIDATORS +HEALTHY +UPDATED +HEIGHT +STATUS.*\ndevnet +4 /);
@@ -214,8 +208,7 @@ async function checkTreasury(cluster: Cluster): Promise<void> {
   const file = join(cluster.directory, 'treasury.json');
   writeFileSync(file, Buffer.from(encoded, 'base64'), { mode: 0o600 });
   const [node, address] = [client(cluster), 'ab'.repeat(20)];
-  const { code, stderr } = await potoroo('account', 'send', file, address, '1000000', '--node', node.url, '--wait');
-  assert.equal(code, 0, stderr);
+  await potorooOrThrow('account', 'send', file, address, '1000000', '--node', node.url, '--wait');
   assert.equal(await node.balance(address), 1_000_000n);
 }
 
@@ -228,15 +221,9 @@ async function checkAdoption(cluster: Cluster): Promise<void> {
   const before = await identify();
   const podUids = validatorPods(cluster).map(({ uid }) => uid);
   await kubectl(cluster, 'delete', `potoroonetwork/${NAME}`);
-  await cluster.kubectl(
-    ['apply', '-n', NAMESPACE, '-f', '-'],
-    documentedNetwork().replace('validators: 4', 'validators: 5'),
-  );
-  await until(
-    'the end of the old pods',
-    () => !validatorPods(cluster).some(({ uid }) => podUids.includes(uid)),
-    WAIT_MS,
-  );
+  await apply(cluster, documentedNetwork().replace('validators: 4', 'validators: 5'));
+  const isReplaced = () => !validatorPods(cluster).some(({ uid }) => podUids.includes(uid));
+  await until('the end of the old pods', isReplaced, WAIT_MS);
   await awaitReady(cluster, [1, 2, 3, 4, 6]);
   assert.deepEqual(await identify(), before);
 }
@@ -285,6 +272,10 @@ function client(cluster: Cluster, except?: string): Client {
 
 function kubectl(cluster: Cluster, ...args: string[]): Promise<string> {
   return cluster.kubectl(['-n', NAMESPACE, ...args]);
+}
+
+function apply(cluster: Cluster, resource: string): Promise<string> {
+  return cluster.kubectl(['apply', '-n', NAMESPACE, '-f', '-'], resource);
 }
 
 function patch(cluster: Cluster, spec: object): Promise<string> {

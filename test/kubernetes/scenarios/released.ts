@@ -3,12 +3,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from '../../support/command.ts';
 import { step } from '../../support/step.ts';
-import type { Cluster } from '../harness/cluster.ts';
+import { type Cluster, WAIT_MS } from '../harness/cluster.ts';
 import type { List, Metadata } from '../harness/objects.ts';
-import { CHART, valuesOption } from './chart-values.ts';
+import { CHART, HELM_WAIT, valuesOption } from './chart-values.ts';
 
 const NAMESPACE = 'released';
-const WAIT_MS = 240_000;
 const VALIDATOR = 'potoroo-validator-1-0';
 const VALUES = { image: { tag: '0.5.0' }, devnet: { validators: 1 }, fullNode: { replicas: 0 } };
 
@@ -19,7 +18,7 @@ export async function releasedScenario(cluster: Cluster): Promise<void> {
   const apply = async (chart: string, values: object, ...options: string[]): Promise<void> => {
     const before = kubelet.running().filter(({ namespace }) => namespace === NAMESPACE);
     const release = ['potoroo', chart, '-n', NAMESPACE, valuesOption(cluster, values)];
-    await cluster.helm(['upgrade', '--install', ...release, '--wait', `--timeout=${WAIT_MS / 1_000}s`, ...options]);
+    await cluster.helm(['upgrade', '--install', ...release, ...HELM_WAIT, ...options]);
     const isReplaced = () => !kubelet.running().some(({ uid }) => before.some((old) => old.uid === uid));
     await until('the end of the old pods', isReplaced, WAIT_MS);
   };

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { parseAllDocuments } from 'yaml';
+import type { Health } from '../../../actors/pocket/api/routes/node.ts';
 import { until } from '../../support/command.ts';
+import { fetchJson } from '../../support/http.ts';
 import { step } from '../../support/step.ts';
-import type { Cluster } from '../harness/cluster.ts';
-import { CHART, valuesOption } from './chart-values.ts';
+import { type Cluster, RPC_PORT, WAIT_MS } from '../harness/cluster.ts';
+import { CHART, HELM_WAIT, valuesOption } from './chart-values.ts';
 
 const NAMESPACE = 'hidden';
-const WAIT_MS = 240_000;
-const RPC_PORT = 50_832;
 const HIDDEN = 'potoroo-validator-2';
 const ADDRESS = 'AB'.repeat(20);
 const SENTRIES = { enabled: true, announce: 'sentry-{index}.example.org:42069', service: { type: 'LoadBalancer' } };
@@ -100,11 +100,8 @@ async function checkDevnet(cluster: Cluster): Promise<void> {
   const devnet = { validators: 2, hiddenValidators: [2], servicers: 0 };
   const values = valuesOption(cluster, { devnet, fullNode: { replicas: 0 }, gateway: { replicas: 0 } });
   await cluster.createNamespace(NAMESPACE);
-  await cluster.helm(['install', 'potoroo', CHART, '-n', NAMESPACE, values, '--wait', `--timeout=${WAIT_MS / 1_000}s`]);
-  const health = async (pod: string) => {
-    const response = await fetch(`${kubelet.url(NAMESPACE, pod, RPC_PORT)}/v1/health`);
-    return (await response.json()) as { height: number; peers: number };
-  };
+  await cluster.helm(['install', 'potoroo', CHART, '-n', NAMESPACE, values, ...HELM_WAIT]);
+  const health = (pod: string) => fetchJson<Health>(`${kubelet.url(NAMESPACE, pod, RPC_PORT)}/v1/health`);
   const advances = async (): Promise<void> => {
     const goal = (await health(`${HIDDEN}-0`)).height + 3;
     await until(`height ${goal}`, async () => (await health(`${HIDDEN}-0`)).height >= goal, WAIT_MS);

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startCosmosPeer } from '../../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
-import { BIN } from '../../../support/command.ts';
 import { pasteIntoShell, shellBlocks } from '../../../support/pages.ts';
 import type { Network } from '../network.ts';
 
@@ -10,9 +9,8 @@ import type { Network } from '../network.ts';
 export async function testRelayerManual(network: Network, program: string): Promise<void> {
   const directory = join(network.layout.directory, 'relayer-manual');
   mkdirSync(directory);
-  symlinkSync(BIN, join(directory, 'potoroo'));
   writeFileSync(join(directory, 'secret'), 'a password\n', { mode: 0o600 });
-  const paste = (block: string): Promise<string> => pasteIntoShell(directory, block.replace(/^potoroo/gm, './potoroo'));
+  const paste = (block: string): Promise<string> => pasteIntoShell(directory, block);
   const [createKeys, link, relay] = shellBlocks(join('docs', 'ibc', 'relayer.md')) as [string, string, string];
 
   const keys = await paste(createKeys);

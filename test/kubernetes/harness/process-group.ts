@@ -1,5 +1,5 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { closeSync, openSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
+import { RunningProcess } from '../../support/running-command.ts';
 
 export interface Command {
   readonly program: string;
@@ -10,47 +10,24 @@ export interface Command {
   readonly user?: number | undefined;
 }
 
-/** The shell's exit code of a process that was killed. */
-const KILLED = 137;
-const live = new Set<Child>();
+const started: ProcessGroup[] = [];
 
 // A failed or interrupted run leaves no process behind.
 process.once('exit', () => {
-  for (const child of live) child.kill();
+  for (const group of started) group.kill();
 });
 
 /** A process in a group of its own. As in a container, killing it also kills what it has started. */
-export class Child {
-  /** Resolves with the exit code. */
-  readonly exited: Promise<number>;
-  readonly #process: ChildProcess;
-
-  constructor({ program, args, env, cwd, user }: Command, logFile: string) {
-    const log = openSync(logFile, 'a');
-    this.#process = spawn(program, args, {
-      env,
-      cwd,
-      uid: user,
-      gid: user,
-      detached: true,
-      stdio: ['ignore', log, log],
-    });
-    closeSync(log);
-    live.add(this);
-    this.exited = new Promise<number>((resolve) => {
-      this.#process.once('exit', (code) => resolve(code ?? KILLED)).once('error', () => resolve(KILLED));
-    }).finally(() => live.delete(this));
-  }
-
-  get isRunning(): boolean {
-    return live.has(this);
+export class ProcessGroup extends RunningProcess {
+  constructor({ program, args, env, cwd, user }: Command, log?: string) {
+    super([program, ...args], { env, cwd, uid: user, gid: user, detached: true, log });
+    started.push(this);
   }
 
   kill(): void {
-    const { pid } = this.#process;
-    if (!this.isRunning || pid === undefined) return;
+    if (this.hasExited) return;
     // The embedded database has a process group of its own.
-    for (const leader of [pid, ...childrenOf(pid)]) {
+    for (const leader of [this.pid, ...childrenOf(this.pid)]) {
       try {
         process.kill(-leader, 'SIGKILL');
       } catch {
@@ -61,9 +38,8 @@ export class Child {
 
   /** Sends SIGTERM, and SIGKILL after the grace period. */
   async stop(graceMs: number): Promise<void> {
-    this.#process.kill('SIGTERM');
     const deadline = setTimeout(() => this.kill(), graceMs);
-    await this.exited;
+    await this.end();
     clearTimeout(deadline);
   }
 }
