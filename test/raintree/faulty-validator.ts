@@ -2,30 +2,24 @@ import '../../runtime/libp2p/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import type { Stream } from '@libp2p/interface';
-import { multiaddr } from '@multiformats/multiaddr';
 import { decodeCertificate } from '../../actors/pocket/chain/consensus/certificate.ts';
 import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { encodeFragment } from '../../actors/pocket/p2p/core/fragmentation.ts';
 import { FRAME_HELLO, FRAME_MESSAGES, FRAME_VERDICT } from '../../actors/pocket/p2p/core/frame-kinds.ts';
-import { decodeHello, encodeHello, encodeVerdict, P2P_VERSION } from '../../actors/pocket/p2p/core/handshake.ts';
+import { decodeHello, encodeVerdict } from '../../actors/pocket/p2p/core/handshake.ts';
 import { decodeList } from '../../actors/pocket/p2p/core/list.ts';
 import type { Violation } from '../../actors/pocket/p2p/core/score.ts';
 import { encodeControl } from '../../actors/pocket/p2p/core/tree/frames.ts';
 import { CONSENSUS_PROTOCOL } from '../../actors/pocket/p2p/io/consensus/outbound-stream.ts';
-import {
-  addressOfValidator,
-  seedOf,
-  type TestNode,
-  testSigner,
-  until,
-} from '../../actors/pocket/p2p/testing/network.ts';
+import { hexOf, type TestNode, until } from '../../actors/pocket/p2p/testing/network.ts';
+import { authenticate } from '../../actors/pocket/p2p/testing/scripted-peer.ts';
 import { encodeFrame, FrameReader } from '../../runtime/libp2p/frame.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 import { startUnknownPeer } from '../support/faults/unknown-peer.ts';
 
 const INDEX = 3;
-const ADDRESS = toHex(addressOfValidator(INDEX));
+const ADDRESS = hexOf(INDEX);
 const FRAMES_PER_WRITE = 500;
 
 /** A validator whose frames a test writes. It records the kinds of the frames that it receives. */
@@ -58,10 +52,7 @@ export async function connectValidator(node: TestNode, protocol = CONSENSUS_PROT
       }),
     );
   });
-  const stream = await (await peer.dial(multiaddr(node.address))).newStream(protocol);
-  const signer = testSigner(seedOf(INDEX), 'test', { lifetimeMs: 600_000 });
-  const { certificate } = await signer.ask('certify', { peerId: peer.peerId.toString(), expires_ms: 0 });
-  stream.send(encodeFrame(FRAME_HELLO, encodeHello({ version: P2P_VERSION, networkId: 'test', certificate })));
+  const { stream } = await authenticate(peer, node, INDEX, protocol);
   await until(() => node.known().includes(ADDRESS), 'the handshake');
   const stop = async (): Promise<void> => {
     await peer.stop();
@@ -117,7 +108,7 @@ export const HEAVY_BAD_INPUTS: readonly BadInput[] = [
 
 /** Writes the input until the node ends the stream, and asserts that it penalized the sender and sent no copy. */
 export async function sendBadInput(node: TestNode, [name, reason, write]: BadInput): Promise<void> {
-  const penalties = () => node.metric('potoroo_p2p_violations_total', { reason });
+  const penalties = () => node.violations(reason);
   const copies = () => node.metric('potoroo_p2p_tree_copies_sent_total');
   const [penaltiesBefore, copiesBefore] = [await penalties(), await copies()];
   const { stream, stop } = await connectValidator(node);

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freePort } from '../../actors/pocket/p2p/testing/network.ts';
 import { parseExposition } from '../../bench/support/exposition.ts';
 import { BIN, until } from '../support/command.ts';
+import { RunningProcess } from '../support/running-command.ts';
 
 const VALIDATORS = 7;
 /** Indexes of the nodes. The one that joins is not in the genesis. */
@@ -35,12 +35,14 @@ export async function checkMixedNetwork(releasedBin: string): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-mixed-'));
   console.log(`homes and logs are in ${directory}`);
   const members = await createHomes(directory, releasedBin);
-  const stops = members.map(start);
+  const nodes = members.map(
+    ({ bin, home }) => new RunningProcess([process.execPath, bin, 'start', '--home', home], { log: `${home}.log` }),
+  );
   try {
     await changeValidators(members);
     await checkMembers(members);
   } finally {
-    await Promise.all(stops.map((stop) => stop()));
+    await Promise.all(nodes.map((node) => node.end()));
   }
   rmSync(directory, { recursive: true });
 }
@@ -103,17 +105,6 @@ async function createHomes(directory: string, releasedBin: string): Promise<Memb
     writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), ...config }));
   }
   return members;
-}
-
-/** @returns a function that stops the node */
-function start({ bin, home }: Member): () => Promise<unknown> {
-  const log = openSync(`${home}.log`, 'a');
-  const child = spawn(process.execPath, [bin, 'start', '--home', home], { stdio: ['ignore', log, log] });
-  const exit = once(child, 'exit');
-  return () => {
-    child.kill();
-    return exit;
-  };
 }
 
 async function command(bin: string, ...args: string[]) {

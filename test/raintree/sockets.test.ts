@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, before, describe, it } from 'node:test';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { FRAME_FORWARD_REQUEST, FRAME_HELLO, FRAME_MESSAGES } from '../../actors/pocket/p2p/core/frame-kinds.ts';
 import { encodeControl } from '../../actors/pocket/p2p/core/tree/frames.ts';
-import { addressOfValidator, until } from '../../actors/pocket/p2p/testing/network.ts';
+import { addressOfValidator, hexOf, until } from '../../actors/pocket/p2p/testing/network.ts';
 import { BAD_INPUTS, connectValidator, sendBadInput } from './faulty-validator.ts';
 import { SocketMesh } from './sockets.ts';
 
@@ -19,11 +18,11 @@ describe('seven hosts on real sockets', () => {
     const [sender, knowing, ...others] = mesh.hosts;
     const certificate = new Uint8Array(randomBytes(7_000));
     const message = Uint8Array.from([1, 2, ...certificate, 3]);
-    knowing!.network.onVerified(certificate);
-    sender!.network.broadcastByReference(message, certificate);
+    knowing!.network.sender.onVerified(certificate);
+    sender!.network.sender.broadcastByReference(message, certificate);
     for (const { received } of [knowing!, ...others]) {
       await until(() => received.length > 0, 'the message');
-      assert.deepEqual(received, [{ from: toHex(addressOfValidator(0)), message }]);
+      assert.deepEqual(received, [{ from: hexOf(0), message }]);
     }
     assert.ok((await knowing!.metric('potoroo_p2p_bytes_total', { protocol: 'consensus', direction: 'in' })) < 1_000);
     assert.equal(await others[0]!.metric('potoroo_p2p_certificate_references_total', { outcome: 'fetched' }), 1);
@@ -37,7 +36,7 @@ describe('seven hosts on real sockets', () => {
     const index = mesh.hosts.findIndex(({ network }) => network.tree.report().self === children[0]);
     const { received, network } = mesh.hosts[index]!;
     await until(() => {
-      leader.network.send([addressOfValidator(index)], received[0]!.message);
+      leader.network.sender.send([addressOfValidator(index)], received[0]!.message);
       return received.length > 1;
     }, 'the repeat');
     const record = network.tree.report().broadcasts[0]!;
@@ -50,7 +49,7 @@ describe('seven hosts on real sockets', () => {
     const { reached, repaired } = await mesh.broadcast(200_000, 2);
     assert.equal(reached, 4);
     assert.ok(repaired > 0);
-    for (const host of mesh.hosts) assert.equal(await host.metric('potoroo_p2p_bans_total'), 0);
+    for (const host of mesh.hosts) assert.equal(await host.bans(), 0);
   });
 });
 
@@ -68,13 +67,13 @@ describe('a host whose peer', () => {
     const messageKinds = () => kinds.filter((kind) => kind !== FRAME_HELLO && kind !== FRAME_FORWARD_REQUEST);
     assert.equal((await mesh.broadcast(1_000)).reached, 1);
     await until(() => messageKinds().length === 1, 'the broadcast');
-    leader.network.broadcastByReference(new Uint8Array(2_100), new Uint8Array(2_000));
+    leader.network.sender.broadcastByReference(new Uint8Array(2_100), new Uint8Array(2_000));
     await until(() => messageKinds().length === 2, 'the message with a certificate');
     assert.deepEqual(messageKinds(), [FRAME_MESSAGES, FRAME_MESSAGES]);
     assert.equal(await leader.metric('potoroo_p2p_tree_broadcasts_total'), 1);
     stream.send(encodeControl({ kind: 'have', id: '00'.repeat(32) }));
     await until(() => stream.status !== 'open', 'the end of the stream');
-    assert.equal(await leader.metric('potoroo_p2p_violations_total', { reason: 'frame_malformed' }), 1);
+    assert.equal(await leader.violations('frame_malformed'), 1);
   });
 
   for (const input of BAD_INPUTS) it(`sends ${input[0]} penalizes it`, () => sendBadInput(mesh.hosts[1]!, input));

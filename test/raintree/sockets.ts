@@ -1,18 +1,18 @@
 import { randomBytes } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { planTree } from '../../actors/pocket/p2p/core/tree/plan.ts';
 import type { TreeMode } from '../../actors/pocket/p2p/protocol.ts';
 import {
   addressOfValidator,
+  frozenClock,
+  hexOf,
   type TestNode,
   testGenesis,
   testMesh,
   testNode,
   until,
+  untilValidators,
 } from '../../actors/pocket/p2p/testing/network.ts';
-import { systemClock } from '../../runtime/clock.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 
 /** One broadcast between real hosts. Copies are counted from the bytes on the consensus streams. */
@@ -37,20 +37,18 @@ export class SocketMesh {
 
   /** The hosts join one after the other, which needs one handshake per pair and none that compete for the CPU. */
   static async start(count: number, tree: TreeMode): Promise<SocketMesh> {
-    const genesis = parseGenesis(testGenesis(count));
+    const genesis = testGenesis(count);
     const hosts: TestNode[] = [];
     for (let index = 0; index < count; index++) {
       hosts.push(await testNode({ index, genesis, tree, discover: false, peers: hosts.map(({ address }) => address) }));
-      await until(() => hosts.every(({ network }) => network.provenValidators === index), `host ${index}`);
+      await untilValidators(index, ...hosts);
     }
     return new SocketMesh(hosts);
   }
 
   /** Two hosts of four validators. Their clock is frozen, so even a slow flood exceeds a rate limit. */
   static async startPair(): Promise<SocketMesh> {
-    const startMs = systemClock.now();
-    const clock = { ...systemClock, now: () => startMs };
-    return new SocketMesh(await testMesh(2, { tree: 'always', discover: false, clock }));
+    return new SocketMesh(await testMesh(2, { tree: 'always', discover: false, clock: frozenClock() }));
   }
 
   async stop(): Promise<void> {
@@ -69,21 +67,21 @@ export class SocketMesh {
     const height = ++this.#height;
     for (const host of this.hosts) {
       host.received.length = 0;
-      host.network.onView(height, 0, [addressOfValidator(0)]);
+      host.network.sender.onView(height, 0, [addressOfValidator(0)]);
     }
     const [sentBefore, receivedBefore] = [await sumBytes([leader], 'out'), await sumBytes(receivers, 'in')];
     const cpuBefore = process.cpuUsage();
-    leader.network.broadcast(message);
+    leader.network.sender.broadcast(message);
     await nextTurn();
     for (const victim of victims) this.hosts.splice(this.hosts.indexOf(victim), 1);
     const stopped = Promise.all(victims.map((victim) => victim.stop()));
-    const copyAt = ({ received }: TestNode) => received.find((one) => equalBytes(one.message, message));
+    const copyAt = (host: TestNode) => host.copiesOf(message)[0];
     await until(() => receivers.every(copyAt), 'the broadcast');
     const { user, system } = process.cpuUsage(cpuBefore);
     await stopped;
     const sent = (await sumBytes([leader], 'out')) - sentBefore;
     const received = (await sumBytes(receivers, 'in')) - receivedBefore;
-    const author = toHex(addressOfValidator(0));
+    const author = hexOf(0);
     const sources = receivers.map(({ network }) => network.tree.report().broadcasts.at(-1)?.source);
     return {
       reached: receivers.filter((host) => copyAt(host)?.from === author).length,

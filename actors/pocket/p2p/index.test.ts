@@ -1,53 +1,35 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { after, describe, it } from 'node:test';
-import { pino } from 'pino';
-import { Registry } from 'prom-client';
+import { describe, it, type TestContext } from 'node:test';
 import type { Context, Envelope, Peer } from '../../../runtime/actor/actor.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import type { Protocol } from '../../../runtime/messaging/protocol.ts';
-import { systemRandom } from '../../../runtime/random.ts';
+import { testContext } from '../../../runtime/testing/context.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { decodeSyncResponse, encodeSyncRequest } from '../chain/blocks/sync.ts';
 import { joinByteList } from '../chain/encoding/byte-list.ts';
-import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
 import { type P2pStart, p2pConfigSchema } from './config.ts';
 import definition from './index.ts';
 import type { P2pProtocol } from './protocol.ts';
-import { addressOfValidator, freePort, seedOf, testGenesis, testSigner, until } from './testing/network.ts';
+import { addressOfValidator, freePort, seedOf, stubPeer, testGenesis, testSigner, until } from './testing/network.ts';
 
 const directory = temporaryDirectory();
-const stops: (() => unknown)[] = [];
-after(async () => {
-  for (const stop of stops) await stop();
-});
-
 const ENVELOPE: Envelope = { from: 'test', trace: '', deadlineMs: systemClock.monotonicMs() + 60_000 };
 
-async function actor(index: number, port: number, peers: string[]) {
+async function actor(t: TestContext, index: number, port: number, peers: string[]) {
   const emitted: { type: string; body: Record<string, unknown> }[] = [];
-  const persistence = { ready: true, tell: () => true, ask: async () => ({ block: Uint8Array.of(1, 2, 3) }) };
-  const utility = { ready: true, tell: () => true, ask: async () => ({}) };
+  const persistence = stubPeer(async () => ({ block: Uint8Array.of(1, 2, 3) }));
+  const utility = stubPeer(async () => ({}));
   const others: Record<string, unknown> = { signer: testSigner(seedOf(index), 'test'), persistence, utility };
   const listen = [`/ip4/127.0.0.1/tcp/${port}`];
+  const p2p = p2pConfigSchema.parse({ listen, peers, key_file: join(directory, `${index}.key`) });
   const context: Context<P2pProtocol, P2pStart> = {
-    name: 'p2p',
-    incarnation: 1,
-    config: {
-      p2p: p2pConfigSchema.parse({ listen, peers, key_file: join(directory, `${index}.key`) }),
-      genesis: parseGenesis(testGenesis(2)),
-    },
-    clock: systemClock,
-    random: systemRandom,
-    log: pino({ level: 'silent' }),
-    metrics: new Registry(),
+    ...testContext('p2p', { p2p, genesis: testGenesis(2) }),
     peer: <Q extends Protocol>(protocol: Q) => others[protocol.name] as Peer<Q>,
     emit: (type, body) => emitted.push({ type, body: body as unknown as Record<string, unknown> }),
-    observe: async () => [],
-    fail: (error) => assert.fail(error as Error),
   };
   const behaviour = await definition.start(context);
-  stops.push(() => behaviour.stop());
+  t.after(() => behaviour.stop());
   await behaviour.ready?.();
   return {
     behaviour,
@@ -57,11 +39,11 @@ async function actor(index: number, port: number, peers: string[]) {
 }
 
 describe('the p2p actor', () => {
-  it('implements its protocol', async () => {
+  it('implements its protocol', async (t) => {
     const ports = [await freePort(), await freePort()];
     // Only one dials. After simultaneous dials, one connection is closed and its messages are lost.
-    const first = await actor(0, ports[0]!, []);
-    const second = await actor(1, ports[1]!, [`/ip4/127.0.0.1/tcp/${ports[0]}`]);
+    const first = await actor(t, 0, ports[0]!, []);
+    const second = await actor(t, 1, ports[1]!, [`/ip4/127.0.0.1/tcp/${ports[0]}`]);
     await until(() => [first, second].every(({ events }) => events('connected').at(-1)?.validators === 1), 'the peers');
 
     await first.behaviour.tell.broadcast({ message: Uint8Array.of(1) }, ENVELOPE);

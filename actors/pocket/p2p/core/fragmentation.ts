@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { FRAME_HEADER_BYTES, writeFrameHeader } from '../../../../runtime/libp2p/frame.ts';
+import { concatBytes } from '../../../../wasm/slices.ts';
 import { FRAME_BODY, FRAME_PART } from './frame-kinds.ts';
 
 /** A fragment frame is as large as a full frame of small messages. */
@@ -51,12 +52,7 @@ export class MessageReassembler {
     // The payload may be a view of a much larger buffer.
     this.#parts.push(payload.slice(1));
     if (mark === MORE) return undefined;
-    const message = new Uint8Array(this.#bytes);
-    let at = 0;
-    for (const part of this.#parts) {
-      message.set(part, at);
-      at += part.length;
-    }
+    const message = concatBytes(this.#parts);
     this.#parts = [];
     this.#bytes = 0;
     return message;

@@ -1,4 +1,5 @@
 import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
+import { concatBytes } from '../../../../wasm/slices.ts';
 import { decodeCertificate, verifyCertificate } from '../../chain/consensus/certificate.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { isInvalidData } from '../../chain/encoding/invalid-data.ts';
@@ -35,12 +36,7 @@ export interface Verdict {
 
 export function encodeHello({ version, networkId, certificate }: Hello): Uint8Array {
   const id = new TextEncoder().encode(networkId);
-  const bytes = new Uint8Array(3 + id.length + certificate.length);
-  new DataView(bytes.buffer).setUint16(0, version);
-  bytes[2] = id.length;
-  bytes.set(id, 3);
-  bytes.set(certificate, 3 + id.length);
-  return bytes;
+  return concatBytes([Uint8Array.of(version >> 8, version, id.length), id, certificate]);
 }
 
 /** @throws HELLO_MALFORMED, HELLO_WRONG_VERSION */
@@ -48,14 +44,8 @@ export function decodeHello(bytes: Uint8Array): Hello {
   if (bytes.length < 3) throw malformed();
   const version = new DataView(bytes.buffer, bytes.byteOffset).getUint16(0);
   if (version !== P2P_VERSION) {
-    throw new CodedError(
-      'HELLO_WRONG_VERSION',
-      `p2p version mismatch: this node has ${P2P_VERSION}, the peer has ${version}`,
-      {
-        ours: P2P_VERSION,
-        theirs: version,
-      },
-    );
+    const message = `p2p version mismatch: this node has ${P2P_VERSION}, the peer has ${version}`;
+    throw new CodedError('HELLO_WRONG_VERSION', message, { ours: P2P_VERSION, theirs: version });
   }
   const length = bytes[2]!;
   if (length === 0 || length > MAX_NETWORK_ID_BYTES || bytes.length < 3 + length) throw malformed();
@@ -66,12 +56,7 @@ export function decodeHello(bytes: Uint8Array): Hello {
 export function encodeVerdict({ accepted, code, reason }: Verdict): Uint8Array {
   const codeBytes = new TextEncoder().encode(code).subarray(0, MAX_CODE_BYTES);
   const reasonBytes = new TextEncoder().encode(reason).subarray(0, MAX_REASON_BYTES);
-  const bytes = new Uint8Array(2 + codeBytes.length + reasonBytes.length);
-  bytes[0] = accepted ? 1 : 0;
-  bytes[1] = codeBytes.length;
-  bytes.set(codeBytes, 2);
-  bytes.set(reasonBytes, 2 + codeBytes.length);
-  return bytes;
+  return concatBytes([Uint8Array.of(accepted ? 1 : 0, codeBytes.length), codeBytes, reasonBytes]);
 }
 
 /** Replaces non-printable characters, because code and reason are logged. @throws HELLO_MALFORMED */
@@ -97,6 +82,7 @@ export interface HelloContext {
   readonly roomForObserver: boolean;
 }
 
+export type Refusal = Extract<HelloResult, { accepted: false }>;
 export type HelloResult =
   | {
       readonly accepted: true;

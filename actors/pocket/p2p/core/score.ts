@@ -62,6 +62,9 @@ const OFFENCES = {
 } as const;
 export type Violation = keyof typeof OFFENCES;
 
+/** The most peers for which a score, or the state of a rate limit, is kept. */
+export const MAX_TRACKED_PEERS = 1_024;
+
 const BAN_SCORE = 100;
 const BAN_MS = 60_000;
 const HALF_LIFE_MS = 60_000;

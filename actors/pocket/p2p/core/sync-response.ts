@@ -1,4 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import { concatBytes } from '../../../../wasm/slices.ts';
 import { decodeSyncRequest, decodeSyncResponse, type SyncedBlock, type SyncResponse } from '../../chain/blocks/sync.ts';
 import { isInvalidData } from '../../chain/encoding/invalid-data.ts';
 
@@ -14,11 +15,7 @@ export const MAX_SERVED_BYTES = 4 * 1024 * 1024;
 export const MAX_REQUEST_BYTES = 256;
 
 export function encodeSyncReply(response: Uint8Array | undefined): Uint8Array {
-  if (response === undefined) return Uint8Array.of(ANSWER_BUSY);
-  const bytes = new Uint8Array(1 + response.length);
-  bytes[0] = ANSWER_OK;
-  bytes.set(response, 1);
-  return bytes;
+  return response === undefined ? Uint8Array.of(ANSWER_BUSY) : concatBytes([Uint8Array.of(ANSWER_OK), response]);
 }
 
 /**

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { refusingPort } from '../../../../runtime/testing/refusing-port.ts';
 import { joinByteList, LENGTH_BYTES } from '../../chain/encoding/byte-list.ts';
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
 import { genesisValidators } from '../../chain/genesis/genesis.ts';
-import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import {
   addressOfValidator,
-  pause,
+  hexOf,
   seedOf,
   startNode,
   type TestNode,
@@ -16,6 +16,7 @@ import {
   testNode,
   testSigner,
   until,
+  untilValidators,
 } from '../testing/network.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -42,12 +43,12 @@ describe('four validators that dial each other simultaneously', () => {
   });
 
   it('receive every broadcast once and in order, from an authenticated sender', async () => {
-    for (let n = 0; n < 200; n++) nodes[0]!.network.broadcast(bytes(`message ${n}`));
+    for (let n = 0; n < 200; n++) nodes[0]!.network.sender.broadcast(bytes(`message ${n}`));
     await until(() => nodes.slice(1).every(({ received }) => received.length >= 200), 'the broadcast');
     const expected = Array.from({ length: 200 }, (_, n) => `message ${n}`);
     for (const node of nodes.slice(1)) {
       assert.deepEqual(texts(node), expected);
-      assert.ok(node.received.every(({ from }) => from === toHex(addressOfValidator(0))));
+      assert.ok(node.received.every(({ from }) => from === hexOf(0)));
     }
     assert.equal(nodes[0]!.received.length, 0);
   });
@@ -55,8 +56,8 @@ describe('four validators that dial each other simultaneously', () => {
   it('receive direct messages and a 4 MB proposal', async () => {
     for (const { received } of nodes) received.length = 0;
     const proposal = new Uint8Array(4_000_000).fill(7);
-    nodes[1]!.network.send([addressOfValidator(2)], proposal);
-    nodes[1]!.network.send([addressOfValidator(2)], bytes('after it'));
+    nodes[1]!.network.sender.send([addressOfValidator(2)], proposal);
+    nodes[1]!.network.sender.send([addressOfValidator(2)], bytes('after it'));
     await until(() => nodes[2]!.received.length === 2, 'the proposal');
     assert.deepEqual(
       // Small messages overtake large ones.
@@ -88,23 +89,23 @@ describe('four validators that dial each other simultaneously', () => {
     // A forwarded copy would have arrived before this message.
     nodes[1]!.network.gossip(joinByteList([bytes('1')]));
     nodes[2]!.network.gossip(joinByteList([bytes('2')]));
-    await until(() => counts()[0] === 502, 'their own words');
+    await until(() => counts()[0] === 502, 'the two later transactions');
     const first = nodes[0]!.batches[0]!;
     const batch = first.transactions.reduce((sum, { length }) => sum + LENGTH_BYTES + length, 0);
     const received = await nodes[0]!.metric('potoroo_p2p_bytes_total', { protocol: 'gossip', direction: 'in' });
-    assert.equal(received, batch + 2 * (LENGTH_BYTES + 1), 'nobody hands on what all have from its author');
+    assert.equal(received, batch + 2 * (LENGTH_BYTES + 1), 'no node forwards what all have from its author');
   });
 
   it('are rejoined by a node that was killed', async () => {
     const old = nodes[3]!;
     await old.stop();
-    await until(() => nodes.slice(0, 3).every(({ network }) => network.provenValidators === 2), 'the loss');
+    await untilValidators(2, ...nodes.slice(0, 3));
     assert.ok(nodes.slice(0, 3).every(({ connected }) => connected.at(-1) === 2));
-    nodes[0]!.network.send([addressOfValidator(3)], bytes('to nobody'));
+    nodes[0]!.network.sender.send([addressOfValidator(3)], bytes('to nobody'));
     // It dials nobody, so the others must redial it.
     nodes[3] = await testNode({ index: 3, port: old.port, key: old.key });
-    await until(() => nodes.every(({ network }) => network.provenValidators === 3), 'the return');
-    nodes[0]!.network.send([addressOfValidator(3)], bytes('welcome'));
+    await untilValidators(3, ...nodes);
+    nodes[0]!.network.sender.send([addressOfValidator(3)], bytes('welcome'));
     await until(() => nodes[3]!.received.length === 1, 'the message');
     assert.deepEqual(texts(nodes[3]!), ['welcome']);
     await until(() => nodes[3]!.network.gossipPeers === 3, 'the subscriptions');
@@ -117,14 +118,19 @@ describe('checkpoint votes', () => {
   it('are forwarded only after a verdict, and neither sent to nor requested from a peer that does not follow them', async (t) => {
     const seen: { id: number; text: string }[][] = [[], [], [], []];
     const nodes: TestNode[] = [];
-    t.after(() => Promise.all(nodes.map((node) => node.stop())));
     // A star around the first node.
     for (const [index, votes] of seen.entries()) {
       const onCheckpointVote = (id: number, vote: Uint8Array) =>
         votes.push({ id, text: new TextDecoder().decode(vote) });
       const peers = nodes.slice(0, 1).map(({ address }) => address);
       nodes.push(
-        await testNode({ index, peers, discover: false, onCheckpointVote, checkpointVotes: [bytes(`of ${index}`)] }),
+        await startNode(t, {
+          index,
+          peers,
+          discover: false,
+          onCheckpointVote,
+          checkpointVotes: [bytes(`of ${index}`)],
+        }),
       );
     }
     const [hub, author, reader, outsider] = nodes.map(({ network }) => network);
@@ -138,17 +144,17 @@ describe('checkpoint votes', () => {
     for (let n = 0; seen[2]!.length === 0; n++) {
       const verdicts = ['reject', 'ignore', 'accept'] as const;
       for (const verdict of verdicts) author!.checkpoints.publish(bytes(`${verdict} ${n}`));
-      await pause(100);
+      await sleep(100);
       for (const { id, text } of seen[0]!.splice(0))
         hub!.checkpoints.settle(id, verdicts.find((one) => text.startsWith(one))!);
       assert.ok(n < 600, 'no vote was forwarded');
     }
     assert.ok(seen[2]!.every(({ text }) => text.startsWith('accept')));
     assert.deepEqual(seen[3], []);
-    assert.equal(await nodes[3]!.metric('potoroo_p2p_violations_total'), 0);
+    assert.equal(await nodes[3]!.violations(), 0);
 
     for (let n = 0; n < 5; n++) author!.checkpoints.publish(new Uint8Array(1_000).fill(n));
-    await until(async () => (await nodes[0]!.metric('potoroo_p2p_bans_total')) > 0, 'the ban for oversized votes');
+    await until(async () => (await nodes[0]!.bans()) > 0, 'the ban for oversized votes');
   });
 });
 
@@ -176,27 +182,29 @@ describe('a node whose signer restarts', () => {
     const peers = [`/ip4/127.0.0.1/tcp/${await refusingPort()}`, `/ip4/127.0.0.1/tcp/${first.port}/p2p/${other}`];
     peers.push(first.address.replace('/ip4/127.0.0.1', '/dns4/localhost'));
     const second = await startNode(t, { peers, signer: testSigner(seedOf(1), 'test', {}, 2) });
-    await until(() => first.network.provenValidators === 1 && second.network.provenValidators === 1, 'the proof');
-    assert.equal(second.network.peers().self.address, toHex(addressOfValidator(1)));
+    await untilValidators(1, first, second);
+    assert.equal(second.network.peers().self.address, hexOf(1));
   });
 });
 
 describe('validators in a line topology, each connected to its neighbours', () => {
   let nodes: TestNode[];
+  /** The texts that each node has received, with their authors. */
+  const logs: string[][] = [[], [], [], []];
   /** Forwards a message as the consensus actor does. Here the first byte is the author. */
   const forward = (node: TestNode, index: number): void => {
     for (const { from, message } of node.received.splice(0)) {
-      node.heard.push(`${message[0]}: ${new TextDecoder().decode(message.subarray(1))}`);
+      logs[index]!.push(`${message[0]}: ${new TextDecoder().decode(message.subarray(1))}`);
       const author = addressOfValidator(message[0]!);
-      if (node.wantedOf().includes(toHex(author))) node.network.relay(author, fromHex(from), message);
-      assert.notEqual(message[0], index, 'nobody gets its own words');
+      if (node.wantedOf().includes(toHex(author))) node.network.sender.relay(author, fromHex(from), message);
+      assert.notEqual(message[0], index, 'no node gets its own message');
     }
   };
   const messageOf = (author: number, text: string): Uint8Array => Uint8Array.from([author, ...bytes(text)]);
   const receivedBy = async (index: number, text: string): Promise<void> => {
     await until(() => {
       nodes.forEach(forward);
-      return nodes[index]!.heard.includes(text);
+      return logs[index]!.includes(text);
     }, `"${text}" at ${index}`);
   };
 
@@ -206,21 +214,19 @@ describe('validators in a line topology, each connected to its neighbours', () =
       nodes.push(await testNode({ index, peers: [nodes[index - 1]!.address], discover: false }));
     }
     // For each node, the authors that its neighbours cannot reach.
-    const missed = [[3], [0, 2, 3], [0, 1, 3], [0]].map((indices) =>
-      indices.map((one) => toHex(addressOfValidator(one))).sort(),
-    );
+    const missed = [[3], [0, 2, 3], [0, 1, 3], [0]].map((indices) => indices.map(hexOf).sort());
     await until(
       () => nodes.every((node, at) => [...node.wantedOf()].sort().join() === missed[at]!.join()),
-      'the wishes',
+      'the forwarding requests',
     );
   });
   after(() => Promise.all(nodes.map((node) => node.stop())));
 
   it('receive a broadcast from the farthest validator once', async () => {
-    nodes[0]!.network.broadcast(messageOf(0, 'to all'));
+    nodes[0]!.network.sender.broadcast(messageOf(0, 'to all'));
     await receivedBy(3, '0: to all');
     assert.deepEqual(
-      nodes.map(({ heard }) => heard.length),
+      logs.map(({ length }) => length),
       [0, 1, 1, 1],
     );
   });
@@ -232,17 +238,17 @@ describe('validators in a line topology, each connected to its neighbours', () =
   });
 
   it('receive direct messages forwarded by the others', async () => {
-    nodes[3]!.network.send([addressOfValidator(0)], messageOf(3, 'for the first'));
+    nodes[3]!.network.sender.send([addressOfValidator(0)], messageOf(3, 'for the first'));
     await receivedBy(0, '3: for the first');
   });
 
   it('stop forwarding when a direct connection is restored', async () => {
     nodes[0]!.network.stop();
-    await until(() => nodes[1]!.network.provenValidators === 1, 'the loss');
+    await untilValidators(1, nodes[1]!);
     const { key, port } = nodes[0]!;
     nodes[0] = await testNode({ index: 0, key, port, peers: nodes.slice(1).map(({ address }) => address) });
-    const first = toHex(addressOfValidator(0));
-    await until(() => nodes.every((node) => !node.wantedOf().includes(first)), 'the end of the wishes');
+    const first = hexOf(0);
+    await until(() => nodes.every((node) => !node.wantedOf().includes(first)), 'the end of the forwarding requests');
   });
 });
 
@@ -253,10 +259,10 @@ describe('a peer that becomes a validator', () => {
     await until(() => first.known().length === 1 && late.known().length === 1, 'the observer');
     const second = await startNode(t, { index: 1, peers: [first.address], discover: false });
     await until(() => second.wantedOf().length === 2, 'what the first misses');
-    const five = [...genesisValidators(parseGenesis(testGenesis(5))).list];
+    const five = [...genesisValidators(testGenesis(5)).list];
     for (const { network } of [late, first, second]) network.committed(1n, five);
-    const missed = [2, 3].map((index) => toHex(addressOfValidator(index))).sort();
+    const missed = [2, 3].map(hexOf).sort();
     await until(() => late.network.provenValidators === 1 && late.wantedOf().length > 0, 'the new validator');
-    await until(() => [...late.wantedOf()].sort().join() === missed.join(), 'the wishes');
+    await until(() => [...late.wantedOf()].sort().join() === missed.join(), 'the forwarding requests');
   });
 });

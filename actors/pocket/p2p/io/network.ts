@@ -1,6 +1,6 @@
 import type { ByteList } from '../../chain/encoding/byte-list.ts';
 import '../../../../runtime/libp2p/promise-with-resolvers.ts';
-import type { Connection, PrivateKey, Stream } from '@libp2p/interface';
+import type { Connection, PrivateKey, Stream, StreamHandlerOptions } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import type { Registry } from 'prom-client';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
@@ -31,7 +31,7 @@ import { CertificateManager } from './consensus/certificate-manager.ts';
 import type { ConsensusSender } from './consensus/mesh-sender.ts';
 import { CONSENSUS_PROTOCOLS } from './consensus/outbound-stream.ts';
 import { ConsensusRouter } from './consensus/router.ts';
-import type { ConsensusStreams } from './consensus/streams.ts';
+import type { ConsensusStreams, ConsensusStreamsEvents } from './consensus/streams.ts';
 import type { TreeStreams } from './consensus/tree-streams.ts';
 import { ValidatorTracker } from './consensus/validator-tracker.ts';
 import { Discovery } from './discovery/discovery.ts';
@@ -54,8 +54,6 @@ import { ViolationTracker } from './violations.ts';
 
 /** Time that a refused connection stays open, so that the reason reaches the peer. */
 const REFUSAL_LINGER_MS = 500;
-/** Maximum number of peers with rate limiter state. */
-const MAX_REMEMBERED = 1_024;
 const MAX_CONSENSUS_STREAMS = 4;
 /** A link and its replacement. */
 const MAX_SENTRY_STREAMS = 2;
@@ -85,7 +83,7 @@ export interface NetworkOptions {
   readonly metrics: Registry;
 }
 
-export interface NetworkEvents {
+export interface NetworkEvents extends Pick<ConsensusStreamsEvents, 'connected' | 'wanted' | 'distant'> {
   consensusMessage(from: Uint8Array, message: Uint8Array): void;
   /** @param peerId the sender, if the listener must forward what it admits; null if they are already forwarded */
   transactions(transactions: ByteList, peerId: string, isForwarded: boolean): void;
@@ -93,16 +91,10 @@ export interface NetworkEvents {
   checkpointVote(id: number, peerId: string, vote: Uint8Array): void;
   /** False while utility cannot accept transactions. */
   transactionsWanted(): boolean;
-  /** @param addresses of all peers with a proven address, 20 bytes each */
-  connected(validators: number, addresses: Uint8Array[]): void;
-  /** Validators whose messages peers want forwarded. */
-  wanted(addresses: Uint8Array[]): void;
-  /** Validators with a long round trip. */
-  distant(addresses: Uint8Array[]): void;
 }
 
 /** Wires the p2p components together and routes each call to the responsible one. */
-export class Network implements ConsensusSender {
+export class Network {
   readonly #options: NetworkOptions;
   readonly #events: NetworkEvents;
   /** True if the node is behind sentries. */
@@ -226,32 +218,9 @@ export class Network implements ConsensusSender {
     return this.#gossip.peers;
   }
 
-  broadcast(message: Uint8Array): void {
-    this.#router.sender.broadcast(message);
-  }
-
-  broadcastByReference(message: Uint8Array, certificate: Uint8Array | null): void {
-    this.#router.sender.broadcastByReference(message, certificate);
-  }
-
-  send(to: readonly Uint8Array[], message: Uint8Array): void {
-    this.#router.sender.send(to, message);
-  }
-
-  remind(to: readonly Uint8Array[], message: Uint8Array): void {
-    this.#router.sender.remind(to, message);
-  }
-
-  relay(author: Uint8Array, from: Uint8Array, message: Uint8Array): void {
-    this.#router.sender.relay(author, from, message);
-  }
-
-  onView(height: bigint, round: number, leaders: readonly Uint8Array[]): void {
-    this.#router.sender.onView(height, round, leaders);
-  }
-
-  onVerified(certificate: Uint8Array): void {
-    this.#router.sender.onVerified(certificate);
+  /** Where this node's own consensus messages go. */
+  get sender(): ConsensusSender {
+    return this.#router.sender;
   }
 
   get tree(): TreeStreams {
@@ -283,9 +252,9 @@ export class Network implements ConsensusSender {
     this.#router.accuse(address, reason);
   }
 
-  /** Penalizes a peer for gossiping transactions that fail the stateless checks. */
-  penalizeInvalidGossip(peerId: string): void {
-    this.#offences.count(peerId, 'gossip_worthless');
+  /** Counts a violation that another actor has found. */
+  penalize(peerId: string, violation: Violation): void {
+    this.#offences.count(peerId, violation);
   }
 
   gossip(transactions: ByteList): void {
@@ -304,10 +273,6 @@ export class Network implements ConsensusSender {
 
   get checkpoints(): CheckpointGossip {
     return this.#checkpoints;
-  }
-
-  invalidCheckpointVote(peerId: string): void {
-    this.#offences.count(peerId, 'checkpoint_invalid');
   }
 
   /** Asks only peers that follow the votes, because an earlier release would ban it. @throws as `request` */
@@ -397,16 +362,18 @@ export class Network implements ConsensusSender {
 
   #makeConnections(): void {
     const { config, genesis, signer, clock, random, log } = this.#options;
-    const parts = { sessions: this.#sessions, offences: this.#offences, metrics: this.#metrics, clock, random, log };
+    const shared = { sessions: this.#sessions, offences: this.#offences, metrics: this.#metrics, clock, random, log };
     this.#certificates = new CertificateManager({
-      ...parts,
+      ...shared,
       signer,
       peerId: this.peerId,
       request: 'certify',
       ttlMs: config.certificate_ttl_ms,
       renewed: () => this.#consensus.presentCertificate(),
     });
-    this.#dialer = new Dialer(this.#host, parts, {
+    this.#dialer = new Dialer({
+      ...shared,
+      host: this.#host,
       connected: (peerId) => this.#sessions.get(peerId) !== undefined,
       // A hidden node learns the peer id of an unpinned sentry only by dialling it.
       listensAt: (address) => !this.#isHidden && this.#sessions.all.some((session) => session.listensAt(address)),
@@ -414,7 +381,7 @@ export class Network implements ConsensusSender {
     });
     this.#router = new ConsensusRouter(
       {
-        ...parts,
+        ...shared,
         validators: this.#validators,
         certificates: this.#certificates,
         genesis,
@@ -454,7 +421,7 @@ export class Network implements ConsensusSender {
       },
     );
     this.#discovery = new Discovery({
-      ...parts,
+      ...shared,
       host: this.#host,
       validators: this.#validators,
       certificates: this.#certificates,
@@ -463,7 +430,7 @@ export class Network implements ConsensusSender {
       file: config.peers_file,
     });
     this.#admin = new PeerAdmin({
-      ...parts,
+      ...shared,
       host: this.#host,
       dialer: this.#dialer,
       discovery: this.#discovery,
@@ -474,7 +441,7 @@ export class Network implements ConsensusSender {
       isHidden: this.#isHidden,
     });
     this.#connections = new ConnectionManager(
-      { ...parts, host: this.#host, maxConnections: () => connectionLimit(config, this.#validators.current.length) },
+      { ...shared, host: this.#host, maxConnections: () => connectionLimit(config, this.#validators.current.length) },
       {
         isExpected: (peerId) => this.#dialer.isConfigured(peerId) || this.#discovery.isValidator(peerId),
         connected: (session, connection) => this.#consensus.open(session, connection),
@@ -493,7 +460,7 @@ export class Network implements ConsensusSender {
     const metrics = this.#metrics;
     this.#gossip = new Gossip(
       this.#host,
-      { networkId: genesis.networkId, maxPeers: MAX_REMEMBERED, clock, metrics },
+      { networkId: genesis.networkId, clock, metrics },
       {
         ready: () => this.#events.transactionsWanted(),
         transactions: (...batch) => this.#events.transactions(...batch),
@@ -501,12 +468,11 @@ export class Network implements ConsensusSender {
         admitsOther: (peerId) => this.#checkpoints.admits(peerId),
         isValidator: (peerId) => this.#sessions.get(peerId)?.isValidator ?? false,
         offence: (peerId, what, error) => this.#offences.count(peerId, what, error),
-        hears: (peerId, other) => this.#consensus.areConnected(peerId, other),
+        areConnected: (peerId, other) => this.#consensus.areConnected(peerId, other),
       },
     );
     this.#checkpoints = new CheckpointGossip(this.#host, {
       topic: checkpointTopic(genesis.networkId),
-      maxPeers: MAX_REMEMBERED,
       clock,
       metrics,
       vote: (...vote) => this.#events.checkpointVote(...vote),
@@ -526,11 +492,11 @@ export class Network implements ConsensusSender {
       offence: (peerId, error) => offence(peerId, 'sync_answer', error),
     });
     this.#recent = new RecentBlocks(persistence, log);
-    const parts = { recent: this.#recent, clock, metrics, maxPeers: MAX_REMEMBERED, offence };
-    this.#syncServer = new SyncServer({ ...parts, persistence, checkpointer, log });
-    this.#announcer = new Announcer(parts);
+    const shared = { recent: this.#recent, clock, metrics, offence };
+    this.#syncServer = new SyncServer({ ...shared, persistence, checkpointer, log });
+    this.#announcer = new Announcer(shared);
     this.#subscriptions = new Subscriptions({
-      ...parts,
+      ...shared,
       random,
       maxBlockBytes: genesis.maxBlockBytes,
       connectionOf: (address) => this.#sessions.ofAddress(address).find(({ isKnown }) => isKnown)?.current,
@@ -545,54 +511,48 @@ export class Network implements ConsensusSender {
       maxInboundStreams: MAX_CONSENSUS_STREAMS,
       maxOutboundStreams: MAX_CONSENSUS_STREAMS,
     });
-    await host.handle(SYNC_PROTOCOL, (stream, connection) => this.#onSyncStream(stream, connection), {
-      maxInboundStreams: MAX_SYNC_STREAMS,
-      maxOutboundStreams: MAX_SYNC_STREAMS,
-    });
-    await host.handle([TIPS_PROTOCOL, BLOCKS_PROTOCOL], (stream, connection) =>
-      this.#onSubscription(stream, connection),
+    await this.#serveAdmitted(
+      SYNC_PROTOCOL,
+      (stream, { peerId, isValidator }) => this.#syncServer.serve(stream, peerId, isValidator),
+      { maxInboundStreams: MAX_SYNC_STREAMS, maxOutboundStreams: MAX_SYNC_STREAMS },
+    );
+    await this.#serveAdmitted([TIPS_PROTOCOL, BLOCKS_PROTOCOL], (stream, { peerId }) =>
+      this.#announcer.accept(stream, peerId),
     );
     this.#gossip.start();
     if (!this.#isHidden) {
-      await host.handle(SENTRY_PROTOCOL, (stream, connection) => this.#onSentryStream(stream, connection), {
+      await this.#serveAdmitted(SENTRY_PROTOCOL, (stream, session) => this.#onSentryStream(stream, session), {
         maxInboundStreams: MAX_SENTRY_STREAMS,
       });
     }
     if (!this.#discovers) return;
-    await host.handle(PEERS_PROTOCOL, (stream, connection) => this.#onPeersStream(stream, connection), {
+    await this.#serveAdmitted(PEERS_PROTOCOL, (stream, _, connection) => this.#discovery.serve(stream, connection), {
       maxInboundStreams: 1,
     });
   }
 
-  #onSyncStream(stream: Stream, connection: Connection): void {
-    const session = this.#admitted(stream, connection);
-    if (session !== undefined) this.#syncServer.serve(stream, session.peerId, session.isValidator);
-  }
-
-  #onSentryStream(stream: Stream, connection: Connection): void {
-    const session = this.#admitted(stream, connection);
-    if (session === undefined) return;
+  #onSentryStream(stream: Stream, session: Session): void {
     session.isHidden = true;
     setDirectPeer(this.#host.services.pubsub, session.peerId, session.isPrivate);
     this.#router.acceptSentryLink(stream, session);
   }
 
-  #onSubscription(stream: Stream, connection: Connection): void {
-    const session = this.#admitted(stream, connection);
-    if (session !== undefined) this.#announcer.accept(stream, session.peerId);
-  }
-
-  #onPeersStream(stream: Stream, connection: Connection): void {
-    if (this.#admitted(stream, connection) !== undefined) this.#discovery.serve(stream, connection);
-  }
-
-  /** Returns the session of an admitted peer. Resets the stream of any other peer. */
-  #admitted(stream: Stream, connection: Connection): Session | undefined {
-    const peerId = connection.remotePeer.toString();
-    const session = this.#sessions.get(peerId);
-    if (session?.admitted) return session;
-    this.#offences.count(peerId, 'sync_before_handshake');
-    stream.abort(new Error('no handshake'));
-    return undefined;
+  /** Serves a protocol to admitted peers, and resets the streams of any other peer. */
+  #serveAdmitted(
+    protocols: string | string[],
+    serve: (stream: Stream, session: Session, connection: Connection) => void,
+    limits?: StreamHandlerOptions,
+  ): Promise<void> {
+    const handle = (stream: Stream, connection: Connection): void => {
+      const peerId = connection.remotePeer.toString();
+      const session = this.#sessions.get(peerId);
+      if (session?.admitted) {
+        serve(stream, session, connection);
+        return;
+      }
+      this.#offences.count(peerId, 'sync_before_handshake');
+      stream.abort(new Error('no handshake'));
+    };
+    return this.#host.handle(protocols, handle, limits);
   }
 }

@@ -5,9 +5,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { systemClock } from '../../../../runtime/clock.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
 import { DEFAULT_BAN_MS } from '../core/peer-control.ts';
-import { addressOfValidator, startNode, type TestNode, until } from '../testing/network.ts';
+import { addressOfValidator, hexOf, startNode, type TestNode, until, untilValidators } from '../testing/network.ts';
 
 const directory = temporaryDirectory();
 
@@ -17,8 +16,6 @@ const ban = ({ network }: TestNode, peer: string) =>
   network.admin.change({ kind: 'ban', peer, durationMs: DEFAULT_BAN_MS });
 const change = ({ network }: TestNode, kind: 'add' | 'remove' | 'unban', peer: string) =>
   network.admin.change({ kind, peer });
-const untilPeers = (node: TestNode, count: number): Promise<void> =>
-  until(() => node.network.provenValidators === count, `${count} validators`);
 const dials = (node: TestNode): Promise<number> => node.metric('potoroo_p2p_dials_total');
 
 describe('the operator', { concurrency: true }, () => {
@@ -30,11 +27,11 @@ describe('the operator', { concurrency: true }, () => {
     const address = `/ip4/127.0.0.1/tcp/${added.port}`;
     assert.equal((await change(first, 'add', address)).changed, true);
     assert.equal((await change(first, 'add', address)).changed, false);
-    await untilPeers(first, 2);
+    await untilValidators(2, first);
     const { direction, version, ...row } = list(first).peers.find(({ origin }) => origin === 'added')!;
     assert.deepEqual(row, {
       peer_id: added.network.peerId,
-      address: toHex(addressOfValidator(2)),
+      address: hexOf(2),
       multiaddr: address,
       state: 'validator',
       origin: 'added',
@@ -44,12 +41,12 @@ describe('the operator', { concurrency: true }, () => {
       score: 0,
     });
     assert.match(`${direction} ${version}`, /^outbound 1\.\d\.0$/);
-    await change(first, 'remove', toHex(addressOfValidator(1)));
-    await untilPeers(configured, 0);
+    await change(first, 'remove', hexOf(1));
+    await untilValidators(0, configured);
     await first.stop();
 
     const second = await startNode(t, options);
-    await untilPeers(second, 1);
+    await untilValidators(1, second);
     assert.deepEqual(states(second), ['added validator', 'config removed']);
     await change(second, 'remove', added.network.peerId);
     await change(second, 'add', `/ip4/127.0.0.1/tcp/${configured.port}`);
@@ -63,14 +60,14 @@ describe('the operator', { concurrency: true }, () => {
     const peer = await startNode(t, { index: 1 });
     const options = { index: 0, peers: [peer.address], rulesFile: join(directory, 'banned.json'), clock };
     const first = await startNode(t, options);
-    await untilPeers(first, 1);
+    await untilValidators(1, first);
     const { until: end, validator } = await first.network.admin.change({
       kind: 'ban',
       peer: `/ip4/127.0.0.1/tcp/${peer.port}`,
       durationMs: 600_000,
     });
     assert.ok(validator);
-    await untilPeers(peer, 0);
+    await untilValidators(0, peer);
     await assert.rejects(change(first, 'add', peer.address), { code: 'PEER_BANNED' });
     await first.stop();
 
@@ -78,45 +75,45 @@ describe('the operator', { concurrency: true }, () => {
     assert.deepEqual(list(second).bans, [{ peer: peer.network.peerId, until: end, by: 'operator' }]);
     assert.deepEqual(states(second), ['config banned']);
     await change(peer, 'add', second.address);
-    const refusals = () => second.metric('potoroo_p2p_violations_total', { reason: 'upgrade_failed' });
+    const refusals = () => second.violations('upgrade_failed');
     await until(async () => (await refusals()) >= 2, 'the refusals');
     assert.deepEqual([second.connected, await dials(second)], [[0], 0]);
     aheadMs = 600_000;
-    await untilPeers(second, 1);
+    await untilValidators(1, second);
     assert.deepEqual(list(second).bans, []);
   });
 
   it('bans a validator whatever its node key, also for discovery, and lifts the ban', async (t) => {
-    const address = toHex(addressOfValidator(2));
+    const address = hexOf(2);
     const hub = await startNode(t, { index: 1 });
     const node = await startNode(t, { index: 0 });
     await ban(node, address);
     const banned = await startNode(t, { index: 2, peers: [hub.address], discover: false });
     await until(() => hub.network.peers().peers[0]?.addresses.length === 1, 'the identified peer');
     await change(node, 'add', hub.address);
-    await untilPeers(node, 1);
+    await untilValidators(1, node);
 
     const replacement = await startNode(t, { index: 2, peers: [node.address], discover: false });
     await until(async () => (await dials(replacement)) >= 3, 'the repeated attempts');
-    assert.deepEqual([node.known(), await dials(node)], [[toHex(addressOfValidator(1))], 1]);
+    assert.deepEqual([node.known(), await dials(node)], [[hexOf(1)], 1]);
     await replacement.stop();
 
     assert.equal((await change(node, 'unban', address)).changed, true);
-    await untilPeers(banned, 2);
+    await untilValidators(2, banned);
     assert.equal((await change(node, 'unban', address)).changed, false);
   });
 
   it('sees and lifts a ban for protocol violations', async (t) => {
     const peer = await startNode(t, { index: 1 });
     const node = await startNode(t, { index: 0, peers: [peer.address] });
-    await untilPeers(node, 1);
+    await untilValidators(1, node);
     node.network.accuse(addressOfValidator(1), 'a false block');
     assert.equal(list(node).peers[0]!.score, 67);
     node.network.accuse(addressOfValidator(1), 'a false block');
     assert.equal(list(node).bans[0]?.by, 'score');
-    await untilPeers(node, 0);
+    await untilValidators(0, node);
     await change(node, 'unban', peer.network.peerId);
-    await untilPeers(node, 1);
+    await untilValidators(1, node);
   });
 
   it('gets a coded error for a bad argument, a damaged file or one that cannot be written', async (t) => {
@@ -124,7 +121,7 @@ describe('the operator', { concurrency: true }, () => {
     const damaged = '{"version": 1, "bans": [{"peer": "nobody"}]}';
     writeFileSync(rulesFile, damaged);
     const node = await startNode(t, { index: 0, rulesFile });
-    const other = toHex(addressOfValidator(1));
+    const other = hexOf(1);
     const own = [node.address, node.network.peerId, `/ip4/127.0.0.1/tcp/${node.port}`];
     for (const text of ['nobody', '/ip4/127.0.0.1/udp/1', '/ip4/127.0.0.1/tcp/0', own[1]!.slice(0, -1), ...own]) {
       await assert.rejects(ban(node, text), { code: 'PEER_INVALID' }, text);

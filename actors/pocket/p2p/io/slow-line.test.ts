@@ -1,12 +1,10 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import type { Peer } from '../../../../runtime/actor/actor.ts';
-import { type SlowLine, slowLine } from '../../../../test/support/faults/slow-line.ts';
+import { slowLine } from '../../../../test/support/faults/slow-line.ts';
 import { encodeSyncRequest } from '../../chain/blocks/sync.ts';
 import { joinByteList } from '../../chain/encoding/byte-list.ts';
-import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';
-import { addressOfValidator, testGenesis, testNode, testPersistence, until } from '../testing/network.ts';
+import { addressOfValidator, GENESIS, startNode, stubPeer, testTip, until } from '../testing/network.ts';
 
 /** 2 Mbit/s. */
 const LINK_BYTES_PER_S = 250_000;
@@ -14,15 +12,13 @@ const BLOCK_BYTES = 1_500_000;
 const CHUNK_BYTES = 750_000;
 
 it('on a slow link, votes and transactions arrive while a block is in transit, and then the block arrives', async (t) => {
-  const genesis = testPersistence(parseGenesis(testGenesis(4)));
-  const ask = async (type: string) =>
-    type === 'chunk' ? { chunk: new Uint8Array(CHUNK_BYTES) } : genesis.ask(type as 'tip', {});
-  const persistence = { ...genesis, ask } as Peer<PersistenceProtocol>;
-  const first = await testNode({ index: 0, persistence });
-  const line: SlowLine = await slowLine(first.port, LINK_BYTES_PER_S);
+  const chunk = new Uint8Array(CHUNK_BYTES);
+  const persistence = stubPeer<PersistenceProtocol>(async (type) => (type === 'chunk' ? { chunk } : testTip(GENESIS)));
+  const first = await startNode(t, { index: 0, persistence });
+  const line = await slowLine(first.port, LINK_BYTES_PER_S);
+  t.after(() => line.stop());
   const peer = `/ip4/127.0.0.1/tcp/${line.port}/p2p/${first.network.peerId}`;
-  const second = await testNode({ index: 1, peers: [peer] });
-  t.after(() => Promise.all([first.stop(), second.stop(), line.stop()]));
+  const second = await startNode(t, { index: 1, peers: [peer] });
   await until(() => first.network.gossipPeers === 1 && second.network.gossipPeers === 1, 'the peers');
 
   // The transfer takes twice as long as the request timeout.
@@ -30,10 +26,10 @@ it('on a slow link, votes and transactions arrive while a block is in transit, a
   assert.ok((await second.network.request(addressOfValidator(0), request, 1_500)).length > CHUNK_BYTES);
   const before = line.carried();
 
-  first.network.broadcast(new Uint8Array(BLOCK_BYTES).fill(1));
+  first.network.sender.broadcast(new Uint8Array(BLOCK_BYTES).fill(1));
   await until(() => line.carried() - before > 50_000, 'the beginning of the block');
   const votes = [Uint8Array.of(2), Uint8Array.of(3)];
-  for (const vote of votes) first.network.broadcast(vote);
+  for (const vote of votes) first.network.sender.broadcast(vote);
   first.network.gossip(joinByteList([Uint8Array.of(4)]));
   await until(() => second.received.length >= 2 && second.batches.length === 1, 'votes and transactions');
   assert.deepEqual(

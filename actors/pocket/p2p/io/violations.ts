@@ -1,12 +1,9 @@
 import type { Logger } from 'pino';
 import { BoundedMap } from '../../../../runtime/bounded-map.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
-import { PeerScores, type Violation } from '../core/score.ts';
+import { MAX_TRACKED_PEERS, PeerScores, type Violation } from '../core/score.ts';
 import type { RuleBook } from './connections/rule-book.ts';
 import type { P2pMetrics } from './metrics.ts';
-
-/** Maximum number of peers whose violations and refusals are tracked. */
-const MAX_REMEMBERED = 1_024;
 
 /** Counts protocol violations and bans peers that repeat them. */
 export class ViolationTracker {
@@ -15,9 +12,9 @@ export class ViolationTracker {
   readonly #metrics: P2pMetrics;
   readonly #ruleBook: RuleBook;
   readonly #banned: (peer: string) => void;
-  readonly #scores = new PeerScores(MAX_REMEMBERED);
+  readonly #scores = new PeerScores(MAX_TRACKED_PEERS);
   /** Refusals that were already logged. */
-  readonly #logged = new BoundedMap<string, true>(MAX_REMEMBERED);
+  readonly #logged = new BoundedMap<string, true>(MAX_TRACKED_PEERS);
 
   /** @param banned called when a peer is banned */
   constructor(clock: Clock, log: Logger, metrics: P2pMetrics, ruleBook: RuleBook, banned: (peer: string) => void) {

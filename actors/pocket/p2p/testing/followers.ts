@@ -1,20 +1,18 @@
-import type { Peer } from '../../../../runtime/actor/actor.ts';
+import { systemClock } from '../../../../runtime/clock.ts';
 import { DelayedLink } from '../../../../test/generations/link.ts';
 import type { Announcement } from '../../chain/blocks/announcement.ts';
 import type { SyncedBlock } from '../../chain/blocks/sync.ts';
-import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
-import type { PersistenceProtocol } from '../../persistence/protocol.ts';
 import {
   addressOfValidator,
+  GENESIS,
+  stubPeer,
   type TestNode,
   type TestNodeOptions,
-  testGenesis,
   testNode,
   testTip,
   until,
 } from './network.ts';
 
-const GENESIS = parseGenesis(testGenesis(4));
 /** The size of a commit QC of four validators. */
 const QC_BYTES = 480;
 /** Followers use keys from this index on, outside the validator set. */
@@ -49,8 +47,7 @@ export class BlockServer {
       const heights = Array.from({ length: body.count }, (_, index) => body.from + BigInt(index));
       return { blocks: heights.filter((height) => height <= this.height).map((height) => this.blockAt(height)) };
     };
-    const persistence = { ready: true, tell: () => true, ask } as unknown as Peer<PersistenceProtocol>;
-    this.node = await testNode({ index: 0, discover: false, persistence, ...options });
+    this.node = await testNode({ index: 0, discover: false, persistence: stubPeer(ask), ...options });
   }
 
   blockAt(height: bigint): SyncedBlock {
@@ -73,12 +70,13 @@ export class Follower {
   onAnnouncement: (announcement: Announcement) => void = () => undefined;
 
   /** Resolves once the peer has accepted it. It is not subscribed yet. */
-  static async connect(peer: string, index = 0): Promise<Follower> {
+  static async connect(peer: string, index = 0, clock = systemClock): Promise<Follower> {
     const follower = new Follower();
     follower.node = await testNode({
       index: FIRST_FOLLOWER + index,
       discover: false,
       peers: [peer],
+      clock,
       onAnnouncement: (_, announcement) => {
         follower.announcements.push(announcement);
         follower.onAnnouncement(announcement);
@@ -113,15 +111,15 @@ export interface DistantFollowers {
 }
 
 /** A server and its followers, behind a link with this round trip. */
-export async function startFollowers(count: number, rttMs: number): Promise<DistantFollowers> {
-  const server = await BlockServer.start({ maxObservers: count });
+export async function startFollowers(count: number, rttMs: number, clock = systemClock): Promise<DistantFollowers> {
+  const server = await BlockServer.start({ maxObservers: count, clock });
   const link = await DelayedLink.open(server.node.port, rttMs);
   const followers: Follower[] = [];
   // A host may have only so many handshakes pending.
   const batch = 16;
   while (followers.length < count) {
     const indexes = Array.from({ length: Math.min(batch, count - followers.length) }, (_, at) => followers.length + at);
-    followers.push(...(await Promise.all(indexes.map((index) => Follower.connect(link.multiaddr, index)))));
+    followers.push(...(await Promise.all(indexes.map((index) => Follower.connect(link.multiaddr, index, clock)))));
   }
   const stop = async (): Promise<void> => {
     await Promise.all([server, ...followers].map(({ node }) => node.stop()));

@@ -10,26 +10,30 @@ import { Registry } from 'prom-client';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
 import { type Clock, systemClock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
+import type { Protocol } from '../../../../runtime/messaging/protocol.ts';
 import { systemRandom } from '../../../../runtime/random.ts';
+import { until as pollUntil } from '../../../../test/support/command.ts';
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
 import type { Announcement } from '../../chain/blocks/announcement.ts';
 import { certificateSignBytes, encodeCertificate } from '../../chain/consensus/certificate.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { type Genesis, genesisValidators } from '../../chain/genesis/genesis.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import type { CheckpointerProtocol } from '../../checkpointer/protocol.ts';
 import type { PersistenceProtocol, Tip } from '../../persistence/protocol.ts';
 import type { SignerProtocol } from '../../signer/protocol.ts';
 import { p2pConfigSchema } from '../config.ts';
+import type { Violation } from '../core/score.ts';
 import { Network } from '../io/network.ts';
 import type { TreeMode } from '../protocol.ts';
 
 /** Seeds of test validators. */
 export const seedOf = (index: number): Uint8Array => new Uint8Array(32).fill(index + 1);
 export const addressOfValidator = (index: number): Uint8Array => addressOf(publicKeyOf(seedOf(index)));
+export const hexOf = (index: number): string => toHex(addressOfValidator(index));
 
-export function testGenesis(validators: number, networkId = 'test'): string {
+export function testGenesis(validators: number, networkId = 'test'): Genesis {
   const list = Array.from({ length: validators }, (_, index) => {
     const publicKey = publicKeyOf(seedOf(index));
     const address = toHex(addressOf(publicKey));
@@ -43,7 +47,12 @@ export function testGenesis(validators: number, networkId = 'test'): string {
       unstaking_height: -1,
     };
   });
-  return JSON.stringify({ genesis_time: '2026-01-01T00:00:00Z', chain_id: networkId, validators: list });
+  return parseGenesis(JSON.stringify({ genesis_time: '2026-01-01T00:00:00Z', chain_id: networkId, validators: list }));
+}
+
+/** An actor that is always ready, and answers every request with this function. */
+export function stubPeer<P extends Protocol>(ask: (type: string, body: never) => Promise<unknown>): Peer<P> {
+  return { ready: true, tell: () => true, ask } as unknown as Peer<P>;
 }
 
 /** What a test may change in the certificate a node presents. */
@@ -67,27 +76,21 @@ export function testSigner(seed: Uint8Array, networkId: string, forgery: Forgery
     };
     return encodeCertificate({ ...unsigned, signature: sign(seed, certificateSignBytes(unsigned)) });
   };
-  return {
-    ready: true,
-    tell: () => true,
-    ask: async (type: string, body: object) => {
-      if (failures-- > 0) throw new CodedError('ACTOR_RESTARTED', 'the signer is down');
-      if (type === 'identity') return { publicKey, address: addressOf(publicKey) };
-      const wanted = body as { peerId: string; expires_ms: number };
-      return { certificate: certify(wanted), expires_ms: wanted.expires_ms };
-    },
-  } as Peer<SignerProtocol>;
+  return stubPeer(async (type, wanted: { peerId: string; expires_ms: number }) => {
+    if (failures-- > 0) throw new CodedError('ACTOR_RESTARTED', 'the signer is down');
+    if (type === 'identity') return { publicKey, address: addressOf(publicKey) };
+    return { certificate: certify(wanted), expires_ms: wanted.expires_ms };
+  });
 }
 
 /** Persistence at genesis, with the genesis validators and no snapshots. */
-export function testPersistence(genesis: Genesis): Peer<PersistenceProtocol> {
-  const ask = async (type: string) => (type === 'snapshots' ? { heights: [], earliest: 0n } : testTip(genesis));
-  return { ready: true, tell: () => true, ask } as unknown as Peer<PersistenceProtocol>;
+function testPersistence(genesis: Genesis): Peer<PersistenceProtocol> {
+  return stubPeer(async (type) => (type === 'snapshots' ? { heights: [], earliest: 0n } : testTip(genesis)));
 }
 
 /** A checkpointer that has these votes for every height. */
 export function testCheckpointer(votes: Uint8Array[] = []): Peer<CheckpointerProtocol> {
-  return { ready: true, tell: () => true, ask: async () => ({ votes }) } as Peer<CheckpointerProtocol>;
+  return stubPeer(async () => ({ votes }));
 }
 
 export function testTip(genesis: Genesis, height = 0n): Tip {
@@ -97,26 +100,7 @@ export function testTip(genesis: Genesis, height = 0n): Tip {
   return { height, ...blocks, voters: list, validators: list };
 }
 
-export interface TestNode {
-  readonly network: Network;
-  readonly key: PrivateKey;
-  readonly received: { from: string; message: Uint8Array }[];
-  /** For tests that take messages out of `received`. */
-  readonly heard: string[];
-  readonly batches: { transactions: Uint8Array[]; peerId: string | null }[];
-  readonly connected: number[];
-  /** Hex addresses of the last `wanted` event. */
-  readonly wantedOf: () => readonly string[];
-  /** Hex addresses of the last `distant` event. */
-  readonly distant: () => readonly string[];
-  /** Hex addresses of the last `connected` event. */
-  readonly known: () => readonly string[];
-  readonly address: string;
-  readonly port: number;
-  /** Value of a counter, summed over the labels that match. */
-  metric(name: string, labels?: Record<string, string>): Promise<number>;
-  stop(): Promise<void>;
-}
+export type TestNode = Awaited<ReturnType<typeof testNode>>;
 
 export interface TestNodeOptions {
   index?: number;
@@ -138,7 +122,6 @@ export interface TestNodeOptions {
   maxObservers?: number;
   maxConnections?: number;
   tree?: TreeMode;
-  wanted?: () => boolean;
   /** What its checkpointer serves to peers. */
   checkpointVotes?: Uint8Array[];
   onCheckpointVote?: (id: number, vote: Uint8Array) => void;
@@ -146,16 +129,18 @@ export interface TestNodeOptions {
   clock?: Clock;
 }
 
-const GENESIS = parseGenesis(testGenesis(4));
+/** Four validators. */
+export const GENESIS = testGenesis(4);
 
-export async function testNode(options: TestNodeOptions): Promise<TestNode> {
+export async function testNode(options: TestNodeOptions) {
   const genesis = options.genesis ?? GENESIS;
   const port = options.port ?? (await freePort());
   const key = options.key ?? (await generateKeyPair('Ed25519'));
   const metrics = new Registry();
-  const received: TestNode['received'] = [];
-  const batches: TestNode['batches'] = [];
+  const received: { from: string; message: Uint8Array }[] = [];
+  const batches: { transactions: Uint8Array[]; peerId: string | null }[] = [];
   const connected: number[] = [];
+  // The hex addresses of the last `connected`, `wanted` and `distant` events.
   let known: string[] = [];
   let wantedOf: string[] = [];
   let distant: string[] = [];
@@ -170,8 +155,8 @@ export async function testNode(options: TestNodeOptions): Promise<TestNode> {
     rules_file: options.rulesFile ?? '',
     discover: options.discover ?? true,
     tree: options.tree,
-    ...(options.maxObservers === undefined ? {} : { max_observers: options.maxObservers }),
-    ...(options.maxConnections === undefined ? {} : { max_connections: options.maxConnections }),
+    max_observers: options.maxObservers,
+    max_connections: options.maxConnections,
   });
   const network = await Network.listen(
     {
@@ -192,7 +177,7 @@ export async function testNode(options: TestNodeOptions): Promise<TestNode> {
         batches.push({ transactions: toArrays(splitByteList(list)), peerId: isForwarded ? null : peerId }),
       announcement: (from, announcement) => options.onAnnouncement?.(from, announcement),
       checkpointVote: (id, _peerId, vote) => options.onCheckpointVote?.(id, vote),
-      transactionsWanted: options.wanted ?? (() => true),
+      transactionsWanted: () => true,
       connected: (validators, addresses) => {
         connected.push(validators);
         known = addresses.map(toHex);
@@ -206,11 +191,16 @@ export async function testNode(options: TestNodeOptions): Promise<TestNode> {
     },
   );
   network.start();
+  /** The value of a counter, summed over the labels that match. */
+  const metric = async (name: string, labels: Record<string, string> = {}): Promise<number> => {
+    const values = (await metrics.getSingleMetric(name)?.get())?.values ?? [];
+    const matching = values.filter((one) => Object.entries(labels).every(([key, value]) => one.labels[key] === value));
+    return matching.reduce((sum, { value }) => sum + value, 0);
+  };
   return {
     network,
     key,
     received,
-    heard: [],
     batches,
     connected,
     known: () => known,
@@ -218,19 +208,16 @@ export async function testNode(options: TestNodeOptions): Promise<TestNode> {
     distant: () => distant,
     port,
     address: `/ip4/127.0.0.1/tcp/${port}/p2p/${network.peerId}`,
-    metric: async (name, labels = {}) => {
-      const values = (await metrics.getSingleMetric(name)?.get())?.values ?? [];
-      const matching = values.filter((one) =>
-        Object.entries(labels).every(([key, value]) => one.labels[key] === value),
-      );
-      return matching.reduce((sum, { value }) => sum + value, 0);
-    },
+    metric,
+    violations: (reason?: Violation) => metric('potoroo_p2p_violations_total', reason ? { reason } : {}),
+    bans: () => metric('potoroo_p2p_bans_total'),
+    copiesOf: (message: Uint8Array) => received.filter((one) => equalBytes(one.message, message)),
     stop: () => network.stop(),
   };
 }
 
 /** A `testNode` that stops when the test ends. */
-export async function startNode(t: TestContext, options: TestNodeOptions): Promise<TestNode> {
+export async function startNode(t: TestContext, options: TestNodeOptions = {}): Promise<TestNode> {
   const node = await testNode(options);
   t.after(() => node.stop());
   return node;
@@ -241,7 +228,7 @@ export async function testMesh(count: number, options: TestNodeOptions = {}): Pr
   const ports = await Promise.all(Array.from({ length: count }, freePort));
   const peers = ports.map((port) => `/ip4/127.0.0.1/tcp/${port}`);
   const nodes = await Promise.all(ports.map((port, index) => testNode({ ...options, index, port, peers })));
-  await until(() => nodes.every(({ network }) => network.provenValidators === count - 1), 'the mesh');
+  await untilValidators(count - 1, ...nodes);
   return nodes;
 }
 
@@ -257,15 +244,26 @@ export function freePort(): Promise<number> {
   });
 }
 
-export const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+/** The system clock, with other delays for its timers. */
+export function clockWithDelays(change: (delayMs: number) => number): Clock {
+  return { ...systemClock, after: (delayMs, run) => systemClock.after(change(delayMs), run) };
+}
 
-/** Far longer than the node's ten-second timeouts, which fire even later on a busy machine. */
-const TIMEOUT_MS = 60_000;
+/** The system clock with a fixed time, so that rate limits do not refill. */
+export function frozenClock(): Clock {
+  const nowMs = systemClock.now();
+  return { ...systemClock, now: () => nowMs };
+}
 
 export async function until(holds: () => boolean | Promise<boolean>, what: string): Promise<void> {
-  const end = Date.now() + TIMEOUT_MS;
-  while (!(await holds())) {
-    if (Date.now() > end) throw new Error(`${what} did not come within ${TIMEOUT_MS} ms`);
-    await pause(10);
-  }
+  await pollUntil(what, holds);
+}
+
+/** Waits until each node reaches exactly this many other validators. */
+export function untilValidators(count: number, ...nodes: TestNode[]): Promise<void> {
+  return until(() => nodes.every(({ network }) => network.provenValidators === count), `${count} reachable validators`);
+}
+
+export function untilViolations(node: TestNode, reason: Violation, count = 1): Promise<void> {
+  return until(async () => (await node.violations(reason)) === count, `${count} times ${reason}`);
 }

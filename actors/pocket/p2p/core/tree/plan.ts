@@ -1,4 +1,5 @@
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
+import { concatBytes } from '../../../../../wasm/slices.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 
 /** Each distance gives two neighbours. With a third of the nodes silent, more than eight do not repair faster. */
@@ -88,7 +89,7 @@ export function treeEdges(size: number): [number, number][] {
 
 function shuffle(id: Uint8Array, members: readonly string[]): string[] {
   return members
-    .map((address) => ({ address, rank: toHex(hashWith(id, fromHex(address))) }))
+    .map((address) => ({ address, rank: toHex(sha256(concatBytes([id, fromHex(address)]))) }))
     .sort((a, b) => (a.rank < b.rank ? -1 : 1))
     .map(({ address }) => address);
 }
@@ -97,7 +98,8 @@ function shuffle(id: Uint8Array, members: readonly string[]): string[] {
 function drawDistances(id: Uint8Array, size: number): number[] {
   const longest = Math.floor((size - 1) / 2);
   const distances = new Set<number>();
-  for (let draw = hashWith(id, id); distances.size < Math.min(NEIGHBOUR_DISTANCES, longest); draw = sha256(draw)) {
+  const count = Math.min(NEIGHBOUR_DISTANCES, longest);
+  for (let draw = sha256(concatBytes([id, id])); distances.size < count; draw = sha256(draw)) {
     distances.add(1 + (new DataView(draw.buffer).getUint32(0) % longest));
   }
   return [...distances];
@@ -107,11 +109,4 @@ function neighboursOf(index: number, distances: readonly number[], size: number)
   return distances
     .flatMap((distance) => [(index + distance) % size, (index + size - distance) % size])
     .filter((other) => other !== 0);
-}
-
-function hashWith(id: Uint8Array, suffix: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(id.length + suffix.length);
-  bytes.set(id);
-  bytes.set(suffix, id.length);
-  return sha256(bytes);
 }

@@ -1,6 +1,7 @@
 import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
+import { concatBytes } from '../../../../../wasm/slices.ts';
 import { MAX_QC_BYTES } from '../../../chain/consensus/consensus.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { MIN_REFERENCED_BYTES } from '../../protocol.ts';
@@ -116,12 +117,8 @@ export class CertificateReferences {
   }
 
   #restore(peer: string, { offset, rest }: Brief, certificate: Uint8Array, outcome: ReferenceOutcome): void {
-    const message = new Uint8Array(rest.length + certificate.length);
-    message.set(rest.subarray(0, offset));
-    message.set(certificate, offset);
-    message.set(rest.subarray(offset), offset + certificate.length);
     this.#host.count(outcome);
-    this.#host.deliver(peer, message);
+    this.#host.deliver(peer, concatBytes([rest.subarray(0, offset), certificate, rest.subarray(offset)]));
   }
 
   #drop({ cancelWant }: Waiting): void {

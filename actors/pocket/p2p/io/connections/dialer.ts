@@ -37,7 +37,12 @@ export interface PersistentPeer {
   readonly peerId: string;
 }
 
-export interface DialerEvents {
+export interface DialerOptions {
+  readonly host: Host;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Logger;
+  readonly metrics: P2pMetrics;
   connected(peerId: string): boolean;
   /** True if a connected peer listens at the address. */
   listensAt(address: Multiaddr): boolean;
@@ -46,29 +51,15 @@ export interface DialerEvents {
 
 /** Dials the configured and added peers indefinitely, a few at a time, with one attempt per address at a time. */
 export class Dialer {
-  readonly #host: Host;
-  readonly #clock: Clock;
-  readonly #random: Random;
-  readonly #log: Logger;
-  readonly #metrics: P2pMetrics;
-  readonly #events: DialerEvents;
+  readonly #options: DialerOptions;
   readonly #queue: DialQueue;
   /** By address. */
   readonly #targets = new Map<string, Target>();
   #stopped = false;
 
-  constructor(
-    host: Host,
-    environment: { clock: Clock; random: Random; log: Logger; metrics: P2pMetrics },
-    events: DialerEvents,
-  ) {
-    this.#host = host;
-    this.#clock = environment.clock;
-    this.#random = environment.random;
-    this.#log = environment.log;
-    this.#metrics = environment.metrics;
-    this.#events = events;
-    this.#queue = new DialQueue(environment.clock);
+  constructor(options: DialerOptions) {
+    this.#options = options;
+    this.#queue = new DialQueue(options.clock);
   }
 
   /**
@@ -76,7 +67,8 @@ export class Dialer {
    * @param peers multiaddrs in canonical form
    */
   setPeers(peers: readonly string[]): void {
-    const self = this.#host.peerId.toString();
+    const { host } = this.#options;
+    const self = host.peerId.toString();
     const listed = new Set(peers);
     for (const [address, { cancel }] of this.#targets) {
       if (listed.has(address)) continue;
@@ -84,7 +76,7 @@ export class Dialer {
       this.#targets.delete(address);
     }
     const added = [...listed].filter((address) => !this.#targets.has(address)).map(target);
-    const [own] = this.#host.getMultiaddrs();
+    const [own] = host.getMultiaddrs();
     for (const one of inDialOrder(own ? unpinned(own) : self, added, ({ address }) => unpinned(address))) {
       if (one.peerId === self) continue;
       this.#targets.set(one.address.toString(), one);
@@ -144,7 +136,7 @@ export class Dialer {
 
   /** A second connection to a peer that has dialled this node would replace the first one and interrupt its streams. */
   #isConnected({ peerId, address }: Target): boolean {
-    return peerId === undefined ? this.#events.listensAt(address) : this.#events.connected(peerId);
+    return peerId === undefined ? this.#options.listensAt(address) : this.#options.connected(peerId);
   }
 
   #isWanted(one: Target): boolean {
@@ -153,7 +145,7 @@ export class Dialer {
 
   #isDue(one: Target): boolean {
     return (
-      this.#isWanted(one) && !this.#isConnected(one) && !(one.peerId !== undefined && this.#events.banned(one.peerId))
+      this.#isWanted(one) && !this.#isConnected(one) && !(one.peerId !== undefined && this.#options.banned(one.peerId))
     );
   }
 
@@ -162,7 +154,7 @@ export class Dialer {
     one.cancel();
     one.isIdle = this.#isConnected(one);
     if (!this.#isDue(one)) {
-      one.cancel = this.#clock.after(one.isIdle ? CONNECTED_MS : BANNED_MS, () => this.#step(one));
+      one.cancel = this.#options.clock.after(one.isIdle ? CONNECTED_MS : BANNED_MS, () => this.#step(one));
       return;
     }
     one.dialling = true;
@@ -176,28 +168,26 @@ export class Dialer {
 
   /** Returns false if the address must not be dialled again. */
   async #dial(one: Target, onConnected: () => void): Promise<boolean> {
+    const { host, metrics, log } = this.#options;
     one.failures++;
     try {
-      const connection = await this.#host.dial(one.address, {
+      const connection = await host.dial(one.address, {
         onProgress: ({ type }) => {
           if (type === 'upgrader:encrypt-outbound-connection') onConnected();
         },
       });
       one.peerId = connection.remotePeer.toString();
-      this.#metrics.dials.inc({ outcome: 'connected' });
+      metrics.dials.inc({ outcome: 'connected' });
       return true;
     } catch (error) {
       if (this.#stopped) return false;
       if (isSelf(error)) {
-        this.#log.info(
-          { address: one.address.toString() },
-          'skipping an address in p2p.peers that points to this node',
-        );
+        log.info({ address: one.address.toString() }, 'skipping an address in p2p.peers that points to this node');
         return false;
       }
-      this.#metrics.dials.inc({ outcome: 'failed' });
+      metrics.dials.inc({ outcome: 'failed' });
       const level = one.failures === 1 ? 'warn' : 'debug';
-      this.#log[level]({ address: one.address.toString(), reason: (error as Error).message }, 'could not reach peer');
+      log[level]({ address: one.address.toString(), reason: (error as Error).message }, 'could not reach peer');
       return true;
     }
   }
@@ -206,9 +196,8 @@ export class Dialer {
     if (!this.#isWanted(one)) return;
     one.cancel();
     one.isIdle = false;
-    one.cancel = this.#clock.after(backoffMs(Math.max(0, one.failures - 1), this.#random.fraction()), () =>
-      this.#step(one),
-    );
+    const delayMs = backoffMs(Math.max(0, one.failures - 1), this.#options.random.fraction());
+    one.cancel = this.#options.clock.after(delayMs, () => this.#step(one));
   }
 }
 

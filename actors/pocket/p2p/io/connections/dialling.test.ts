@@ -1,28 +1,46 @@
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
+import { subscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer } from 'node:net';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { describe, it, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { generateKeyPair } from '@libp2p/crypto/keys';
 import { multiaddr } from '@multiformats/multiaddr';
 import { systemClock } from '../../../../../runtime/clock.ts';
-import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { p2pConfigSchema } from '../../config.ts';
 import { MAX_ACTIVE_DIALS, SLOT_MS } from '../../core/dial-queue.ts';
-import { freePort, pause, startNode, testGenesis, testNode, until } from '../../testing/network.ts';
+import { freePort, startNode, testGenesis, until, untilValidators } from '../../testing/network.ts';
 import { startHost } from '../libp2p-host.ts';
 
-/** Starts a listener that accepts connections and never answers. */
-async function listenSilently(t: TestContext): Promise<{ address: string; accepted: () => number }> {
+const clientSockets: Socket[] = [];
+subscribe('net.client.socket', (message) => void clientSockets.push((message as { socket: Socket }).socket));
+
+/**
+ * Starts a listener that accepts connections and never answers.
+ * @param isHurried the inactivity timeout of a socket that dials it, if there is one, expires at once
+ */
+async function listenSilently(t: TestContext, isHurried = false) {
+  const timeoutsMs: number[] = [];
   let accepted = 0;
   const server = createServer((socket) => {
     accepted++;
-    socket.on('error', () => undefined).resume();
+    socket.on('error', () => undefined);
+    socket.once('data', () => {
+      const client = clientSockets.find((one) => one.localPort === socket.remotePort);
+      if (!isHurried || !client?.timeout) return;
+      timeoutsMs.push(client.timeout);
+      client.setTimeout(1);
+    });
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close());
-  return { address: `/ip4/127.0.0.1/tcp/${(server.address() as AddressInfo).port}`, accepted: () => accepted };
+  return {
+    address: `/ip4/127.0.0.1/tcp/${(server.address() as AddressInfo).port}`,
+    accepted: () => accepted,
+    timeoutsMs,
+  };
 }
 
 /** Starts a proxy that makes a peer look overloaded: in the first five seconds, each response takes 3.5 s. */
@@ -32,7 +50,7 @@ async function delayHandshake(t: TestContext, port: number): Promise<string> {
     const busyUntilMs = performance.now() + 5_000;
     let sent: Promise<unknown> = Promise.resolve();
     peer.on('data', (chunk) => {
-      const delay = pause(performance.now() < busyUntilMs ? 3_500 : 0);
+      const delay = sleep(performance.now() < busyUntilMs ? 3_500 : 0);
       sent = Promise.all([sent, delay]).then(() => client.write(chunk));
     });
     client.pipe(peer);
@@ -49,10 +67,9 @@ const DIALS = 'potoroo_p2p_dials_total';
 
 describe('dialling', { concurrency: true }, () => {
   it('completes a handshake that is slow but makes progress', async (t) => {
-    const target = await testNode({ index: 0, discover: false });
-    const node = await testNode({ index: 1, peers: [await delayHandshake(t, target.port)], discover: false });
-    t.after(() => Promise.all([node.stop(), target.stop()]));
-    await until(() => node.network.provenValidators === 1, 'the slow peer');
+    const target = await startNode(t, { index: 0, discover: false });
+    const node = await startNode(t, { index: 1, peers: [await delayHandshake(t, target.port)], discover: false });
+    await untilValidators(1, node);
   });
 
   it('starts a few handshakes at a time', async (t) => {
@@ -82,10 +99,13 @@ describe('dialling', { concurrency: true }, () => {
       timers.push(run);
       return () => undefined;
     };
-    const node = await testNode({ index: 0, peers: [`/ip4/127.0.0.1/tcp/${port}`], clock: { ...systemClock, after } });
+    const node = await startNode(t, {
+      index: 0,
+      peers: [`/ip4/127.0.0.1/tcp/${port}`],
+      clock: { ...systemClock, after },
+    });
     await until(async () => (await node.metric(DIALS)) === 1, 'the refused dial');
-    const peer = await testNode({ index: 1, port, peers: [node.address] });
-    t.after(() => Promise.all([node.stop(), peer.stop()]));
+    const peer = await startNode(t, { index: 1, port, peers: [node.address] });
     await until(() => node.network.peers().peers.length === 1 && node.network.connections === 1, 'the address');
     for (const run of timers.splice(0)) run();
     peer.network.gossip(joinByteList([Uint8Array.of(1)]));
@@ -94,37 +114,39 @@ describe('dialling', { concurrency: true }, () => {
   });
 
   it('exceeds max_connections if the validators need more', async (t) => {
-    const genesis = parseGenesis(testGenesis(10));
-    const hub = await testNode({ index: 0, genesis, maxConnections: 8, discover: false });
-    const nodes = [hub];
-    t.after(() => Promise.all(nodes.map((node) => node.stop())));
-    for (let index = 1; index < 10; index++) {
-      nodes.push(await testNode({ index, genesis, peers: [hub.address], discover: false }));
-    }
-    await until(() => hub.network.provenValidators === 9, 'all validators');
+    const genesis = testGenesis(10);
+    const hub = await startNode(t, { index: 0, genesis, maxConnections: 8, discover: false });
+    for (let index = 1; index < 10; index++)
+      await startNode(t, { index, genesis, peers: [hub.address], discover: false });
+    await untilValidators(9, hub);
   });
 
   it('finds a discovered peer behind two unresponsive addresses', async (t) => {
-    const silent = [await listenSilently(t), await listenSilently(t)];
+    const silent = [await listenSilently(t, true), await listenSilently(t, true)];
     const port = await freePort();
     const announce = [...silent.map(({ address }) => address), `/ip4/127.0.0.1/tcp/${port}`];
-    const hub = await testNode({ index: 0 });
-    const target = await testNode({ index: 1, port, announce, peers: [hub.address], discover: false });
-    const node = await testNode({ index: 2, peers: [hub.address] });
-    t.after(() => Promise.all([node.stop(), target.stop(), hub.stop()]));
-    await until(() => node.network.provenValidators === 2, 'the peer behind the silent addresses');
+    const hub = await startNode(t, { index: 0 });
+    await startNode(t, { index: 1, port, announce, peers: [hub.address], discover: false });
+    const node = await startNode(t, { index: 2, peers: [hub.address] });
+    await untilValidators(2, node);
     assert.ok(silent.every(({ accepted }) => accepted() > 0));
   });
 
   it('tries all addresses of one dial, as for a configured /dnsaddr name', async (t) => {
-    const silent = [await listenSilently(t), await listenSilently(t)];
-    const target = await testNode({ index: 0 });
+    const silent = [await listenSilently(t, true), await listenSilently(t, true)];
+    const target = await startNode(t, { index: 0 });
     const config = p2pConfigSchema.parse({ listen: [], key_file: 'unused' });
     const host = await startHost({ config, key: await generateKeyPair('Ed25519'), gate: {}, topics: [] });
-    t.after(() => Promise.all([host.stop(), target.stop()]));
+    t.after(() => host.stop());
     const addresses = [...silent.map(({ address }) => `${address}/p2p/${target.network.peerId}`), target.address];
     const connection = await host.dial(addresses.map((address) => multiaddr(address)));
     assert.equal(connection.remotePeer.toString(), target.network.peerId);
     assert.ok(silent.every(({ accepted }) => accepted() === 1));
+    // The limit of the whole dial must outlast the timeouts that this test has cut short.
+    const { components } = host as unknown as {
+      components: { connectionManager: { dialQueue: { dialTimeout: number } } };
+    };
+    const stalledMs = silent.flatMap(({ timeoutsMs }) => timeoutsMs).reduce((sum, one) => sum + one);
+    assert.ok(components.connectionManager.dialQueue.dialTimeout > stalledMs);
   });
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Clock, systemClock } from '../../../../../runtime/clock.ts';
+import { systemClock } from '../../../../../runtime/clock.ts';
 import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
-import { freePort, startNode, testNode, until } from '../../testing/network.ts';
+import { clockWithDelays, freePort, startNode, until, untilValidators } from '../../testing/network.ts';
 import { Redialler } from './redialler.ts';
 
 test('only the first peer that returns after an outage causes a round of dials', () => {
@@ -28,17 +28,15 @@ test('only the first peer that returns after an outage causes a round of dials',
 test('a validator that waits out a long backoff is dialled when another one returns', async (t) => {
   // Every backoff after the first few lasts longer than this test, and the node has been alone for an hour.
   let outageMs = 0;
-  const clock: Clock = Object.assign(Object.create(systemClock), {
+  const clock = {
+    ...clockWithDelays((delayMs) => (delayMs > 1_000 && delayMs <= 2_000 ? 3_600_000 : delayMs)),
     monotonicMs: () => systemClock.monotonicMs() + outageMs,
-    after: (delayMs: number, run: () => void) =>
-      systemClock.after(delayMs > 1_000 && delayMs <= 2_000 ? 3_600_000 : delayMs, run),
-  });
+  };
   const port = await freePort();
   const node = await startNode(t, { index: 0, discover: false, peers: [`/ip4/127.0.0.1/tcp/${port}`], clock });
   await until(async () => (await node.metric('potoroo_p2p_dials_total', { outcome: 'failed' })) >= 4, 'the backoff');
   outageMs = 3_600_000;
-  const listening = await testNode({ index: 1, discover: false, port });
-  const returning = await testNode({ index: 2, discover: false, peers: [node.address] });
-  t.after(() => Promise.all([listening.stop(), returning.stop()]));
-  await until(() => node.network.provenValidators === 2, 'both validators');
+  await startNode(t, { index: 1, discover: false, port });
+  await startNode(t, { index: 2, discover: false, peers: [node.address] });
+  await untilValidators(2, node);
 });

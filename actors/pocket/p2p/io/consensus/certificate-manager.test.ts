@@ -2,29 +2,21 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { pino } from 'pino';
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import { seededRandom } from '../../../../../runtime/random.ts';
 import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
-import type { SignerProtocol } from '../../../signer/protocol.ts';
+import { seedOf, testSigner } from '../../testing/network.ts';
 import { CertificateManager } from './certificate-manager.ts';
 
 const TTL_MS = 3_600_000;
 
 test('a certificate that expires early because the clock jumps forward is renewed promptly', async () => {
   const clock = new VirtualClock();
-  const ask = (kind: string, body: { expires_ms?: number }) =>
-    Promise.resolve(
-      kind === 'identity'
-        ? { address: new Uint8Array(20) }
-        : { certificate: Uint8Array.of(1), expires_ms: body.expires_ms },
-    );
-  const signer = { ask } as unknown as Peer<SignerProtocol>;
   let renewals = 0;
   const renewed = () => void renewals++;
   const log = pino({ level: 'silent' });
   const own = new CertificateManager({
-    signer,
-    peerId: '',
+    signer: testSigner(seedOf(0), 'test'),
+    peerId: 'peer',
     request: 'certify',
     ttlMs: TTL_MS,
     clock,

@@ -16,7 +16,13 @@ import {
   FRAME_SENTRY_HELLO,
   FRAME_VERDICT,
 } from '../../core/frame-kinds.ts';
-import { encodeVerdict, type HelloResult, MAX_CARRIED, MAX_HANDSHAKE_BYTES } from '../../core/handshake.ts';
+import {
+  encodeVerdict,
+  type HelloResult,
+  MAX_CARRIED,
+  MAX_HANDSHAKE_BYTES,
+  type Refusal,
+} from '../../core/handshake.ts';
 import { decodeList } from '../../core/list.ts';
 import { decodeOffer, type Offer } from '../../core/offers.ts';
 import type { Violation } from '../../core/score.ts';
@@ -37,7 +43,7 @@ export interface InboundEvents {
   validate(hello: Uint8Array, delegations: readonly Uint8Array[]): HelloResult;
   /** The peer was authenticated. Called again on every renewal. */
   accepted(credentials: Credentials): void;
-  refused(code: string, reason: string, offence: Violation): void;
+  refused(refusal: Refusal): void;
   /** The messages of one frame from an authenticated peer. */
   messages(messages: Uint8Array[], bytes: number): void;
   /** A frame of version 1.2, or undefined for a fragment that does not complete its body. */
@@ -146,7 +152,7 @@ export class InboundStream {
     if (!verdict.accepted) {
       this.#refused = true;
       this.#framed.finish(REFUSAL_TIMEOUT_MS);
-      this.#events.refused(verdict.code, verdict.reason, verdict.offence);
+      this.#events.refused(verdict);
       return;
     }
     this.#address = verdict.address;

@@ -1,9 +1,6 @@
-import type { Clock } from '../../../../../runtime/clock.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { MIN_OFFERED_BYTES, Offers } from '../../core/offers.ts';
 import type { Session } from '../connections/session.ts';
-import type { Sessions } from '../connections/sessions.ts';
-import type { P2pMetrics } from '../metrics.ts';
 import type { Forwarding } from './forwarding.ts';
 import { TreeStreams, type TreeStreamsOptions } from './tree-streams.ts';
 
@@ -19,10 +16,7 @@ export interface ConsensusSender {
 }
 
 export interface MeshSenderOptions extends TreeStreamsOptions {
-  readonly sessions: Sessions;
   readonly forwarding: Forwarding;
-  readonly metrics: P2pMetrics;
-  readonly clock: Clock;
 }
 
 /** Sends consensus messages to the connected validators and their sentries: in full, through a tree, or as an offer. */

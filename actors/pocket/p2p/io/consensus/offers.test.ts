@@ -3,25 +3,23 @@ import { randomBytes } from 'node:crypto';
 import { describe, it } from 'node:test';
 import { connectValidator } from '../../../../../test/raintree/faulty-validator.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
-import { addressOfValidator, startNode, type TestNode, testMesh, testNode, until } from '../../testing/network.ts';
+import { addressOfValidator, startNode, type TestNode, testMesh, until } from '../../testing/network.ts';
 import { TREE_PROTOCOL } from './outbound-stream.ts';
 
 const BLOCK_BYTES = 200_000;
 
 const bytesIn = (node: TestNode): Promise<number> =>
   node.metric('potoroo_p2p_bytes_total', { protocol: 'consensus', direction: 'in' });
-const copiesOf = (node: TestNode, block: Uint8Array): number =>
-  node.received.filter(({ message }) => equalBytes(message, block)).length;
 
 describe('the body of a proposal', { concurrency: true }, () => {
   it('crosses a stream once, although every reminder reaches consensus', async (t) => {
     const [leader, replica] = await testMesh(2);
     t.after(() => Promise.all([leader!.stop(), replica!.stop()]));
     const block = randomBytes(BLOCK_BYTES);
-    leader!.network.broadcast(block);
+    leader!.network.sender.broadcast(block);
     await until(() => {
-      leader!.network.remind([addressOfValidator(1)], block);
-      return copiesOf(replica!, block) >= 3;
+      leader!.network.sender.remind([addressOfValidator(1)], block);
+      return replica!.copiesOf(block).length >= 3;
     }, 'two reminders');
     assert.ok((await bytesIn(replica!)) < 2 * BLOCK_BYTES);
   });
@@ -30,23 +28,22 @@ describe('the body of a proposal', { concurrency: true }, () => {
     const [leader, replica] = await testMesh(2);
     t.after(() => Promise.all([leader!.stop(), replica!.stop()]));
     const block = randomBytes(BLOCK_BYTES);
-    leader!.network.remind([addressOfValidator(1)], block);
-    await until(() => copiesOf(replica!, block) === 1, 'the block');
+    leader!.network.sender.remind([addressOfValidator(1)], block);
+    await until(() => replica!.copiesOf(block).length === 1, 'the block');
   });
 
   it('reaches a validator without a link to the leader once, not from every peer', async (t) => {
-    const distant = await testNode({ index: 3, discover: false });
+    const distant = await startNode(t, { index: 3, discover: false });
     const peers = await Promise.all(
-      [1, 2].map((index) => testNode({ index, discover: false, peers: [distant.address] })),
+      [1, 2].map((index) => startNode(t, { index, discover: false, peers: [distant.address] })),
     );
-    t.after(() => Promise.all([distant, ...peers].map((node) => node.stop())));
     await until(() => peers.every((peer) => peer.wantedOf().length > 0), 'the forwarding requests');
     const [block, marker] = [randomBytes(BLOCK_BYTES), randomBytes(100)];
     const author = addressOfValidator(0);
-    for (const { network } of peers) network.relay(author, author, block);
-    await until(() => copiesOf(distant, block) > 0, 'the block');
-    for (const { network } of peers) network.broadcast(marker);
-    await until(() => copiesOf(distant, marker) === 2, 'what follows the block');
+    for (const { network } of peers) network.sender.relay(author, author, block);
+    await until(() => distant.copiesOf(block).length > 0, 'the block');
+    for (const { network } of peers) network.sender.broadcast(marker);
+    await until(() => distant.copiesOf(marker).length === 2, 'what follows the block');
     // A pull that takes too long is repeated, so a very slow machine may see a second copy. It sees none unasked.
     const pulls = await Promise.all(
       peers.map((peer) => peer.metric('potoroo_p2p_offers_total', { outcome: 'pulled' })),
@@ -58,8 +55,8 @@ describe('the body of a proposal', { concurrency: true }, () => {
     const leader = await startNode(t, { index: 0 });
     const { messages, stop } = await connectValidator(leader, TREE_PROTOCOL);
     const [block, marker] = [randomBytes(20_000), randomBytes(100)];
-    for (let time = 0; time < 3; time++) leader.network.remind([addressOfValidator(3)], block);
-    leader.network.broadcast(marker);
+    for (let time = 0; time < 3; time++) leader.network.sender.remind([addressOfValidator(3)], block);
+    leader.network.sender.broadcast(marker);
     await until(() => messages.some((one) => equalBytes(one, marker)), 'the last message');
     assert.equal(messages.length, 2);
     await stop();

@@ -1,16 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DelayedLink } from '../../../../../test/generations/link.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { addressOfValidator, startNode, type TestNodeOptions, until } from '../../testing/network.ts';
-
-const hexOf = (index: number): string => toHex(addressOfValidator(index));
+import { hexOf, startNode, type TestNodeOptions, until } from '../../testing/network.ts';
 
 test('validators behind a long link are distant, also for a hidden one, until they disconnect', async (t) => {
-  const start = async (options: TestNodeOptions) => {
-    const node = await startNode(t, { ...options, discover: false });
-    return node;
-  };
+  const start = (options: TestNodeOptions) => startNode(t, { ...options, discover: false });
   const far = await start({ index: 0 });
   const near = await start({ index: 2 });
   const link = await DelayedLink.open(far.port, 60);

@@ -1,9 +1,7 @@
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../../runtime/clock.ts';
 import { encodeFrame } from '../../../../../runtime/libp2p/frame.ts';
-import type { Random } from '../../../../../runtime/random.ts';
 import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import { fromHex } from '../../../chain/encoding/hex.ts';
@@ -14,31 +12,25 @@ import {
   type HelloContext,
   type HelloResult,
   P2P_VERSION,
+  type Refusal,
   type Verdict,
   validateHello,
 } from '../../core/handshake.ts';
 import type { Offer } from '../../core/offers.ts';
-import type { Violation } from '../../core/score.ts';
+import { MAX_TRACKED_PEERS } from '../../core/score.ts';
 import { maxMessageBytesFor, sendQueueLimits } from '../../core/send-queue.ts';
 import type { Credentials } from '../../core/sentries/roles.ts';
 import type { TreeFrame } from '../../core/tree/frames.ts';
-import type { TreeMode } from '../../protocol.ts';
 import type { Session } from '../connections/session.ts';
-import type { Sessions } from '../connections/sessions.ts';
-import type { P2pMetrics } from '../metrics.ts';
-import type { ViolationTracker } from '../violations.ts';
-import type { CertificateManager } from './certificate-manager.ts';
 import { Forwarding } from './forwarding.ts';
 import { InboundStream } from './inbound-stream.ts';
 import { MeshSender } from './mesh-sender.ts';
 import { OutboundStream } from './outbound-stream.ts';
 import { RoundTripMeter } from './round-trip-meter.ts';
-import type { ValidatorTracker } from './validator-tracker.ts';
+import type { TreeStreamsOptions } from './tree-streams.ts';
 
 /** Addresses in a `connected` event: the maximum size of the validator set. */
 const MAX_ADDRESSES = 1_000;
-/** Maximum number of peers with rate limiter state. */
-const MAX_REMEMBERED = 1_024;
 /** A validator sends a few messages per round and resends them twice a second. */
 const MESSAGE_RATE = { perSecond: 2_000, burst: 10_000 };
 /**
@@ -54,17 +46,9 @@ const HELLO_RATE = { perSecond: 2, burst: 20 };
  */
 const MAX_PEERS_OF_ADDRESS = 4;
 
-export interface ConsensusStreamsOptions {
-  readonly sessions: Sessions;
-  readonly validators: ValidatorTracker;
-  readonly certificates: CertificateManager;
-  readonly offences: ViolationTracker;
-  readonly metrics: P2pMetrics;
+export interface ConsensusStreamsOptions extends TreeStreamsOptions {
   readonly genesis: Genesis;
   readonly maxObservers: number;
-  readonly treeMode: TreeMode;
-  readonly clock: Clock;
-  readonly random: Random;
   readonly log: Logger;
   isOwnSentry(peerId: string): boolean;
   /** Hex addresses of the validators that this node's own sentries reach. */
@@ -94,11 +78,11 @@ export class ConsensusStreams {
   readonly #options: ConsensusStreamsOptions;
   readonly #events: ConsensusStreamsEvents;
   readonly #maxMessageBytes: number;
-  readonly #messageRates = new RateLimiter(MESSAGE_RATE, MAX_REMEMBERED);
-  readonly #helloRates = new RateLimiter(HELLO_RATE, MAX_REMEMBERED);
+  readonly #messageRates = new RateLimiter(MESSAGE_RATE, MAX_TRACKED_PEERS);
+  readonly #helloRates = new RateLimiter(HELLO_RATE, MAX_TRACKED_PEERS);
   /** The certificates of the validators that this node carries as their sentry, by hex address. */
   #delegations: ReadonlyMap<string, Uint8Array> = new Map();
-  readonly #relays: Forwarding;
+  readonly #forwarding: Forwarding;
   /** The last `connected` event, initially no peers. */
   #lastConnected = ' ';
   /** The last `distant` event. */
@@ -111,13 +95,15 @@ export class ConsensusStreams {
     this.#events = events;
     this.#maxMessageBytes = maxMessageBytesFor(options.genesis.maxBlockBytes);
     this.#roundTrips = new RoundTripMeter(options.clock, options.sessions, () => this.#emitDistant());
-    this.#relays = new Forwarding({ ...options, wanted: (addresses) => events.wanted(addresses) });
-    this.sender = new MeshSender({ ...options, forwarding: this.#relays }, (...message) => events.message(...message));
+    this.#forwarding = new Forwarding({ ...options, wanted: (addresses) => events.wanted(addresses) });
+    this.sender = new MeshSender({ ...options, forwarding: this.#forwarding }, (...message) =>
+      events.message(...message),
+    );
   }
 
   stop(): void {
     this.#stopped = true;
-    this.#relays.stop();
+    this.#forwarding.stop();
     this.#roundTrips.stop();
     this.sender.stop();
     for (const { link } of this.#options.sessions.all) link?.close();
@@ -170,11 +156,11 @@ export class ConsensusStreams {
     const inbound: InboundStream = new InboundStream(stream, this.#maxMessageBytes, clock, {
       validate: (hello, delegations) => this.#validateHello(hello, delegations, session),
       accepted: (credentials) => this.#onAccepted(session, connection, inbound, credentials),
-      refused: (code, reason, offence) => this.#onRefused(session, connection, { code, reason, offence }),
+      refused: (refusal) => this.#onRefused(session, connection, refusal),
       messages: (messages, bytes) => this.#onMessages(session, messages, bytes),
       treeFrame: (frame, bytes) => this.#onTreeFrame(session, frame, bytes),
       offer: (kind, offer, bytes) => this.#onOffer(session, kind, offer, bytes),
-      wants: (addresses) => this.#relays.onForwardRequest(session, addresses),
+      wants: (addresses) => this.#forwarding.onForwardRequest(session, addresses),
       offence: (offence, error) => offences.count(peerId, offence, error),
       closed: () => {
         if (session.inbound !== inbound) return;
@@ -196,8 +182,8 @@ export class ConsensusStreams {
   /** @param again emit even if nothing changed, for a new listener */
   emitConnected(again = false): void {
     if (this.#stopped) return;
-    this.#relays.changed();
-    if (again) this.#relays.emitWanted(true);
+    this.#forwarding.changed();
+    if (again) this.#forwarding.emitWanted(true);
     this.#roundTrips.measureNewPeers();
     this.#emitDistant(again);
     const addresses = this.#provenAddresses().sort();
@@ -206,11 +192,11 @@ export class ConsensusStreams {
     const key = `${reachable.join()} ${addresses.join()}`;
     if (key === this.#lastConnected && !again) return;
     this.#lastConnected = key;
-    const { validators: watch, log } = this.#options;
-    const others = addresses.filter((address) => !watch.isCurrent(address)).length;
+    const { validators: tracker, log } = this.#options;
+    const others = addresses.filter((address) => !tracker.isCurrent(address)).length;
     log.info({ validators, others }, 'authenticated peers changed');
     // Validators come first, in case the list is truncated.
-    addresses.sort((a, b) => Number(watch.isCurrent(b)) - Number(watch.isCurrent(a)));
+    addresses.sort((a, b) => Number(tracker.isCurrent(b)) - Number(tracker.isCurrent(a)));
     this.#events.connected(validators, addresses.slice(0, MAX_ADDRESSES).map(fromHex));
   }
 
@@ -232,7 +218,7 @@ export class ConsensusStreams {
       accepted: () => {
         metrics.handshakes.inc({ direction: 'out', outcome: 'accepted' });
         this.#events.onAuthenticated(session, connection);
-        this.#relays.sendForwardRequest(session);
+        this.#forwarding.sendForwardRequest(session);
         this.sender.tree.onConnected(session);
         this.emitConnected();
       },
@@ -314,11 +300,7 @@ export class ConsensusStreams {
     this.emitConnected();
   }
 
-  #onRefused(
-    session: Session,
-    connection: Connection,
-    { code, reason, offence }: { code: string; reason: string; offence: Violation },
-  ): void {
+  #onRefused(session: Session, connection: Connection, { code, reason, offence }: Refusal): void {
     const { peerId } = session;
     const { metrics, offences } = this.#options;
     metrics.handshakes.inc({ direction: 'in', outcome: 'refused' });
@@ -347,7 +329,7 @@ export class ConsensusStreams {
   #admits({ peerId, address, isValidator }: Session, count: number): boolean {
     if (address === undefined) return false;
     const { metrics, offences, clock } = this.#options;
-    const share = count / (1 + this.#relays.missed / AUTHORS_PER_SHARE);
+    const share = count / (1 + this.#forwarding.missed / AUTHORS_PER_SHARE);
     if (!this.#messageRates.take(peerId, share, clock.now())) {
       metrics.dropped.inc({ what: 'consensus_in' }, count);
       offences.count(peerId, 'consensus_rate');
@@ -368,7 +350,7 @@ export class ConsensusStreams {
 
   /** Whether two peers are connected to each other, as far as this node knows. */
   areConnected(peerId: string, other: string): boolean {
-    return this.#relays.areConnected(peerId, other);
+    return this.#forwarding.areConnected(peerId, other);
   }
 
   /** Distinct addresses of the peers with streams in both directions. */

@@ -2,6 +2,7 @@ import type { Clock } from '../../../../../runtime/clock.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
+import { MAX_TRACKED_PEERS } from '../../core/score.ts';
 import { FRAME_FILL_BYTES } from '../../core/send-queue.ts';
 import type { TreeFrame } from '../../core/tree/frames.ts';
 import { RainTree } from '../../core/tree/rain-tree.ts';
@@ -18,8 +19,6 @@ import type { ValidatorTracker } from './validator-tracker.ts';
 
 /** A peer sends at most about a dozen tree frames per view. A body counts once more for every 64 KB. */
 const FRAME_RATE = { perSecond: 500, burst: 2_000 };
-/** Maximum number of peers with rate limiter state. */
-const MAX_REMEMBERED = 1_024;
 
 export interface TreeStreamsOptions {
   readonly sessions: Sessions;
@@ -44,7 +43,7 @@ export class TreeStreams {
   readonly #events: TreeStreamsEvents;
   readonly #tree: RainTree;
   readonly #references: CertificateReferences;
-  readonly #rates = new RateLimiter(FRAME_RATE, MAX_REMEMBERED);
+  readonly #rates = new RateLimiter(FRAME_RATE, MAX_TRACKED_PEERS);
 
   constructor(options: TreeStreamsOptions, events: TreeStreamsEvents) {
     this.#options = options;

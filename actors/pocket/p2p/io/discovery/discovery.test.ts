@@ -4,15 +4,16 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { temporaryDirectory } from '../../../../../runtime/testing/temporary-directory.ts';
 import { slowLine } from '../../../../../test/support/faults/slow-line.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
 import {
-  addressOfValidator,
   freePort,
+  hexOf,
   seedOf,
+  startNode,
   type TestNode,
   testNode,
   testSigner,
   until,
+  untilValidators,
 } from '../../testing/network.ts';
 import { openEntry } from './peer-entry.ts';
 
@@ -23,19 +24,16 @@ describe('nodes configured with one peer', () => {
   const directory = temporaryDirectory();
   const file = (index: number): string => join(directory, `${index}.json`);
   let nodes: TestNode[];
-  const proven = (): number[] => nodes.map(({ network }) => network.provenValidators);
 
   before(async () => {
     const first = await testNode({ index: 0, peersFile: file(0) });
     const others = [1, 2, 3].map((index) => testNode({ index, peersFile: file(index), peers: [first.address] }));
     nodes = [first, ...(await Promise.all(others))];
   });
-  after(async () => {
-    await Promise.all(nodes.map((node) => node.stop()));
-  });
+  after(() => Promise.all(nodes.map((node) => node.stop())));
 
   it('discover all other nodes', async () => {
-    await until(() => proven().every((count) => count === 3), 'the mesh');
+    await untilValidators(3, ...nodes);
   });
 
   it('rediscover each other after the configured peer is permanently gone, and share peers with a new node', async () => {
@@ -46,17 +44,17 @@ describe('nodes configured with one peer', () => {
     const again = ({ key, port }: TestNode, index: number) =>
       testNode({ index, key, port, peersFile: file(index), peers: [nodes[0]!.address] });
     nodes = [nodes[1]!, await again(nodes[2]!, 2), await again(nodes[3]!, 3)];
-    await until(() => proven().every((count) => count === 2), 'the others');
+    await untilValidators(2, ...nodes);
     const observer = await testNode({ seed: seedOf(9), peers: [nodes[1]!.address] });
     nodes.push(observer);
-    await until(() => observer.network.provenValidators === 3, 'the observer');
+    await untilValidators(3, observer);
   });
 
   it('ignore a corrupt peer file', async () => {
     writeFileSync(file(8), '{"version":1,"peers":[{"record":"AAAA","certificate":"AAAA"}]');
     const node = await testNode({ seed: seedOf(8), peersFile: file(8), peers: [nodes[0]!.address] });
     nodes.push(node);
-    await until(() => node.network.provenValidators === 3, 'the others');
+    await untilValidators(3, node);
   });
 
   it('dial a node behind a proxy at its announced address', async () => {
@@ -75,12 +73,11 @@ describe('nodes configured with one peer', () => {
 });
 
 it('a validator dials a full node only while it seeks other peers', async (t) => {
-  const hub = await testNode({ index: 1 });
-  const archive = await testNode({ seed: seedOf(9), peers: [hub.address], discover: false });
+  const hub = await startNode(t, { index: 1 });
+  const archive = await startNode(t, { seed: seedOf(9), peers: [hub.address], discover: false });
   await until(() => hub.network.peers().peers.some(({ addresses }) => addresses.length > 0), 'the full node');
-  const node = await testNode({ index: 0, peers: [hub.address] });
-  t.after(() => Promise.all([hub, archive, node].map((one) => one.stop())));
-  await until(() => node.network.provenValidators === 1, 'the hub');
+  const node = await startNode(t, { index: 0, peers: [hub.address] });
+  await untilValidators(1, node);
   assert.equal(archive.network.provenValidators, 1);
   await until(() => {
     node.network.seekPeers();
@@ -88,35 +85,30 @@ it('a validator dials a full node only while it seeks other peers', async (t) =>
   }, 'the dial');
 });
 
-it('a peer is recorded however late it proves its identity', async () => {
+it('a peer is recorded however late it proves its identity', async (t) => {
   const directory = temporaryDirectory();
   const file = join(directory, 'peers.json');
   const signer = testSigner(seedOf(1), 'test');
   const awake = Promise.withResolvers<void>();
-  const ask = (async (...question) => {
+  const ask = (async (...request) => {
     await awake.promise;
-    return signer.ask(...question);
+    return signer.ask(...request);
   }) as typeof signer.ask;
-  const late = await testNode({ signer: { ...signer, ask } });
-  const node = await testNode({ index: 0, peers: [late.address], peersFile: file });
+  const late = await startNode(t, { signer: { ...signer, ask } });
+  const node = await startNode(t, { index: 0, peers: [late.address], peersFile: file });
   const addresses = () => node.network.peers().peers.flatMap((peer) => peer.addresses);
   await until(() => addresses().length > 0, 'its addresses');
   assert.equal(kept(file), 0);
   awake.resolve();
   await until(() => kept(file) === 1, 'the file');
-  await Promise.all([node.stop(), late.stop()]);
 });
 
 it("finds a validator that the peer file lists under another validator's key, and corrects the file", async (t) => {
   const directory = temporaryDirectory();
   const [hubFile, file] = [join(directory, 'hub.json'), join(directory, 'node.json')];
-  const hub = await testNode({ index: 1, peersFile: hubFile });
+  const hub = await startNode(t, { index: 1, peersFile: hubFile });
   // It dials only the hub, so the node under test has to dial it.
-  const target = await testNode({ index: 2, peers: [hub.address], discover: false });
-  const nodes = [hub, target];
-  t.after(async () => {
-    await Promise.all(nodes.map((node) => node.stop()));
-  });
+  const target = await startNode(t, { index: 2, peers: [hub.address], discover: false });
   await until(() => kept(hubFile) === 1, "the hub's file");
   const { peerId } = target.network;
   const forged = await testSigner(seedOf(1), 'test').ask('certify', { peerId, expires_ms: Date.now() + 86_400_000 });
@@ -125,8 +117,7 @@ it("finds a validator that the peer file lists under another validator's key, an
   const peers = [{ ...read(hubFile)[0], certificate: Buffer.from(forged.certificate).toString('base64') }];
   writeFileSync(file, JSON.stringify({ version: 1, peers }));
 
-  nodes.push(await testNode({ index: 0, peers: [hub.address], peersFile: file }));
-  await until(() => nodes[2]!.network.provenValidators === 2, 'both validators');
+  await untilValidators(2, await startNode(t, { index: 0, peers: [hub.address], peersFile: file }));
   await until(async () => {
     const entries = await Promise.all(
       read(file).map((one) =>
@@ -134,6 +125,6 @@ it("finds a validator that the peer file lists under another validator's key, an
       ),
     );
     const addresses = entries.filter((entry) => entry.peerId === peerId).map(({ address }) => address);
-    return addresses.join() === toHex(addressOfValidator(2));
+    return addresses.join() === hexOf(2);
   }, 'the corrected file');
 });

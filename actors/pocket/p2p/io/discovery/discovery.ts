@@ -11,6 +11,7 @@ import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { type KnownPeer, MET_BEFORE_START_MS, PeerBook, type PeerEntry } from '../../core/peer-book.ts';
 import { dialableFrom, pinned, reachOf, unpinned } from '../../core/reach.ts';
+import { MAX_TRACKED_PEERS } from '../../core/score.ts';
 import type { Session } from '../connections/session.ts';
 import type { Sessions } from '../connections/sessions.ts';
 import type { CertificateManager } from '../consensus/certificate-manager.ts';
@@ -44,7 +45,6 @@ const DIAL_DELAY_MS = 2_000;
 const MAX_UNASKED = 16;
 /** Peer exchange requests per peer. */
 const ASK_RATE = { perSecond: 1, burst: 10 };
-const MAX_REMEMBERED = 1_024;
 /** Maximum delay before a change is written to the peer file. */
 const SAVE_MS = 2_000;
 
@@ -71,7 +71,7 @@ export class Discovery {
   readonly #book: PeerBook;
   readonly #file: PeerFile;
   readonly #dialRate = new RateLimiter(DIAL_RATE, 1);
-  readonly #askRates = new RateLimiter(ASK_RATE, MAX_REMEMBERED);
+  readonly #askRates = new RateLimiter(ASK_RATE, MAX_TRACKED_PEERS);
   /** Peer ids that are being dialled. */
   readonly #dialling = new Set<string>();
   /** Requests since the set of peers last changed. */

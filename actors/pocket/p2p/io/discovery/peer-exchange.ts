@@ -4,6 +4,7 @@ import type { Connection, Stream } from '@libp2p/interface';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { encodeFrame } from '../../../../../runtime/libp2p/frame.ts';
 import { FramedStream } from '../../../../../runtime/libp2p/framed-stream.ts';
+import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { FRAME_PEERS } from '../../core/frame-kinds.ts';
 import { decodeList } from '../../core/list.ts';
 import { MAX_RECORD_BYTES } from './peer-entry.ts';
@@ -14,7 +15,6 @@ export const PEERS_PROTOCOL = '/potoroo/peers/1.0.0';
 export const MAX_WANTED = 64;
 /** Peers per response: the requested ones plus some others. */
 export const MAX_SHARED_PEERS = 96;
-const ADDRESS_BYTES = 20;
 /** Time for request and response on a busy link. */
 const TIMEOUT_MS = 20_000;
 

@@ -3,7 +3,7 @@ import { TopicValidatorResult } from '@libp2p/gossipsub';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
 import { MAX_CHECKPOINT_VOTE_BYTES } from '../../../chain/ibc/checkpoint-vote.ts';
-import type { Violation } from '../../core/score.ts';
+import { MAX_TRACKED_PEERS, type Violation } from '../../core/score.ts';
 import type { Verdict } from '../../protocol.ts';
 import type { Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
@@ -28,7 +28,6 @@ export function checkpointTopic(networkId: string): string {
 
 export interface CheckpointGossipOptions {
   readonly topic: string;
-  readonly maxPeers: number;
   readonly clock: Clock;
   readonly metrics: P2pMetrics;
   /** Hands a vote to the checkpointer, which answers through `settle`. */
@@ -40,7 +39,7 @@ export interface CheckpointGossipOptions {
 export class CheckpointGossip {
   readonly #host: Host;
   readonly #options: CheckpointGossipOptions;
-  readonly #rates: RateLimiter;
+  readonly #rates = new RateLimiter(RATE, MAX_TRACKED_PEERS);
   readonly #pending = new Map<number, (verdict: Verdict) => void>();
   /** Starts at the time, so that a late verdict for an earlier incarnation matches no vote. */
   #lastId: number;
@@ -48,7 +47,6 @@ export class CheckpointGossip {
   constructor(host: Host, options: CheckpointGossipOptions) {
     this.#host = host;
     this.#options = options;
-    this.#rates = new RateLimiter(RATE, options.maxPeers);
     this.#lastId = options.clock.now() * 1_000;
   }
 

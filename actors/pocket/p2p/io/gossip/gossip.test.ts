@@ -2,11 +2,10 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { TopicValidatorResult } from '@libp2p/gossipsub';
 import { multiaddr } from '@multiformats/multiaddr';
-import { startUnknownPeer } from '../../../../../test/support/faults/unknown-peer.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { toArrays } from '../../../../../wasm/slices.ts';
 import { joinByteList, splitByteList } from '../../../chain/encoding/byte-list.ts';
-import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
 import { PlainTransferReader } from '../../../utility/core/batch/plain-transfer.ts';
 import { Admission } from '../../../utility/core/mempool/admission.ts';
 import { Mempool } from '../../../utility/core/mempool/mempool.ts';
@@ -14,6 +13,7 @@ import { isAlwaysInvalid } from '../../../utility/core/result-codes.ts';
 import { ledgerRules, rulesAt } from '../../../utility/core/rules.ts';
 import { hashedBatch } from '../../../utility/testing/ledger.ts';
 import { startNode, type TestNode, testGenesis, until } from '../../testing/network.ts';
+import { startPeer } from '../../testing/scripted-peer.ts';
 import { BatchNonce } from './batch-nonce.ts';
 import { gossipTopic } from './topics.ts';
 
@@ -43,20 +43,15 @@ test('the same batch passes full nodes and a validator, and does so again when i
       await until(() => next.batches.length > before, `hop ${index} in round ${round}`);
     }
   }
-  for (const { batches } of nodes) {
-    for (const { transactions } of batches)
-      assert.deepEqual(
-        transactions.map((one) => [...one]),
-        [[...TRANSACTION]],
-      );
+  for (const { transactions } of nodes.flatMap(({ batches }) => batches)) {
+    assert.deepEqual(transactions.map(toHex), [toHex(TRANSACTION)]);
   }
   assert.equal(await nodes[0]!.metric(...SENT), 2);
 });
 
 test('a peer that republishes only the transactions, as release 0.5.0 does, can forward them', async (t) => {
   const [origin] = (await line(t, [10])) as [TestNode];
-  const released = await startUnknownPeer({ msgIdFn: ({ data }) => sha256(data) });
-  t.after(() => released.stop());
+  const released = await startPeer(t, { msgIdFn: ({ data }) => sha256(data) });
   const { pubsub } = released.services;
   const topic = gossipTopic('test');
   const { promise: received, resolve } = Promise.withResolvers<Uint8Array>();
@@ -73,7 +68,7 @@ test('a peer that republishes only the transactions, as release 0.5.0 does, can 
 });
 
 test('a node that takes the nonce for a transaction can defer it, and refuses it without a penalty', () => {
-  const genesis = parseGenesis(testGenesis(1));
+  const genesis = testGenesis(1);
   const rules = rulesAt(ledgerRules(genesis, { relaysFrom: null }), genesis.params, 1n);
   const [nonce] = toArrays(splitByteList(new BatchNonce(genesis.networkId).addTo(BATCH)));
   const batch = hashedBatch([nonce!], genesis.networkId);

@@ -7,7 +7,7 @@ import { MAX_IBC_TRANSACTION_BYTES, MAX_TRANSACTION_BYTES } from '../../../chain
 import { maxTransactionBytes } from '../../../chain/transactions/size-limit.ts';
 import { type Batch, batchLimits } from '../../core/batcher.ts';
 import { checkList, type ListLimits } from '../../core/list.ts';
-import type { Violation } from '../../core/score.ts';
+import { MAX_TRACKED_PEERS, type Violation } from '../../core/score.ts';
 import { GOSSIP_BUFFER_BYTES, type Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
 import { BatchNonce } from './batch-nonce.ts';
@@ -21,7 +21,7 @@ import { gossipTopic, ibcGossipTopic } from './topics.ts';
  */
 const RATE = { perSecond: 4 * 1024 * 1024, burst: 16 * 1024 * 1024 };
 /** Batch rate limit for non-validators. A node sends at most 50 batches a second, whatever its load. */
-const STRANGE_RATE = { perSecond: 100, burst: 200 };
+const OBSERVER_RATE = { perSecond: 100, burst: 200 };
 /**
  * Transactions from validators are collected for up to this long, because waking utility costs more than queueing a
  * hundred. A fifth of the usual block interval.
@@ -43,7 +43,7 @@ export interface GossipEvents {
   admitsOther(peerId: string): boolean;
   offence(peerId: string, offence: Violation, error?: unknown): void;
   /** Whether a peer is connected with another one. */
-  hears(peerId: string, other: string): boolean;
+  areConnected(peerId: string, other: string): boolean;
 }
 
 /** Transaction gossip. */
@@ -55,8 +55,8 @@ export class Gossip {
   readonly #events: GossipEvents;
   /** The limits of a received batch, by topic. */
   readonly #limits: ReadonlyMap<string, ListLimits>;
-  readonly #rates: RateLimiter;
-  readonly #strangeRates: RateLimiter;
+  readonly #rates = new RateLimiter(RATE, MAX_TRACKED_PEERS);
+  readonly #observerRates = new RateLimiter(OBSERVER_RATE, MAX_TRACKED_PEERS);
   readonly #nonce: BatchNonce;
   readonly #publisher: BatchPublisher;
   readonly #ibcPublisher: BatchPublisher;
@@ -64,11 +64,7 @@ export class Gossip {
   readonly #gathered: (Batch & { peerId: string })[] = [];
   #cancelGather: (() => void) | undefined;
 
-  constructor(
-    host: Host,
-    options: { networkId: string; maxPeers: number; clock: Clock; metrics: P2pMetrics },
-    events: GossipEvents,
-  ) {
+  constructor(host: Host, options: { networkId: string; clock: Clock; metrics: P2pMetrics }, events: GossipEvents) {
     this.#host = host;
     this.#topic = gossipTopic(options.networkId);
     this.#clock = options.clock;
@@ -83,8 +79,6 @@ export class Gossip {
     const publishing = { ...options, nonce: this.#nonce, isValidator: () => events.isSelfValidator() };
     this.#publisher = new BatchPublisher(host, this.#topic, publishing);
     this.#ibcPublisher = new BatchPublisher(host, ibcTopic, publishing);
-    this.#rates = new RateLimiter(RATE, options.maxPeers);
-    this.#strangeRates = new RateLimiter(STRANGE_RATE, options.maxPeers);
   }
 
   start(): void {
@@ -94,14 +88,14 @@ export class Gossip {
       admits: (peerId, bytes, topic) => {
         const nowMs = this.#clock.now();
         const isWithinCount = this.#limits.has(topic)
-          ? this.#events.isValidator(peerId) || this.#strangeRates.take(peerId, 1, nowMs)
+          ? this.#events.isValidator(peerId) || this.#observerRates.take(peerId, 1, nowMs)
           : this.#events.admitsOther(peerId);
         const isAdmitted = isWithinCount && this.#rates.take(peerId, bytes, nowMs);
         if (isAdmitted) this.#metrics.moved('gossip', 'in', bytes, 0);
         else this.#events.offence(peerId, 'gossip_rate');
         return isAdmitted;
       },
-      hears: (peerId, source) => this.#events.hears(peerId, source),
+      areConnected: (peerId, source) => this.#events.areConnected(peerId, source),
       dropped: (messages) => this.#metrics.dropped.inc({ what: 'gossip_out_slow' }, messages),
     });
     for (const [topic, limits] of this.#limits) {
@@ -156,10 +150,10 @@ export class Gossip {
       return TopicValidatorResult.Reject;
     }
     this.#metrics.moved('gossip', 'in', 0, transactions);
-    const isPassedOn = this.#events.isValidator(peerId);
-    if (isPassedOn) this.#gather({ bytes, transactions }, peerId);
+    const isForwarded = this.#events.isValidator(peerId);
+    if (isForwarded) this.#gather({ bytes, transactions }, peerId);
     else this.#handOver({ bytes, transactions }, peerId, false);
-    return isPassedOn ? TopicValidatorResult.Accept : TopicValidatorResult.Ignore;
+    return isForwarded ? TopicValidatorResult.Accept : TopicValidatorResult.Ignore;
   }
 
   #gather(batch: Batch, peerId: string): void {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { GossipSub } from '@libp2p/gossipsub';
-import { startUnknownPeer } from '../../../../../test/support/faults/unknown-peer.ts';
 import { until } from '../../testing/network.ts';
+import { startPeer } from '../../testing/scripted-peer.ts';
 import { limitGossipsub } from './gossipsub-limits.ts';
 
 const TOPIC = 'test';
@@ -20,16 +20,12 @@ function delayStreams(pubsub: GossipSub, opened: Promise<void>): void {
 }
 
 test('a message published before the stream to a peer opens still reaches it, although only the author sends it', async (t) => {
-  const [author, peer] = await Promise.all([
-    startUnknownPeer(),
-    startUnknownPeer({ listen: ['/ip4/127.0.0.1/tcp/0'] }),
-  ]);
-  t.after(() => Promise.all([author.stop(), peer.stop()]));
+  const [author, peer] = [await startPeer(t), await startPeer(t, { listen: ['/ip4/127.0.0.1/tcp/0'] })];
   const { promise: opened, resolve: open } = Promise.withResolvers<void>();
   const received: string[] = [];
   const { pubsub } = author.services;
   delayStreams(pubsub, opened);
-  const all = { maxWaitingBytes: 1_000_000, admits: () => true, dropped: () => undefined, hears: () => true };
+  const all = { maxWaitingBytes: 1_000_000, admits: () => true, dropped: () => undefined, areConnected: () => true };
   limitGossipsub(pubsub, all);
   peer.services.pubsub.addEventListener('message', ({ detail }) =>
     received.push(new TextDecoder().decode(detail.data)),

@@ -34,7 +34,7 @@ export interface GossipLimits {
   /** Messages dropped because a peer's queue was full. */
   dropped(messages: number): void;
   /** Whether the peer is connected to the message's source, and so needs no copy from this node. */
-  hears(peerId: string, source: string): boolean;
+  areConnected(peerId: string, source: string): boolean;
 }
 
 /** Starts or stops forwarding all gossip to a peer with no other source, which a full mesh would prune. */
@@ -54,7 +54,10 @@ export function setDirectPeer(pubsub: GossipSub, peerId: string, isDirect: boole
  * node. (5) The author may have no stream to that node yet, so a new stream is sent the recent message ids and the peer
  * requests what it lacks.
  */
-export function limitGossipsub(pubsub: GossipSub, { maxWaitingBytes, admits, dropped, hears }: GossipLimits): void {
+export function limitGossipsub(
+  pubsub: GossipSub,
+  { maxWaitingBytes, admits, dropped, areConnected }: GossipLimits,
+): void {
   const internals = pubsub as unknown as Internals;
   const receive = internals.handleReceivedRpc.bind(pubsub);
   const send = internals.sendRpc.bind(pubsub);
@@ -75,7 +78,7 @@ export function limitGossipsub(pubsub: GossipSub, { maxWaitingBytes, admits, dro
     for (const [topicID, messageIDs] of advertised) internals.pushGossip(id, { topicID, messageIDs });
   };
   internals.selectPeersToForward = (topic, source, except) =>
-    new Set([...select(topic, source, except)].filter((peerId) => !hears(peerId, source)));
+    new Set([...select(topic, source, except)].filter((peerId) => !areConnected(peerId, source)));
   internals.handleReceivedRpc = (from, rpc) => {
     const peerId = from.toString();
     rpc.messages = rpc.messages.filter(({ data, topic }) => admits(peerId, data?.length ?? 0, topic));

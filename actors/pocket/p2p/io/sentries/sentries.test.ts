@@ -5,27 +5,27 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { multiaddr } from '@multiformats/multiaddr';
 import { encodeFrame } from '../../../../../runtime/libp2p/frame.ts';
 import { connectValidator } from '../../../../../test/raintree/faulty-validator.ts';
-import { startUnknownPeer } from '../../../../../test/support/faults/unknown-peer.ts';
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import { equalBytes, fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { FRAME_MESSAGES, FRAME_SENTRY_HELLO } from '../../core/frame-kinds.ts';
 import { encodeHello, P2P_VERSION } from '../../core/handshake.ts';
 import {
   addressOfValidator,
+  hexOf,
   seedOf,
   startNode,
   type TestNode,
   type TestNodeOptions,
   testSigner,
   until,
+  untilValidators,
+  untilViolations,
 } from '../../testing/network.ts';
-import { CONSENSUS_PROTOCOL, TREE_PROTOCOL } from '../consensus/outbound-stream.ts';
+import { certificateOf, openConsensus, startPeer } from '../../testing/scripted-peer.ts';
+import { TREE_PROTOCOL } from '../consensus/outbound-stream.ts';
 
-const VIOLATIONS = 'potoroo_p2p_violations_total';
-const hexOf = (index: number): string => toHex(addressOfValidator(index));
 /** The first index of a key that is not in the genesis file. */
 let nextFullNode = 10;
 
@@ -41,13 +41,9 @@ function startHidden(t: TestContext, index: number, sentries: TestNode[], option
   return start(t, { index, sentries: sentries.map(({ address }) => address), ...options });
 }
 
-const reaches = (count: number, ...nodes: TestNode[]): Promise<void> =>
-  until(() => nodes.every(({ network }) => network.provenValidators === count), `${count} reachable validators`);
 const problemsOf = (node: TestNode): string[] => node.network.peers().problems;
-const copiesOf = (node: TestNode, message: Uint8Array) =>
-  node.received.filter((one) => equalBytes(one.message, message));
 const arrives = (node: TestNode, message: Uint8Array, copies = 1): Promise<void> =>
-  until(() => copiesOf(node, message).length >= copies, `${copies} copies of the message`);
+  until(() => node.copiesOf(message).length >= copies, `${copies} copies of the message`);
 
 /** A public validator 0, and validator 1 behind two sentries that know only validator 0. */
 async function startTwoSentries(t: TestContext, options: TestNodeOptions = {}) {
@@ -67,33 +63,33 @@ describe('sentries', { concurrency: 3 }, () => {
   it('carry messages in both directions, and either one may fail', async (t) => {
     const { open, sentries, hidden } = await startTwoSentries(t);
     const [block, vote] = [randomBytes(300_000), randomBytes(200)];
-    hidden.network.broadcast(block);
-    open.network.send([addressOfValidator(1)], vote);
+    hidden.network.sender.broadcast(block);
+    open.network.sender.send([addressOfValidator(1)], vote);
     await Promise.all([arrives(open, block, 2), arrives(hidden, vote, 2)]);
     // Consensus must not take a sentry for the author: it would blame the validator for what the sentry alters.
-    const names = [...copiesOf(open, block), ...copiesOf(hidden, vote)].map(({ from }) => from);
+    const names = [...open.copiesOf(block), ...hidden.copiesOf(vote)].map(({ from }) => from);
     assert.equal(new Set([...names, hexOf(0), hexOf(1)]).size, 6);
     assert.deepEqual(sentries[0]!.received, [], 'a sentry only follows the chain');
 
     await sentries[0]!.stop();
     await until(() => problemsOf(hidden).join() === `SENTRY_UNREACHABLE ${sentries[0]!.address}`, 'the report');
     const [proposal, answer] = [randomBytes(200), randomBytes(200)];
-    open.network.broadcast(proposal);
-    hidden.network.send([addressOfValidator(0)], answer);
+    open.network.sender.broadcast(proposal);
+    hidden.network.sender.send([addressOfValidator(0)], answer);
     await Promise.all([arrives(hidden, proposal), arrives(open, answer)]);
 
     await hidden.stop();
-    await reaches(0, open);
+    await untilValidators(0, open);
   });
 
   it('find each other through discovery, so that two hidden validators connect', async (t) => {
     const seed = await start(t, {});
     const [one, other] = await Promise.all([0, 1].map((index) => startSentry(t, [index], { peers: [seed.address] })));
     const [first, second] = await Promise.all([startHidden(t, 0, [one!]), startHidden(t, 1, [other!])]);
-    await reaches(1, first, second);
+    await untilValidators(1, first, second);
     const [block, vote] = [randomBytes(100_000), randomBytes(200)];
-    first.network.broadcast(block);
-    second.network.send([addressOfValidator(0)], vote);
+    first.network.sender.broadcast(block);
+    second.network.sender.send([addressOfValidator(0)], vote);
     await Promise.all([arrives(second, block), arrives(first, vote)]);
   });
 
@@ -101,13 +97,13 @@ describe('sentries', { concurrency: 3 }, () => {
     const open = await start(t, { index: 0, maxObservers: 0 });
     const sentry = await startSentry(t, [1, 2], { peers: [open.address], maxObservers: 0 });
     const [first, second] = await Promise.all([startHidden(t, 1, [sentry]), startHidden(t, 2, [sentry])]);
-    await reaches(2, open, first, second);
+    await untilValidators(2, open, first, second);
     const [proposal, vote] = [randomBytes(200), randomBytes(200)];
-    second.network.broadcast(proposal);
-    first.network.send([addressOfValidator(2)], vote);
+    second.network.sender.broadcast(proposal);
+    first.network.sender.send([addressOfValidator(2)], vote);
     await Promise.all([arrives(open, proposal), arrives(first, proposal), arrives(second, vote)]);
-    assert.deepEqual(copiesOf(second, proposal), []);
-    assert.deepEqual(copiesOf(open, vote), []);
+    assert.deepEqual(second.copiesOf(proposal), []);
+    assert.deepEqual(open.copiesOf(vote), []);
   });
 
   it('take part in trees as members and as authors', async (t) => {
@@ -119,10 +115,10 @@ describe('sentries', { concurrency: 3 }, () => {
     });
     await until(() => other.network.tree.listMembers().length === 3, 'the mesh');
     await until(() => sentries.every(({ network }) => network.tree.listMembers().length === 2), 'the mesh');
-    for (const node of [open, other, hidden]) node.network.onView(1n, 0, [0, 1].map(addressOfValidator));
+    for (const node of [open, other, hidden]) node.network.sender.onView(1n, 0, [0, 1].map(addressOfValidator));
     const [first, second] = [randomBytes(200_000), randomBytes(200_000)];
-    open.network.broadcast(first);
-    hidden.network.broadcast(second);
+    open.network.sender.broadcast(first);
+    hidden.network.sender.broadcast(second);
     await Promise.all([
       arrives(hidden, first, 2),
       arrives(other, first),
@@ -150,7 +146,7 @@ describe('sentries', { concurrency: 3 }, () => {
     const hidden = await startHidden(t, 1, [sentry], accepting('hidden'));
     Object.assign(nodes, { open, sentry, hidden });
     for (const { network } of [open, sentry, hidden]) network.checkpoints.follow(true);
-    await reaches(1, open, hidden);
+    await untilValidators(1, open, hidden);
     const counts = () => [open, sentry, hidden].map(({ network }) => network.checkpoints.peers.length);
     await until(() => counts().join() === '1,2,1', 'the subscriptions');
     for (const [from, to] of [
@@ -172,14 +168,13 @@ describe('sentries', { concurrency: 3 }, () => {
     const open = await start(t, { index: 0, peersFile: file('open') });
     const sentry = await startSentry(t, [1], { peers: [open.address], peersFile: file('sentry') });
     const hidden = await startHidden(t, 1, [sentry], { peers: [open.address] });
-    await reaches(1, open, hidden);
+    await untilValidators(1, open, hidden);
     await until(() => sentry.network.gossipPeers === 2, 'identify');
     // A validator that knows only the open one asks for the hidden one, and is given the sentry.
     const late = await start(t, { index: 2, peers: [open.address], peersFile: file('late') });
-    await reaches(2, late, hidden);
-    const outsider = await startUnknownPeer({});
-    t.after(() => outsider.stop());
-    await assert.rejects(outsider.dial(multiaddr(hidden.address)).then((one) => one.newStream(CONSENSUS_PROTOCOL)));
+    await untilValidators(2, late, hidden);
+    const outsider = await startPeer(t);
+    await assert.rejects(openConsensus(outsider, hidden));
     await assert.rejects(hidden.network.admin.change({ kind: 'add', peer: open.address }), { code: 'PEER_INVALID' });
 
     const shown = [open, sentry, late].map(({ network }) => JSON.stringify(network.peers()));
@@ -222,8 +217,8 @@ describe('sentries', { concurrency: 3 }, () => {
     older[0]!.stream.send(encodeFrame(FRAME_MESSAGES, joinByteList([vote])));
     await arrives(hidden, vote);
     const [proposal, direct] = [randomBytes(200), randomBytes(200)];
-    hidden.network.broadcast(proposal);
-    hidden.network.send([addressOfValidator(3)], direct);
+    hidden.network.sender.broadcast(proposal);
+    hidden.network.sender.send([addressOfValidator(3)], direct);
     await until(() => older.every(({ messages }) => messages.some((one) => equalBytes(one, direct))), 'the message');
     assert.equal(older.flatMap(({ messages }) => messages).filter((one) => equalBytes(one, proposal)).length, 1);
     await Promise.all(older.map(({ stop }) => stop()));
@@ -238,10 +233,10 @@ describe('sentries', { concurrency: 3 }, () => {
     const hidden = await startHidden(t, 1, [best, other]);
     await until(() => problemsOf(hidden).join() === `SENTRY_ISOLATED ${other.address}`, 'the links');
     const older = await connectValidator(other, TREE_PROTOCOL);
-    await reaches(3, hidden);
+    await untilValidators(3, hidden);
     assert.deepEqual(older.hellos, [hexOf(1)]);
     const proposal = randomBytes(200);
-    hidden.network.broadcast(proposal);
+    hidden.network.sender.broadcast(proposal);
     await until(() => older.messages.some((one) => equalBytes(one, proposal)), 'the broadcast');
     await older.stop();
   });
@@ -250,30 +245,30 @@ describe('sentries', { concurrency: 3 }, () => {
     const open = await start(t, { index: 0 });
     const sentry = await startSentry(t, [0, 1], { peers: [open.address] });
     const hidden = await startHidden(t, 1, [sentry]);
-    await reaches(1, open, hidden);
+    await untilValidators(1, open, hidden);
     const [proposal, vote] = [randomBytes(200), randomBytes(200)];
-    open.network.broadcast(proposal);
-    hidden.network.send([addressOfValidator(0)], vote);
+    open.network.sender.broadcast(proposal);
+    hidden.network.sender.send([addressOfValidator(0)], vote);
     await Promise.all([arrives(hidden, proposal), arrives(open, vote)]);
   });
 
   it('cannot pose as their validator while another sentry carries it', async (t) => {
     const { open } = await startTwoSentries(t);
     const impostor = await start(t, { index: 1, peers: [open.address], discover: false });
-    await reaches(1, impostor);
+    await untilValidators(1, impostor);
     const message = randomBytes(200);
-    impostor.network.broadcast(message);
+    impostor.network.sender.broadcast(message);
     await arrives(open, message);
-    assert.notEqual(copiesOf(open, message)[0]!.from, hexOf(1));
+    assert.notEqual(open.copiesOf(message)[0]!.from, hexOf(1));
     assert.ok(!open.known().includes(hexOf(1)), 'consensus would drop what the honest sentries deliver');
   });
 
   it('penalize the source of a forgery, and are not penalized for it', async (t) => {
     const { open, sentries, hidden } = await startTwoSentries(t);
     const forgery = randomBytes(200);
-    open.network.broadcast(forgery);
+    open.network.sender.broadcast(forgery);
     await arrives(hidden, forgery, 2);
-    hidden.network.accuse(fromHex(copiesOf(hidden, forgery)[0]!.from), 'forged');
+    hidden.network.accuse(fromHex(hidden.copiesOf(forgery)[0]!.from), 'forged');
     const scores = (node: TestNode) => node.network.admin.list().peers.filter(({ score }) => score > 0);
     await until(() => sentries.flatMap(scores).length > 0, 'the penalty');
     assert.deepEqual(
@@ -289,15 +284,13 @@ describe('sentries', { concurrency: 3 }, () => {
       [{ lifetimeMs: -1 }, 'certificate_expired'],
       [{ peerId: open.network.peerId }, 'certificate_invalid'],
     ] as const) {
-      const peer = await startUnknownPeer({});
-      t.after(() => peer.stop());
+      const peer = await startPeer(t);
       const request = { peerId: peer.peerId.toString(), expires_ms: Date.now() + 60_000 };
-      const own = await testSigner(seedOf(9), 'test').ask('certify', request);
       const { certificate } = await testSigner(seedOf(1), 'test', forgery).ask('certify', request);
-      const hello = encodeHello({ version: P2P_VERSION, networkId: 'test', certificate: own.certificate });
-      const stream = await (await peer.dial(multiaddr(open.address))).newStream(CONSENSUS_PROTOCOL);
+      const hello = encodeHello({ version: P2P_VERSION, networkId: 'test', certificate: await certificateOf(9, peer) });
+      const { stream } = await openConsensus(peer, open);
       stream.send(encodeFrame(FRAME_SENTRY_HELLO, joinByteList([hello, certificate])));
-      await until(async () => (await open.metric(VIOLATIONS, { reason })) === 1, reason);
+      await untilViolations(open, reason);
     }
     assert.deepEqual(open.known(), []);
   });
@@ -309,6 +302,6 @@ describe('sentries', { concurrency: 3 }, () => {
     const ask = (type: 'certify', body: never) => (type.endsWith('Sentry') ? brief : lasting).ask(type, body);
     const hidden = await startHidden(t, 1, [sentry], { signer: { ...lasting, ask } as typeof lasting });
     await until(() => problemsOf(hidden).join().includes('expired'), 'the expiry');
-    await reaches(0, open);
+    await untilValidators(0, open);
   });
 });

@@ -1,24 +1,20 @@
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import type { Connection, Stream } from '@libp2p/interface';
-import { multiaddr } from '@multiformats/multiaddr';
+import type { Stream } from '@libp2p/interface';
 import { systemClock } from '../../../../../runtime/clock.ts';
 import { encodeFrame } from '../../../../../runtime/libp2p/frame.ts';
-import { startUnknownPeer } from '../../../../../test/support/faults/unknown-peer.ts';
+import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
 import type { Announcement } from '../../../chain/blocks/announcement.ts';
 import { encodeSyncRequest } from '../../../chain/blocks/sync.ts';
-import { FRAME_HELLO, FRAME_TIP, FRAME_VERDICT } from '../../core/frame-kinds.ts';
-import { encodeHello, P2P_VERSION } from '../../core/handshake.ts';
+import { FRAME_TIP, FRAME_VERDICT } from '../../core/frame-kinds.ts';
 import { encodeTip } from '../../core/sync/announcement.ts';
 import { BlockServer, Follower, SERVER } from '../../testing/followers.ts';
-import { seedOf, startNode, type TestNode, type TestNodeOptions, testSigner, until } from '../../testing/network.ts';
+import { startNode, type TestNode, type TestNodeOptions, until, untilViolations } from '../../testing/network.ts';
+import { authenticate, startPeer } from '../../testing/scripted-peer.ts';
 import { CONSENSUS_PROTOCOL } from '../consensus/outbound-stream.ts';
 import { BLOCKS_PROTOCOL, TIPS_PROTOCOL } from './announcer.ts';
 import { SYNC_PROTOCOL } from './client.ts';
-
-const VIOLATIONS = 'potoroo_p2p_violations_total';
-type UnknownPeer = Awaited<ReturnType<typeof startUnknownPeer>>;
 
 async function startPair(t: TestContext, options?: TestNodeOptions): Promise<[BlockServer, Follower]> {
   const server = await BlockServer.start(options);
@@ -29,18 +25,13 @@ async function startPair(t: TestContext, options?: TestNodeOptions): Promise<[Bl
 }
 
 /** A bare libp2p host that has completed the handshake with the key of this index. */
-async function admit(t: TestContext, node: TestNode, index: number): Promise<[UnknownPeer, Connection]> {
-  const peer = await startUnknownPeer();
-  t.after(() => peer.stop());
+async function admit(t: TestContext, node: TestNode, index: number) {
+  const peer = await startPeer(t);
   await peer.handle(CONSENSUS_PROTOCOL, (stream) => void stream.send(encodeFrame(FRAME_VERDICT, Uint8Array.of(1, 0))));
   const { length } = node.known();
-  const connection = await peer.dial(multiaddr(node.address));
-  const signer = testSigner(seedOf(index), 'test', { lifetimeMs: 600_000 });
-  const { certificate } = await signer.ask('certify', { peerId: peer.peerId.toString(), expires_ms: 0 });
-  const hello = encodeHello({ version: P2P_VERSION, networkId: 'test', certificate });
-  (await connection.newStream(CONSENSUS_PROTOCOL)).send(encodeFrame(FRAME_HELLO, hello));
+  const { connection } = await authenticate(peer, node, index);
   await until(() => node.known().length > length, 'the handshake');
-  return [peer, connection];
+  return { peer, connection };
 }
 
 function tipFrame(height: number, pushBytes = 0): Uint8Array {
@@ -96,24 +87,13 @@ describe('a node with followers', () => {
   });
 
   it('drops a follower that does not read, and serves the others meanwhile', async (t) => {
-    let stall = (): void => undefined;
     // The test decides when the time to read is over.
-    const after = (delayMs: number, run: () => void) => {
-      if (delayMs !== 15_000) return systemClock.after(delayMs, run);
-      let isCancelled = false;
-      const earlier = stall;
-      stall = () => {
-        earlier();
-        if (!isCancelled) run();
-        isCancelled = true;
-      };
-      return () => {
-        isCancelled = true;
-      };
-    };
+    const readTimers = new VirtualClock();
+    const after = (delayMs: number, run: () => void) =>
+      (delayMs === 15_000 ? readTimers : systemClock).after(delayMs, run);
     const [server, follower] = await startPair(t, { clock: { ...systemClock, after } });
     await follower.subscribe('blocks');
-    const [, connection] = await admit(t, server.node, 20);
+    const { connection } = await admit(t, server.node, 20);
     const stream = await connection.newStream(BLOCKS_PROTOCOL);
     await new Promise((resolve) => stream.addEventListener('message', resolve));
     stream.pause();
@@ -122,8 +102,8 @@ describe('a node with followers', () => {
       await until(() => follower.pushedAt(height) !== undefined, 'the block');
     }
     await until(async () => {
-      stall();
-      return (await server.node.metric(VIOLATIONS, { reason: 'sync_idle' })) === 1;
+      while (readTimers.step());
+      return (await server.node.violations('sync_idle')) === 1;
     }, 'the penalty');
     assert.equal(await server.node.metric('potoroo_p2p_followers'), 1);
   });
@@ -131,20 +111,20 @@ describe('a node with followers', () => {
   it('keeps one subscription per peer, and penalizes one that sends on it', async (t) => {
     const server = await BlockServer.start();
     t.after(() => server.node.stop());
-    const [, connection] = await admit(t, server.node, 20);
+    const { connection } = await admit(t, server.node, 20);
     const first = await connection.newStream(BLOCKS_PROTOCOL);
     const second = await connection.newStream(TIPS_PROTOCOL);
     await until(() => first.status !== 'open', 'the end of the first');
     second.send(tipFrame(1));
-    await until(async () => (await server.node.metric(VIOLATIONS, { reason: 'frame_too_large' })) === 1, 'the penalty');
+    await untilViolations(server.node, 'frame_too_large');
     assert.equal(await server.node.metric('potoroo_p2p_followers'), 0);
   });
 
   it('gives no slot to a stream without a request, and limits those streams', async (t) => {
     const [server, follower] = await startPair(t);
-    const [, connection] = await admit(t, server.node, 20);
+    const { connection } = await admit(t, server.node, 20);
     for (let stream = 0; stream < 5; stream++) await connection.newStream(SYNC_PROTOCOL).catch(() => null);
-    await until(async () => (await server.node.metric(VIOLATIONS, { reason: 'too_many_streams' })) === 1, 'the limit');
+    await untilViolations(server.node, 'too_many_streams');
     await follower.node.network.request(SERVER, encodeSyncRequest({ kind: 'blocks', from: 1n, count: 1 }), 30_000);
     assert.equal(await server.node.metric('potoroo_p2p_sync_requests_total', { outcome: 'busy' }), 0);
   });
@@ -158,7 +138,7 @@ describe('a follower', () => {
       discover: false,
       onAnnouncement: (_, one) => announcements.push(one),
     });
-    const [peer] = await admit(t, node, 0);
+    const { peer } = await admit(t, node, 0);
     await peer.handle(TIPS_PROTOCOL, serve);
     node.network.followBlocks(true, null);
     return [node, announcements];
@@ -171,19 +151,19 @@ describe('a follower', () => {
       if (height === 1) void stream.close().catch(() => undefined);
     });
     await until(() => announcements.at(-1)?.height === 2n, 'the second subscription');
-    assert.equal(await node.metric(VIOLATIONS), 0);
+    assert.equal(await node.violations(), 0);
   });
 
   it('bans a peer that pushes blocks which it did not subscribe to', async (t) => {
     const [node, announcements] = await follow(t, (stream) => void stream.send(tipFrame(1, 1_000)));
-    await until(async () => (await node.metric('potoroo_p2p_bans_total')) === 1, 'the ban');
+    await until(async () => (await node.bans()) === 1, 'the ban');
     assert.deepEqual(announcements, []);
   });
 
   it('bans a peer that floods it, and passes on a bounded part', async (t) => {
     const flood = Buffer.concat(Array.from({ length: 4_000 }, (_, height) => tipFrame(height)));
     const [node, announcements] = await follow(t, (stream) => void stream.send(flood));
-    await until(async () => (await node.metric('potoroo_p2p_bans_total')) === 1, 'the ban');
+    await until(async () => (await node.bans()) === 1, 'the ban');
     assert.ok(announcements.length < 4_000, `${announcements.length} announcements`);
   });
 });

@@ -5,7 +5,7 @@ import { encodeFrame, FRAME_HEADER_BYTES } from '../../../../../runtime/libp2p/f
 import { FramedStream } from '../../../../../runtime/libp2p/framed-stream.ts';
 import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
 import { FRAME_TIP } from '../../core/frame-kinds.ts';
-import type { Violation } from '../../core/score.ts';
+import { MAX_TRACKED_PEERS, type Violation } from '../../core/score.ts';
 import { encodeTip } from '../../core/sync/announcement.ts';
 import type { P2pMetrics } from '../metrics.ts';
 import { RECENT_BLOCKS, type RecentBlock, type RecentBlocks } from './recent-blocks.ts';
@@ -27,7 +27,6 @@ export interface AnnouncerOptions {
   readonly recent: RecentBlocks;
   readonly clock: Clock;
   readonly metrics: P2pMetrics;
-  readonly maxPeers: number;
   offence(peerId: string, offence: Violation, error?: unknown): void;
 }
 
@@ -50,14 +49,13 @@ interface Follower {
  */
 export class Announcer {
   readonly #options: AnnouncerOptions;
-  readonly #rates: RateLimiter;
+  readonly #rates = new RateLimiter(SUBSCRIBE_RATE, MAX_TRACKED_PEERS);
   /** By peer id. */
   readonly #followers = new Map<string, Follower>();
   #isScheduled = false;
 
   constructor(options: AnnouncerOptions) {
     this.#options = options;
-    this.#rates = new RateLimiter(SUBSCRIBE_RATE, options.maxPeers);
   }
 
   get followers(): number {

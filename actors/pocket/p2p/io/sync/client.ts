@@ -28,7 +28,7 @@ export interface SyncClientOptions {
 /** Requests blocks, headers and snapshots from peers. */
 export class SyncClient {
   readonly #options: SyncClientOptions;
-  readonly #inWork = new Map<string, number>();
+  readonly #inFlight = new Map<string, number>();
   #total = 0;
 
   constructor(options: SyncClientOptions) {
@@ -39,13 +39,13 @@ export class SyncClient {
   async request(connection: Connection, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
     const { metrics } = this.#options;
     const peerId = connection.remotePeer.toString();
-    const ofPeer = this.#inWork.get(peerId) ?? 0;
+    const ofPeer = this.#inFlight.get(peerId) ?? 0;
     if (ofPeer >= MAX_PER_PEER || this.#total >= MAX_REQUESTS) {
       throw new CodedError('PEER_UNREACHABLE', 'too many sync requests in flight; retry when one completes', {
         busy: true,
       });
     }
-    this.#inWork.set(peerId, ofPeer + 1);
+    this.#inFlight.set(peerId, ofPeer + 1);
     this.#total++;
     try {
       const response = await this.#exchange(connection, request, timeoutMs);
@@ -63,9 +63,9 @@ export class SyncClient {
   }
 
   #release(peerId: string): void {
-    const left = (this.#inWork.get(peerId) ?? 1) - 1;
-    if (left === 0) this.#inWork.delete(peerId);
-    else this.#inWork.set(peerId, left);
+    const left = (this.#inFlight.get(peerId) ?? 1) - 1;
+    if (left === 0) this.#inFlight.delete(peerId);
+    else this.#inFlight.set(peerId, left);
   }
 
   async #exchange(connection: Connection, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
@@ -89,13 +89,10 @@ export class SyncClient {
         writable: () => {
           if (sent) framed.finish(LONGEST_ANSWER_MS);
         },
-        broken: (_offence, error) =>
-          reject(
-            new CodedError(
-              'PEER_PROTOCOL',
-              `the response is not a valid frame: ${(error as Error | undefined)?.message}`,
-            ),
-          ),
+        broken: (_offence, error) => {
+          const reason = (error as Error | undefined)?.message;
+          reject(new CodedError('PEER_PROTOCOL', `the response is not a valid frame: ${reason}`));
+        },
         closed: () => reject(unreachable('the peer closed the stream')),
       });
       const watch = (received: number): void => {

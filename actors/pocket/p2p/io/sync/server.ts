@@ -11,7 +11,7 @@ import { decodeSyncRequest, encodeSyncResponse, type SyncRequest } from '../../.
 import type { CheckpointerProtocol } from '../../../checkpointer/protocol.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import { FRAME_SYNC } from '../../core/frame-kinds.ts';
-import type { Violation } from '../../core/score.ts';
+import { MAX_TRACKED_PEERS, type Violation } from '../../core/score.ts';
 import { type Slot, SyncSlots } from '../../core/sync/slots.ts';
 import { encodeSyncReply, MAX_REQUEST_BYTES } from '../../core/sync-response.ts';
 import type { P2pMetrics } from '../metrics.ts';
@@ -39,7 +39,6 @@ export interface SyncServerOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: P2pMetrics;
-  readonly maxPeers: number;
   offence(peerId: string, offence: Violation, error?: unknown): void;
 }
 
@@ -54,7 +53,7 @@ interface Exchange {
 /** Serves blocks, headers, snapshots and checkpoint votes to peers. */
 export class SyncServer {
   readonly #options: SyncServerOptions;
-  readonly #rates: RateLimiter;
+  readonly #rates = new RateLimiter(RATE, MAX_TRACKED_PEERS);
   readonly #reader: ResponseReader;
   readonly #slots = new SyncSlots();
   /** Open streams by peer id. */
@@ -62,7 +61,6 @@ export class SyncServer {
 
   constructor(options: SyncServerOptions) {
     this.#options = options;
-    this.#rates = new RateLimiter(RATE, options.maxPeers);
     this.#reader = new ResponseReader(options.persistence, options.checkpointer);
   }
 

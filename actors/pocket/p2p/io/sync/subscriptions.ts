@@ -9,7 +9,7 @@ import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
 import type { Announcement } from '../../../chain/blocks/announcement.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { MAX_QC_BYTES } from '../../../chain/encoding/sizes.ts';
-import type { Violation } from '../../core/score.ts';
+import { MAX_TRACKED_PEERS, type Violation } from '../../core/score.ts';
 import { AnnouncementReader } from '../../core/sync/announcement.ts';
 import { SLOW_PEER_TIMEOUT_MS } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
@@ -24,7 +24,6 @@ const UNSUPPORTED_RETRY_MS = 600_000;
 
 export interface SubscriptionsOptions {
   readonly maxBlockBytes: number;
-  readonly maxPeers: number;
   readonly clock: Clock;
   readonly random: Random;
   readonly metrics: P2pMetrics;
@@ -47,7 +46,7 @@ interface Subscription {
 /** Subscribes a full node to every authenticated peer: to the blocks of its source, and the tips of the others. */
 export class Subscriptions {
   readonly #options: SubscriptionsOptions;
-  readonly #rates: RateLimiter;
+  readonly #rates = new RateLimiter(RATE, MAX_TRACKED_PEERS);
   /** By hex address. */
   readonly #subscriptions = new Map<string, Subscription>();
   #peers: readonly Uint8Array[] = [];
@@ -57,7 +56,6 @@ export class Subscriptions {
 
   constructor(options: SubscriptionsOptions) {
     this.#options = options;
-    this.#rates = new RateLimiter(RATE, options.maxPeers);
   }
 
   follow(isOn: boolean, source: Uint8Array | null): void {

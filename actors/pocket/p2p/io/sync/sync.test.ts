@@ -1,13 +1,7 @@
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { noise } from '@libp2p/noise';
-import { tcp } from '@libp2p/tcp';
-import { yamux } from '@libp2p/yamux';
 import { multiaddr } from '@multiformats/multiaddr';
-import { createLibp2p } from 'libp2p';
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
-import { systemClock } from '../../../../../runtime/clock.ts';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { encodeFrame } from '../../../../../runtime/libp2p/frame.ts';
 import {
@@ -18,26 +12,24 @@ import {
   type SyncRequest,
   type SyncResponse,
 } from '../../../chain/blocks/sync.ts';
-import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
-import { FRAME_HELLO, FRAME_SYNC } from '../../core/frame-kinds.ts';
-import { encodeHello, P2P_VERSION } from '../../core/handshake.ts';
+import { FRAME_SYNC } from '../../core/frame-kinds.ts';
 import { encodeSyncReply, MAX_SERVED_BLOCKS, MAX_SERVED_BYTES } from '../../core/sync-response.ts';
 import {
   addressOfValidator,
-  seedOf,
+  frozenClock,
+  GENESIS,
   startNode,
+  stubPeer,
   type TestNode,
-  testGenesis,
   testNode,
-  testSigner,
   testTip,
   until,
+  untilValidators,
 } from '../../testing/network.ts';
-import { CONSENSUS_PROTOCOL } from '../consensus/outbound-stream.ts';
+import { authenticate, startPeer } from '../../testing/scripted-peer.ts';
 import { SYNC_PROTOCOL } from './client.ts';
 
-const GENESIS = parseGenesis(testGenesis(4));
 const HASH = new Uint8Array(32).fill(9);
 const BLOCK = new Uint8Array(1_000).fill(5);
 
@@ -45,15 +37,11 @@ const BLOCK = new Uint8Array(1_000).fill(5);
 class FakePersistence {
   readonly asked: { type: string; body: Record<string, unknown> }[] = [];
   answer: (type: string, body: Record<string, unknown>) => Promise<object> = async () => ({ blocks: [] });
-  readonly peer = {
-    ready: true,
-    tell: () => true,
-    ask: (type: string, body: Record<string, unknown>) => {
-      if (type === 'tip') return Promise.resolve(testTip(GENESIS, 7n));
-      this.asked.push({ type, body });
-      return this.answer(type, body);
-    },
-  } as unknown as Peer<PersistenceProtocol>;
+  readonly peer = stubPeer<PersistenceProtocol>(async (type, body: Record<string, unknown>) => {
+    if (type === 'tip') return testTip(GENESIS, 7n);
+    this.asked.push({ type, body });
+    return this.answer(type, body);
+  });
 }
 
 const blocks = (count: number) => encodeSyncRequest({ kind: 'blocks', from: 7n, count });
@@ -65,8 +53,7 @@ describe('sync', () => {
   before(async () => {
     server = await testNode({ index: 0, persistence: store.peer });
     client = await testNode({ index: 1, peers: [server.address] });
-    await until(() => client.network.provenValidators === 1, 'the proof');
-    await until(() => server.network.provenValidators === 1, 'the proof');
+    await untilValidators(1, client, server);
   });
   after(() => Promise.all([server.stop(), client.stop()]));
   const ask = (request: Uint8Array, timeoutMs = 5_000) =>
@@ -178,10 +165,9 @@ describe('sync while every slot is taken', () => {
       if (type === 'snapshots') return { heights: [], earliest: 1n };
       return new Promise((resolve) => reads.push(() => resolve({ blocks: [] })));
     };
-    const server = await testNode({ index: 0, discover: false, persistence: store.peer });
-    const join = (index: number) => testNode({ index, discover: false, peers: [server.address] });
+    const server = await startNode(t, { index: 0, discover: false, persistence: store.peer });
+    const join = (index: number) => startNode(t, { index, discover: false, peers: [server.address] });
     const [first, second] = await Promise.all([join(10), join(11)]);
-    t.after(() => Promise.all([server.stop(), first.stop(), second.stop()]));
     await until(() => first.known().length + second.known().length === 2, 'the handshakes');
     const ask = ({ network }: TestNode, request = blocks(1)) => network.request(addressOfValidator(0), request, 30_000);
     const held = Array.from({ length: 4 }, () => ask(first));
@@ -204,37 +190,32 @@ describe('sync with a peer that violates the protocol', () => {
   it('serves no peer without a handshake', async (t) => {
     const store = new FakePersistence();
     const server = await startNode(t, { index: 0, persistence: store.peer });
-    const peer = await createLibp2p({ transports: [tcp()], connectionEncrypters: [noise()], streamMuxers: [yamux()] });
-    t.after(() => peer.stop());
+    const peer = await startPeer(t);
     const connection = await peer.dial(multiaddr(server.address));
     const stream = await connection.newStream(SYNC_PROTOCOL);
     await until(() => stream.status !== 'open', 'the refusal');
-    assert.equal(await server.metric('potoroo_p2p_violations_total', { reason: 'sync_before_handshake' }), 1);
+    assert.equal(await server.violations('sync_before_handshake'), 1);
     assert.equal(store.asked.length, 0);
   });
 
   it('rate-limits a peer, and notifies it', async (t) => {
     const store = new FakePersistence();
-    const nowMs = Date.now();
-    // Its clock is frozen, so that rate limits do not refill.
-    const clock = { ...systemClock, now: () => nowMs };
-    const server = await startNode(t, { index: 0, persistence: store.peer, clock });
+    const server = await startNode(t, { index: 0, persistence: store.peer, clock: frozenClock() });
     const client = await startNode(t, { index: 1, peers: [server.address] });
-    await until(() => client.network.provenValidators + server.network.provenValidators === 2, 'the proof');
+    await untilValidators(1, client, server);
     for (let n = 0; n < 50; n++) {
       const ask = () => client.network.request(addressOfValidator(0), blocks(1), 5_000);
       await Promise.all([ask(), ask(), ask(), ask()]);
     }
     const refused = client.network.request(addressOfValidator(0), blocks(1), 5_000);
     await assert.rejects(refused, { code: 'PEER_UNREACHABLE', data: { busy: true } });
-    assert.equal(await server.metric('potoroo_p2p_violations_total', { reason: 'sync_rate' }), 1);
+    assert.equal(await server.violations('sync_rate'), 1);
     assert.equal(store.asked.length, 200);
   });
 
   it('rejects and counts a response that does not match the request', async (t) => {
     const client = await startNode(t, { index: 1 });
-    const peer = await createLibp2p({ transports: [tcp()], connectionEncrypters: [noise()], streamMuxers: [yamux()] });
-    t.after(() => peer.stop());
+    const peer = await startPeer(t);
     const answers = [
       encodeFrame(FRAME_SYNC, encodeSyncReply(Uint8Array.of(1, 2, 3))),
       encodeFrame(FRAME_SYNC, Uint8Array.of(77)),
@@ -242,16 +223,11 @@ describe('sync with a peer that violates the protocol', () => {
     ];
     const left = [...answers];
     await peer.handle(SYNC_PROTOCOL, (stream) => void stream.send(left.shift()!));
-    const connection = await peer.dial(multiaddr(client.address));
-    const stream = await connection.newStream(CONSENSUS_PROTOCOL);
-    const signer = testSigner(seedOf(0), 'test', { lifetimeMs: 60_000 });
-    const { certificate } = await signer.ask('certify', { peerId: peer.peerId.toString(), expires_ms: 0 });
-    const hello = encodeHello({ version: P2P_VERSION, networkId: 'test', certificate });
-    stream.send(encodeFrame(FRAME_HELLO, hello));
+    await authenticate(peer, client, 0);
     await until(() => client.network.peers().peers.some(({ address }) => address !== ''), 'the proof');
     for (const _ of answers) {
       await assert.rejects(client.network.request(addressOfValidator(0), blocks(1), 2_000), { code: 'PEER_PROTOCOL' });
     }
-    assert.equal(await client.metric('potoroo_p2p_violations_total', { reason: 'sync_answer' }), 3);
+    assert.equal(await client.violations('sync_answer'), 3);
   });
 });

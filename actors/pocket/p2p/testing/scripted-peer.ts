@@ -1,0 +1,40 @@
+import type { TestContext } from 'node:test';
+import type { Libp2p } from '@libp2p/interface';
+import { multiaddr } from '@multiformats/multiaddr';
+import { encodeFrame } from '../../../../runtime/libp2p/frame.ts';
+import { startUnknownPeer } from '../../../../test/support/faults/unknown-peer.ts';
+import { FRAME_HELLO } from '../core/frame-kinds.ts';
+import { encodeHello, type Hello, P2P_VERSION } from '../core/handshake.ts';
+import { CONSENSUS_PROTOCOL } from '../io/consensus/outbound-stream.ts';
+import { seedOf, type TestNode, testSigner } from './network.ts';
+
+/** Starts a libp2p host whose frames the test writes. It stops when the test ends. */
+export async function startPeer(t: TestContext, options?: Parameters<typeof startUnknownPeer>[0]) {
+  const peer = await startUnknownPeer(options);
+  t.after(() => peer.stop());
+  return peer;
+}
+
+/** A certificate for the peer, signed with the key of this index. */
+export async function certificateOf(index: number, { peerId }: Libp2p, lifetimeMs = 600_000): Promise<Uint8Array> {
+  const signer = testSigner(seedOf(index), 'test', { lifetimeMs });
+  return (await signer.ask('certify', { peerId: peerId.toString(), expires_ms: 0 })).certificate;
+}
+
+/** By default, that of a peer without a key. */
+export function helloFrame(change: Partial<Hello> = {}): Uint8Array {
+  const certificate = new Uint8Array(0);
+  return encodeFrame(FRAME_HELLO, encodeHello({ version: P2P_VERSION, networkId: 'test', certificate, ...change }));
+}
+
+export async function openConsensus(from: Libp2p, to: TestNode, protocol = CONSENSUS_PROTOCOL) {
+  const connection = await from.dial(multiaddr(to.address));
+  return { connection, stream: await connection.newStream(protocol) };
+}
+
+/** Opens a consensus stream, and sends a hello with the key of this index. */
+export async function authenticate(from: Libp2p, to: TestNode, index: number, protocol = CONSENSUS_PROTOCOL) {
+  const opened = await openConsensus(from, to, protocol);
+  opened.stream.send(helloFrame({ certificate: await certificateOf(index, from) }));
+  return opened;
+}
