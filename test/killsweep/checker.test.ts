@@ -15,11 +15,10 @@ import {
   STEP_NEWROUND,
   STEP_PRECOMMIT,
   STEP_PREPARE,
-  voteSignBytes,
 } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { encodeTimeoutCertificate } from '../../actors/pocket/chain/consensus/timeout-certificate.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { TEST_NETWORK, testValidators } from '../../actors/pocket/chain/testing/fixtures.ts';
+import { TEST_NETWORK, testGenesis, testQc, testValidators } from '../../actors/pocket/chain/testing/fixtures.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { sign } from '../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
@@ -29,9 +28,7 @@ import { readMessage, signedBytes } from './statement.ts';
 
 const validators = testValidators(4);
 const [victim, other] = validators as [(typeof validators)[number], (typeof validators)[number]];
-const genesis = JSON.stringify({
-  validators: validators.map(({ address, publicKey }) => ({ address: toHex(address), public_key: toHex(publicKey) })),
-});
+const genesis = testGenesis(validators);
 const block = (fill: number) => new Uint8Array(32).fill(fill);
 
 function message(change: Partial<ConsensusMessage>, signer = victim): Uint8Array {
@@ -55,24 +52,15 @@ function message(change: Partial<ConsensusMessage>, signer = victim): Uint8Array
 
 /** A certificate with the victim's vote in it. */
 function certificate(blockHash: Uint8Array, step = STEP_COMMIT): Uint8Array {
-  const vote = { networkId: TEST_NETWORK, height: 7n, round: 0, step, blockHash };
-  const signatures = validators.map(({ address, seed }) => ({ address, signature: sign(seed, voteSignBytes(vote)) }));
-  return encodeQc({ ...vote, signatures });
+  return encodeQc(testQc(validators, { height: 7n, round: 0, step, blockHash }));
 }
 
 /** The NEWROUNDs of a round. The victim's carries this certificate. */
 function timeoutCertificate(height: bigint, round: number, justify: Uint8Array | null = null): Uint8Array {
-  const newRound = {
-    type: MESSAGE_PROPOSE,
-    height,
-    round,
-    step: STEP_NEWROUND,
-    blockHash: null,
-    networkId: TEST_NETWORK,
-  };
+  const newRound = { type: MESSAGE_PROPOSE, height, round, step: STEP_NEWROUND, blockHash: null };
   const entries = validators.map((one) => {
     const own = one === victim ? justify : null;
-    const signature = sign(one.seed, consensusSignBytes({ ...newRound, justify: own }));
+    const signature = sign(one.seed, consensusSignBytes({ ...newRound, justify: own, networkId: TEST_NETWORK }));
     return { address: one.address, justifyHash: own ? sha256(own) : new Uint8Array(), signature };
   });
   return encodeTimeoutCertificate({ height, round, entries });
@@ -125,7 +113,7 @@ test('two different votes by one key at the same step conflict; a repeated vote 
   const [found, ...more] = ledgerOf(message({}), message({}), message({ blockHash: block(2) })).contradictions;
   assert.deepEqual(more, []);
   assert.equal(found!.address, toHex(victim.address));
-  assert.equal(found!.place, `network ${TEST_NETWORK}, height 7, round 0, vote COMMIT`);
+  assert.equal(found!.position, `network ${TEST_NETWORK}, height 7, round 0, vote COMMIT`);
   assert.equal(found!.statements.length, 2);
 });
 
@@ -144,7 +132,7 @@ test('two proposals with different certificates for the same block conflict', ()
   assert.deepEqual(ledgerOf(justified(block(1)), justified(block(1))).contradictions, []);
   const ledger = ledgerOf(justified(block(1)));
   ledger.takeMessage(message({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND, blockHash: null }));
-  assert.match(ledger.contradictions[0]!.place, /proposal NEWROUND/);
+  assert.match(ledger.contradictions[0]!.position, /proposal NEWROUND/);
 });
 
 test('a vote that appears only in a certificate counts as sent', () => {
@@ -170,7 +158,7 @@ test('a NEWROUND that appears only in a timeout certificate counts as sent', () 
   assert.deepEqual(same.contradictions, []);
   assert.equal(same.verdict(toHex(victim.address)).unproven, 0);
   const different = ledgerOf(message(newRound), proposal(timeoutCertificate(7n, 1, certificate(block(4)))));
-  assert.match(different.contradictions[0]!.place, /round 1, proposal NEWROUND/);
+  assert.match(different.contradictions[0]!.position, /round 1, proposal NEWROUND/);
 });
 
 test('a signature that is not from the signer proves nothing, and is reported', () => {
@@ -185,7 +173,7 @@ test("the observer's file is validated as a whole", async () => {
   const directory = temporaryDirectory();
   const file = join(directory, 'statements.jsonl');
   const received = (bytes: Uint8Array): Partial<Line> => ({ message: Buffer.from(bytes).toString('base64') });
-  const end: Line = { end: true, heard_by: 2, recorded: 3, dropped: 1 };
+  const end: Line = { end: true, dropped: 1 };
   const lines = [received(message({})), received(message({})), received(message({ blockHash: block(2) })), end];
   writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
   const verdict = await findContradictions(file, genesis, toHex(victim.address));

@@ -8,7 +8,7 @@ import { isProven, keysOf, readMessage, STEP_NAMES, type Statement, signedBytes,
 export interface Contradiction {
   /** Address of the signer. */
   readonly address: string;
-  readonly place: string;
+  readonly position: string;
   /** For each: block hash, justifying certificate hash, signature, and how it was received. */
   readonly statements: readonly string[];
 }
@@ -80,10 +80,10 @@ export class Ledger {
       .filter(({ statements }) => statements.size > 1)
       .map(({ address, name, statements }) => ({
         address,
-        place: name,
+        position: name,
         statements: [...statements.values()].map(
           ({ statement, how }) =>
-            `block ${statement.blockHash || 'none'}, justified by ${statement.justifyHash || 'none'}, signature ${statement.signature}, heard in a ${how}`,
+            `block ${statement.blockHash || 'none'}, justified by ${statement.justifyHash || 'none'}, signature ${statement.signature}, received in a ${how}`,
         ),
       }));
   }

@@ -17,7 +17,7 @@ const WATCHED: Readonly<Record<string, Target>> = {
   'signer/record': 'record',
   'signer/record.new': 'record.new',
   'signer/record.lock': 'record.lock',
-  signer: 'record.folder',
+  signer: 'record.directory',
   'consensus/journal': 'journal',
 };
 const descriptors = new Map<number, Target>();

@@ -48,8 +48,7 @@ async function run(): Promise<boolean> {
   const machine = `${cpus().length} × ${cpus()[0]?.model ?? 'unknown'}, Node ${process.version}`;
   const report = { date: new Date().toISOString().slice(0, 10), machine, ...result };
   if (flags.out !== undefined) writeFileSync(flags.out, `${JSON.stringify(report, null, 2)}\n`);
-  if (flags.json) process.stdout.write(`${JSON.stringify(report)}\n`);
-  else process.stdout.write(`${JSON.stringify(report, null, 2)}\n`);
+  process.stdout.write(`${JSON.stringify(report, null, flags.json ? 0 : 2)}\n`);
   if ('faults' in result) return flags.broken ? result.lost > 0 : result.faults.length === 0;
   return 'caught' in result ? result.caught : isClean(result);
 }

@@ -1,7 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { NodeConfigInput } from '../../config/schema.ts';
@@ -10,6 +9,7 @@ import { prepareNetwork } from '../../local-network/setup/network.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { createLog } from '../../runtime/logging/logging.ts';
 import { type EmbeddedDatabase, startEmbedded } from '../../runtime/postgres/embedded/embedded.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 
 const OBSERVER = fileURLToPath(new URL('./observer.js', import.meta.url));
 const VALIDATORS = 4;
@@ -63,7 +63,7 @@ export class SweepNetwork {
 
   /** Resolves when the observer's validators run. */
   static async open(options: SweepNetworkOptions): Promise<SweepNetwork> {
-    const directory = mkdtempSync(join(tmpdir(), 'potoroo-killsweep-'));
+    const directory = temporaryDirectory();
     const database = await startEmbedded({ home: directory, log: createLog('sweep', { level: 'silent' }) });
     try {
       const layout = localnetLayout(directory);
@@ -78,7 +78,6 @@ export class SweepNetwork {
       return network;
     } catch (error) {
       await database.stop();
-      rmSync(directory, { recursive: true, force: true });
       throw error;
     }
   }
@@ -95,12 +94,11 @@ export class SweepNetwork {
     await this.#ended;
   }
 
-  /** Stops everything and removes its files. */
+  /** Stops the observer and the database server. */
   async close(): Promise<void> {
     this.#observer.kill('SIGKILL');
     await this.#ended;
     await this.#database.stop();
-    rmSync(this.directory, { recursive: true, force: true });
   }
 
   #failed(): never {

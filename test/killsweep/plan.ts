@@ -30,8 +30,8 @@ const CREATION: readonly Site[] = [
   site('start', 'record.new', 'writeSync', [BEFORE, TORN, AFTER]),
   site('start', 'record.new', 'fsyncSync', [BEFORE, AFTER]),
   site('start', 'record.new', 'renameSync', [BEFORE, LOST_AFTER]),
-  site('start', 'record.folder', 'openSync', [LOST_BEFORE]),
-  site('start', 'record.folder', 'fsyncSync', [LOST_BEFORE, AFTER]),
+  site('start', 'record.directory', 'openSync', [LOST_BEFORE]),
+  site('start', 'record.directory', 'fsyncSync', [LOST_BEFORE, AFTER]),
 ];
 
 /** A restart: the record is locked and read, and the journal is read, truncated and replayed. */

@@ -3,7 +3,7 @@ export type Target =
   | 'record'
   | 'record.new'
   | 'record.lock'
-  | 'record.folder'
+  | 'record.directory'
   | 'journal'
   | 'signer'
   | 'consensus'

@@ -43,7 +43,7 @@ function written(...states: SafetyState[]): VictimFiles {
   });
   file.close();
   writeFileSync(join(control, POINT_FILES.undo), `${lines.join('\n')}\n`);
-  writeFileSync(files.journal, 'heard at this height');
+  writeFileSync(files.journal, 'input of this height');
   return files;
 }
 
@@ -58,7 +58,7 @@ test('a kill without a power failure leaves all files as the operating system ha
   const files = written(state(1n, 2), state(2n, 2));
   losePower(files, { ...point, power: 'none' });
   assert.equal(heightIn(files), 2n);
-  assert.equal(readFileSync(files.journal, 'utf8'), 'heard at this height');
+  assert.equal(readFileSync(files.journal, 'utf8'), 'input of this height');
 });
 
 test('a power failure discards all unsynced writes, once', () => {
@@ -83,14 +83,14 @@ test('an unsynced journal is lost, truncated or partly zeroed, but never intact'
     losePower(files, { ...point, part });
     const size = existsSync(files.journal) ? statSync(files.journal).size : -1;
     kinds.add(size < 0 ? 'gone' : size < 20 ? 'cut' : 'zeros');
-    if (size === 20) assert.notEqual(readFileSync(files.journal, 'utf8'), 'heard at this height');
+    if (size === 20) assert.notEqual(readFileSync(files.journal, 'utf8'), 'input of this height');
   }
   assert.deepEqual([...kinds].sort(), ['cut', 'gone', 'zeros']);
 });
 
 test('a safety record whose directory was not synced is lost', () => {
   const files = written(state(1n, 2));
-  losePower(files, { ...point, target: 'record.folder', call: 'openSync', moment: 'before' });
+  losePower(files, { ...point, target: 'record.directory', call: 'openSync', moment: 'before' });
   assert.ok(!existsSync(files.record));
 });
 

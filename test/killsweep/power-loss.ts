@@ -1,7 +1,7 @@
 /** Simulates a power failure on the files of a dead victim. */
-import { closeSync, existsSync, ftruncateSync, openSync, readFileSync, readSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, existsSync, ftruncateSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeRecord, SLOT_BYTES } from '../../actors/pocket/signer/core/record.ts';
+import { RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
 import { type Overwritten, POINT_FILES, type Point } from './point.ts';
 import { numbersFrom } from './random.ts';
 
@@ -24,7 +24,7 @@ export function losePower(files: VictimFiles, { power, part, target }: Point): v
   for (const { position, old } of overwritten) putBack(files.record, position, Buffer.from(old, 'base64'), isLost);
   loseJournal(files.journal, random);
   // A new name is not durable until its directory is synced.
-  if (target === 'record.new' || target === 'record.folder') rmSync(files.record, { force: true });
+  if (target === 'record.new' || target === 'record.directory') rmSync(files.record, { force: true });
 }
 
 /** Rolls the record back to before its last height and deletes the journal, as a disk that ignores syncs would. */
@@ -81,23 +81,11 @@ export interface Signed {
 
 /** The record's last signature, or null if there is none. */
 export function lastSigned(record: string): Signed | null {
-  const state = newest(record)?.state;
+  const state = RecordFile.inspect(record)?.stored.state;
   const last = state?.signed.at(-1);
   return state && last ? { height: state.height, round: state.round, type: last.type, step: last.step } : null;
 }
 
 function heightIn(record: string): bigint {
-  return newest(record)?.state.height ?? -1n;
-}
-
-function newest(record: string) {
-  if (!existsSync(record)) return null;
-  const fd = openSync(record, 'r');
-  const slots = [0, 1].map((slot) => {
-    const bytes = new Uint8Array(SLOT_BYTES);
-    readSync(fd, bytes, 0, SLOT_BYTES, slot * SLOT_BYTES);
-    return decodeRecord(bytes);
-  });
-  closeSync(fd);
-  return slots.reduce((a, b) => (a === null || (b !== null && b.sequence > a.sequence) ? b : a), null);
+  return RecordFile.inspect(record)?.stored.state.height ?? -1n;
 }

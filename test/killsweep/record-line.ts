@@ -1,9 +1,5 @@
 /** A line of the observer's file: one message that one of its validators received. */
 export interface RecordLine {
-  /** ISO time. */
-  readonly time: string;
-  /** The number of the receiving validator. */
-  readonly heard_by: number;
   /** The sender's hex address, as proven by the stream's certificate. */
   readonly sender: string;
   readonly type: number;
@@ -11,9 +7,6 @@ export interface RecordLine {
   readonly height: string;
   readonly round: number;
   readonly step: number;
-  readonly block_hash: string;
-  readonly justify_hash: string;
-  readonly signature: string;
   /** The whole message in base64. The checker reads only this field. */
   readonly message: string;
 }
@@ -21,8 +14,6 @@ export interface RecordLine {
 /** The last line of one of the observer's validators, which counts the messages that it did not record. */
 export interface EndLine {
   readonly end: true;
-  readonly heard_by: number;
-  readonly recorded: number;
   /** Messages that its p2p actor dropped because of a rate limit. */
   readonly dropped: number;
 }

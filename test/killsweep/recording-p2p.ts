@@ -16,19 +16,13 @@ export default defineActor<P2pProtocol, P2pStart>({
   async start(context) {
     // Three threads share the file. Each line is appended in one call, so lines do not interleave.
     const fd = openSync(process.env[STATEMENTS_FILE]!, 'a');
-    const receiver = Number(/node-(\d+)/.exec(context.config.p2p.key_file)?.[1]);
-    let recorded = 0;
-    const record = (from: Uint8Array, message: Uint8Array): void => {
-      writeSync(fd, `${JSON.stringify(lineOf(receiver, from, message))}\n`);
-      recorded++;
-    };
     const behaviour = await p2p.start({
       ...context,
       emit(type, body, trace) {
         // Record it before consensus gets it, so that a later crash cannot hide it.
         if (type === 'consensusMessage') {
           const { from, message } = body as { from: Uint8Array; message: Uint8Array };
-          record(from, message);
+          writeSync(fd, `${JSON.stringify(lineOf(from, message))}\n`);
         }
         context.emit(type, body, trace);
       },
@@ -37,7 +31,7 @@ export default defineActor<P2pProtocol, P2pStart>({
       ...behaviour,
       async stop() {
         await behaviour.stop();
-        const end: EndLine = { end: true, heard_by: receiver, recorded, dropped: await droppedBy(context.metrics) };
+        const end: EndLine = { end: true, dropped: await droppedBy(context.metrics) };
         writeSync(fd, `${JSON.stringify(end)}\n`);
         closeSync(fd);
       },
@@ -45,22 +39,10 @@ export default defineActor<P2pProtocol, P2pStart>({
   },
 });
 
-function lineOf(receiver: number, from: Uint8Array, message: Uint8Array): RecordLine {
-  const { statement } = readMessage(message);
-  const { type, height, round, step, blockHash, justifyHash, signature } = statement;
-  return {
-    time: new Date().toISOString(),
-    heard_by: receiver,
-    sender: Buffer.from(from).toString('hex'),
-    type,
-    height: height.toString(),
-    round,
-    step,
-    block_hash: blockHash,
-    justify_hash: justifyHash,
-    signature,
-    message: Buffer.from(message).toString('base64'),
-  };
+function lineOf(from: Uint8Array, bytes: Uint8Array): RecordLine {
+  const { type, height, round, step } = readMessage(bytes).statement;
+  const [sender, message] = [Buffer.from(from).toString('hex'), Buffer.from(bytes).toString('base64')];
+  return { sender, type, height: height.toString(), round, step, message };
 }
 
 async function droppedBy(metrics: Registry): Promise<number> {

@@ -26,17 +26,20 @@ const CHECK_MS = 500;
 /** The time to reach a point, which allows for two lost rounds. */
 const POINT_LIMIT_MS = 120_000;
 
-export interface SweepResult {
+interface Figures {
+  reached: number;
+  readonly not_reached: string[];
+  /** Point counts by site, call, moment and kind of power loss. */
+  readonly by_kind: Record<string, number>;
+  /** Point counts by the record's last signature at the kill. */
+  readonly by_last_signed: Record<string, number>;
+  /** Kills after which the victim resumed in the view that it last signed in, where it could contradict itself. */
+  came_back_into_its_view: number;
+}
+
+export interface SweepResult extends Figures {
   readonly seed: number;
   readonly points: number;
-  readonly reached: number;
-  readonly not_reached: readonly string[];
-  /** Point counts by site, call, moment and kind of power loss. */
-  readonly by_kind: Readonly<Record<string, number>>;
-  /** Point counts by the record's last signature at the kill. */
-  readonly by_last_signed: Readonly<Record<string, number>>;
-  /** Kills after which the victim resumed in the view that it last signed in, where it could contradict itself. */
-  readonly came_back_into_its_view: number;
   readonly starts: number;
   readonly duration_s: number;
   readonly observed: Verdict;
@@ -64,7 +67,7 @@ export async function sweep({ points, seed, progress, stop }: SweepOptions): Pro
     await network.endObserver();
     const durationSeconds = Math.round((performance.now() - beganMs) / 1_000);
     const observed = await findContradictions(network.statements, network.genesis, network.victim.address);
-    return { seed, points, ...run.figures(), starts: victim.starts, duration_s: durationSeconds, observed };
+    return { seed, points, ...run.figures, starts: victim.starts, duration_s: durationSeconds, observed };
   });
 }
 
@@ -129,15 +132,17 @@ async function withNetwork<T>(
 }
 
 class Run {
+  readonly figures: Figures = {
+    reached: 0,
+    not_reached: [],
+    by_kind: {},
+    by_last_signed: {},
+    came_back_into_its_view: 0,
+  };
   readonly #victim: Victim;
   readonly #follower: Follower;
   readonly #progress: (text: string) => void;
   readonly #points: number;
-  readonly #byKind: Record<string, number> = {};
-  readonly #byLastSigned: Record<string, number> = {};
-  readonly #notReached: string[] = [];
-  #reached = 0;
-  #resumedInView = 0;
   /** The victim's last signature before the kill. Null once it has been seen again. */
   #diedAt: Signed | null = null;
   /** It must vote above this height after a kill. */
@@ -148,16 +153,6 @@ class Run {
     this.#follower = follower;
     this.#progress = progress;
     this.#points = points;
-  }
-
-  figures(): Pick<SweepResult, 'reached' | 'not_reached' | 'by_kind' | 'by_last_signed' | 'came_back_into_its_view'> {
-    return {
-      reached: this.#reached,
-      not_reached: this.#notReached,
-      by_kind: this.#byKind,
-      by_last_signed: this.#byLastSigned,
-      came_back_into_its_view: this.#resumedInView,
-    };
   }
 
   /** Kills the victim at the point. @param after alters its files afterwards */
@@ -171,15 +166,15 @@ class Run {
     const name = nameOf(point);
     if (!(await victim.diesAt(point, POINT_LIMIT_MS))) {
       victim.disarm();
-      this.#notReached.push(`${name}, call ${point.nth}`);
+      this.figures.not_reached.push(`${name}, call ${point.nth}`);
       this.#progress(`${point.id}/${this.#points} ${name}: not reached`);
       return;
     }
-    this.#reached++;
+    this.figures.reached++;
     const last = lastSigned(victim.files.record);
     this.#note(last);
-    count(this.#byLastSigned, last ? kindOf(last) : 'nothing');
-    count(this.#byKind, name);
+    count(this.figures.by_last_signed, last ? kindOf(last) : 'nothing');
+    count(this.figures.by_kind, name);
     after();
     const tookSeconds = ((performance.now() - begunMs) / 1_000).toFixed(1);
     const where = last ? `height ${last.height}, round ${last.round}, ${kindOf(last)} signed` : 'nothing signed';
@@ -209,7 +204,8 @@ class Run {
     this.#follower.read();
     const { first } = this.#follower;
     if (!this.#diedAt || !first) return;
-    if (BigInt(first.height) === this.#diedAt.height && first.round === this.#diedAt.round) this.#resumedInView++;
+    if (BigInt(first.height) === this.#diedAt.height && first.round === this.#diedAt.round)
+      this.figures.came_back_into_its_view++;
     this.#diedAt = null;
   }
 }

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { writeFileAtomically } from '../../runtime/files/atomic-write.ts';
 import { BIN } from '../support/command.ts';
 import { KILL_HOME, KILL_POINT, POINT_FILES, type Point } from './point.ts';
@@ -70,12 +71,7 @@ export class Victim {
 
   /** Resolves when it has died at the point. False on timeout. @throws if it exits for another reason */
   async diesAt(point: Point, limitMs: number): Promise<boolean> {
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<null>((resolve) => {
-      timer = setTimeout(() => resolve(null), limitMs);
-    });
-    const how = await Promise.race([this.#ended, late]);
-    clearTimeout(timer);
+    const how = await Promise.race([this.#ended, sleep(limitMs, null, { ref: false })]);
     if (how === null) return false;
     const mark = join(this.files.control, POINT_FILES.died);
     const reached = existsSync(mark) && readFileSync(mark, 'utf8') === String(point.id);

@@ -5,27 +5,14 @@ import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts
 import { type BrokenRulesName, brokenRules, RULES } from './broken-rules.ts';
 import { ALL_FAULTS, FAULT_GROUPS, FAULTS, type Fault } from './faults/faults.ts';
 import type { Drawn, Scenario } from './scenario.ts';
-import type { WideAreaProfile } from './world/wide-area.ts';
+import type { Range, WideAreaProfile } from './world/wide-area.ts';
 
 /** The parsed arguments of `npm run sim`. */
-export interface SimulationArgs {
+export interface SimulationArgs extends Required<Omit<Scenario, 'seed' | 'faultsMs' | 'real'>> {
   /** First and last. */
-  readonly seeds: readonly [number, number];
-  /** The minimum and maximum number of validators. */
-  readonly nodes: readonly [number, number];
-  readonly faults: readonly Fault[];
-  readonly rules: BrokenRulesName | null;
+  readonly seeds: Range;
   /** The duration of the faults in virtual time. Null derives it from the seed. */
   readonly faultsMs: number | null;
-  /** Null: drawn from the seed. */
-  readonly election: LeaderElection | null;
-  /** All validators broadcast every NEWROUND. */
-  readonly broadcast: boolean;
-  /** Null: the fault `wan` decides. */
-  readonly wideArea: WideAreaProfile | null;
-  /** Kilobytes of transactions that every block carries in addition. */
-  readonly blockKb: number;
-  readonly protocolVersion: number;
   /** Threads. */
   readonly jobs: number;
   readonly json: boolean;
@@ -44,7 +31,7 @@ const MAX_RTT_MS = 1_000;
 const MAX_KBIT_PER_SECOND = 100_000_000;
 const MAX_BLOCK_KB = 4_000;
 /** A broken rule must be caught within these seeds. */
-const SEEDS_FOR_RULES: readonly [number, number] = [1, 500];
+const SEEDS_FOR_RULES: Range = [1, 500];
 /** Every nth seed uses real signatures. They cost a hundred times more, so its faults end sooner. */
 const REAL_EVERY = 100;
 const REAL_FAULTS_MS = 2_000;
@@ -55,7 +42,7 @@ export function parseSimulationArgs(args: readonly string[]): SimulationArgs | n
   if (values.help) return null;
   if (values.seed !== undefined && values.seeds !== undefined) throw new UsageError('give --seed or --seeds, not both');
   const rules = values.rules === undefined ? null : rulesNamed(values.rules);
-  const defaults: readonly [number, number] = rules === null ? [1, 1] : SEEDS_FOR_RULES;
+  const defaults: Range = rules === null ? [1, 1] : SEEDS_FOR_RULES;
   const [option, given] = values.seed === undefined ? ['--seeds', values.seeds] : ['--seed', values.seed];
   const seeds = given === undefined ? defaults : range(option, given, [0, Number.MAX_SAFE_INTEGER]);
   return {
@@ -115,7 +102,7 @@ function usualFaults(rules: BrokenRulesName | null): readonly Fault[] {
 }
 
 /** `7` or `4..10`. */
-function range(option: string, text: string, [least, most]: readonly [number, number]): readonly [number, number] {
+function range(option: string, text: string, [least, most]: Range): Range {
   const match = /^(\d+)(?:\.\.(\d+))?$/.exec(text);
   const [from, to] = [Number(match?.[1]), Number(match?.[2] ?? match?.[1])];
   if (!match || from > to || from < least || to > most) {
@@ -159,23 +146,13 @@ function rulesNamed(name: string): BrokenRulesName {
 }
 
 /** The scenario of one seed. */
-export function scenarioOf(args: SimulationArgs, seed: number): Scenario {
-  const { nodes, faults, rules, election, broadcast, wideArea, blockKb, protocolVersion } = args;
-  const real = rules === null && seed > 0 && seed % REAL_EVERY === 0;
-  const faultsMs = args.faultsMs ?? (real ? REAL_FAULTS_MS : undefined);
-  return {
-    seed,
-    nodes,
-    faults,
-    rules,
-    real,
-    election,
-    broadcast,
-    wideArea,
-    blockKb,
-    protocolVersion,
-    ...(faultsMs !== undefined && { faultsMs }),
-  };
+export function scenarioOf(
+  { seeds, jobs, json, faultsMs: givenMs, ...common }: SimulationArgs,
+  seed: number,
+): Scenario {
+  const real = common.rules === null && seed > 0 && seed % REAL_EVERY === 0;
+  const faultsMs = givenMs ?? (real ? REAL_FAULTS_MS : undefined);
+  return { ...common, seed, real, faultsMs };
 }
 
 /** The command that reproduces a run. */

@@ -3,13 +3,12 @@ import { test } from 'node:test';
 import { MESSAGE_VOTE, STEP_COMMIT, STEP_PREPARE } from '../../actors/pocket/chain/consensus/consensus.ts';
 import type { Rules } from '../../actors/pocket/consensus/core/rules.ts';
 import type { State } from '../../actors/pocket/consensus/core/state.ts';
-import { seededRandom } from '../../runtime/random.ts';
 import { modelKeys, rulesWith } from './node/keys.ts';
 import { World } from './world/world.ts';
 
 /** Four validators that receive no votes of this step, so they resend their messages and time out. */
 function stalledAt(lostStep: number, rules: Partial<Rules> = {}): World {
-  const world = new World(modelKeys(4), seededRandom(1n));
+  const world = new World(modelKeys(4), 1);
   world.network.filter = (_from, _to, { type, step }) => type !== MESSAGE_VOTE || step !== lostStep;
   return world.addValidators(() => ({ rules: rulesWith(world.keys, rules) })).start();
 }

@@ -37,22 +37,15 @@ export function addTally(to: Tally, one: Tally) {
   to.failures.push(...one.failures);
 }
 
-export function runSeed(args: SimulationArgs, seed: number): Tally {
-  const tally = emptyTally();
-  tally.seeds = 1;
+/** Also the task of the simulator's worker threads. */
+export function runSeed({ args, seed }: { args: SimulationArgs; seed: number }): Tally {
   try {
     const { steps, height, elapsedMs, faults, traffic } = simulate(scenarioOf(args, seed));
-    tally.steps = steps;
-    tally.blocks = height;
-    tally.elapsedMs = elapsedMs;
-    addCounts(tally.faults, faults);
-    addTraffic(tally.traffic, traffic);
+    return { seeds: 1, steps, blocks: height, elapsedMs, faults, traffic, failures: [] };
   } catch (error) {
     if (!(error instanceof FailedRun)) throw error;
-    tally.steps = error.steps;
-    tally.blocks = error.height;
-    tally.elapsedMs = error.atMs;
-    tally.failures.push({ seed, invariant: error.violation.invariant, message: error.violation.message });
+    const { steps, height, atMs, violation } = error;
+    const failures = [{ seed, invariant: violation.invariant, message: violation.message }];
+    return { ...emptyTally(), seeds: 1, steps, blocks: height, elapsedMs: atMs, failures };
   }
-  return tally;
 }

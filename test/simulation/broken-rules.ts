@@ -15,6 +15,7 @@ import type { SignRequest } from '../../actors/pocket/signer/protocol.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 import type { Fault } from './faults/faults.ts';
+import { memoize } from './memoize.ts';
 import { type Keys, signaturesFit } from './node/keys.ts';
 import { type SignerModel, safeSigner, verifyJustify } from './node/signer.ts';
 
@@ -100,21 +101,15 @@ function unlockingSigner(rules: Rules): SignerModel {
   };
 }
 
-const READ = new WeakMap<Uint8Array, QuorumCertificate>();
-
 /** Decodes a certificate without rejecting duplicate signers. */
-function readLoosely(bytes: Uint8Array): QuorumCertificate {
-  const earlier = READ.get(bytes);
-  if (earlier) return earlier;
+const readLoosely = memoize((bytes: Uint8Array): QuorumCertificate => {
   const { height, round, step, blockHash, thresholdSignature } = fromBinary(QuorumCertificateSchema, bytes);
   const signatures = (thresholdSignature?.signatures ?? []).map(({ address, signature }) => ({
     address: fromHex(address),
     signature,
   }));
-  const qc = { height, round, step, blockHash, signatures };
-  READ.set(bytes, qc);
-  return qc;
-}
+  return { height, round, step, blockHash, signatures };
+});
 
 /** The real signer rejects duplicate signers, so this one checks a deduplicated QC and records the original. */
 function countingSigner(rules: Rules): SignerModel {

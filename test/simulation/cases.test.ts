@@ -10,34 +10,20 @@ import {
   STEP_PREPARE,
 } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { leaderOf } from '../../actors/pocket/chain/consensus/validators.ts';
-import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import type { CoreEvent, Effect } from '../../actors/pocket/consensus/core/effect.ts';
-import { seededRandom } from '../../runtime/random.ts';
-import { modelKeys, rulesWith } from './node/keys.ts';
+import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import type { Effect } from '../../actors/pocket/consensus/core/effect.ts';
+import { eventsOf } from '../../actors/pocket/consensus/testing/events.ts';
+import { modelKeys } from './node/keys.ts';
 import { leaves } from './node/ledger.ts';
 import type { SimulatedNode } from './node/node.ts';
+import { reach } from './testing.ts';
 import { World } from './world/world.ts';
 
 const STEPS = [STEP_NEWROUND, STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT, STEP_DECIDE];
 
-function network(
-  validators: number,
-  options: { manual?: boolean; seed?: bigint; protocolVersion?: number } = {},
-): World {
-  const world = new World(modelKeys(validators), seededRandom(options.seed ?? 3n), {}, options.protocolVersion);
+function network(validators: number, options: { manual?: boolean; protocolVersion?: number } = {}): World {
+  const world = new World(modelKeys(validators), 3, {}, options.protocolVersion);
   return world.addValidators(() => ({ manual: options.manual ?? false })).start();
-}
-
-function height(node: SimulatedNode): number {
-  return node.disk.committed.length;
-}
-
-function reach(world: World, goal: number, withinMs = 60_000) {
-  const positions = () => world.nodes.map((node) => `${height(node)}/${node.state?.view.round}`).join(' ');
-  assert.ok(
-    world.run(withinMs, () => world.nodes.every((node) => height(node) >= goal)),
-    `stuck at ${positions()}`,
-  );
 }
 
 /** Runs an action once, just before this step is first proposed at height 2. */
@@ -57,28 +43,17 @@ function proposes(effect: Effect, step: number): boolean {
   return message.height === 2n && message.step === step && message.type === MESSAGE_PROPOSE;
 }
 
-/** The events of one kind that a node reported. */
-function events<F extends CoreEvent['fact']>(node: SimulatedNode, event: F): Extract<CoreEvent, { fact: F }>[] {
-  return node.events.filter((one): one is Extract<CoreEvent, { fact: F }> => one.fact === event);
-}
-
 test('seven validators in a line topology make progress, although three that appear fully connected are silent', () => {
-  const keys = modelKeys(10);
-  const world = new World(keys, seededRandom(3n));
-  for (const [index, { address }] of keys.validators.list.entries()) {
-    const liar = index < 6 && index % 2 === 0;
-    const node = world.add({ address, rules: rulesWith(keys), signer: 'safe', liar, skewMs: 0, manual: false });
-    if (!liar) continue;
+  const world = new World(modelKeys(10), 3).addValidators((index) => ({ liar: index < 6 && index % 2 === 0 }));
+  const liars = world.nodes.filter(({ options }) => options.liar);
+  for (const liar of liars) {
     const onReceive = () => undefined;
-    node.hooks = { onSend: () => [], onReceive, onForward: () => null, claims: (one) => one, serves: () => [] };
+    liar.hooks = { onSend: () => [], onReceive, onForward: () => null, claims: (one) => one, serves: () => [] };
   }
   const { honest } = world;
   const line = honest.slice(1).map((node, at) => [honest[at]!, node] as const);
-  const liars = world.nodes.filter((node) => !honest.includes(node));
   world.mesh.connect(world.nodes, [...line, ...liars.flatMap((liar) => honest.map((node) => [liar, node] as const))]);
-  world.start();
-  const isThere = () => honest.every((node) => height(node) >= 5);
-  assert.ok(world.run(300_000, isThere), `stuck at ${honest.map(height).join(' ')}`);
+  reach(world.start(), 5, 300_000, honest);
 });
 
 for (const step of STEPS) {
@@ -93,7 +68,7 @@ for (const step of STEPS) {
       leader.crash();
     });
     const others = () => world.nodes.filter((node) => node !== dead);
-    assert.ok(world.run(60_000, () => dead !== undefined && others().every((node) => height(node) >= 6)));
+    assert.ok(world.run(60_000, () => dead !== undefined && others().every((node) => node.height >= 6)));
     dead!.start();
     reach(world, 8);
   });
@@ -117,20 +92,16 @@ test('blocks are committed at the interval, in round 0, and nothing is refused o
   const world = network(4);
   reach(world, 10, 10 * 1_500);
   for (const node of world.nodes) {
-    assert.deepEqual(events(node, 'timeout'), []);
-    assert.deepEqual(events(node, 'refused'), []);
-    assert.deepEqual(events(node, 'rejected'), []);
-    const times = node.disk.committed.map(({ block }) => Number(block.header.timestamp_ms));
-    times.slice(1).forEach((time, index) => {
-      assert.ok(time - times[index]! >= 1_000, 'empty blocks keep the longer interval');
-    });
+    assert.deepEqual(eventsOf(node, 'timeout'), []);
+    assert.deepEqual(eventsOf(node, 'refused'), []);
+    assert.deepEqual(eventsOf(node, 'rejected'), []);
+    assert.ok(Math.min(...intervalsMs(node)) >= 1_000, 'empty blocks keep the longer interval');
   }
 });
 
 /** The node that leads round 0 of a height. */
 function leaderAt(world: World, at: bigint): SimulatedNode {
-  const { address } = leaderOf(world.keys.validators, at, 0);
-  return world.nodes.find(({ options }) => equalBytes(options.address, address))!;
+  return world.nodesOf(leaderOf(world.keys.validators, at, 0).address)[0]!;
 }
 
 function intervalsMs(node: SimulatedNode): number[] {
@@ -141,7 +112,7 @@ function intervalsMs(node: SimulatedNode): number[] {
 function assertNoDelay(world: World, blocks: number) {
   reach(world, blocks);
   assert.deepEqual(
-    world.nodes.flatMap((node) => events(node, 'timeout')),
+    world.nodes.flatMap((node) => eventsOf(node, 'timeout')),
     [],
   );
   const intervals = intervalsMs(world.nodes[0]!);
@@ -169,8 +140,8 @@ test('a leader that commits before it can sign DECIDE announces the decision wit
   leaderAt(world, 3n).crash();
   world.intercept = (_node, effect) =>
     !(effect.kind === 'ask' && effect.ask.kind === 'sign' && effect.ask.request.step === STEP_DECIDE);
-  assert.ok(world.run(60_000, () => height(leader) === 2));
-  assert.ok(world.run(200, () => world.nodes.every((node) => !node.up || height(node) === 2)));
+  assert.ok(world.run(60_000, () => leader.height === 2));
+  assert.ok(world.run(200, () => world.nodes.every((node) => !node.up || node.height === 2)));
 });
 
 test('no block is delayed in a ring, where most NEWROUND messages are forwarded to the leader', () => {
@@ -188,7 +159,7 @@ test('an offline leader costs one timeout, although replicas do not hear of each
   const dead = leaderAt(world, 3n);
   dead.crash();
   const other = leaderAt(world, 4n);
-  assert.ok(world.run(60_000, () => height(other) === 3));
+  assert.ok(world.run(60_000, () => other.height === 3));
   const { emptyBlockIntervalMs, timeoutMs } = world.settings;
   const tookMs = intervalsMs(other)[1]!;
   // The block of round 1 waits for no interval of its own.
@@ -221,11 +192,11 @@ test('a block that one validator decided alone is proposed again and decided by 
     return false;
   };
   const others = () => world.nodes.filter((node) => node !== decider);
-  assert.ok(world.run(60_000, () => decider !== undefined && others().every((node) => height(node) >= 2)));
+  assert.ok(world.run(60_000, () => decider !== undefined && others().every((node) => node.height >= 2)));
   world.run(50);
   for (const node of others()) {
     assert.equal(toHex(node.disk.committed[1]!.hash), proposed);
-    const decision = events(node, 'committed').find((event) => event.height === 2n);
+    const decision = eventsOf(node, 'committed').find((event) => event.height === 2n);
     assert.ok(decision && decision.round > 0);
   }
   world.network.heal();
@@ -234,12 +205,12 @@ test('a block that one validator decided alone is proposed again and decided by 
 
 test('a validator that leaves the set has its blocks pushed', () => {
   const world = network(5);
-  const leaving = world.nodes.find(({ options }) => equalBytes(options.address, world.keys.all[4]!.address))!;
+  const leaving = world.nodes[4]!;
   world.pool.push(leaves(4));
   reach(world, 10);
   leaving.events.length = 0;
   reach(world, 20);
-  const outcomes = leaving.events.flatMap((event) => (event.fact === 'fetched' ? event.outcome : []));
+  const outcomes = eventsOf(leaving, 'fetched').map(({ outcome }) => outcome);
   assert.deepEqual(new Set(outcomes), new Set(['pushed']));
 });
 
@@ -247,45 +218,45 @@ test('a node that joins late fetches the blocks that it missed', () => {
   const world = network(4);
   const late = world.nodes[3]!;
   late.crash();
-  assert.ok(world.run(120_000, () => height(world.nodes[0]!) >= 40));
+  assert.ok(world.run(120_000, () => world.nodes[0]!.height >= 40));
   late.start();
   world.run(5_000);
-  assert.ok(height(late) >= 40);
-  assert.equal(events(late, 'behind').length, 1);
-  assert.equal(events(late, 'caughtUp').length, 1);
+  assert.ok(late.height >= 40);
+  assert.equal(eventsOf(late, 'behind').length, 1);
+  assert.equal(eventsOf(late, 'caughtUp').length, 1);
 });
 
 test('one clock that is ahead by less than the allowed drift does not stop the others', () => {
-  const world = new World(modelKeys(4), seededRandom(1n));
+  const world = new World(modelKeys(4), 1);
   world.addValidators((index) => ({ skewMs: index === 0 ? 4_000 : 0 })).start();
   reach(world, 10, 15_000);
 });
 
 test('a clock that exceeds the allowed drift only gets its proposals rejected', () => {
-  const world = new World(modelKeys(4), seededRandom(1n));
+  const world = new World(modelKeys(4), 1);
   world.addValidators((index) => ({ skewMs: index === 0 ? 60_000 : 0 })).start();
   reach(world, 8);
-  assert.notEqual(events(world.nodes[1]!, 'rejected').length, 0);
-  assert.ok(events(world.nodes[1]!, 'rejected').every(({ reason }) => reason === 'time_ahead'));
+  assert.notEqual(eventsOf(world.nodes[1]!, 'rejected').length, 0);
+  assert.ok(eventsOf(world.nodes[1]!, 'rejected').every(({ reason }) => reason === 'time_ahead'));
 });
 
 test('manual mode: each trigger commits one block', () => {
   const world = network(4, { manual: true });
   world.run(60_000);
-  assert.ok(world.nodes.every((node) => height(node) === 0 && node.state!.view.round === 0));
+  assert.ok(world.nodes.every((node) => node.height === 0 && node.state!.view.round === 0));
   for (const node of world.nodes) node.input({ kind: 'trigger' });
   world.run(60_000);
   for (const node of world.nodes) {
     const { state } = node;
-    assert.deepEqual([height(node), state!.height, state!.view.round, state!.view.step], [1, 2n, 0, STEP_NEWROUND]);
+    assert.deepEqual([node.height, state!.height, state!.view.round, state!.view.step], [1, 2n, 0, STEP_NEWROUND]);
     assert.deepEqual(
-      events(node, 'committed').map(({ round }) => round),
+      eventsOf(node, 'committed').map(({ round }) => round),
       [0],
     );
   }
   for (const node of world.nodes) node.input({ kind: 'trigger' });
   world.run(60_000);
-  assert.ok(world.nodes.every((node) => height(node) === 2 && node.state!.height === 3n));
+  assert.ok(world.nodes.every((node) => node.height === 2 && node.state!.height === 3n));
 });
 
 test('manual mode: the others join once more validators have started than may be faulty, and continue when the mode is turned off', () => {
@@ -293,12 +264,12 @@ test('manual mode: the others join once more validators have started than may be
   world.nodes[0]!.input({ kind: 'trigger' });
   world.run(10_000);
   assert.ok(
-    world.nodes.every((node) => height(node) === 0),
+    world.nodes.every((node) => node.height === 0),
     'one validator alone may be faulty',
   );
   world.nodes[1]!.input({ kind: 'trigger' });
   world.run(10_000);
-  assert.ok(world.nodes.every((node) => height(node) === 1));
+  assert.ok(world.nodes.every((node) => node.height === 1));
   for (const node of world.nodes) node.input({ kind: 'setManual', manual: false });
   reach(world, 5);
 });

@@ -9,7 +9,6 @@ import {
 } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { MIN_BUDGET_BYTES } from '../../actors/pocket/consensus/core/voting/link-budget.ts';
-import { seededRandom } from '../../runtime/random.ts';
 import { modelKeys } from './node/keys.ts';
 import { World } from './world/world.ts';
 
@@ -25,7 +24,7 @@ interface Options {
 function network({ rttMs, validators = 4, older = 0, protocolVersion = 4, intervalMs = 1 }: Options): World {
   const keys = modelKeys(validators);
   const settings = { blockIntervalMs: intervalMs, emptyBlockIntervalMs: intervalMs };
-  const world = new World(keys, seededRandom(3n), settings, protocolVersion);
+  const world = new World(keys, 3, settings, protocolVersion);
   world.network.spread(1, { rttMs: [rttMs, rttMs], kbitPerSecond: null });
   world.addValidators((index) => ({ isOlderRelease: index < older })).start();
   advance(world, 2);
@@ -114,7 +113,7 @@ test('a flood of conflicting votes leaves one in the tally, and is reported as a
 
 test('a distant leader starts with a small block, and the next grows to what its link carries', () => {
   const budgets = (kbitPerSecond: number) => {
-    const world = new World(modelKeys(4), seededRandom(3n), { maxBlockBytes: 1_000_000 });
+    const world = new World(modelKeys(4), 3, { maxBlockBytes: 1_000_000 });
     world.network.spread(1, { rttMs: [100, 100], kbitPerSecond: [kbitPerSecond, kbitPerSecond] });
     world.paddingBytes = 600_000;
     world.addValidators();

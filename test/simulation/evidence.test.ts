@@ -2,28 +2,18 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { verifyEvidence } from '../../actors/pocket/chain/transactions/evidence.ts';
-import { seededRandom } from '../../runtime/random.ts';
-import { NETWORK_ID, realKeys, rulesWith } from './node/keys.ts';
+import { NETWORK_ID } from '../../actors/pocket/consensus/testing/settings.ts';
+import { realKeys, rulesWith } from './node/keys.ts';
+import { signsAnything } from './node/signer.ts';
 import { World } from './world/world.ts';
 
 test('a validator that runs twice produces evidence against itself, and no other is accused', () => {
   const keys = realKeys(4);
-  const world = new World(keys, seededRandom(3n));
+  const world = new World(keys, 3);
   const [twice, ...honest] = keys.validators.list;
   const rules = rulesWith(keys, { highest: () => null, mayPrepare: () => true });
-  for (let twin = 0; twin < 2; twin++) {
-    world.add({
-      address: twice!.address,
-      rules,
-      signer: 'signs anything',
-      liar: true,
-      skewMs: 7 * twin,
-      manual: false,
-    });
-  }
-  for (const { address } of honest) {
-    world.add({ address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs: 0, manual: false });
-  }
+  for (const skewMs of [0, 7]) world.add({ address: twice!.address, rules, signer: signsAnything, liar: true, skewMs });
+  for (const { address } of honest) world.add({ address });
   world.start();
   const evidence = () => world.honest.flatMap((node) => node.evidence);
   assert.ok(world.run(30_000, () => evidence().length >= 3));
@@ -38,7 +28,7 @@ test('a validator that runs twice produces evidence against itself, and no other
 });
 
 test('an honest network produces no evidence, whatever is lost, duplicated or restarted', () => {
-  const world = new World(realKeys(4), seededRandom(4n));
+  const world = new World(realKeys(4), 4);
   world.addValidators().start();
   world.network.conditions = { loss: 0.1, duplication: 0.2, lateness: 0.2, reordering: 0, errorRate: 0.02 };
   for (let turn = 0; turn < 8; turn++) {

@@ -1,16 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
-import { Worker } from 'node:worker_threads';
+import { Piscina } from 'piscina';
 import { EXTENSION } from '../../runtime/built.ts';
 import type { SimulationArgs } from './args.ts';
 import { addTally, type Failure, runSeed, type Tally } from './batch.ts';
-
-/** Seeds per batch: few enough that all threads finish together. */
-const BATCH = 8;
-/** The seeds for one thread to run. */
-export interface Batch {
-  readonly args: SimulationArgs;
-  readonly seeds: readonly number[];
-}
 
 /**
  * Runs all seeds on `jobs` threads.
@@ -19,44 +11,22 @@ export interface Batch {
  */
 export async function runAll(args: SimulationArgs, total: Tally, ends: (failure: Failure) => boolean): Promise<void> {
   const [first, last] = args.seeds;
+  const threads = Math.min(args.jobs, last - first + 1);
+  const filename = new URL(`./batch${EXTENSION}`, import.meta.url).href;
+  const pool =
+    threads > 1 ? new Piscina({ filename, name: 'runSeed', minThreads: threads, maxThreads: threads }) : null;
   let next = first;
   let end = last;
-  const take = (): number[] => {
-    const seeds: number[] = [];
-    while (seeds.length < BATCH && next <= end) seeds.push(next++);
-    return seeds;
-  };
-  const add = (tally: Tally) => {
-    addTally(total, tally);
-    total.failures.sort((a, b) => a.seed - b.seed);
-    for (const failure of tally.failures) if (ends(failure)) end = Math.min(end, failure.seed);
-  };
-  if (args.jobs === 1 || first === last) {
-    for (; next <= end; next++) {
-      add(runSeed(args, next));
+  const work = async () => {
+    while (next <= end) {
+      const task = { args, seed: next++ };
+      const tally: Tally = pool ? await pool.run(task) : runSeed(task);
+      addTally(total, tally);
+      total.failures.sort((a, b) => a.seed - b.seed);
+      if (tally.failures.some(ends)) end = Math.min(end, task.seed);
       // Yield to timers and signals.
       await setImmediate();
     }
-  } else {
-    const threads = Math.min(args.jobs, Math.ceil((last - first + 1) / BATCH));
-    await Promise.all(Array.from({ length: threads }, () => work(args, take, add)));
-  }
-}
-
-/** Runs batches on one thread until none is left. */
-function work(args: SimulationArgs, take: () => number[], add: (tally: Tally) => void): Promise<void> {
-  const worker = new Worker(new URL(`./job${EXTENSION}`, import.meta.url));
-  return new Promise<void>((resolve, reject) => {
-    const give = () => {
-      const seeds = take();
-      if (seeds.length === 0) resolve();
-      else worker.postMessage({ args, seeds } satisfies Batch);
-    };
-    worker.on('message', (tally: Tally) => {
-      add(tally);
-      give();
-    });
-    worker.on('error', reject);
-    give();
-  }).finally(() => worker.terminate());
+  };
+  await Promise.all(Array.from({ length: threads }, work)).finally(() => pool?.destroy());
 }

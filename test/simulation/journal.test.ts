@@ -19,16 +19,18 @@ import { step } from '../../actors/pocket/consensus/core/step.ts';
 import { Journal } from '../../actors/pocket/consensus/io/journal.ts';
 import { encodeInput, scanRecords } from '../../actors/pocket/consensus/io/journal-format.ts';
 import { consensusMetrics } from '../../actors/pocket/consensus/metrics.ts';
+import { eventsOf } from '../../actors/pocket/consensus/testing/events.ts';
 import { UNSIGNED_STATE } from '../../actors/pocket/signer/core/rules.ts';
-import { seededRandom } from '../../runtime/random.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { modelKeys, rulesWith } from './node/keys.ts';
+import { modelKeys } from './node/keys.ts';
 import type { SimulatedNode } from './node/node.ts';
+import { advance, reach } from './testing.ts';
+import { NO_FAULTS } from './world/settings.ts';
 import { World } from './world/world.ts';
 
 /** Networks of the real core whose nodes keep the real journal, in real files. */
 
-const directory = temporaryDirectory();
+const log = pino({ level: 'silent' });
 
 /** After a commit, the journal has no input until the next tick. */
 const UNTIL_INPUT_MS = 600;
@@ -48,29 +50,19 @@ interface Options {
 }
 
 function network({ seed, maxBytes = 1 << 20, tear, circumstances = () => '' }: Options) {
-  const keys = modelKeys(4);
-  const world = new World(keys, seededRandom(BigInt(seed)));
-  const nodes = keys.validators.list.map(({ address }, index): Journaled => {
-    const path = join(directory, `${seed}-${index}`);
-    rmSync(path, { force: true });
+  const directory = temporaryDirectory();
+  const world = new World(modelKeys(4), seed);
+  const nodes = world.keys.validators.list.map(({ address }, index): Journaled => {
+    const path = join(directory, `${index}`);
     const { journal: metrics } = consensusMetrics(new Registry());
     const journal = (): Journal => {
       tear?.(world, path);
-      return Journal.open({ path, maxBytes, circumstances: circumstances(), metrics, log: pino({ level: 'silent' }) });
+      return Journal.open({ path, maxBytes, circumstances: circumstances(), metrics, log });
     };
-    const node = world.add({
-      address,
-      rules: rulesWith(keys),
-      signer: 'safe',
-      liar: false,
-      skewMs: world.random.between(-200, 200),
-      manual: false,
-      journal,
-    });
+    const node = world.add({ address, skewMs: world.random.between(-200, 200), journal });
     return { node, path, metrics };
   });
-  for (const { node } of nodes) node.start();
-  return { world, nodes };
+  return { world: world.start(), nodes };
 }
 
 async function count(
@@ -98,14 +90,9 @@ test('replaying the journal restores the state from before the crash', async () 
     // Small journals are renewed in the middle of a height.
     const { world, nodes } = network({ seed, maxBytes: seed % 2 ? 64_000 : 1 << 20 });
     injectFaults(world);
-    const [a, b, c, d] = nodes.map(({ node }) => node);
+    const line = world.nodes.slice(1).map((node, at) => [world.nodes[at]!, node] as const);
     // Later seeds use a line topology, which adds forwarded messages.
-    if (seed > 4)
-      world.mesh.connect(world.nodes, [
-        [a!, b!],
-        [b!, c!],
-        [c!, d!],
-      ]);
+    if (seed > 4) world.mesh.connect(world.nodes, line);
     for (let death = 0; death < 60; death++) {
       world.run(world.random.between(1, 400));
       const { node, metrics } = nodes[world.random.between(0, nodes.length)]!;
@@ -121,7 +108,7 @@ test('replaying the journal restores the state from before the crash', async () 
     }
     for (const { node, metrics } of nodes) {
       assert.equal(await count(metrics.discarded, 'diverged'), 0);
-      assert.ok(!node.events.some(({ fact }) => fact === 'recordBehind'), 'the record has every sent message');
+      assert.deepEqual(eventsOf(node, 'recordBehind'), [], 'the record has every sent message');
     }
   }
   assert.ok(recovered > 200, `${recovered} recoveries`);
@@ -154,14 +141,10 @@ test('nodes recover without a fork after crashes, including simultaneous ones, w
       });
     }
     world.run(16_000);
-    world.network.conditions = { loss: 0, duplication: 0, lateness: 0, reordering: 0, errorRate: 0 };
-    const goal = 3 + Math.max(...nodes.map(({ node }) => node.disk.committed.length));
-    assert.ok(
-      world.run(300_000, () => nodes.every(({ node }) => node.disk.committed.length >= goal)),
-      `seed ${seed} is stuck`,
-    );
+    world.network.conditions = NO_FAULTS;
+    advance(world, 3, 300_000);
     for (const { node, metrics } of nodes) {
-      assert.ok(!node.events.some(({ fact }) => fact === 'recordBehind'), 'the record has every sent message');
+      assert.deepEqual(eventsOf(node, 'recordBehind'), [], 'the record has every sent message');
       for (const { labels, value } of (await metrics.discarded.get()).values) {
         if (value > 0) reasons.add(String(labels.reason));
       }
@@ -190,18 +173,13 @@ async function restart({ node, metrics }: Journaled, meanwhile: () => void = () 
 /** In the middle of height 3. */
 function running(options: Partial<Options> = {}) {
   const made = network({ seed: 1, ...options });
-  assert.ok(made.world.run(60_000, () => made.nodes.every(({ node }) => node.disk.committed.length >= 2)));
+  reach(made.world, 2);
   made.world.run(UNTIL_INPUT_MS);
   return { ...made, first: made.nodes[0]! };
 }
 
-function reach(world: World, nodes: readonly Journaled[], more: number) {
-  const goal = more + Math.max(...nodes.map(({ node }) => node.disk.committed.length));
-  assert.ok(world.run(60_000, () => nodes.every(({ node }) => node.disk.committed.length >= goal)));
-}
-
 test('an input that crashes the core does so once: the journal that contains it is not replayed again', async () => {
-  const { world, nodes, first } = running();
+  const { world, first } = running();
   const sequence = lengthOf(first.path);
   const number = first.node.state!.nextNumber;
   const poison = {
@@ -210,21 +188,20 @@ test('an input that crashes the core does so once: the journal that contains it 
     input: { kind: 'message', message: null },
   } as unknown as JournaledInput;
   assert.equal(await restart(first, () => appendFileSync(first.path, encodeInput(sequence, poison))), 'diverged');
-  reach(world, nodes, 2);
+  advance(world, 2);
 });
 
 test('a validator whose safety record was replaced by an old copy continues from what it knows it signed, and reports it', async () => {
-  const { world, nodes } = running();
+  const { world, nodes, first } = running();
   const proposed = (one: Journaled) => one.node.state!.view.ownMessages.size > 0;
   assert.ok(world.run(5_000, () => nodes.every(proposed)));
-  const [first] = nodes as [Journaled];
   const { round } = first.node.state!.view;
   const ownMessages = [...first.node.state!.view.ownMessages];
   first.node.disk.record.write(UNSIGNED_STATE);
   assert.equal(await restart(first), null);
   assert.deepEqual([round, ownMessages], [first.node.state!.view.round, [...first.node.state!.view.ownMessages]]);
-  assert.equal(first.node.events.filter(({ fact }) => fact === 'recordBehind').length, 1);
-  reach(world, nodes, 1);
+  assert.equal(eventsOf(first.node, 'recordBehind').length, 1);
+  advance(world, 1);
 });
 
 test('a replay that diverges from the recording is abandoned', async () => {
@@ -240,30 +217,29 @@ function lengthOf(path: string): number {
 }
 
 test('state is recovered at most three times at one height', async () => {
-  const { world, nodes, first } = running();
+  const { world, first } = running();
   for (let death = 0; death < 3; death++) assert.equal(await restart(first), null);
   assert.equal(await restart(first), 'recovered_too_often');
-  reach(world, nodes, 1);
+  advance(world, 1);
   world.run(UNTIL_INPUT_MS);
   assert.equal(await restart(first), null, 'the count resets at the next height');
 });
 
 test('consensus starts without a journal that is from other software, has other settings, or is invalid', async () => {
   let circumstances = 'these';
-  const { world, nodes, first } = running({ circumstances: () => circumstances });
+  const { world, first } = running({ circumstances: () => circumstances });
   circumstances = 'others';
   assert.equal(await restart(first), 'other_circumstances');
   assert.equal(await restart(first, () => writeFileSync(first.path, 'POTCJRN unknown')), 'unreadable');
   assert.equal(await count(first.metrics.tornBytes), 'POTCJRN unknown'.length);
   assert.equal(await restart(first, () => writeFileSync(first.path, new Uint8Array((1 << 20) + 1))), 'too_large');
-  reach(world, nodes, 2);
+  advance(world, 2);
 });
 
 test('a file that is not a journal is rejected and left unchanged', () => {
-  const path = join(directory, 'genesis.json');
+  const path = join(temporaryDirectory(), 'genesis.json');
   const { journal: metrics } = consensusMetrics(new Registry());
-  const open = () =>
-    Journal.open({ path, maxBytes: 1 << 20, circumstances: '', metrics, log: pino({ level: 'silent' }) });
+  const open = () => Journal.open({ path, maxBytes: 1 << 20, circumstances: '', metrics, log });
   for (const text of ['{"genesis_time":"2026-01-31T12:00:00.000Z"}', 'POTCJR{', '{']) {
     writeFileSync(path, text);
     assert.throws(open, {
@@ -279,26 +255,26 @@ test('a file that is not a journal is rejected and left unchanged', () => {
 });
 
 test('a journal of a finished height is ignored at no cost', async () => {
-  const { world, nodes, first } = running();
+  const { world, first } = running();
   const old = readFileSync(first.path);
-  reach(world, nodes, 1);
+  advance(world, 1);
   world.run(UNTIL_INPUT_MS);
   assert.equal(await restart(first, () => writeFileSync(first.path, old)), 'other_tip');
-  reach(world, nodes, 1);
+  advance(world, 1);
 });
 
 test('a journal that exceeds its size limit is discarded, and consensus continues', async () => {
-  const { world, nodes, first } = running({ maxBytes: 2_000 });
+  const { world, first } = running({ maxBytes: 2_000 });
   assert.ok((await count(first.metrics.discarded, 'too_large')) >= 1);
   assert.equal(readFileSync(first.path).length, 0);
   assert.equal(await count(first.metrics.active), 0);
-  reach(world, nodes, 2);
+  advance(world, 2);
 });
 
 test('a long height does not grow the journal beyond its limit, and can still be resumed', async () => {
   const maxBytes = 40_000;
-  const { world, nodes, first } = running({ maxBytes });
-  world.isolate(first.node, nodes[1]!.node);
+  const { world, first } = running({ maxBytes });
+  world.isolate(first.node, world.nodes[1]!);
   for (let second = 0; second < 300; second++) {
     world.run(1_000);
     assert.ok(readFileSync(first.path).length <= maxBytes);
@@ -308,7 +284,7 @@ test('a long height does not grow the journal beyond its limit, and can still be
   assert.equal(await restart(first), null);
   assert.equal(first.node.state!.view.round, round);
   world.network.heal();
-  reach(world, nodes, 2);
+  advance(world, 2);
 });
 
 const FULL_DISK = '/dev/full';
@@ -317,52 +293,48 @@ const skip = !existsSync(FULL_DISK) && `this system has no ${FULL_DISK}`;
 test('on a full disk a validator continues without a journal, and resumes it when there is space', {
   skip,
 }, async () => {
-  const { world, nodes, first } = running();
-  const full = () => {
-    rmSync(first.path);
-    symlinkSync(FULL_DISK, first.path);
-  };
+  const { world, first } = running();
   first.node.crash();
-  full();
+  rmSync(first.path);
+  symlinkSync(FULL_DISK, first.path);
   first.node.start();
-  reach(world, nodes, 3);
+  advance(world, 3);
   assert.ok((await count(first.metrics.failures)) >= 3, 'it is tried at each height');
   assert.equal(await count(first.metrics.active), 0);
   first.node.crash();
   rmSync(first.path);
   first.node.start();
-  reach(world, nodes, 1);
+  advance(world, 1);
   assert.equal(await count(first.metrics.active), 1);
   world.run(UNTIL_INPUT_MS);
   assert.equal(await restart(first), null);
 });
 
 test('a journal that fails in the middle of a height resumes at the next one, without a restart', async () => {
-  const { world, nodes, first } = running({ maxBytes: 40_000 });
+  const { world, first } = running({ maxBytes: 40_000 });
   // Blocks the creation of the file that replaces an oversized journal.
   mkdirSync(`${first.path}.new`);
-  world.isolate(first.node, nodes[1]!.node);
+  world.isolate(first.node, world.nodes[1]!);
   assert.ok(world.run(300_000, () => readFileSync(first.path).length > 20_000));
   world.run(5_000);
   assert.equal(await count(first.metrics.active), 0);
   assert.equal(await count(first.metrics.failures), 1, 'it is not tried with every input');
   world.network.heal();
-  reach(world, nodes, 1);
+  advance(world, 1);
   assert.equal(await count(first.metrics.active), 1);
   world.run(UNTIL_INPUT_MS);
   assert.equal(await restart(first), null);
 });
 
 test('a syncing node keeps no journal, and resumes it once it has caught up', async () => {
-  const { world, nodes, first } = running();
+  const { world, first } = running();
   first.node.crash();
-  const others = nodes.slice(1);
-  reach(world, others, 40);
+  advance(world, 40, 60_000, world.nodes.slice(1));
   first.node.start();
   assert.ok(world.run(10_000, () => first.node.state!.catchup !== null));
   world.run(1);
   assert.equal(readFileSync(first.path).length, 0);
   assert.ok(world.run(30_000, () => first.node.state!.catchup === null));
-  reach(world, nodes, 1);
+  advance(world, 1);
   assert.equal(await count(first.metrics.active), 1);
 });

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { decodeQc, encodeQc, MESSAGE_VOTE, STEP_COMMIT } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { ABSENT_AFTER_BLOCKS } from '../../actors/pocket/chain/consensus/leader-schedule.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { seededRandom } from '../../runtime/random.ts';
+import { eventsOf } from '../../actors/pocket/consensus/testing/events.ts';
 import type { Committed } from './node/disk.ts';
 import { type Keys, modelKeys } from './node/keys.ts';
 import type { SimulatedNode } from './node/node.ts';
@@ -15,7 +15,7 @@ const ELECTIONS = ['round_robin', 'sortition'] as const;
 const [MINIMUM_STAKE, LARGE_STAKE] = [15_000n, 1_000_000n];
 
 function network(keys: Keys, settings: Partial<WorldSettings> = {}, protocolVersion = 4): World {
-  return new World(keys, seededRandom(3n), settings, protocolVersion).addValidators();
+  return new World(keys, 3, settings, protocolVersion).addValidators();
 }
 
 /** Starts the nodes under load. @returns the chain of the first */
@@ -172,5 +172,5 @@ test('a block with a forged late vote is rejected', () => {
   };
   reach(world, chain, 8);
   assert.equal(turnsOf(forger, chain.slice(2)), 0);
-  assert.ok(others[0]!.events.some((one) => one.fact === 'rejected' && one.reason === 'block_invalid'));
+  assert.ok(eventsOf(others[0]!, 'rejected').some(({ reason }) => reason === 'block_invalid'));
 });

@@ -2,10 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { blockHash, decodeBlock } from '../../actors/pocket/chain/blocks/block.ts';
 import {
   type ConsensusMessage,
-  consensusSignBytes,
   encodeQc,
   MESSAGE_PROPOSE,
   MESSAGE_VOTE,
@@ -14,18 +12,22 @@ import {
   STEP_NEWROUND,
   STEP_PRECOMMIT,
   STEP_PREPARE,
-  voteSignBytes,
 } from '../../actors/pocket/chain/consensus/consensus.ts';
-import { encodeTimeoutCertificate } from '../../actors/pocket/chain/consensus/timeout-certificate.ts';
 import { leaderOf } from '../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { scanRecords } from '../../actors/pocket/consensus/io/journal-format.ts';
+import {
+  entered,
+  message,
+  seeds,
+  set,
+  timeoutFor,
+  vote,
+} from '../../actors/pocket/consensus/testing/four-validators.ts';
 import { RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { sign } from '../../wasm/ed25519/ed25519.ts';
 import { Disk, GENESIS_MS } from './node/disk.ts';
 import { HostedValidator } from './node/hosted.ts';
-import { keysOf, NETWORK_ID } from './node/keys.ts';
 
 /**
  * Restarts of one validator's signer and consensus actors. The test plays the other three validators, which form a
@@ -33,61 +35,31 @@ import { keysOf, NETWORK_ID } from './node/keys.ts';
  */
 
 const HEIGHT = 1n;
-const { validators, seeds } = keysOf(4);
 /** It leads round 3 of height 1, and no earlier one. */
-const self = leaderOf(validators, HEIGHT, 3);
-const others = validators.list.filter((one) => one !== self);
+const self = leaderOf(set, HEIGHT, 3);
+const others = set.list.filter((one) => one !== self);
 
 function started(): Promise<HostedValidator> {
-  return HostedValidator.start(temporaryDirectory(), validators, seeds.get(toHex(self.address))!);
-}
-
-type Position = Pick<ConsensusMessage, 'type' | 'round' | 'step'>;
-
-function signedBy(from: Uint8Array, position: Position, content: Partial<ConsensusMessage> = {}): ConsensusMessage {
-  const unsigned = {
-    height: HEIGHT,
-    networkId: NETWORK_ID,
-    blockHash: null,
-    block: null,
-    justify: null,
-    proof: null,
-    timeout: null,
-  };
-  const message = { ...unsigned, ...position, ...content };
-  return { ...message, address: from, signature: sign(seeds.get(toHex(from))!, consensusSignBytes(message)) };
+  return HostedValidator.start(temporaryDirectory(), set, seeds.get(toHex(self.address))!);
 }
 
 /** A block by the leader of a round. Each number gives a different block. */
 function block(round: number, number: number): { block: Uint8Array; blockHash: Uint8Array } {
-  const { blockHash: parent } = new Disk(validators).tip();
-  const bytes = new Disk(validators).propose(
-    {
-      parent,
-      height: HEIGHT,
-      timestamp_ms: BigInt(GENESIS_MS + 1),
-      proposer: leaderOf(validators, HEIGHT, round).address,
-      quorumCertificate: new Uint8Array(),
-    },
-    [Uint8Array.of(number)],
-  );
-  return { block: bytes, blockHash: blockHash(decodeBlock(bytes).header) };
+  const disk = new Disk(set);
+  const plan = {
+    parent: disk.tip().blockHash,
+    height: HEIGHT,
+    timestamp_ms: BigInt(GENESIS_MS + 1),
+    proposer: leaderOf(set, HEIGHT, round).address,
+    quorumCertificate: new Uint8Array(),
+  };
+  return disk.propose(plan, [Uint8Array.of(number)]);
 }
 
-function qc(round: number, step: number, hash: Uint8Array): Uint8Array {
-  const vote = { height: HEIGHT, round, step, blockHash: hash };
-  const bytes = voteSignBytes({ networkId: NETWORK_ID, ...vote });
-  const signatures = others.map(({ address }) => ({ address, signature: sign(seeds.get(toHex(address))!, bytes) }));
-  return encodeQc({ ...vote, signatures });
-}
-
-/** A timeout certificate of all validators. */
-function timeoutFor(round: number): Uint8Array {
-  const entries = validators.list.map(({ address }) => {
-    const { signature } = signedBy(address, { type: MESSAGE_PROPOSE, round, step: STEP_NEWROUND });
-    return { address, justifyHash: new Uint8Array(), signature };
-  });
-  return encodeTimeoutCertificate({ height: HEIGHT, round, entries });
+/** A certificate of the other three validators. */
+function qc(round: number, step: number, blockHash: Uint8Array): Uint8Array {
+  const signatures = others.map(({ address }) => vote(address, step, blockHash, round));
+  return encodeQc({ height: HEIGHT, round, step, blockHash, signatures });
 }
 
 /** The proposal of a round's leader for a step: the block itself, then the certificate of the step before. */
@@ -97,20 +69,20 @@ function proposal(
   of: { block: Uint8Array; blockHash: Uint8Array },
   prepared: Uint8Array | null = null,
 ): ConsensusMessage {
-  const leader = leaderOf(validators, HEIGHT, round).address;
+  const leader = leaderOf(set, HEIGHT, round).address;
   const content =
     step === STEP_PREPARE
       ? { ...of, justify: prepared, timeout: round > 0 ? timeoutFor(round) : null }
       : { blockHash: of.blockHash, justify: qc(round, step - 1, of.blockHash) };
-  return signedBy(leader, { type: MESSAGE_PROPOSE, round, step }, content);
+  return message({ from: leader, round, step, ...content });
 }
 
 /** A COMMIT vote goes to two leaders: it counts once. */
 function votes(validator: HostedValidator, round: number, step: number): ConsensusMessage[] {
-  const signedBy = validator.sent.filter(
+  const matching = validator.sent.filter(
     (one) => one.type === MESSAGE_VOTE && one.round === round && one.step === step,
   );
-  return [...new Map(signedBy.map((one) => [toHex(one.signature), one])).values()];
+  return [...new Map(matching.map((one) => [toHex(one.signature), one])).values()];
 }
 
 const DEATHS = [
@@ -133,12 +105,12 @@ for (const { dead, journal } of DEATHS) {
     await validator.host.advance(10);
     // Without a journal it skips the round. With one, two other validators lead it to the next round.
     if (journal === 'kept') {
-      const { round } = await validator.answer(validator.consensus.ask('state', {}));
+      const { round } = await validator.state();
       // The signer takes time to start, and a surviving consensus actor's clock keeps running.
       if (dead.includes('consensus')) assert.equal(round, 0);
       await validator.receive(...others.slice(1).map(({ address }) => entered(address, 1)));
     }
-    const state = await validator.answer(validator.consensus.ask('state', {}));
+    const state = await validator.state();
     assert.deepEqual([state.height, state.round], [HEIGHT, 1]);
     // A request to a signer that was down is retried within a second.
     const announced = await validator.waitForSent((one) => one.step === STEP_NEWROUND && one.round === 1, 1_500);
@@ -162,16 +134,16 @@ test('a replica that crashes after each of its votes continues in the same round
   const mine = block(0, 1);
   for (const step of [STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT]) {
     await validator.receive(proposal(0, step, mine));
-    const [vote] = votes(validator, 0, step);
+    const [sent] = votes(validator, 0, step);
     const before = validator.sent.length;
     await validator.replace(['consensus']);
-    const { round } = await validator.answer(validator.consensus.ask('state', {}));
+    const { round } = await validator.state();
     assert.equal(round, 0);
-    assert.deepEqual(votes(validator, 0, step), [vote], 'it has one vote');
+    assert.deepEqual(votes(validator, 0, step), [sent], 'it has one vote');
     const again = validator.sent.slice(before);
     assert.ok(
-      again.some(({ signature }) => equalBytes(signature, vote!.signature)),
-      'which may be lost, so it is said again',
+      again.some(({ signature }) => equalBytes(signature, sent!.signature)),
+      'which may be lost, so it is sent again',
     );
     assert.ok((await validator.metric('consensus', 'potoroo_consensus_journal_replayed_total')) > 0);
   }
@@ -188,12 +160,10 @@ test('a leader that crashes after its proposal counts both its earlier votes and
     (one) => one.step === STEP_PREPARE && one.type === MESSAGE_PROPOSE,
     10_000,
   );
-  const vote = (from: Uint8Array) =>
-    signedBy(from, { type: MESSAGE_VOTE, round: 3, step: STEP_PREPARE }, { blockHash: prepare.blockHash });
-  await validator.receive(vote(others[0]!.address));
+  await validator.receive(vote(others[0]!.address, STEP_PREPARE, prepare.blockHash!, 3));
 
   await validator.replace(['consensus', 'signer']);
-  await validator.receive(vote(others[1]!.address));
+  await validator.receive(vote(others[1]!.address, STEP_PREPARE, prepare.blockHash!, 3));
   const precommit = await validator.waitForSent((one) => one.step === STEP_PRECOMMIT, 1_500);
   assert.deepEqual([precommit.round, precommit.blockHash], [3, prepare.blockHash]);
   assert.deepEqual(contradictions(validator.sent), []);
@@ -211,7 +181,7 @@ test('a journal that is torn anywhere in its last record loses that record, but 
     writeFileSync(validator.journal, whole.subarray(0, length));
     await validator.host.restart('consensus');
     await validator.host.advance(1);
-    const { round, step } = await validator.answer(validator.consensus.ask('state', {}));
+    const { round, step } = await validator.state();
     assert.deepEqual([round, step], [0, STEP_PRECOMMIT]);
     const torn = await validator.metric('consensus', 'potoroo_consensus_journal_torn_bytes_total');
     assert.equal(torn, length - last);
@@ -226,7 +196,7 @@ test('a journal that is torn anywhere in its last record loses that record, but 
 
 /** The signature that marked the record as stale, if any. */
 function staleness({ record }: HostedValidator) {
-  return RecordFile.look(record)!.stored.guard.stale;
+  return RecordFile.inspect(record)!.stored.guard.stale;
 }
 
 test('a safety record overwritten with an older copy stops signing as soon as the journal shows what it lacks', async () => {
@@ -241,10 +211,6 @@ test('a safety record overwritten with an older copy stops signing as soon as th
   assert.deepEqual(staleness(validator), { height: HEIGHT, round: 0 });
   await validator.host.stop();
 });
-
-function entered(from: Uint8Array, round: number): ConsensusMessage {
-  return signedBy(from, { type: MESSAGE_PROPOSE, round, step: STEP_NEWROUND });
-}
 
 const action = fc.oneof(
   // Equivocating leaders, with certificates for every block that they propose.

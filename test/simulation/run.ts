@@ -10,7 +10,8 @@ import {
   formatVerdict,
   isSafetyViolation,
 } from './report.ts';
-import { failureOf, shrink } from './shrink.ts';
+import { failure } from './scenario.ts';
+import { shrink } from './shrink.ts';
 
 const PROGRESS_MS = 3_000;
 /** 128 plus the number of SIGINT, as in shells. */
@@ -38,7 +39,9 @@ async function run(args: SimulationArgs): Promise<number> {
   if (!first) return 0;
   const seeds = tally.failures.map(({ seed }) => seed);
   console.error(`violated at ${seeds.length === 1 ? 'seed' : 'seeds'} ${seeds.slice(0, 20).join(', ')}`);
-  console.error(formatFailure(shrink(failureOf(scenarioOf(args, first.seed)))));
+  const failed = failure(scenarioOf(args, first.seed));
+  if (!failed) throw new Error(`seed ${first.seed} failed before and does not now: the run is not deterministic`);
+  console.error(formatFailure(shrink(failed)));
   return 1;
 }
 
@@ -58,7 +61,7 @@ async function runWatched(args: SimulationArgs): Promise<Tally> {
   const timer = setInterval(tell, PROGRESS_MS);
   // Use `on`, not `once`, because npm sends Ctrl-C twice.
   process.on('SIGINT', interrupted);
-  await runAll(args, tally, (failure) => args.rules !== null && isSafetyViolation(failure));
+  await runAll(args, tally, (one) => args.rules !== null && isSafetyViolation(one));
   clearInterval(timer);
   // The rest is synchronous, so a handler could not run.
   process.off('SIGINT', interrupted);

@@ -2,7 +2,6 @@ import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { LeaderElection } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { TEST_SETTINGS } from '../../actors/pocket/consensus/testing/settings.ts';
-import { seededRandom } from '../../runtime/random.ts';
 import { type BrokenRules, type BrokenRulesName, brokenRules } from './broken-rules.ts';
 import { ALL_FAULTS, addCounts, type Fault, type FaultCounts } from './faults/faults.ts';
 import { FaultInjector } from './faults/injector.ts';
@@ -63,15 +62,11 @@ export interface Scenario {
 }
 
 export interface Outcome {
-  readonly seed: number;
-  readonly validators: number;
   /** Heights that honest nodes committed. */
   readonly height: number;
   /** Inputs that the cores processed. */
   readonly steps: number;
   readonly faults: FaultCounts;
-  /** Virtual time from the end of the faults until all had committed three more blocks. */
-  readonly recoveryMs: number;
   /** Virtual time of the whole run. */
   readonly elapsedMs: number;
   readonly traffic: Traffic;
@@ -127,7 +122,7 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
   };
   const faults = new Set(drawn.faults);
   const keys = (real ? realKeys : modelKeys)(nodes, drawMembership(own, faults));
-  const world = new World(keys, seededRandom(BigInt(seed)), settings, drawn.protocolVersion);
+  const world = new World(keys, seed, settings, drawn.protocolVersion);
   world.paddingBytes = 1_000 * drawn.blockKb;
   const beganMs = world.nowMs;
   try {
@@ -139,19 +134,15 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
     const injector = new FaultInjector(world, seed, faults, faultsMs, coalition);
     world.run(faultsMs);
     injector.end();
-    const faultsEndMs = world.nowMs;
     recover(world);
     // With a broken rule, honest nodes forward invalid data and are rightly accused.
     if (!broken) checkAccusations(world);
     addCounts(counts, injector.counts);
     if (wideArea) addCounts(counts, { wan: 1 });
     return {
-      seed,
-      validators: nodes,
       height: world.checker.height,
       steps: world.steps,
       faults: counts,
-      recoveryMs: world.nowMs - faultsEndMs,
       elapsedMs: world.nowMs - beganMs,
       traffic: { ...world.sent, nodeBlocks: world.nodes.length * world.checker.height },
       digest: world.trace.digest(),
@@ -210,15 +201,15 @@ function drawSettings(random: RandomSource): Partial<WorldSettings> {
 /** All honest nodes must commit new blocks, and the validators must also vote. @throws Violation */
 function recover(world: World) {
   const { honest, checker } = world;
-  const reached = Math.max(...honest.map(({ disk }) => disk.committed.length));
+  const reached = Math.max(...honest.map(({ height }) => height));
   const goal = reached + BLOCKS_AFTER;
-  const there = () => honest.every((node) => node.disk.committed.length >= goal && checker.takesPart(node, reached));
+  const there = () => honest.every((node) => node.height >= goal && checker.takesPart(node, reached));
   const faultsEndMs = world.nowMs;
   world.run(RECOVERY_MS, () => there() || world.checker.height >= goal + BLOCKS_BEHIND);
   if (there()) return;
   const positions = honest.map((node) => {
     const idle = checker.takesPart(node, reached) ? '' : ' does not vote';
-    return `${node.name} ${node.disk.committed.length}/${node.state?.view.round}${idle}`;
+    return `${node.name} ${node.height}/${node.state?.view.round}${idle}`;
   });
   const afterMs = world.nowMs - faultsEndMs;
   throw new Violation(

@@ -8,8 +8,8 @@ import {
   STEP_PRECOMMIT,
   STEP_PREPARE,
 } from '../../actors/pocket/chain/consensus/consensus.ts';
-import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { seededRandom } from '../../runtime/random.ts';
+import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { eventsOf } from '../../actors/pocket/consensus/testing/events.ts';
 import { modelKeys } from './node/keys.ts';
 import type { SimulatedNode } from './node/node.ts';
 import type { Command } from './script.ts';
@@ -47,11 +47,11 @@ export class ScriptRunner {
   /** Runs a command. @returns its output @throws if it fails or is unknown */
   run({ words }: Command): string[] {
     const [name = '', ...rest] = words;
-    if (name === 'status') return this.#on.nodes.map(statusOf);
+    if (name === 'status') return this.#started.nodes.map(statusOf);
     const commands: Record<string, () => unknown> = {
       nodes: () => this.#nodes(rest),
       twin: () => this.#twin(this.#node(rest[0])),
-      run: () => this.#on.run(durationMs(rest[0])),
+      run: () => this.#started.run(durationMs(rest[0])),
       crash: () => this.#each(rest, (node) => node.crash('process')),
       power: () => this.#each(rest, (node) => node.crash('power')),
       restart: () => this.#each(rest, (node) => node.start()),
@@ -67,7 +67,7 @@ export class ScriptRunner {
     return [];
   }
 
-  get #on(): World {
+  get #started(): World {
     if (!this.#world) throw new Error('begin with nodes N');
     return this.#world;
   }
@@ -78,7 +78,7 @@ export class ScriptRunner {
     if (!(validators >= 1 && validators <= MAX_NODES) || (word !== undefined && word !== 'seed')) {
       throw new Error(`nodes N [seed S], with N from 1 to ${MAX_NODES}`);
     }
-    const world = new World(modelKeys(validators), seededRandom(BigInt(seed)));
+    const world = new World(modelKeys(validators), Number(seed));
     this.#world = world;
     world.twinLoss = 0;
     world.network.filter = (from, to, message) =>
@@ -88,8 +88,8 @@ export class ScriptRunner {
 
   /** Adds a second honest node with the same key and its own disk. */
   #twin(node: SimulatedNode) {
-    if (node.disk.committed.length > 0) throw new Error('make twins before the first block');
-    this.#on.add({ ...node.options, liar: true }).start();
+    if (node.height > 0) throw new Error('make twins before the first block');
+    this.#started.add({ ...node.options, liar: true }).start();
   }
 
   /** Sees every message that is sent. Returns false to drop it. */
@@ -117,14 +117,14 @@ export class ScriptRunner {
     groups.forEach((names, index) => {
       for (const name of names.split(' ').filter((one) => one !== '')) group.set(this.#node(name).index, index);
     });
-    this.#on.network.split(this.#on.nodes, ({ index }) => group.get(index) ?? -1 - index);
+    this.#started.network.split(this.#started.nodes, ({ index }) => group.get(index) ?? -1 - index);
   }
 
   /** `connect a-b b-c`: keeps only these links. */
   #connect(words: readonly string[]) {
     const links = words.map((pair) => pair.split('-').map((name) => this.#node(name)));
     if (links.some(({ length }) => length !== 2)) throw new Error('connect NAME-NAME NAME-NAME …');
-    this.#on.mesh.connect(this.#on.nodes, links as [SimulatedNode, SimulatedNode][]);
+    this.#started.mesh.connect(this.#started.nodes, links as [SimulatedNode, SimulatedNode][]);
   }
 
   /** `cut a to b c`: drops messages from a to b and c. */
@@ -132,12 +132,12 @@ export class ScriptRunner {
     const to = words.indexOf('to');
     if (to < 1) throw new Error('cut NAMES to NAMES');
     for (const from of words.slice(0, to)) {
-      for (const other of words.slice(to + 1)) this.#on.network.cut(this.#node(from), this.#node(other));
+      for (const other of words.slice(to + 1)) this.#started.network.cut(this.#node(from), this.#node(other));
     }
   }
 
   #heal() {
-    this.#on.network.heal();
+    this.#started.network.heal();
     this.#drops.length = 0;
   }
 
@@ -165,10 +165,11 @@ export class ScriptRunner {
     const head = within < 0 ? rest : rest.slice(0, within);
     const on = head.indexOf('on');
     const subject = on < 0 ? head : head.slice(0, on);
-    const nodes = on < 0 ? this.#on.nodes.filter(({ up }) => up) : head.slice(on + 1).map((name) => this.#node(name));
+    const nodes =
+      on < 0 ? this.#started.nodes.filter(({ up }) => up) : head.slice(on + 1).map((name) => this.#node(name));
     const holds = this.#expectation(what, subject);
     const missing = () => nodes.filter((node) => holds(node) !== true);
-    this.#on.run(limitMs, () => missing().length === 0);
+    this.#started.run(limitMs, () => missing().length === 0);
     const [first] = missing();
     if (first) throw new Error(`expected ${words.join(' ')}, but ${holds(first)}`);
   }
@@ -177,8 +178,7 @@ export class ScriptRunner {
   #expectation(what: string, [subject = '']: readonly string[]): (node: SimulatedNode) => true | string {
     switch (what) {
       case 'height':
-        return (node) =>
-          node.disk.committed.length >= Number(subject) || `${node.name} has ${node.disk.committed.length}`;
+        return (node) => node.height >= Number(subject) || `${node.name} has ${node.height}`;
       case 'round':
         return (node) => viewOf(node).round === Number(subject) || `${node.name} is in ${viewOf(node).round}`;
       case 'leader':
@@ -204,13 +204,14 @@ export class ScriptRunner {
   }
 
   #node(name: string | undefined): SimulatedNode {
-    const found = this.#on.nodes.find((node) => node.name === name);
-    if (!found) throw new Error(`no node "${name}"; there are ${this.#on.nodes.map((node) => node.name).join(' ')}`);
+    const found = this.#started.nodes.find((node) => node.name === name);
+    if (!found)
+      throw new Error(`no node "${name}"; there are ${this.#started.nodes.map((node) => node.name).join(' ')}`);
     return found;
   }
 
   #nameOf(address: Uint8Array): string {
-    return this.#on.nodes.find(({ options }) => equalBytes(options.address, address))?.name ?? '?';
+    return this.#started.nodesOf(address)[0]?.name ?? '?';
   }
 }
 
@@ -220,12 +221,12 @@ function viewOf(node: SimulatedNode) {
 }
 
 function reports(node: SimulatedNode, address: Uint8Array): boolean {
-  return node.events.some((event) => event.fact === 'equivocation' && event.address === toHex(address));
+  return eventsOf(node, 'equivocation').some((event) => event.address === toHex(address));
 }
 
 /** One line with a node's blocks, view and certificates. */
 function statusOf(node: SimulatedNode): string {
-  const committed = node.disk.committed.length;
+  const committed = node.height;
   if (!node.state) return `${node.name}: ${committed} blocks, down`;
   const { height, view, prepareQc, lockedQc } = node.state;
   const held = [prepareQc && `prepared in ${prepareQc.qc.round}`, lockedQc && `locked in ${lockedQc.qc.round}`];

@@ -25,7 +25,7 @@ test('the actor runs a chain with the real signer, and continues when either of 
     assert.ok(committed() >= before + 3, `${committed() - before} blocks after ${name} was killed`);
   }
 
-  const { height } = await validator.answer(validator.consensus.ask('state', {}));
+  const { height } = await validator.state();
   assert.equal(height, BigInt(committed()) + 1n);
   const refused = await validator.answer(validator.consensus.ask('trigger', {})).catch((error: unknown) => error);
   assert.ok(hasCode(refused, 'NOT_MANUAL'));

@@ -1,4 +1,4 @@
-import { type Drawn, FailedRun, type Scenario, simulate } from './scenario.ts';
+import { type Drawn, type FailedRun, failure } from './scenario.ts';
 
 /** The most runs in a search. A stuck network simulates minutes. */
 const MAX_RUNS = 48;
@@ -16,9 +16,10 @@ export function shrink(failed: FailedRun): FailedRun {
   let runs = 0;
   const attempt = (changes: Partial<Drawn>): boolean => {
     if (runs++ >= MAX_RUNS) return false;
-    const found = fails({ ...best.scenario, ...changes }, failed);
-    if (found) best = found;
-    return found !== null;
+    const found = failure({ ...best.scenario, ...changes });
+    if (found?.violation.invariant !== failed.violation.invariant) return false;
+    best = found;
+    return true;
   };
   for (const fault of failed.scenario.faults) {
     attempt({ faults: best.scenario.faults.filter((one) => one !== fault) });
@@ -29,26 +30,4 @@ export function shrink(failed: FailedRun): FailedRun {
   }
   for (let nodes = MIN_NODES; nodes < failed.scenario.nodes; nodes++) if (attempt({ nodes })) break;
   return best;
-}
-
-function fails(scenario: Scenario, like: FailedRun): FailedRun | null {
-  try {
-    simulate(scenario);
-    return null;
-  } catch (error) {
-    if (error instanceof FailedRun && error.violation.invariant === like.violation.invariant) return error;
-    if (error instanceof FailedRun) return null;
-    throw error;
-  }
-}
-
-/** The run of a scenario that is known to fail. */
-export function failureOf(scenario: Scenario): FailedRun {
-  try {
-    simulate(scenario);
-  } catch (error) {
-    if (error instanceof FailedRun) return error;
-    throw error;
-  }
-  throw new Error(`seed ${scenario.seed} failed before and does not now: the run is not deterministic`);
 }

@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { hotpokt } from '../../actors/pocket/consensus/core/rules.ts';
+import { NETWORK_ID } from '../../actors/pocket/consensus/testing/settings.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { commandOf } from './args.ts';
 import type { BrokenRules } from './broken-rules.ts';
-import { NETWORK_ID, signaturesFit } from './node/keys.ts';
+import { signaturesFit } from './node/keys.ts';
 import { safeSigner } from './node/signer.ts';
 import { failure, type Scenario, simulate } from './scenario.ts';
 

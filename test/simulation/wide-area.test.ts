@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Input } from '../../actors/pocket/consensus/core/input.ts';
-import { seededRandom } from '../../runtime/random.ts';
 import { modelKeys } from './node/keys.ts';
 import { type Scenario, simulate } from './scenario.ts';
+import { reach } from './testing.ts';
 import { Timeline } from './world/timeline.ts';
 import { WideArea, type WideAreaProfile } from './world/wide-area.ts';
 import { World } from './world/world.ts';
@@ -13,7 +13,7 @@ const DISTANT: WideAreaProfile = { rttMs: [300, 300], kbitPerSecond: [800, 800] 
 
 /** Four validators on distant links, with blocks of 10 KB. */
 function distantNetwork(): World {
-  const world = new World(modelKeys(4), seededRandom(3n));
+  const world = new World(modelKeys(4), 3);
   world.network.spread(1, DISTANT);
   world.paddingBytes = 10_000;
   return world.addValidators();
@@ -24,7 +24,7 @@ function requestBlocks(timeoutMs: number, meanwhile: (world: World) => void = ()
   const world = distantNetwork();
   const [server, client] = [world.nodes[0]!, world.nodes[3]!];
   for (const node of world.nodes.slice(0, 3)) node.start();
-  assert.ok(world.run(60_000, () => server.disk.committed.length >= 5));
+  reach(world, 5, 60_000, [server]);
   world.network.filter = () => false;
   world.run(1_000);
   const responses: Input[] = [];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { defineActor, type Peer } from '../../../runtime/actor/actor.ts';
 import { defineProtocol } from '../../../runtime/messaging/protocol.ts';
 import { type HostedActor, SingleThreadHost } from '../../../runtime/testing/single-thread.ts';
@@ -35,11 +35,9 @@ const vote = { type: MESSAGE_VOTE, height: 5n, round: 0, step: STEP_PRECOMMIT, b
 
 const { path } = await createKey(home, { unencrypted: true, name: 'validator', seed: validators[0]!.seed });
 
-async function hosted(
-  record: string,
-  keys: Partial<SignerStart['signer']> = {},
-): Promise<{ host: SingleThreadHost; peer: Peer<SignerProtocol> }> {
-  const paths = { key_file: path, record_file: join(home, record), password_file: '', ...keys };
+/** The signer actor with a new record. It stops when the test ends. */
+async function hosted(t: TestContext, keys: Partial<SignerStart['signer']> = {}) {
+  const paths = { key_file: path, record_file: join(temporaryDirectory(), 'record'), password_file: '', ...keys };
   const config: SignerStart = {
     signer: { ...paths, remote: '', remote_key_file: '' },
     networkId: TEST_NETWORK,
@@ -58,32 +56,50 @@ async function hosted(
   const actors = [signer, probe].map((definition) => ({ definition, config })) as unknown as HostedActor[];
   const host = new SingleThreadHost(actors, { seed: 1n });
   await host.start();
-  return { host, peer: peer! };
+  t.after(() => host.stop());
+  /** Awaits a response while virtual time passes. */
+  const answered = async <T>(response: Promise<T>): Promise<T> => {
+    response.catch(() => undefined); // awaited below
+    await host.advance(10);
+    return response;
+  };
+  const ask: Peer<SignerProtocol>['ask'] = (type, body) => answered(peer!.ask(type, body));
+  const witness = (qc: Uint8Array) => ask('witness', { qc });
+  return {
+    peer: peer!,
+    answered,
+    ask,
+    witness,
+    async restart() {
+      await host.kill('signer');
+      await host.restart('signer');
+    },
+    /** Votes at PREPARE of a height, as a validator that has been active since the first block. */
+    async voteAt(height: bigint) {
+      const prepareVote = { ...vote, step: STEP_PREPARE };
+      await ask('sign', { ...prepareVote, height: 1n, justify: null });
+      await witness(commitQc(1n, { own: false }));
+      await ask('sign', { ...prepareVote, height, justify: commitQc(height - 1n, { own: false }) });
+    },
+  };
 }
 
-test('an encrypted key is decrypted with the password file at each start', async () => {
+test('an encrypted key is decrypted with the password file at each start', async (t) => {
   const { seed } = validators[1]!;
   const key = await createKey(join(home, 'encrypted'), { password: 'secret', name: 'validator', seed });
   const passwordFile = join(home, 'password');
   writeFileSync(passwordFile, 'secret\n', { mode: 0o600 });
-  const { host, peer } = await hosted('encrypted-record', { key_file: key.path, password_file: passwordFile });
-  const identity = () => answered(host, peer.ask('identity', {}));
+  const { ask, restart } = await hosted(t, { key_file: key.path, password_file: passwordFile });
+  const identity = () => ask('identity', {});
   assert.deepEqual((await identity()).address, validators[1]!.address);
-  await host.kill('signer');
-  await host.restart('signer');
+  await restart();
   assert.deepEqual((await identity()).address, validators[1]!.address);
-  await host.stop();
 });
 
-test('an invalid QC is rejected and changes nothing; a request with a valid QC is signed', async () => {
-  const { host, peer } = await hosted('qcs');
-  const sign = async (justify: Uint8Array) => {
-    const answer = peer.ask('sign', { ...vote, justify });
-    answer.catch(() => undefined); // awaited below, once virtual time has passed
-    await host.advance(10);
-    return answer;
-  };
-  await votedAt(host, peer, 5n);
+test('an invalid QC is rejected and changes nothing; a request with a valid QC is signed', async (t) => {
+  const { ask, voteAt } = await hosted(t);
+  const sign = (justify: Uint8Array) => ask('sign', { ...vote, justify });
+  await voteAt(5n);
   const real = testQc(validators.slice(0, 3), prepare);
   const [one, ...others] = real.signatures;
   const forged = { ...real, signatures: [{ ...one!, signature: new Uint8Array(64) }, ...others] };
@@ -93,14 +109,11 @@ test('an invalid QC is rejected and changes nothing; a request with a valid QC i
   const foreign = testValidators(7).filter(({ seed }) => seed[0]! > validators.length);
   await assert.rejects(sign(encodeQc(testQc(foreign, prepare))), { code: 'QC_UNKNOWN_SIGNER' });
 
-  const record = peer.ask('record', {});
-  await host.advance(10);
-  assert.equal((await record).prepareQc, null);
+  assert.equal((await ask('record', {})).prepareQc, null);
 
   const { signature } = await sign(encodeQc(real));
   const signed = consensusSignBytes({ ...vote, justify: null, networkId: TEST_NETWORK });
   assert.ok(verify(validators[0]!.publicKey, signed, signature));
-  await host.stop();
 });
 
 /** A commit QC from three of the four validators, with or without the signer's own key. */
@@ -110,29 +123,14 @@ function commitQc(height: bigint, options: { own: boolean; round?: number; block
   return encodeQc(testQc(signers, { height, round, step: STEP_COMMIT, blockHash: block }));
 }
 
-async function answered<T>(host: SingleThreadHost, answer: Promise<T>): Promise<T> {
-  answer.catch(() => undefined); // awaited below, once virtual time has passed
-  await host.advance(10);
-  return answer;
-}
-
-/** Votes at PREPARE of a height, as a validator that has been active since the first block. */
-async function votedAt(host: SingleThreadHost, peer: Peer<SignerProtocol>, height: bigint): Promise<void> {
-  const prepareVote = { ...vote, step: STEP_PREPARE };
-  await answered(host, peer.ask('sign', { ...prepareVote, height: 1n, justify: null }));
-  await answered(host, peer.ask('witness', { qc: commitQc(1n, { own: false }) }));
-  await answered(host, peer.ask('sign', { ...prepareVote, height, justify: commitQc(height - 1n, { own: false }) }));
-}
-
-test('a vote by its key that is missing from the record halts signing, across restarts, until accepted', async () => {
-  const { host, peer } = await hosted('stale');
-  const witness = (qc: Uint8Array) => answered(host, peer.ask('witness', { qc }));
+test('a vote by its key that is missing from the record halts signing, across restarts, until accepted', async (t) => {
+  const { ask, witness, restart, voteAt } = await hosted(t);
   const prepareVote = { ...vote, step: STEP_PREPARE, justify: commitQc(4n, { own: false }) };
-  await votedAt(host, peer, 4n);
+  await voteAt(4n);
 
   assert.deepEqual(await witness(commitQc(3n, { own: true })), { ok: true });
   assert.deepEqual(await witness(commitQc(9n, { own: false })), { ok: true });
-  await answered(host, peer.ask('sign', prepareVote));
+  await ask('sign', prepareVote);
 
   // Listed as a signer, but the signature is not from this key. Anyone can forge that.
   const real = testQc(validators.slice(0, 3), { height: 7n, round: 0, step: STEP_COMMIT, blockHash });
@@ -142,31 +140,27 @@ test('a vote by its key that is missing from the record halts signing, across re
 
   assert.deepEqual(await witness(commitQc(7n, { own: true })), { ok: false });
   const refusal = { code: 'SIGNER_RECORD_STALE', message: /height 7.*ends at height 5.*signer import/ };
-  await assert.rejects(answered(host, peer.ask('sign', { ...prepareVote, height: 8n })), refusal);
-  await host.kill('signer');
-  await host.restart('signer');
-  await assert.rejects(answered(host, peer.ask('sign', { ...prepareVote, height: 8n })), refusal);
+  await assert.rejects(ask('sign', { ...prepareVote, height: 8n }), refusal);
+  await restart();
+  await assert.rejects(ask('sign', { ...prepareVote, height: 8n }), refusal);
   assert.deepEqual(await witness(commitQc(3n, { own: false })), { ok: false });
-  await host.stop();
 });
 
-test('a commit vote by its key for a block other than the recorded one is detected in the same view', async () => {
-  const { host, peer } = await hosted('twin');
-  await votedAt(host, peer, 5n);
+test('a commit vote by its key for a block other than the recorded one is detected in the same view', async (t) => {
+  const { ask, witness, voteAt } = await hosted(t);
+  await voteAt(5n);
   const justify = encodeQc(testQc(validators.slice(0, 3), { ...prepare, step: STEP_PRECOMMIT }));
-  await answered(host, peer.ask('sign', { ...vote, step: STEP_COMMIT, justify }));
-  const witness = (qc: Uint8Array) => answered(host, peer.ask('witness', { qc }));
+  await ask('sign', { ...vote, step: STEP_COMMIT, justify });
   assert.deepEqual(await witness(commitQc(5n, { own: true })), { ok: true });
   assert.deepEqual(await witness(commitQc(5n, { own: true, block: new Uint8Array(32).fill(1) })), { ok: false });
-  await host.stop();
 });
 
-test('a message by its key that is missing from the record halts signing, whichever node reports it', async () => {
-  const { host, peer } = await hosted('recognized');
-  await votedAt(host, peer, 5n);
+test('a message by its key that is missing from the record halts signing, whichever node reports it', async (t) => {
+  const { ask, voteAt } = await hosted(t);
+  await voteAt(5n);
   const recognize = (message: SignRequest, seed = validators[0]!.seed) => {
     const signature = sign(seed, consensusSignBytes({ ...message, networkId: TEST_NETWORK }));
-    return answered(host, peer.ask('recognize', { ...message, signature }));
+    return ask('recognize', { ...message, signature });
   };
   const newRound = { type: MESSAGE_PROPOSE, height: 6n, round: 0, step: STEP_NEWROUND, blockHash: null };
   const later = { ...newRound, justify: commitQc(5n, { own: false }) };
@@ -179,24 +173,21 @@ test('a message by its key that is missing from the record halts signing, whiche
   assert.deepEqual(await recognize(later, validators[1]!.seed), { ok: true }, 'it is of another key');
   await assert.rejects(recognize({ ...later, step: 9 }), { code: 'SIGN_INVALID' });
   assert.deepEqual(await recognize(later), { ok: false });
-  await assert.rejects(answered(host, peer.ask('sign', later)), {
+  await assert.rejects(ask('sign', later), {
     code: 'SIGNER_RECORD_STALE',
     message: /at height 6/,
   });
-  await host.stop();
 });
 
-test('a new record on an existing chain skips the height that may be in progress', async () => {
-  const { host, peer } = await hosted('fresh');
-  const witness = (qc: Uint8Array) => answered(host, peer.ask('witness', { qc }));
+test('a new record on an existing chain skips the height that may be in progress', async (t) => {
+  const { ask, witness } = await hosted(t);
   const prepareVote = { ...vote, step: STEP_PREPARE, justify: commitQc(41n, { own: false }) };
   const forged = testQc(validators.slice(1, 3), { height: 90n, round: 0, step: STEP_COMMIT, blockHash });
   await assert.rejects(witness(encodeQc(forged)), { code: 'QC_TOO_FEW_SIGNERS' });
   await assert.rejects(witness(new Uint8Array([1])), { code: 'QC_MALFORMED' });
   assert.deepEqual(await witness(commitQc(40n, { own: false })), { ok: true });
-  await assert.rejects(answered(host, peer.ask('sign', { ...prepareVote, height: 41n })), { code: 'SIGN_BELOW_FLOOR' });
-  await answered(host, peer.ask('sign', { ...prepareVote, height: 42n }));
-  await host.stop();
+  await assert.rejects(ask('sign', { ...prepareVote, height: 41n }), { code: 'SIGN_BELOW_FLOOR' });
+  await ask('sign', { ...prepareVote, height: 42n });
 });
 
 /** What consensus does at startup: it shows the tip's certificate, then enters the next height with it. */
@@ -206,27 +197,25 @@ function entered(peer: Peer<SignerProtocol>, height: bigint, justify: Uint8Array
   return { shown, signed: peer.ask('sign', { ...position, justify }) };
 }
 
-test('a restored old record is detected before signing above a vote that it lacks, even if requests overtake observations', async () => {
-  const { host, peer } = await hosted('put-back');
-  await votedAt(host, peer, 5n);
+test('a restored old record is detected before signing above a vote that it lacks, even if requests overtake observations', async (t) => {
+  const { peer, answered, voteAt } = await hosted(t);
+  await voteAt(5n);
   const { shown, signed } = entered(peer, 9n, commitQc(8n, { own: true }));
-  await assert.rejects(answered(host, signed), { code: 'SIGNER_RECORD_STALE', message: /height 8.*ends at height 5/ });
+  await assert.rejects(answered(signed), { code: 'SIGNER_RECORD_STALE', message: /height 8.*ends at height 5/ });
   assert.deepEqual(await shown, { ok: false });
-  await host.stop();
 });
 
-test('a lost record is detected before signing: the height after the tip is skipped', async () => {
-  const { host, peer } = await hosted('lost');
+test('a lost record is detected before signing: the height after the tip is skipped', async (t) => {
+  const { peer, answered } = await hosted(t);
   const { shown, signed } = entered(peer, 41n, commitQc(40n, { own: false }));
-  await assert.rejects(answered(host, signed), { code: 'SIGN_BELOW_FLOOR' });
+  await assert.rejects(answered(signed), { code: 'SIGN_BELOW_FLOOR' });
   assert.deepEqual(await shown, { ok: true });
-  await answered(host, entered(peer, 42n, commitQc(41n, { own: false })).signed);
-  await host.stop();
+  await answered(entered(peer, 42n, commitQc(41n, { own: false })).signed);
 });
 
-test('certificates of a new validator set are accepted once the header that created it is seen, also after restarts', async () => {
-  const { host, peer } = await hosted('voters');
-  await votedAt(host, peer, 5n);
+test('certificates of a new validator set are accepted once the header that created it is seen, also after restarts', async (t) => {
+  const { ask, restart, voteAt } = await hosted(t);
+  await voteAt(5n);
   const newcomers = testValidators(7).slice(0, 6);
   const hashOf = (list: readonly Validator[]) => validatorSetHash(validatorSet(list));
   const header = { ...testHeader(), height: 4n, valSetHash: hashOf(validators), nextValSetHash: hashOf(newcomers) };
@@ -237,14 +226,12 @@ test('certificates of a new validator set are accepted once the header that crea
     validators: newcomers.map(({ address, publicKey, power }) => ({ address, publicKey, power })),
   };
   const justify = encodeQc(testQc(newcomers.slice(1), prepare));
-  await assert.rejects(answered(host, peer.ask('sign', { ...vote, justify })), { code: 'QC_UNKNOWN_SIGNER' });
-  assert.deepEqual(await answered(host, peer.ask('voters', {})), { from: 1n });
-  assert.deepEqual(await answered(host, peer.ask('trust', change)), { from: 5n });
-  await host.kill('signer');
-  await host.restart('signer');
-  assert.deepEqual(await answered(host, peer.ask('voters', {})), { from: 5n });
+  await assert.rejects(ask('sign', { ...vote, justify }), { code: 'QC_UNKNOWN_SIGNER' });
+  assert.deepEqual(await ask('voters', {}), { from: 1n });
+  assert.deepEqual(await ask('trust', change), { from: 5n });
+  await restart();
+  assert.deepEqual(await ask('voters', {}), { from: 5n });
   const former = encodeQc(testQc(validators, prepare));
-  await assert.rejects(answered(host, peer.ask('sign', { ...vote, justify: former })), { code: /^QC_/ });
-  await answered(host, peer.ask('sign', { ...vote, justify }));
-  await host.stop();
+  await assert.rejects(ask('sign', { ...vote, justify: former }), { code: /^QC_/ });
+  await ask('sign', { ...vote, justify });
 });

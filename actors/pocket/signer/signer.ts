@@ -97,11 +97,11 @@ export class Signer {
     const { file, created, adopted } = RecordFile.open(config.record_file, { address, networkId });
     const { height, round, step } = file.state;
     const { floor, stale } = file.guard;
-    const identity = { address: toHex(address), file: config.record_file, height, round, step, floor };
-    if (created) log.warn(identity, 'new safety record: this is safe only if the key has never signed on this network');
-    else log.info(identity, 'safety record restored');
+    const fields = { address: toHex(address), file: config.record_file, height, round, step, floor };
+    if (created) log.warn(fields, 'new safety record: this is safe only if the key has never signed on this network');
+    else log.info(fields, 'safety record restored');
     if (adopted) log.info({ file: config.record_file }, 'bound the safety record to this machine and file');
-    if (stale !== null) log.error({ ...identity, seen: stale }, 'the safety record is stale: nothing is signed');
+    if (stale !== null) log.error({ ...fields, seen: stale }, 'the safety record is stale: nothing is signed');
     return new Signer(start, seed, file, environment);
   }
 
@@ -124,8 +124,8 @@ export class Signer {
     return {
       identity: () => ({ publicKey: this.publicKey, address: this.address }),
       sign: (request) => ({ signature: counted(() => this.#sign(request)) }),
-      prove: (identity) => ({ proof: counted(() => this.#prove(identity)) }),
-      beacon: (identity) => ({ proof: counted(() => this.#proveBeacon(identity)) }),
+      prove: (draw) => ({ proof: counted(() => this.#prove(draw)) }),
+      beacon: (draw) => ({ proof: counted(() => this.#proveBeacon(draw)) }),
       record: () => this.#safetyRecord(),
       witness: ({ qc }) => ({ ok: counted(() => this.#witness(decodeQc(qc))) }),
       recognize: (message) => ({ ok: counted(() => this.#recognize(message)) }),
@@ -229,10 +229,10 @@ export class Signer {
   }
 
   /** Only this key can have made the signature, so the rest of the message or certificate need not be verified. */
-  #isUnknown(identity: Omit<ObservedMessage, 'digest'>, signed: Uint8Array, signature: Uint8Array): boolean {
+  #isUnknown(position: Omit<ObservedMessage, 'digest'>, signed: Uint8Array, signature: Uint8Array): boolean {
     const { guard, state } = this.#record;
     return (
-      isUnknown(guard, state, { ...identity, digest: sha256(signed) }) && verify(this.publicKey, signed, signature)
+      isUnknown(guard, state, { ...position, digest: sha256(signed) }) && verify(this.publicKey, signed, signature)
     );
   }
 
@@ -261,8 +261,8 @@ export class Signer {
   }
 
   /** The signer builds the VRF input itself, so the key never proves an input that the caller chose freely. */
-  #prove(identity: { height: bigint; round: number; parentHash: Uint8Array }): Uint8Array {
-    return vrfProve(this.#seed, electionInput({ ...identity, networkId: this.#networkId }));
+  #prove(draw: { height: bigint; round: number; parentHash: Uint8Array }): Uint8Array {
+    return vrfProve(this.#seed, electionInput({ ...draw, networkId: this.#networkId }));
   }
 
   #proveBeacon({ height, previous }: { height: bigint; previous: Uint8Array }): Uint8Array {

@@ -1,5 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { transactionHash } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { connect, testServer } from '../../../actors/pocket/persistence/testing/harness.ts';
@@ -8,6 +7,7 @@ import { loadConfig } from '../../../config/load.ts';
 import { localnetLayout } from '../../../local-network/files.ts';
 import { prepareNetwork } from '../../../local-network/setup/network.ts';
 import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { potoroo, until } from '../../support/command.ts';
 import { editConfig } from '../../support/edit-config.ts';
 import { nameOf, type Point } from '../point.ts';
@@ -43,7 +43,7 @@ export interface StorageResult {
  * @param isBroken the disk ignores flushes of the journal, which must lose transfers
  */
 export async function sweepStorage(options: SweepOptions, isBroken: boolean): Promise<StorageResult> {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-killsweep-'));
+  const directory = temporaryDirectory();
   const server = await testServer();
   try {
     const layout = localnetLayout(directory);
@@ -63,7 +63,6 @@ export async function sweepStorage(options: SweepOptions, isBroken: boolean): Pr
     }
   } finally {
     await server.stop();
-    rmSync(directory, { recursive: true, force: true });
   }
 }
 

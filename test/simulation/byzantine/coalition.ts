@@ -80,13 +80,7 @@ export class Coalition {
 
   #own({ height, round, step, blockHash }: ConsensusMessage): PartialSignature[] {
     return this.members.map((member) => {
-      const { address, signature } = member.forge({
-        type: MESSAGE_VOTE,
-        height,
-        round,
-        step,
-        blockHash,
-      });
+      const { address, signature } = member.forge({ type: MESSAGE_VOTE, height, round, step, blockHash });
       return { address, signature };
     });
   }

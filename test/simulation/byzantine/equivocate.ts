@@ -1,4 +1,4 @@
-import { blockHash, decodeBlock } from '../../../actors/pocket/chain/blocks/block.ts';
+import { decodeBlock } from '../../../actors/pocket/chain/blocks/block.ts';
 import {
   type ConsensusMessage,
   MESSAGE_PROPOSE,
@@ -7,7 +7,7 @@ import {
   STEP_PREPARE,
 } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { Behaviour, Liar } from './liar.ts';
+import { type Behaviour, type Liar, oncePerView } from './liar.ts';
 
 /**
  * Proposes different blocks to different validators, continues with each one that gets a quorum, and votes for every
@@ -15,16 +15,12 @@ import type { Behaviour, Liar } from './liar.ts';
  */
 export function equivocate(liar: Liar): Behaviour {
   const { address } = liar.node.options;
-  let view = '';
-  let other: ConsensusMessage | null = null;
+  const alternativeIn = oncePerView((message) => alternative(liar, message));
   return {
     onSend(outgoing) {
-      const { type, step, height, round } = outgoing.message;
+      const { type, step } = outgoing.message;
       if (type !== MESSAGE_PROPOSE || step !== STEP_PREPARE) return [outgoing];
-      if (view !== `${height}/${round}`) {
-        view = `${height}/${round}`;
-        other = alternative(liar, outgoing.message);
-      }
+      const other = alternativeIn(outgoing.message);
       return [other && liar.random.happens(0.5) ? { to: outgoing.to, message: other } : outgoing];
     },
     onReceive(message) {
@@ -51,7 +47,6 @@ export function equivocate(liar: Liar): Behaviour {
       return null;
     }
     const plan = { ...header, parent: header.parentHash, proposer: address };
-    const block = disk.propose(plan, [Uint8Array.of(1, from.random.between(0, 256))]);
-    return from.node.forge({ ...message, block, blockHash: blockHash(decodeBlock(block).header) });
+    return from.node.forge({ ...message, ...disk.propose(plan, [Uint8Array.of(1, from.random.between(0, 256))]) });
   }
 }

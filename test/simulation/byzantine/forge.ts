@@ -1,12 +1,11 @@
-import { blockHash, decodeBlock } from '../../../actors/pocket/chain/blocks/block.ts';
 import {
   type ConsensusMessage,
   encodeQc,
   MESSAGE_PROPOSE,
   MESSAGE_VOTE,
+  type QuorumCertificate,
   STEP_COMMIT,
   STEP_DECIDE,
-  STEP_NEWROUND,
   STEP_PREPARE,
 } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import type { Validator } from '../../../actors/pocket/chain/consensus/validators.ts';
@@ -16,12 +15,7 @@ import { QuorumCertificateSchema } from '../../../actors/pocket/chain/gen/consen
 import type { Behaviour, Liar } from './liar.ts';
 
 /** A certificate without its signatures. */
-interface Claim {
-  readonly height: bigint;
-  readonly round: number;
-  readonly step: number;
-  readonly blockHash: Uint8Array;
-}
+type Claim = Omit<QuorumCertificate, 'signatures'>;
 
 /**
  * Forges certificates, with invalid signatures or with its own one repeated. As the leader it uses one to justify its
@@ -33,9 +27,7 @@ export function forge(liar: Liar): Behaviour {
       const { message } = outgoing;
       const { type, step, round } = message;
       if (type !== MESSAGE_PROPOSE || round === 0 || !liar.random.happens(0.5)) return [outgoing];
-      if (step === STEP_NEWROUND) return [{ ...outgoing, message: reportsOwnBlock(liar, message) ?? message }];
-      if (step === STEP_PREPARE) return [{ ...outgoing, message: proposesOwnBlock(liar, message) ?? message }];
-      return [outgoing];
+      return [step <= STEP_PREPARE ? { ...outgoing, message: withOwnBlock(liar, message) } : outgoing];
     },
     onForward: (message) => (liar.random.happens(0.5) ? altered(liar, message) : message),
     onTick() {
@@ -60,20 +52,13 @@ function altered({ random }: Liar, message: ConsensusMessage): ConsensusMessage 
   return proof ? { ...message, proof: random.happens(0.5) ? garbage(proof) : null } : message;
 }
 
-function reportsOwnBlock(liar: Liar, message: ConsensusMessage): ConsensusMessage | null {
+/** Justifies a NEWROUND or a PREPARE with a forged prepareQC of a new block. A PREPARE also proposes that block. */
+function withOwnBlock(liar: Liar, message: ConsensusMessage): ConsensusMessage {
   const block = ownBlock(liar);
-  if (!block) return null;
-  const { height, round } = message;
+  if (!block) return message;
+  const { height, round, step } = message;
   const claim = { height, round: round - 1, step: STEP_PREPARE, blockHash: block.blockHash };
-  return liar.node.forge({ ...message, justify: certificate(liar, claim) });
-}
-
-function proposesOwnBlock(liar: Liar, message: ConsensusMessage): ConsensusMessage | null {
-  const block = ownBlock(liar);
-  if (!block) return null;
-  const { height, round } = message;
-  const claim = { height, round: round - 1, step: STEP_PREPARE, blockHash: block.blockHash };
-  return liar.node.forge({ ...message, ...block, justify: certificate(liar, claim) });
+  return liar.node.forge({ ...message, ...(step === STEP_PREPARE && block), justify: certificate(liar, claim) });
 }
 
 /** A new block on the tip, which this node serves on request. */
@@ -89,8 +74,7 @@ function ownBlock(liar: Liar): { block: Uint8Array; blockHash: Uint8Array } | nu
     proposer: node.options.address,
     quorumCertificate: tip.commitQc ?? new Uint8Array(),
   };
-  const block = node.disk.propose(plan, [Uint8Array.of(2, random.between(0, 256))]);
-  return { block, blockHash: blockHash(decodeBlock(block).header) };
+  return node.disk.propose(plan, [Uint8Array.of(2, random.between(0, 256))]);
 }
 
 function certificate(liar: Liar, claim: Claim): Uint8Array {

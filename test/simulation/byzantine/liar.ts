@@ -23,6 +23,16 @@ export interface Behaviour {
 /** Makes the behaviour of one node. */
 export type BehaviourOf = (liar: Liar) => Behaviour;
 
+/** Makes a choice for the first message of a view, and repeats it until a message of another view comes. */
+export function oncePerView<T>(choose: (message: ConsensusMessage) => T): (message: ConsensusMessage) => T {
+  let last: { view: string; choice: T } | undefined;
+  return (message) => {
+    const view = `${message.height}/${message.round}`;
+    if (last?.view !== view) last = { view, choice: choose(message) };
+    return last.choice;
+  };
+}
+
 /** The interval of `onTick`, in virtual time. */
 const TICK_MS = 150;
 
@@ -32,8 +42,6 @@ export class Liar implements ByzantineHooks {
   readonly world: World;
   readonly random: RandomSource;
   readonly coalition: Coalition;
-  /** How often its behaviours acted, for the report. */
-  actions = 0;
   readonly #behaviours: Behaviour[];
 
   constructor(
@@ -48,7 +56,7 @@ export class Liar implements ByzantineHooks {
     this.random = random;
     this.coalition = coalition;
     this.#behaviours = behaviours.map((behaviour) => behaviour(this));
-    if (this.#behaviours.some(({ onTick: acts }) => acts)) this.#act();
+    if (this.#behaviours.some(({ onTick }) => onTick)) this.#scheduleTick();
   }
 
   get rules(): Rules {
@@ -64,29 +72,20 @@ export class Liar implements ByzantineHooks {
   onSend(outbound: readonly SimulatedMessage[]): readonly SimulatedMessage[] {
     let outgoing = outbound;
     for (const { message } of outbound.slice(0, 1)) this.coalition.learn(this.rules, message);
-    for (const { onSend: says } of this.#behaviours)
-      if (says) outgoing = outgoing.flatMap((envelope) => says(envelope));
-    if (
-      outgoing !== outbound &&
-      (outgoing.length !== outbound.length || outgoing.some((one, at) => one !== outbound[at]))
-    ) {
-      this.actions++;
-    }
+    for (const { onSend } of this.#behaviours) if (onSend) outgoing = outgoing.flatMap((one) => onSend(one));
     return outgoing;
   }
 
   onReceive(message: ConsensusMessage) {
     this.coalition.learn(this.rules, message);
-    for (const { onReceive: hears } of this.#behaviours) hears?.(message);
+    for (const { onReceive } of this.#behaviours) onReceive?.(message);
   }
 
   onForward(message: ConsensusMessage): ConsensusMessage | null {
-    const passed = this.#behaviours.reduce<ConsensusMessage | null>(
-      (outgoing, { onForward: passes }) => (outgoing && passes ? passes(outgoing) : outgoing),
+    return this.#behaviours.reduce<ConsensusMessage | null>(
+      (outgoing, { onForward }) => (outgoing && onForward ? onForward(outgoing) : outgoing),
       message,
     );
-    if (passed !== message) this.actions++;
-    return passed;
   }
 
   claims(height: bigint): bigint {
@@ -101,17 +100,16 @@ export class Liar implements ByzantineHooks {
   /** Sends a message directly, bypassing the core and the other behaviours. */
   send(message: ConsensusMessage, to: readonly Uint8Array[]) {
     if (!this.node.up) return;
-    this.actions++;
     this.world.post(
       this.node,
       to.map((address) => ({ to: address, message })),
     );
   }
 
-  #act() {
+  #scheduleTick() {
     this.world.after(this.random.between(1, 2 * TICK_MS), () => {
-      if (this.node.up) for (const { onTick: acts } of this.#behaviours) acts?.();
-      this.#act();
+      if (this.node.up) for (const { onTick } of this.#behaviours) onTick?.();
+      this.#scheduleTick();
     });
   }
 }

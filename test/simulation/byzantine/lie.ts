@@ -4,7 +4,7 @@ import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
 import { forgeBlocks } from '../../../actors/pocket/consensus/testing/forged-blocks.ts';
 import type { BlockRange } from '../node/node.ts';
 import type { Coalition } from './coalition.ts';
-import type { Behaviour, Liar } from './liar.ts';
+import { type Behaviour, type Liar, oncePerView } from './liar.ts';
 
 /** The extra heights that a liar claims. No run is that long. */
 const CLAIMED = 1_000n;
@@ -14,19 +14,14 @@ const CLAIMED = 1_000n;
  * block sync, it serves wrong certificates, or claims future heights and forges their blocks.
  */
 export function lie(liar: Liar): Behaviour {
-  let view = '';
-  let hoards = false;
+  const hoardsIn = oncePerView(() => liar.random.happens(0.7));
   // Each liar uses one method, because it gets no more requests after it is caught.
   const plants = liar.node.index % 2 === 0;
   return {
     onSend(outgoing) {
       const { message } = outgoing;
       if (message.type !== MESSAGE_PROPOSE) return [outgoing];
-      if (view !== `${message.height}/${message.round}`) {
-        view = `${message.height}/${message.round}`;
-        hoards = liar.random.happens(0.7);
-      }
-      if (hoards && message.step >= STEP_PRECOMMIT) return [];
+      if (hoardsIn(message) && message.step >= STEP_PRECOMMIT) return [];
       if (message.step !== STEP_NEWROUND) return [outgoing];
       const { state } = liar.node;
       if (!state || message.height !== state.height) return [outgoing];

@@ -30,7 +30,6 @@ export const FAULTS = {
 } as const;
 export type Fault = keyof typeof FAULTS;
 
-const BYZANTINE: readonly Fault[] = [...(Object.keys(BEHAVIOURS) as BehaviourName[]), 'siege', 'twins'];
 export const ALL_FAULTS = Object.keys(FAULTS) as Fault[];
 
 /** Names for groups of faults. */
@@ -41,15 +40,11 @@ export const FAULT_GROUPS: Readonly<Record<string, readonly Fault[]>> = {
   clocks: ['skew', 'drift'],
   chain: ['validators', 'mixed'],
   machines: ['crash', 'power', 'slow-disk', 'trouble'],
-  byzantine: BYZANTINE,
+  byzantine: [...(Object.keys(BEHAVIOURS) as BehaviourName[]), 'siege', 'twins'],
 };
 
 /** How often each happened. */
 export type FaultCounts = Partial<Record<Fault, number>>;
-
-export function isByzantine(fault: Fault): boolean {
-  return BYZANTINE.includes(fault);
-}
 
 export function addCounts(to: FaultCounts, counts: FaultCounts) {
   for (const [fault, count] of Object.entries(counts) as [Fault, number][]) to[fault] = (to[fault] ?? 0) + count;

@@ -29,7 +29,7 @@ export class FaultInjector {
   /** The probability that a kind of fault is enabled. Some runs have few kinds, and others have all. */
   readonly #density: number;
   readonly #counts: FaultCounts = {};
-  readonly #siege: LockAttack | null;
+  readonly #lockAttack: LockAttack | null;
   #over = false;
   /** The pending ambush: the next leader that proposes this step reaches only a few validators. */
   #ambush: { readonly step: number; readonly random: RandomSource; strike(leader: SimulatedNode): void } | null = null;
@@ -42,14 +42,15 @@ export class FaultInjector {
     this.#density = RandomSource.of(seed, 'density').pick([0.2, 0.35, 0.5, 0.9]);
     const random = RandomSource.of(seed, 'siege');
     const hasLockAttack = faults.has('siege') && coalition.members.length > 0 && random.happens(0.6);
-    this.#siege = hasLockAttack ? new LockAttack(world, random, coalition) : null;
-    this.#weather();
+    this.#lockAttack = hasLockAttack ? new LockAttack(world, random, coalition) : null;
+    this.#conditions();
     this.#partitions();
     this.#links();
     this.#validators();
     this.#machines();
     this.#mempool();
-    world.filterSent = (node, outbound) => this.#overhear(node, this.#siege?.filterSent(node, outbound) ?? outbound);
+    world.filterSent = (node, outbound) =>
+      this.#applyAmbush(node, this.#lockAttack?.filterSent(node, outbound) ?? outbound);
   }
 
   get counts(): FaultCounts {
@@ -59,7 +60,7 @@ export class FaultInjector {
       delay: delayed,
       duplication: duplicated,
       reordering: reordered,
-      siege: this.#siege?.count ?? 0,
+      siege: this.#lockAttack?.count ?? 0,
     };
     const happened = Object.entries(counted).filter(([, count]) => count > 0);
     return { ...this.#counts, ...Object.fromEntries(happened) };
@@ -69,7 +70,7 @@ export class FaultInjector {
   end() {
     this.#over = true;
     this.#ambush = null;
-    this.#siege?.end();
+    this.#lockAttack?.end();
     this.world.network.conditions = { ...NO_FAULTS };
     this.world.network.heal();
     for (const node of this.world.nodes) {
@@ -78,7 +79,7 @@ export class FaultInjector {
     }
   }
 
-  #weather() {
+  #conditions() {
     const { conditions } = this.world.network;
     const severity = (fault: Fault, most: number) => {
       const random = RandomSource.of(this.#seed, fault);
@@ -107,7 +108,7 @@ export class FaultInjector {
       else {
         // Messages already sent still arrive.
         const { longestDelayMs } = world.network;
-        this.#lieInWait(random, (leader) => world.after(longestDelayMs, () => !this.#over && world.isolate(leader)));
+        this.#setAmbush(random, (leader) => world.after(longestDelayMs, () => !this.#over && world.isolate(leader)));
       }
     });
     this.#often('one-way', [300, 2_500], (random) => {
@@ -134,11 +135,11 @@ export class FaultInjector {
   }
 
   /** The worst moment for a leader to fail is after it has sent a certificate to only some validators. */
-  #lieInWait(random: RandomSource, strike: (leader: SimulatedNode) => void) {
+  #setAmbush(random: RandomSource, strike: (leader: SimulatedNode) => void) {
     this.#ambush = { step: random.between(STEP_PREPARE, STEP_DECIDE + 1), random, strike };
   }
 
-  #overhear(leader: SimulatedNode, outbound: readonly SimulatedMessage[]): readonly SimulatedMessage[] {
+  #applyAmbush(leader: SimulatedNode, outbound: readonly SimulatedMessage[]): readonly SimulatedMessage[] {
     const ambush = this.#ambush;
     const [first, second] = outbound;
     // Only a broadcast counts. Resends go to one validator at a time.
@@ -166,7 +167,7 @@ export class FaultInjector {
         node.crash(how);
         this.world.after(random.between(10, random.happens(0.5) ? 200 : 2_000), () => node.start());
       };
-      if (random.happens(0.5)) return this.#lieInWait(random, end);
+      if (random.happens(0.5)) return this.#setAmbush(random, end);
       const { nodes } = this.world;
       const some = random.happens(0.25) ? nodes : random.sample(nodes, random.between(1, 3));
       for (const node of some) end(node);
@@ -218,11 +219,6 @@ export class FaultInjector {
   }
 }
 
-/** True if these validators hold more voting power than may be faulty. */
-function mayFail(set: ValidatorSet, faulty: readonly { readonly address: Uint8Array }[]): boolean {
-  return isAboveFaultThreshold(set, powerOf(set, faulty));
-}
-
 function harmlessChanges(world: World): Uint8Array[] {
   const { all } = world.keys;
   const staying = stayingValidators(world);
@@ -234,10 +230,11 @@ function stayingValidators(world: World): Validator[] {
   const { validators } = world.keys;
   const byzantine = world.nodes.filter(({ options }) => options.liar).map(({ options }) => options);
   const isHonest = ({ address }: Validator) => !byzantine.some((one) => equalBytes(one.address, address));
+  const isTolerated = (set: ValidatorSet) => !isAboveFaultThreshold(set, powerOf(set, byzantine));
   let staying = [...validators.list];
   for (const one of validators.list.filter(isHonest)) {
     const without = staying.filter((other) => other !== one);
-    if (without.length > 0 && !mayFail(validatorSet(without), byzantine)) staying = without;
+    if (without.length > 0 && isTolerated(validatorSet(without))) staying = without;
   }
   return staying;
 }

@@ -11,13 +11,14 @@ import type { Validator, ValidatorSet } from '../../../actors/pocket/chain/conse
 import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../actors/pocket/chain/encoding/invalid-data.ts';
 import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
+import { NETWORK_ID } from '../../../actors/pocket/consensus/testing/settings.ts';
 import type { Tip } from '../../../actors/pocket/persistence/protocol.ts';
 import { type SafetyState, UNSIGNED_STATE } from '../../../actors/pocket/signer/core/rules.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
+import { memoize } from '../memoize.ts';
 import { Durable } from './durable.ts';
 import type { HeaderRules } from './header-rules.ts';
-import { NETWORK_ID } from './keys.ts';
 import { applyBlock, type LedgerState, setHash } from './ledger.ts';
 
 const GENESIS_HASH = sha256(new TextEncoder().encode('genesis'));
@@ -47,8 +48,10 @@ export interface Plan {
   lateVotes?: Uint8Array;
 }
 
-/** A cache of decoded blocks. All nodes of a world share the same byte arrays. */
-const READ = new WeakMap<Uint8Array, Stored>();
+const read = memoize((bytes: Uint8Array): Stored => {
+  const block = decodeBlock(bytes);
+  return { bytes, block, hash: blockHash(block.header) };
+});
 
 /**
  * The durable state of a simulated node: the signer's record, and a model of the ledger and the database. A database
@@ -186,15 +189,11 @@ export class Disk {
     return path;
   }
 
-  propose(plan: Plan, transactions: Uint8Array[]): Uint8Array {
-    const bytes = this.build(plan, transactions);
-    this.stage(bytes);
-    return bytes;
-  }
-
-  execute(bytes: Uint8Array) {
-    this.check(bytes);
-    this.stage(bytes);
+  /** Builds and stages a block. */
+  propose(plan: Plan, transactions: Uint8Array[]): { block: Uint8Array; blockHash: Uint8Array } {
+    const block = this.build(plan, transactions);
+    this.stage(block);
+    return { block, blockHash: read(block).hash };
   }
 
   /** Stages decided blocks in memory. @returns how many there were before the first that fails */
@@ -244,13 +243,4 @@ export class Disk {
   get #tipHash(): Uint8Array {
     return this.committed.at(-1)?.hash ?? GENESIS_HASH;
   }
-}
-
-function read(bytes: Uint8Array): Stored {
-  const earlier = READ.get(bytes);
-  if (earlier) return earlier;
-  const block = decodeBlock(bytes);
-  const stored = { bytes, block, hash: blockHash(block.header) };
-  READ.set(bytes, stored);
-  return stored;
 }

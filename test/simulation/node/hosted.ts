@@ -10,19 +10,25 @@ import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis
 import { type ConsensusStart, consensusConfigSchema } from '../../../actors/pocket/consensus/config.ts';
 import consensus from '../../../actors/pocket/consensus/index.ts';
 import { consensusProtocol } from '../../../actors/pocket/consensus/protocol.ts';
+import { NETWORK_ID } from '../../../actors/pocket/consensus/testing/settings.ts';
 import { createKey } from '../../../actors/pocket/keys/keystore.ts';
 import { p2pProtocol } from '../../../actors/pocket/p2p/protocol.ts';
 import { persistenceProtocol } from '../../../actors/pocket/persistence/protocol.ts';
 import type { SignerStart } from '../../../actors/pocket/signer/config.ts';
 import signer from '../../../actors/pocket/signer/index.ts';
 import { utilityProtocol } from '../../../actors/pocket/utility/protocol.ts';
-import { type Context, defineActor, type Observation, type Peer } from '../../../runtime/actor/actor.ts';
+import {
+  type Behaviour,
+  type Context,
+  defineActor,
+  type Observation,
+  type Peer,
+} from '../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { defineProtocol } from '../../../runtime/messaging/protocol.ts';
+import { defineProtocol, type Protocol } from '../../../runtime/messaging/protocol.ts';
 import { unasked } from '../../../runtime/testing/actors/unasked.ts';
 import { type HostedActor, SingleThreadHost } from '../../../runtime/testing/single-thread.ts';
 import { Disk, GENESIS_MS } from './disk.ts';
-import { NETWORK_ID } from './keys.ts';
 
 /** The configurations of the real actors. */
 interface OwnConfigs {
@@ -122,6 +128,11 @@ export class HostedValidator {
     return wanted.reduce((sum, { value }) => sum + value, 0);
   }
 
+  /** The state that its consensus actor reports. */
+  state() {
+    return this.answer(this.consensus.ask('state', {}));
+  }
+
   /** Awaits a request to an actor while virtual time advances. */
   async answer<T>(asked: Promise<T>): Promise<T> {
     asked.catch(() => undefined); // awaited below
@@ -131,51 +142,31 @@ export class HostedValidator {
 
   #persistence() {
     const { disk } = this;
-    return defineActor({
-      protocol: persistenceProtocol,
-      uses: [],
-      listens: [],
-      start: () => ({
-        tell: {},
-        ask: {
-          ...unasked(persistenceProtocol),
-          tip: () => disk.tip(),
-          commit: ({ blockHash, commitQc }) => {
-            disk.commit(blockHash.slice(), commitQc.slice());
-            const { height, validators } = disk.tip();
-            return { height, validators };
-          },
-          block: ({ blockHash }) => ({ block: disk.find(blockHash) }),
-          historyPolicy: () =>
-            ({ retention: 'archive', startFrom: 'genesis', stateFrom: 0n, joiningUntil: 0n }) as const,
-          changeGap: () => ({ gap: null }),
-          changes: () => ({ headers: [], next: null, setBefore: new Uint8Array() }),
-          headers: () => ({ headers: [] }),
-        },
-        stop: () => undefined,
-      }),
+    return stubActor(persistenceProtocol, {
+      tip: () => disk.tip(),
+      commit: ({ blockHash, commitQc }) => {
+        disk.commit(blockHash.slice(), commitQc.slice());
+        const { height, validators } = disk.tip();
+        return { height, validators };
+      },
+      block: ({ blockHash }) => ({ block: disk.find(blockHash) }),
+      historyPolicy: () => ({ retention: 'archive', startFrom: 'genesis', stateFrom: 0n, joiningUntil: 0n }) as const,
+      changeGap: () => ({ gap: null }),
+      changes: () => ({ headers: [], next: null, setBefore: new Uint8Array() }),
+      headers: () => ({ headers: [] }),
     });
   }
 
   #utility() {
     const { disk } = this;
-    return defineActor({
-      protocol: utilityProtocol,
-      uses: [],
-      listens: [],
-      start: () => ({
-        tell: {},
-        ask: {
-          ...unasked(utilityProtocol),
-          propose: (plan) => ({ block: disk.propose(copied(plan), []), blockHash: new Uint8Array(32) }),
-          executeRun: ({ blocks }) => ({ executed: disk.executeRun(blocks.map((block) => block.slice())) }),
-          execute: ({ block }) => {
-            disk.execute(block.slice());
-            return { blockHash: new Uint8Array(32) };
-          },
-        },
-        stop: () => undefined,
-      }),
+    return stubActor(utilityProtocol, {
+      propose: (plan) => disk.propose(copied(plan), []),
+      executeRun: ({ blocks }) => ({ executed: disk.executeRun(blocks.map((block) => block.slice())) }),
+      execute: ({ block }) => {
+        disk.check(block.slice());
+        disk.stage(block.slice());
+        return { blockHash: new Uint8Array(32) };
+      },
     });
   }
 
@@ -191,22 +182,11 @@ export class HostedValidator {
         this.#network = context;
         return {
           tell: {
+            ...ignored(p2pProtocol),
             broadcast: onSent,
             broadcastByReference: onSent,
-            verified: () => undefined,
-            view: () => undefined,
             send: onSent,
             remind: onSent,
-            gossip: () => undefined,
-            relay: () => undefined,
-            followBlocks: () => undefined,
-            seekPeers: () => undefined,
-            worthless: () => undefined,
-            accuse: () => undefined,
-            followCheckpoints: () => undefined,
-            gossipCheckpointVote: () => undefined,
-            checkpointVerdict: () => undefined,
-            invalidCheckpointVote: () => undefined,
           },
           ask: { ...unasked(p2pProtocol), request: unreachable },
           stop: () => undefined,
@@ -232,6 +212,18 @@ export class HostedValidator {
 const ORDER = ['signer', 'persistence', 'p2p', 'utility', 'consensus'];
 
 const PROBE = defineProtocol('probe', {});
+
+/** An actor that serves these requests and no others. */
+function stubActor<P extends Protocol>(protocol: P, ask: Partial<Behaviour<P>['ask']>) {
+  const behaviour = { tell: ignored(protocol), ask: { ...unasked(protocol), ...ask }, stop: () => undefined };
+  return { protocol, uses: [], listens: [], start: () => behaviour };
+}
+
+function ignored<P extends Protocol>({ tell }: P) {
+  return Object.fromEntries(
+    Object.keys(tell).map((type) => [type, () => undefined]),
+  ) as unknown as Behaviour<P>['tell'];
+}
 
 function genesisOf(validators: ValidatorSet): string {
   return JSON.stringify({

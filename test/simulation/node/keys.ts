@@ -24,8 +24,10 @@ import {
 import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { hotpokt, type Rules } from '../../../actors/pocket/consensus/core/rules.ts';
+import { NETWORK_ID } from '../../../actors/pocket/consensus/testing/settings.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { publicKeyOf, sign, verify } from '../../../wasm/ed25519/ed25519.ts';
+import { memoize } from '../memoize.ts';
 
 /** The keys of a simulated network, and their signature checks. */
 export interface Keys {
@@ -53,8 +55,6 @@ export interface Membership {
   /** The voting power of the nth validator. The default is 1. */
   readonly powerOf?: (index: number) => bigint;
 }
-
-export const NETWORK_ID = 'simulation';
 
 function seedOf(index: number): Uint8Array {
   return createHash('sha256').update(`validator ${index}`).digest();
@@ -177,16 +177,10 @@ function once(check: Rules['verifyQc']): Rules['verifyQc'] {
   };
 }
 
-const SETS = new WeakMap<ValidatorSet, string>();
-
 /** A cache key that is equal for sets with the same members, since each node has its own set objects. */
-function nameOf(set: ValidatorSet): string {
-  const known = SETS.get(set);
-  if (known !== undefined) return known;
-  const name = set.list.map(({ address, power }) => `${toHex(address)} ${power}`).join();
-  SETS.set(set, name);
-  return name;
-}
+const nameOf = memoize((set: ValidatorSet) =>
+  set.list.map(({ address, power }) => `${toHex(address)} ${power}`).join(),
+);
 
 /** True if every signature in the certificate is a known validator's. Says nothing about how many there are. */
 export function signaturesFit(
@@ -201,69 +195,30 @@ export function signaturesFit(
   );
 }
 
-/** A cache of decoded certificates. */
-const READ = new WeakMap<Uint8Array, QuorumCertificate>();
-
-/** Decodes a certificate, once for each byte array. */
-function readQc(bytes: Uint8Array): QuorumCertificate {
-  const earlier = READ.get(bytes);
-  if (earlier) return earlier;
-  const qc = decodeQc(bytes);
-  READ.set(bytes, qc);
-  return qc;
-}
+const readQc = memoize(decodeQc);
 
 export function rulesWith(keys: Keys, changes: Partial<Rules> = {}): Rules {
   const { verifyQc, verifyTimeout, draw } = keys;
   return { ...hotpokt, decodeQc: readQc, verifyQc, verifyTimeout, draw, ...changes };
 }
 
-const TEXTS = new WeakMap<Uint8Array, string>();
+/** All messages share a few address objects. */
+const hexOf = memoize(toHex);
 
-/** A cached `toHex`. All messages share a few address objects. */
-function hexOf(address: Uint8Array): string {
-  const known = TEXTS.get(address) ?? toHex(address);
-  TEXTS.set(address, known);
-  return known;
+/** The check that a node's shell makes before the core sees a message: one of these validators signed it. */
+export function authenticator(keys: Keys): (validators: ValidatorSet, message: ConsensusMessage) => boolean {
+  const isSigned = memoize(
+    (message: ConsensusMessage) =>
+      encodedSize(message) > 0 && keys.verify(message.address, consensusSignBytes(message), message.signature),
+  );
+  return (validators, message) => validators.byAddress(hexOf(message.address)) !== undefined && isSigned(message);
 }
 
-/** The checks that a node's shell makes before the core sees a message. */
-export class MessageVerifier {
-  readonly #keys: Keys;
-  /** Results by message. All receivers get the same object. */
-  readonly #known = new WeakMap<ConsensusMessage, boolean>();
-  readonly #sizes = new WeakMap<ConsensusMessage, number>();
-
-  constructor(keys: Keys) {
-    this.#keys = keys;
-  }
-
-  /** True if one of these validators signed it. */
-  isAuthentic(validators: ValidatorSet, message: ConsensusMessage): boolean {
-    return validators.byAddress(hexOf(message.address)) !== undefined && this.#isSigned(message);
-  }
-
-  /** The length of its encoding. Messages travel as objects here, and one without an encoding (0) could not travel. */
-  sizeOf(message: ConsensusMessage): number {
-    const size = this.#sizes.get(message) ?? encodedSize(message);
-    this.#sizes.set(message, size);
-    return size;
-  }
-
-  #isSigned(message: ConsensusMessage): boolean {
-    const earlier = this.#known.get(message);
-    if (earlier !== undefined) return earlier;
-    const authentic =
-      this.sizeOf(message) > 0 && this.#keys.verify(message.address, consensusSignBytes(message), message.signature);
-    this.#known.set(message, authentic);
-    return authentic;
-  }
-}
-
-function encodedSize(message: ConsensusMessage): number {
+/** Messages travel as objects here. One without an encoding has size 0, and could not travel. */
+export const encodedSize = memoize((message: ConsensusMessage): number => {
   try {
     return encodeConsensusMessage(message).length;
   } catch {
     return 0;
   }
-}
+});

@@ -8,6 +8,7 @@ import {
 } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
+import { memoize } from '../memoize.ts';
 
 /** The first byte of a transaction that adds or removes a validator. The second byte is the index of its key. */
 const JOINS = 0xa0;
@@ -55,26 +56,17 @@ export function applyBlock(
   return { hash, validators, voters: state.validators, missed: countMissedBlocks(state, header) };
 }
 
-/** A cache of the validators that a header proves present. */
-const PRESENT = new WeakMap<HeaderCertificates, ReadonlySet<string>>();
+const presentIn = memoize(presentValidators);
 
 /** As the real ledger counts, but nobody is paused. */
 function countMissedBlocks({ voters, missed }: LedgerState, header: HeaderCertificates): LedgerState['missed'] {
   if (header.quorumCertificate.length === 0) return missed;
-  const present = PRESENT.get(header) ?? presentValidators(header);
-  PRESENT.set(header, present);
+  const present = presentIn(header);
   const absent = voters.list.map(({ address }) => toHex(address)).filter((address) => !present.has(address));
   return new Map(absent.map((address) => [address, (missed.get(address) ?? 0) + 1]));
 }
 
-const HASHES = new WeakMap<ValidatorSet, Uint8Array>();
-
-/** validatorSetHash, once for each set. */
-export function setHash(set: ValidatorSet): Uint8Array {
-  const known = HASHES.get(set) ?? validatorSetHash(set);
-  HASHES.set(set, known);
-  return known;
-}
+export const setHash = memoize(validatorSetHash);
 
 /** Prefixes the length, so that different lists have different digests. */
 function framed(bytes: Uint8Array): Uint8Array {

@@ -22,6 +22,7 @@ import { votersAt } from '../../../actors/pocket/consensus/core/voting/certifica
 import type { Journal } from '../../../actors/pocket/consensus/io/journal.ts';
 import { toFailureInput } from '../../../actors/pocket/consensus/shell/requests.ts';
 import { checkedStep } from '../../../actors/pocket/consensus/testing/checked-step.ts';
+import { NETWORK_ID } from '../../../actors/pocket/consensus/testing/settings.ts';
 import type { SafetyState } from '../../../actors/pocket/signer/core/rules.ts';
 import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
 import { InvariantError } from '../../../runtime/errors.ts';
@@ -30,8 +31,8 @@ import type { RandomSource } from '../world/random-source.ts';
 import type { WorldSettings } from '../world/settings.ts';
 import { Disk, GENESIS_MS } from './disk.ts';
 import type { HeaderRules } from './header-rules.ts';
-import { type Keys, NETWORK_ID } from './keys.ts';
-import { type SignerModel, safeSigner, signsAnything } from './signer.ts';
+import type { Keys } from './keys.ts';
+import type { SignerModel } from './signer.ts';
 
 /** A sync request, and the function that takes its response or its failure. */
 export interface SyncExchange {
@@ -43,7 +44,7 @@ export interface SyncExchange {
 export interface NodeOptions {
   readonly address: Uint8Array;
   readonly rules: Rules;
-  readonly signer: 'safe' | 'signs anything' | SignerModel;
+  readonly signer: SignerModel;
   /** True if its key is Byzantine. Invariants are not checked for it. */
   readonly liar: boolean;
   /** How far its clock is off, in ms. */
@@ -161,7 +162,6 @@ export class SimulatedNode {
   slownessMs = 0;
   crashes = 0;
   readonly #world: NodeEnvironment;
-  readonly #signer: SignerModel;
   readonly #busyUntilMs = new Map<Service, number>();
   /** The latest token of each timer. */
   readonly #timers = new Map<TimerName, number>();
@@ -175,13 +175,15 @@ export class SimulatedNode {
     this.index = index;
     this.name = name;
     this.disk = new Disk(world.keys.validators, world.keys.all, world.headers);
-    const { signer, rules } = options;
-    if (signer === 'safe') this.#signer = safeSigner(rules);
-    else this.#signer = signer === 'signs anything' ? signsAnything : signer;
   }
 
   get up(): boolean {
     return this.state !== null;
+  }
+
+  /** The number of blocks that it has committed. */
+  get height(): number {
+    return this.disk.committed.length;
   }
 
   /** The signer's record. */
@@ -407,7 +409,7 @@ export class SimulatedNode {
     const { record } = this.disk;
     const justify = request.type === MESSAGE_VOTE ? null : request.justify;
     const view = { ...request, justify, networkId: NETWORK_ID };
-    const decision = this.#signer.decide(record.value, request, consensusSignBytes(view), this.disk);
+    const decision = this.options.signer.decide(record.value, request, consensusSignBytes(view), this.disk);
     const signature = decision.kind === 'repeat' ? decision.signature : this.#world.sign(this, view);
     const release = (): Input => {
       this.#world.released(this, request);
@@ -415,7 +417,7 @@ export class SimulatedNode {
     };
     if (decision.kind === 'repeat') return { durable: false, finish: release };
     record.write(decision.next(signature));
-    if (!this.#signer.persistsFirst) {
+    if (!this.options.signer.persistsFirst) {
       this.#syncLater();
       return { durable: false, finish: release };
     }

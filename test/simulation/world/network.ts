@@ -18,7 +18,7 @@ const NEARBY_MS = 30;
 export class Network {
   conditions: NetworkConditions = { ...NO_FAULTS };
   /** What happened to messages so far. */
-  readonly counts = { lost: 0, delayed: 0, duplicated: 0, reordered: 0, cut: 0 };
+  readonly counts = { lost: 0, delayed: 0, duplicated: 0, reordered: 0 };
   /** Returns false to drop a message before it is sent. */
   filter: (from: End, to: End, message: ConsensusMessage) => boolean = () => true;
   readonly #timeline: Timeline;
@@ -95,12 +95,9 @@ export class Network {
   }
 
   #carryOnce(from: End, to: End, deliver: () => void, bytes: number) {
-    const { conditions: weather, counts } = this;
-    if (!this.reaches(from, to)) {
-      counts.cut++;
-      return;
-    }
-    if (this.#random.happens(weather.loss)) {
+    const { conditions, counts } = this;
+    if (!this.reaches(from, to)) return;
+    if (this.#random.happens(conditions.loss)) {
       counts.lost++;
       return;
     }
@@ -108,18 +105,17 @@ export class Network {
     const arrivalMs = this.#arrivalMs(linkKey(from, to), flightMs);
     this.#timeline.after(arrivalMs - this.#timeline.nowMs, () => {
       if (this.reaches(from, to)) deliver();
-      else counts.cut++;
     });
   }
 
   #arrivalMs(link: number, flightMs: number): number {
-    const { conditions: weather, counts } = this;
+    const { conditions, counts } = this;
     const { nowMs } = this.#timeline;
-    if (this.#random.happens(weather.reordering)) {
+    if (this.#random.happens(conditions.reordering)) {
       counts.reordered++;
       return nowMs + flightMs + this.#random.between(0, 200);
     }
-    const late = this.#random.happens(weather.lateness);
+    const late = this.#random.happens(conditions.lateness);
     if (late) counts.delayed++;
     const ownMs = nowMs + flightMs + (late ? this.#random.between(50, 1_000) : 0);
     const arrivalMs = Math.max(ownMs, this.#busyMs.get(link) ?? 0);

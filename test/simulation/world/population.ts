@@ -6,9 +6,9 @@ import { BEHAVIOURS, type BehaviourName } from '../byzantine/behaviours.ts';
 import { Coalition } from '../byzantine/coalition.ts';
 import { Liar } from '../byzantine/liar.ts';
 import { lyingRules } from '../byzantine/lie.ts';
-import { type Fault, type FaultCounts, isByzantine } from '../faults/faults.ts';
+import type { Fault, FaultCounts } from '../faults/faults.ts';
 import { type Keys, rulesWith } from '../node/keys.ts';
-import type { NodeOptions } from '../node/node.ts';
+import { safeSigner, signsAnything } from '../node/signer.ts';
 import { RandomSource } from './random-source.ts';
 import type { World } from './world.ts';
 
@@ -54,17 +54,16 @@ export function populate(
     const isOlder = releases.happens(olderShare);
     if (isOlder) addOne(counts, 'mixed');
     const role = roles.get(index);
-    const common: Omit<NodeOptions, 'rules' | 'signer'> = {
+    const common = {
       address,
       liar: role !== undefined,
       skewMs: skewed ? skewMs : 0,
       drift: drifts ? drift : 0,
-      manual: false,
       broadcastsNewRound: broadcast || isOlder,
       isOlderRelease: isOlder,
     };
     if (role === undefined || role === 'twins') {
-      const signer = broken?.signer(honest) ?? 'safe';
+      const signer = (broken?.signer ?? safeSigner)(honest);
       world.add({ ...common, rules: honest, signer });
       if (role === 'twins') {
         world.add({ ...common, rules: honest, signer });
@@ -73,7 +72,7 @@ export function populate(
       return;
     }
     const rules: Rules = role.includes('lie') ? { ...honest, ...lyingRules(coalition) } : honest;
-    const node = world.add({ ...common, rules, signer: 'signs anything' });
+    const node = world.add({ ...common, rules, signer: signsAnything });
     coalition.members.push(node);
     coalition.forges ||= role.includes('forge');
     const behaviours = role.map((name) => BEHAVIOURS[name]);
@@ -111,7 +110,7 @@ function rolesOf(seed: number, index: number): Fault[] {
   if (random.happens(0.2)) return ['twins'];
   const names = Object.keys(BEHAVIOURS) as BehaviourName[];
   const chosen = random.sample(names, random.between(1, 5));
-  return names.filter((name) => chosen.includes(name) && isByzantine(name));
+  return names.filter((name) => chosen.includes(name));
 }
 
 function addOne(counts: FaultCounts, fault: Fault) {

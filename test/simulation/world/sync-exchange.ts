@@ -46,13 +46,13 @@ export function exchangeSync(
   });
 }
 
-function responseOf({ disk, hooks: mask }: SimulatedNode, id: number, request: PeerRequest): Input {
+function responseOf({ disk, hooks }: SimulatedNode, id: number, request: PeerRequest): Input {
   switch (request.kind) {
     case 'fetchBlock':
       return { kind: 'block', id, block: disk.find(request.blockHash) };
     case 'fetchMetadata': {
       const { height, blockHash: tipHash } = disk.tip();
-      const maxHeight = mask ? mask.claims(height) : height;
+      const maxHeight = hooks?.claims(height) ?? height;
       return { kind: 'metadata', id, metadata: { minHeight: 1n, maxHeight, tipHash, snapshots: [] } };
     }
     case 'fetchBlocks': {
@@ -60,7 +60,7 @@ function responseOf({ disk, hooks: mask }: SimulatedNode, id: number, request: P
       const blocks = disk.committed
         .slice(first, first + request.count)
         .map(({ bytes, commitQc }) => ({ block: bytes, commitQc }));
-      return { kind: 'blocks', id, blocks: mask ? mask.serves(blocks, request) : blocks };
+      return { kind: 'blocks', id, blocks: hooks?.serves(blocks, request) ?? blocks };
     }
     default:
       // No simulated node has a snapshot.

@@ -3,7 +3,6 @@ import {
   consensusSignBytes,
   type SignedView,
 } from '../../../actors/pocket/chain/consensus/consensus.ts';
-import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { hasRule, LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
 import type { Effect } from '../../../actors/pocket/consensus/core/effect.ts';
@@ -12,10 +11,11 @@ import { MIN_OFFERED_BYTES, OFFER_BYTES } from '../../../actors/pocket/p2p/core/
 import { DISTANT_MS } from '../../../actors/pocket/p2p/protocol.ts';
 import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
 import { InvariantError } from '../../../runtime/errors.ts';
-import type { Random } from '../../../runtime/random.ts';
+import { seededRandom } from '../../../runtime/random.ts';
 import { InvariantChecker, Violation } from '../invariants.ts';
+import { memoize } from '../memoize.ts';
 import { HeaderRules } from '../node/header-rules.ts';
-import { type Keys, MessageVerifier, rulesWith } from '../node/keys.ts';
+import { authenticator, encodedSize, type Keys, rulesWith } from '../node/keys.ts';
 import {
   type NodeEnvironment,
   type NodeOptions,
@@ -23,6 +23,7 @@ import {
   SimulatedNode,
   type SyncExchange,
 } from '../node/node.ts';
+import { safeSigner } from '../node/signer.ts';
 import { announceBlock } from './announcements.ts';
 import { Mesh } from './mesh.ts';
 import { Network } from './network.ts';
@@ -43,6 +44,7 @@ export class World implements NodeEnvironment {
   readonly network: Network;
   readonly mesh: Mesh;
   readonly checker: InvariantChecker;
+  readonly isAuthentic: NodeEnvironment['isAuthentic'];
   readonly trace = new Trace();
   readonly nodes: SimulatedNode[] = [];
   /** Inputs that the cores processed. */
@@ -54,28 +56,24 @@ export class World implements NodeEnvironment {
   /** Decides whether an effect happens; a test may crash nodes in it. */
   intercept: (node: SimulatedNode, effect: Effect) => boolean = () => true;
   /** Filters the messages that a node sends, before they reach the network. */
-  filterSent: (node: SimulatedNode, outbound: readonly SimulatedMessage[]) => readonly SimulatedMessage[] = (
-    _,
-    outbound,
-  ) => outbound;
+  filterSent = (_node: SimulatedNode, outbound: readonly SimulatedMessage[]) => outbound;
   readonly #timeline = new Timeline();
-  readonly #verifier: MessageVerifier;
   /** The streams that have carried each proposal's block. */
-  readonly #blockStreams = new WeakMap<ConsensusMessage, Set<string>>();
-  readonly #receivers = new WeakMap<Uint8Array, readonly SimulatedNode[]>();
+  readonly #blockStreams = memoize((_: ConsensusMessage) => new Set<string>());
+  readonly #receiversOf = memoize((address: Uint8Array) => this.nodesOf(address));
   /** What the next proposer puts into its block. */
   readonly pool: Uint8Array[] = [];
   /** Bytes that every proposer adds to its block. */
   paddingBytes = 0;
   #transactions = 0;
 
-  constructor(keys: Keys, random: Random, settings: Partial<WorldSettings> = {}, protocolVersion = LATEST_VERSION) {
+  constructor(keys: Keys, seed: number, settings: Partial<WorldSettings> = {}, protocolVersion = LATEST_VERSION) {
     this.keys = keys;
-    this.random = new RandomSource(random);
+    this.random = new RandomSource(seededRandom(BigInt(seed)));
     this.network = new Network(this.#timeline, this.random);
     this.mesh = new Mesh(this.network);
     this.checker = new InvariantChecker(keys.validators);
-    this.#verifier = new MessageVerifier(keys);
+    this.isAuthentic = authenticator(keys);
     this.headers = new HeaderRules(protocolVersion, keys);
     this.settings = { ...TEST_SETTINGS, beaconFrom: hasRule(protocolVersion, 'beacon') ? 1n : null, ...settings };
   }
@@ -92,21 +90,28 @@ export class World implements NodeEnvironment {
     return this.nodes.filter(({ options }) => !options.liar);
   }
 
-  /** Call before the first message. Nodes are named by address: a to z, then n27 and up. A twin of b is b'. */
-  add(options: NodeOptions): SimulatedNode {
-    const index = this.keys.all.findIndex(({ address }) => equalBytes(address, options.address));
-    const name = 'abcdefghijklmnopqrstuvwxyz'[index] ?? `n${index + 1}`;
-    const twins = this.nodes.filter((node) => equalBytes(node.options.address, options.address));
-    const node = new SimulatedNode(this, options, this.nodes.length, name + "'".repeat(twins.length));
+  /** The nodes that have this key. */
+  nodesOf(address: Uint8Array): SimulatedNode[] {
+    return this.nodes.filter(({ options }) => equalBytes(options.address, address));
+  }
+
+  /**
+   * Adds a node, by default an honest one. Call before the first message. Nodes are named by address: a to z, then n27
+   * and up. A twin of b is b'.
+   */
+  add(given: Partial<NodeOptions> & Pick<NodeOptions, 'address'>): SimulatedNode {
+    const { address, rules = rulesWith(this.keys), signer = safeSigner(rules) } = given;
+    const options = { liar: false, skewMs: 0, manual: false, ...given, rules, signer };
+    const index = this.keys.all.findIndex((one) => equalBytes(one.address, address));
+    const name = ('abcdefghijklmnopqrstuvwxyz'[index] ?? `n${index + 1}`) + "'".repeat(this.nodesOf(address).length);
+    const node = new SimulatedNode(this, options, this.nodes.length, name);
     this.nodes.push(node);
     return node;
   }
 
-  /** Adds an honest node for each genesis validator. @param optionsOf overrides the defaults for one of them */
+  /** Adds a node for each genesis validator. */
   addValidators(optionsOf: (index: number) => Partial<NodeOptions> = () => ({})): this {
-    const honest = { rules: rulesWith(this.keys), signer: 'safe', liar: false, skewMs: 0, manual: false } as const;
-    for (const [at, { address }] of this.keys.validators.list.entries())
-      this.add({ ...honest, address, ...optionsOf(at) });
+    for (const [at, { address }] of this.keys.validators.list.entries()) this.add({ address, ...optionsOf(at) });
     return this;
   }
 
@@ -160,7 +165,7 @@ export class World implements NodeEnvironment {
   }
 
   #carry(from: SimulatedNode, to: SimulatedNode, message: ConsensusMessage) {
-    const bytes = this.#hasCarriedBlock(from, to, message) ? OFFER_BYTES : this.#verifier.sizeOf(message);
+    const bytes = this.#hasCarriedBlock(from, to, message) ? OFFER_BYTES : encodedSize(message);
     this.sent.messages++;
     this.sent.bytes += bytes;
     this.network.carry(from, to, message, () => to.receive(message, from.options.address), bytes);
@@ -169,24 +174,11 @@ export class World implements NodeEnvironment {
   /** p2p sends a block once on a stream, and repeats it by its hash. Records this copy. */
   #hasCarriedBlock(from: SimulatedNode, to: SimulatedNode, message: ConsensusMessage): boolean {
     if (!message.block || message.block.length < MIN_OFFERED_BYTES) return false;
-    const streams = this.#blockStreams.get(message) ?? new Set();
-    this.#blockStreams.set(message, streams);
+    const streams = this.#blockStreams(message);
     const stream = `${from.index} ${from.crashes} ${to.index} ${to.crashes}`;
     const hasCarried = streams.has(stream);
     streams.add(stream);
     return hasCarried;
-  }
-
-  #receiversOf(address: Uint8Array): readonly SimulatedNode[] {
-    const known = this.#receivers.get(address);
-    if (known) return known;
-    const receivers = this.nodes.filter((node) => equalBytes(node.options.address, address));
-    this.#receivers.set(address, receivers);
-    return receivers;
-  }
-
-  isAuthentic(validators: ValidatorSet, message: ConsensusMessage): boolean {
-    return this.#verifier.isAuthentic(validators, message);
   }
 
   sign(node: SimulatedNode, view: SignedView): Uint8Array {

@@ -19,16 +19,16 @@ import {
 } from '../../chain/consensus/timeout-certificate.ts';
 import { leaderOf, validatorSet } from '../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { eventsOf } from '../testing/events.ts';
 import {
   block,
   certificate,
   certified,
-  type Draft,
+  entered,
   GENESIS,
   Harness,
   leader,
   message,
-  NETWORK,
   NOW_MS,
   next,
   other,
@@ -38,6 +38,7 @@ import {
   timeoutFor,
   vote,
 } from '../testing/four-validators.ts';
+import { NETWORK_ID } from '../testing/settings.ts';
 import type { ReceivedMessage } from './messages/forwarding-state.ts';
 
 test('a replica votes once per step, and commits on DECIDE', () => {
@@ -64,7 +65,7 @@ test('a second, conflicting proposal gets no vote and is reported', () => {
   const node = new Harness(replica!);
   node.take(prepare(block()), prepare(block({ timestamp_ms: BigInt(NOW_MS + 1) })));
   assert.equal(node.votes(STEP_PREPARE).length, 1);
-  assert.ok(node.events.some(({ fact }) => fact === 'equivocation'));
+  assert.ok(eventsOf(node, 'equivocation').length > 0);
 });
 
 test('a later step may arrive before an earlier one: missing data is fetched before voting', () => {
@@ -96,7 +97,7 @@ test('messages for other rounds do not evict what a validator signed in the curr
   node.take(vote(other!, STEP_PREPARE, block().hash));
   for (let round = 1; round <= 40; round++) node.take(vote(other!, STEP_PREPARE, block().hash, round));
   node.take(vote(other!, STEP_PREPARE, GENESIS));
-  assert.ok(node.events.some(({ fact }) => fact === 'equivocation'));
+  assert.ok(eventsOf(node, 'equivocation').length > 0);
 });
 
 const BAD_BLOCKS: [string, Partial<Block['header']>][] = [
@@ -200,29 +201,19 @@ test('a locked validator votes for its block again, and for another with a newer
   const newer = block({ proposerAddress: next });
   const at = (round: number, qc: Uint8Array) => {
     const node = new Harness(replica!, lockedOn(mine.hash));
-    const from = (sender: Uint8Array) => message({ from: sender, step: STEP_NEWROUND, round });
-    node.take(from(leader), from(next), from(other!));
+    node.take(entered(leader, round), entered(next, round), entered(other!, round));
     node.take(prepare(newer, round, qc));
     return node;
   };
   const round = [2, 3].find((one) => leaderOf(set, 1n, one).address !== replica)!;
   assert.equal(at(round, certificate(STEP_PREPARE, newer.hash, 1)).votes(STEP_PREPARE).length, 1);
-  assert.ok(
-    at(round, certificate(STEP_PREPARE, newer.hash, 0))
-      .reasons()
-      .includes('locked'),
-    'no newer than the lock',
-  );
-  assert.ok(
-    at(round, certificate(STEP_PREPARE, mine.hash, 1))
-      .reasons()
-      .includes('justify_foreign'),
-  );
+  const reasonsFor = (qc: Uint8Array) => at(round, qc).reasons();
+  assert.ok(reasonsFor(certificate(STEP_PREPARE, newer.hash, 0)).includes('locked'), 'no newer than the lock');
+  assert.ok(reasonsFor(certificate(STEP_PREPARE, mine.hash, 1)).includes('justify_foreign'));
 });
 
 test('the leader waits for a quorum and the block interval, counts each validator once, and proposes the next step', () => {
   const node = new Harness(leader);
-  const entered = (from: Uint8Array) => message({ from, step: STEP_NEWROUND });
   node.take(entered(replica!), entered(replica!));
   assert.equal(node.asks.filter(({ kind }) => kind === 'propose').length, 0);
   node.take(entered(other!));
@@ -242,7 +233,6 @@ test('a leader whose clock moves backward waits no longer than usual, and timest
   const node = new Harness(leader);
   const { blockIntervalMs, emptyBlockIntervalMs } = node.state.settings;
   node.state.tip = { ...node.state.tip, timestamp_ms: BigInt(NOW_MS) };
-  const entered = (from: Uint8Array) => message({ from, step: STEP_NEWROUND });
   const backMs = NOW_MS - 500_000;
   node.input({ kind: 'message', message: entered(replica!) }, backMs);
   node.input({ kind: 'message', message: entered(other!) }, backMs);
@@ -260,7 +250,7 @@ test('a signer refusal only skips the message for that step', () => {
   node.take(prepare(block()));
   for (let i = 0; i < 3; i++) node.tick();
   assert.equal(node.votes(STEP_PREPARE).length, 0);
-  assert.equal(node.events.filter(({ fact }) => fact === 'refused').length, 1);
+  assert.equal(eventsOf(node, 'refused').length, 1);
 });
 
 test('any other failure is retried at the next tick', () => {
@@ -275,10 +265,10 @@ test('any other failure is retried at the next tick', () => {
 
 test('one validator in a later round does not advance the round, but two do; a timeout needs a quorum in the view', () => {
   const node = new Harness(replica!);
-  node.take(message({ from: next, step: STEP_NEWROUND, round: 5 }));
+  node.take(entered(next, 5));
   assert.equal(node.state.view.round, 0);
   assert.equal(node.state.timers.has('view'), false, 'two of four have reached the view');
-  node.take(message({ from: other!, step: STEP_NEWROUND, round: 3 }));
+  node.take(entered(other!, 3));
   assert.equal(node.state.view.round, 3);
   assert.ok(node.state.timers.has('view'));
 });
@@ -321,14 +311,14 @@ test('a validator removed by the last block is not counted, even if it already s
   node.nextValidators = [...left.list];
   const proposed = block();
   const justify = certificate(STEP_COMMIT, proposed.hash);
-  const entered = (from: Uint8Array) => message({ from, step: STEP_NEWROUND, height: 2n, round: 1, justify });
-  node.take(prepare(proposed), entered(leaver));
+  const ahead = (from: Uint8Array) => message({ from, step: STEP_NEWROUND, height: 2n, round: 1, justify });
+  node.take(prepare(proposed), ahead(leaver));
   assert.equal(node.state.height, 2n);
-  for (const { address } of left.list) if (!equalBytes(address, self)) node.take(entered(address));
+  for (const { address } of left.list) if (!equalBytes(address, self)) node.take(ahead(address));
   const token = node.state.timers.get('propose')!.token;
   node.input({ kind: 'timer', timer: 'propose', token }, NOW_MS + 2_000);
   const [proposal] = node.proposals(STEP_PREPARE).filter(({ height }) => height === 2n);
-  verifyTimeoutCertificate(decodeTimeoutCertificate(proposal!.timeout!), left, NETWORK);
+  verifyTimeoutCertificate(decodeTimeoutCertificate(proposal!.timeout!), left, NETWORK_ID);
 });
 
 test('certificate verifications are limited per validator, and certificates from others still count', () => {
@@ -336,7 +326,7 @@ test('certificate verifications are limited per validator, and certificates from
   const { hash } = block();
   for (let variant = 0; variant < 40; variant++) {
     const justify = certificate(STEP_PREPARE, new Uint8Array(32).fill(variant));
-    node.take(message({ from: other!, step: STEP_NEWROUND, round: 1, justify }));
+    node.take(entered(other!, 1, justify));
   }
   assert.equal(node.reasons().filter((reason) => reason === 'too_many_proofs').length, 40 - 8);
   assert.equal(node.state.view.round, 0);
@@ -346,30 +336,26 @@ test('certificate verifications are limited per validator, and certificates from
 
 test('the sender of a forged certificate is reported and its certificates are ignored for the height; an inconclusive one is no offence', () => {
   const { hash } = block();
-  const entered = (justify: Uint8Array, round = 1) => message({ from: other!, step: STEP_NEWROUND, round, justify });
+  const showing = (justify: Uint8Array) => entered(other!, 1, justify);
   const forged = decodeQc(certificate(STEP_PREPARE, hash));
   forged.signatures[0]!.signature = new Uint8Array(64);
   const timeout = decodeTimeoutCertificate(timeoutFor(1));
   timeout.entries[0]!.signature.fill(0);
-  const proposal = message({
-    ...prepare(block(), 1),
-    from: other!,
-    timeout: encodeTimeoutCertificate(timeout),
-  } as Draft);
-  for (const false_ of [entered(encodeQc(forged)), { ...proposal, address: next }]) {
+  const proposal = message({ ...prepare(block(), 1), from: other!, timeout: encodeTimeoutCertificate(timeout) });
+  for (const forgery of [showing(encodeQc(forged)), { ...proposal, address: next }]) {
     const node = new Harness(replica!);
     node.take(
-      false_,
-      ...Array.from({ length: 9 }, () => ({ ...entered(certificate(STEP_PREPARE, hash)), address: false_.address })),
+      forgery,
+      ...Array.from({ length: 9 }, () => ({ ...showing(certificate(STEP_PREPARE, hash)), address: forgery.address })),
     );
-    assert.deepEqual(node.accused.map(toHex), [toHex(false_.address)]);
+    assert.deepEqual(node.accused.map(toHex), [toHex(forgery.address)]);
     assert.equal(node.reasons().filter((reason) => reason === 'forger').length, 9);
     node.take(prepare(block()), certified(STEP_DECIDE, hash));
     assert.equal(node.state.height, 2n);
     assert.equal(node.state.forgers.size, 0, 'the next height is a new one');
   }
   const node = new Harness(replica!);
-  node.take(entered(certificate(STEP_PREPARE, hash, 0, 2)), entered(Uint8Array.of(1)));
+  node.take(showing(certificate(STEP_PREPARE, hash, 0, 2)), showing(Uint8Array.of(1)));
   assert.deepEqual(node.accused, []);
 });
 
@@ -394,7 +380,7 @@ test('a validator that missed the last decision is sent it once per tick', () =>
 test('a leader reminds silent validators at every tick, and immediately if the proposal may have been lost', () => {
   const node = new Harness(leader);
   node.proposed = block({}, [new Uint8Array(10_000)]).bytes;
-  node.take(...[replica!, other!].map((from) => message({ from, step: STEP_NEWROUND })));
+  node.take(entered(replica!), entered(other!));
   const before = node.proposals(STEP_PREPARE).length;
   for (let tick = 0; tick < 3; tick++) node.tick();
   node.input({ kind: 'rebound' });

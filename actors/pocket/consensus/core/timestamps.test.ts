@@ -2,21 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeBlock } from '../../chain/blocks/block.ts';
 import { STEP_DECIDE } from '../../chain/consensus/consensus.ts';
-import { leaderOf } from '../../chain/consensus/validators.ts';
-import { equalBytes } from '../../chain/encoding/hex.ts';
-import { block, certified, Harness, NOW_MS, prepare, set } from '../testing/four-validators.ts';
+import { eventsOf } from '../testing/events.ts';
+import { block, certified, Harness, leader, NOW_MS, prepare, replica } from '../testing/four-validators.ts';
 import { reportTimestamp } from './timestamps.ts';
 
-const leader = leaderOf(set, 1n, 0).address;
-const replica = set.list.find(({ address }) => !equalBytes(address, leader))!.address;
-
-function timestampsOf({ events }: Harness): number[] {
-  return events.flatMap((event) => (event.fact === 'timestamp' ? [event.timestampMs] : []));
-}
+const timestampsOf = (node: Harness) => eventsOf(node, 'timestamp').map(({ timestampMs }) => timestampMs);
 
 /** Decides the first block. */
-function decide(self: Uint8Array, timestampMs: number, { isCatchingUp = false, tookMs = 0 } = {}): Harness {
-  const node = new Harness(self);
+function decide(timestampMs: number, { isCatchingUp = false, tookMs = 0 } = {}): Harness {
+  const node = new Harness(replica!);
   const proposed = block({ timestamp_ms: BigInt(timestampMs) });
   node.take(prepare(proposed));
   if (isCatchingUp) node.state.catchup = { target: 9n };
@@ -26,14 +20,14 @@ function decide(self: Uint8Array, timestampMs: number, { isCatchingUp = false, t
 }
 
 test('a timestamp counts when it is proposed and when it is decided, but not while catching up or after a slow round', () => {
-  assert.deepEqual(timestampsOf(decide(replica, 5)), [5, 5]);
-  assert.deepEqual(timestampsOf(decide(replica, 5, { isCatchingUp: true })), [5]);
-  assert.deepEqual(timestampsOf(decide(replica, 5, { tookMs: 20_000 })), [5]);
+  assert.deepEqual(timestampsOf(decide(5)), [5, 5]);
+  assert.deepEqual(timestampsOf(decide(5, { isCatchingUp: true })), [5]);
+  assert.deepEqual(timestampsOf(decide(5, { tookMs: 20_000 })), [5]);
 });
 
 test('a validator whose clock is behind counts the proposals that it rejects, and blocks from the future', () => {
   const futureMs = NOW_MS + 30_000;
-  const node = decide(replica, futureMs, { isCatchingUp: true });
+  const node = decide(futureMs, { isCatchingUp: true });
   assert.ok(node.reasons().includes('time_ahead'));
   assert.deepEqual(timestampsOf(node), [futureMs, futureMs]);
 });

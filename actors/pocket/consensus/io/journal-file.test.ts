@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, rmdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { hasCode } from '../../../../runtime/errors.ts';
 import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { JournalFile } from './journal-file.ts';
 
@@ -66,14 +65,10 @@ test('a crash during replacement preserves the old content, and the leftover fil
 test('an unusable path is reported with a suggested fix', () => {
   writeFileSync(join(directory, 'a-file'), '');
   const path = join(directory, 'a-file', 'journal');
-  assert.throws(
-    () => JournalFile.open(path),
-    (error: unknown) => {
-      assert.ok(hasCode(error, 'CONSENSUS_JOURNAL_IO'));
-      assert.match((error as Error).message, /a-file.*consensus\.journal_file/);
-      return true;
-    },
-  );
+  assert.throws(() => JournalFile.open(path), {
+    code: 'CONSENSUS_JOURNAL_IO',
+    message: /a-file.*consensus\.journal_file/,
+  });
 });
 
 test('a failed replacement leaves the file unchanged', () => {

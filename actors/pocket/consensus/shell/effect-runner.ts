@@ -22,7 +22,7 @@ const TIMED_PHASES: Partial<Record<CoreRequest['kind'], string>> = {
   commit: 'commit_db',
 };
 
-interface Dependencies {
+interface EffectRunnerOptions {
   readonly context: ConsensusContext;
   readonly peers: Peers;
   readonly driver: Driver;
@@ -38,11 +38,11 @@ interface Dependencies {
 
 /** Performs the effects of the core: requests to other actors, messages to peers, timers and reports. */
 export class EffectRunner {
-  readonly #deps: Dependencies;
+  readonly #options: EffectRunnerOptions;
   readonly #timers = new Map<TimerName, () => void>();
 
-  constructor(deps: Dependencies) {
-    this.#deps = deps;
+  constructor(options: EffectRunnerOptions) {
+    this.#options = options;
   }
 
   run(effects: readonly Effect[]): void {
@@ -55,16 +55,15 @@ export class EffectRunner {
   }
 
   #perform(effect: Effect) {
-    const { context, peers, driver, reporter, events, signerUpdates, outbox } = this.#deps;
+    const { context, peers, driver, reporter, events, signerUpdates, outbox } = this.#options;
     const { p2p } = peers;
     switch (effect.kind) {
       case 'ask':
         this.#request(effect.id, effect.ask).catch((error) => context.fail(error));
         return;
       case 'send':
-        return outbox.send(driver.requireState(), effect.to, effect.message);
       case 'remind':
-        return outbox.remind(driver.requireState(), effect.to, effect.message);
+        return outbox.send(driver.requireState(), effect);
       case 'broadcast':
         return outbox.broadcast(driver.requireState(), effect.message);
       case 'verified':
@@ -108,7 +107,7 @@ export class EffectRunner {
   }
 
   async #request(id: number, ask: CoreRequest): Promise<void> {
-    const { context, peers, driver, reporter, signerUpdates } = this.#deps;
+    const { context, peers, driver, reporter, signerUpdates } = this.#options;
     const state = driver.requireState();
     const startNs = context.clock.monotonicNs();
     const isPending = () => driver.state === state && isRequestPending(state, id);
@@ -123,20 +122,20 @@ export class EffectRunner {
       await signerUpdates.onCommitted(blocks.map(({ header }) => header));
     }
     // After a failure too, because only the response may have been lost.
-    if (ask.kind === 'restoreEnd') await this.#deps.onRestored();
+    if (ask.kind === 'restoreEnd') await this.#options.onRestored();
     if (response?.kind === 'signed') reporter.clearSignerError();
     if (!response || driver.state !== state) return;
     const phase = TIMED_PHASES[ask.kind];
     if (phase && response.kind !== 'failed') reporter.observePhase(phase, startNs);
-    this.#deps.input(response);
+    this.#options.input(response);
   }
 
   #setTimer(timer: TimerName, token: number, delayMs: number): void {
-    const { context } = this.#deps;
+    const { context } = this.#options;
     this.#timers.get(timer)?.();
     const fire = () => {
       try {
-        this.#deps.input({ kind: 'timer', timer, token });
+        this.#options.input({ kind: 'timer', timer, token });
       } catch (error) {
         context.fail(error);
       }

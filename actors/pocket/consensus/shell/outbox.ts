@@ -1,6 +1,7 @@
 import type { Peer } from '../../../../runtime/actor/actor.ts';
 import { type ConsensusMessage, encodeConsensusMessage, STEP_NEWROUND } from '../../chain/consensus/consensus.ts';
 import { MIN_REFERENCED_BYTES, type P2pProtocol } from '../../p2p/protocol.ts';
+import type { Effect } from '../core/effect.ts';
 import type { State, View } from '../core/state.ts';
 import { expectedLeader } from '../core/voting/schedule.ts';
 import type { ConsensusMetrics } from '../metrics.ts';
@@ -17,14 +18,9 @@ export class Outbox {
     this.#metrics = metrics;
   }
 
-  send(state: State, to: readonly Uint8Array[], message: ConsensusMessage): void {
+  send(state: State, { kind, to, message }: Extract<Effect, { kind: 'send' | 'remind' }>): void {
     this.announceView(state);
-    this.#count('send', this.#p2p.tell('send', { to, message: encodeConsensusMessage(message) }));
-  }
-
-  remind(state: State, to: readonly Uint8Array[], message: ConsensusMessage): void {
-    this.announceView(state);
-    this.#count('send', this.#p2p.tell('remind', { to, message: encodeConsensusMessage(message) }));
+    this.#count('send', this.#p2p.tell(kind, { to, message: encodeConsensusMessage(message) }));
   }
 
   broadcast(state: State, message: ConsensusMessage): void {

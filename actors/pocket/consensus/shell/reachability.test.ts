@@ -15,11 +15,11 @@ function withTwoPeers() {
     clock.moveTo(nowMs);
     return reachability.hasQuorum(validators, member(1).address);
   };
-  return { earshot: reachability, hasQuorumAt };
+  return { reachability, hasQuorumAt };
 }
 
 test('a validator seen through forwarders is reachable until it has been silent for too long', () => {
-  const { earshot: reachability, hasQuorumAt } = withTwoPeers();
+  const { reachability, hasQuorumAt } = withTwoPeers();
   assert.equal(hasQuorumAt(0), false);
   reachability.onForwardedMessage(member(4).address);
   assert.equal(hasQuorumAt(10_000), true);
@@ -27,14 +27,14 @@ test('a validator seen through forwarders is reachable until it has been silent 
 });
 
 test('a new validator reports others as unreachable only after a grace period', () => {
-  const { earshot: reachability, hasQuorumAt } = withTwoPeers();
+  const { reachability, hasQuorumAt } = withTwoPeers();
   reachability.markFullNode();
   assert.equal(hasQuorumAt(10_000), true);
   assert.equal(hasQuorumAt(10_001), false);
 });
 
 test('a validator without a connection is reachable while it signs the blocks, and a connected one until it disconnects', () => {
-  const { earshot: reachability, hasQuorumAt } = withTwoPeers();
+  const { reachability, hasQuorumAt } = withTwoPeers();
   reachability.onDecided([1, 2, 3, 4].map(member));
   assert.equal(hasQuorumAt(5_000), true);
   reachability.connected = [member(2).address];

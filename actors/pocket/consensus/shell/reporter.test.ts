@@ -4,16 +4,13 @@ import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
+import { recordLog } from '../../../../test/support/recorded-log.ts';
 import { consensusMetrics } from '../metrics.ts';
 import type { SyncStatus } from '../protocol.ts';
 import { Reporter } from './reporter.ts';
 
 test('a signer outage is logged as an error at its start and once a minute, not twice per signature', async () => {
-  const lines: { level: number; code: string }[] = [];
-  const clock = new VirtualClock();
-  const metrics = consensusMetrics(new Registry());
-  const log = pino({}, { write: (line) => void lines.push(JSON.parse(line)) });
-  const reporter = new Reporter(metrics, log, clock);
+  const { reporter, clock, lines } = reporting();
   const refuse = (code: string) => {
     reporter.recordSignerError(new CodedError(code, 'Nothing is signed.'));
     reporter.report({ fact: 'failed', ask: 'sign', code, message: 'Nothing is signed.' });
@@ -27,13 +24,13 @@ test('a signer outage is logged as an error at its start and once a minute, not 
     lines.map(({ level, code }) => [level, code]),
     Array(2).fill([pino.levels.values.error, 'SIGNER_RECORD_STALE']),
   );
-  assert.equal((await metrics.refusals.get()).values[0]?.value, 120);
+  assert.equal((await reporter.metrics.refusals.get()).values[0]?.value, 120);
   lines.length = 0;
   refuse('SIGN_LOCKED');
   assert.deepEqual(
     lines.map(({ level }) => level),
     Array(2).fill(pino.levels.values.warn),
-    'any other refusal is told as it was',
+    'any other refusal is logged every time',
   );
 });
 
@@ -55,7 +52,7 @@ test('a repeatedly failing request is logged once a minute', () => {
     clock.moveTo(clock.now() + 500);
   }
   reporter.report({ fact: 'failed', ask: 'execute', code: '53100', message: 'no space left' });
-  assert.deepEqual(logged, Array(3).fill('request failed'));
+  assert.deepEqual(logged(), Array(3).fill('request failed'));
 });
 
 test('the log shows what a validator is waiting for, and that nothing arrives', () => {
@@ -66,7 +63,12 @@ test('the log shows what a validator is waiting for, and that nothing arrives', 
   reporter.reportStall(1_000);
   const waiting = 'waiting for validators: more than two thirds must be online to produce blocks';
   const stallWarning = 'no new block for 61 s: run `potoroo status` to find the cause';
-  assert.deepEqual(logged, [waiting, 'enough validators are online: block production resumes', waiting, stallWarning]);
+  assert.deepEqual(logged(), [
+    waiting,
+    'enough validators are online: block production resumes',
+    waiting,
+    stallWarning,
+  ]);
 });
 
 test('a node is reported as isolated one minute after it loses its last peer', () => {
@@ -110,13 +112,13 @@ test('per-peer metrics have bounded cardinality', async () => {
 
 function reporting() {
   const registry = new Registry();
-  const logged: string[] = [];
-  const log = pino({}, { write: (line) => void logged.push(JSON.parse(line).msg) });
+  const { log, lines } = recordLog();
+  const logged = () => lines.map(({ msg }) => msg);
   const clock = new VirtualClock();
   const reporter = new Reporter(consensusMetrics(registry), log, clock);
   const gauge = async (name: string) =>
     (await registry.getSingleMetric(`potoroo_consensus_${name}`)!.get()).values[0]!.value;
-  return { reporter, logged, gauge, clock };
+  return { reporter, lines, logged, gauge, clock };
 }
 
 test('an unavailable or permanently refusing signer is reported once, and stays flagged until it signs', async () => {
@@ -131,7 +133,7 @@ test('an unavailable or permanently refusing signer is reported once, and stays 
     reporter.clearSignerError();
     assert.equal(reporter.refusal, '');
     assert.equal(await gauge('signs'), 1);
-    assert.deepEqual(logged, [
+    assert.deepEqual(logged(), [
       'this validator cannot sign: at height 1',
       'synced with the network, but the signer cannot sign',
       'signer is responding again',
@@ -145,5 +147,5 @@ test('a safety rule that forbids one message, or an actor restart, does not coun
     reporter.recordSignerError(new CodedError(code, 'of a moment'));
   assert.equal(reporter.refusal, '');
   assert.equal(await gauge('signs'), 1);
-  assert.deepEqual(logged, []);
+  assert.deepEqual(logged(), []);
 });

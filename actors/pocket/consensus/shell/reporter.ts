@@ -181,8 +181,42 @@ export class Reporter {
       case 'fetched':
       case 'snapshot':
         return this.#sync(event);
-      default:
-        return this.#reportProblem(event);
+      case 'rejected':
+        metrics.rejected.inc({ reason: event.reason, proposer: toLabel(this.#countedProposers, event.leader) });
+        return this.#log.warn(event, 'proposal rejected');
+      case 'equivocation':
+        metrics.equivocations.inc();
+        return this.#log.warn(event, 'a validator double-signed: submitting the evidence');
+      case 'ownKey':
+        metrics.ownKey.inc();
+        return this.#log.error(
+          event,
+          "another process is signing with this validator's key: stop one of the two before the stake is slashed",
+        );
+      case 'refused':
+        metrics.refusals.inc({ code: event.code });
+        // A persistent error was already logged by `recordSignerError`.
+        if (!isPersistent(event.code)) this.#log.warn(event, 'signer refused a message: this validator skips the step');
+        return;
+      case 'badPeer':
+        metrics.badPeers.inc({ reason: event.reason });
+        return this.#log.warn(event, 'peer did not serve the data it advertised: backing off');
+      case 'recordBehind':
+        metrics.staleRecords.inc();
+        return this.#log.error(
+          event,
+          "the signer's record lacks a message that this validator sent, and the signer has been notified: check whether the record was restored from a backup or another node signs with this key",
+        );
+      case 'undecidable':
+        return this.#log.error(
+          event,
+          'cannot execute a block that the network has certified: the state of this node is wrong',
+        );
+      case 'failed':
+        metrics.failures.inc({ ask: event.ask, code: event.code });
+        // The request is retried twice a second. Logging each failure could fill the disk.
+        if (!isPersistent(event.code) && this.#mayRemind(`${event.ask} ${event.code}`))
+          this.#log.warn(event, 'request failed');
     }
   }
 
@@ -235,58 +269,6 @@ export class Reporter {
     const code = 'SYNC_BLOCKS_PRUNED';
     if (!this.#mayRemind(code)) return;
     this.#log.error({ code, height, earliest }, `cannot sync block ${height}: ${CONSENSUS_ERRORS[code]}`);
-  }
-
-  #reportProblem(
-    event: Extract<
-      CoreEvent,
-      {
-        fact:
-          | 'rejected'
-          | 'equivocation'
-          | 'ownKey'
-          | 'refused'
-          | 'failed'
-          | 'undecidable'
-          | 'badPeer'
-          | 'recordBehind';
-      }
-    >,
-  ) {
-    const { metrics } = this;
-    if (event.fact === 'rejected') {
-      metrics.rejected.inc({ reason: event.reason, proposer: toLabel(this.#countedProposers, event.leader) });
-      this.#log.warn(event, 'proposal rejected');
-    } else if (event.fact === 'equivocation') {
-      metrics.equivocations.inc();
-      this.#log.warn(event, 'a validator double-signed: submitting the evidence');
-    } else if (event.fact === 'ownKey') {
-      metrics.ownKey.inc();
-      this.#log.error(
-        event,
-        "another process is signing with this validator's key: stop one of the two before the stake is slashed",
-      );
-    } else if (event.fact === 'refused') {
-      metrics.refusals.inc({ code: event.code });
-      // A persistent error was already logged by `recordSignerError`.
-      if (!isPersistent(event.code)) this.#log.warn(event, 'signer refused a message: this validator skips the step');
-    } else if (event.fact === 'badPeer') {
-      metrics.badPeers.inc({ reason: event.reason });
-      this.#log.warn(event, 'peer did not serve the data it advertised: backing off');
-    } else if (event.fact === 'recordBehind') {
-      metrics.staleRecords.inc();
-      this.#log.error(
-        event,
-        "the signer's record lacks a message that this validator sent, and the signer has been notified: check whether the record was restored from a backup or another node signs with this key",
-      );
-    } else if (event.fact === 'undecidable') {
-      this.#log.error(event, 'cannot execute a block that the network has certified: the state of this node is wrong');
-    } else {
-      metrics.failures.inc({ ask: event.ask, code: event.code });
-      // The request is retried twice a second. Logging each failure could fill the disk.
-      if (!isPersistent(event.code) && this.#mayRemind(`${event.ask} ${event.code}`))
-        this.#log.warn(event, 'request failed');
-    }
   }
 
   /** Limits a repeated failure to one log line per minute. */

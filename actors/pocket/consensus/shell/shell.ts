@@ -1,4 +1,4 @@
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { CodedError, orNull } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { p2pProtocol } from '../../p2p/protocol.ts';
 import { persistenceProtocol } from '../../persistence/protocol.ts';
@@ -105,9 +105,10 @@ export class Shell {
     this.#health.start();
     this.#backfill.start();
     const { signer } = this.#peers;
-    const identity = await this.#retry(() => nullIfUnreachable(this.#reporter.watchSigner(signer.ask('identity', {}))));
-    const record =
-      identity && (await this.#retry(() => nullIfUnreachable(this.#reporter.watchSigner(signer.ask('record', {})))));
+    const ifReachable = <T>(request: () => Promise<T>) =>
+      this.#retry(() => orNull(this.#reporter.watchSigner(request()), 'SIGNER_UNREACHABLE'));
+    const identity = await ifReachable(() => signer.ask('identity', {}));
+    const record = identity && (await ifReachable(() => signer.ask('record', {})));
     if (identity) await this.#startCore(identity.address, record);
     if (record || this.#driver.isStopped) return;
     this.#context.log.warn('remote signer is unreachable: this node does not vote until it reconnects');
@@ -242,11 +243,4 @@ export class Shell {
   #retry<T>(request: () => Promise<T>): Promise<T | null> {
     return retryWhileWanted(this.#context.clock, () => !this.#driver.isStopped, request);
   }
-}
-
-function nullIfUnreachable<T>(response: Promise<T>): Promise<T | null> {
-  return response.catch((error: unknown) => {
-    if (hasCode(error, 'SIGNER_UNREACHABLE')) return null;
-    throw error;
-  });
 }

@@ -25,7 +25,7 @@ function certificate(height: number): Uint8Array {
 }
 
 /** A mock actor that fails with the code in `fails` while it is set. */
-function standIn(answers: Answers) {
+function mockActor(answers: Answers) {
   const peer = {
     fails: '',
     asked: 0,
@@ -41,14 +41,14 @@ function standIn(answers: Answers) {
 function setUp() {
   const clock = new VirtualClock();
   const shown: number[] = [];
-  const signer = standIn({
+  const signer = mockActor({
     voters: () => ({ from: 1n }),
     witness: ({ qc }) => {
       shown.push(new DataView(qc.buffer, qc.byteOffset).getUint32(0));
       return { ok: true };
     },
   });
-  const persistence = standIn({
+  const persistence = mockActor({
     changes: () => ({ headers: [], next: null }),
     headers: ({ from, count }) => ({
       headers: Array.from({ length: count }, (_, index) => {
@@ -59,7 +59,7 @@ function setUp() {
       }),
     }),
   });
-  const news = new SignerUpdates({
+  const updates = new SignerUpdates({
     signer: signer as unknown as Peer<SignerProtocol>,
     persistence: persistence as unknown as Peer<PersistenceProtocol>,
     clock,
@@ -73,14 +73,14 @@ function setUp() {
     } while ((clock.next() ?? end) < end && clock.step());
     clock.moveTo(end);
   };
-  return { news, signer, persistence, shown, pass };
+  return { updates, signer, persistence, shown, pass };
 }
 
 test('a bounded number of the newest certificates is queued for an unavailable signer, and delivered in order', async () => {
-  const { news, signer, shown, pass } = setUp();
+  const { updates, signer, shown, pass } = setUp();
   signer.fails = 'SIGNER_UNREACHABLE';
   for (let height = 1; height <= 1_000; height++) {
-    news.witness(certificate(height));
+    updates.witness(certificate(height));
   }
   await pass(10_000);
   assert.ok(signer.asked < 30, `one is asked for at a time, not ${signer.asked} asks in ten seconds`);
@@ -94,9 +94,9 @@ test('a bounded number of the newest certificates is queued for an unavailable s
 });
 
 test('the last certificates of the chain are sent to the signer at startup, newest first', async () => {
-  const { news, persistence, shown, pass } = setUp();
+  const { updates, persistence, shown, pass } = setUp();
   persistence.fails = 'DATABASE_UNREACHABLE';
-  void news.lookBack({ height: 40n, commitQc: certificate(40) });
+  void updates.lookBack({ height: 40n, commitQc: certificate(40) });
   await pass(5_000);
   assert.deepEqual(shown, [40]);
   persistence.fails = '';
@@ -106,25 +106,25 @@ test('the last certificates of the chain are sent to the signer at startup, newe
     Array.from({ length: 17 }, (_, index) => 40 - index),
   );
   shown.length = 0;
-  await news.lookBack({ height: 3n, commitQc: certificate(3) });
-  await news.lookBack({ height: 0n, commitQc: null });
+  await updates.lookBack({ height: 3n, commitQc: certificate(3) });
+  await updates.lookBack({ height: 0n, commitQc: null });
   assert.deepEqual(shown, [3, 2, 1]);
 });
 
 test('a fresh safety record that cannot verify the tip certificate is not initialized from an older one', async () => {
-  const { news, signer, shown } = setUp();
+  const { updates, signer, shown } = setUp();
   signer.fails = 'QC_UNKNOWN_SIGNER';
-  await news.lookBack({ height: 40n, commitQc: certificate(40) });
+  await updates.lookBack({ height: 40n, commitQc: certificate(40) });
   signer.fails = '';
   assert.deepEqual([signer.asked, shown], [1, []]);
 });
 
 test('validator set changes wait for an unavailable database, and are read once for all waiters', async () => {
-  const { news, signer, persistence, pass } = setUp();
+  const { updates, signer, persistence, pass } = setUp();
   persistence.fails = 'DATABASE_UNREACHABLE';
-  const first = news.follow();
+  const first = updates.follow();
   await pass(5_000);
-  const others = Array.from({ length: 100 }, () => news.follow());
+  const others = Array.from({ length: 100 }, () => updates.follow());
   persistence.fails = '';
   const before = persistence.asked;
   await pass(2_000);

@@ -52,11 +52,6 @@ export class FollowingWorld {
     return this.peers.findIndex(({ address }) => toHex(address) === this.world.state.sync.source?.peer.hex);
   }
 
-  /** All requests to peers so far. */
-  get requests(): number {
-    return [...this.world.requests.values()].reduce((sum, count) => sum + count, 0);
-  }
-
   /** Commits blocks at a steady pace. Returns for each the time until the node had committed it too. */
   grow(blocks: number): number[] {
     const { world, chain } = this;

@@ -14,20 +14,21 @@ import { encodeTimeoutCertificate } from '../../chain/consensus/timeout-certific
 import { leaderOf, type Validator, validatorSet } from '../../chain/consensus/validators.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import type { SignRequest } from '../../signer/protocol.ts';
+import { UNSIGNED_STATE } from '../../signer/core/rules.ts';
+import type { SafetyRecord, SignRequest } from '../../signer/protocol.ts';
 import type { CoreEvent, CoreRequest, Effect } from '../core/effect.ts';
 import type { Input } from '../core/input.ts';
 import { hotpokt } from '../core/rules.ts';
 import type { Settings, State } from '../core/state.ts';
 import { begin } from '../core/step.ts';
 import { checkedStep } from './checked-step.ts';
-import { TEST_SETTINGS } from './settings.ts';
+import { NETWORK_ID, TEST_SETTINGS } from './settings.ts';
 
 /** Four validators with real keys, one of which runs the core under test. */
-export const NETWORK = 'test';
 export const NOW_MS = 1_000_000;
 export const GENESIS = sha256(new TextEncoder().encode('genesis'));
-const seeds = new Map<string, Uint8Array>();
+/** By hex address. */
+export const seeds = new Map<string, Uint8Array>();
 export const set = validatorSet(
   [1, 2, 3, 4].map((number): Validator => {
     const seed = sha256(Uint8Array.of(number));
@@ -42,41 +43,23 @@ export const leader = leaderOf(set, 1n, 0).address;
 export const next = leaderOf(set, 1n, 1).address;
 export const [replica, other] = set.list.map(({ address }) => address).filter((one) => one !== leader && one !== next);
 
-export interface Draft {
-  from?: Uint8Array;
-  type?: number;
-  height?: bigint;
-  round?: number;
-  step: number;
-  blockHash?: Uint8Array;
-  block?: Uint8Array;
-  justify?: Uint8Array;
-  proof?: Uint8Array;
-  timeout?: Uint8Array;
-}
+type Draft = Partial<ConsensusMessage> & { from?: Uint8Array; step: number };
 
 export function message({ from = leader, ...draft }: Draft): ConsensusMessage {
-  const unsigned = {
-    type: draft.type ?? MESSAGE_PROPOSE,
-    height: draft.height ?? 1n,
-    round: draft.round ?? 0,
-    step: draft.step,
-    blockHash: draft.blockHash ?? null,
-    block: draft.block ?? null,
-    justify: draft.justify ?? null,
-    proof: draft.proof ?? null,
-    timeout: draft.timeout ?? null,
-    networkId: NETWORK,
-  };
+  const parts = { blockHash: null, block: null, justify: null, proof: null, timeout: null };
+  const unsigned = { type: MESSAGE_PROPOSE, height: 1n, round: 0, ...parts, ...draft, networkId: NETWORK_ID };
   const signature = sign(seeds.get(toHex(from))!, consensusSignBytes(unsigned));
   return { ...unsigned, address: from, signature };
+}
+
+export function entered(from: Uint8Array, round = 0, justify: Uint8Array | null = null): ConsensusMessage {
+  return message({ from, step: STEP_NEWROUND, round, justify });
 }
 
 /** A timeout certificate of all four validators for a round of height 1. */
 export function timeoutFor(round: number): Uint8Array {
   const entries = set.list.map(({ address }) => {
-    const { signature } = message({ from: address, step: STEP_NEWROUND, round });
-    return { address, justifyHash: new Uint8Array(), signature };
+    return { address, justifyHash: new Uint8Array(), signature: entered(address, round).signature };
   });
   return encodeTimeoutCertificate({ height: 1n, round, entries });
 }
@@ -100,7 +83,7 @@ export function block(
   const hash = new Uint8Array(32).fill(7);
   const header = {
     height: 1n,
-    networkId: NETWORK,
+    networkId: NETWORK_ID,
     stateHash: hash,
     prevStateHash: hash,
     proposerAddress: leader,
@@ -132,13 +115,8 @@ export class Harness {
   /** The validators of the next height. */
   nextValidators: Validator[] = [...set.list];
 
-  constructor(self: Uint8Array, record: Partial<Parameters<typeof begin>[0]['record']> = {}, hasIbc = false) {
-    const settings: Settings = {
-      networkId: NETWORK,
-      self,
-      ...TEST_SETTINGS,
-      maxBlockBytes: 1_000_000,
-    };
+  constructor(self: Uint8Array, record: Partial<SafetyRecord> = {}, hasIbc = false) {
+    const settings: Settings = { networkId: NETWORK_ID, self, ...TEST_SETTINGS, maxBlockBytes: 1_000_000 };
     const list = [...set.list];
     const tip = {
       hasIbc,
@@ -150,7 +128,7 @@ export class Harness {
       voters: list,
       validators: list,
     };
-    const safety = { height: 0n, round: 0, step: 0, prepareQc: null, lockedQc: null, ...record };
+    const safety = { ...UNSIGNED_STATE, ...record };
     const begun = begin({ settings, rules: hotpokt, tip, record: safety, manual: false, mempool: 0 }, NOW_MS);
     this.state = begun.state;
     this.#perform(begun.effects);
@@ -197,7 +175,7 @@ export class Harness {
       const code = this.refuse(ask.request);
       if (code) return this.input({ kind: 'failed', id, code, message: '' });
       const justify = ask.request.type === MESSAGE_VOTE ? null : ask.request.justify;
-      const bytes = consensusSignBytes({ ...ask.request, justify, networkId: NETWORK });
+      const bytes = consensusSignBytes({ ...ask.request, justify, networkId: NETWORK_ID });
       return this.input({ kind: 'signed', id, signature: sign(seeds.get(this.state.selfHex)!, bytes) });
     }
     if (ask.kind === 'execute') {
@@ -210,10 +188,14 @@ export class Harness {
   }
 }
 
-export function prepare({ bytes, hash }: { bytes: Uint8Array; hash: Uint8Array }, round = 0, justify?: Uint8Array) {
+export function prepare(
+  { bytes, hash }: { bytes: Uint8Array; hash: Uint8Array },
+  round = 0,
+  justify: Uint8Array | null = null,
+) {
   const from = leaderOf(set, 1n, round).address;
-  const rest = { ...(justify && { justify }), ...(round > 0 && { timeout: timeoutFor(round) }) };
-  return message({ from, round, step: STEP_PREPARE, block: bytes, blockHash: hash, ...rest });
+  const timeout = round > 0 ? timeoutFor(round) : null;
+  return message({ from, round, step: STEP_PREPARE, block: bytes, blockHash: hash, justify, timeout });
 }
 
 export function certified(at: number, hash: Uint8Array, justify = certificate(at - 1, hash)): ConsensusMessage {

@@ -1,5 +1,7 @@
 import type { Settings } from '../core/state.ts';
 
+export const NETWORK_ID = 'simulation';
+
 /** Settings for test networks: one small block per second, and two-second rounds. */
 export const TEST_SETTINGS: Omit<Settings, 'networkId' | 'self'> = {
   blockIntervalMs: 500,

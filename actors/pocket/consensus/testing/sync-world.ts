@@ -1,3 +1,5 @@
+import assert from 'node:assert/strict';
+import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { blockHash, decodeBlock, decodeHeader, encodeBlock, encodeHeader } from '../../chain/blocks/block.ts';
 import type { SyncedHeader } from '../../chain/blocks/sync.ts';
@@ -9,6 +11,7 @@ import {
   type SnapshotManifest,
 } from '../../chain/state/snapshots/snapshot.ts';
 import type { HistoryPolicy } from '../../chain/state/snapshots/snapshot-policy.ts';
+import { UNSIGNED_STATE } from '../../signer/core/rules.ts';
 import type { CoreEvent, CoreRequest, Effect, HeaderQuery, PeerRequest, RunBlock } from '../core/effect.ts';
 import type { Input } from '../core/input.ts';
 import { hotpokt, type Rules } from '../core/rules.ts';
@@ -16,10 +19,9 @@ import type { State } from '../core/state.ts';
 import { begin, isRequestPending } from '../core/step.ts';
 import { type Chain, type ChainSnapshot, commitQcOf, NETWORK, verifyModelQc } from './chain.ts';
 import { checkedStep } from './checked-step.ts';
+import { eventsOf } from './events.ts';
 import { forgeBlocks } from './forged-blocks.ts';
 import { TEST_SETTINGS } from './settings.ts';
-
-const UNSIGNED = { height: 0n, round: 0, step: 0, prepareQc: null, lockedQc: null };
 
 /** The behaviour of a scripted peer. All except `honest`, `slow`, `pruned` and `away` lie or stay silent. */
 export type Behaviour =
@@ -106,12 +108,6 @@ interface Incoming {
   readonly chunks: Map<number, Uint8Array>;
 }
 
-interface Task {
-  atMs: number;
-  order: number;
-  run(): void;
-}
-
 const SHORT: readonly Behaviour[] = ['pruned', 'restored', 'joined'];
 const LATENCY_MS = 5;
 /** A peer's speed in bytes per ms. */
@@ -129,9 +125,9 @@ const EMPTY_HANDED: readonly Behaviour[] = ['boasts', 'empty', 'claims a summit'
 
 /** One syncing core and scripted peers in virtual time. The core's commits are compared with the chain. */
 export class SyncWorld {
-  nowMs = 1_000_000;
   /** How far the core's clock was advanced. */
   aheadMs = 0;
+  readonly chain: Chain;
   readonly state: State;
   readonly events: CoreEvent[] = [];
   readonly accused = new Set<string>();
@@ -157,17 +153,17 @@ export class SyncWorld {
   #linkBusyUntilMs = 0;
   readonly #options: WorldOptions;
   readonly #peers: ScriptedPeer[] = [];
-  readonly #tasks: Task[] = [];
+  readonly #clock = new VirtualClock(1_000_000);
   readonly #staged = new Map<string, bigint>();
   readonly #snapshots: { good: ChainSnapshot; false: ChainSnapshot; forged: Uint8Array } | null;
   #incoming: Incoming | null = null;
   /** What persistence stored before its restart. */
   #kept: Incoming | null = null;
-  #order = 0;
 
   constructor(options: WorldOptions) {
     this.#options = options;
     const { chain, self, snapshotAt = 0n, snapshotChunks } = options;
+    this.chain = chain;
     this.height = options.from ?? 0n;
     this.earliest = snapshotAt;
     this.#snapshots =
@@ -192,10 +188,19 @@ export class SyncWorld {
     };
     const rules = { ...hotpokt, verifyQc };
     const tip = chain.tip(this.height);
-    const begun = begin({ settings, rules, tip, record: UNSIGNED, manual: false, mempool: 0 }, this.nowMs);
+    const begun = begin({ settings, rules, tip, record: UNSIGNED_STATE, manual: false, mempool: 0 }, this.nowMs);
     this.state = begun.state;
     this.#perform(begun.effects);
     this.join(options.peers);
+  }
+
+  get nowMs(): number {
+    return this.#clock.now();
+  }
+
+  /** All requests to peers so far. */
+  get totalRequests(): number {
+    return [...this.requests.values()].reduce((sum, count) => sum + count, 0);
   }
 
   input(input: Input) {
@@ -212,24 +217,28 @@ export class SyncWorld {
   }
 
   after(delayMs: number, run: () => void) {
-    this.#tasks.push({ atMs: this.nowMs + delayMs, order: this.#order++, run });
+    this.#clock.after(delayMs, run);
   }
 
   /** Runs until `done` is true. Returns false on timeout. */
   run(durationMs: number, done: () => boolean = () => false): boolean {
     const endMs = this.nowMs + durationMs;
     while (!done()) {
-      const at = this.#next();
-      const next = this.#tasks[at];
-      if (!next || next.atMs > endMs) {
-        this.nowMs = endMs;
+      if ((this.#clock.next() ?? Number.POSITIVE_INFINITY) > endMs) {
+        this.#clock.moveTo(endMs);
         return false;
       }
-      this.#tasks.splice(at, 1);
-      this.nowMs = next.atMs;
-      next.run();
+      this.#clock.step();
     }
     return true;
+  }
+
+  /** Runs until the node is at the chain's tip, and asserts that it committed nothing wrong. */
+  catchUp(withinMs = 600_000): this {
+    const isDone = this.run(withinMs, () => this.height === this.chain.height);
+    assert.deepEqual(this.wrong, []);
+    assert.ok(isDone, `at ${this.height} of ${this.chain.height}`);
+    return this;
   }
 
   /** Restarts persistence, which forgets any restore in progress. */
@@ -241,20 +250,11 @@ export class SyncWorld {
   }
 
   badPeers(): Set<string> {
-    return new Set(this.events.flatMap((one) => (one.fact === 'badPeer' ? [one.address] : [])));
+    return new Set(eventsOf(this, 'badPeer').map(({ address }) => address));
   }
 
   phases(): string[] {
-    return this.events.flatMap((one) => (one.fact === 'phase' ? [one.to] : []));
-  }
-
-  #next(): number {
-    let at = 0;
-    for (let i = 1; i < this.#tasks.length; i++) {
-      const [a, b] = [this.#tasks[i]!, this.#tasks[at]!];
-      if (a.atMs < b.atMs || (a.atMs === b.atMs && a.order < b.order)) at = i;
-    }
-    return at;
+    return eventsOf(this, 'phase').map(({ to }) => to);
   }
 
   #perform(effects: readonly Effect[]) {
@@ -289,7 +289,7 @@ export class SyncWorld {
       case 'load':
         return answer(1, () => ({ kind: 'block', id, block: null }));
       case 'tip':
-        return answer(1, () => ({ kind: 'tip', id, tip: this.#options.chain.tip(this.height) }));
+        return answer(1, () => ({ kind: 'tip', id, tip: this.chain.tip(this.height) }));
       case 'restoreChanges':
       case 'restoreBegin':
       case 'restoreChunk':
@@ -298,7 +298,7 @@ export class SyncWorld {
       case 'sign':
       case 'prove':
       case 'propose':
-        return answer(1, () => ({ kind: 'failed', id, code: 'UNUSED', message: '' }));
+        return answer(1, () => failure(id, 'UNUSED'));
       default:
         return this.#fetch(id, ask);
     }
@@ -315,16 +315,12 @@ export class SyncWorld {
     const { header } = decodeBlock(block);
     const { height } = header;
     const staged = this.#staged.get(toHex(header.parentHash));
-    const parent = this.#options.chain.tip(this.height);
-    if (!equalBytes(parent.blockHash, header.parentHash) && staged === undefined) {
-      return { kind: 'failed', id, code: 'PARENT_UNKNOWN', message: '' };
-    }
-    if (height > (this.#options.haltHeight ?? height)) {
-      return { kind: 'failed', id, code: 'HALT_HEIGHT_REACHED', message: '' };
-    }
+    const parent = this.chain.tip(this.height);
+    if (!equalBytes(parent.blockHash, header.parentHash) && staged === undefined) return failure(id, 'PARENT_UNKNOWN');
+    if (height > (this.#options.haltHeight ?? height)) return failure(id, 'HALT_HEIGHT_REACHED');
     if (height > this.height + MAX_STAGED) this.wrong.push(`staged ${height} on ${this.height}`);
     const hash = blockHash(header);
-    if (!equalBytes(hash, this.#options.chain.at(height)?.hash ?? new Uint8Array())) {
+    if (!equalBytes(hash, this.chain.at(height)?.hash ?? new Uint8Array())) {
       this.wrong.push(`executed another block of height ${height}`);
     }
     this.#staged.set(toHex(hash), height);
@@ -333,20 +329,18 @@ export class SyncWorld {
 
   #commit(id: number, hash: Uint8Array, commitQc: Uint8Array): Input {
     const height = this.#staged.get(toHex(hash));
-    if (height === this.height && equalBytes(hash, this.#options.chain.tip(height).blockHash)) {
-      return { kind: 'committed', id, validators: this.#options.chain.tip(this.height).validators };
+    if (height === this.height && equalBytes(hash, this.chain.tip(height).blockHash)) {
+      return { kind: 'committed', id, validators: this.chain.tip(this.height).validators };
     }
-    if (height === undefined) return { kind: 'failed', id, code: 'BLOCK_NOT_STAGED', message: '' };
+    if (height === undefined) return failure(id, 'BLOCK_NOT_STAGED');
     if (height <= this.height) this.wrong.push(`committed ${height} on ${this.height}`);
-    if (!equalBytes(commitQc, this.#options.chain.at(height)!.commitQc))
-      this.wrong.push(`stored a false QC of ${height}`);
+    if (!equalBytes(commitQc, this.chain.at(height)!.commitQc)) this.wrong.push(`stored a false QC of ${height}`);
     this.commits++;
     this.height = height;
-    return { kind: 'committed', id, validators: this.#options.chain.tip(height).validators };
+    return { kind: 'committed', id, validators: this.chain.tip(height).validators };
   }
 
   #restore(id: number, ask: Extract<CoreRequest, { kind: `restore${string}` }>): Input {
-    const failed = (code: string): Input => ({ kind: 'failed', id, code, message: '' });
     if (ask.kind === 'restoreChanges') {
       const heights = ask.changes.map(({ header }) => decodeHeader(header).height);
       this.storedChanges = [...this.storedChanges.filter((height) => height <= ask.after), ...heights];
@@ -361,28 +355,27 @@ export class SyncWorld {
       const { chunks } = this.#incoming;
       return { kind: 'missing', id, missing: [...manifest.chunks.keys()].filter((index) => !chunks.has(index)) };
     }
-    if (!this.#incoming) return failed('SNAPSHOT_NOT_BEGUN');
+    if (!this.#incoming) return failure(id, 'SNAPSHOT_NOT_BEGUN');
     const { manifest, bytes, chunks } = this.#incoming;
     if (ask.kind === 'restoreChunk') {
       const info = manifest.chunks[ask.index];
-      if (!info || !isSnapshotChunk(info, ask.chunk)) return failed('SNAPSHOT_CHUNK_MISMATCH');
+      if (!info || !isSnapshotChunk(info, ask.chunk)) return failure(id, 'SNAPSHOT_CHUNK_MISMATCH');
       chunks.set(ask.index, ask.chunk);
       return { kind: 'stored', id };
     }
     this.#incoming = null;
-    if (chunks.size !== manifest.chunks.length) return failed('SNAPSHOT_INCOMPLETE');
+    if (chunks.size !== manifest.chunks.length) return failure(id, 'SNAPSHOT_INCOMPLETE');
     const good = this.#snapshots?.good.manifest;
-    if (!good || !equalBytes(sha256(good), sha256(bytes))) return failed('STATE_HASH_MISMATCH');
+    if (!good || !equalBytes(sha256(good), sha256(bytes))) return failure(id, 'STATE_HASH_MISMATCH');
     this.restores++;
     this.height = manifest.header.height;
-    return { kind: 'tip', id, tip: this.#options.chain.tip(this.height) };
+    return { kind: 'tip', id, tip: this.chain.tip(this.height) };
   }
 
   #fetch(id: number, ask: PeerRequest) {
     const peer = this.#peers.find(({ address }) => equalBytes(address, ask.from));
     const timeoutMs = 'timeoutMs' in ask ? ask.timeoutMs : 5_000;
-    const fail = (delayMs: number, code: string) =>
-      this.after(delayMs, () => this.input({ kind: 'failed', id, code, message: '' }));
+    const fail = (delayMs: number, code: string) => this.after(delayMs, () => this.input(failure(id, code)));
     if (!peer || peer.behaviour === 'away') return fail(1, 'PEER_UNREACHABLE');
     const asked = (this.requests.get(toHex(ask.from)) ?? 0) + 1;
     this.requests.set(toHex(ask.from), asked);
@@ -440,12 +433,12 @@ export class SyncWorld {
     const { chain, snapshotAt = 0n } = this.#options;
     const snapshots = snapshotAt > 0n && behaviour !== 'plain' ? [snapshotAt] : [];
     const tipHash = chain.tip().blockHash;
-    if (behaviour === 'boasts') return { minHeight: 1n, maxHeight: CLAIMED, tipHash, snapshots: [CLAIMED] };
+    if (behaviour === 'boasts' || behaviour === 'plants')
+      return { minHeight: 1n, maxHeight: CLAIMED, tipHash, snapshots: [CLAIMED] };
     if (behaviour === 'claims a summit') {
       return { minHeight: CLAIMED, maxHeight: CLAIMED, tipHash, snapshots: [CLAIMED] };
     }
     if (behaviour === 'drips headers') return { minHeight: 1n, maxHeight: ENDLESS, tipHash, snapshots: [ENDLESS] };
-    if (behaviour === 'plants') return { minHeight: 1n, maxHeight: CLAIMED, tipHash, snapshots: [CLAIMED] };
     if (behaviour === 'empty') return { minHeight: 1n, maxHeight: 0n, tipHash, snapshots: [] };
     if (behaviour === 'joined') return { minHeight: snapshotAt + 1n, maxHeight: chain.height, tipHash, snapshots };
     const minHeight = SHORT.includes(behaviour) ? this.earliest : 1n;
@@ -508,17 +501,21 @@ export class SyncWorld {
       return select === 'next' || kept === height ? [chain.shown(kept)!] : [];
     }
     if (behaviour === 'drips headers') {
-      const { header } = decodeBlock(this.#options.chain.at(1n)!.bytes);
+      const { header } = decodeBlock(this.chain.at(1n)!.bytes);
       const foreign = encodeHeader({ ...header, height, valSetHash: new Uint8Array(32).fill(7) });
       return [{ header: foreign, commitQc: new Uint8Array(), validators: new Uint8Array() }];
     }
-    const shown = this.#options.chain.shown(height);
+    const shown = this.chain.shown(height);
     if (!shown || EMPTY_HANDED.includes(behaviour)) return [];
     const isLie = behaviour === 'forges snapshots' || behaviour === 'serves garbage';
     if (!isLie) return [shown];
-    const block = this.#options.chain.at(height)!;
+    const block = this.chain.at(height)!;
     return [{ ...shown, commitQc: commitQcOf(block.voters, height, block.hash, true) }];
   }
+}
+
+function failure(id: number, code: string): Input {
+  return { kind: 'failed', id, code, message: '' };
 }
 
 function sizeOf(answer: Input): number {

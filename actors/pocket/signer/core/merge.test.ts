@@ -127,11 +127,5 @@ test('an export round-trips; anything else is rejected with an error code', () =
     JSON.stringify({ ...good, signed: [...good.signed, ...good.signed] }),
     JSON.stringify({ ...good, address: '' }),
   ];
-  for (const one of bad) {
-    assert.throws(
-      () => parseExport(one, 'file'),
-      (error) => hasCode(error, 'SIGNER_EXPORT_INVALID'),
-      one,
-    );
-  }
+  for (const one of bad) assert.throws(() => parseExport(one, 'file'), { code: 'SIGNER_EXPORT_INVALID' }, one);
 });

@@ -27,10 +27,7 @@ const MAX_HEADER_BYTES = MAX_QC_BYTES + 16_384;
 
 /** A sentry's certificate is requested with `certify`, which every release of the signer has. */
 type Requests = Omit<SignerProtocol['ask'], 'certifySentry'>;
-interface Identity {
-  publicKey: Uint8Array;
-  address: Uint8Array;
-}
+export type Identity = ReplyOf<Requests['identity']>;
 
 /** The methods of the connection: the signer's requests, and the initial handshake. */
 export type RemoteMethods = {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import fs, { copyFileSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
+import { RunningProcess } from '../../../../test/support/running-command.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { detectCopy, machineDigest } from '../core/binding.ts';
 import { COMPLETE } from '../core/guard.ts';
@@ -25,6 +25,14 @@ const state = (height: bigint): SafetyState => ({
 
 function open(path: string): RecordFile {
   return RecordFile.open(path, owner).file;
+}
+
+/** Opens a new record, and writes the states of these heights. */
+function create(name: string, ...heights: bigint[]): { path: string; file: RecordFile } {
+  const path = join(directory, name);
+  const file = open(path);
+  for (const height of heights) file.write({ state: state(height) });
+  return { path, file };
 }
 
 test('written data survives a restart', () => {
@@ -49,10 +57,7 @@ test('a missing record directory is created, accessible only to its user', () =>
 });
 
 test('a torn write preserves the previous record, and the next write succeeds', () => {
-  const path = join(directory, 'torn');
-  const file = open(path);
-  file.write({ state: state(1n) });
-  file.write({ state: state(2n) });
+  const { path, file } = create('torn', 1n, 2n);
   file.close();
   // Sequence 2 is in slot 0. Its prefix was written, but its payload was not.
   const bytes = readFileSync(path);
@@ -98,9 +103,7 @@ function watchDisk(t: TestContext, path: string) {
 }
 
 test('data that a previous run could not sync is flushed to disk before it is trusted', (t) => {
-  const path = join(directory, 'unsynced');
-  const file = open(path);
-  file.write({ state: state(1n) });
+  const { path, file } = create('unsynced', 1n);
   const { disk, sync } = watchDisk(t, path);
   sync.fails = true;
   assert.throws(() => file.write({ state: state(2n) }), { code: 'SIGNER_RECORD_IO' });
@@ -111,14 +114,12 @@ test('data that a previous run could not sync is flushed to disk before it is tr
   assert.equal(again.state.height, 2n, 'what it signed is given again');
   const left = join(directory, 'left');
   writeFileSync(left, disk);
-  assert.equal(RecordFile.look(left)?.stored.state.height, 2n);
+  assert.equal(RecordFile.inspect(left)?.stored.state.height, 2n);
   again.close();
 });
 
 test('two corrupted copies or a truncated file are never mistaken for a new record', () => {
-  const path = join(directory, 'corrupt');
-  const file = open(path);
-  file.write({ state: state(1n) });
+  const { path, file } = create('corrupt', 1n);
   file.close();
   const bytes = readFileSync(path);
   bytes[40] = bytes[40]! ^ 1;
@@ -140,9 +141,7 @@ test('the record of another key or network is refused', () => {
 });
 
 test('a write by another process stops this signer', () => {
-  const path = join(directory, 'shared');
-  const file = open(path);
-  file.write({ state: state(1n) });
+  const { path, file } = create('shared', 1n);
   const copy = join(directory, 'copy');
   writeFileSync(copy, readFileSync(path));
   const { file: other } = RecordFile.open(copy, owner, 'take');
@@ -155,9 +154,7 @@ test('a write by another process stops this signer', () => {
 });
 
 test('when two signers write simultaneously, one is stopped at its next write', () => {
-  const path = join(directory, 'raced');
-  const file = open(path);
-  file.write({ state: state(1n) });
+  const { path, file } = create('raced', 1n);
   const copy = join(directory, 'raced-copy');
   writeFileSync(copy, readFileSync(path));
   const { file: other } = RecordFile.open(copy, owner, 'take');
@@ -181,8 +178,8 @@ test('a copy is rejected, even one that replaced the original; a renamed home is
   const copy = join(home, 'copy');
   copyFileSync(path, copy);
   assert.throws(() => open(copy), { code: 'SIGNER_RECORD_COPIED' });
-  assert.equal(RecordFile.look(copy)?.copied, 'file');
-  assert.equal(RecordFile.look(path)?.copied, null);
+  assert.equal(RecordFile.inspect(copy)?.copied, 'file');
+  assert.equal(RecordFile.inspect(path)?.copied, null);
 
   renameSync(home, join(directory, 'renamed'));
   const renamed = open(join(directory, 'renamed', 'record'));
@@ -199,7 +196,7 @@ test('a copy that an operator accepts is bound to its new location by the next w
   const copy = join(directory, 'taken');
   copyFileSync(path, copy);
   RecordFile.open(copy, owner, 'take').file.close();
-  assert.throws(() => open(copy), { code: 'SIGNER_RECORD_COPIED' }, 'only looked at');
+  assert.throws(() => open(copy), { code: 'SIGNER_RECORD_COPIED' }, 'it was opened, but not written');
   const { file } = RecordFile.open(copy, owner, 'take');
   file.write({ guard: COMPLETE });
   file.close();
@@ -235,10 +232,7 @@ function unbound(path: string): Uint8Array {
 }
 
 test('a record from the previous version is bound to its current location, in both slots', () => {
-  const path = join(directory, 'old');
-  const file = open(path);
-  file.write({ state: state(1n) });
-  file.write({ state: state(2n) });
+  const { path, file } = create('old', 1n, 2n);
   file.close();
   writeFileSync(path, unbound(path));
   const { file: adopted, ...how } = RecordFile.open(path, owner);
@@ -255,8 +249,7 @@ test('a record from the previous version is bound to its current location, in bo
 });
 
 test('a new record is marked as possibly incomplete; the guard survives a restart', () => {
-  const path = join(directory, 'guarded');
-  const file = open(path);
+  const { path, file } = create('guarded');
   assert.deepEqual(file.guard, { floor: 0n, fresh: true, stale: null });
   const guard = { floor: 7n, fresh: false, stale: { height: 9n, round: 1 } };
   file.write({ guard });
@@ -275,17 +268,14 @@ test('a running process locks others out; a dead one does not', async () => {
     RecordFile.open(${JSON.stringify(path)}, { address: new Uint8Array(20).fill(7), networkId: 'test' });
     console.log('held');
     setInterval(() => {}, 1000);`;
-  const child = spawn(process.execPath, ['--input-type=module', '-e', program], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  await new Promise((resolve) => child.stdout.once('data', resolve));
+  const holder = new RunningProcess([process.execPath, '--input-type=module', '-e', program]);
+  await holder.waitForOutput(/held/);
   assert.throws(() => open(path), { code: 'SIGNER_RECORD_LOCKED' });
-  const gone = new Promise((resolve) => child.once('exit', resolve));
-  child.kill('SIGKILL');
-  await gone;
+  await holder.end('SIGKILL');
   open(path).close();
 });
 
 test('an unusable location gives a coded error', () => {
-  assert.throws(() => open(join(directory, 'plain', 'record')), { code: 'SIGNER_RECORD_IO' });
+  writeFileSync(join(directory, 'a-file'), '');
+  assert.throws(() => open(join(directory, 'a-file', 'record')), { code: 'SIGNER_RECORD_IO' });
 });

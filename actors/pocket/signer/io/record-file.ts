@@ -114,7 +114,7 @@ export class RecordFile {
    * Reads a record that may be in use. Returns null if there is none.
    * @throws CodedError SIGNER_RECORD_CORRUPT, SIGNER_RECORD_IO
    */
-  static look(path: string): FoundRecord | null {
+  static inspect(path: string): FoundRecord | null {
     if (!existsSync(path)) return null;
     return guarded(path, () => {
       const fd = openSync(path, 'r');

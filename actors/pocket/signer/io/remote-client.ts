@@ -14,6 +14,7 @@ import {
   encodeRequest,
   FRAME_ANSWER,
   FRAME_REQUEST,
+  type Identity,
   parseReply,
   REMOTE_PROTOCOL,
   REMOTE_PROTOCOL_V1,
@@ -59,8 +60,6 @@ interface Open {
   readonly stream: LinkStream;
   readonly settle: (answer: { body: unknown } | { error: unknown }) => void;
 }
-
-type Identity = RemoteMethods['hello']['reply'];
 
 /**
  * The node's side of a remote signer connection. It reconnects indefinitely. While the signer is disconnected, new and

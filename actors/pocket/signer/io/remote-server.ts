@@ -132,30 +132,8 @@ export class RemoteServer {
     const { answers } = this.#options;
     if (ask === 'hello') return this.#onHello(session, body.networkId);
     if (!session.hasHello) throw new CodedError('SIGNER_LINK_MALFORMED', 'The first request of a node must be hello.');
-    switch (ask) {
-      case 'identity':
-        return answers.identity(body);
-      case 'sign':
-        return answers.sign(body);
-      case 'prove':
-        return answers.prove(body);
-      case 'beacon':
-        return answers.beacon(body);
-      case 'record':
-        return answers.record(body);
-      case 'witness':
-        return answers.witness(body);
-      case 'recognize':
-        return answers.recognize(body);
-      case 'trust':
-        return answers.trust(body);
-      case 'checkpoint':
-        return answers.checkpoint(body);
-      case 'voters':
-        return answers.voters(body);
-      case 'certify':
-        return answers.certify(body);
-    }
+    // `decodeRequest` has validated the body against the schema of its method.
+    return answers[ask](body as never);
   }
 
   #onHello(session: Session, networkId: string): object {

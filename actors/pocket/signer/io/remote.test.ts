@@ -2,7 +2,7 @@ import { temporaryDirectory } from '../../../../runtime/testing/temporary-direct
 import '../../../../runtime/libp2p/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,6 +12,7 @@ import { Registry } from 'prom-client';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { systemRandom } from '../../../../runtime/random.ts';
+import { until } from '../../../../test/support/command.ts';
 import { verify } from '../../../../wasm/ed25519/ed25519.ts';
 import { proveBeacon } from '../../chain/blocks/beacon.ts';
 import { encodeHeader } from '../../chain/blocks/block.ts';
@@ -32,6 +33,7 @@ import { RemoteClient, type RemoteClientOptions } from './remote-client.ts';
 import { RemoteServer } from './remote-server.ts';
 import { SignerIdentityCache } from './signer-identity-cache.ts';
 
+const log = pino({ level: 'silent' });
 const home = temporaryDirectory();
 const validators = testValidators(4);
 const { seed, publicKey } = validators[0]!;
@@ -51,30 +53,12 @@ afterEach(async () => {
 const nodeId = nodeKey!.publicKey.toString();
 const otherId = otherKey!.publicKey.toString();
 
-interface Served {
-  readonly server: RemoteServer;
-  readonly address: string;
-  stop(): Promise<void>;
-}
-
 /** A signer as `potoroo signer serve` runs it. `record` names its record, and `port` is its previous port. */
-async function served(record: string, options: { port?: number; networkId?: string } = {}): Promise<Served> {
+async function served(record: string, options: { port?: number; networkId?: string } = {}) {
   const networkId = options.networkId ?? TEST_NETWORK;
-  const log = pino({ level: 'silent' });
-  const signer = await Signer.open(
-    {
-      signer: {
-        key_file: keyFile,
-        record_file: join(home, record),
-        password_file: '',
-        remote: '',
-        remote_key_file: '',
-      },
-      networkId,
-      validators,
-    },
-    { clock: systemClock, log, metrics: signerMetrics(new Registry()) },
-  );
+  const files = { key_file: keyFile, record_file: join(home, record), password_file: '' };
+  const start = { signer: { ...files, remote: '', remote_key_file: '' }, networkId, validators };
+  const signer = await Signer.open(start, { clock: systemClock, log, metrics: signerMetrics(new Registry()) });
   const server = await RemoteServer.listen({
     listen: `/ip4/127.0.0.1/tcp/${options.port ?? 0}`,
     key: serverKey!,
@@ -92,20 +76,17 @@ async function served(record: string, options: { port?: number; networkId?: stri
     signer.close();
   };
   ends.push(stop);
-  return { server, address: server.addresses[0]!, stop };
+  return { address: server.addresses[0]!, stop };
 }
 
 /** A log that collects warnings and errors. */
-function listening(): { log: Logger; warnings: Record<string, unknown>[] } {
+function recordWarnings(): { log: Logger; warnings: Record<string, unknown>[] } {
   const warnings: Record<string, unknown>[] = [];
   const log = pino({ level: 'warn' }, { write: (line: string) => void warnings.push(JSON.parse(line)) });
   return { log, warnings };
 }
 
-let nodes = 0;
-
 async function node(address: string, rest: Partial<RemoteClientOptions> = {}): Promise<RemoteClient> {
-  const log = pino({ level: 'silent' });
   const client = await RemoteClient.start({
     address,
     key: nodeKey!,
@@ -114,7 +95,7 @@ async function node(address: string, rest: Partial<RemoteClientOptions> = {}): P
     random: systemRandom,
     log,
     metrics: remoteSignerMetrics(new Registry()),
-    remembered: new SignerIdentityCache(join(home, `met-${++nodes}`), address, log),
+    remembered: new SignerIdentityCache(join(temporaryDirectory(), 'met'), address, log),
     ...rest,
   });
   ends.push(() => client.stop());
@@ -135,7 +116,7 @@ async function persist<T>(once: () => Promise<T>): Promise<T> {
 const portOf = (address: string): number => Number(/tcp\/(\d+)/.exec(address)![1]);
 
 /** Forwards bytes and records them, as an eavesdropper could. */
-async function tapped(port: number): Promise<{ port: number; seen: Buffer[]; server: Server }> {
+async function tapped(port: number): Promise<{ port: number; seen: Buffer[] }> {
   const seen: Buffer[] = [];
   const sockets = new Set<Socket>();
   const server = createServer((near) => {
@@ -155,7 +136,7 @@ async function tapped(port: number): Promise<{ port: number; seen: Buffer[]; ser
     for (const socket of sockets) socket.destroy();
     server.close();
   });
-  return { port: (server.address() as { port: number }).port, seen, server };
+  return { port: (server.address() as { port: number }).port, seen };
 }
 
 describe('a remote signer', () => {
@@ -206,7 +187,7 @@ describe('a remote signer', () => {
       });
     });
     await host.start();
-    const { log, warnings } = listening();
+    const { log, warnings } = recordWarnings();
     const client = await node(String(host.getMultiaddrs()[0]), { log });
     assert.equal(warnings[0]?.code, 'SIGNER_OUTDATED');
     await assert.rejects(client.ask('beacon', { height: 5n, previous: blockHash }), { code: 'SIGNER_OUTDATED' });
@@ -225,7 +206,7 @@ describe('a remote signer', () => {
 
   it('can disconnect and return: requests in between fail as transient, and earlier signatures remain recorded', async () => {
     const first = await served('back');
-    const { log, warnings } = listening();
+    const { log, warnings } = recordWarnings();
     const client = await node(first.address, { log });
     const { signature } = await client.ask('sign', voteAt(1n));
     await first.stop();
@@ -238,14 +219,14 @@ describe('a remote signer', () => {
     assert.deepEqual(
       warnings.map(({ msg }) => msg),
       ['remote signer is unreachable: nothing is signed until it reconnects'],
-      'said once',
+      'logged once',
     );
   });
 
   it('is awaited by a node that starts first', async () => {
     const { address, stop } = await served('late');
     await stop();
-    const { log, warnings } = listening();
+    const { log, warnings } = recordWarnings();
     const client = await node(address, { log });
     const away = (error: Error) => hasCode(error, 'SIGNER_UNREACHABLE') && !error.message.includes('127.0.0.1');
     assert.throws(() => client.identity(), away, "where it is, is nobody else's business");
@@ -257,7 +238,6 @@ describe('a remote signer', () => {
 
   it('has its key and last certificate remembered by a node that starts while it is offline', async () => {
     const { address, stop } = await served('remembered');
-    const log = pino({ level: 'silent' });
     const file = join(home, 'met');
     const remembered = () => new SignerIdentityCache(file, address, log);
     const first = await node(address, { remembered: remembered() });
@@ -292,7 +272,7 @@ describe('a remote signer', () => {
 
   it('reports a network mismatch', async () => {
     const { address } = await served('network', { networkId: 'other' });
-    const { log, warnings } = listening();
+    const { log, warnings } = recordWarnings();
     const client = await node(address, { log });
     await assert.rejects(client.ask('record', {}), { code: 'SIGNER_UNREACHABLE', message: /\(SIGNER_LINK_NETWORK: / });
     assert.equal(warnings[0]!.code, 'SIGNER_LINK_NETWORK');
@@ -300,22 +280,14 @@ describe('a remote signer', () => {
 
   it('serves the node that connected last, and notifies the other', async () => {
     const { address } = await served('twice');
-    const { log, warnings } = listening();
+    const { log, warnings } = recordWarnings();
     const first = await node(address, { log });
     await first.ask('sign', voteAt(1n));
     const second = await node(address, { key: otherKey! });
     await assert.rejects(second.ask('sign', { ...voteAt(1n), blockHash: new Uint8Array(32) }), {
       code: 'SIGN_CONFLICT',
     });
-    await persist(async () =>
-      assert.ok(
-        warnings.length > 0 ||
-          (await first.ask('record', {}).then(
-            () => false,
-            () => false,
-          )),
-      ),
-    );
+    await until('the warning of the first node', () => warnings.length > 0);
     assert.equal(warnings[0]?.reason, 'another node took it over');
     assert.equal((await second.ask('record', {})).height, 1n);
   });

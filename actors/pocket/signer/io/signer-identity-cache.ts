@@ -6,11 +6,7 @@ import { writeFileAtomically } from '../../../../runtime/files/atomic-write.ts';
 import { decodeCertificate } from '../../chain/consensus/certificate.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
-
-interface Identity {
-  readonly publicKey: Uint8Array;
-  readonly address: Uint8Array;
-}
+import type { Identity } from '../core/remote-wire.ts';
 
 const schema = z.strictObject({
   version: z.literal(1),

@@ -7,10 +7,12 @@ import {
   STEP_PREPARE,
 } from '../../../chain/consensus/consensus.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
+import { UNSIGNED_STATE } from '../../../signer/core/rules.ts';
 import {
   block,
   certificate,
   certified,
+  entered,
   Harness,
   leader,
   message,
@@ -112,11 +114,11 @@ test('an invalid timeout certificate is blamed on the peer that delivers it', ()
 
 test('a flood from one author is not forwarded in full', () => {
   const node = wantedBy(other!);
-  for (let round = 0; round < 200; round++) node.take(message({ from: other!, step: STEP_NEWROUND, round }));
+  for (let round = 0; round < 200; round++) node.take(entered(other!, round));
   const { length } = node.relayed;
-  assert.ok(length > 0 && length < 100, `${length} passed on`);
+  assert.ok(length > 0 && length < 100, `${length} forwarded`);
   node.tick();
-  node.take(message({ from: other!, step: STEP_NEWROUND, round: 200 }));
+  node.take(entered(other!, 200));
   assert.equal(node.relayed.length, length + 1);
 });
 
@@ -156,10 +158,7 @@ test('with leader election by lottery, a forwarded message that lacks its proof 
 test('messages from a continuously active author are forwarded in every view', () => {
   const node = wantedBy(other!);
   for (let round = 0; round < 200; round++) {
-    node.take(
-      message({ from: other!, step: STEP_NEWROUND, round }),
-      message({ from: next, step: STEP_NEWROUND, round }),
-    );
+    node.take(entered(other!, round), entered(next, round));
   }
   assert.equal(node.relayed.length, 200);
 });
@@ -168,12 +167,11 @@ test('journal replay forwards the same messages as the previous run, and so rest
   const node = wantedBy(other!);
   const { settings, rules, tip, nextNumber: number } = node.state;
   const memory = structuredClone(takeCheckpoint(node.state));
-  const record = { height: 0n, round: 0, step: 0, prepareQc: null, lockedQc: null };
   const { bytes, hash } = block({ proposerAddress: other! });
   const original = message({ from: other!, step: STEP_PREPARE, block: bytes, blockHash: hash });
   const inputs = [{ nowMs: NOW_MS, number, input: { kind: 'message', message: original } as const }];
   node.take(original);
-  const start = { settings, rules, tip, record, manual: false, mempool: 0 };
+  const start = { settings, rules, tip, record: UNSIGNED_STATE, manual: false, mempool: 0 };
   const begun = recover(start, { memory, inputs }, NOW_MS);
   assert.ok('state' in begun);
   assert.deepEqual([...begun.state.blocks.keys()], [...node.state.blocks.keys()]);

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { Chain, member } from '../../testing/chain.ts';
+import { eventsOf } from '../../testing/events.ts';
 import { type Announcing, FollowingWorld } from '../../testing/following-world.ts';
 import { getSyncStatus } from './sync.ts';
 
@@ -24,12 +25,13 @@ function assertPushed(one: FollowingWorld, lagMs = PUSH_MS) {
 describe('a full node whose peers announce blocks', () => {
   it('gets each block once from eight peers, after one delay, and rarely polls', () => {
     const one = following(150, 150, 160, 170, 180, 200, 300, 400);
-    const { requests, pushes, world } = one;
+    const { pushes, world } = one;
+    const requests = world.totalRequests;
     world.events.length = 0;
     assert.equal(Math.max(...one.grow(60)), PUSH_MS);
     assert.equal(one.pushes - pushes, 60);
-    assert.ok(world.events.every((event) => event.fact !== 'fetched' || event.outcome === 'pushed'));
-    assert.ok(one.requests - requests <= 8 * 3, `${one.requests - requests} requests in 30 s`);
+    assert.ok(eventsOf(world, 'fetched').every(({ outcome }) => outcome === 'pushed'));
+    assert.ok(world.totalRequests - requests <= 8 * 3, `${world.totalRequests - requests} requests in 30 s`);
     assert.equal(getSyncStatus(world.state).state, 'synced');
   });
 

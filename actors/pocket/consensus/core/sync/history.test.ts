@@ -23,13 +23,8 @@ function world(options: Partial<WorldOptions>): SyncWorld {
 }
 
 /** @returns the number of restored snapshots */
-function catchUp(one: SyncWorld, limitMs = 60_000, height = chain.height): number {
-  assert.ok(
-    one.run(limitMs, () => one.height === height),
-    `stuck at ${one.height}`,
-  );
-  assert.deepEqual(one.wrong, []);
-  return one.restores;
+function catchUp(one: SyncWorld, limitMs = 60_000): number {
+  return one.catchUp(limitMs).restores;
 }
 
 describe('an archive that has blocks', () => {
@@ -121,9 +116,9 @@ describe('the validator set changes before a snapshot', () => {
   it('are fetched in pages', () => {
     const changes = Array.from({ length: 70 }, (_, index) => 1 + 4 * index);
     const one = world({ chain: new Chain(301, changes), peers: peersOf('joined') });
-    assert.equal(catchUp(one, 4_000, 301n), 1);
+    assert.equal(catchUp(one, 4_000), 1);
     assert.deepEqual(one.storedChanges, changes.map(BigInt));
-    assert.ok([...one.requests.values()][0]! < 25);
+    assert.ok(one.totalRequests < 25);
   });
 
   it('are not taken from a peer that forges them', () => {

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { Chain, member } from '../../testing/chain.ts';
+import { eventsOf } from '../../testing/events.ts';
 import { type Behaviour, type ScriptedPeer, SyncWorld, type WorldOptions } from '../../testing/sync-world.ts';
 import { getSyncStatus } from './sync.ts';
 
@@ -31,10 +32,10 @@ function world(options: Partial<WorldOptions> & { chain: Chain }): SyncWorld {
   return new SyncWorld({ peers: peersOf('honest', 'honest', 'honest', 'honest'), self: FOLLOWER, ...options });
 }
 
-function catchesUp(one: SyncWorld, chain: Chain, withinMs = TEN_MINUTES_MS) {
-  const done = one.run(withinMs, () => one.height === chain.height);
-  assert.deepEqual(one.wrong, []);
-  assert.ok(done, `at ${one.height} of ${chain.height}`);
+/** The first genesis validator as the node, and the others as peers with this behaviour, followed by more peers. */
+function amongValidators({ genesisSet }: Chain, behaviour: Behaviour, ...more: Behaviour[]) {
+  const [self, ...others] = genesisSet.list.map(({ address }) => address);
+  return { self: self!, peers: [...others.map((address) => ({ address, behaviour })), ...peersOf(...more)] };
 }
 
 function addressesOf(peers: readonly ScriptedPeer[], ...behaviours: Behaviour[]): Set<string> {
@@ -56,23 +57,18 @@ describe('block sync', () => {
   });
 
   it('fetches from several peers in parallel, within its limits, and reports progress', () => {
-    const chain = new Chain(600);
-    const one = world({ chain });
+    const one = world({ chain: new Chain(600) });
     one.run(2_100);
     const { state, target, rate_blocks_per_s, eta_s, peers } = getSyncStatus(one.state);
     assert.equal(state, 'sync_mode');
     assert.equal(target, 600n);
     assert.ok(rate_blocks_per_s > 10 && eta_s !== null && eta_s > 0 && eta_s < 100);
     assert.equal(peers, 4);
-    catchesUp(one, chain, 20_000);
+    one.catchUp(20_000);
     assert.ok(one.peakWindow > 32 && one.peakWindow <= WINDOW_BLOCKS, `${one.peakWindow}`);
     assert.equal(one.peakOfPeer, FLIGHTS_PER_PEER);
-    const asked = one.events.filter((event) => event.fact === 'fetched' && event.outcome === 'ok');
-    assert.equal(
-      new Set(asked.map((event) => event.fact === 'fetched' && event.address)).size,
-      4,
-      'all peers had a share',
-    );
+    const served = eventsOf(one, 'fetched').filter(({ outcome }) => outcome === 'ok');
+    assert.equal(new Set(served.map(({ address }) => address)).size, 4, 'all peers had a share');
     assert.deepEqual(one.phases(), ['sync_mode', 'synced']);
     one.run(2_000);
     assert.equal(getSyncStatus(one.state).eta_s, 0);
@@ -88,37 +84,37 @@ describe('block sync', () => {
   });
 
   it('keeps requesting blocks when the clock moves backward', () => {
-    const chain = new Chain(20);
     const peers = peersOf('honest', 'empty');
-    const one = world({ chain, peers });
-    catchesUp(one, chain);
+    const one = world({ chain: new Chain(20), peers }).catchUp();
     const requestCounts = () => peers.map(({ address }) => one.requests.get(toHex(address)) ?? 0);
     for (const aheadMs of [-3_600_000, 3_600_000, 0]) {
       one.aheadMs = aheadMs;
       const before = requestCounts();
       one.run(70_000);
       const asked = requestCounts().map((count, index) => count - before[index]!);
-      assert.ok(Math.min(...asked) > 5, `${asked} questions after ${aheadMs} ms`);
+      assert.ok(Math.min(...asked) > 5, `${asked} requests after ${aheadMs} ms`);
     }
   });
 
   it('executes and commits runs of up to 64 blocks, and verifies one certificate for each response', () => {
-    const chain = new Chain(400);
-    const one = world({ chain });
+    const one = world({ chain: new Chain(400) });
     assert.ok(one.run(60_000, () => one.runs.length > 0));
     const beganMs = one.nowMs;
-    catchesUp(one, chain);
+    one.catchUp();
     // Execution takes 4 ms a block. Fetching and committing happen meanwhile.
     assert.ok(one.nowMs - beganMs < 400 * 4 + 100, `${one.nowMs - beganMs} ms`);
     assert.equal(Math.max(...one.runs), 64);
     assert.ok(one.commits <= 10 && one.runs.length <= 10, `${one.commits} commits of ${one.runs}`);
-    const responses = one.events.filter((event) => event.fact === 'fetched').length;
+    const responses = eventsOf(one, 'fetched').length;
     assert.ok(one.verifications <= responses, `${one.verifications} for ${responses} responses`);
   });
 
   it("stores the certificate of the child's header, whatever the peer sent with the block", () => {
-    const chain = new Chain(100, [30]);
-    const one = world({ chain, peers: peersOf('forges inner certificates', 'honest'), haltHeight: 70 });
+    const one = world({
+      chain: new Chain(100, [30]),
+      peers: peersOf('forges inner certificates', 'honest'),
+      haltHeight: 70,
+    });
     one.run(20_000);
     assert.deepEqual([one.height, one.wrong], [70n, []]);
   });
@@ -127,50 +123,42 @@ describe('block sync', () => {
     const one = world({ chain: new Chain(150), haltHeight: 40 });
     one.run(10_000);
     assert.deepEqual([one.height, one.wrong, [...one.badPeers()]], [40n, [], []]);
-    assert.ok(one.events.some((event) => event.fact === 'failed' && event.code === 'HALT_HEIGHT_REACHED'));
+    assert.ok(eventsOf(one, 'failed').some(({ code }) => code === 'HALT_HEIGHT_REACHED'));
   });
 
   it('asks no peer for blocks that it has reported as pruned, and notices when it prunes more', () => {
-    const chain = new Chain(900);
-    const one = world({ chain, peers: peersOf('pruned', 'slow') });
+    const one = world({ chain: new Chain(900), peers: peersOf('pruned', 'slow') });
     one.earliest = 20n;
     assert.ok(one.run(60_000, () => one.height >= 20n));
     assert.equal(one.prunedRequests, 0);
     one.earliest = 700n;
-    catchesUp(one, chain);
+    one.catchUp();
     assert.ok(one.prunedRequests <= FLIGHTS_PER_PEER, `${one.prunedRequests} requests`);
-    assert.deepEqual([one.accused.size, one.events.some(({ fact }) => fact === 'pruned')], [0, false]);
+    assert.deepEqual([one.accused.size, eventsOf(one, 'pruned')], [0, []]);
   });
 
   it('reports that all peers have pruned the next block, and continues once an archive node connects', () => {
-    const chain = new Chain(60);
-    const one = world({ chain, peers: peersOf('pruned', 'pruned') });
+    const one = world({ chain: new Chain(60), peers: peersOf('pruned', 'pruned') });
     one.earliest = 50n;
     one.run(30_000);
-    assert.deepEqual(
-      one.events.findLast(({ fact }) => fact === 'pruned'),
-      { fact: 'pruned', height: 1n, earliest: 50n },
-    );
+    assert.deepEqual(eventsOf(one, 'pruned').at(-1), { fact: 'pruned', height: 1n, earliest: 50n });
     assert.equal(getSyncStatus(one.state).state, 'unsynced');
     one.join([{ address: member(60).address, behaviour: 'honest' }]);
-    catchesUp(one, chain, 10_000);
+    one.catchUp(10_000);
   });
 
   it('re-executes blocks that persistence lost in a restart', () => {
-    const chain = new Chain(200);
-    const one = world({ chain });
+    const one = world({ chain: new Chain(200) });
     for (const height of [20n, 80n, 140n]) {
       assert.ok(one.run(60_000, () => one.height >= height));
       one.restartPersistence();
     }
-    catchesUp(one, chain);
+    one.catchUp();
     assert.deepEqual([...one.badPeers()], []);
   });
 
   it('continues across validator set changes', () => {
-    const chain = new Chain(120, [1, 17, 18, 60, 119]);
-    const one = world({ chain });
-    catchesUp(one, chain);
+    const one = world({ chain: new Chain(120, [1, 17, 18, 60, 119]) }).catchUp();
     assert.deepEqual([...one.badPeers()], []);
   });
 
@@ -184,8 +172,7 @@ describe('block sync', () => {
         const peers = peersOf(...mix.slice(0, index), 'honest', ...mix.slice(index));
         // A validator of the last set, which syncs like a full node while it receives no consensus messages.
         const self = isValidator ? chain.set.list.at(-1)!.address : FOLLOWER;
-        const one = world({ chain, peers, self });
-        catchesUp(one, chain);
+        const one = world({ chain, peers, self }).catchUp();
         const liars = addressesOf(peers, ...LIES);
         for (const address of one.accused) assert.ok(liars.has(address), `accused ${address}`);
         assert.ok(one.peakWindow <= WINDOW_BLOCKS && one.peakOfPeer <= FLIGHTS_PER_PEER);
@@ -196,10 +183,8 @@ describe('block sync', () => {
 
   for (const lie of LIES) {
     it(`reports a peer that ${lie}, and backs off from it`, () => {
-      const chain = new Chain(150);
       const peers = peersOf(lie, 'honest');
-      const one = world({ chain, peers });
-      catchesUp(one, chain, 20_000);
+      const one = world({ chain: new Chain(150), peers }).catchUp(20_000);
       assert.deepEqual(one.accused, addressesOf(peers, lie));
       assert.deepEqual(one.badPeers(), addressesOf(peers, lie));
       const asked = one.requests.get(toHex(peers[0]!.address)) ?? 0;
@@ -209,24 +194,17 @@ describe('block sync', () => {
 
   it('abandons a peer that stalls, and one that serves none of the blocks it advertises', () => {
     for (const behaviour of ['stalls', 'boasts'] as const) {
-      const chain = new Chain(150);
       const peers = peersOf(behaviour, 'honest');
-      const one = world({ chain, peers });
-      catchesUp(one, chain, 30_000);
-      assert.equal(one.accused.size, 0, 'it may be its line');
+      const one = world({ chain: new Chain(150), peers }).catchUp(30_000);
+      assert.equal(one.accused.size, 0, 'its link may be slow');
     }
   });
 
   it('prefers fast peers to slow ones', () => {
-    const chain = new Chain(800);
     const peers = peersOf('slow', 'honest');
-    const one = world({ chain, peers });
-    catchesUp(one, chain);
+    const one = world({ chain: new Chain(800), peers }).catchUp();
     const blocksOf = ({ address }: ScriptedPeer) =>
-      one.events.reduce(
-        (sum, event) => (event.fact === 'fetched' && event.address === toHex(address) ? sum + event.blocks : sum),
-        0,
-      );
+      eventsOf(one, 'fetched').reduce((sum, event) => sum + (event.address === toHex(address) ? event.blocks : 0), 0);
     assert.ok(3 * blocksOf(peers[0]!) < blocksOf(peers[1]!), `${blocksOf(peers[0]!)} of ${blocksOf(peers[1]!)}`);
   });
 });
@@ -234,38 +212,28 @@ describe('block sync', () => {
 describe('peer advertisements', () => {
   it('do not interrupt rounds without a proof', () => {
     const chain = new Chain(20);
-    const self = chain.genesisSet.list[0]!.address;
-    const peers = chain.genesisSet.list.slice(1).map(({ address }): ScriptedPeer => ({ address, behaviour: 'boasts' }));
-    const one = world({ chain, peers, self, from: 20n });
+    const one = world({ chain, ...amongValidators(chain, 'boasts'), from: 20n });
     one.run(120_000);
     assert.equal(one.state.catchup, null);
     assert.ok(one.state.view.started);
     assert.equal(getSyncStatus(one.state).state, 'pacemaker');
     assert.equal(getSyncStatus(one.state).target, 20n, 'what nobody serves does not count');
-    const requests = [...one.requests.values()].reduce((sum, count) => sum + count, 0);
-    assert.ok(requests < 3 * 120 * 2, `${requests} requests in two minutes`);
+    assert.ok(one.totalRequests < 3 * 120 * 2, `${one.totalRequests} requests in two minutes`);
   });
 
   it('of a snapshot do not make an active validator appear to be behind', () => {
     const chain = new Chain(20);
-    const self = chain.genesisSet.list[0]!.address;
-    const honest = chain.genesisSet.list
-      .slice(1)
-      .map(({ address }): ScriptedPeer => ({ address, behaviour: 'honest' }));
-    const one = world({ chain, peers: honest, self, from: 20n, snapshotThresholdBlocks: 100 });
+    const one = world({ chain, ...amongValidators(chain, 'honest'), from: 20n, snapshotThresholdBlocks: 100 });
     one.run(5_000);
     one.join(peersOf('plants'));
     one.run(60_000);
-    assert.ok(one.events.some((event) => event.fact === 'snapshot'));
+    assert.ok(eventsOf(one, 'snapshot').length > 0);
     assert.deepEqual(one.phases(), ['pacemaker']);
   });
 
   it('tell a validator that was offline that it is behind, so that it syncs and rejoins consensus', () => {
     const chain = new Chain(80);
-    const self = chain.genesisSet.list[0]!.address;
-    const peers = chain.genesisSet.list.slice(1).map(({ address }): ScriptedPeer => ({ address, behaviour: 'honest' }));
-    const one = world({ chain, peers, self });
-    catchesUp(one, chain, 20_000);
+    const one = world({ chain, ...amongValidators(chain, 'honest') }).catchUp(20_000);
     one.run(5_000);
     assert.equal(one.state.catchup, null);
     assert.ok(one.state.view.started);
@@ -276,12 +244,7 @@ describe('peer advertisements', () => {
 describe('a validator that has caught up', () => {
   it('rejoins consensus, whatever future blocks a dishonest peer has sent', () => {
     const chain = new Chain(40);
-    const self = chain.genesisSet.list[0]!.address;
-    const honest = chain.genesisSet.list
-      .slice(1)
-      .map(({ address }): ScriptedPeer => ({ address, behaviour: 'honest' }));
-    const one = world({ chain, peers: [...honest, ...peersOf('plants')], self });
-    catchesUp(one, chain, 20_000);
+    const one = world({ chain, ...amongValidators(chain, 'honest', 'plants') }).catchUp(20_000);
     assert.ok(
       one.run(5_000, () => one.state.catchup === null),
       'still out of its rounds',
@@ -293,8 +256,7 @@ describe('a validator that has caught up', () => {
 describe('a full node', () => {
   it('follows the tip with a lag of one or two seconds', () => {
     const chain = new Chain(10);
-    const one = world({ chain });
-    catchesUp(one, chain);
+    const one = world({ chain }).catchUp();
     for (let block = 0; block < 60; block++) {
       one.run(1_000);
       assert.ok(chain.height - one.height <= 2n, `${one.height} of ${chain.height}`);
@@ -305,8 +267,7 @@ describe('a full node', () => {
   });
 
   it('reports itself unsynced while no peer responds', () => {
-    const chain = new Chain(10);
-    const one = world({ chain, peers: peersOf('away', 'away') });
+    const one = world({ chain: new Chain(10), peers: peersOf('away', 'away') });
     one.run(30_000);
     const { state, peers, eta_s } = getSyncStatus(one.state);
     assert.deepEqual({ state, peers, eta_s }, { state: 'unsynced', peers: 0, eta_s: null });
@@ -324,65 +285,63 @@ describe('snapshot sync', () => {
 
   it('is used when the node is far behind, and is followed by block sync', () => {
     const chain = new Chain(320);
-    const one = world({ chain, ...options });
-    catchesUp(one, chain, 20_000);
+    const one = world({ chain, ...options }).catchUp(20_000);
     assert.equal(one.restores, 1);
-    const blocks = one.events.filter((event) => event.fact === 'committed').length;
+    const blocks = eventsOf(one, 'committed').length;
     assert.equal(blocks, 20);
-    const near = world({ chain, ...options, from: 250n });
-    catchesUp(near, chain);
+    const near = world({ chain, ...options, from: 250n }).catchUp();
     assert.equal(near.restores, 0);
-    const never = world({ chain, ...options, snapshotThresholdBlocks: 0 });
-    catchesUp(never, chain);
+    const never = world({ chain, ...options, snapshotThresholdBlocks: 0 }).catchUp();
     assert.equal(never.restores, 0);
   });
 
   for (const peers of [1, 4]) {
     it(`shares the requests to ${peers} peers with a block download that fills a slow link`, () => {
-      const chain = new Chain(2_010, [700]);
       const honest = peersOf(...new Array<Behaviour>(peers).fill('honest'));
-      const one = world({ chain, peers: honest, ...options, snapshotAt: 2_000n, link: { rttMs: 300, megabits: 0.2 } });
+      const one = world({
+        chain: new Chain(2_010, [700]),
+        peers: honest,
+        ...options,
+        snapshotAt: 2_000n,
+        link: { rttMs: 300, megabits: 0.2 },
+      });
       assert.ok(one.run(TEN_MINUTES_MS, () => one.restores === 1));
-      const blocks = one.events.filter((event) => event.fact === 'committed').length;
+      const blocks = eventsOf(one, 'committed').length;
       assert.ok(blocks > 0 && blocks < 700, `${blocks} blocks before the snapshot`);
     });
   }
 
   it('keeps fetching chunks beside a block download after its first minute', () => {
-    const chain = new Chain(2_010);
     const link = { rttMs: 300, megabits: 0.05 };
-    const one = world({ chain, peers: peersOf('honest'), ...options, snapshotAt: 2_000n, link });
+    const one = world({ chain: new Chain(2_010), peers: peersOf('honest'), ...options, snapshotAt: 2_000n, link });
     assert.ok(one.run(TEN_MINUTES_MS, () => one.state.sync.snapshot?.stage === 'chunks'));
     one.aheadMs = 60_000;
     assert.ok(one.run(20_000, () => one.restores === 1));
   });
 
   it('is used when no peer has the blocks any more', () => {
-    const chain = new Chain(320);
     const peers = peersOf('pruned', 'pruned');
-    const one = world({ chain, peers, snapshotAt: 300n });
-    catchesUp(one, chain);
+    const one = world({ chain: new Chain(320), peers, snapshotAt: 300n }).catchUp();
     assert.equal(one.restores, 1);
   });
 
   it('is verified across validator set changes that its peers have pruned', () => {
-    const chain = new Chain(320, [1, 40, 41, 298, 299]);
-    const one = world({ chain, peers: peersOf('restored', 'pruned'), snapshotAt: 300n });
-    catchesUp(one, chain);
+    const one = world({
+      chain: new Chain(320, [1, 40, 41, 298, 299]),
+      peers: peersOf('restored', 'pruned'),
+      snapshotAt: 300n,
+    }).catchUp();
     assert.deepEqual([one.restores, ...one.badPeers()], [1]);
   });
 
   it('is verified by a header chain across validator set changes', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 300 }), { maxLength: 6 }), (changes) => {
-        const chain = new Chain(310, changes);
-        const one = world({ chain, ...options });
-        catchesUp(one, chain);
+        const one = world({ chain: new Chain(310, changes), ...options }).catchUp();
         assert.equal(one.restores, 1);
         assert.deepEqual([...one.badPeers()], []);
-        const headers = [...one.requests.values()].reduce((sum, count) => sum + count, 0);
         // Bisection takes nine requests for each change of the set, plus a constant.
-        assert.ok(headers < 40 + 12 * changes.length, `${headers} requests`);
+        assert.ok(one.totalRequests < 40 + 12 * changes.length, `${one.totalRequests} requests`);
       }),
       { numRuns: 15 },
     );
@@ -403,11 +362,9 @@ describe('snapshot sync', () => {
     ] as const;
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...kinds), { maxLength: 5 }), fc.nat(), (mix, at) => {
-        const chain = new Chain(320, [150]);
         const index = at % (mix.length + 1);
         const peers = peersOf(...mix.slice(0, index), 'honest', ...mix.slice(index));
-        const one = world({ chain, peers, ...options });
-        catchesUp(one, chain);
+        const one = world({ chain: new Chain(320, [150]), peers, ...options }).catchUp();
         const liars = addressesOf(peers, 'forges snapshots', 'forges rows', 'serves garbage');
         for (const address of one.accused) assert.ok(liars.has(address), `accused ${address}`);
       }),
@@ -416,28 +373,22 @@ describe('snapshot sync', () => {
   });
 
   it('reports every peer that offered a snapshot with forged rows, and uses another snapshot', () => {
-    const chain = new Chain(320);
     const peers = peersOf('forges rows', 'forges rows', 'honest');
-    const one = world({ chain, peers, ...options });
-    catchesUp(one, chain, 60_000);
+    const one = world({ chain: new Chain(320), peers, ...options }).catchUp(60_000);
     assert.deepEqual(one.accused, addressesOf(peers, 'forges rows'));
   });
 
   it('rejects a snapshot with a forged certificate even if its chunks are valid, since it would be served to others', () => {
-    const chain = new Chain(320);
     const peers = peersOf('forges seals', 'forges seals', 'honest');
-    const one = world({ chain, peers, ...options });
-    catchesUp(one, chain, 60_000);
+    const one = world({ chain: new Chain(320), peers, ...options }).catchUp(60_000);
     assert.equal(one.restores, 1);
-    const reasons = one.events.flatMap((event) => (event.fact === 'badPeer' ? [event.reason] : []));
+    const reasons = eventsOf(one, 'badPeer').map(({ reason }) => reason);
     assert.deepEqual(reasons, ['manifest_forged', 'manifest_forged']);
   });
 
   it('does not block sync or consensus when a dishonest peer trickles chunks', () => {
-    const chain = new Chain(320);
     const peers = peersOf('drips', 'plain');
-    const one = world({ chain, peers, ...options, snapshotChunks: 60 });
-    catchesUp(one, chain, 90_000);
+    const one = world({ chain: new Chain(320), peers, ...options, snapshotChunks: 60 }).catchUp(90_000);
     one.run(10_000);
     assert.equal(one.restores, 0);
     assert.equal(one.state.sync.snapshot, null, 'given up once the blocks are there');
@@ -445,19 +396,8 @@ describe('snapshot sync', () => {
 
   it('is abandoned once the tip reaches the snapshot, even with requests in flight', () => {
     const chain = new Chain(300);
-    const self = chain.genesisSet.list[0]!.address;
-    const honest = chain.genesisSet.list.slice(1).map(({ address }): ScriptedPeer => ({ address, behaviour: 'plain' }));
-    const peers = [...honest, ...peersOf('drips')];
-    const one = world({
-      chain,
-      peers,
-      self,
-      from: 250n,
-      snapshotAt: 300n,
-      snapshotChunks: 60,
-      snapshotThresholdBlocks: 20,
-    });
-    catchesUp(one, chain, 90_000);
+    const snapshots = { snapshotAt: 300n, snapshotChunks: 60, snapshotThresholdBlocks: 20 };
+    const one = world({ chain, ...amongValidators(chain, 'plain', 'drips'), from: 250n, ...snapshots }).catchUp(90_000);
     one.run(5_000);
     assert.equal(one.state.sync.snapshot, null);
     assert.equal(one.state.catchup, null);
@@ -465,39 +405,34 @@ describe('snapshot sync', () => {
   });
 
   it('finds a snapshot when other peers falsely advertise higher ones and no peer has the blocks', () => {
-    const chain = new Chain(320);
-    const one = world({ chain, peers: peersOf('claims a summit'), snapshotAt: 300n });
+    const one = world({ chain: new Chain(320), peers: peersOf('claims a summit'), snapshotAt: 300n });
     // The lying peer connects first.
     one.run(1_000);
     one.join(peersOf('claims a summit', 'claims a summit', 'pruned', 'pruned').slice(1));
-    catchesUp(one, chain, 60_000);
+    one.catchUp(60_000);
     assert.equal(one.restores, 1);
   });
 
   it('continues when persistence restarts while chunks are being fetched', () => {
-    const chain = new Chain(320);
-    const one = world({ chain, peers: peersOf('pruned', 'pruned'), snapshotAt: 300n });
+    const one = world({ chain: new Chain(320), peers: peersOf('pruned', 'pruned'), snapshotAt: 300n });
     assert.ok(one.run(60_000, () => one.state.sync.snapshot?.stage === 'chunks'));
     one.restartPersistence();
-    catchesUp(one, chain, 20_000);
+    one.catchUp(20_000);
     assert.equal(one.restores, 1);
-    const requests = [...one.requests.values()].reduce((sum, count) => sum + count, 0);
-    assert.ok(requests < 100, `${requests} requests`);
+    assert.ok(one.totalRequests < 100, `${one.totalRequests} requests`);
   });
 
   it('does not keep a node from the tip when a snapshot is advertised but never served', () => {
     const chain = new Chain(20);
-    const one = world({ chain, peers: peersOf('plain', 'plain', 'plain'), snapshotThresholdBlocks: 1_000 });
-    catchesUp(one, chain, 20_000);
+    const one = world({ chain, peers: peersOf('plain', 'plain', 'plain'), snapshotThresholdBlocks: 1_000 }).catchUp(
+      20_000,
+    );
     one.join([{ address: member(60).address, behaviour: 'drips headers' }]);
     for (let second = 0; second < 1_800; second++) {
       one.run(1_000);
       assert.ok(chain.height - one.height <= 5n, `${one.height} of ${chain.height}`);
       chain.grow();
     }
-    assert.ok(
-      one.events.some((event) => event.fact === 'snapshot'),
-      'it was tried',
-    );
+    assert.ok(eventsOf(one, 'snapshot').length > 0, 'it was tried');
   });
 });

@@ -1,0 +1,9 @@
+/** Caches a function's results by the identity of its argument. The nodes of a world share most objects. */
+export function memoize<K extends object, V>(compute: (key: K) => V): (key: K) => V {
+  const results = new WeakMap<K, V>();
+  return (key) => {
+    const result = results.get(key) ?? compute(key);
+    results.set(key, result);
+    return result;
+  };
+}
