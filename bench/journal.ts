@@ -11,8 +11,7 @@ import { Registry } from 'prom-client';
 import { Journal } from '../actors/pocket/consensus/io/journal.ts';
 import { consensusMetrics } from '../actors/pocket/consensus/metrics.ts';
 import { percentile } from '../local-network/report.ts';
-import { seededRandom } from '../runtime/random.ts';
-import { modelKeys, rulesWith } from '../test/simulation/node/keys.ts';
+import { modelKeys } from '../test/simulation/node/keys.ts';
 import { World } from '../test/simulation/world/world.ts';
 import { describeMachine, type Machine, machine, RESULTS, today, writeResult } from './support/measure.ts';
 
@@ -90,17 +89,12 @@ function metered(journal: Journal, meter: Meter): Pick<Journal, keyof Journal> {
 }
 
 async function measure(directory: string, validators: number, blocks: number): Promise<Row> {
-  const keys = modelKeys(validators);
-  const world = new World(keys, seededRandom(1n));
+  const world = new World(modelKeys(validators), 1);
   const meter = new Meter();
   const { journal: metrics } = consensusMetrics(new Registry());
   const options = { path: join(directory, `${validators}`), maxBytes: MAX_BYTES, circumstances: '', metrics };
   const open = (): Journal => Journal.open({ ...options, log: pino({ level: 'silent' }) });
-  for (const [index, { address }] of keys.validators.list.entries()) {
-    const one = { address, rules: rulesWith(keys), signer: 'safe', liar: false, skewMs: 0, manual: false } as const;
-    world.add(index > 0 ? one : { ...one, journal: () => metered(open(), meter) as Journal });
-  }
-  for (const node of world.nodes) node.start();
+  world.addValidators((index) => (index > 0 ? {} : { journal: () => metered(open(), meter) as Journal })).start();
   const [first] = world.nodes as [(typeof world.nodes)[0]];
   const heights: ReturnType<Meter['take']>[] = [];
   const sizes: number[] = [];

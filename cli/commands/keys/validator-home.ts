@@ -30,7 +30,7 @@ export async function findValidatorHome({ path, address }: KeyInfo): Promise<Val
   const layout = homeLayout(dirname(dirname(file)));
   if (!existsSync(layout.config)) return null;
   const { key_file, record_file, password_file, remote } = loadConfig(layout.home).signer;
-  const record = RecordFile.look(record_file)?.stored;
+  const record = RecordFile.inspect(record_file)?.stored;
   const hasSigned = record !== undefined && toHex(record.owner.address) === address;
   const isConfigured = remote === '' && existsSync(key_file) && realpathSync(key_file) === file;
   if (!hasSigned && !isConfigured) return null;

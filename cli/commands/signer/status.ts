@@ -41,7 +41,7 @@ export function recordStatus(
   owner: RecordOwner,
   user: ProcessIdentity | null = null,
 ): RecordStatus | null {
-  const found = RecordFile.look(file);
+  const found = RecordFile.inspect(file);
   if (found === null) return null;
   const { stored, copied } = found;
   const { height, round, step, lockedQc } = stored.state;

@@ -75,7 +75,7 @@ export interface AcceptOptions {
  */
 export function acceptRecord(path: string, owner: RecordOwner, word: AcceptOptions): RecordContent {
   const { reached, unsignedFrom } = word;
-  const found = RecordFile.look(path);
+  const found = RecordFile.inspect(path);
   // A record that was lost is replaced by one that signs only above the network's height.
   if (found === null && reached === undefined) throw missing(path);
   if (found !== null) checkWord(found, word);
@@ -134,7 +134,7 @@ function rewritten(path: string, owner: RecordOwner, change: (content: RecordCon
 }
 
 function checkRiskless(path: string, exported: ExportedRecord): void {
-  const found = RecordFile.look(path);
+  const found = RecordFile.inspect(path);
   const stale = found?.stored.guard.stale ?? exported.guard.stale;
   const reason = found?.copied
     ? 'the local record is a copy'
