@@ -97,7 +97,7 @@ export class Cheaters {
     await this.#reaches(windows.claimOpen);
     const claims: [Served, TestKey][] = [[truth, honest], ...lies.map(({ lie, key }): [Served, TestKey] => [lie, key])];
     for (const [served, key] of claims) await this.#mustPass(claimOf(served, key), key, windows.claimClose);
-    const foreign = { ...truth, place: { ...truth.place, servicer: otherService.address } };
+    const foreign = { ...truth, claimId: { ...truth.claimId, servicer: otherService.address } };
     await this.#mustFail(
       'a claim of another servicer',
       claimOf(foreign, otherService),

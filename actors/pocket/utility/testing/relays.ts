@@ -13,7 +13,7 @@ import type { TestKey } from './fixtures.ts';
 
 /** Signed relays of one session. */
 export interface Served {
-  readonly place: ClaimId;
+  readonly claimId: ClaimId;
   readonly root: Uint8Array;
   /** The canonical CountedRelay of each. */
   readonly records: readonly Uint8Array[];
@@ -68,7 +68,7 @@ export function serve(
   const claimed = { ...claimId, servicer: servicer.address };
   const { root } = trie;
   return {
-    place: claimed,
+    claimId: claimed,
     root,
     records: relays.map(({ record }) => record),
     prove(proofSeed, signer) {
@@ -88,6 +88,6 @@ export function serve(
   };
 }
 
-export function claimOf({ place: claimId, root }: Served, signer: TestKey): Message {
+export function claimOf({ claimId, root }: Served, signer: TestKey): Message {
   return { type: 'utility.MessageClaim', ...claimId, root, signer: signer.address };
 }

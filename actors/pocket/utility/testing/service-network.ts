@@ -49,10 +49,7 @@ export function serviceOf(id: string, signer: TestKey, fields: Partial<MessageSe
 }
 
 /** The fisherman's report on these relays, of which the first `correct` agreed with the majority. */
-export function reportOn(
-  { place: claimId, records }: Served,
-  correct: number,
-): { message: MessageReport; samples: Sample[] } {
+export function reportOn({ claimId, records }: Served, correct: number): { message: MessageReport; samples: Sample[] } {
   const samples = records.map((record, i) => ({ record, isCorrect: i < correct, latencyMs: 10 * (i + 1) }));
   return { message: buildReport({ ...claimId, fisherman: FISHERMAN.address }, samples, FISHERMAN.address), samples };
 }

@@ -270,7 +270,7 @@ test('whatever governance changes, the chain continues and an open claim is paid
       const own: Message[] = [];
       if (height === claimClose) own.push(claimOf(served, servicer));
       if (height === proofClose) {
-        assert.ok(needsProof(210n, computeDraw({ ...served.place, root: served.root }, session().proofSeed), rules));
+        assert.ok(needsProof(210n, computeDraw({ ...served.claimId, root: served.root }, session().proofSeed), rules));
         own.push(served.prove(session().proofSeed, servicer));
       }
       assert.deepEqual(

@@ -68,7 +68,7 @@ test('over a hundred sessions, honest servicers are paid exactly and cheaters ar
       return actor !== undefined && isActive(actor);
     });
     const lies = present.map((cheat) => ({ cheat, lie: ways[cheats.indexOf(cheat)]!(claimId, cheat, app) }));
-    const foreign = { ...served, place: { ...served.place, servicer: outsider.address } };
+    const foreign = { ...served, claimId: { ...served.claimId, servicer: outsider.address } };
     assert.equal(attempt(claimOf(foreign, outsider)), null);
     const claims = [[served, honest] as const, ...lies.map(({ cheat, lie }) => [lie, cheat] as const)];
     chain.do(...claims.map(([one, by]) => claimOf(one, by)));

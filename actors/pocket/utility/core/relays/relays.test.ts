@@ -43,8 +43,8 @@ function staked(params: Record<string, string> = {}): MessageChain {
   return chain;
 }
 
-function storedClaim(chain: MessageChain, { place }: Served) {
-  return chain.source.state.records.claim.get(toHex(claimKey(place)));
+function storedClaim(chain: MessageChain, { claimId }: Served) {
+  return chain.source.state.records.claim.get(toHex(claimKey(claimId)));
 }
 
 test('applications and servicers stake into their own pools, pause, unstake and get their stake back', () => {
@@ -157,7 +157,7 @@ test('a claim not selected for proof is paid if its servicer could have covered 
   /** A claim that is not selected for proof. Reduces the units until that is the case. */
   const spared = (servicer: TestKey, relays: number, units: bigint): Served => {
     const served = chain.served(servicer, new Array<bigint>(relays).fill(units));
-    const draw = computeDraw({ ...served.place, root: served.root }, chain.hashOf(26n));
+    const draw = computeDraw({ ...served.claimId, root: served.root }, chain.hashOf(26n));
     return needsProof(0n, draw, rules) ? spared(servicer, relays, units - 1n) : served;
   };
   // The fine for twenty million units is 16,800 POKT.

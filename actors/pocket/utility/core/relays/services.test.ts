@@ -26,7 +26,7 @@ const OWNED = { id: '0001', name: 'Ethereum', owner: OWNER.hex };
 
 /** Claims and proves relays of the session in progress, and runs until they are settled. */
 function settle(chain: Version2Chain, served: Served): void {
-  const { sessionHeight } = served.place;
+  const { sessionHeight } = served.claimId;
   chain.to(sessionHeight + 10n).do(claimOf(served, SERVICER));
   chain.to(sessionHeight + 16n).do(served.prove(chain.proofSeed(sessionHeight), SERVICER));
   chain.to(sessionHeight + 21n);
@@ -122,7 +122,7 @@ test("below the base target, a proof needs the servicer's VRF proof and a relay 
   const cheat = SERVICERS[1];
   // Its one relay is signed and answered, but its digest is above the target.
   const uncounted = serve(
-    { ...mined.place, sessionId, target: new Uint8Array(32).fill(255) },
+    { ...mined.claimId, sessionId, target: new Uint8Array(32).fill(255) },
     { servicer: cheat, gateway: APP },
     [1n],
   );
