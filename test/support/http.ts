@@ -1,4 +1,4 @@
-import type { Server } from 'node:http';
+import type { Server } from 'node:net';
 import { listenHttp } from '../../runtime/http/listen.ts';
 
 /** Listens on a free port of 127.0.0.1, and returns the URL. */
