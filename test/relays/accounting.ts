@@ -89,10 +89,10 @@ export class Accounting {
       const kept = join(this.#kept, name);
       if (parseLogName(name) !== null && !existsSync(kept)) linkSync(join(relays, name), kept);
     }
-    const question = { servicer: this.#servicer.address, page: 1, per_page: 1_000 };
+    const request = { servicer: this.#servicer.address, page: 1, per_page: 1_000 };
     // The node may be the one that was killed.
     const { claims } = await this.#node
-      .requestJson('/v1/query/claims', question, claimsSchema)
+      .requestJson('/v1/query/claims', request, claimsSchema)
       .catch(() => ({ claims: [] }));
     for (const { session_height, root } of claims) this.#claims.set(String(session_height), root);
   }

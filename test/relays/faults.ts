@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Random, seededRandom } from '../../runtime/random.ts';
-import { potorooOrThrow } from '../support/command.ts';
 import { type Deployment, SESSION } from './deployment.ts';
 import type { Failure } from './requests.ts';
 
@@ -20,20 +19,17 @@ const MAX_DOWNTIME_MS = 2_000;
 const STALL_MS = 6_000;
 
 /** Kills and restarts each part in turn, at seeded times. It also suspends the backend. */
-export async function injectFault(
-  deployment: Deployment,
-  { seed, blows, say }: { seed: number; blows: number; say: (text: string) => void },
-): Promise<Outage[]> {
+export async function injectFaults(deployment: Deployment, seed: number, count: number): Promise<Outage[]> {
   const random = seededRandom(BigInt(seed));
   const outages: Outage[] = [];
-  for (let index = 0; index < blows; index++) {
+  for (let index = 0; index < count; index++) {
     const kind = KINDS[index % KINDS.length]!;
     await sleep(random.fraction() * LONGEST_PAUSE_MS);
     if (kind === 'stall') await sessionEnds(deployment);
     const fromMs = performance.now();
     await killAndStart(deployment, kind, random);
     const toMs = performance.now();
-    say(`${index + 1}: ${kind} was away for ${((toMs - fromMs) / 1e3).toFixed(1)} s`);
+    console.log(`${index + 1}: ${kind} was down for ${((toMs - fromMs) / 1e3).toFixed(1)} s`);
     outages.push({ kind, fromMs, toMs });
   }
   return outages;
@@ -50,10 +46,8 @@ async function killAndStart(deployment: Deployment, kind: Kind, random: Random):
   const downtimeMs = random.fraction() * MAX_DOWNTIME_MS;
   if (kind === 'node') {
     // The node that the servicers and the gateway use.
-    for (const action of ['kill', 'start']) {
-      await potorooOrThrow('localnet', 'node', action, '1', '--dir', network.directory);
-    }
-    return;
+    await network.control('kill', 1);
+    return network.control('start', 1);
   }
   if (kind === 'stall') return backend.suspend(STALL_MS);
   const servicer = servicers[Math.floor(random.fraction() * servicers.length)]!;

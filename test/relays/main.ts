@@ -4,25 +4,15 @@
  * The usual Ethereum clients call an Ethereum node through a gateway and two servicers. First sessions change under
  * load, and no client may see an error. Then each part is killed in turn. The accounts must agree. See README.md.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
 import { until } from '../support/command.ts';
+import type { Fixture } from '../support/relays/fixture.ts';
+import { runScenario } from '../support/scenario.ts';
 import { Accounting } from './accounting.ts';
-import {
-  CLIENTS,
-  createDeployment,
-  type Deployment,
-  installClients,
-  MNEMONIC,
-  SESSION,
-  SESSION_MS,
-  waitForFirstSession,
-} from './deployment.ts';
-import { injectFault, isExplained } from './faults.ts';
+import { installJavaScriptClients, installPythonClient, startClient } from './clients.ts';
+import { createDeployment, type Deployment, MNEMONIC, SESSION, SESSION_MS, waitForFirstSession } from './deployment.ts';
+import { injectFaults, isExplained } from './faults.ts';
 import { Requests } from './requests.ts';
 
 const CLIENT_COUNT = 16;
@@ -39,7 +29,6 @@ const { values: flags } = parseArgs({
     validators: { type: 'string', default: '1' },
   },
 });
-const say = (text: string): void => void process.stderr.write(`${text}\n`);
 
 /** The commands of the clients. Each sends to its own address. */
 const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
@@ -49,40 +38,25 @@ const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Runs the clients while sessions change, and returns those that failed. */
-async function changeSessions({ network, url }: Deployment, sessions: number): Promise<string[]> {
-  const running = Object.entries(PROGRAMS).map(([name, [program, ...parameters]], index) => {
+async function changeSessions(fixture: Fixture, { network, url }: Deployment, sessions: number): Promise<string[]> {
+  const running = Object.entries(PROGRAMS).map(([name, command], index) => {
     const to = `0x${String(index + 1).repeat(40)}`;
-    const child = spawn(program!, [...parameters, url, MNEMONIC, to], {
-      cwd: CLIENTS,
-      stdio: ['pipe', 'pipe', 'inherit'],
-    });
-    return { name, child, result: resultOf(child) };
+    return { name, client: startClient(fixture, [...command, url, MNEMONIC, to]) };
   });
   const first = await network.height(1);
   for (let session = 1; session <= sessions; session++) {
     const end = first + session * SESSION;
     const isThere = async () => (await network.height(1)) >= end;
     await until(`height ${end}`, isThere, SESSION_MS);
-    say(`${session} sessions`);
+    console.log(`${session} sessions`);
   }
   const failed: string[] = [];
-  for (const { name, child, result } of running) {
-    child.stdin!.end();
-    const { code, rounds } = await result;
-    say(`${name}: ${rounds || 'no'} rounds without an error`);
-    if (code !== 0) failed.push(`${name} failed`);
+  for (const { name, client } of running) {
+    client.child.stdin!.end();
+    if ((await client.exit) !== 0) failed.push(`${name} failed`);
+    console.log(`${name}: ${client.stdout.trim() || 'no'} rounds without an error`);
   }
   return failed;
-}
-
-async function resultOf(child: ChildProcess): Promise<{ code: number | null; rounds: string }> {
-  let rounds = '';
-  child.stdout!.on('data', (chunk) => {
-    rounds += chunk;
-  });
-  child.stdin!.on('error', () => undefined);
-  const [code] = await once(child, 'close');
-  return { code, rounds: rounds.trim() };
 }
 
 async function settle(books: readonly Accounting[], answered: ReadonlySet<string>): Promise<string[]> {
@@ -93,50 +67,41 @@ async function settle(books: readonly Accounting[], answered: ReadonlySet<string
     const { faults, earnings } = await book.faults(claimed);
     const { relays, paid } = earnings.settled;
     const proved = earnings.sessions.filter(({ proof_needed }) => proof_needed).length;
-    say(`${relays} relays in ${earnings.sessions.length} claims, ${proved} of them proved: ${paid} uPOKT`);
+    console.log(`${relays} relays in ${earnings.sessions.length} claims, ${proved} of them proved: ${paid} uPOKT`);
     all.push(...faults);
   }
   const missing = [...answered].filter((hash) => !claimed.has(hash)).length;
   return missing === 0 ? all : [...all, `${missing} relays were answered and are in no claim`];
 }
 
-function counted(texts: readonly string[]): Map<string, number> {
+function printCounts(texts: readonly string[]): void {
   const counts = new Map<string, number>();
   for (const text of texts) counts.set(text, (counts.get(text) ?? 0) + 1);
-  return counts;
+  for (const [text, times] of counts) console.log(`  ${times} times ${text}`);
 }
 
-async function runScenario(directory: string): Promise<string[]> {
-  const deployment = await createDeployment(directory, Number(flags.validators));
-  let books: Accounting[] = [];
-  let requests: Requests | undefined;
-  try {
-    books = deployment.homes.map((home) => new Accounting(home, deployment.network.node(1).rpc_url));
-    await waitForFirstSession(deployment);
-    requests = new Requests(deployment.url, Number(flags.rate), CLIENT_COUNT);
-    const faults = await changeSessions(deployment, Number(flags.sessions));
-    const { failures, answered } = requests;
-    say(`${answered.size} requests answered, ${failures.length} not`);
-    faults.push(...failures.splice(0).map(({ what }) => `while sessions changed: ${what}`));
-    const outages = await injectFault(deployment, { seed: Number(flags.seed), blows: Number(flags.blows), say });
-    await requests.stop();
-    say(`${answered.size} requests answered, ${failures.length} not`);
-    for (const [what, times] of counted(failures.map((one) => one.what))) say(`  ${times} times ${what}`);
-    const unexplained = failures.filter((one) => !isExplained(one, outages));
-    faults.push(...unexplained.map(({ what, writes }) => `${writes ? 'writing' : 'reading'}: ${what}`));
-    return [...faults, ...(await settle(books, answered))];
-  } finally {
-    await requests?.stop();
-    for (const book of books) book.close();
-    await deployment.end();
-  }
-}
+console.log(`seed ${flags.seed}`);
+installJavaScriptClients();
+installPythonClient();
+await runScenario('relays', async (fixture) => {
+  const deployment = await createDeployment(fixture, { validators: flags.validators });
+  const books = deployment.homes.map((home) => new Accounting(home, deployment.network.node(1).rpc_url));
+  for (const book of books) fixture.defer(() => book.close());
+  await waitForFirstSession(deployment);
+  const requests = new Requests(deployment.url, Number(flags.rate), CLIENT_COUNT);
+  fixture.defer(() => requests.stop());
+  const faults = await changeSessions(fixture, deployment, Number(flags.sessions));
+  const { failures, answered } = requests;
+  console.log(`${answered.size} requests answered, ${failures.length} not`);
+  faults.push(...failures.splice(0).map(({ what }) => `while sessions changed: ${what}`));
 
-say(`seed ${flags.seed}`);
-installClients();
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-relays-'));
-const broken = await runScenario(directory);
-for (const [what, times] of counted(broken)) say(times === 1 ? what : `${times} times ${what}`);
-say(broken.length === 0 ? 'every answer was claimed and paid once' : `see ${directory}`);
-if (broken.length === 0) rmSync(directory, { recursive: true, force: true });
-process.exit(broken.length === 0 ? 0 : 1);
+  const outages = await injectFaults(deployment, Number(flags.seed), Number(flags.blows));
+  await requests.stop();
+  console.log(`${answered.size} requests answered, ${failures.length} not`);
+  printCounts(failures.map(({ what }) => what));
+  const unexplained = failures.filter((one) => !isExplained(one, outages));
+  faults.push(...unexplained.map(({ what, writes }) => `${writes ? 'writing' : 'reading'}: ${what}`));
+  faults.push(...(await settle(books, answered)));
+  printCounts(faults);
+  assert.equal(faults.length, 0, 'a client saw an error, or an answer was not claimed and paid once');
+});

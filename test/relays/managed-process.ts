@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { retryUntil } from '../support/command.ts';
+import type { Fixture } from '../support/relays/fixture.ts';
 import { RunningProcess } from '../support/running-command.ts';
 
 /** Generous, because one machine runs all parts. */
@@ -12,9 +13,10 @@ export class ManagedProcess {
   #process: RunningProcess | undefined;
 
   /** @param options the file for its output, and a URL that responds once it is up */
-  constructor(command: readonly string[], options: { log: string; url: string }) {
+  constructor(fixture: Fixture, command: readonly string[], options: { log: string; url: string }) {
     this.#command = command;
     this.#options = options;
+    fixture.defer(() => this.end('SIGTERM'));
   }
 
   async start(): Promise<void> {

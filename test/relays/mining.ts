@@ -4,27 +4,24 @@
  * Sends ten times `target_num_relays` per session through a local network, and checks that about a tenth are logged
  * while all are paid for. See README.md.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { splitPayment } from '../../actors/pocket/chain/relays/payment.ts';
 import { type Earning, isSettled } from '../../actors/pocket/miner/core/earnings.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { HttpClient } from '../../runtime/http/client.ts';
-import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
 import { potoroo } from '../support/command.ts';
-import { LocalNetwork } from '../support/local-network.ts';
+import type { LocalNetwork } from '../support/local-network.ts';
+import { startBackend } from '../support/relays/fixture.ts';
+import { runScenario } from '../support/scenario.ts';
+import { SERVICE, startNetwork } from './deployment.ts';
 
 const { values: flags } = parseArgs({
   options: { sessions: { type: 'string', default: '50' }, relays: { type: 'string', default: '1000' } },
 });
 const [sessions, relaysPerSession] = [Number(flags.sessions), Number(flags.relays)];
 
-const SERVICE = '0021';
 const SESSION_BLOCKS = 8;
 /** The target follows payments, which begin this many sessions after the traffic. */
 const UNMINED_SESSIONS = 5;
@@ -50,7 +47,6 @@ const GENESIS = {
   },
 };
 
-const say = (text: string): void => void process.stderr.write(`${text}\n`);
 const sum = (earnings: readonly Earning[], value: (one: Earning) => number | string): number =>
   earnings.reduce((total, one) => total + Number(value(one)), 0);
 
@@ -77,7 +73,8 @@ async function sendTraffic(network: LocalNetwork): Promise<number> {
   for (let block = 0; block < blocks; block++) {
     while ((await network.height(1)) < first + block - 1) await sleep(50);
     await Promise.all(Array.from({ length: relaysPerSession / SESSION_BLOCKS }, call));
-    if (block % (10 * SESSION_BLOCKS) === 0) say(`session ${block / SESSION_BLOCKS}: ${answered} relays answered`);
+    if (block % (10 * SESSION_BLOCKS) === 0)
+      console.log(`session ${block / SESSION_BLOCKS}: ${answered} relays answered`);
   }
   await gateway.close();
   return answered;
@@ -96,15 +93,18 @@ async function readServicerFunds(network: LocalNetwork): Promise<bigint> {
   return (await Promise.all(balances)).reduce((total, balance) => total + BigInt(balance), 0n);
 }
 
-/** Returns the checks that failed. */
-async function run(network: LocalNetwork): Promise<string[]> {
-  await network.allRunning();
+await runScenario('mining', async (fixture) => {
+  const backendUrl = await startBackend(fixture, (request, response) => {
+    request.resume();
+    response.setHeader('content-type', 'application/json').end('{"jsonrpc":"2.0","id":1,"result":"0x1"}');
+  });
+  const options = ['--validators', '1', '--no-fisherman', '--service', `${SERVICE}=${backendUrl}`];
+  const network = await startNetwork(fixture, GENESIS, ...options);
   const fundsBefore = await readServicerFunds(network);
   const answered = await sendTraffic(network);
   const probability = Number(await readField(network, 'probability', 'service', 'show', SERVICE));
-  const end = (await network.height(1)) + SESSION_BLOCKS;
-  await network.reaches(end);
-  const read = (): Earning[] => readEarnings(homeLayout(network.node(1).home).relays).sessions;
+  await network.advances(SESSION_BLOCKS);
+  const read = (): Earning[] => readEarnings(network.home(1).relays).sessions;
   await network.until('all claims are settled', () => read().every(isSettled));
   const all = read();
   const mined = all.filter(({ target }) => target !== '');
@@ -116,35 +116,10 @@ async function run(network: LocalNetwork): Promise<string[]> {
   const received = (await readServicerFunds(network)) - fundsBefore + FEES_UPOKT * BigInt(all.length);
   const minedSessions = new Set(mined.map(({ session_height }) => session_height)).size;
   console.log(JSON.stringify({ mined_sessions: minedSessions, probability, served, logged, paid, owed }));
-  const checks = {
-    'the probability is about a tenth': probability > 0.07 && probability < 0.15,
-    'about a tenth of the relays are logged': logged > 0.07 * served && logged < 0.15 * served,
-    'the pay is within 5 % of that for all relays': Math.abs(paid - owed) < 0.05 * owed,
-    'every claim was proved and paid': all.every(({ state, proof_needed }) => state === 'paid' && proof_needed),
-    'the servicers received what their earnings say': received === BigInt(sum(all, ({ upokt }) => upokt)),
-  };
-  return Object.entries(checks).flatMap(([name, holds]) => (holds ? [] : name));
-}
-
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-mining-'));
-const genesis = join(directory, 'genesis.json');
-writeFileSync(genesis, JSON.stringify(GENESIS));
-const backend = createServer((request, response) => {
-  request.resume();
-  response.setHeader('content-type', 'application/json').end('{"jsonrpc":"2.0","id":1,"result":"0x1"}');
+  assert.ok(probability > 0.07 && probability < 0.15, 'the probability is about a tenth');
+  assert.ok(logged > 0.07 * served && logged < 0.15 * served, 'about a tenth of the relays are logged');
+  assert.ok(Math.abs(paid - owed) < 0.05 * owed, 'the pay is within 5 % of that for all relays');
+  const unproved = all.filter(({ state, proof_needed }) => state !== 'paid' || !proof_needed);
+  assert.deepEqual(unproved, [], 'every claim was proved and paid');
+  assert.equal(received, BigInt(sum(all, ({ upokt }) => upokt)), 'the servicers received what their earnings say');
 });
-const backendUrl = await listenHttp(backend, { host: '127.0.0.1', port: 0, address_file: '', section: 'test' });
-const network = new LocalNetwork(
-  join(directory, 'net'),
-  ...['--validators', '1', '--no-fisherman', '--genesis', genesis, '--service', `${SERVICE}=${backendUrl}`],
-);
-let failed: string[];
-try {
-  failed = await run(network);
-} finally {
-  await Promise.all([network.end(), closeHttp(backend)]);
-}
-for (const name of failed) say(`failed: ${name}`);
-if (failed.length === 0) rmSync(directory, { recursive: true });
-else say(`The network is in ${directory}.`);
-process.exitCode = failed.length === 0 ? 0 : 1;

@@ -1,18 +1,16 @@
 /** Checks that clients of a gateway do not notice a bad servicer, and their filters lose no event. See README.md. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer, type Server } from 'node:http';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync, writeFileSync } from 'node:fs';
+import type { RequestListener } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { callOf, post } from '../../actors/pocket/gateway/testing/three-servicers.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
 import { until } from '../support/command.ts';
-import { CLIENTS, createDeployment, type Deployment, installJavaScriptClients, SERVICE } from './deployment.ts';
+import { type Fixture, startBackend } from '../support/relays/fixture.ts';
+import { runScenario } from '../support/scenario.ts';
+import { installJavaScriptClients, startClient } from './clients.ts';
+import { createDeployment, type Deployment, SERVICE } from './deployment.ts';
 
 const FAULTS = ['refusing', 'behind', 'slow'] as const;
 type Fault = (typeof FAULTS)[number] | 'none';
@@ -29,8 +27,8 @@ const JSON_TYPE = { 'content-type': 'application/json' };
 const EMITTER = { address: `0x${'e'.repeat(40)}`, code: '0x60006000a0' };
 
 /** Stands between one servicer and the Ethereum node. */
-function createFaultyBackend(backendUrl: string, current: () => Fault): Server {
-  return createServer(async (request, response) => {
+function createFaultyBackend(backendUrl: string, current: () => Fault): RequestListener {
+  return async (request, response) => {
     const body = await text(request);
     const fault = current();
     if (fault === 'refusing') return void response.writeHead(429).end('quota exceeded');
@@ -42,7 +40,7 @@ function createFaultyBackend(backendUrl: string, current: () => Fault): Server {
         answer.result = `0x${(answer.result - BLOCKS_BEHIND).toString(16)}`;
     }
     response.writeHead(200, JSON_TYPE).end(JSON.stringify(json));
-  });
+  };
 }
 
 async function call(url: string, method: string, ...params: unknown[]) {
@@ -72,10 +70,10 @@ async function measure(
 }
 
 async function waitUntilHealthy({ url }: Deployment): Promise<void> {
-  const isHealthy = async (): Promise<true | undefined> => {
+  const isHealthy = async (): Promise<boolean> => {
     await measure(url, 0, 1_000);
     const report = await (await fetch(new URL('/v1/ready', url))).text();
-    return report.match(/"healthy"/g)?.length === 3 || undefined;
+    return report.match(/"healthy"/g)?.length === 3;
   };
   await until('three healthy servicers', isHealthy, 120_000);
 }
@@ -99,36 +97,32 @@ async function checkFaults(deployment: Deployment, setFault: (fault: Fault) => v
   }
 }
 
-async function checkFilters({ url, backendUrl, servicers }: Deployment): Promise<void> {
+async function checkFilters(fixture: Fixture, { url, backendUrl, servicers }: Deployment): Promise<void> {
   await call(backendUrl, 'anvil_setCode', EMITTER.address, EMITTER.code);
   const [from] = await call(backendUrl, 'eth_accounts');
-  const watcher = spawn(process.execPath, [join(CLIENTS, 'filters.js'), url, EMITTER.address]);
-  const output = text(watcher.stdout);
-  try {
-    await once(watcher.stderr, 'data');
-    await sleep(3_000);
-    const sent: string[] = [];
-    for (; sent.length < 50; await sleep(500)) {
-      if (sent.length === 20) await servicers[1]!.end('SIGKILL');
-      sent.push(await call(backendUrl, 'eth_sendTransaction', { from, to: EMITTER.address }));
-    }
-    await sleep(5_000);
-    watcher.stdin.end();
-    assert.deepEqual(JSON.parse(await output), { viem: sent, ethers: sent, errors: [] });
-    console.log(`filters: viem and ethers each saw ${sent.length} of ${sent.length} events, once and in order`);
-  } finally {
-    watcher.kill();
+  const watcher = startClient(fixture, [process.execPath, 'filters.js', url, EMITTER.address], 'pipe');
+  await watcher.waitForOutput(/watching/);
+  await sleep(3_000);
+  const sent: string[] = [];
+  for (; sent.length < 50; await sleep(500)) {
+    if (sent.length === 20) await servicers[1]!.end('SIGKILL');
+    sent.push(await call(backendUrl, 'eth_sendTransaction', { from, to: EMITTER.address }));
   }
+  await sleep(5_000);
+  watcher.child.stdin!.end();
+  await watcher.exit;
+  assert.deepEqual(JSON.parse(watcher.stdout), { viem: sent, ethers: sent, errors: [] });
+  console.log(`filters: viem and ethers each saw ${sent.length} of ${sent.length} events, once and in order`);
 }
 
 installJavaScriptClients();
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-quality-'));
-console.log(`The homes and logs are in ${directory}.`);
-const deployment = await createDeployment(directory, 1, { servicers: 3 });
-let fault: Fault = 'none';
-const backend = createFaultyBackend(deployment.backendUrl, () => fault);
-try {
-  const url = await listenHttp(backend, { host: '127.0.0.1', port: 0, address_file: '', section: 'test' });
+await runScenario('quality', async (fixture) => {
+  const deployment = await createDeployment(fixture, { servicers: 3 });
+  let fault: Fault = 'none';
+  const url = await startBackend(
+    fixture,
+    createFaultyBackend(deployment.backendUrl, () => fault),
+  );
   await call(deployment.backendUrl, 'anvil_mine', 2 * BLOCKS_BEHIND);
   editConfig(deployment.homes[0]!.home, 'servicer', { url });
   deployment.servicers[0]!.reload();
@@ -137,9 +131,5 @@ try {
   await checkFaults(deployment, (next) => {
     fault = next;
   });
-  await checkFilters(deployment);
-} finally {
-  await deployment.end();
-  await closeHttp(backend);
-}
-rmSync(directory, { recursive: true, force: true });
+  await checkFilters(fixture, deployment);
+});

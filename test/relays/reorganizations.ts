@@ -5,17 +5,17 @@
  * README.md.
  */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { callOf, post } from '../../actors/pocket/gateway/testing/three-servicers.ts';
+import { callOf } from '../../actors/pocket/gateway/testing/three-servicers.ts';
 import { chooseAdditionalPorts } from '../../local-network/ports.ts';
 import { seededRandom } from '../../runtime/random.ts';
+import { postJson } from '../support/http.ts';
 import { RelayWorld } from '../support/relays/relay-world.ts';
-import { anvil, CLIENTS, installJavaScriptClients } from './deployment.ts';
+import { runScenario } from '../support/scenario.ts';
+import { anvil, installJavaScriptClients, startClient } from './clients.ts';
 import { ManagedProcess } from './managed-process.ts';
 
 const CONTRACT = `0x${'c'.repeat(40)}`;
@@ -24,7 +24,6 @@ const CODE = '0x60015f5fa1';
 const GENESIS_S = 1_700_000_000;
 const STEP_MS = 250;
 const MAX_LAG = 3;
-const AS_JSON = { headers: { 'content-type': 'application/json' } };
 const MAX_START_STEPS = 200;
 
 const { values: flags } = parseArgs({
@@ -56,9 +55,8 @@ class Backend {
 
   async start(world: RelayWorld, number: number): Promise<void> {
     const command = [anvil(), '--port', new URL(this.url).port, '--no-mining', '--timestamp', String(GENESIS_S)];
-    const node = new ManagedProcess(command, { log: join(world.directory, `anvil-${number}.log`), url: this.url });
-    world.ending(() => node.end('SIGKILL'));
-    await node.start();
+    const log = join(world.directory, `anvil-${number}.log`);
+    await new ManagedProcess(world, command, { log, url: this.url }).start();
     await this.call('anvil_setCode', CONTRACT, CODE);
     const url = await world.backend((request, response) => {
       text(request)
@@ -71,7 +69,7 @@ class Backend {
   }
 
   async call(method: string, ...params: unknown[]) {
-    const { result, error } = (await post(this.url, callOf(method, params), AS_JSON)).json;
+    const { result, error } = await (await postJson(this.url, callOf(method, params))).json();
     assert.equal(error, undefined, method);
     return result;
   }
@@ -106,13 +104,17 @@ class Backend {
     for (;;) {
       const changing = this.#changing;
       await changing;
-      const { json } = await post(this.url, JSON.parse(body), AS_JSON);
-      if (changing === this.#changing) return JSON.stringify(json);
+      const answer = await (await postJson(this.url, JSON.parse(body))).text();
+      if (changing === this.#changing) return answer;
     }
   }
 }
 
-async function run(world: RelayWorld): Promise<number> {
+console.log(`seed ${flags.seed}`);
+installJavaScriptClients();
+await runScenario('reorganizations', async ({ defer }) => {
+  const world = await RelayWorld.start();
+  defer(() => world.stop());
   const backends = (await chooseAdditionalPorts([], 3)).map((port, i) => new Backend(port, [2, 4, 50][i]!));
   await Promise.all(backends.map((backend, i) => backend.start(world, i + 1)));
   const steps: Step[] = [];
@@ -128,19 +130,9 @@ async function run(world: RelayWorld): Promise<number> {
     const service = { cache, cache_tip_ms: 10_000, finality_depth: 10, subscription_check_ms: 3_000 };
     urls.push(`${await world.gateway({ services: { '0021': service } })}/v1/0021`);
   }
-  const clients = spawn(process.execPath, ['reorganizations.js', CONTRACT, ...urls], {
-    cwd: CLIENTS,
-    stdio: ['pipe', 'pipe', 'inherit'],
-  });
-  world.ending(async () => clients.kill());
-  const exited = once(clients, 'exit');
-  let isFollowing = false;
-  clients.stdin.on('error', () => undefined);
-  clients.stdout.on('data', (chunk) => {
-    isFollowing = true;
-    process.stderr.write(chunk);
-  });
-  while (!isFollowing) {
+  const clients = startClient(world, [process.execPath, 'reorganizations.js', CONTRACT, ...urls]);
+  clients.child.stdout!.pipe(process.stdout);
+  while (clients.stdout === '') {
     assert.ok(steps.push([1]) < MAX_START_STEPS, 'the clients got no logs');
     await Promise.all([follow([]), sleep(STEP_MS)]);
   }
@@ -161,12 +153,7 @@ async function run(world: RelayWorld): Promise<number> {
   await follow([]);
   const heads = await Promise.all(backends.map((backend) => backend.call('eth_getBlockByNumber', 'latest', false)));
   assert.equal(new Set(heads.map(({ hash }) => hash)).size, 1, 'the nodes have built different chains');
-  process.stderr.write(`${flags.steps} blocks, ${reorganizations} reorganizations\n`);
-  clients.stdin.end(JSON.stringify({ earlier, expected: (await listLogs()).slice(earlier.length) }));
-  return (await exited)[0] ?? 1;
-}
-
-process.stderr.write(`seed ${flags.seed}\n`);
-installJavaScriptClients();
-const world = await RelayWorld.start();
-process.exit(await run(world).finally(() => world.stop()));
+  console.log(`${flags.steps} blocks, ${reorganizations} reorganizations`);
+  clients.child.stdin!.end(JSON.stringify({ earlier, expected: (await listLogs()).slice(earlier.length) }));
+  assert.equal(await clients.exit, 0);
+});

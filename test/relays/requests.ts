@@ -49,12 +49,12 @@ export class Requests {
   async #runClient(intervalMs: number): Promise<void> {
     while (!this.#isOver) {
       const next = sleep(Math.random() * 2 * intervalMs);
-      await this.#ask();
+      await this.#sendNext();
       await next;
     }
   }
 
-  async #ask(): Promise<void> {
+  async #sendNext(): Promise<void> {
     const id = ++this.#id;
     const writes = id % ROUND === 0;
     const call = (one: number) => ({ jsonrpc: '2.0', id: `${id}.${one}`, method: 'eth_gasPrice', params: [] });

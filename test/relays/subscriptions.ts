@@ -1,26 +1,16 @@
 /** `npm run test:e2e -- subscriptions -- [--sessions 10]`: long connections across sessions. See README.md. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { createServer, type RequestListener } from 'node:http';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import type { RequestListener } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
 import { until } from '../support/command.ts';
-import {
-  CLIENTS,
-  createDeployment,
-  type Deployment,
-  installJavaScriptClients,
-  SERVICE,
-  SESSION,
-  SESSION_MS,
-  waitForFirstSession,
-} from './deployment.ts';
+import { startBackend } from '../support/relays/fixture.ts';
+import { runScenario } from '../support/scenario.ts';
+import { installJavaScriptClients, startClient } from './clients.ts';
+import { createDeployment, SERVICE, SESSION, SESSION_MS, waitForFirstSession } from './deployment.ts';
 
 const STREAM_SERVICE = '0022';
 const STREAM_EVENTS = 60;
@@ -58,50 +48,30 @@ async function countMoves(gatewayHome: string, cause: string): Promise<number> {
   return Number(new RegExp(`subscription_moves_total\\{[^}]*cause="${cause}"[^}]*\\} (\\d+)`).exec(text)?.[1] ?? 0);
 }
 
-async function run(deployment: Deployment): Promise<void> {
+installJavaScriptClients();
+await runScenario('subscriptions', async (fixture) => {
+  const deployment = await createDeployment(fixture, {
+    servicers: 3,
+    params: { servicers_per_session: '2' },
+    services: { [STREAM_SERVICE]: { url: await startBackend(fixture, sendEvents) } },
+  });
   const { network, servicers, url, backendUrl, gatewayHome } = deployment;
   await waitForFirstSession(deployment);
-  const clients = spawn(process.execPath, ['subscriptions.js', url.replace('http', 'ws'), backendUrl], {
-    cwd: CLIENTS,
-    stdio: ['pipe', 'pipe', 'inherit'],
-  });
-  try {
-    const exited = once(clients, 'exit');
-    clients.stdout.pipe(process.stdout);
-    await Promise.race([once(clients.stdout, 'data'), exited]);
-    const last = (await network.height(1)) + Number(flags.sessions) * SESSION;
-    await readStream(`${url.replace(SERVICE, STREAM_SERVICE)}/events`);
-    // Which servicer has the subscriptions is not known, so each is killed in turn.
-    for (const servicer of servicers) {
-      await servicer.end('SIGKILL');
-      await sleep(DOWNTIME_MS);
-      await servicer.start();
-    }
-    await until(`height ${last}`, async () => (await network.height(1)) >= last, Number(flags.sessions) * SESSION_MS);
-    clients.stdin.end();
-    assert.deepEqual(await exited, [0, null]);
-    const [session, failure] = [await countMoves(gatewayHome, 'session'), await countMoves(gatewayHome, 'failure')];
-    console.log(`the subscriptions moved ${session} times at a session change, and ${failure} times after a kill`);
-    assert.ok(failure > 0, 'no kill hit a subscription');
-  } finally {
-    clients.kill();
+  const clients = startClient(fixture, [process.execPath, 'subscriptions.js', url.replace('http', 'ws'), backendUrl]);
+  clients.child.stdout!.pipe(process.stdout);
+  await Promise.race([once(clients.child.stdout!, 'data'), clients.exit]);
+  const last = (await network.height(1)) + Number(flags.sessions) * SESSION;
+  await readStream(`${url.replace(SERVICE, STREAM_SERVICE)}/events`);
+  // Which servicer has the subscriptions is not known, so each is killed in turn.
+  for (const servicer of servicers) {
+    await servicer.end('SIGKILL');
+    await sleep(DOWNTIME_MS);
+    await servicer.start();
   }
-}
-
-installJavaScriptClients();
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-subscriptions-'));
-console.log(`homes and logs: ${directory}`);
-const streamServer = createServer(sendEvents);
-const streamUrl = await listenHttp(streamServer, { host: '127.0.0.1', port: 0, address_file: '', section: 'test' });
-const deployment = await createDeployment(directory, 1, {
-  servicers: 3,
-  params: { servicers_per_session: '2' },
-  services: { [STREAM_SERVICE]: { url: streamUrl } },
+  await until(`height ${last}`, async () => (await network.height(1)) >= last, Number(flags.sessions) * SESSION_MS);
+  clients.child.stdin!.end();
+  assert.equal(await clients.exit, 0);
+  const [session, failure] = [await countMoves(gatewayHome, 'session'), await countMoves(gatewayHome, 'failure')];
+  console.log(`the subscriptions moved ${session} times at a session change, and ${failure} times after a kill`);
+  assert.ok(failure > 0, 'no kill hit a subscription');
 });
-try {
-  await run(deployment);
-} finally {
-  await deployment.end();
-  await closeHttp(streamServer);
-}
-rmSync(directory, { recursive: true, force: true });

@@ -1,133 +1,91 @@
 import assert from 'node:assert/strict';
-import type { RequestListener } from 'node:http';
-import { after, before, test } from 'node:test';
+import { type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../../../test/support/command.ts';
-import { RelayWorld, type TestServicer } from '../../../test/support/relays/relay-world.ts';
-import { toHex } from '../chain/encoding/hex.ts';
+import { callOf, post, type RpcReply, readReadiness, ThreeServicers } from './testing/three-servicers.ts';
 
 const API_KEY = 'a-key-of-sixteen-characters';
 
-let world: RelayWorld;
-let servicers: TestServicer[];
-let url: string;
-/** Calls that reached a backend. */
-let calls: string[] = [];
-
-/** Answers JSON-RPC calls with the number of the backend, and plain ones with what they are. */
-function backend(number: number): RequestListener {
-  return (request, response) => {
-    const chunks: Buffer[] = [];
-    request.on('data', (chunk) => chunks.push(chunk));
-    request.on('end', () => {
-      const body = Buffer.concat(chunks).toString();
-      calls.push(`${number} ${request.method} ${request.url}`);
-      if (!body.startsWith('{') && !body.startsWith('[')) return response.end(`${request.method} ${request.url}`);
-      const answer = (one: { id: number; method: string }) => ({ jsonrpc: '2.0', id: one.id, result: number });
-      const json = JSON.parse(body);
-      if (json.method === 'eth_getCode') return response.end(JSON.stringify({ ...answer(json), id: 'another' }));
-      if (json.method === 'eth_sendRawTransaction') return response.destroy();
-      return response.end(JSON.stringify(Array.isArray(json) ? json.map(answer) : answer(json)));
-    });
-  };
+async function start(t: TestContext) {
+  const three = await ThreeServicers.start(t);
+  const address = three.world.application;
+  const root = await three.world.gateway({
+    max_body_bytes: 10_000,
+    applications: [{ address }, { address, api_keys: [API_KEY], requests_per_s: 0.001 }],
+  });
+  const rpc = (body: unknown, query = '') => post(`${root}/v1/0021${query}`, body);
+  return { three, root, rpc };
 }
 
-before(async () => {
-  world = await RelayWorld.start();
-  servicers = [];
-  for (const number of [1, 2]) servicers.push(await world.servicer(number, await world.backend(backend(number))));
-  const address = toHex(world.node.application.address);
-  url = await world.gateway({
-    timeout_ms: 30_000,
-    try_timeout_ms: 10_000,
-    max_body_bytes: 10_000,
-    applications: [{ address }, { address, api_keys: [API_KEY], requests_per_s: 1 }],
-  });
-});
-after(() => world.stop());
+const chainIdCall = (id: number) => callOf('eth_chainId', [], id);
 
-const rpc = async (body: unknown, query = ''): Promise<Response> =>
-  fetch(`${url}/v1/0021${query}`, { method: 'POST', body: JSON.stringify(body) });
-
-test('a client gets the same response as if it called the service directly', async () => {
-  const answer = await rpc({ jsonrpc: '2.0', id: 5, method: 'eth_chainId' });
-  const { id, result } = (await answer.json()) as { id: number; result: number };
-  assert.deepEqual([answer.status, id, [1, 2].includes(result)], [200, 5, true]);
-  const batch = [3, 1, 1].map((one) => ({ jsonrpc: '2.0', id: one, method: 'eth_chainId' }));
-  const answers = (await (await rpc(batch)).json()) as { id: number }[];
-  assert.deepEqual(
-    answers.map((one) => one.id),
-    [3, 1, 1],
-    'order and repeated ids stay',
-  );
-  const plain = await fetch(`${url}/v1/0021/some/path?a=b&api_key=${API_KEY}&c=d`, { method: 'DELETE' });
+test('a client gets the same response as if it called the service directly', async (t) => {
+  const { three, root, rpc } = await start(t);
+  const { status, json } = await rpc(chainIdCall(5));
+  assert.deepEqual([status, json.id, json.result], [200, 5, three.received[0]!.backend]);
+  const batch = await rpc([3, 1, 1].map(chainIdCall));
+  const ids = batch.json.map(({ id }: { id: number }) => id);
+  assert.deepEqual(ids, [3, 1, 1], 'order and repeated ids stay');
+  three.reset(({ request, response }) => response.end(`${request.method} ${request.url}`));
+  const plain = await fetch(`${root}/v1/0021/some/path?a=b&api_key=${API_KEY}&c=d`, { method: 'DELETE' });
   assert.equal(await plain.text(), 'DELETE /some/path?a=b&c=d');
 });
 
-test('concurrent requests are batched, and each gets its own response', async () => {
+test('concurrent requests are batched, and each gets its own response', async (t) => {
+  const { rpc } = await start(t);
   const ids = Array.from({ length: 40 }, (_, id) => id);
-  const found = await Promise.all(
-    ids.map(
-      async (id) => ((await (await rpc({ jsonrpc: '2.0', id, method: 'eth_chainId' })).json()) as { id: number }).id,
-    ),
-  );
-  assert.deepEqual(found, ids);
+  assert.deepEqual(await Promise.all(ids.map(async (id) => (await rpc(chainIdCall(id))).json.id)), ids);
 });
 
-test('an invalid request gets a coded error', async () => {
-  const codeOf = async (response: Response) => [response.status, ((await response.json()) as { code: string }).code];
-  assert.deepEqual(await codeOf(await fetch(`${url}/v1/`)), [404, 'GATEWAY_ROUTE_UNKNOWN']);
-  assert.deepEqual(await codeOf(await rpc({}, '?api_key=unknown')), [401, 'GATEWAY_KEY_UNKNOWN']);
-  assert.deepEqual(await codeOf(await rpc('x'.repeat(20_000))), [413, 'GATEWAY_BODY_TOO_LARGE']);
-  const limited = await Promise.all([1, 2, 3, 4].map(() => rpc({ id: 1, method: 'a' }, `?api_key=${API_KEY}`)));
-  assert.ok(limited.some(({ status }) => status === 429));
+test('an invalid request gets a coded error', async (t) => {
+  const { root, rpc } = await start(t);
+  const codeOf = ({ status, json }: RpcReply) => [status, json.code];
+  assert.deepEqual(codeOf(await post(`${root}/v1/`, {})), [404, 'GATEWAY_ROUTE_UNKNOWN']);
+  assert.deepEqual(codeOf(await rpc({}, '?api_key=unknown')), [401, 'GATEWAY_KEY_UNKNOWN']);
+  assert.deepEqual(codeOf(await rpc('x'.repeat(20_000))), [413, 'GATEWAY_BODY_TOO_LARGE']);
+  await rpc(chainIdCall(1), `?api_key=${API_KEY}`);
+  assert.deepEqual(codeOf(await rpc(chainIdCall(2), `?api_key=${API_KEY}`)), [429, 'GATEWAY_RATE_EXCEEDED']);
 });
 
-test('an invalid response is retried on another servicer, but a write call is sent only once', async () => {
-  calls = [];
-  assert.equal(
-    (await rpc({ jsonrpc: '2.0', id: 1, method: 'eth_getCode' })).status,
-    200,
-    'the poor answer is passed on at last',
-  );
-  assert.deepEqual(new Set(calls.map((one) => one[0])), new Set(['1', '2']));
-  calls = [];
-  const sent = await rpc({ jsonrpc: '2.0', id: 1, method: 'eth_sendRawTransaction' });
-  assert.equal(sent.status, 502);
-  assert.equal(calls.length, 1);
+test('an invalid response is retried on the other servicers, but a write call is sent only once', async (t) => {
+  const { three, rpc } = await start(t);
+  three.reset(({ response }) => response.end('{"jsonrpc":"2.0","id":"another","result":1}'));
+  assert.equal((await rpc(callOf('eth_getCode'))).status, 200, 'the poor answer is forwarded in the end');
+  assert.deepEqual(three.received.map(({ backend }) => backend).sort(), [0, 1, 2]);
+  three.reset(({ response }) => response.destroy());
+  assert.deepEqual([(await rpc(callOf('eth_sendRawTransaction'))).status, three.received.length], [502, 1]);
 });
 
-test('no request fails when the session changes or a servicer stops', async () => {
-  const ask = async (id: number): Promise<void> => {
-    const answer = await rpc({ jsonrpc: '2.0', id, method: 'eth_chainId' });
-    assert.equal(answer.status, 200, await answer.text());
+test('no request fails when the session changes or a servicer stops', async (t) => {
+  const { three, rpc } = await start(t);
+  const expectAnswers = async (): Promise<void> => {
+    for (let id = 0; id < 5; id++) {
+      const { status, json } = await rpc(chainIdCall(id));
+      assert.equal(status, 200, json.message);
+    }
   };
+  await expectAnswers();
   for (const height of [29, 30, 39, 40]) {
-    world.node.height = height;
-    for (let id = 0; id < 5; id++) await ask(id);
-    // Later than the servicers hear of it.
-    await new Promise((resolve) => setTimeout(resolve, 300));
-    for (let id = 0; id < 5; id++) await ask(id);
+    three.world.node.height = height;
+    await expectAnswers();
+    // By then the servicers have usually seen the block too.
+    await sleep(300);
+    await expectAnswers();
   }
-  await servicers[0]!.stop();
-  for (let id = 0; id < 5; id++) await ask(id);
+  for (const servicer of three.servicers.slice(1)) await servicer.stop();
+  await expectAnswers();
 });
 
 test("an application that has spent a servicer's allowance uses the others, and the servicer keeps its score", async (t) => {
-  const poor = await RelayWorld.start();
-  t.after(() => poor.stop());
-  // A quarter of it pays each of two servicers for one unit of 42 uPOKT.
-  poor.node.stake = String(4 * 2 * 42);
-  const first = await poor.servicer(1, await poor.backend(backend(1)));
-  await poor.servicer(2, await poor.backend(backend(2)));
-  const root = await poor.gateway({ services: { '0021': { preferred_servicers: [toHex(first.key.address)] } } });
-  const outcomes: string[] = [];
-  for (let i = 0; i < 3; i++) {
-    const response = await fetch(`${root}/v1/0021`, { method: 'POST', body: '{"id":1,"method":"eth_chainId"}' });
-    outcomes.push(await response.text());
-  }
-  assert.match(outcomes.join(), /"result":1.*"result":2.*RELAY_ALLOWANCE_SPENT/);
+  const { world, addresses } = await ThreeServicers.start(t);
+  // A quarter of it pays each servicer for one unit of 42 uPOKT.
+  world.node.stake = String(4 * 3 * 42);
+  const root = await world.gateway({ services: { '0021': { preferred_servicers: addresses } } });
+  const call = async () => (await post(`${root}/v1/0021`, chainIdCall(1))).json;
+  for (const backend of [0, 1, 2]) assert.equal((await call()).result, backend);
+  assert.match((await call()).message, /RELAY_ALLOWANCE_SPENT/);
   const report = await until('the report', async () => {
-    const { services } = JSON.parse(await (await fetch(`${root}/v1/ready`)).text());
+    const { services } = await readReadiness(root);
     return services['0021'].cause === 'NO_USABLE_SERVICER' && services['0021'];
   });
   assert.doesNotMatch(JSON.stringify(report), /failing/);

@@ -6,11 +6,11 @@ import { after, before, beforeEach, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
 import { NO_VALKEY, ValkeyServer } from '../../../runtime/valkey/testing/server.ts';
-import type { TestGateway } from '../../../test/support/relays/relay-world.ts';
+import type { GatewayInput, TestGateway } from '../../../test/support/relays/relay-world.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { decodeCountedRelay } from '../chain/relays/counted-relay.ts';
 import { decodeRelayMeta } from '../chain/relays/relay.ts';
-import { callOf, post, ThreeServicers } from './testing/three-servicers.ts';
+import { callOf, post, readReadiness, ThreeServicers } from './testing/three-servicers.ts';
 
 const KEY = 'a-key-of-sixteen-characters';
 
@@ -22,16 +22,9 @@ beforeEach(() => three.reset());
 after(() => three.world.stop());
 
 /** Starts a gateway that knows nothing about the servicers yet. Its `url` is that of the service. */
-async function startGateway(
-  config: Parameters<TestGateway['reload']>[0] = {},
-): Promise<TestGateway & { root: string }> {
+async function startGateway(config: GatewayInput = {}): Promise<TestGateway & { root: string }> {
   const gateway = await three.world.startGateway(config);
   return { ...gateway, root: gateway.url, url: `${gateway.url}/v1/0021` };
-}
-
-async function readReport(root: string) {
-  const response = await fetch(`${root}/v1/ready`);
-  return { status: response.status, ...JSON.parse(await response.text()) };
 }
 
 async function waitForState(
@@ -42,7 +35,7 @@ async function waitForState(
   step: () => Promise<unknown>,
 ): Promise<void> {
   do await step();
-  while ((await readReport(root)).services['0021']?.servicers[three.addresses[servicer]!]?.[field] !== value);
+  while ((await readReadiness(root)).services['0021']?.servicers[three.addresses[servicer]!]?.[field] !== value);
 }
 
 describe('HTTP', () => {
@@ -69,7 +62,7 @@ describe('HTTP', () => {
   });
 
   test('a redirect within the service works and keeps the API key', async () => {
-    const { url } = await startGateway({ applications: [{ address: three.application, api_keys: [KEY] }] });
+    const { url } = await startGateway({ applications: [{ address: three.world.application, api_keys: [KEY] }] });
     three.reset(({ backend, request, response }) =>
       request.url === '/old'
         ? response.writeHead(308, { location: `${three.backendUrls[backend]}/new?a=1` }).end()
@@ -82,10 +75,14 @@ describe('HTTP', () => {
     const origin = 'https://app.example.com';
     const { url } = await startGateway({
       cors_origins: [origin],
-      applications: [{ address: three.application, api_keys: [KEY] }],
+      applications: [{ address: three.world.application, api_keys: [KEY] }],
     });
-    const asking = { origin, 'access-control-request-method': 'POST', 'access-control-request-headers': 'x-api-key' };
-    const preflight = await fetch(url, { method: 'OPTIONS', headers: asking });
+    const preflightHeaders = {
+      origin,
+      'access-control-request-method': 'POST',
+      'access-control-request-headers': 'x-api-key',
+    };
+    const preflight = await fetch(url, { method: 'OPTIONS', headers: preflightHeaders });
     assert.deepEqual([preflight.status, preflight.headers.get('access-control-allow-headers')], [204, 'x-api-key']);
     const keyless = await post(url, callOf('eth_chainId'), { headers: { origin } });
     assert.deepEqual(
@@ -132,7 +129,7 @@ describe('tries', () => {
     assert.deepEqual([large.status, large.json.id, large.json.error.code], [200, 7, -32_005]);
     assert.equal(three.received.length, 3);
     await waitForState(root, 0, 'state', 'healthy', () => sleep(10));
-    assert.doesNotMatch(JSON.stringify(await readReport(root)), /failing/);
+    assert.doesNotMatch(JSON.stringify(await readReadiness(root)), /failing/);
   });
 
   test('a write is not repeated at a servicer or the fallback URL, but a read is', async () => {
@@ -234,9 +231,9 @@ describe('quality of service', () => {
     assert.equal((await post(`${url}/wrong`, callOf('eth_chainId'))).status, 404);
     assert.equal((await fetch(`${url}/admin`)).status, 403);
     assert.equal((await post(url, callOf('eth_chainId'), { headers: { 'relay-servicer': first } })).status, 404);
-    assert.doesNotMatch(JSON.stringify(await readReport(root)), /failing/);
+    assert.doesNotMatch(JSON.stringify(await readReadiness(root)), /failing/);
     await fetch(`${url}/known`);
-    assert.equal((await readReport(root)).services['0021'].servicers[first].state, 'failing');
+    assert.equal((await readReadiness(root)).services['0021'].servicers[first].state, 'failing');
   });
 
   test('calls for old state go to the archive, and a service that has not opted in is not probed', async () => {
@@ -244,26 +241,21 @@ describe('quality of service', () => {
     await post(url, callOf('eth_chainId'));
     assert.equal(three.received.length, 1);
     await reload({ services: { '0021': { archival_check: true } } });
-    three.reset(({ backend, call, response, answer }) =>
-      call?.method !== 'eth_getBalance'
-        ? answer()
-        : response.end(
-            JSON.stringify({
-              id: call.id,
-              ...(backend === 2 ? { result: '0x5' } : { error: { message: 'missing trie node' } }),
-            }),
-          ),
-    );
+    three.reset(({ backend, call, response, answer }) => {
+      if (call?.method !== 'eth_getBalance') return answer();
+      const fields = backend === 2 ? { result: '0x5' } : { error: { message: 'missing trie node' } };
+      return response.end(JSON.stringify({ id: call.id, ...fields }));
+    });
     await waitForState(root, 2, 'archival', true, () => post(url, callOf('eth_chainId')));
     for (let i = 0; i < 8; i++)
       assert.equal((await post(url, callOf('eth_getBalance', ['0x0', 'earliest']))).json.result, '0x5');
   });
 
   test('/v1/ready reports each service, and applications that cannot pay', async () => {
-    const applications = [{ address: three.application }, { address: 'f'.repeat(40) }];
+    const applications = [{ address: three.world.application }, { address: 'f'.repeat(40) }];
     const { url, root } = await startGateway({ applications, services: { x001: {} } });
-    while ((await readReport(root)).applications.unstaked !== 1) await sleep(10);
-    const { status, services } = await readReport(root);
+    while ((await readReadiness(root)).applications.unstaked !== 1) await sleep(10);
+    const { status, services } = await readReadiness(root);
     assert.deepEqual([status, services['0021'].ready, services.x001.cause], [503, true, 'NO_APPLICATION']);
     assert.equal((await fetch(`${root}/v1/ready/0021`)).status, 200);
     three.reset(({ response }) => response.writeHead(403).end());
@@ -274,9 +266,7 @@ describe('quality of service', () => {
 
 describe('limits', () => {
   const batchOf = (calls: number) => Array.from({ length: calls }, (_, id) => callOf('eth_chainId', [], id));
-  const limited = (): { address: string; api_keys: string[]; requests_per_s: number; burst: number }[] => [
-    { address: three.application, api_keys: [KEY], requests_per_s: 0.001, burst: 5 },
-  ];
+  const limited = () => [{ address: three.world.application, api_keys: [KEY], requests_per_s: 0.001, burst: 5 }];
   const send = async (url: string, calls: number): Promise<number> =>
     (await post(`${url}?api_key=${KEY}`, batchOf(calls))).status;
 
@@ -332,13 +322,11 @@ describe('filters', () => {
       [7, 8, 7],
     );
     const [logFilter, , blockFilter] = created.json.map(({ result }: { result: string }) => result);
+    const polls = [logFilter, blockFilter].map((id) => callOf('eth_getFilterChanges', [id]));
     const expect = async (blocks: string[], removed: string[] = []): Promise<void> => {
       const [logs, hashes]: [string[], string[]] = [[], []];
       while (logs.length < removed.length + blocks.length || hashes.length < blocks.length) {
-        const { json } = await post(
-          url,
-          [logFilter, blockFilter].map((id) => callOf('eth_getFilterChanges', [id])),
-        );
+        const { json } = await post(url, polls);
         logs.push(
           ...json[0].result.map((log: { data: string; removed?: true }) => (log.removed ? `-${log.data}` : log.data)),
         );

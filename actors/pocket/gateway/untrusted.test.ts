@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { get, type IncomingMessage } from 'node:http';
 import { buffer } from 'node:stream/consumers';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { testKey } from '../../../test/support/relays/relay-node.ts';
 import { RelayWorld } from '../../../test/support/relays/relay-world.ts';
@@ -11,26 +11,17 @@ import {
   decodeRelayBatch,
   encodeHttpResponse,
   encodeRelayAnswers,
-  encodeRelayMeta,
   encodeRelayResult,
   type HttpResponse,
 } from '../chain/relays/relay.ts';
+import { encodeMetas } from '../chain/relays/relay-leaves.ts';
 
 const CALL = { method: 'POST', body: '{"jsonrpc":"2.0","id":1,"method":"eth_chainId"}' };
 const RESULT = '{"jsonrpc":"2.0","id":1,"result":"0x1"}';
 
-async function startWorld(t: TestContext): Promise<RelayWorld> {
-  const world = await RelayWorld.start();
-  t.after(() => world.stop());
-  return world;
-}
-
 function responseOf(body: string, headers: Record<string, string> = {}, status = 200): HttpResponse {
-  return {
-    status,
-    headers: Object.entries(headers).map(([name, value]) => ({ name, value })),
-    body: Buffer.from(body),
-  };
+  const list = Object.entries(headers).map(([name, value]) => ({ name, value }));
+  return { status, headers: list, body: Buffer.from(body) };
 }
 
 /** Stakes a servicer that signs whatever the test sets as its `reply`. A string rejects the batch with that error. */
@@ -41,25 +32,17 @@ async function stakeRogueServicer(world: RelayWorld, reply: HttpResponse | strin
     // This servicer accepts no WebSocket.
     if (request.method !== 'POST') return void response.writeHead(404).end();
     rogue.batches++;
-    const { id, relays, signer, sessionHeight } = decodeRelayBatch(await buffer(request));
+    const batch = decodeRelayBatch(await buffer(request));
+    const { id } = batch;
     if (typeof rogue.reply === 'string') {
       return void response.end(
         encodeRelayAnswers({ id, signature: new Uint8Array(), answers: [], error: rogue.reply }),
       );
     }
     const payload = encodeHttpResponse(rogue.reply);
-    const sessionId = world.node.sessionId(Number(sessionHeight));
-    const results = relays.map(({ computeUnits, nonce, payload: asked }) => {
-      const meta = encodeRelayMeta({
-        sessionId,
-        servicer: key.address,
-        signer,
-        computeUnits,
-        nonce,
-        payloadHash: sha256(asked),
-      });
-      return encodeRelayResult({ requestHash: sha256(meta), code: 0, payloadHash: sha256(payload) });
-    });
+    const results = encodeMetas(batch, world.node.sessionId(Number(batch.sessionHeight))).map((meta) =>
+      encodeRelayResult({ requestHash: sha256(meta), code: 0, payloadHash: sha256(payload) }),
+    );
     const { signature } = signBatch('response', key.seed, results);
     const answers = results.map((_, index) => ({ index, code: 0, payload }));
     response.end(encodeRelayAnswers({ id, signature, answers, error: '' }));
@@ -69,7 +52,7 @@ async function stakeRogueServicer(world: RelayWorld, reply: HttpResponse | strin
 }
 
 test('the gateway filters the headers and the status of a servicer', async (t) => {
-  const world = await startWorld(t);
+  const world = await RelayWorld.start(t);
   const hostile = { 'Content-Length': '2', 'transfer-encoding': 'chunked', trailer: 'a', 'set-cookie': 'a=b' };
   const rogue = await stakeRogueServicer(world, responseOf('ok, and more', { ...hostile, etag: '"1"' }));
   const url = `${await world.gateway()}/v1/0021/`;
@@ -89,7 +72,7 @@ test('the gateway filters the headers and the status of a servicer', async (t) =
 });
 
 test('a compressed response is validated and limited like any other, and cannot forge headers', async (t) => {
-  const world = await startWorld(t);
+  const world = await RelayWorld.start(t);
   const headers = {
     'content-encoding': 'gzip',
     'relay-record': 'AA',
@@ -115,7 +98,7 @@ for (const [name, reply] of [
   ['claims that an open session is over', 'RELAY_SESSION_OVER: no'],
 ] as const) {
   test(`a servicer that ${name} is skipped and backed off`, async (t) => {
-    const world = await startWorld(t);
+    const world = await RelayWorld.start(t);
     await world.servicer(1, await world.backend((_request, response) => response.end(RESULT)));
     const rogue = await stakeRogueServicer(world, reply);
     const url = `${await world.gateway()}/v1/0021`;
@@ -129,7 +112,7 @@ for (const [name, reply] of [
 }
 
 test('a forbidden request is rejected before any servicer sees it', async (t) => {
-  const world = await startWorld(t);
+  const world = await RelayWorld.start(t);
   const rogue = await stakeRogueServicer(world, responseOf(''));
   const { port } = new URL(await world.gateway());
   for (const [method, path] of [
@@ -146,14 +129,14 @@ test('a forbidden request is rejected before any servicer sees it', async (t) =>
 });
 
 test('on a public network a loopback servicer needs the allow-list', async (t) => {
-  const world = await startWorld(t);
+  const world = await RelayWorld.start(t);
   // The gateway only classifies a validator's address. It never connects to it.
   world.node.validatorUrls = ['1.2.3.4:42069'];
   const rogue = await stakeRogueServicer(world, responseOf(RESULT));
-  const call = async (allowedPrivateAddresses: string[]) =>
-    (
-      await fetch(`${await world.gateway({ allowed_private_addresses: allowedPrivateAddresses })}/v1/0021`, CALL)
-    ).text();
+  const call = async (allowed: string[]) => {
+    const url = await world.gateway({ allowed_private_addresses: allowed });
+    return (await fetch(`${url}/v1/0021`, CALL)).text();
+  };
   assert.match(await call([]), /HTTP_ADDRESS_BLOCKED/);
   assert.match(await call(['127.0.0.1:1']), /HTTP_ADDRESS_BLOCKED/);
   assert.equal(rogue.batches, 0);
@@ -161,7 +144,7 @@ test('on a public network a loopback servicer needs the allow-list', async (t) =
 });
 
 test('unknown services cause a bounded number of node queries', async (t) => {
-  const world = await startWorld(t);
+  const world = await RelayWorld.start(t);
   await stakeRogueServicer(world, responseOf(RESULT));
   const url = await world.gateway();
   const startMs = performance.now();

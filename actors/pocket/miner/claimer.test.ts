@@ -23,7 +23,7 @@ import { RelayLogStore } from './relay-log-store.ts';
 const BALANCE = 1_000_000n;
 const [validator, app, staked, understaked] = [1, 2, 3, 4].map(testKey) as [TestKey, TestKey, TestKey, TestKey];
 const servicers = [staked, understaked];
-/** Each claim is worth 252 uPOKT and capped at 200, its fine is 200,000,000, and one in a million is drawn for a proof. */
+/** A claim is worth 252 uPOKT and capped at 200, its fine is 200,000,000, and one in a million needs a proof. */
 const GENESIS = genesisText(
   [validator],
   servicers.map((key): [TestKey, bigint] => [key, BALANCE]),
@@ -82,16 +82,9 @@ test('the earnings agree with what the chain paid, also if a node is behind, and
     const api = Object.assign(new CountingApi({ url, address_file: '' }), { isOlderNode });
     t.after(() => api.close());
     const logs = await RelayLogStore.open(join(server.home, name), []);
-    for (const { address } of servicers) {
-      logs.append({
-        servicer: address,
-        application: app.address,
-        service: '0001',
-        sessionHeight: 0n,
-        records: recordsOf(3, 1, sessionId),
-        units: 6n,
-      });
-    }
+    const served = { application: app.address, service: '0001', sessionHeight: 0n, units: 6n };
+    for (const { address } of servicers)
+      logs.append({ ...served, servicer: address, records: recordsOf(3, 1, sessionId) });
     const settled = new Map<string, Earning>();
     const claimer = new Claimer({
       api: new ChainApi(api),

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, test } from 'node:test';
 import { readEarnings } from '../../../cli/relays/earnings-command.ts';
 import type { Behaviour, Envelope } from '../../../runtime/actor/actor.ts';
 import type { Protocol } from '../../../runtime/messaging/protocol.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { until } from '../../../test/support/command.ts';
 import { StandInNode } from '../../../test/support/relays/relay-node.ts';
 import { recordsOf, SERVICER } from '../../../test/support/relays/relay-records.ts';
@@ -14,7 +13,7 @@ import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { addressOf } from '../chain/encoding/address.ts';
 import { createKey } from '../keys/keystore.ts';
 import type { MinerStart } from './config.ts';
-import type { Earning } from './core/earnings.ts';
+import { isSettled } from './core/earnings.ts';
 import miner from './index.ts';
 import type { ServedRelays } from './protocol.ts';
 
@@ -25,17 +24,10 @@ const ENVELOPE: Envelope = { from: 'test', trace: '', deadlineMs: Number.POSITIV
 /** The amount in uPOKT from which a claim always needs a proof. The fake block does not select this claim for one. */
 const UNDRAWN = '20000000';
 
-let node: StandInNode;
-let directory: string;
-before(async () => {
-  node = await StandInNode.start();
-  directory = mkdtempSync(join(tmpdir(), 'potoroo-miner-'));
-  await createKey(join(directory, 'keys'), { seed: SERVICER, unencrypted: true });
-});
-after(async () => {
-  await node.stop();
-  rmSync(directory, { recursive: true, force: true });
-});
+const directory = temporaryDirectory();
+await createKey(join(directory, 'keys'), { seed: SERVICER, unencrypted: true });
+const node = await StandInNode.start();
+after(() => node.stop());
 
 /** The servicer next to the miner, which receives only this request. */
 function servicerWith(underWay: () => Promise<{ batches: number }>): { servicer: Behaviour<Protocol> } {
@@ -57,14 +49,9 @@ function startOf(name: string): MinerStart {
 
 /** Three relays, of six units. */
 function served(number: number): ServedRelays {
-  const id = { servicer: addressOf(publicKeyOf(SERVICER)), application: node.application.address };
-  return {
-    ...id,
-    service: '0021',
-    sessionHeight: 20n,
-    records: recordsOf(3, number, node.sessionId(20)),
-    units: 6n,
-  };
+  const parties = { servicer: addressOf(publicKeyOf(SERVICER)), application: node.application.address };
+  const records = recordsOf(3, number, node.sessionId(20));
+  return { ...parties, service: '0021', sessionHeight: 20n, records, units: 6n };
 }
 
 /** The stored record of a claim that was sent, then settled while the miner was down. */
@@ -81,9 +68,7 @@ async function settledAway(name: string, { inBlock, threshold }: { inBlock: bool
   if (inBlock) node.committed.add(node.submitted.at(-1)!);
   node.height = SETTLED;
   const second = await startActor(miner, config, IDLE);
-  const settled = (): Earning | undefined =>
-    readEarnings(config.logs).sessions.find(({ state }) => /paid|lost/.test(state));
-  const earning = await until('the settlement', settled);
+  const earning = await until('the settlement', () => readEarnings(config.logs).sessions.find(isSettled));
   await second.stop();
   node.committed.clear();
   return earning;

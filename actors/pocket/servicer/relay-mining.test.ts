@@ -6,8 +6,8 @@ import { readEarnings } from '../../../cli/relays/earnings-command.ts';
 import { NO_VALKEY, ValkeyServer } from '../../../runtime/valkey/testing/server.ts';
 import { until } from '../../../test/support/command.ts';
 import {
-  requestOf,
-  signedBatchOf,
+  batchOfPaths,
+  postBatch,
   startSender,
   startSocketServer,
 } from '../../../test/support/relays/relay-transport.ts';
@@ -16,7 +16,7 @@ import { sha256 } from '../../../wasm/hash/hash.ts';
 import { compareBytes, toHex } from '../chain/encoding/hex.ts';
 import { decodeCountedRelay, relayDigest } from '../chain/relays/counted-relay.ts';
 import { DEFAULT_PRICES } from '../chain/relays/price.ts';
-import { ANSWER, decodeRelayAnswers, decodeRelayBatch, decodeRelayMeta } from '../chain/relays/relay.ts';
+import { ANSWER, decodeRelayBatch, decodeRelayMeta } from '../chain/relays/relay.ts';
 import { encodeMetas } from '../chain/relays/relay-leaves.ts';
 import { BASE_TARGET, encodeTarget } from '../chain/relays/relay-mining.ts';
 import { relayRules } from '../chain/relays/relay-rules.ts';
@@ -34,16 +34,10 @@ const CLAIM_OPEN = 31;
 const callOf = (method: string): string => `{"jsonrpc":"2.0","id":1,"method":"${method}"}`;
 
 async function startWorld(t: TestContext, service: object): Promise<RelayWorld> {
-  const world = await RelayWorld.start();
-  t.after(() => world.stop());
+  const world = await RelayWorld.start(t);
   world.node.params = new Map([...V2_PARAMS, ...world.node.params, ['protocol_version', '2']]);
   world.node.services.set('0021', service);
   return world;
-}
-
-async function send({ url }: TestServicer, batch: Uint8Array): Promise<number[]> {
-  const response = await fetch(`${url}/v1/relays`, { method: 'POST', body: Buffer.from(batch) });
-  return decodeRelayAnswers(new Uint8Array(await response.arrayBuffer())).answers.map(({ code }) => code);
 }
 
 /** The canonical RelayMeta of each logged relay. */
@@ -53,6 +47,10 @@ async function readLogged({ logs }: TestServicer): Promise<Uint8Array[]> {
   for await (const records of log.read()) metas.push(...records.map((record) => decodeCountedRelay(record).meta));
   log.close();
   return metas;
+}
+
+async function readLoggedUnits(servicer: TestServicer): Promise<bigint[]> {
+  return (await readLogged(servicer)).map((meta) => decodeRelayMeta(meta).computeUnits);
 }
 
 for (const store of ['files', 'Valkey'] as const) {
@@ -67,11 +65,11 @@ for (const store of ['files', 'Valkey'] as const) {
     world.node.params = new Map([...world.node.params, ['message_claim_fee', String(42 * 60)]]);
     const backend = await world.backend((_request, response) => response.end());
     const servicer = await world.servicer(1, backend, { valkey_url: valkey?.url ?? '' });
-    const batch = signedBatchOf(world, servicer.key, new Array(256).fill(requestOf('/')));
-    assert.deepEqual(await send(servicer, batch), new Array(256).fill(ANSWER.SERVED));
+    const batch = batchOfPaths(world, servicer.key, new Array(256).fill('/'));
+    assert.deepEqual((await postBatch(servicer, batch)).codes, new Array(256).fill(ANSWER.SERVED));
 
-    // On Valkey, the miner must not wait for the relays that do not count. With files it waits for half of the window here,
-    // because it cannot reach the test's servicer to ask.
+    // On Valkey, the miner must not wait for the relays that do not count. With files it waits for half of the window
+    // here, because it cannot reach the test's servicer.
     world.node.height = valkey ? CLAIM_OPEN : CLAIM_OPEN + 2;
     await until('the claim', () => world.node.submitted.length > 0);
     const sessionId = world.node.sessionId(20);
@@ -117,11 +115,9 @@ test("the gateway pays the service's prices up to its limit, and the servicer re
   for (const method of ['eth_call', 'debug_trace']) assert.equal((await post(callOf(method))).status, 200);
   const refused = await post(`[${callOf('debug_trace')},${callOf('debug_trace')}]`);
   assert.match(await refused.text(), /GATEWAY_PRICE_TOO_HIGH.*It costs 100, and the limit is 52/);
-  assert.deepEqual(await send(servicer, signedBatchOf(world, servicer.key, [requestOf('/')])), [ANSWER.UNITS_TOO_LOW]);
-  assert.deepEqual(
-    (await readLogged(servicer)).map((meta) => decodeRelayMeta(meta).computeUnits),
-    [2n, 50n],
-  );
+  const underpaid = await postBatch(servicer, batchOfPaths(world, servicer.key, ['/']));
+  assert.deepEqual(underpaid.codes, [ANSWER.UNITS_TOO_LOW]);
+  assert.deepEqual(await readLoggedUnits(servicer), [2n, 50n]);
 });
 
 test("opening a socket and each message on it cost the service's prices, up to the limit", async (t) => {
@@ -134,8 +130,5 @@ test("opening a socket and each message on it cost the service's prices, up to t
   assert.equal(await sendText(callOf('debug_trace')), null);
   const failure = await sendText(`[${callOf('debug_trace')},${callOf('debug_trace')}]`);
   assert.deepEqual(failure, { reason: 'GATEWAY_PRICE_TOO_HIGH', mayBeDone: false });
-  assert.deepEqual(
-    (await readLogged(servicer)).map((meta) => decodeRelayMeta(meta).computeUnits),
-    [2n, 50n],
-  );
+  assert.deepEqual(await readLoggedUnits(servicer), [2n, 50n]);
 });

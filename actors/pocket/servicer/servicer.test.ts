@@ -3,32 +3,32 @@ import { randomBytes } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { afterEach, beforeEach, test } from 'node:test';
 import { refusingPort } from '../../../runtime/testing/refusing-port.ts';
+import { until } from '../../../test/support/command.ts';
 import { type TestKey, testKey } from '../../../test/support/relays/relay-node.ts';
+import { postBatch } from '../../../test/support/relays/relay-transport.ts';
 import { RelayWorld, type TestServicer } from '../../../test/support/relays/relay-world.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { signBatch } from '../chain/relays/batch-signature.ts';
 import {
   ANSWER,
   decodeHttpResponse,
-  decodeRelayAnswers,
   decodeRelayBatch,
   encodeHttpRequest,
   encodeRelayBatch,
-  encodeRelayMeta,
   type HttpRequest,
-  type RelayAnswers,
   type RelayBatch,
 } from '../chain/relays/relay.ts';
+import { encodeMetas } from '../chain/relays/relay-leaves.ts';
 import { RelayLog } from '../miner/io/relay-log.ts';
 
 let world: RelayWorld;
 let servicer: TestServicer;
 /** The requests that reached the backend. */
-const reached: string[] = [];
+let reached: string[];
 
-/** A backend that does what the path says, and tells the headers that it got. */
+/** A backend that does what the path says, and returns the headers that it received. */
 const backend: RequestListener = (request, response) => {
   reached.push(`${request.method} ${request.url}`);
   if (request.url === '/slow') return;
@@ -38,41 +38,30 @@ const backend: RequestListener = (request, response) => {
     response.writeHead(request.url === '/missing' ? 404 : 200, { 'x-own': 'yes' }).end(JSON.stringify(request.headers));
 };
 
-before(async () => {
+beforeEach(async () => {
+  reached = [];
   world = await RelayWorld.start();
   const url = await world.backend(backend);
+  const headers = { authorization: 'secret', 'x-backend-key': 'secret' };
   servicer = await world.servicer(1, url, {
     services: {
-      '0021': {
-        url,
-        timeout_ms: 3_000,
-        max_answer_bytes: 2_000,
-        connections: 8,
-        max_queue: 4,
-        headers: { authorization: 'secret', 'x-backend-key': 'secret' },
-      },
-      '0098': { url, timeout_ms: 3_000, max_answer_bytes: 2_000, connections: 1, max_queue: 4, headers: {} },
-      '0099': {
-        url: `http://127.0.0.1:${await refusingPort()}`,
-        timeout_ms: 300,
-        max_answer_bytes: 2_000,
-        connections: 1,
-        max_queue: 4,
-        headers: {},
-      },
+      '0021': { url, timeout_ms: 3_000, max_answer_bytes: 2_000, max_queue: 4, headers },
+      '0098': { url },
+      '0099': { url: `http://127.0.0.1:${await refusingPort()}` },
     },
     max_body_bytes: 20_000,
   });
+  await until('the servicer', async () => (await fetch(`${servicer.url}/v1/ready/0021`)).ok);
 });
-after(() => world.stop());
+afterEach(() => world.stop());
 
-interface Wish {
+interface BatchOptions {
   readonly paths: readonly string[];
   readonly method: string;
   readonly start: number;
   readonly service: string;
   readonly signer: TestKey;
-  /** Of the signature, where that is another. */
+  /** The key that signs, if it is not `signer`. */
   readonly signed: TestKey;
   readonly units: bigint;
   readonly body: string;
@@ -80,46 +69,41 @@ interface Wish {
   readonly change: Partial<RelayBatch>;
 }
 
-function batchOf(wish: Partial<Wish> = {}): Uint8Array {
-  const { paths = ['/'], start = 20, service = '0021', signer = world.node.delegate, units = 1n, body = '' } = wish;
+function batchOf(options: Partial<BatchOptions> = {}): Uint8Array {
+  const { paths = ['/'], start = 20, service = '0021', signer = world.node.delegate, units = 1n, body = '' } = options;
   const sessionId = world.node.sessionId(start, service);
   const relays = paths.map((path) => {
     const headers = ['cookie', 'authorization', 'host', 'x-kept', 'X-HTTP-Method-Override', 'X_Backend_Key'].map(
       (name) => ({ name, value: 'client' }),
     );
-    const request: HttpRequest = { method: wish.method ?? 'POST', path, headers, body: Buffer.from(body) };
-    return { computeUnits: units, nonce: wish.nonce ?? randomBytes(16), payload: encodeHttpRequest(request) };
+    const request: HttpRequest = { method: options.method ?? 'POST', path, headers, body: Buffer.from(body) };
+    return { computeUnits: units, nonce: options.nonce ?? randomBytes(16), payload: encodeHttpRequest(request) };
   });
   const own = { servicer: servicer.key.address, signer: signer.publicKey };
-  const metas = relays.map(({ computeUnits, nonce, payload }) =>
-    encodeRelayMeta({ sessionId, ...own, computeUnits, nonce, payloadHash: sha256(payload) }),
-  );
-  const { signature } = signBatch('request', (wish.signed ?? signer).seed, metas);
+  const metas = encodeMetas({ ...own, relays }, sessionId);
+  const { signature } = signBatch('request', (options.signed ?? signer).seed, metas);
   const about = { id: 7n, application: world.node.application.address, service, sessionHeight: BigInt(start) };
-  return encodeRelayBatch({ ...about, ...own, signature, relays, ...wish.change });
+  return encodeRelayBatch({ ...about, ...own, signature, relays, ...options.change });
 }
 
-async function send(body: Uint8Array): Promise<{ status: number; answers: RelayAnswers }> {
-  const response = await fetch(`${servicer.url}/v1/relays`, { method: 'POST', body: Buffer.from(body) });
-  return { status: response.status, answers: decodeRelayAnswers(new Uint8Array(await response.arrayBuffer())) };
-}
+const send = (batch: Uint8Array) => postBatch(servicer, batch);
 
 /** Sends new batches until one has the status: the servicer has seen what the test changed at the node. */
-async function sendUntil(status: number, wish: Partial<Wish> = {}): Promise<RelayAnswers> {
-  for (;;) {
-    const found = await send(batchOf(wish));
-    if (found.status === status) return found.answers;
-  }
+function sendUntil(status: number, options: Partial<BatchOptions> = {}) {
+  return until(`status ${status}`, async () => {
+    const found = await send(batchOf(options));
+    return found.status === status && found;
+  });
 }
 
-async function codesOf(wish: Partial<Wish>): Promise<number[]> {
-  return (await send(batchOf(wish))).answers.answers.map(({ code }) => code);
+async function codesOf(options: Partial<BatchOptions>): Promise<number[]> {
+  return (await send(batchOf(options))).codes;
 }
 
 test('relays signed by the application or its gateway are served in one batch, and all are logged', async () => {
   const { status, answers } = await send(batchOf({ paths: ['/', '/missing'] }));
   assert.equal(status, 200);
-  const [first, second] = answers.answers.map(({ payload }) => decodeHttpResponse(payload));
+  const [first, second] = answers.map(({ payload }) => decodeHttpResponse(payload));
   assert.deepEqual([first?.status, second?.status], [200, 404], 'an error of the service is an answer');
   const seen = JSON.parse(Buffer.from(first!.body).toString());
   assert.deepEqual([seen.cookie, seen.authorization, seen['x-kept']], [undefined, 'secret', 'client']);
@@ -136,28 +120,28 @@ test('relays signed by the application or its gateway are served in one batch, a
 });
 
 test('each batch validation failure has its own status and code', async () => {
-  const stranger = testKey(99);
+  const unknown = testKey(99);
   const { node } = world;
   const cases: [number, string, Uint8Array][] = [
     [413, 'RELAY_TOO_LARGE', Buffer.alloc(30_000)],
     [400, 'RELAY_MALFORMED', Buffer.from('{}')],
     [400, 'RELAY_MALFORMED', batchOf({ change: { relays: [] } })],
-    [421, 'RELAY_WRONG_SERVICER', batchOf({ change: { servicer: stranger.address } })],
+    [421, 'RELAY_WRONG_SERVICER', batchOf({ change: { servicer: unknown.address } })],
     [404, 'RELAY_SERVICE_UNKNOWN', batchOf({ service: '0077' })],
     [409, 'RELAY_SESSION_UNKNOWN', batchOf({ start: 30 })],
     [409, 'RELAY_SESSION_UNKNOWN', batchOf({ start: 23 })],
     [410, 'RELAY_SESSION_OVER', batchOf({ start: 10 })],
-    [403, 'RELAY_APPLICATION_UNKNOWN', batchOf({ change: { application: stranger.address } })],
-    [403, 'RELAY_SIGNER_UNKNOWN', batchOf({ signer: stranger })],
-    [403, 'RELAY_SIGNATURE_INVALID', batchOf({ signed: stranger })],
+    [403, 'RELAY_APPLICATION_UNKNOWN', batchOf({ change: { application: unknown.address } })],
+    [403, 'RELAY_SIGNER_UNKNOWN', batchOf({ signer: unknown })],
+    [403, 'RELAY_SIGNATURE_INVALID', batchOf({ signed: unknown })],
   ];
   for (const [status, code, body] of cases) {
     const found = await send(body);
-    assert.deepEqual([found.status, found.answers.error.split(':')[0]], [status, code]);
+    assert.deepEqual([found.status, found.refusal], [status, code]);
   }
   node.ageMs = 7_200_000;
   node.height++;
-  assert.match((await sendUntil(503)).error, /^RELAY_NODE_BEHIND/);
+  assert.equal((await sendUntil(503)).refusal, 'RELAY_NODE_BEHIND');
   node.ageMs = 0;
   node.height++;
   await sendUntil(200);
@@ -171,7 +155,6 @@ test('each relay rejection has its own code, and does not affect other relays in
     ANSWER.ANSWER_TOO_LARGE,
     ANSWER.BACKEND_TIMEOUT,
   ]);
-  assert.deepEqual(await codesOf({ service: '0099' }), [ANSWER.BACKEND_DOWN]);
   const nonce = randomBytes(16);
   assert.deepEqual(await codesOf({ nonce }), [ANSWER.SERVED]);
   assert.deepEqual(await codesOf({ nonce }), [ANSWER.REPEATED]);
@@ -183,7 +166,6 @@ test('each relay rejection has its own code, and does not affect other relays in
 });
 
 test('a forbidden path or method never reaches the backend, and the rest of its batch is served', async () => {
-  reached.length = 0;
   const { REQUEST_FORBIDDEN: forbidden } = ANSWER;
   const paths = ['/../admin', '/%2e%2e/admin', '/..\\admin', '//other.example/a'];
   assert.deepEqual(await codesOf({ paths }), [forbidden, forbidden, forbidden, ANSWER.SERVED]);
@@ -222,13 +204,13 @@ test('no relays are served beyond what the stake pays for', async () => {
   // A quarter of it, for one service and servicer, is worth two units of 42 uPOKT.
   world.node.stake = String(4 * 42 * 2);
   world.node.height = 35;
-  const { answers } = await sendUntil(200, { start: 30, paths: ['/', '/', '/'] });
-  const codes = answers.map(({ code }) => code);
+  const { codes } = await sendUntil(200, { start: 30, paths: ['/', '/', '/'] });
   assert.deepEqual(codes, [ANSWER.SERVED, ANSWER.SERVED, ANSWER.ALLOWANCE_SPENT]);
 });
 
 test('readiness is reported by service without naming a backend, and HEAD is answered like GET', async () => {
   const statusOf = async (path: string, method: string) => (await fetch(servicer.url + path, { method })).status;
+  assert.deepEqual(await codesOf({ service: '0099' }), [ANSWER.BACKEND_DOWN]);
   for (const method of ['GET', 'HEAD']) {
     const paths = ['/v1/health', '/v1/ready', '/v1/ready/0021', '/v1/ready/0099', '/v1/ready/0077'];
     assert.deepEqual(await Promise.all(paths.map((path) => statusOf(path, method))), [200, 503, 200, 503, 503]);

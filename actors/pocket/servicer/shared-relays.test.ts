@@ -4,9 +4,9 @@ import { type TestContext, test } from 'node:test';
 import { readEarnings } from '../../../cli/relays/earnings-command.ts';
 import { NO_VALKEY, ValkeyServer } from '../../../runtime/valkey/testing/server.ts';
 import { until } from '../../../test/support/command.ts';
-import { countLoggedRelays, requestOf, signedBatchOf } from '../../../test/support/relays/relay-transport.ts';
+import { batchOfPaths, countLoggedRelays, postBatch } from '../../../test/support/relays/relay-transport.ts';
 import { RelayWorld, type TestServicer } from '../../../test/support/relays/relay-world.ts';
-import { ANSWER, decodeRelayAnswers } from '../chain/relays/relay.ts';
+import { ANSWER } from '../chain/relays/relay.ts';
 
 /** The session of height 20 is claimed from this height on. */
 const CLAIM_OPEN = 31;
@@ -23,20 +23,14 @@ async function startRelayers(t: TestContext) {
   const start = () => world.servicer(1, backend, { valkey_url: valkey.url, claim_below_fee: true });
   const first = await start();
   await until('the lease', async () => ((await valkey.command('keys', '*:lease')) as string[]).length > 0);
-  const batchOf = (...paths: string[]) =>
-    signedBatchOf(
-      world,
-      first.key,
-      paths.map((path) => requestOf(path)),
-    );
+  const batchOf = (...paths: string[]) => batchOfPaths(world, first.key, paths);
   return { world, valkey, reached, first, second: await start(), batchOf };
 }
 
 /** The codes of the relays, or the code that refused the batch. */
-async function send({ url }: TestServicer, batch: Uint8Array): Promise<number[] | string> {
-  const response = await fetch(`${url}/v1/relays`, { method: 'POST', body: Buffer.from(batch) });
-  const { answers, error } = decodeRelayAnswers(new Uint8Array(await response.arrayBuffer()));
-  return error === '' ? answers.map(({ code }) => code) : error.split(':')[0]!;
+async function send(servicer: TestServicer, batch: Uint8Array): Promise<number[] | string> {
+  const { refusal, codes } = await postBatch(servicer, batch);
+  return refusal || codes;
 }
 
 test('relayers share duplicate detection and allowance, and refuse while Valkey is full or down', {

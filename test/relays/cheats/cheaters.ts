@@ -11,6 +11,7 @@ import { fetchSession } from '../../../actors/pocket/node-api/session-api.ts';
 import { CHEATS, FALSE_UNITS } from '../../../actors/pocket/utility/testing/cheats.ts';
 import type { TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
 import { claimOf, type Served, serve } from '../../../actors/pocket/utility/testing/relays.ts';
+import { refusingPort } from '../../../runtime/testing/refusing-port.ts';
 import type { LocalNetwork } from '../../support/local-network.ts';
 
 const SERVICE = '0002';
@@ -70,7 +71,7 @@ export class Cheaters {
     const stake = async (key: TestKey, actorType: number, chain: string, amount: bigint): Promise<void> => {
       const { publicKey, address: signer } = key;
       const output = this.outputs.get(key) ?? signer;
-      const serviceUrl = actorType === ACTOR_SERVICER ? 'localhost:1' : '';
+      const serviceUrl = actorType === ACTOR_SERVICER ? `127.0.0.1:${await refusingPort()}` : '';
       const common = { publicKey, chains: [chain], amount, serviceUrl, output, signer };
       const refusal = await this.#submit({ type: 'utility.MessageStake', actorType, ...common }, key, soon);
       if (refusal !== null) throw new Error(`a stake was refused with ${refusal.code}, ${refusal.message}`);
@@ -111,7 +112,7 @@ export class Cheaters {
     const seed = (await this.#chain.beacon(windows.proofOpen - 1n))!;
     await this.#mustPass(truth.prove(seed, honest), honest, windows.proofClose);
     for (const { how, lie, key } of lies) {
-      await this.#mustFail(`the proof of who ${how}`, lie.prove(seed, key), key, windows.proofClose);
+      await this.#mustFail(`the proof of a servicer that ${how}`, lie.prove(seed, key), key, windows.proofClose);
     }
     await this.#mustFail('a late claim', claimOf(truth, honest), honest, windows.proofClose);
     await this.#reaches(windows.lastSettlement);
@@ -142,7 +143,7 @@ export class Cheaters {
 
   async #mustFail(what: string, message: Message, key: TestKey, until: bigint): Promise<void> {
     const refusal = await this.#submit(message, key, until);
-    if (refusal === null) return void this.faults.push(`${what} until ${until} was taken`);
+    if (refusal === null) return void this.faults.push(`${what} until ${until} was accepted`);
     const refused = `${what}: ${refusal.code}`;
     this.refusals.set(refused, (this.refusals.get(refused) ?? 0) + 1);
   }

@@ -4,9 +4,9 @@
  * Servicers cheat in every known way, beside honest ones, on a network of real nodes. Halfway, one node is wiped and
  * restored from a snapshot. Finally all nodes must have the same balances at every height. See ../README.md.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
@@ -18,7 +18,9 @@ import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { potoroo, potorooOrThrow } from '../../support/command.ts';
 import { wipeHome } from '../../support/in-process-network.ts';
-import { LocalNetwork } from '../../support/local-network.ts';
+import type { LocalNetwork } from '../../support/local-network.ts';
+import { runScenario } from '../../support/scenario.ts';
+import { startNetwork } from '../deployment.ts';
 import { findBalanceFaults, findStateFaults, readBalances } from './balances.ts';
 import { CHEATERS, Cheaters } from './cheaters.ts';
 
@@ -42,32 +44,32 @@ const GENESIS = {
 
 const { values: flags } = parseArgs({ options: { sessions: { type: 'string', default: '100' } } });
 const sessions = Number(flags.sessions);
-const say = (text: string): void => void process.stderr.write(`${text}\n`);
-
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-cheats-'));
-const entries = join(directory, 'genesis.json');
-writeFileSync(entries, JSON.stringify(GENESIS));
-const network = new LocalNetwork(join(directory, 'net'), '--no-fisherman', '--genesis', entries);
-const layout = localnetLayout(network.directory);
 const faults: string[] = [];
 
 /** Wipes the last node, and restores the first node's snapshot of this height. */
-async function restore(height: number): Promise<void> {
+async function restore(network: LocalNetwork, height: number): Promise<void> {
   const { number, home } = network.nodes.at(-1)!;
-  const node = (action: string) =>
-    potorooOrThrow('localnet', 'node', action, String(number), '--dir', network.directory);
-  await node('stop');
+  await network.control('stop', number);
   wipeHome(home);
   await network.reaches(height + 1, [1]);
-  const state = join(directory, 'state');
-  await potorooOrThrow('snapshot', 'create', '--home', layout.home(1), '--height', String(height), '--out', state);
+  const state = `${network.directory}.snapshot`;
+  await potorooOrThrow(
+    'snapshot',
+    'create',
+    '--home',
+    network.node(1).home,
+    '--height',
+    String(height),
+    '--out',
+    state,
+  );
   await potorooOrThrow('snapshot', 'restore', state, '--home', home);
-  await node('start');
-  say(`node ${number} began again after height ${height}`);
+  await network.control('start', number);
+  console.log(`node ${number} was restored at height ${height}`);
 }
 
 /** Waits until every relay of the network's own servicers is paid. */
-async function settle(answered: number): Promise<void> {
+async function settle(network: LocalNetwork, answered: number): Promise<void> {
   const sum = (name: 'relays' | 'lost'): number =>
     network.nodes.reduce((total, { home }) => total + readEarnings(homeLayout(home).relays).settled[name], 0);
   await network.until('all that was answered is settled', () => sum('relays') >= answered);
@@ -75,13 +77,13 @@ async function settle(answered: number): Promise<void> {
 }
 
 /** Runs in the background. A failure is reported where the result is awaited. */
-function beside<T>(work: Promise<T>): Promise<T> {
+function inBackground<T>(work: Promise<T>): Promise<T> {
   work.catch(() => undefined);
   return work;
 }
 
-async function play(rivals: Cheaters): Promise<{ first: number; earned: bigint }> {
-  await rivals.stake();
+async function play(network: LocalNetwork, cheaters: Cheaters): Promise<{ first: number; earned: bigint }> {
+  await cheaters.stake();
   await network.until('the first relay', async () => (await network.relay()) === 200);
   // The stakes are committed by then, and count from the next session.
   const first = (Math.ceil((await network.height(1)) / SESSION) + 2) * SESSION;
@@ -92,21 +94,22 @@ async function play(rivals: Cheaters): Promise<{ first: number; earned: bigint }
   for (let session = 0; session < sessions; session++) {
     const height = first + session * SESSION;
     await network.reaches(height, [1]);
-    pay.push(beside(rivals.play(height)));
-    if (session === Math.floor(sessions / 2)) restored = beside(restore(height + SESSION / 2));
+    pay.push(inBackground(cheaters.play(height)));
+    if (session === Math.floor(sessions / 2)) restored = inBackground(restore(network, height + SESSION / 2));
     const status = await network.relay();
     if (status === 200) answered++;
     else faults.push(`session ${height}: a call was answered with ${status}`);
-    if ((session + 1) % 10 === 0) say(`${session + 1} sessions`);
+    if ((session + 1) % 10 === 0) console.log(`${session + 1} sessions`);
   }
   const earned = (await Promise.all(pay)).reduce((sum, one) => sum + one, 0n);
   await restored;
-  await settle(answered);
+  await settle(network, answered);
   return { first, earned };
 }
 
 /** Checks the databases of all nodes. */
 async function audit(
+  network: LocalNetwork,
   { outputs, fines }: Cheaters,
   { first, earned }: { first: number; earned: bigint },
 ): Promise<void> {
@@ -121,31 +124,28 @@ async function audit(
       if (got !== (key === honest ? earned : 0n)) wrong.push(`${key.hex} got ${got} uPOKT`);
     }
     faults.push(...wrong.map((fault) => `node ${index + 1}: ${fault}`));
-    say(`node ${index + 1}: the money at ${balances.heights.length} heights`);
+    console.log(`node ${index + 1}: checked the balances at ${balances.heights.length} heights`);
   }
   const burned = BigInt(heights[0]!.staked) - BigInt(heights.at(-1)!.staked);
   if (burned !== fines * BigInt(sessions)) faults.push(`${burned} uPOKT were burned, not ${sessions} times ${fines}`);
-  say(`the honest servicer earned ${earned} uPOKT, the others lost ${burned}`);
+  console.log(`the honest servicer earned ${earned} uPOKT, the others lost ${burned}`);
 }
 
-try {
-  await network.reaches(1);
-  const genesis = parseGenesis(readFileSync(homeLayout(layout.home(1)).genesis, 'utf8'));
+await runScenario('cheats', async (fixture) => {
+  const network = await startNetwork(fixture, GENESIS, '--no-fisherman');
+  const layout = localnetLayout(network.directory);
+  const genesis = parseGenesis(readFileSync(network.home(1).genesis, 'utf8'));
   const accounts = loadAccounts(fromHex(readFileSync(layout.loadSeed, 'utf8').trim())).slice(0, CHEATERS);
   const keys = accounts.map((one) => ({ ...one, publicKey: publicKeyOf(one.seed), hex: toHex(one.address) }));
-  const rivals = new Cheaters(network, relayRulesOf(genesis, null)!, keys);
-  await audit(rivals, await play(rivals).finally(() => rivals.close()));
-  faults.push(...rivals.faults);
-  for (const [what, times] of rivals.refusals) say(`${times} times refused: ${what}`);
-} finally {
+  const cheaters = new Cheaters(network, relayRulesOf(genesis, null)!, keys);
+  await audit(network, cheaters, await play(network, cheaters).finally(() => cheaters.close()));
+  faults.push(...cheaters.faults);
+  for (const [what, times] of cheaters.refusals) console.log(`${times} times refused: ${what}`);
   await network.end();
-}
-for (const { number, home } of network.nodes) {
-  const { code, stdout, stderr } = await potoroo('db', 'check', '--home', home);
-  say(`node ${number}: ${(stdout || stderr).trim()}`);
-  if (code !== 0) faults.push(`node ${number}: the database is not sound`);
-}
-for (const fault of faults) say(fault);
-say(faults.length === 0 ? 'no cheat was paid, and everybody else was' : `see ${directory}`);
-if (faults.length === 0) rmSync(directory, { recursive: true, force: true });
-process.exit(faults.length === 0 ? 0 : 1);
+  for (const { number, home } of network.nodes) {
+    const { code, stdout, stderr } = await potoroo('db', 'check', '--home', home);
+    console.log(`node ${number}: ${(stdout || stderr).trim()}`);
+    if (code !== 0) faults.push(`node ${number}: the database is corrupt`);
+  }
+  assert.deepEqual(faults, []);
+});

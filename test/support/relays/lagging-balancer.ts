@@ -1,11 +1,9 @@
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { closeHttp, listenHttp } from '../../../runtime/http/listen.ts';
+import { closeHttp } from '../../../runtime/http/listen.ts';
+import { listenLocally } from '../http.ts';
 
-/**
- * A load balancer with a node that is in sync and one that is behind. Every new request goes to the one that is behind, and its
- * repeats alternate.
- */
+/** A load balancer over two nodes. Every new request goes to the one that is behind, and its repeats alternate. */
 export class LaggingBalancer {
   url = '';
   /** False sends every request to the node that is behind. */
@@ -34,12 +32,7 @@ export class LaggingBalancer {
       const position = [...answer.headers].filter(([name]) => !actsAsReleased && name.startsWith('potoroo-'));
       response.writeHead(answer.status, position.flat()).end(json);
     });
-    balancer.url = await listenHttp(balancer.#server, {
-      host: '127.0.0.1',
-      port: 0,
-      address_file: '',
-      section: 'test',
-    });
+    balancer.url = await listenLocally(balancer.#server);
     return balancer;
   }
 

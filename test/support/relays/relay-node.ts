@@ -1,11 +1,13 @@
-import { createServer, type Server } from 'node:http';
+import { createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
 import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { RELAY_PARAMS } from '../../../actors/pocket/chain/state/params.ts';
 import { transactionHash } from '../../../actors/pocket/chain/transactions/transaction.ts';
-import { closeHttp, listenHttp } from '../../../runtime/http/listen.ts';
+import { closeHttp } from '../../../runtime/http/listen.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { sha3_256 } from '../../../wasm/hash/hash.ts';
+import { listenLocally } from '../http.ts';
 
 export interface TestKey {
   readonly seed: Uint8Array;
@@ -33,8 +35,8 @@ const PARAMS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * The routes that the relay roles and the IBC relayer use, at a height that the test sets. Like a released node, it does not say which
- * blocks it has searched for a transaction. test/node/relays.test.ts runs the roles with a real chain.
+ * The routes that the relay roles and the IBC relayer use, at a height that the test sets. Like a released node, it
+ * does not say which blocks it has searched for a transaction. test/node/relays.test.ts uses a real chain.
  */
 export class StandInNode {
   height = 25;
@@ -60,24 +62,19 @@ export class StandInNode {
   readonly application = testKey(201);
   readonly delegate = testKey(202);
   readonly #servicers: { readonly key: TestKey; readonly url: string }[] = [];
-  readonly #server: Server;
+  readonly #server = createServer((request, response) => {
+    const respond = (body: string): void => {
+      const answer = this.#answer(request.url ?? '', body);
+      response.writeHead('isFailure' in answer ? 404 : 200, { 'content-type': 'application/json' });
+      response.end(JSON.stringify(answer));
+    };
+    text(request).then(respond, () => response.destroy());
+  });
   url = '';
-
-  private constructor() {
-    this.#server = createServer((request, response) => {
-      const chunks: Buffer[] = [];
-      request.on('data', (chunk) => chunks.push(chunk));
-      request.on('end', () => {
-        const answer = this.#answer(request.url ?? '', Buffer.concat(chunks).toString());
-        response.writeHead('isFailure' in answer ? 404 : 200, { 'content-type': 'application/json' });
-        response.end(JSON.stringify(answer));
-      });
-    });
-  }
 
   static async start(): Promise<StandInNode> {
     const node = new StandInNode();
-    node.url = await listenHttp(node.#server, { host: '127.0.0.1', port: 0, address_file: '', section: 'test' });
+    node.url = await listenLocally(node.#server);
     return node;
   }
 
@@ -120,10 +117,7 @@ export class StandInNode {
       return { ...tip, ...state, reasons: [], peers: 0, network_id: 'test' };
     }
     if (path === '/v1/query/all_chain_params') {
-      return [...this.params].map(([parameterName, parameterValue]) => ({
-        parameter_name: parameterName,
-        parameter_value: parameterValue,
-      }));
+      return [...this.params].map(([name, value]) => ({ parameter_name: name, parameter_value: value }));
     }
     if (path === '/v1/query/sessions') {
       const next = this.height + 1 - ((this.height + 1) % 10);
@@ -193,10 +187,8 @@ function failure(code: string): object {
 }
 
 function receiptOf(hash: string): object {
-  const [fee, signature] = [
-    { amount: '0', denom: 'upokt' },
-    { public_key: '', signature: '' },
-  ];
+  const fee = { amount: '0', denom: 'upokt' };
+  const signature = { public_key: '', signature: '' };
   const txMsg = { fee, signature, message: {}, nonce: '', network_id: 'test', valid_until_height: CLAIM_HEIGHT };
   const position = { height: CLAIM_HEIGHT, index: 0 };
   const result = { result_code: 0, error: '', signer_addr: '', recipient_addr: '', message_type: '' };

@@ -6,18 +6,23 @@ import { join } from 'node:path';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { signBatch } from '../../../actors/pocket/chain/relays/batch-signature.ts';
-import { encodeHttpRequest, encodeRelayBatch } from '../../../actors/pocket/chain/relays/relay.ts';
+import { decodeRelayAnswers, encodeHttpRequest, encodeRelayBatch } from '../../../actors/pocket/chain/relays/relay.ts';
 import { encodeMetas } from '../../../actors/pocket/chain/relays/relay-leaves.ts';
 import { gatewayConfigSchema } from '../../../actors/pocket/gateway/config.ts';
-import { BatchSender, type BatchSenderOptions, type Route } from '../../../actors/pocket/gateway/io/batch-sender.ts';
+import { BatchSender, type BatchSenderOptions } from '../../../actors/pocket/gateway/io/batch-sender.ts';
+import type { Route } from '../../../actors/pocket/gateway/transport/types.ts';
 import { NodeApi } from '../../../actors/pocket/node-api/node-api.ts';
 import { fetchSession } from '../../../actors/pocket/node-api/session-api.ts';
-import { decodeFrame, type Frame } from '../../../actors/pocket/relay-wire/frames.ts';
+import { decodeFrame, type Frame, RELAYS_PATH } from '../../../actors/pocket/relay-wire/frames.ts';
 import { parseLogName } from '../../../actors/pocket/relay-wire/log-name.ts';
-import { closeHttp, listenHttp } from '../../../runtime/http/listen.ts';
+import { closeHttp } from '../../../runtime/http/listen.ts';
 import { systemRandom } from '../../../runtime/random.ts';
+import { listenLocally } from '../http.ts';
+import type { Fixture } from './fixture.ts';
 import type { TestKey } from './relay-node.ts';
-import type { RelayWorld } from './relay-world.ts';
+import type { GatewayInput, RelayWorld, TestServicer } from './relay-world.ts';
+
+export type SenderOptions = Partial<Omit<BatchSenderOptions, 'config'>> & { config?: GatewayInput };
 
 export function requestOf(path: string, method = 'GET', body: Uint8Array = new Uint8Array()): Uint8Array {
   return encodeHttpRequest({ method, path, headers: [], body });
@@ -27,22 +32,15 @@ export function requestOf(path: string, method = 'GET', body: Uint8Array = new U
 export async function startSender(
   world: RelayWorld,
   servicer: TestKey,
-  {
-    config,
-    ...options
-  }: Partial<Omit<BatchSenderOptions, 'config'>> & { config?: Partial<BatchSenderOptions['config']> } = {},
+  { config = {}, ...options }: SenderOptions = {},
 ): Promise<{ sender: BatchSender; route: Route }> {
   const api = new NodeApi({ url: world.node.url, address_file: '' });
   const sessions = { current: (application: string, service: string) => fetchSession(api, application, service, 0n) };
-  const sender = new BatchSender({
-    config: gatewayConfigSchema.parse(config ?? {}),
-    random: systemRandom,
-    guard: async () => true,
-    sessions,
-    ...options,
-  });
-  world.ending(() => Promise.all([sender.close(), api.close()]));
-  const session = await sessions.current(toHex(world.node.application.address), '0021');
+  const parsed = gatewayConfigSchema.parse(config);
+  const defaults = { maxUnits: () => parsed.max_compute_units, random: systemRandom, guard: async () => true };
+  const sender = new BatchSender({ ...defaults, config: parsed, sessions, ...options });
+  world.defer(() => Promise.all([sender.close(), api.close()]));
+  const session = await sessions.current(world.application, '0021');
   const seated = session.servicers.find(({ address }) => toHex(address) === toHex(servicer.address))!;
   return { sender, route: { session, service: '0021', servicer: seated, signer: world.node.delegate } };
 }
@@ -61,24 +59,36 @@ export function signedBatchOf(
   return encodeRelayBatch({ ...batch, id: 1n, application, service, sessionHeight: 20n, signature });
 }
 
-/** A server for HTTP requests and WebSockets. It stops with the world. */
+/** Like `signedBatchOf`, with a GET request for each path. */
+export function batchOfPaths(world: RelayWorld, servicer: TestKey, paths: readonly string[]): Uint8Array {
+  const payloads = paths.map((path) => requestOf(path));
+  return signedBatchOf(world, servicer, payloads);
+}
+
+/** Sends an encoded batch with POST. `refusal` is the code that rejected all of it, or empty. */
+export async function postBatch({ url }: TestServicer, batch: Uint8Array, headers: Record<string, string> = {}) {
+  const response = await fetch(url + RELAYS_PATH, { method: 'POST', body: Buffer.from(batch), headers });
+  const { answers, error } = decodeRelayAnswers(new Uint8Array(await response.arrayBuffer()));
+  return { status: response.status, answers, codes: answers.map(({ code }) => code), refusal: error.split(':')[0] };
+}
+
+/** A server for HTTP requests and WebSockets. It selects the last subprotocol that a client offers. */
 export async function startSocketServer(
-  world: RelayWorld,
+  fixture: Fixture,
   onSocket: (socket: WebSocket, path: string) => void,
   onRequest: RequestListener = (_request, response) => response.end(),
 ): Promise<string> {
   const server = createServer(onRequest);
-  const sockets = new WebSocketServer({ server }).on('connection', (socket, { url }) =>
-    onSocket(
-      socket.on('error', () => undefined),
-      url!,
-    ),
-  );
-  world.ending(() => {
+  const sockets = new WebSocketServer({ server, handleProtocols: (offered) => [...offered].at(-1)! });
+  sockets.on('connection', (socket, { url }) => {
+    socket.on('error', () => undefined);
+    onSocket(socket, url!);
+  });
+  fixture.defer(() => {
     for (const socket of sockets.clients) socket.terminate();
     return closeHttp(server);
   });
-  return listenHttp(server, { host: '127.0.0.1', port: 0, address_file: '', section: 'test' });
+  return listenLocally(server);
 }
 
 /** One end of a relay WebSocket that the test operates frame by frame. */

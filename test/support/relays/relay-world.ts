@@ -1,7 +1,7 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { createServer, type RequestListener, type Server } from 'node:http';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
+import type { RequestListener } from 'node:http';
 import { join } from 'node:path';
+import type { TestContext } from 'node:test';
 import { Registry } from 'prom-client';
 import type * as z from 'zod';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -12,9 +12,10 @@ import miner from '../../../actors/pocket/miner/index.ts';
 import { servicerConfigSchema } from '../../../actors/pocket/servicer/config.ts';
 import servicer from '../../../actors/pocket/servicer/index.ts';
 import type { Behaviour } from '../../../runtime/actor/actor.ts';
-import { closeHttp, listenHttp } from '../../../runtime/http/listen.ts';
 import type { Protocol } from '../../../runtime/messaging/protocol.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { startActor } from '../start-actor.ts';
+import { type Fixture, startBackend } from './fixture.ts';
 import { StandInNode, type TestKey, testKey } from './relay-node.ts';
 
 /** A running servicer with its miner. */
@@ -26,7 +27,7 @@ export interface TestServicer {
   stop(): Promise<void>;
 }
 
-type GatewayInput = z.input<typeof gatewayConfigSchema>;
+export type GatewayInput = z.input<typeof gatewayConfigSchema>;
 
 export interface TestGateway {
   readonly url: string;
@@ -38,26 +39,31 @@ export interface TestGateway {
 }
 
 /** A stub node, backends, servicers and gateways in this thread. All listen on loopback until `stop`. */
-export class RelayWorld {
+export class RelayWorld implements Fixture {
   readonly node: StandInNode;
-  readonly directory = mkdtempSync(join(tmpdir(), 'potoroo-relays-'));
+  readonly directory = temporaryDirectory();
+  readonly #cleanUps: (() => unknown)[] = [];
   readonly #staked = new Set<number>();
-  readonly #ends: (() => Promise<unknown>)[] = [];
 
   private constructor(node: StandInNode) {
     this.node = node;
-    this.#ends.push(() => node.stop());
+    this.defer(() => node.stop());
   }
 
-  static async start(): Promise<RelayWorld> {
-    return new RelayWorld(await StandInNode.start());
+  /** @param t the test at whose end it stops */
+  static async start(t?: TestContext): Promise<RelayWorld> {
+    const world = new RelayWorld(await StandInNode.start());
+    t?.after(() => world.stop());
+    return world;
   }
 
-  /** Starts a backend with this handler, and returns its URL. */
-  async backend(answer: RequestListener): Promise<string> {
-    const server: Server = createServer(answer);
-    this.#ends.push(() => closeHttp(server));
-    return listenHttp(server, { host: '127.0.0.1', port: 0, address_file: '', section: 'test' });
+  /** The hex address of the node's application. */
+  get application(): string {
+    return toHex(this.node.application.address);
+  }
+
+  backend(answer: RequestListener): Promise<string> {
+    return startBackend(this, answer);
   }
 
   /** A servicer for service 0021. A second one with the same number is another relayer of the same key. */
@@ -97,7 +103,7 @@ export class RelayWorld {
       await serving.stop();
       await mining.stop();
     };
-    this.#ends.push(stop);
+    this.defer(stop);
     return { key, url, logs, stop };
   }
 
@@ -113,7 +119,7 @@ export class RelayWorld {
   ): Promise<TestGateway> {
     const [keys, addressFile] = [join(home, 'keys'), join(home, 'url')];
     if (!existsSync(keys)) await createKey(keys, { seed: this.node.delegate.seed, unencrypted: true });
-    const applications = [{ address: toHex(this.node.application.address) }];
+    const applications = [{ address: this.application }];
     const toStart = (input: GatewayInput) => ({
       gateway: gatewayConfigSchema.parse({ port: 0, node_url: this.node.url, applications, ...input }),
       nodeAddressFile: '',
@@ -132,7 +138,7 @@ export class RelayWorld {
       stopped ??= Promise.resolve(running.stop());
       await stopped;
     };
-    this.ending(stop);
+    this.defer(stop);
     return {
       home,
       metrics,
@@ -142,13 +148,12 @@ export class RelayWorld {
     };
   }
 
-  /** Registers a cleanup that `stop` runs. */
-  ending(end: () => Promise<unknown>): void {
-    this.#ends.push(end);
+  /** Adds a clean-up. `stop` runs the last one first. */
+  defer(cleanUp: () => unknown): void {
+    this.#cleanUps.unshift(cleanUp);
   }
 
   async stop(): Promise<void> {
-    for (const end of this.#ends.reverse()) await end();
-    rmSync(this.directory, { recursive: true, force: true });
+    for (const cleanUp of this.#cleanUps) await cleanUp();
   }
 }

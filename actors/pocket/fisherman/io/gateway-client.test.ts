@@ -10,21 +10,16 @@ const API_KEY = 'k'.repeat(16);
 const REQUEST = { path: '/', body: '{"jsonrpc":"2.0","id":1,"method":"eth_blockNumber"}' };
 
 test('only a provable record is an answer, and only a failure of the servicer counts against it', async (t) => {
-  const three = await ThreeServicers.start();
-  const { world, application } = three;
-  t.after(() => world.stop());
+  const three = await ThreeServicers.start(t);
+  const { world } = three;
+  const { application } = world;
   const api = new NodeApi({ url: world.node.url, address_file: '' });
-  world.ending(() => api.close());
+  world.defer(() => api.close());
   const session = await fetchSession(api, application, '0021', 0n);
   const ask = async (url: string, position: number, asked = session) => {
     const client = new GatewayClient({ application, url, api_key: API_KEY }, systemClock);
-    const reply = await client.ask(
-      { session: asked, service: '0021', servicer: session.servicers[position]! },
-      REQUEST,
-      60_000,
-    );
-    await client.close();
-    return reply;
+    const target = { session: asked, service: '0021', servicer: session.servicers[position]! };
+    return client.ask(target, REQUEST, 60_000).finally(() => client.close());
   };
   const unknown = (reason: string) => ({ kind: 'unknown', reason });
   const gateway = await world.gateway({ applications: [{ address: application, api_keys: [API_KEY] }] });

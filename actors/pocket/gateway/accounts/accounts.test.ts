@@ -11,7 +11,6 @@ import { NO_VALKEY, ValkeyServer } from '../../../../runtime/valkey/testing/serv
 import { potoroo, until } from '../../../../test/support/command.ts';
 import { countLoggedRelays, startSocketServer } from '../../../../test/support/relays/relay-transport.ts';
 import { RelayWorld, type TestGateway, type TestServicer } from '../../../../test/support/relays/relay-world.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
 import { INTERVAL_BYTES } from '../../relay-wire/stream-intervals.ts';
 import { LogChain } from '../testing/log-chain.ts';
 import { callOf, post } from '../testing/three-servicers.ts';
@@ -29,7 +28,7 @@ const open = new Set<ServerResponse>();
 
 before(async () => {
   world = await RelayWorld.start();
-  address = toHex(world.node.application.address);
+  address = world.application;
   const backend = await startSocketServer(
     world,
     (socket) => socket.on('message', (data) => socket.send(String(data))),

@@ -1,17 +1,16 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { systemClock } from '../../../../runtime/clock.ts';
+import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { until } from '../../../../test/support/command.ts';
 import { recordLog } from '../../../../test/support/recorded-log.ts';
 import { UsageFiles } from './io/usage-files.ts';
 import { UsageRecorder } from './usage-recorder.ts';
 
-function prepare(t: TestContext) {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-usage-'));
-  t.after(() => rmSync(directory, { recursive: true }));
+function prepare() {
+  const directory = temporaryDirectory();
   const files = new UsageFiles(directory);
   const { log, lines } = recordLog();
   /** The recorder is never stopped, as after a crash. */
@@ -41,8 +40,8 @@ function prepare(t: TestContext) {
   return { directory, lines, start, stored };
 }
 
-test('budgets start again with their period, survive a crash, and ignore a clock that is set back', async (t) => {
-  const { start, stored } = prepare(t);
+test('budgets start again with their period, survive a crash, and ignore a clock that is set back', async () => {
+  const { start, stored } = prepare();
   const first = start('2026-01-30');
   await first.spend(5, '2026-01-31');
   await first.spend(2);
@@ -60,8 +59,8 @@ test('budgets start again with their period, survive a crash, and ignore a clock
   ]);
 });
 
-test('a corrupt file and failing writes are logged, and the usage is written once that is possible', async (t) => {
-  const { directory, lines, start, stored } = prepare(t);
+test('a corrupt file and failing writes are logged, and the usage is written once that is possible', async () => {
+  const { directory, lines, start, stored } = prepare();
   writeFileSync(join(directory, '2026-01-30.json'), '{"version":');
   mkdirSync(join(directory, 'day.new'));
   const { spend } = start('2026-01-30');

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseRequest } from '../../relay-wire/json-rpc.ts';
 import { MethodPolicy } from '../../relay-wire/method-policy.ts';
-import { NamePatterns } from '../../relay-wire/name-patterns.ts';
+import { NamePatterns, words } from '../../relay-wire/name-patterns.ts';
 import { gatewayError } from '../errors.ts';
 import { toErrorResponse } from './error-response.ts';
 import { rebaseLinks } from './links.ts';
@@ -10,6 +10,8 @@ import { isRead } from './read-calls.ts';
 import { checkResponse } from './response-check.ts';
 import { parseHeight } from './rpc/block-number.ts';
 import { needsArchive } from './rpc/named-block.ts';
+
+type Sample = [line: string, body?: unknown];
 
 const bytesOf = (body: unknown): Uint8Array =>
   body instanceof Uint8Array ? body : Buffer.from(typeof body === 'string' ? body : JSON.stringify(body));
@@ -20,36 +22,19 @@ const call = (method: string, id: unknown = 1, params: unknown[] = []) => ({ id,
 const DEEP = `${'['.repeat(100_000)}${']'.repeat(100_000)}`;
 
 test('only known reads may be sent twice', () => {
-  const reads: [string, unknown?][] = [
-    ...['eth_call', 'getSignaturesForAddress', 'getrawtransaction', 'commit', 'my_read'].map(
-      (name): [string, unknown] => ['POST /', call(name)],
-    ),
-    ...['/', '/blocks/5', '/block?height=5', '/cosmos/tx/v1beta1/txs?query=a', '/mine/a?b'].map((path): [string] => [
-      `GET ${path}`,
-    ]),
+  const calls = (names: string): Sample[] => words(names).map((name) => ['POST /', call(name)]);
+  const gets = (paths: string): Sample[] => words(paths).map((path) => [`GET ${path}`]);
+  const reads: Sample[] = [
+    ...calls('eth_call getSignaturesForAddress getrawtransaction commit my_read'),
+    ...gets('/ /blocks/5 /block?height=5 /cosmos/tx/v1beta1/txs?query=a /mine/a?b'),
     ['POST /v1/query/height', {}],
     ['POST /ext/bc/C/rpc', call('eth_chainId')],
   ];
-  const writes: [string, unknown?][] = [
-    ...[
-      'eth_sendRawTransaction',
-      'sendrawtransaction',
-      'requestAirdrop',
-      'starknet_addInvokeTransaction',
-      'sui_executeTransactionBlock',
-      'eth_getFilterChanges',
-      'getnewaddress',
-      'evm_mine',
-      'unheard_of',
-    ].map((name): [string, unknown] => ['POST /', call(name)]),
-    ...[
-      '/broadcast_tx_sync?tx=0x1',
-      '/%62roadcast_tx_commit',
-      '/unsafe_flush_mempool',
-      '/api?action=eth_sendRawTransaction',
-      '/status?method=broadcast_tx_sync',
-      '/nxt?requestType=pay',
-    ].map((path): [string] => [`GET ${path}`]),
+  const writes: Sample[] = [
+    ...calls('eth_sendRawTransaction sendrawtransaction requestAirdrop starknet_addInvokeTransaction'),
+    ...calls('sui_executeTransactionBlock eth_getFilterChanges getnewaddress evm_mine unheard_of'),
+    ...gets('/broadcast_tx_sync?tx=0x1 /%62roadcast_tx_commit /unsafe_flush_mempool'),
+    ...gets('/api?action=eth_sendRawTransaction /status?method=broadcast_tx_sync /nxt?requestType=pay'),
     ['POST /', [call('eth_call'), call('eth_sendRawTransaction')]],
     ['POST /broadcast_tx_sync?tx=1', call('status')],
     ['GET /', call('eth_sendRawTransaction')],
@@ -59,19 +44,15 @@ test('only known reads may be sent twice', () => {
     ['DELETE /status'],
   ];
   const configured = new NamePatterns(['my_*', '/mine/*']);
-  for (const [expected, list] of [
-    [true, reads],
-    [false, writes],
-  ] as const) {
-    for (const [line, body] of list)
-      assert.equal(isRead(requestOf(line, body), configured), expected, `${line} ${JSON.stringify(body)}`);
-  }
+  const isReadSample = (sample: Sample): boolean => isRead(requestOf(...sample), configured);
+  for (const sample of reads) assert.ok(isReadSample(sample), JSON.stringify(sample));
+  for (const sample of writes) assert.ok(!isReadSample(sample), JSON.stringify(sample));
 });
 
 test('no spelling of a request gets past a method list', () => {
   const denying = new MethodPolicy({ allowed_methods: [], denied_methods: ['admin_*', '/private/*'] });
   const allowing = new MethodPolicy({ allowed_methods: ['eth_*', 'status', '/public/*'], denied_methods: [] });
-  const evasions: [string, unknown?][] = [
+  const evasions: Sample[] = [
     ['POST /', call('admin_peers')],
     ['POST /', call('ADMIN_peers')],
     ['POST /', call(' admin_peers')],
@@ -95,19 +76,14 @@ test('no spelling of a request gets past a method list', () => {
     ['GET /?a=b&%6dethod=admin_peers'],
     ['GET /PRIVATE//a'],
   ];
-  const harmless: [string, unknown?][] = [
+  const harmless: Sample[] = [
     ['POST /', call('eth_call', 1, [{ method: 'admin_peers', data: '"},\\' }])],
     ['POST /', [call('eth_call'), call('status'), 1]],
     ['GET /status?a=b'],
     ['POST /public/a', { a: 1 }],
   ];
   for (const policy of [denying, allowing]) {
-    for (const [line, body] of evasions)
-      assert.notEqual(
-        policy.findViolation(requestOf(line, body)),
-        null,
-        `${line} ${String(JSON.stringify(body)).slice(0, 80)}`,
-      );
+    for (const [i, sample] of evasions.entries()) assert.ok(policy.findViolation(requestOf(...sample)), `evasion ${i}`);
     for (const [line, body] of harmless) assert.equal(policy.findViolation(requestOf(line, body)), null, line);
   }
 });
@@ -215,18 +191,9 @@ test('a link stays below the service, and a foreign one is removed', () => {
 test('calls for old state are recognised, and heights are read in the formats of common chains', () => {
   const isOld = (block: unknown) =>
     needsArchive(requestOf('POST /', call('eth_getBalance', 1, ['0x0', block])).rpc, 100n);
-  assert.deepEqual(['0x63', 'earliest', { blockNumber: '0x1' }, { blockHash: `0x${'a'.repeat(64)}` }].map(isOld), [
-    true,
-    true,
-    true,
-    true,
-  ]);
+  const old = ['0x63', 'earliest', { blockNumber: '0x1' }, { blockHash: `0x${'a'.repeat(64)}` }];
+  assert.deepEqual(old.map(isOld), [true, true, true, true]);
   assert.deepEqual(['0x64', 'latest', null, {}].map(isOld), [false, false, false, false]);
-  assert.deepEqual(['0x10', 16, { sync_info: { latest_block_height: '16' } }, 1.5, 'x'].map(parseHeight), [
-    16n,
-    16n,
-    16n,
-    null,
-    null,
-  ]);
+  const heights = ['0x10', 16, { sync_info: { latest_block_height: '16' } }, 1.5, 'x'];
+  assert.deepEqual(heights.map(parseHeight), [16n, 16n, 16n, null, null]);
 });

@@ -50,15 +50,8 @@ function createIndexer({ call }: ServiceClient, firstBlock: number): Client {
       branch.unshift(result);
     }
     const first = Number(branch[0]!.number);
-    const ranges = [
-      ...(hashes.size === 0
-        ? [
-            [firstBlock, firstBlock + 19],
-            [firstBlock + 20, first - 1],
-          ]
-        : []),
-      [first, height],
-    ];
+    const ranges = [[first, height]];
+    if (hashes.size === 0) ranges.unshift([firstBlock, firstBlock + 19], [firstBlock + 20, first - 1]);
     const pages: TestLog[][] = [];
     for (const [from, to] of ranges)
       pages.push((await call('eth_getLogs', { fromBlock: hex(from!), toBlock: hex(to!) })).json.result);
@@ -85,8 +78,7 @@ async function createClients(t: TestContext, gateway: ServiceClient, height: num
 }
 
 test('an indexer, a filter and a subscription end with the canonical logs, with and without the cache', async (t) => {
-  const three = await ThreeNodes.start();
-  t.after(() => three.world.stop());
+  const three = await ThreeNodes.start(t);
   const { chain, nodes, random } = three;
   const below = (limit: number): number => Math.floor(random.fraction() * limit);
   const start = chain.height;

@@ -4,9 +4,7 @@ import { after, before, type TestContext, test } from 'node:test';
 import { WebSocket } from 'ws';
 import { until } from '../../../../test/support/command.ts';
 import { RelayWorld, type TestServicer } from '../../../../test/support/relays/relay-world.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { gatewayConfigSchema } from '../config.ts';
-import { EthereumBackend, headerAt, logsAt } from './testing/ethereum-backend.ts';
+import { EthereumBackend, headerAt, logsAt } from '../testing/ethereum-backend.ts';
 
 const API_KEY = 'a-key-of-sixteen-characters';
 
@@ -18,29 +16,25 @@ const servicers: TestServicer[] = [];
 before(async () => {
   world = await RelayWorld.start();
   for (const number of [1, 2]) {
-    const backend = await new EthereumBackend().start();
-    world.ending(() => backend.stop());
+    const backend = await new EthereumBackend().start(world);
     backends.push(backend);
     servicers.push(await world.servicer(number, backend.url));
   }
-  const address = toHex(world.node.application.address);
-  const applications = gatewayConfigSchema.shape.applications.parse([
-    { address },
-    { address, api_keys: [API_KEY], denied_methods: ['eth_subscribe'] },
-  ]);
-  url = `${(await world.gateway({ applications, max_subscriptions: 2 })).replace('http', 'ws')}/v1/0021`;
+  const address = world.application;
+  const applications = [{ address }, { address, api_keys: [API_KEY], denied_methods: ['eth_subscribe'] }];
+  url = `${await world.gateway({ applications, max_subscriptions: 2 })}/v1/0021`;
 });
 after(() => world.stop());
 
-async function connect(t: TestContext, suffix = '', protocols: string[] = []) {
-  const socket = new WebSocket(url + suffix, protocols);
+async function connect(t: TestContext, target = url, protocols: string[] = []) {
+  const socket = new WebSocket(target, protocols);
   const texts: string[] = [];
   socket.on('message', (data) => texts.push(String(data)));
   const closed = new Promise<number>((resolve) => socket.on('close', resolve));
   await once(socket, 'open');
   t.after(async () => {
     socket.terminate();
-    await until('the backends to be released', () => backends.every((one) => one.subscriptionCount === 0));
+    await until('the backends to be released', () => backends.every((one) => one.subscriptions.size === 0));
   });
   const messages = () => texts.map((text) => JSON.parse(text));
   let lastId = 0;
@@ -56,7 +50,7 @@ async function connect(t: TestContext, suffix = '', protocols: string[] = []) {
 
 /** Returns the backend that has the subscriptions, and the other one. */
 async function findActive(count: number): Promise<[EthereumBackend, EthereumBackend]> {
-  const counts = () => backends.map(({ subscriptionCount }) => subscriptionCount);
+  const counts = () => backends.map(({ subscriptions }) => subscriptions.size);
   await until('one backend to have the subscriptions', () => counts().includes(count) && counts().includes(0));
   return (counts()[0] === count ? backends : backends.toReversed()) as [EthereumBackend, EthereumBackend];
 }
@@ -65,36 +59,34 @@ test('subscriptions miss and repeat nothing when their socket breaks or their se
   const client = await connect(t);
   const { result: heads } = await client.call('eth_subscribe', 'newHeads');
   const { result: logs } = await client.call('eth_subscribe', 'logs', {});
-  const received = (head: number) =>
-    until(
-      `block ${head}`,
-      () => client.events(logs).length >= 2 * (head - 100) && client.events(heads).length >= head - 100,
-    );
   const [first, second] = await findActive(2);
-  first.advanceTo(102);
-  await received(102);
+  const start = first.head;
+  const received = (blocks: number) =>
+    until(`${blocks} blocks`, () => client.events(logs).length >= 2 * blocks && client.events(heads).length >= blocks);
+  first.advanceTo(start + 2);
+  await received(2);
 
   // The second backend is ahead, by more blocks than it serves in one eth_getLogs.
-  second.advanceTo(120);
+  second.advanceTo(start + 20);
   first.refusesSubscriptions = true;
   first.dropSockets();
-  await received(120);
+  await received(20);
   first.refusesSubscriptions = false;
-  second.advanceTo(122);
-  await received(122);
+  second.advanceTo(start + 22);
+  await received(22);
 
   // The first backend is behind, and reports blocks that the client has.
   const unseated = servicers[backends.indexOf(second)]!;
   world.node.unstakeServicer(unseated.key);
   world.node.height += 10;
-  await until('the move', () => first.subscriptionCount === 2 && second.subscriptionCount === 0);
-  first.advanceTo(125);
-  await received(125);
-  second.advanceTo(125);
+  await until('the move', () => first.subscriptions.size === 2 && second.subscriptions.size === 0);
+  first.advanceTo(start + 25);
+  await received(25);
+  second.advanceTo(start + 25);
   world.node.stakeServicer(unseated.key, unseated.url);
   world.node.height += 10;
 
-  const numbers = Array.from({ length: 25 }, (_, i) => 101 + i);
+  const numbers = Array.from({ length: 25 }, (_, i) => start + 1 + i);
   assert.deepEqual(client.events(heads), numbers.map(headerAt));
   assert.deepEqual(client.events(logs), numbers.flatMap(logsAt));
 });
@@ -127,13 +119,13 @@ test('calls are answered with their ids, and errors leave the connection open', 
 test('API keys and method lists apply to WebSockets', async (t) => {
   const [error] = await once(new WebSocket(`${url}?api_key=wrong`), 'error');
   assert.match(error.message, /401/);
-  const client = await connect(t, `?api_key=${API_KEY}`);
+  const client = await connect(t, `${url}?api_key=${API_KEY}`);
   assert.equal((await client.call('eth_subscribe', 'newHeads')).code, 'GATEWAY_METHOD_DENIED');
   assert.equal((await client.call('eth_chainId')).result, '0x1');
 });
 
 test('other protocols pass through unchanged, with their subprotocol and close code', async (t) => {
-  const greeted = await connect(t, '/greet', ['first', 'second']);
+  const greeted = await connect(t, `${url}/greet`, ['first', 'second']);
   assert.equal(greeted.socket.protocol, 'second');
   await until('the greeting', () => greeted.texts[0] === 'hello');
 
@@ -150,30 +142,22 @@ test('other protocols pass through unchanged, with their subprotocol and close c
 
 test('subscriptions leave a backend that the sync check finds behind', async (t) => {
   const address = `${await world.gateway({ services: { '0021': { sync_check: true, check_interval_ms: 100 } } })}/v1/0021`;
-  const socket = new WebSocket(address);
-  await once(socket, 'open');
-  socket.send('{"id":1,"method":"eth_subscribe","params":["newHeads"]}');
-  await once(socket, 'message');
+  const client = await connect(t, address);
+  const { result: id } = await client.call('eth_subscribe', 'newHeads');
   const [stuck, other] = await findActive(1);
   t.after(() => stuck.advanceTo(other.head));
-  const events: unknown[] = [];
-  socket.on('message', (data) => events.push(JSON.parse(String(data)).params.result));
   other.advanceTo(stuck.head + 10);
   // Only traffic triggers the check.
   await until('an event', async () => {
     await (await fetch(address, { method: 'POST', body: '{"id":1,"method":"eth_chainId"}' })).text();
-    return events.length > 0;
+    return client.events(id).length > 0;
   });
-  assert.deepEqual(events[0], headerAt(stuck.head + 1));
-  socket.terminate();
-  await until('the backends to be released', () => backends.every((one) => one.subscriptionCount === 0));
+  assert.deepEqual(client.events(id)[0], headerAt(stuck.head + 1));
 });
 
 test('a client is disconnected if its subscriptions cannot be continued', async (t) => {
-  const address = `${(await world.gateway({ timeout_ms: 2_000 })).replace('http', 'ws')}/v1/0021`;
-  const socket = new WebSocket(address);
-  await once(socket, 'open');
-  socket.send('{"id":1,"method":"eth_subscribe","params":["newHeads"]}');
+  const { socket, call } = await connect(t, `${await world.gateway({ timeout_ms: 2_000 })}/v1/0021`);
+  await call('eth_subscribe', 'newHeads');
   await findActive(1);
   t.after(() => backends.map((one) => Object.assign(one, { refusesSubscriptions: false })));
   for (const backend of backends) {

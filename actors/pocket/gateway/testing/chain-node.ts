@@ -1,16 +1,15 @@
-import { createServer, type Server } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { type WebSocket, WebSocketServer } from 'ws';
-import { closeHttp, listenHttp } from '../../../../runtime/http/listen.ts';
+import type { WebSocket } from 'ws';
 import { type ForkingChain, hex, type TestBlock } from './forking-chain.ts';
 import type { TestCall } from './log-chain.ts';
+import { SubscriptionBackend } from './subscription-backend.ts';
 
 type Fields = { readonly result: unknown } | { readonly error: { readonly code: number; readonly message: string } };
 type LogQuery = { readonly fromBlock?: string; readonly toBlock?: string; readonly blockHash?: string };
 
 /** A node of a ForkingChain, with the faults of real ones. Its WebSocket serves only subscriptions. */
-export class ChainNode {
-  url = '';
+export class ChainNode extends SubscriptionBackend {
   calls: TestCall[] = [];
   chainId = 1;
   maxLogRange = Number.POSITIVE_INFINITY;
@@ -22,27 +21,7 @@ export class ChainNode {
   subscribeError: { readonly code: number; readonly message: string } | undefined;
   /** May replace the response to an HTTP call, or delay it. */
   intercept: (call: TestCall) => Fields | undefined | Promise<Fields | undefined> = () => undefined;
-  readonly subscriptions = new Map<string, { readonly socket: WebSocket; readonly kind: unknown }>();
-  readonly #server: Server;
-  readonly #sockets: WebSocketServer;
   #blocks: readonly TestBlock[] = [];
-  #lastId = 0;
-
-  constructor() {
-    this.#server = createServer(async (request, response) => {
-      const json: TestCall | TestCall[] = JSON.parse((await text(request).catch(() => '')) || '{}');
-      if (this.isDown) return void response.writeHead(502).end();
-      const answers = await Promise.all([json].flat().map((call) => this.#answer(call)));
-      response.setHeader('content-type', 'application/json');
-      response.end(JSON.stringify(Array.isArray(json) ? answers : answers[0]));
-    });
-    this.#sockets = new WebSocketServer({ server: this.#server }).on('connection', (socket) => this.#serve(socket));
-  }
-
-  async start(): Promise<this> {
-    this.url = await listenHttp(this.#server, { host: '127.0.0.1', port: 0, address_file: '', section: 'test' });
-    return this;
-  }
 
   /** Removes all faults, and forgets the calls. */
   reset(): void {
@@ -64,35 +43,26 @@ export class ChainNode {
     }
   }
 
-  emit(kind: string, json: string): void {
-    for (const [id, one] of this.isMute ? [] : this.subscriptions) {
-      if (one.kind === kind)
-        one.socket.send(`{"method":"eth_subscription","params":{"subscription":"${id}","result":${json}}}`);
-    }
+  override emit(kind: string, json: string): void {
+    if (!this.isMute) super.emit(kind, json);
   }
 
-  dropSockets(): void {
-    for (const socket of this.#sockets.clients) socket.terminate();
-    this.subscriptions.clear();
+  protected async serveRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const json: TestCall | TestCall[] = JSON.parse((await text(request).catch(() => '')) || '{}');
+    if (this.isDown) return void response.writeHead(502).end();
+    const answers = await Promise.all([json].flat().map((call) => this.#answer(call)));
+    response.setHeader('content-type', 'application/json');
+    response.end(JSON.stringify(Array.isArray(json) ? answers : answers[0]));
   }
 
-  stop(): Promise<void> {
-    this.dropSockets();
-    return closeHttp(this.#server);
-  }
-
-  #serve(socket: WebSocket): void {
-    socket.on('close', () => {
-      for (const [id, one] of this.subscriptions) if (one.socket === socket) this.subscriptions.delete(id);
-    });
+  protected serveSocket(socket: WebSocket): void {
     socket.on('message', (data) => {
       const { id, method, params } = JSON.parse(String(data));
       const reply = (fields: Fields): void => socket.send(JSON.stringify({ jsonrpc: '2.0', id, ...fields }));
       if (method === 'eth_unsubscribe') return reply({ result: this.subscriptions.delete(params[0]) });
       if (method !== 'eth_subscribe') return reply({ error: { code: -32_601, message: 'method not found' } });
       if (this.subscribeError !== undefined) return reply({ error: this.subscribeError });
-      this.subscriptions.set(hex(++this.#lastId), { socket, kind: params[0] });
-      reply({ result: hex(this.#lastId) });
+      reply({ result: this.subscribe(socket, params[0]) });
     });
   }
 

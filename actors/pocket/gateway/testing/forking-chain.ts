@@ -13,9 +13,9 @@ export interface TestBlock {
 }
 
 export const hex = (number: number): string => `0x${number.toString(16)}`;
-const word = (number: number): string => `0x${number.toString(16).padStart(64, '0')}`;
+export const word = (number: number): string => `0x${number.toString(16).padStart(64, '0')}`;
 
-/** An Ethereum chain with up to two logs in a block. It remembers each of its states, so that a node can be in an earlier one. */
+/** An Ethereum chain with up to two logs in a block. It remembers its earlier states, for nodes that lag. */
 export class ForkingChain {
   readonly #states: (readonly TestBlock[])[] = [[]];
   readonly #random: Random;

@@ -1,11 +1,11 @@
+import { hex, word } from './forking-chain.ts';
+
 /** A JSON-RPC call as a test backend reads it. */
 export interface TestCall {
   readonly id?: unknown;
   readonly method: string;
   readonly params?: readonly unknown[];
 }
-
-const toQuantity = (number: number): string => `0x${number.toString(16)}`;
 
 /** An Ethereum chain in which every block has one log, whose data is the block's hash. */
 export class LogChain {
@@ -18,7 +18,7 @@ export class LogChain {
 
   /** Returns the hashes of the new blocks. */
   mine(blocks = 1): string[] {
-    const hashes = Array.from({ length: blocks }, () => `0x${(++this.#mined).toString(16).padStart(64, '0')}`);
+    const hashes = Array.from({ length: blocks }, () => word(++this.#mined));
     this.#hashes.push(...hashes);
     return hashes;
   }
@@ -31,10 +31,10 @@ export class LogChain {
   /** Returns undefined for other methods. @param behind how many of the latest blocks the backend lacks */
   answer({ method, params = [] }: TestCall, behind = 0): { result: unknown } | { error: object } | undefined {
     const head = this.#hashes.length - 1 - behind;
-    if (method === 'eth_blockNumber') return { result: toQuantity(head) };
+    if (method === 'eth_blockNumber') return { result: hex(head) };
     if (method === 'eth_getBlockByNumber') {
       const number = params[0] === 'latest' ? head : Number(params[0]);
-      const block = { number: toQuantity(number), hash: this.#hashes[number], parentHash: this.#hashes[number - 1] };
+      const block = { number: hex(number), hash: this.#hashes[number], parentHash: this.#hashes[number - 1] };
       return { result: number > head ? null : block };
     }
     if (method !== 'eth_getLogs') return undefined;
@@ -43,7 +43,7 @@ export class LogChain {
     if (to - from >= 100) return { error: { code: -32_005, message: 'the range is too wide' } };
     const logs = this.#hashes
       .slice(from, to + 1)
-      .map((hash, i) => ({ blockNumber: toQuantity(from + i), blockHash: hash, data: hash }));
+      .map((hash, i) => ({ blockNumber: hex(from + i), blockHash: hash, data: hash }));
     return { result: logs };
   }
 }

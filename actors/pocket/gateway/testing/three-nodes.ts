@@ -4,14 +4,14 @@ import { WebSocket } from 'ws';
 import type * as z from 'zod';
 import { seededRandom } from '../../../../runtime/random.ts';
 import { until } from '../../../../test/support/command.ts';
-import { RelayWorld, type TestGateway } from '../../../../test/support/relays/relay-world.ts';
+import { type GatewayInput, RelayWorld } from '../../../../test/support/relays/relay-world.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { ServiceReport } from '../core/readiness-report.ts';
 import type { serviceConfigSchema } from '../service-config.ts';
 import { ChainNode } from './chain-node.ts';
 import { ForkingChain } from './forking-chain.ts';
 import type { TestCall } from './log-chain.ts';
-import { callOf, post, type RpcReply } from './three-servicers.ts';
+import { callOf, post, type RpcReply, readReadiness } from './three-servicers.ts';
 
 export const SEED = BigInt(process.env.SEED ?? 1);
 
@@ -34,11 +34,10 @@ export class ThreeNodes {
     this.world = world;
   }
 
-  static async start(): Promise<ThreeNodes> {
-    const three = new ThreeNodes(await RelayWorld.start());
+  static async start(t?: TestContext): Promise<ThreeNodes> {
+    const three = new ThreeNodes(await RelayWorld.start(t));
     for (const number of [1, 2, 3]) {
-      const node = await new ChainNode().start();
-      three.world.ending(() => node.stop());
+      const node = await new ChainNode().start(three.world);
       const services = { '0021': { url: node.url, backend_batch: 1 } };
       three.nodes.push(node);
       three.addresses.push(toHex((await three.world.servicer(number, node.url, { services })).key.address));
@@ -63,17 +62,14 @@ export class ThreeNodes {
   }
 
   /** Starts a gateway that knows nothing about the servicers yet. */
-  async gateway(
-    service: z.input<typeof serviceConfigSchema> = {},
-    config: Parameters<TestGateway['reload']>[0] = {},
-  ): Promise<ServiceClient> {
+  async gateway(service: z.input<typeof serviceConfigSchema> = {}, config: GatewayInput = {}): Promise<ServiceClient> {
     const gateway = await this.world.startGateway({ ...config, services: { '0021': service } });
     const url = `${gateway.url}/v1/0021`;
     return {
       url,
       call: (method, ...params) => post(url, callOf(method, params)),
       servicers: async () => {
-        const { services } = JSON.parse(await (await fetch(`${gateway.url}/v1/ready/0021`)).text());
+        const { services } = await readReadiness(gateway.url, '/0021');
         return this.addresses.map((address) => services['0021'].servicers[address]);
       },
     };

@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
+import type { TestContext } from 'node:test';
 import { RelayWorld, type TestServicer } from '../../../../test/support/relays/relay-world.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { LogChain, type TestCall } from './log-chain.ts';
@@ -37,8 +38,8 @@ export class ThreeServicers {
     this.world = world;
   }
 
-  static async start(): Promise<ThreeServicers> {
-    const three = new ThreeServicers(await RelayWorld.start());
+  static async start(t?: TestContext): Promise<ThreeServicers> {
+    const three = new ThreeServicers(await RelayWorld.start(t));
     for (const backend of [0, 1, 2, 3]) {
       const url = await three.world.backend((request, response) => void three.#serve(backend, request, response));
       three.backendUrls.push(url);
@@ -50,10 +51,6 @@ export class ThreeServicers {
 
   get addresses(): string[] {
     return this.servicers.map(({ key }) => toHex(key.address));
-  }
-
-  get application(): string {
-    return toHex(this.world.node.application.address);
   }
 
   /** Sets the behaviour of the backends, and forgets what they have received. */
@@ -88,6 +85,12 @@ export async function post(url: string, body: unknown, init: RequestInit = {}): 
     headers: response.headers,
     json: /^[[{]/.test(received) ? JSON.parse(received) : received,
   };
+}
+
+/** The body of a gateway's `/v1/ready`, with the HTTP status. @param suffix selects one service, as in `/0021` */
+export async function readReadiness(gateway: string, suffix = '') {
+  const response = await fetch(`${gateway}/v1/ready${suffix}`);
+  return { status: response.status, ...JSON.parse(await response.text()) };
 }
 
 export function callOf(method: string, params: unknown[] = [], id: unknown = 7): TestCall & { jsonrpc: string } {

@@ -122,7 +122,7 @@ describe('errors', () => {
       three.nodes[1]!.calls.map(({ method }) => method),
       ['trace_block'],
     );
-    const [{ state, method_scores }] = (await servicers()) as [Awaited<ReturnType<typeof servicers>>[0]];
+    const { state, method_scores } = (await servicers())[0]!;
     assert.deepEqual([state, method_scores], ['healthy', { trace_block: 75 }]);
   });
 

@@ -32,15 +32,9 @@ const OPTIONS = { timeoutMs: 60_000 };
 const INVALID = { reason: 'RELAY_ANSWER_INVALID', mayBeDone: true };
 const responseOf = (bytes: number) => encodeHttpResponse({ status: 200, headers: [], body: new Uint8Array(bytes) });
 
-async function startWorld(t: TestContext): Promise<RelayWorld> {
-  const world = await RelayWorld.start();
-  t.after(() => world.stop());
-  return world;
-}
-
 /** A gateway's transport, and a servicer whose frames the test sends. */
 async function start(t: TestContext) {
-  const world = await startWorld(t);
+  const world = await RelayWorld.start(t);
   const arrivals = new EventEmitter();
   const url = await startSocketServer(world, (socket) => {
     const peer = new FramePeer(socket);
@@ -61,14 +55,8 @@ async function start(t: TestContext) {
     ): void => {
       const payloadHash = sha256(payload);
       const { signature } = signBatch('response', key.seed, [encodeRelayResult({ requestHash, code: 0, payloadHash })]);
-      const framed = {
-        id,
-        code: 0,
-        form,
-        requestHash,
-        length: payload.length,
-        data: form === FORM.PARTS ? payloadHash : payload,
-      };
+      const data = form === FORM.PARTS ? payloadHash : payload;
+      const framed = { id, code: 0, form, requestHash, length: payload.length, data };
       peer.socket.send(encodeAnswersFrame({ signature, answers: [framed] }));
     };
     return { outcome, peer, hash, send, answer };
@@ -174,7 +162,7 @@ test('a stream fails if it is forged, unsealed, beyond its credit or overcharged
 });
 
 test('a connection that breaks during the upgrade is not taken for a refusal', async (t) => {
-  const world = await startWorld(t);
+  const world = await RelayWorld.start(t);
   const methods: string[] = [];
   const url = await world.backend(({ method, socket }) => {
     methods.push(method!);
@@ -187,7 +175,7 @@ test('a connection that breaks during the upgrade is not taken for a refusal', a
 });
 
 test('a servicer without WebSockets gets each relay in a POST request of its own', async (t) => {
-  const world = await startWorld(t);
+  const world = await RelayWorld.start(t);
   const arrivals = new EventEmitter();
   const backend = await world.backend((request, response) =>
     request.url === '/held' ? arrivals.emit('response', response) : response.end('quick'),

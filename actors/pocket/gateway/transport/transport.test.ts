@@ -4,15 +4,16 @@ import { EventEmitter, once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { request as httpRequest, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import type { WebSocket } from 'ws';
 import { createCertificate } from '../../../../test/support/certificate.ts';
 import { until } from '../../../../test/support/command.ts';
+import { listenLocally } from '../../../../test/support/http.ts';
 import {
   countLoggedRelays,
   requestOf,
+  type SenderOptions,
   startSender,
   startSocketServer,
 } from '../../../../test/support/relays/relay-transport.ts';
@@ -25,9 +26,8 @@ const OPTIONS = { timeoutMs: 60_000 };
 const LARGE = randomBytes(3 * 2 ** 20);
 
 /** A gateway's transport, a servicer, and a backend whose `/held`, `/events` and WebSockets the test operates. */
-async function start(t: TestContext, options: Parameters<typeof startSender>[2] = {}) {
-  const world = await RelayWorld.start();
-  t.after(() => world.stop());
+async function start(t: TestContext, options: SenderOptions = {}) {
+  const world = await RelayWorld.start(t);
   const arrivals = new EventEmitter();
   const answer = async (request: IncomingMessage, response: ServerResponse): Promise<unknown> => {
     if (request.url === '/events') response.writeHead(200, { 'content-type': 'text/event-stream' }).flushHeaders();
@@ -52,17 +52,8 @@ async function start(t: TestContext, options: Parameters<typeof startSender>[2] 
     assert.ok('socket' in opened, JSON.stringify(opened));
     return { socket: opened.socket, backend };
   };
-  return {
-    world,
-    servicer,
-    sender,
-    route,
-    arrivals,
-    send,
-    hold,
-    openSocket,
-    paid: () => countLoggedRelays(servicer.logs),
-  };
+  const paid = () => countLoggedRelays(servicer.logs);
+  return { world, servicer, sender, route, arrivals, send, hold, openSocket, paid };
 }
 
 function served(outcome: RelayOutcome): RelaySuccess {
@@ -100,7 +91,7 @@ test('a slow or large answer does not hold up its batch, and every record is a v
   for (const { record } of [...answers, served(await outcome)])
     assert.equal(verifyRecord(record!, terms).computeUnits, 1n);
   assert.equal(paid(), 5);
-  await until('empty buffers', () => sender.bufferedBytes === 0 || undefined);
+  await until('empty buffers', () => sender.bufferedBytes === 0);
 });
 
 test("answers within the gateway's limit do not fail each other, and one beyond it is not paid", async (t) => {
@@ -131,7 +122,7 @@ test('a gateway without memory for a large answer fails only that relay', async 
   assert.deepEqual(large, { reason: 'GATEWAY_FULL', mayBeDone: true });
   assert.deepEqual(upload, { reason: 'GATEWAY_FULL', mayBeDone: false });
   assert.equal(textOf(small), 'small');
-  await until('empty buffers', () => sender.bufferedBytes === 0 || undefined);
+  await until('empty buffers', () => sender.bufferedBytes === 0);
 });
 
 test('a cancelled relay aborts its backend call and is not paid', async (t) => {
@@ -187,7 +178,7 @@ test('an unread stream stalls only itself, and is paid by intervals as it is rea
   const { outcome, response } = await hold('/events');
   response.end(LARGE);
   const { stream } = served(await outcome);
-  await until('a full window', () => sender.bufferedBytes > 200_000 || undefined);
+  await until('a full window', () => sender.bufferedBytes > 200_000);
   assert.ok(LARGE.equals(served(await send('/large')).response.body));
   assert.ok(sender.bufferedBytes < 300_000, `${sender.bufferedBytes} bytes are buffered`);
   assert.ok(LARGE.equals(await buffer(stream!)));
@@ -202,7 +193,7 @@ for (const isSeated of [true, false]) {
     const { outcome, response } = await hold('/events');
     const { stream } = served(await outcome);
     world.node.height = 45;
-    await until('the end of the session', async () => 'reason' in (await send('/')) || undefined);
+    await until('the end of the session', async () => 'reason' in (await send('/')));
     const before = paid();
     response.end(LARGE);
     assert.ok(LARGE.equals(await buffer(stream!)));
@@ -234,7 +225,7 @@ test('a socket carries messages in order with their boundaries and kinds, and ea
   assert.deepEqual(await socket.closed, { reason: 'RELAY_BACKEND_CLOSED', closeCode: 4_321 });
   assert.deepEqual(received, messages);
   assert.equal(paid(), 1 + messages.length);
-  await until('empty buffers', () => sender.bufferedBytes === 0 || undefined);
+  await until('empty buffers', () => sender.bufferedBytes === 0);
 });
 
 test('a message that is rejected closes the socket before any later one reaches the backend', async (t) => {
@@ -266,10 +257,9 @@ test('the address guard also applies to sockets', async (t) => {
 test('a failure names its cause, such as a bad certificate', async (t) => {
   const { sender, route } = await start(t);
   const { certFile, keyFile } = createCertificate(t);
-  const server = createHttpsServer({ cert: readFileSync(certFile), key: readFileSync(keyFile) }).listen(0, '127.0.0.1');
+  const server = createHttpsServer({ cert: readFileSync(certFile), key: readFileSync(keyFile) });
   t.after(() => server.close());
-  await once(server, 'listening');
-  const servicer = { ...route.servicer, service_url: `https://127.0.0.1:${(server.address() as AddressInfo).port}` };
+  const servicer = { ...route.servicer, service_url: (await listenLocally(server)).replace('http', 'https') };
   const outcome = await sender.send({ ...route, servicer }, requestOf('/', 'POST', Buffer.from('x')), 1n, OPTIONS);
   assert.match((outcome as RelayFailure).cause!, /self.signed certificate/);
 });

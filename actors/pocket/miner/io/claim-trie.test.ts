@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, mkdtempSync, rmSync, statSync, truncateSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { test } from 'node:test';
+import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { GATEWAY, recordsOf, SERVICER, SESSION_ID } from '../../../../test/support/relays/relay-records.ts';
 import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
@@ -14,9 +14,7 @@ import { CLAIM_TRIE, verifyRelayPath } from '../../chain/relays/relay-path.ts';
 import { ClaimTrie } from './claim-trie.ts';
 import { RelayLog } from './relay-log.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-miner-'));
-after(() => rmSync(directory, { recursive: true, force: true }));
-
+const directory = temporaryDirectory();
 const [signer, servicer] = [publicKeyOf(GATEWAY), publicKeyOf(SERVICER)];
 
 test('for any drawn compute unit, the proof reveals its relay and the chain accepts it', async () => {

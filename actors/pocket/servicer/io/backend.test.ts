@@ -22,7 +22,10 @@ import { Backends } from './backends.ts';
 const KEY = 'k3y0123456789abcdef';
 
 type Answer = (response: ServerResponse, request: IncomingMessage, body: string) => unknown;
-type Wish = Partial<Pick<HttpRequest, 'method' | 'path'>> & { headers?: Record<string, string>; body?: string };
+type RequestFields = Partial<Pick<HttpRequest, 'method' | 'path'>> & {
+  headers?: Record<string, string>;
+  body?: string;
+};
 
 async function listen(t: TestContext, answer: Answer, server: Server = createServer()) {
   const seen: { url: string; headers: IncomingMessage['headers']; body: string }[] = [];
@@ -46,9 +49,9 @@ function open(t: TestContext, config: object) {
   const backends = new Backends(servicesOf(config), servicerMetrics(new Registry()), log);
   t.after(() => backends.close());
   const backend = backends.byService.get('0021')!;
-  const call = async ({ headers = {}, body = '', ...wish }: Wish = {}, options?: CallOptions) => {
+  const call = async ({ headers = {}, body = '', ...fields }: RequestFields = {}, options?: CallOptions) => {
     const list = Object.entries(headers).map(([name, value]) => ({ name, value }));
-    const request = { method: body ? 'POST' : 'GET', path: '/', ...wish, headers: list, body: Buffer.from(body) };
+    const request = { method: body ? 'POST' : 'GET', path: '/', ...fields, headers: list, body: Buffer.from(body) };
     const { code, payload, stream } = await backend.call(request, options);
     const response = code === ANSWER.SERVED ? decodeHttpResponse(payload) : { status: 0, headers: [], body: payload };
     return {
@@ -293,8 +296,8 @@ test('a denied method never reaches the backend', async (t) => {
     `[${rpc('eth_call', '1')},${rpc('admin_peers', '2')}]`,
     '{"method":"admin_peers","method":"eth_call"}',
   ];
-  for (const wish of [...bodies.map((body) => ({ body })), { path: '/admin%5Fpeers' }])
-    assert.equal((await call(wish)).code, ANSWER.REQUEST_FORBIDDEN);
+  for (const fields of [...bodies.map((body) => ({ body })), { path: '/admin%5Fpeers' }])
+    assert.equal((await call(fields)).code, ANSWER.REQUEST_FORBIDDEN);
   assert.equal(backend.canSend(Buffer.from(rpc('admin_peers', '1'))), false);
   assert.deepEqual([(await call({ body: rpc('eth_call', '1') })).status, seen.length], [200, 1]);
 });

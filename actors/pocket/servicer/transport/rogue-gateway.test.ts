@@ -6,13 +6,13 @@ import { WebSocket } from 'ws';
 import { TICK_MS } from '../../../../runtime/http/frame-channel.ts';
 import { until } from '../../../../test/support/command.ts';
 import {
+  batchOfPaths,
   countLoggedRelays,
   FramePeer,
-  requestOf,
-  signedBatchOf,
+  postBatch,
 } from '../../../../test/support/relays/relay-transport.ts';
 import { RelayWorld } from '../../../../test/support/relays/relay-world.ts';
-import { ANSWER, decodeRelayAnswers } from '../../chain/relays/relay.ts';
+import { ANSWER } from '../../chain/relays/relay.ts';
 import {
   decodeAnswers,
   encodeFrame,
@@ -26,11 +26,10 @@ import { decodeStreamEnd } from '../../relay-wire/stream-intervals.ts';
 
 const MIB = 2 ** 20;
 
-/** A servicer whose backend answers `/<n>` with n bytes. The test operates `/held` and `/events`, and the servicer's ticks. */
+/** A servicer whose backend answers `/<n>` with n bytes. The test operates `/held`, `/events` and the ticks. */
 async function start(t: TestContext, config: Parameters<RelayWorld['servicer']>[2] = {}) {
   t.mock.timers.enable({ apis: ['setInterval'] });
-  const world = await RelayWorld.start();
-  t.after(() => world.stop());
+  const world = await RelayWorld.start(t);
   const arrivals = new EventEmitter();
   const backend = await world.backend(({ url }, response) => {
     if (url === '/events') response.writeHead(200, { 'content-type': 'application/x-ndjson' }).flushHeaders();
@@ -38,15 +37,10 @@ async function start(t: TestContext, config: Parameters<RelayWorld['servicer']>[
     else response.end(Buffer.alloc(Number(url!.slice(1)) || 0));
   });
   const servicer = await world.servicer(1, backend, config);
-  const batchOf = (...paths: string[]) =>
-    signedBatchOf(
-      world,
-      servicer.key,
-      paths.map((path) => requestOf(path)),
-    );
+  const batchOf = (...paths: string[]) => batchOfPaths(world, servicer.key, paths);
   const connect = async (protocol = SUBPROTOCOL) => {
     const peer = new FramePeer(new WebSocket(servicer.url + RELAYS_PATH, protocol));
-    world.ending(async () => peer.socket.terminate());
+    world.defer(async () => peer.socket.terminate());
     await once(peer.socket, 'open');
     const send = (...frame: Parameters<typeof encodeFrame>) => peer.socket.send(encodeFrame(...frame));
     /** Returns the answer's code. */
@@ -144,7 +138,7 @@ test('a gateway that never reads is disconnected', async (t) => {
   const call = await arrival();
   peer.socket.pause();
   send(FRAME.BATCH, 2, 20, batchOf(...Array.from({ length: 20 }, () => `/${MIB}`)));
-  await until('the answers', () => paid() === 20 || undefined);
+  await until('the answers', () => paid() === 20);
   for (let i = 0; i < 31; i++) t.mock.timers.tick(TICK_MS);
   await once(call, 'close');
 });
@@ -180,12 +174,7 @@ test('an interval is sealed after ten seconds, and an idle stream begins no othe
 test('the answers of a POST batch that exceed its limit are refused singly and unpaid', async (t) => {
   const { servicer, batchOf, paid } = await start(t);
   const body = batchOf('/70000', ...Array.from({ length: 8 }, () => '/10000'), '/5');
-  const response = await fetch(servicer.url + RELAYS_PATH, {
-    method: 'POST',
-    body: new Uint8Array(body),
-    headers: { [MAX_ANSWER_HEADER]: '65536' },
-  });
-  const codes = decodeRelayAnswers(new Uint8Array(await response.arrayBuffer())).answers.map(({ code }) => code);
+  const { codes } = await postBatch(servicer, body, { [MAX_ANSWER_HEADER]: '65536' });
   assert.deepEqual(codes, [ANSWER.ANSWER_TOO_LARGE, ANSWER.NO_ROOM, ANSWER.NO_ROOM, 0, 0, 0, 0, 0, 0, 0]);
   assert.equal(paid(), 7);
 });
