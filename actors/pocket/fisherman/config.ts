@@ -1,13 +1,9 @@
 import * as z from 'zod';
 import { serviceIdSchema } from '../chain/encoding/schemas.ts';
 import { nodeUrlSchema } from '../node-api/config.ts';
+import { hasHttpScheme, metricsPortSchema, passwordFileSchema, type RoleStart } from '../node-api/role-config.ts';
 
-const httpUrlSchema = z
-  .string()
-  .refine(
-    (text) => URL.canParse(text) && /^https?:$/.test(new URL(text).protocol),
-    'must be a URL such as http://127.0.0.1:8800',
-  );
+const httpUrlSchema = z.string().refine(hasHttpScheme, 'must be a URL such as http://127.0.0.1:8800');
 
 const requestSchema = z.strictObject({
   path: z
@@ -84,21 +80,9 @@ export const fishermanConfigSchema = z.strictObject({
     .boolean()
     .default(false)
     .describe('If true, `potoroo start` also runs a fisherman. It must be false for `potoroo fisherman start`.'),
-  metrics_port: z
-    .int()
-    .min(0)
-    .max(65_535)
-    .default(0)
-    .describe(
-      "TCP port of /metrics under `potoroo fisherman start`. 0 selects a free port. Inside a node, the fisherman uses the node's metrics port.",
-    ),
+  metrics_port: metricsPortSchema('fisherman'),
   node_url: nodeUrlSchema('to query and to send reports to'),
-  password_file: z
-    .string()
-    .default('')
-    .describe(
-      "File that contains the key's password (mode 0600), relative to the home. Leave empty if the key is not encrypted.",
-    ),
+  password_file: passwordFileSchema,
   gateways: z
     .array(gatewaySchema)
     .max(10_000)
@@ -124,14 +108,8 @@ export const fishermanConfigSchema = z.strictObject({
 export type FishermanConfig = z.infer<typeof fishermanConfigSchema>;
 
 /** The actor's start parameters. */
-export interface FishermanStart {
-  /** True if the fisherman runs inside a node, which keeps running if the fisherman cannot start. */
-  readonly isBesideNode: boolean;
+export interface FishermanStart extends RoleStart {
   readonly fisherman: FishermanConfig;
-  /** File that contains the node's URL. Used if `node_url` is empty. */
-  readonly nodeAddressFile: string;
-  /** Directory of the keys. */
-  readonly keys: string;
   /** Directory of the samples and the history. */
   readonly reports: string;
 }

@@ -19,13 +19,8 @@ import { Scheduler } from './scheduler.ts';
 /** Assumed until two blocks have been seen. */
 const FIRST_INTERVAL_MS = 250;
 
-interface OpenFisherman {
-  reconfigure(config: FishermanConfig): void;
-  stop(): Promise<void>;
-}
-
 /** Loads the keys and the samples of the previous run. @throws KEYS_MISSING, KEY_*, file system errors */
-async function open(context: Context<FishermanProtocol, FishermanStart>): Promise<OpenFisherman> {
+async function open(context: Context<FishermanProtocol, FishermanStart>) {
   const { clock, random, log } = context;
   const { fisherman: config, nodeAddressFile, reports: directory } = context.config;
   const metrics = fishermanMetrics(context.metrics);
@@ -73,7 +68,7 @@ async function open(context: Context<FishermanProtocol, FishermanStart>): Promis
   chain.start();
   void balances.start();
   return {
-    reconfigure: (next) => scheduler.reconfigure(next),
+    reconfigure: (next: FishermanConfig) => scheduler.reconfigure(next),
     async stop() {
       isStopped = true;
       chain.stop();

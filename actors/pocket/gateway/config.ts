@@ -3,6 +3,7 @@ import { parseAddressRule } from '../../../runtime/http/ip-address.ts';
 import { valkeyUrlSchema } from '../../../runtime/valkey/url.ts';
 import { serviceIdSchema } from '../chain/encoding/schemas.ts';
 import { nodeUrlSchema } from '../node-api/config.ts';
+import { metricsPortSchema, passwordFileSchema, type RoleStart } from '../node-api/role-config.ts';
 import { namePatternsSchema } from '../relay-wire/name-patterns.ts';
 import {
   addressSchema,
@@ -65,21 +66,9 @@ export const gatewayConfigSchema = z.strictObject({
     .default('127.0.0.1')
     .describe('Address to listen on. Anyone who can reach it can spend the stake of an application without API keys.'),
   port: z.int().min(0).max(65_535).default(8_800).describe('TCP port to listen on. 0 selects a free port.'),
-  metrics_port: z
-    .int()
-    .min(0)
-    .max(65_535)
-    .default(0)
-    .describe(
-      "TCP port of /metrics under `potoroo gateway start`. 0 selects a free port. Inside a node, the gateway uses the node's metrics port.",
-    ),
+  metrics_port: metricsPortSchema('gateway'),
   node_url: nodeUrlSchema('to query for sessions'),
-  password_file: z
-    .string()
-    .default('')
-    .describe(
-      "File that contains the key's password (mode 0600), relative to the home. Leave empty if the key is not encrypted.",
-    ),
+  password_file: passwordFileSchema,
   applications: z
     .array(applicationSchema)
     .max(10_000)
@@ -179,14 +168,8 @@ export const gatewayConfigSchema = z.strictObject({
 export type GatewayConfig = z.infer<typeof gatewayConfigSchema>;
 
 /** The actor's start parameters. */
-export interface GatewayStart {
-  /** True if the gateway runs inside a node, which keeps running if the gateway cannot start. */
-  readonly isBesideNode: boolean;
+export interface GatewayStart extends RoleStart {
   readonly gateway: GatewayConfig;
-  /** File that contains the node's URL. Used if `node_url` is empty. */
-  readonly nodeAddressFile: string;
-  /** Directory of the key that signs relays. */
-  readonly keys: string;
   /** Directory of the usage files. */
   readonly usage: string;
   /** File to which the gateway writes its URL. */

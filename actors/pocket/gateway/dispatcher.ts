@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Clock } from '../../../runtime/clock.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { encodeHttpRequest } from '../chain/relays/relay.ts';
 import type { ParsedRequest } from '../relay-wire/json-rpc.ts';
@@ -10,16 +9,17 @@ import { priceWithin } from './core/price-limit.ts';
 import { isBuiltInRead, isRead } from './core/read-calls.ts';
 import { Reputation } from './core/reputation.ts';
 import { checkResponse, OUTAGES } from './core/response-check.ts';
-import type { ServiceSettings, Settings } from './core/settings.ts';
+import type { ServiceSettings } from './core/settings.ts';
 import { gatewayError } from './errors.ts';
 import type { BatchSender } from './io/batch-sender.ts';
 import { Decompressor } from './io/compression.ts';
 import type { Fallbacks } from './io/fallback.ts';
-import type { GatewayMetrics } from './metrics.ts';
+import type { CommonOptions } from './options.ts';
 import type { RelayCall, RelayResult } from './relay-call.ts';
-import { type RoutePicker, SESSION_CODES, type Seat } from './route-picker.ts';
+import type { RoutePicker, Seat } from './route-picker.ts';
 import { Probes } from './tracker/probes.ts';
 import { type GuideOptions, RequestGuide } from './tracker/request-guide.ts';
+import { SESSION_CODES } from './transport/failures.ts';
 import type { RelayFailure } from './transport/types.ts';
 
 /** Tries per request, including hedges. Each goes to a servicer with a different owner. */
@@ -36,14 +36,11 @@ const SERVICERS_TIME_SHARE = 2 / 3;
 const FALLBACK = 'fallback';
 const STREAM_TYPE = /event-stream|ndjson/i;
 
-export interface DispatcherOptions {
+export interface DispatcherOptions extends CommonOptions {
   readonly accounts: Pick<Accounts, 'own'>;
   readonly picker: RoutePicker;
   readonly sender: Pick<BatchSender, 'send'>;
   readonly fallbacks: Pick<Fallbacks, 'send'>;
-  readonly settings: Settings;
-  readonly metrics: GatewayMetrics;
-  readonly clock: Clock;
 }
 
 /** One request on its way through its tries. */

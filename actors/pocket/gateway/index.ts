@@ -35,14 +35,8 @@ import { ClientSocketServer } from './subscriptions/socket-server.ts';
 
 const RUN_ID_BYTES = 8;
 
-interface OpenGateway {
-  readonly readiness: Readiness;
-  reconfigure(config: GatewayConfig): void;
-  stop(): Promise<void>;
-}
-
 /** Loads the keys and starts the server. @throws KEYS_MISSING, KEY_*, PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
-async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<OpenGateway> {
+async function open(context: Context<GatewayProtocol, GatewayStart>) {
   const { clock, random, log, config } = context;
   const { gateway, nodeAddressFile, addressFile } = config;
   const metrics = gatewayMetrics(context.metrics);
@@ -52,6 +46,7 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
   const sessions = new SessionCache(api, chain, clock);
   const targets = new TargetPolicy({ api, clock, allowList: gateway.allowed_private_addresses });
   const settings = new Settings(gateway);
+  const common = { settings, metrics, clock, random, log };
   const sender = new BatchSender({
     config: gateway,
     maxUnits: (service) => settings.service(service).max_compute_units,
@@ -68,24 +63,16 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
     onAnswered: (service, units) => metrics.units.inc({ service }, units),
   });
   const admission = new Admission(settings, new RateLimits(clock, metrics, valkey && new SharedRateLimiter(valkey)));
-  const picker = new RoutePicker({ sessions, settings, keys, metrics, clock, random, log });
-  const fallbacks = new Fallbacks(settings, log);
-  const dispatcher = new Dispatcher({ accounts, picker, sender, fallbacks, settings, metrics, clock });
+  const picker = new RoutePicker({ ...common, sessions, keys });
+  const fallbacks = new Fallbacks(common);
+  const dispatcher = new Dispatcher({ ...common, accounts, picker, sender, fallbacks });
   const { probes } = dispatcher;
-  const splitter = new LogSplitter({ handler: dispatcher, settings, metrics, clock });
+  const splitter = new LogSplitter({ ...common, handler: dispatcher });
   const cacheValkey =
     gateway.cache_valkey_url === '' ? undefined : await Valkey.open(gateway.cache_valkey_url, log, { isCache: true });
   const sharedCache = cacheValkey && new SharedCache(cacheValkey);
-  const cache = new CacheLayer({
-    handler: splitter,
-    picker,
-    probes,
-    shared: sharedCache,
-    settings,
-    metrics,
-    clock,
-  });
-  const handler = new FilterLayer({ handler: cache, settings, metrics, clock, random });
+  const cache = new CacheLayer({ ...common, handler: splitter, picker, probes, shared: sharedCache });
+  const handler = new FilterLayer({ ...common, handler: cache });
   const gateways = keys.map(({ address }) => address);
   const monitor = new StakeMonitor({ role: 'application', api, gateways, clock, log });
   const watchApplications = (): void => {
@@ -93,25 +80,13 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
     if (applications.length === 0) log.warn('gateway.applications is empty, so every request is rejected');
     void monitor.start(applications.map(({ address }) => address));
   };
-  const readiness = new Readiness({ chain, monitor, picker, settings, clock });
+  const readiness = new Readiness({ ...common, chain, monitor, picker });
   metrics.watchAccounts(() => accounts.all);
   metrics.watchTransport(sender);
   metrics.watchReadiness(() => readiness.report());
-  const requests = new RequestHandler({ settings, accounts, admission, handler, readiness, metrics, clock, log });
+  const requests = new RequestHandler({ ...common, accounts, admission, handler, readiness });
   const server = createRelayServer(gateway, requests, log);
-  const sockets = new ClientSocketServer(server, {
-    settings,
-    accounts,
-    admission,
-    picker,
-    probes,
-    handler,
-    sender,
-    metrics,
-    clock,
-    random,
-    log,
-  });
+  const sockets = new ClientSocketServer(server, { ...common, accounts, admission, picker, probes, handler, sender });
   const url = await listenHttp(server, { ...gateway, address_file: addressFile, section: 'gateway' });
   chain.start();
   usage.start(() => accounts.all);
@@ -119,10 +94,10 @@ async function open(context: Context<GatewayProtocol, GatewayStart>): Promise<Op
   log.info({ url, gateways }, 'gateway listening');
   return {
     readiness,
-    reconfigure(next) {
+    reconfigure(next: GatewayConfig) {
       settings.replace(next);
       accounts.reload();
-      handler.deleteRevoked();
+      handler.filters.deleteRevoked();
       watchApplications();
     },
     async stop() {

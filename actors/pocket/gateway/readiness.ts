@@ -1,20 +1,17 @@
-import type { Clock } from '../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import type { ChainView } from '../node-api/chain-view.ts';
 import type { StakeMonitor } from '../node-api/stake-monitor.ts';
 import type { ReadinessReport, ServiceReport } from './core/readiness-report.ts';
 import { stateOf } from './core/selection.ts';
-import type { Settings } from './core/settings.ts';
+import type { CommonOptions } from './options.ts';
 import type { RoutePicker, Seat } from './route-picker.ts';
 
 const PLAIN_METHOD = /^\w+(?: \(archival\))?$/;
 
-export interface ReadinessOptions {
+export interface ReadinessOptions extends CommonOptions {
   readonly chain: Pick<ChainView, 'height' | 'ageMs' | 'isReachable'>;
   readonly monitor: Pick<StakeMonitor, 'statuses'>;
   readonly picker: Pick<RoutePicker, 'seats'>;
-  readonly settings: Settings;
-  readonly clock: Clock;
 }
 
 /** Reports which services the gateway can serve. It sends no relays, so it costs nothing. */

@@ -1,14 +1,13 @@
-import type { Logger } from 'pino';
 import type { RpcBody } from '../relay-wire/json-rpc.ts';
 import { type ErrorResponse, toErrorResponse } from './core/error-response.ts';
-import type { GatewayMetrics } from './metrics.ts';
+import type { CommonOptions } from './options.ts';
 
 /**
  * Counts an error that a client is about to receive, logs it if it is a bug, and returns the response.
  * @param subject what failed, for the log
  */
 export function reportError(
-  { metrics, log }: { readonly metrics: GatewayMetrics; readonly log: Logger },
+  { metrics, log }: CommonOptions,
   subject: string,
   error: unknown,
   rpc?: RpcBody,

@@ -1,7 +1,5 @@
 import type { IncomingMessage } from 'node:http';
 import { finished, type Readable } from 'node:stream';
-import type { Logger } from 'pino';
-import type { Clock } from '../../../runtime/clock.ts';
 import type { Exchange, Handler, ServerReply } from '../../../runtime/http/server.ts';
 import {
   formatRpcResponse,
@@ -16,10 +14,9 @@ import type { Admission } from './admission.ts';
 import { type ClientHead, readClientHead } from './core/client-request.ts';
 import { corsHeaders, isOriginAllowed, isPreflight } from './core/cors.ts';
 import { rebaseLinks } from './core/links.ts';
-import type { Settings } from './core/settings.ts';
 import { gatewayError } from './errors.ts';
 import { compressResponse, Decompressor } from './io/compression.ts';
-import type { GatewayMetrics } from './metrics.ts';
+import type { CommonOptions } from './options.ts';
 import type { Readiness } from './readiness.ts';
 import type { CallHandler, RelayCall } from './relay-call.ts';
 import { reportError } from './report-error.ts';
@@ -38,15 +35,11 @@ const ERROR_HEADERS: Readonly<Record<number, readonly string[]>> = {
 };
 const EMPTY_BATCH_ERROR = formatRpcResponse('null', { error: { code: -32_600, message: 'The batch is empty.' } });
 
-export interface RequestHandlerOptions {
-  readonly settings: Settings;
+export interface RequestHandlerOptions extends CommonOptions {
   readonly accounts: Accounts;
   readonly admission: Admission;
   readonly handler: CallHandler;
   readonly readiness: Readiness;
-  readonly metrics: GatewayMetrics;
-  readonly clock: Clock;
-  readonly log: Logger;
 }
 
 type ClientCall = RelayCall & { readonly account: Account; readonly signal: AbortSignal };

@@ -1,24 +1,20 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Logger } from 'pino';
-import type { Clock } from '../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import type { Random } from '../../../runtime/random.ts';
 import { RateLimiter } from '../../../runtime/rate-limiter.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import type { LoadedKey } from '../keys/keystore.ts';
 import type { Session } from '../node-api/session-api.ts';
 import { blame, type Circumstances, Scoreboard } from './core/scoreboard.ts';
 import { type Candidate, type SelectionOptions, selectServicer, type Wishes } from './core/selection.ts';
-import type { ServiceSettings, Settings } from './core/settings.ts';
+import type { ServiceSettings } from './core/settings.ts';
 import { GATEWAY_ERRORS } from './errors.ts';
-import type { Route } from './io/batch-sender.ts';
 import { isNodeOutage, type SessionCache } from './io/session-cache.ts';
-import type { GatewayMetrics } from './metrics.ts';
+import type { CommonOptions } from './options.ts';
 import type { BackendView } from './tracker/core/backend-view.ts';
 import { ChainTracker } from './tracker/core/chain-tracker.ts';
+import { SESSION_CODES } from './transport/failures.ts';
+import type { Route } from './transport/types.ts';
 
-/** With these codes a servicer claims that the gateway has the wrong session. */
-export const SESSION_CODES: ReadonlySet<string> = new Set(['RELAY_SESSION_OVER', 'RELAY_SESSION_UNKNOWN']);
 const NODE_RETRY_MS = 100;
 /** The wait for a session if the caller has no deadline. */
 const NODE_WAIT_MS = 2_000;
@@ -34,14 +30,9 @@ const AVOIDED = 'a servicer failed; it is avoided until it recovers';
 /** A servicer below this score has failed repeatedly, and does not count towards a majority. */
 const MIN_VOTING_SCORE = 50;
 
-export interface RoutePickerOptions {
+export interface RoutePickerOptions extends CommonOptions {
   readonly sessions: SessionCache;
-  readonly settings: Settings;
   readonly keys: readonly LoadedKey[];
-  readonly metrics: GatewayMetrics;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
 }
 
 /** A servicer of the current session that the service's lists allow. */

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { hexSchema } from '../chain/encoding/schemas.ts';
 import { MAX_COMPUTE_UNITS } from '../chain/relays/relay.ts';
+import { hasHttpScheme } from '../node-api/role-config.ts';
 import { MAX_BATCH_CALLS } from '../relay-wire/json-rpc.ts';
 import { namePatternsSchema } from '../relay-wire/name-patterns.ts';
 
@@ -41,10 +42,7 @@ export const serviceConfigSchema = z.strictObject({
   ),
   fallback_url: z
     .string()
-    .refine(
-      (text) => text === '' || (URL.canParse(text) && /^https?:$/.test(new URL(text).protocol)),
-      'must be a URL such as http://127.0.0.1:8545',
-    )
+    .refine((text) => text === '' || hasHttpScheme(text), 'must be a URL such as http://127.0.0.1:8545')
     .default('')
     .describe('Your own endpoint of the service. It is called directly, unpaid, when no servicer answers.'),
   hedge: z

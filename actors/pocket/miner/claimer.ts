@@ -4,7 +4,6 @@ import { compareBytes, fromHex } from '../chain/encoding/hex.ts';
 import { hasRule } from '../chain/governance/versions.ts';
 import { computeDraw, drawnPosition, needsProof } from '../chain/relays/claim-draw.ts';
 import { missingProofFine, priceOfUnits, splitPayment } from '../chain/relays/payment.ts';
-import type { RelayRules } from '../chain/relays/relay-rules.ts';
 import { proveRelaySecret } from '../chain/relays/relay-secret.ts';
 import { type SessionWindows, settlementHeight } from '../chain/relays/windows.ts';
 import { claimKey } from '../chain/state/claim.ts';
@@ -12,7 +11,7 @@ import { FULL_SCORE } from '../chain/state/report-cards.ts';
 import { submissionFees } from '../chain/transactions/fees.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { FeeBudget } from '../node-api/fee-budget.ts';
-import { type ChainTip, termsFinder } from '../node-api/session-terms.ts';
+import { type ChainTip, type SessionTerms, termsFinder } from '../node-api/session-terms.ts';
 import type { SignedSubmission } from '../node-api/submitter.ts';
 import type { Earning } from './core/earnings.ts';
 import type { ChainApi, OpenClaim } from './io/chain-api.ts';
@@ -49,9 +48,8 @@ interface Sent extends SignedSubmission {
 type Fines = Map<string, bigint>;
 
 /** What one claim is advanced with at a height. */
-interface Step {
+interface Step extends SessionTerms {
   readonly tip: ChainTip;
-  readonly rules: RelayRules;
   readonly fines: Fines;
   readonly budget: FeeBudget;
   readonly claim: OpenClaim | undefined;
@@ -75,7 +73,7 @@ export class Claimer {
   async follow(tip: ChainTip): Promise<void> {
     const findTerms = termsFinder(tip);
     const targets = new SessionTargets(this.#options.api, tip.height);
-    const due: { work: PendingClaim; rules: RelayRules; windows: SessionWindows; key: Uint8Array }[] = [];
+    const due: (SessionTerms & { work: PendingClaim; key: Uint8Array })[] = [];
     for (const work of this.#options.logs.works) {
       const { rules, windows } = findTerms(work.id.sessionHeight);
       await this.#attempt(work, async () => {
@@ -97,7 +95,7 @@ export class Claimer {
     }
     for (const { work, rules, windows } of due.sort((a, b) => compareBytes(a.key, b.key))) {
       const claim = claims.get(keyOf(work.earning));
-      await this.#attempt(work, () => this.#advance(work, windows, { tip, rules, fines, budget, claim }));
+      await this.#attempt(work, () => this.#advance(work, { windows, rules, tip, fines, budget, claim }));
     }
   }
 
@@ -112,14 +110,11 @@ export class Claimer {
     }
   }
 
-  async #advance(
-    work: PendingClaim,
-    windows: SessionWindows,
-    { tip, rules, fines, budget, claim }: Step,
-  ): Promise<void> {
-    if (claim !== undefined) return this.#claimed(work, windows, { claim, tip, rules });
+  async #advance(work: PendingClaim, step: Step): Promise<void> {
+    const { tip, rules, windows, budget, claim } = step;
+    if (claim !== undefined) return this.#claimed(work, claim, step);
     if (work.claimed > 0n) {
-      if (tip.height >= BigInt(work.earning.settle_height ?? 0)) await this.#settle(work, windows, rules, fines);
+      if (tip.height >= BigInt(work.earning.settle_height ?? 0)) await this.#settle(work, step);
       return;
     }
     const worth = priceOfUnits(work.log.units, rules, targetOf(work.earning));
@@ -155,7 +150,7 @@ export class Claimer {
       upokt: String(work.claimed),
       settle_height: String(settleHeight),
     };
-    await this.#settle(work, windows, rules, fines);
+    await this.#settle(work, step);
   }
 
   /** False if the claim would be fined for lack of a proof. One that only lacks the fees is tried again at the next block. */
@@ -171,11 +166,7 @@ export class Claimer {
     return reason === null;
   }
 
-  async #claimed(
-    work: PendingClaim,
-    windows: SessionWindows,
-    { claim, tip, rules }: { claim: OpenClaim; tip: ChainTip; rules: RelayRules },
-  ): Promise<void> {
+  async #claimed(work: PendingClaim, claim: OpenClaim, { tip, rules, windows }: Step): Promise<void> {
     const { amount, proved, settle_height, root } = claim;
     if (work.claimed === 0n) this.#options.metrics.settled.inc({ state: 'claimed' }, Number(amount));
     work.isClosed = true;
@@ -274,10 +265,10 @@ export class Claimer {
   }
 
   /** The claim has left the state. Works out whether the chain paid it or returned the amount to the application. */
-  async #settle(work: PendingClaim, windows: SessionWindows, rules: RelayRules, fines: Fines): Promise<void> {
-    const returned = work.earning.state === 'proved' ? null : await this.#findReturnReason(work, windows, rules, fines);
+  async #settle(work: PendingClaim, step: Step): Promise<void> {
+    const returned = work.earning.state === 'proved' ? null : await this.#findReturnReason(work, step);
     if (returned !== null) return this.#lose(work, returned);
-    const factor = hasRule(rules.version, 'reports')
+    const factor = hasRule(step.rules.version, 'reports')
       ? await this.#options.api.payFactor(work.earning, BigInt(work.earning.settle_height ?? 0))
       : FULL_SCORE;
     const paid = (splitPayment(work.claimed).servicer * factor) / FULL_SCORE;
@@ -288,12 +279,7 @@ export class Claimer {
   }
 
   /** Why the chain returned the amount of a claim that was not seen as proved; null if the chain paid it. */
-  async #findReturnReason(
-    work: PendingClaim,
-    windows: SessionWindows,
-    rules: RelayRules,
-    fines: Fines,
-  ): Promise<string | null> {
+  async #findReturnReason(work: PendingClaim, { windows, rules, fines }: Step): Promise<string | null> {
     const { api } = this.#options;
     const { servicer } = work.earning;
     const height = BigInt(work.earning.settle_height ?? 0);

@@ -26,16 +26,8 @@ const SYNC_MS = 1_000;
 /** Concurrent appends. Each is one write. */
 const PARALLEL = 256;
 
-/** A running miner. */
-interface Miner {
-  /** @throws RELAY_LOG_FAILED */
-  append(relays: ServedRelays): void;
-  units(id: RelayLogId): bigint;
-  stop(): Promise<void>;
-}
-
 /** Opens the files of the previous run. @throws KEYS_MISSING, KEY_*, file system errors */
-async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner> {
+async function open(context: Context<MinerProtocol, MinerStart>) {
   const { clock, config, log } = context;
   const metrics = minerMetrics(context.metrics);
   const directory = new NetworkDirectory(config.logs);
@@ -115,25 +107,26 @@ async function open(context: Context<MinerProtocol, MinerStart>): Promise<Miner>
   });
 
   let cancel = (): void => undefined;
-  const keep = async (): Promise<void> => {
+  const syncPeriodically = async (): Promise<void> => {
     try {
       await logs.sync();
       await write();
     } catch (error) {
       log.error({ error: toErrorRecord(error) }, 'failed to sync the relay logs to disk');
     }
-    if (!isStopped) cancel = clock.after(SYNC_MS, () => void keep());
+    if (!isStopped) cancel = clock.after(SYNC_MS, () => void syncPeriodically());
   };
 
   chain.start();
-  void keep();
+  void syncPeriodically();
   return {
-    append(relays) {
+    /** @throws RELAY_LOG_FAILED */
+    append(relays: ServedRelays) {
       if (!logs.append(relays))
         log.warn({ relays: relays.records.length }, 'relays served after their claim will not be paid');
       metrics.recorded.inc(relays.records.length);
     },
-    units: (id) => logs.units(id),
+    units: (id: RelayLogId) => logs.units(id),
     async stop() {
       isStopped = true;
       cancel();

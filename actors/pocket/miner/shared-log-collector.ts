@@ -1,5 +1,6 @@
 import type { Logger } from 'pino';
 import { hasCode, toErrorRecord } from '../../../runtime/errors.ts';
+import { max } from '../chain/encoding/bigint.ts';
 import { fromHex } from '../chain/encoding/hex.ts';
 import type { SessionWindows } from '../chain/relays/windows.ts';
 import { logName, type RelayLogId } from '../relay-wire/log-name.ts';
@@ -55,8 +56,7 @@ export class SharedLogCollector {
   /** Does the work that is due at a height. Failures are retried at the next height. */
   async follow(height: bigint, findTerms: (sessionHeight: bigint) => { windows: SessionWindows }): Promise<void> {
     const { claimOpen, claimClose } = findTerms(height).windows;
-    const part = (claimClose - claimOpen) / LEASES_PER_WINDOW;
-    const blocks = part > MIN_LEASE_BLOCKS ? part : MIN_LEASE_BLOCKS;
+    const blocks = max((claimClose - claimOpen) / LEASES_PER_WINDOW, MIN_LEASE_BLOCKS);
     const listed = await Promise.all(this.#options.servicers.map((one) => this.#lease(one, height, blocks)));
     const open = new Map<string, Earning>();
     for (const id of listed.flat()) {

@@ -49,6 +49,13 @@ const BLOCKED_RESPONSE_HEADERS: ReadonlySet<string> = new Set([
 ]);
 const BLOCKED_RESPONSE_PREFIXES = /^(?:proxy-|x-accel-|x-envoy-|content-security-policy|public-key-pins)/;
 
+/** The response headers that contain links. */
+export const LINK_HEADER = /^(?:link|location|content-location|operation-location)$/i;
+/** One entry of a `link` header: its target and its parameters. */
+const LINK_ENTRY = /<([^<>]*)>((?:[^,"]|"[^"]*")*)/g;
+/** These describe the exact bytes of a body, and are wrong once it is compressed, decompressed or masked. */
+export const BYTE_HEADER = /^(?:content-encoding|content-md5|digest|content-digest|repr-digest)$/i;
+
 /** Returns why a request must not be forwarded, or null if it may be. */
 export function findRequestProblem({ method, path }: Pick<HttpRequest, 'method' | 'path'>): string | null {
   if (!METHODS.has(method)) return `The method must be one of ${[...METHODS].join(', ')}.`;
@@ -66,6 +73,16 @@ export function filterRequestHeaders(headers: readonly HttpHeader[]): HttpHeader
 /** The response headers that may reach a gateway's client. */
 export function filterResponseHeaders(headers: readonly HttpHeader[]): HttpHeader[] {
   return filterHeaders(headers, BLOCKED_RESPONSE_HEADERS, BLOCKED_RESPONSE_PREFIXES);
+}
+
+/** Returns the new value of a LINK_HEADER, or null if `rewrite` removes all its links. @param name in lower case */
+export function rewriteLinks(name: string, value: string, rewrite: (link: string) => string | null): string | null {
+  if (name !== 'link') return rewrite(value);
+  const entries = [...value.matchAll(LINK_ENTRY)].flatMap(([, target, parameters]) => {
+    const link = rewrite(target!);
+    return link === null ? [] : `<${link}>${parameters}`;
+  });
+  return entries.length === 0 ? null : entries.join(', ');
 }
 
 /** The name under which headers are compared. CGI-style servers do not distinguish `_` and `.` from `-`. */

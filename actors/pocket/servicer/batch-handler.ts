@@ -6,8 +6,8 @@ import { type SignedBatch, unverifiedBatch } from '../chain/relays/batch-signatu
 import { countComputeUnits } from '../chain/relays/price.ts';
 import { ANSWER, decodeHttpRequest, type HttpRequest, type RelayBatch } from '../chain/relays/relay.ts';
 import { encodeMetas, sha256Each } from '../chain/relays/relay-leaves.ts';
-import { createServicerError, type ServedSession } from './core/served-session.ts';
-import { type ServicerErrorCode, toServicerHttpStatus } from './errors.ts';
+import type { ServedSession } from './core/served-session.ts';
+import { createServicerError, type ServicerErrorCode, toServicerHttpStatus } from './errors.ts';
 import type { Backend } from './io/backend.ts';
 import type { SessionCache } from './io/session-cache.ts';
 import type { ServicerMetrics } from './metrics.ts';

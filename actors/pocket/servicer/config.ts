@@ -2,15 +2,10 @@ import * as z from 'zod';
 import { valkeyUrlSchema } from '../../../runtime/valkey/url.ts';
 import { serviceIdSchema } from '../chain/encoding/schemas.ts';
 import { nodeUrlSchema } from '../node-api/config.ts';
+import { hasHttpScheme, metricsPortSchema, passwordFileSchema, type RoleStart } from '../node-api/role-config.ts';
 import { namePatternsSchema } from '../relay-wire/name-patterns.ts';
 
-const httpUrl = z
-  .string()
-  .refine(
-    (text) => URL.canParse(text) && /^https?:$/.test(new URL(text).protocol),
-    'must be a URL such as http://127.0.0.1:8545',
-  );
-
+const httpUrl = z.string().refine(hasHttpScheme, 'must be a URL such as http://127.0.0.1:8545');
 const socketUrl = z
   .string()
   .refine(
@@ -99,21 +94,11 @@ export const servicerConfigSchema = z.strictObject({
     .describe('If true, `potoroo start` also runs a servicer. `potoroo servicer start` ignores this setting.'),
   host: z.string().min(1).default('127.0.0.1').describe('Address to listen on. Gateways must be able to reach it.'),
   port: z.int().min(0).max(65_535).default(8_900).describe('TCP port for relays. 0 selects a free port.'),
-  metrics_port: z
-    .int()
-    .min(0)
-    .max(65_535)
-    .default(0)
-    .describe(
-      "TCP port of /metrics under `potoroo servicer start`. 0 selects a free port. Inside a node, the servicer uses the node's metrics port.",
-    ),
+  metrics_port: metricsPortSchema('servicer'),
   node_url: nodeUrlSchema('to query for sessions and to submit claims to'),
-  password_file: z
-    .string()
-    .default('')
-    .describe(
-      "File that contains the keys' password (mode 0600), relative to the home. Leave empty if the keys are not encrypted.",
-    ),
+  password_file: passwordFileSchema.describe(
+    "File that contains the keys' password (mode 0600), relative to the home. Leave empty if the keys are not encrypted.",
+  ),
   services: z
     .record(serviceIdSchema, backendSchema)
     .default({})
@@ -164,14 +149,8 @@ export const servicerConfigSchema = z.strictObject({
 type ServicerConfig = z.infer<typeof servicerConfigSchema>;
 
 /** The actor's start parameters. */
-export interface ServicerStart {
-  /** True if the servicer runs inside a node, which keeps running if the servicer cannot start. */
-  readonly isBesideNode: boolean;
+export interface ServicerStart extends RoleStart {
   readonly servicer: ServicerConfig;
-  /** File that contains the node's URL. Used if `node_url` is empty. */
-  readonly nodeAddressFile: string;
-  /** Directory of the keys. */
-  readonly keys: string;
   /** File to which the servicer writes its URL. */
   readonly addressFile: string;
 }

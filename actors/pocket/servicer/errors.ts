@@ -1,3 +1,5 @@
+import { CodedError } from '../../../runtime/errors.ts';
+
 /** Reasons for rejecting a whole batch. Single relays are rejected with a number: see docs/relays/serve.md. */
 export const SERVICER_ERRORS = {
   RELAY_TOO_LARGE: 'The batch exceeds servicer.max_body_bytes (413). Send fewer relays per batch.',
@@ -51,4 +53,8 @@ const STATUS: { readonly [code in ServicerErrorCode]?: number } = {
 /** The HTTP status for an error code; 500 for an internal error. */
 export function toServicerHttpStatus(code: string): number {
   return (STATUS as Readonly<Record<string, number>>)[code] ?? 500;
+}
+
+export function createServicerError(code: ServicerErrorCode, detail = ''): CodedError {
+  return new CodedError(code, detail === '' ? SERVICER_ERRORS[code] : `${SERVICER_ERRORS[code]} ${detail}`);
 }

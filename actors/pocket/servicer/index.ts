@@ -19,14 +19,12 @@ import { SharedRelayStore } from './io/shared-relay-store.ts';
 import { servicerMetrics } from './metrics.ts';
 import { type ServicerProtocol, servicerProtocol } from './protocol.ts';
 import { LocalRelayStore } from './relay-store.ts';
-import { answerStatus, readinessOf, type StatusSources } from './status-routes.ts';
+import { answerStatus, readinessOf } from './status-routes.ts';
 import { PostHandler } from './transport/post-handler.ts';
 import { SocketServer } from './transport/socket-server.ts';
 
 /** Loads the keys and starts the server. @throws KEYS_MISSING, KEY_*, BACKEND_CA_UNREADABLE, PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
-async function open(
-  context: Context<ServicerProtocol, ServicerStart>,
-): Promise<{ sessions: SessionCache; backends: Backends; status: StatusSources; stop(): Promise<void> }> {
+async function open(context: Context<ServicerProtocol, ServicerStart>) {
   const { clock, log, config } = context;
   const { servicer, keys: directory, nodeAddressFile, addressFile } = config;
   const metrics = servicerMetrics(context.metrics);

@@ -3,7 +3,8 @@ import { toErrorRecord } from '../../../runtime/errors.ts';
 import { ANSWER } from '../chain/relays/relay.ts';
 import type { MinerProtocol } from '../miner/protocol.ts';
 import { RecentRequests } from './core/recent-requests.ts';
-import { createServicerError, type ServedSession } from './core/served-session.ts';
+import type { ServedSession } from './core/served-session.ts';
+import { createServicerError } from './errors.ts';
 import { TurnWriter } from './io/turn-writer.ts';
 
 export interface PricedRelay {

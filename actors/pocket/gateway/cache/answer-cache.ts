@@ -1,8 +1,6 @@
-import type { Clock } from '../../../../runtime/clock.ts';
 import type { CallResponse } from '../core/rpc/rpc-exchange.ts';
 import { memberText } from '../core/rpc/rpc-exchange.ts';
-import type { Settings } from '../core/settings.ts';
-import type { GatewayMetrics } from '../metrics.ts';
+import type { CommonOptions } from '../options.ts';
 import type { CallContext, RelayResult } from '../relay-call.ts';
 import type { RoutePicker } from '../route-picker.ts';
 import type { ChainTracker } from '../tracker/core/chain-tracker.ts';
@@ -23,13 +21,10 @@ import type { SharedCache } from './shared-cache.ts';
 const FINALITY_CHECK_MS = 10_000;
 const FINALITY_WAIT_MS = 500;
 
-export interface AnswerCacheOptions {
+export interface AnswerCacheOptions extends CommonOptions {
   readonly picker: Pick<RoutePicker, 'findTracker'>;
   readonly probes: Pick<Probes, 'refreshAgreed'>;
   readonly shared: SharedCache | undefined;
-  readonly settings: Settings;
-  readonly metrics: GatewayMetrics;
-  readonly clock: Clock;
 }
 
 /** Identifies a call's answer. */

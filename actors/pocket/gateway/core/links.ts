@@ -1,9 +1,7 @@
 import type { HttpHeader } from '../../chain/relays/relay.ts';
+import { LINK_HEADER, rewriteLinks } from '../../relay-wire/http-policy.ts';
 import type { ClientHead } from './client-request.ts';
 
-const LINK_HEADERS: ReadonlySet<string> = new Set(['location', 'content-location', 'operation-location']);
-/** One entry of a `link` header: its target and its parameters. */
-const LINK_ENTRY = /<([^<>]*)>((?:[^,"]|"[^"]*")*)/g;
 /** Links are resolved against this stand-in for the service's root. It is never contacted. */
 const ROOT = 'http://service.invalid';
 
@@ -14,21 +12,13 @@ type Request = Pick<ClientHead, 'service' | 'path' | 'urlKey'>;
  * one would send its `x-api-key` to a host of the servicer's choice.
  */
 export function rebaseLinks(headers: readonly HttpHeader[], request: Request): readonly HttpHeader[] {
-  if (!headers.some(({ name }) => /link|location/i.test(name))) return headers;
+  if (!headers.some(({ name }) => LINK_HEADER.test(name))) return headers;
   return headers.flatMap((header) => {
+    if (!LINK_HEADER.test(header.name)) return header;
     const name = header.name.toLowerCase();
-    if (name !== 'link' && !LINK_HEADERS.has(name)) return header;
-    const value = name === 'link' ? rebaseLinkList(header.value, request) : rebase(header.value, request);
-    return value ? { name, value } : [];
+    const value = rewriteLinks(name, header.value, (link) => rebase(link, request));
+    return value === null ? [] : { name, value };
   });
-}
-
-function rebaseLinkList(value: string, request: Request): string {
-  const entries = [...value.matchAll(LINK_ENTRY)].flatMap(([, target, parameters]) => {
-    const link = rebase(target!, request);
-    return link === null ? [] : `<${link}>${parameters}`;
-  });
-  return entries.join(', ');
 }
 
 function rebase(link: string, { service, path, urlKey }: Request): string | null {

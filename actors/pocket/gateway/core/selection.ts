@@ -51,32 +51,32 @@ export function selectServicer<T extends Candidate>(all: readonly T[], options: 
   const has = ({ view }: T, height: bigint): boolean => view.usableHeight >= height && !view.isAhead;
   const archives = isArchival ? narrow(all, ({ reputation }) => reputation.isArchival === true) : all;
   const candidates = requiredHeight < 0n ? archives : narrow(archives, (one) => has(one, requiredHeight));
-  const standings = candidates.map((candidate) => {
+  const ranked = candidates.map((candidate) => {
     const own = STATES.indexOf(stateOf(candidate, nowMs, slowAboveMs));
     const method = findFailingMethod(candidate.reputation, topics, nowMs);
     return { candidate, own, method, rank: method === undefined ? own : Math.max(own, STATES.indexOf('failing')) };
   });
-  const bestRank = Math.min(...standings.map(({ rank }) => rank));
+  const bestRank = Math.min(...ranked.map(({ rank }) => rank));
   const best = narrow(
-    standings.filter(({ rank }) => rank === bestRank),
+    ranked.filter(({ rank }) => rank === bestRank),
     ({ candidate }) => !options.avoided?.includes(candidate),
   );
   const top = best.reduce((height, { candidate }) => max(height, candidate.view.usableHeight), -1n);
   const height = min(minHeight, top);
-  const isOnTrial = ({ candidate, own, method, rank }: (typeof standings)[number]): boolean =>
+  const isOnTrial = ({ candidate, own, method, rank }: (typeof ranked)[number]): boolean =>
     rank > bestRank &&
     has(candidate, height) &&
     (own > bestRank ? candidate.reputation : method!).claimTrial(nowMs, trials === 'hidden');
-  const trial = trials === 'none' ? undefined : standings.find(isOnTrial);
+  const trial = trials === 'none' ? undefined : ranked.find(isOnTrial);
   if (trial !== undefined) return trial.candidate;
   const suitable = best.filter(({ candidate }) => candidate.view.usableHeight >= height);
   // If all are failing, the score says which has failed least.
-  const weigh = ({ candidate, method }: (typeof standings)[number]): number => {
+  const weigh = ({ candidate, method }: (typeof ranked)[number]): number => {
     if (STATES[bestRank] === 'failing') return -Math.min(candidate.reputation.score, method?.score ?? Infinity);
     return candidate === options.favorite ? -1 : candidate.preference;
   };
   const least = Math.min(...suitable.map(weigh));
-  const finalists = suitable.filter((standing) => weigh(standing) === least);
+  const finalists = suitable.filter((one) => weigh(one) === least);
   return finalists[Math.floor(chance * finalists.length)]?.candidate;
 }
 

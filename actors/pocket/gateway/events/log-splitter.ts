@@ -1,13 +1,11 @@
-import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import type { RpcCall } from '../../relay-wire/json-rpc.ts';
 import { isObject } from '../../relay-wire/json-text.ts';
 import { parseBlockId } from '../core/rpc/block-number.ts';
 import { parseNamedBlock } from '../core/rpc/named-block.ts';
 import { formatResult, isPlainCall, joinResponses, mayHaveError, readResponses } from '../core/rpc/rpc-exchange.ts';
-import type { Settings } from '../core/settings.ts';
 import { gatewayError } from '../errors.ts';
-import type { GatewayMetrics } from '../metrics.ts';
+import type { CommonOptions } from '../options.ts';
 import type { CallHandler, RelayCall, RelayResult } from '../relay-call.ts';
 import { RpcClient } from '../rpc-client.ts';
 import { fetchLogPages, isRangeError } from './log-pages.ts';
@@ -23,11 +21,8 @@ const CLIENT_ERRORS: ReadonlySet<string> = new Set([
   'GATEWAY_KEY_UNKNOWN',
 ]);
 
-export interface LogSplitterOptions {
+export interface LogSplitterOptions extends CommonOptions {
   readonly handler: CallHandler;
-  readonly settings: Settings;
-  readonly metrics: GatewayMetrics;
-  readonly clock: Clock;
 }
 
 /** A layer that fetches a refused `eth_getLogs` in parts. If that fails, the client gets the refusal, and can narrow its range. */

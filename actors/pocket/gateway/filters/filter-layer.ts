@@ -1,42 +1,32 @@
 import { setMaxListeners } from 'node:events';
-import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import type { Random } from '../../../../runtime/random.ts';
 import { formatRpcResponse, parseRequest, type RpcCall } from '../../relay-wire/json-rpc.ts';
 import { decodeText, splitJson } from '../../relay-wire/json-text.ts';
 import type { Account } from '../accounts/account.ts';
 import { toErrorResponse } from '../core/error-response.ts';
 import { checkResponse } from '../core/response-check.ts';
 import { formatResult, JSON_HEADERS } from '../core/rpc/rpc-exchange.ts';
-import type { Settings } from '../core/settings.ts';
 import { gatewayError } from '../errors.ts';
-import type { GatewayMetrics } from '../metrics.ts';
+import type { CommonOptions } from '../options.ts';
 import type { CallHandler, RelayCall, RelayResult } from '../relay-call.ts';
 import { RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
 import { type Commit, FILTER_METHODS, type FilterContext, FilterMethods } from './filter-methods.ts';
+import { FilterStore } from './filter-store.ts';
 
-export interface FilterLayerOptions {
+export interface FilterLayerOptions extends CommonOptions {
   readonly handler: CallHandler;
-  readonly settings: Settings;
-  readonly metrics: GatewayMetrics;
-  readonly clock: Clock;
-  readonly random: Random;
 }
 
 /** A layer that answers filter calls itself, also within a batch, and relays all other calls. */
 export class FilterLayer {
+  readonly filters = new FilterStore();
   readonly #options: FilterLayerOptions;
   readonly #methods: FilterMethods;
 
   constructor(options: FilterLayerOptions) {
     this.#options = options;
-    this.#methods = new FilterMethods(options.settings, options.clock, options.random);
-    options.metrics.watchFilters(() => this.#methods.count);
-  }
-
-  /** Frees the filters of revoked keys. */
-  deleteRevoked(): void {
-    this.#methods.deleteRevoked();
+    this.#methods = new FilterMethods(options, this.filters);
+    options.metrics.watchFilters(() => this.filters.count(options.clock.monotonicMs()));
   }
 
   relay(call: RelayCall): Promise<RelayResult> {

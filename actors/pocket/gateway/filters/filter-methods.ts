@@ -1,16 +1,14 @@
 import * as z from 'zod';
-import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import type { Random } from '../../../../runtime/random.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { RpcCall } from '../../relay-wire/json-rpc.ts';
 import type { JsonObject } from '../../relay-wire/json-text.ts';
-import type { Settings } from '../core/settings.ts';
 import { catchUp, startHistory } from '../events/catch-up.ts';
 import { keptBytesFor } from '../events/core/event-history.ts';
+import type { CommonOptions } from '../options.ts';
 import type { CallContext } from '../relay-call.ts';
 import { type RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
-import { type Filter, type FilterOwner, FilterStore } from './filter-store.ts';
+import type { Filter, FilterOwner, FilterStore } from './filter-store.ts';
 
 const PENDING_FILTER = 'eth_newPendingTransactionFilter';
 export const FILTER_METHODS: ReadonlySet<string | null> = new Set([
@@ -59,38 +57,29 @@ export type Commit = () => string;
 
 /** Implements Ethereum's filter methods, so that a filter outlives sessions and servicers. */
 export class FilterMethods {
-  readonly #store = new FilterStore();
+  readonly #options: CommonOptions;
+  readonly #store: FilterStore;
   readonly #polling = new Set<Filter>();
-  readonly #settings: Settings;
-  readonly #clock: Clock;
-  readonly #random: Random;
 
-  constructor(settings: Settings, clock: Clock, random: Random) {
-    this.#settings = settings;
-    this.#clock = clock;
-    this.#random = random;
-  }
-
-  get count(): number {
-    return this.#store.count(this.#clock.monotonicMs());
-  }
-
-  deleteRevoked(): void {
-    this.#store.deleteRevoked();
+  constructor(options: CommonOptions, store: FilterStore) {
+    this.#options = options;
+    this.#store = store;
   }
 
   /** This and its result throw SERVICE_ERROR with a JSON-RPC error. @throws the errors of `Dispatcher.relay` */
   async run({ method, params: given }: RpcCall, context: FilterContext): Promise<Commit> {
     const params: unknown[] = Array.isArray(given) ? given : [];
+    const { clock } = this.#options;
     if (method!.startsWith('eth_new')) {
-      this.#store.expire(this.#clock.monotonicMs());
+      this.#store.expire(clock.monotonicMs());
       // Creating a filter costs a relay.
       if (!context.account.hasRoom('filters')) throw tooManyFilters();
-      const filter = await createFilter(method!, params, context, () => keptBytesFor(this.count));
+      const maxKeptBytes = () => keptBytesFor(this.#store.count(clock.monotonicMs()));
+      const filter = await createFilter(method!, params, context, maxKeptBytes);
       return () => `"${this.#add(filter, context)}"`;
     }
     const id = typeof params[0] === 'string' ? params[0].toLowerCase() : '';
-    const filter = this.#store.use(id, context, this.#clock.monotonicMs());
+    const filter = this.#store.use(id, context, clock.monotonicMs());
     if (method === 'eth_uninstallFilter') {
       if (filter !== undefined) this.#store.delete(id);
       return () => String(filter !== undefined);
@@ -124,9 +113,10 @@ export class FilterMethods {
   }
 
   #add(filter: Filter, owner: FilterOwner): string {
+    const { settings, clock, random } = this.#options;
     // Some clients treat the id as a number, and would drop a leading zero.
-    const id = `0x1${toHex(this.#random.bytes(ID_BYTES)).slice(1)}`;
-    if (this.#store.add(id, owner, filter, this.#settings.config.max_filters, this.#clock.monotonicMs())) return id;
+    const id = `0x1${toHex(random.bytes(ID_BYTES)).slice(1)}`;
+    if (this.#store.add(id, owner, filter, settings.config.max_filters, clock.monotonicMs())) return id;
     throw tooManyFilters();
   }
 }
@@ -146,12 +136,8 @@ async function createFilter(
     // A backend that does not serve blocks may still have filters of its own.
     if (!hasCode(error, SERVICE_ERROR)) throw error;
   }
-  return {
-    kind: 'remote',
-    method,
-    wantsTransactions: params[0] === true,
-    ...(await createRemote(rpc, method, params)),
-  };
+  const remote = await createRemote(rpc, method, params);
+  return { kind: 'remote', method, wantsTransactions: params[0] === true, ...remote };
 }
 
 async function createRemote(

@@ -21,22 +21,17 @@ import { type Delivery, PendingRelay } from '../transport/pending-relay.ts';
 import { RelaySigner } from '../transport/relay-signer.ts';
 import { ServicerLink } from '../transport/servicer-link.ts';
 import { toStreamedBody } from '../transport/streamed-body.ts';
-import type { RelayFailure, RelayOutcome, RelaySocket, Route, SendOptions } from '../transport/types.ts';
+import type { RelayFailure, RelayOutcome, Route, SendOptions } from '../transport/types.ts';
 import type { SessionCache } from './session-cache.ts';
-
-export type { RelayOutcome, Route } from '../transport/types.ts';
 
 /** The most service URLs with connections. Beyond that, those of the least recently used URL are closed. */
 const MAX_LINKS = 2_000;
 const UNREACHABLE: RelayFailure = { reason: 'HTTP_UNREACHABLE', mayBeDone: false };
 
 export interface BatchSenderOptions {
-  readonly config: Pick<
-    GatewayConfig,
-    'batch_wait_ms' | 'max_answer_bytes' | 'max_buffered_bytes' | 'max_compute_units'
-  >;
-  /** The price limit for the relays of a service's streams and sockets. The default is that of `config`. */
-  readonly maxUnits?: (service: string) => number;
+  readonly config: Pick<GatewayConfig, 'batch_wait_ms' | 'max_answer_bytes' | 'max_buffered_bytes'>;
+  /** The price limit for the relays of a service's streams and sockets. */
+  readonly maxUnits: (service: string) => number;
   readonly random: Random;
   readonly guard: AddressGuard;
   /** Provides the sessions that pay for streams that outlive their own. */
@@ -50,7 +45,7 @@ export class BatchSender {
   readonly #links = new Map<string, ServicerLink>();
   #isClosed = false;
 
-  constructor({ config, random, guard, sessions, maxUnits = () => config.max_compute_units }: BatchSenderOptions) {
+  constructor({ config, random, guard, sessions, maxUnits }: BatchSenderOptions) {
     const budget = new ByteBudget(config.max_buffered_bytes);
     this.#options = {
       config,
@@ -88,7 +83,7 @@ export class BatchSender {
     route: Route,
     { path, headers }: Pick<HttpRequest, 'path' | 'headers'>,
     options: SendOptions,
-  ): Promise<{ socket: RelaySocket } | RelayFailure> {
+  ): Promise<{ socket: BackendSocket } | RelayFailure> {
     const link = this.#linkTo(route);
     if (link === undefined) return UNREACHABLE;
     const body = new Uint8Array();

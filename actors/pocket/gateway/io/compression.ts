@@ -4,14 +4,13 @@ import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { decodeBody } from '../../../../runtime/http/content-coding.ts';
 import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import type { HttpHeader, HttpResponse } from '../../chain/relays/relay.ts';
+import { BYTE_HEADER } from '../../relay-wire/http-policy.ts';
 import { gatewayError } from '../errors.ts';
 import type { RelayOutcome } from '../transport/types.ts';
 
 /** A smaller body fits into one packet anyway. */
 const MIN_COMPRESSED_BYTES = 1_024;
 const COMPRESSIBLE_TYPE = /^text\/|json|xml|javascript/i;
-/** These describe the exact bytes of a body. */
-const BYTE_HEADER = /^(?:content-encoding|content-md5|digest|content-digest|repr-digest)$/i;
 const gzipAsync = promisify(gzip);
 
 /** Decompresses bodies one at a time, so that many small ones cannot inflate in memory together. */

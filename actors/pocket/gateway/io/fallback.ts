@@ -7,7 +7,7 @@ import { BackendUrl } from '../../../../runtime/http/upstream/backend-url.ts';
 import { ResponseMasks, UPSTREAM_HEADER } from '../../../../runtime/http/upstream/response-masks.ts';
 import type { HttpHeader, HttpRequest } from '../../chain/relays/relay.ts';
 import { toClientResponse } from '../core/client-response.ts';
-import type { Settings } from '../core/settings.ts';
+import type { CommonOptions } from '../options.ts';
 import type { RelayOutcome, SendOptions } from '../transport/types.ts';
 
 const CONNECTIONS = 64;
@@ -17,19 +17,17 @@ const DROPPED_HEADERS: ReadonlySet<string> = new Set(['content-encoding', 'link'
 
 /** The operator's own endpoints, which are called without a relay. Their addresses and credentials never reach a client. */
 export class Fallbacks {
-  readonly #settings: Settings;
-  readonly #log: Logger;
+  readonly #options: CommonOptions;
   /** By URL. One that a reload has removed only keeps its idle pool. */
   readonly #endpoints = new Map<string, Endpoint>();
 
-  constructor(settings: Settings, log: Logger) {
-    this.#settings = settings;
-    this.#log = log;
+  constructor(options: CommonOptions) {
+    this.#options = options;
   }
 
   /** Never rejects. */
   send(url: string, request: HttpRequest, options: SendOptions): Promise<RelayOutcome> {
-    const endpoint = this.#endpoints.get(url) ?? new Endpoint(url, this.#settings.config.max_answer_bytes, this.#log);
+    const endpoint = this.#endpoints.get(url) ?? new Endpoint(url, this.#options);
     this.#endpoints.set(url, endpoint);
     return endpoint.send(request, options);
   }
@@ -48,7 +46,8 @@ class Endpoint {
   /** Ensures that an outage is logged once. */
   #isDown = false;
 
-  constructor(url: string, maxBytes: number, log: Logger) {
+  constructor(url: string, { settings, log }: CommonOptions) {
+    const maxBytes = settings.config.max_answer_bytes;
     this.#url = new BackendUrl(url);
     this.#http = new HttpClient(this.#url.origin, { connections: CONNECTIONS, maxBytes });
     this.#maxBytes = maxBytes;

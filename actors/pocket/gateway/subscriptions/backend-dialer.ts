@@ -7,9 +7,10 @@ import type { Wishes } from '../core/selection.ts';
 import { sharingKey } from '../core/sharing-key.ts';
 import { gatewayError } from '../errors.ts';
 import type { CallContext } from '../relay-call.ts';
-import { SESSION_CODES, type Seat } from '../route-picker.ts';
+import type { Seat } from '../route-picker.ts';
 import { RpcClient } from '../rpc-client.ts';
-import type { RelaySocket } from '../transport/types.ts';
+import type { BackendSocket } from '../transport/backend-socket.ts';
+import { SESSION_CODES } from '../transport/failures.ts';
 import type { SocketOptions } from './options.ts';
 
 /** The pause before the servicers of a session are tried again. */
@@ -20,7 +21,7 @@ const MAX_TRIES = 12;
 /** A WebSocket to the backend of one servicer. */
 export interface PaidSocket {
   readonly seat: Seat;
-  readonly socket: RelaySocket;
+  readonly socket: BackendSocket;
 }
 
 export interface DialOptions {

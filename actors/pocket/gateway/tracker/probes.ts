@@ -1,12 +1,11 @@
-import type { Clock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { max } from '../../chain/encoding/bigint.ts';
 import type { RpcBody } from '../../relay-wire/json-rpc.ts';
 import type { Account } from '../accounts/account.ts';
 import { formatBlockNumber, medianHeight, parseBlockId, parseHeight } from '../core/rpc/block-number.ts';
 import { needsArchive } from '../core/rpc/named-block.ts';
-import type { ServiceSettings, Settings } from '../core/settings.ts';
-import type { GatewayMetrics } from '../metrics.ts';
+import type { ServiceSettings } from '../core/settings.ts';
+import type { CommonOptions } from '../options.ts';
 import type { CallHandler } from '../relay-call.ts';
 import type { RoutePicker, Seat } from '../route-picker.ts';
 import { RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
@@ -31,12 +30,9 @@ const LEADS_BEFORE_AUDIT = 3;
 const AUDIT_EXPIRY_MS = 60_000;
 const ETHEREUM_HEIGHT = 'eth_blockNumber';
 
-export interface ProbesOptions {
+export interface ProbesOptions extends CommonOptions {
   readonly handler: CallHandler;
   readonly picker: RoutePicker;
-  readonly settings: Settings;
-  readonly metrics: GatewayMetrics;
-  readonly clock: Clock;
 }
 
 /** When one servicer was last asked, and the probes in progress. */

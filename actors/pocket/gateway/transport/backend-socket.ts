@@ -2,16 +2,15 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { LARGE_SHARE } from '../../../../runtime/http/byte-budget.ts';
 import { PART_BYTES, PART_FLAG, partCost, STREAM_METHOD } from '../../relay-wire/frames.ts';
-import { INVALID_ANSWER } from './failures.ts';
+import { INVALID_ANSWER, SESSION_CODES } from './failures.ts';
 import type { TransportOptions } from './options.ts';
 import type { RelayStream } from './pending-relay.ts';
 import { canShareBatch } from './servicer-connection.ts';
-import type { RelayFailure, RelaySocket, SocketEnd, SocketMessage } from './types.ts';
+import type { RelayFailure, SocketEnd, SocketMessage } from './types.ts';
 
 /** Messages that wait for the previous batch to be acknowledged. One more closes the socket with GATEWAY_FULL. */
 const MAX_QUEUED = 4_096;
 /** Around a session change, the gateway and the servicer can briefly disagree about which session is open. */
-const SESSION_CODES: ReadonlySet<string> = new Set(['RELAY_SESSION_OVER', 'RELAY_SESSION_UNKNOWN']);
 const SESSION_TRIES = 3;
 const SESSION_RETRY_MS = 200;
 
@@ -22,15 +21,17 @@ interface Outgoing {
 }
 
 /** A WebSocket to a backend. Incoming messages are the parts of a stream, and each outgoing message is a relay. */
-export class BackendSocket implements RelaySocket {
+export class BackendSocket {
+  /** The subprotocol that the backend selected, or an empty string. */
   readonly protocol: string;
+  /** Resolves after the last message. Never rejects. */
   readonly closed: Promise<SocketEnd>;
   readonly #stream: RelayStream;
   readonly #transport: TransportOptions;
   readonly #outgoing: Outgoing[] = [];
   #listener: ((message: SocketMessage) => void) | undefined;
   /** The parts of the message that is arriving. */
-  #options: Uint8Array[] = [];
+  #parts: Uint8Array[] = [];
   #partBytes = 0;
   #isPaused = false;
   #isSending = false;
@@ -52,6 +53,10 @@ export class BackendSocket implements RelaySocket {
     });
   }
 
+  /**
+   * Sends a message as one paid relay. Resolves to null once the servicer has forwarded it. A failure closes the
+   * socket, so the backend receives the messages in order and without gaps.
+   */
   send({ data, isBinary }: SocketMessage): Promise<RelayFailure | null> {
     const { budget } = this.#transport;
     if (this.#endReason === undefined && (this.#outgoing.length >= MAX_QUEUED || !budget.take(data.length)))
@@ -63,11 +68,13 @@ export class BackendSocket implements RelaySocket {
     });
   }
 
+  /** Sets the only listener. Messages wait until it is set. */
   onMessage(listener: (message: SocketMessage) => void): void {
     this.#listener = listener;
     if (!this.#isPaused) this.#stream.resume();
   }
 
+  /** Stops the delivery of messages, and with it the reading from the backend. */
   pause(): void {
     this.#isPaused = true;
     this.#stream.pause();
@@ -88,13 +95,13 @@ export class BackendSocket implements RelaySocket {
     if (this.#partBytes + data.length > config.max_answer_bytes) {
       this.#stream.close('RELAY_ANSWER_TOO_LARGE');
     } else if (isLast) {
-      const message = this.#options.length === 0 ? data : Buffer.concat([...this.#options, data]);
+      const message = this.#parts.length === 0 ? data : Buffer.concat([...this.#parts, data]);
       this.#dropParts();
       this.#listener!({ data: message, isBinary: (flags & PART_FLAG.BINARY) !== 0 });
     } else if (data.length !== PART_BYTES) {
       this.#stream.close(INVALID_ANSWER.reason);
     } else if (budget.take(data.length, LARGE_SHARE)) {
-      this.#options.push(data);
+      this.#parts.push(data);
       this.#partBytes += data.length;
     } else {
       this.#stream.close('GATEWAY_FULL');
@@ -103,7 +110,7 @@ export class BackendSocket implements RelaySocket {
 
   #dropParts(): void {
     this.#transport.budget.release(this.#partBytes);
-    this.#options = [];
+    this.#parts = [];
     this.#partBytes = 0;
   }
 

@@ -15,6 +15,8 @@ const NOT_DONE: ReadonlySet<number> = new Set([
 const MAX_CAUSE_LENGTH = 300;
 const NAMES = Object.fromEntries(Object.entries(ANSWER).map(([name, code]) => [code, `RELAY_${name}`]));
 
+/** With these codes a servicer claims that the gateway has the wrong session. */
+export const SESSION_CODES: ReadonlySet<string> = new Set(['RELAY_SESSION_OVER', 'RELAY_SESSION_UNKNOWN']);
 export const INVALID_ANSWER: RelayFailure = { reason: 'RELAY_ANSWER_INVALID', mayBeDone: true };
 
 /** Describes an error of a connection for the log. */

@@ -14,7 +14,7 @@ export class InboundAnswer {
   readonly #answer: FramedAnswer;
   readonly #port: BodyPort;
   readonly #hash = createHash('sha256');
-  #options: Uint8Array[] = [];
+  #parts: Uint8Array[] = [];
   #bytes = 0;
   #confirmed: { record: Uint8Array | undefined } | undefined;
 
@@ -24,7 +24,7 @@ export class InboundAnswer {
     this.#port = port;
     void relay.outcome.then(() => {
       port.options.budget.release(this.#bytes);
-      this.#options = [];
+      this.#parts = [];
     });
   }
 
@@ -55,7 +55,7 @@ export class InboundAnswer {
   #add(part: Uint8Array): void {
     this.#bytes += part.length;
     this.#hash.update(part);
-    if (this.#options.push(part) % PARTS_PER_CREDIT === 0) this.#port.credit(PARTS_PER_CREDIT * partCost(PART_BYTES));
+    if (this.#parts.push(part) % PARTS_PER_CREDIT === 0) this.#port.credit(PARTS_PER_CREDIT * partCost(PART_BYTES));
     if (this.#bytes === this.#answer.length) this.#port.finish();
     this.#deliverIfDone();
   }
@@ -64,7 +64,7 @@ export class InboundAnswer {
     if (this.#confirmed === undefined || this.#bytes < this.#answer.length) return;
     const isIntact = this.#hash.digest().equals(this.#answer.data);
     this.#relay.settle(
-      isIntact ? { payload: Buffer.concat(this.#options), record: this.#confirmed.record } : INVALID_ANSWER,
+      isIntact ? { payload: Buffer.concat(this.#parts), record: this.#confirmed.record } : INVALID_ANSWER,
     );
   }
 }

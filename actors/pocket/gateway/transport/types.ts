@@ -64,22 +64,3 @@ export interface SocketEnd {
   /** The WebSocket close code of the backend, if it closed the socket. */
   readonly closeCode?: number;
 }
-
-/** A WebSocket to a servicer's backend. */
-export interface RelaySocket {
-  /** The subprotocol that the backend selected, or an empty string. */
-  readonly protocol: string;
-  /** Resolves after the last message. Never rejects. */
-  readonly closed: Promise<SocketEnd>;
-  /**
-   * Sends a message as one paid relay. Resolves to null once the servicer has forwarded it. A failure closes the socket, so the
-   * backend receives the messages in order and without gaps.
-   */
-  send(message: SocketMessage): Promise<RelayFailure | null>;
-  /** Sets the only listener. Messages wait until it is set. */
-  onMessage(listener: (message: SocketMessage) => void): void;
-  /** Stops the delivery of messages, and with it the reading from the backend. */
-  pause(): void;
-  resume(): void;
-  close(): void;
-}

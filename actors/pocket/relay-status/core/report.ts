@@ -10,6 +10,7 @@ import {
   type Traffic,
 } from '../../api/routes/relay-status.ts';
 import { ANSWER } from '../../chain/relays/relay.ts';
+import { parseJson } from '../../relay-wire/json-text.ts';
 import { readSeries, type Series, sumBy } from './counters.ts';
 import { findBalanceProblems, findGatewayProblems, findProcessProblems, findServicerProblems } from './problems.ts';
 
@@ -97,9 +98,5 @@ function countByService(all: readonly Series[], failed: readonly Series[]): Traf
 }
 
 function parse<T>(schema: z.ZodType<T>, json: string | null): T | null {
-  try {
-    return json === null ? null : schema.parse(JSON.parse(json));
-  } catch {
-    return null;
-  }
+  return json === null ? null : (schema.safeParse(parseJson(json)).data ?? null);
 }

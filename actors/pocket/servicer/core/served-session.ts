@@ -1,4 +1,3 @@
-import { CodedError } from '../../../../runtime/errors.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import { claimCap, priceOfUnits } from '../../chain/relays/payment.ts';
@@ -8,8 +7,8 @@ import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { proveRelaySecret } from '../../chain/relays/relay-secret.ts';
 import { sessionWindows } from '../../chain/relays/windows.ts';
 import type { RelayLogId } from '../../miner/protocol.ts';
-import { SERVICER_ERRORS, type ServicerErrorCode } from '../errors.ts';
-import { RelaySelector } from './relay-selector.ts';
+import { createServicerError } from '../errors.ts';
+import { selectBelowTarget } from './relay-selector.ts';
 
 /** The parts of a session that a servicer needs. */
 export interface SessionTerms {
@@ -51,7 +50,7 @@ export class ServedSession {
   underWay = 0;
   readonly #signers: readonly Uint8Array[];
   readonly #target: Uint8Array | null;
-  #selector: RelaySelector | undefined;
+  #secret: Uint8Array | undefined;
   #units: bigint;
 
   /** @throws RELAY_NOT_IN_SESSION */
@@ -81,8 +80,8 @@ export class ServedSession {
   /** For each request hash, whether its relay counts. @param seed the servicer's key */
   selectCounting(seed: Uint8Array, requestHashes: readonly Uint8Array[]): boolean[] {
     if (this.#target === null) return requestHashes.map(() => true);
-    this.#selector ??= new RelaySelector(proveRelaySecret(seed, this.id).secret, this.#target);
-    return this.#selector.select(requestHashes);
+    this.#secret ??= proveRelaySecret(seed, this.id).secret;
+    return selectBelowTarget(this.#secret, this.#target, requestHashes);
   }
 
   /** @param key public key of the signer. @throws RELAY_SIGNER_UNKNOWN */
@@ -110,8 +109,4 @@ function findMostUnits(isAffordable: (units: bigint) => boolean): bigint {
   let units = 0n;
   for (let step = 2n ** 51n; step > 0n; step /= 2n) if (isAffordable(units + step)) units += step;
   return units;
-}
-
-export function createServicerError(code: ServicerErrorCode, detail = ''): CodedError {
-  return new CodedError(code, detail === '' ? SERVICER_ERRORS[code] : `${SERVICER_ERRORS[code]} ${detail}`);
 }

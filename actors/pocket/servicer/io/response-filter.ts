@@ -5,20 +5,9 @@ import type { BackendUrl } from '../../../../runtime/http/upstream/backend-url.t
 import { Redactor } from '../../../../runtime/http/upstream/redactor.ts';
 import { ResponseMasks, UPSTREAM_HEADER } from '../../../../runtime/http/upstream/response-masks.ts';
 import type { HttpHeader, HttpRequest, HttpResponse } from '../../chain/relays/relay.ts';
-import { filterResponseHeaders } from '../../relay-wire/http-policy.ts';
+import { BYTE_HEADER, filterResponseHeaders, LINK_HEADER, rewriteLinks } from '../../relay-wire/http-policy.ts';
 import type { BackendConfig } from '../config.ts';
 
-const LINK_HEADERS: ReadonlySet<string> = new Set(['location', 'content-location', 'operation-location']);
-/** One entry of a `link` header: its target and its parameters. */
-const LINK_ENTRY = /<([^<>]*)>((?:[^,"]|"[^"]*")*)/g;
-/** These describe the bytes that the backend sent, and are wrong once those are decompressed or masked. */
-const BYTE_HEADERS: ReadonlySet<string> = new Set([
-  'content-encoding',
-  'content-md5',
-  'digest',
-  'content-digest',
-  'repr-digest',
-]);
 const EMPTY = new Uint8Array();
 
 /** Turns a backend's response into one for the client, without the backend's address and credentials. */
@@ -42,7 +31,7 @@ export class ResponseFilter {
     const isChanged = isDecoded || (!hasNoBody && body !== result.body);
     const headers: HttpHeader[] = [];
     for (const { name, value } of filterResponseHeaders(toHeaderList(result.headers))) {
-      if ((isChanged && BYTE_HEADERS.has(name)) || UPSTREAM_HEADER.test(name)) continue;
+      if ((isChanged && BYTE_HEADER.test(name)) || UPSTREAM_HEADER.test(name)) continue;
       const rewritten =
         isChanged && name === 'etag' ? value.replace(/^"/, 'W/"') : this.#rewriteLinks(name, value, path);
       if (rewritten !== null) headers.push({ name, value: this.#masks.strict.text(rewritten) });
@@ -75,13 +64,7 @@ export class ResponseFilter {
   }
 
   #rewriteLinks(name: string, value: string, path: string): string | null {
-    if (LINK_HEADERS.has(name)) return this.#url.toClientLink(value, path);
-    if (name !== 'link') return value;
-    const entries = [...value.matchAll(LINK_ENTRY)].flatMap(([, target, parameters]) => {
-      const link = this.#url.toClientLink(target!, path);
-      return link === null ? [] : `<${link}>${parameters}`;
-    });
-    return entries.length === 0 ? null : entries.join(', ');
+    return LINK_HEADER.test(name) ? rewriteLinks(name, value, (link) => this.#url.toClientLink(link, path)) : value;
   }
 }
 

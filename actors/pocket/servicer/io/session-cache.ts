@@ -11,8 +11,9 @@ import type { MinerProtocol } from '../../miner/protocol.ts';
 import type { ChainView } from '../../node-api/chain-view.ts';
 import type { NodeApi } from '../../node-api/node-api.ts';
 import { fetchSession, OPEN_SESSION, type Session } from '../../node-api/session-api.ts';
-import { createServicerError, ServedSession, type SessionTerms } from '../core/served-session.ts';
+import { ServedSession, type SessionTerms } from '../core/served-session.ts';
 import type { ServicerErrorCode } from '../errors.ts';
+import { createServicerError } from '../errors.ts';
 import { ApplicationFilter } from './application-filter.ts';
 
 /** Cached sessions. When the cache is full, the oldest is dropped. Failed lookups are cached separately and cannot evict these. */

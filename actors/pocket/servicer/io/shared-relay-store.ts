@@ -2,7 +2,8 @@ import type { Logger } from 'pino';
 import { hasCode } from '../../../../runtime/errors.ts';
 import type { Valkey } from '../../../../runtime/valkey/valkey.ts';
 import { SharedLogs } from '../../shared-log/shared-logs.ts';
-import { createServicerError, type ServedSession } from '../core/served-session.ts';
+import type { ServedSession } from '../core/served-session.ts';
+import { createServicerError } from '../errors.ts';
 import { type PricedRelay, type RelayStore, throwNotRecorded } from '../relay-store.ts';
 import { TurnWriter } from './turn-writer.ts';
 

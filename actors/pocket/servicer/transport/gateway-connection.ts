@@ -5,7 +5,7 @@ import { type ChannelEnd, FrameChannel, TICK_MS } from '../../../../runtime/http
 import { ensure } from '../../chain/encoding/canonical.ts';
 import { decodeRelayBatch, MAX_RELAYS } from '../../chain/relays/relay.ts';
 import { DRAINED_CLOSE_CODE, decodeFrame, encodeFrame, FRAME, type Frame } from '../../relay-wire/frames.ts';
-import { createServicerError } from '../core/served-session.ts';
+import { createServicerError } from '../errors.ts';
 import type { TransportOptions } from './options.ts';
 import { RelayTasks } from './relay-tasks.ts';
 import { Upload } from './upload.ts';

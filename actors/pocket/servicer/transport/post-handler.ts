@@ -5,7 +5,7 @@ import { ANSWER, decodeRelayBatch, encodeRelayAnswers, MAX_RELAYS } from '../../
 import { RELAYS_PATH } from '../../relay-wire/frames.ts';
 import type { RelayAnswer } from '../answer-signer.ts';
 import type { AcceptedRelay } from '../batch-handler.ts';
-import { createServicerError } from '../core/served-session.ts';
+import { createServicerError } from '../errors.ts';
 import { readAnswerLimit } from './answer-limit.ts';
 import type { TransportOptions } from './options.ts';
 

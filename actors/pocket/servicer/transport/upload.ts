@@ -2,7 +2,7 @@ import type { ByteBudget } from '../../../../runtime/http/byte-budget.ts';
 import { TICK_MS } from '../../../../runtime/http/frame-channel.ts';
 import { ensure } from '../../chain/encoding/canonical.ts';
 import { PART_BYTES } from '../../relay-wire/frames.ts';
-import { createServicerError } from '../core/served-session.ts';
+import { createServicerError } from '../errors.ts';
 
 /** The same time as for the body of a POST request. */
 const UPLOAD_TICKS = 60_000 / TICK_MS;
@@ -11,7 +11,7 @@ const UPLOAD_TICKS = 60_000 / TICK_MS;
 export class Upload {
   readonly #totalBytes: number;
   readonly #budget: ByteBudget;
-  #options: Uint8Array[] = [];
+  #parts: Uint8Array[] = [];
   #bytes = 0;
   #ticks = 0;
 
@@ -33,8 +33,8 @@ export class Upload {
     );
     if (!this.#budget.take(part.length, share)) throw createServicerError('RELAY_SERVER_FULL');
     this.#bytes += part.length;
-    this.#options.push(part);
-    return this.#bytes === this.#totalBytes ? Buffer.concat(this.#options) : undefined;
+    this.#parts.push(part);
+    return this.#bytes === this.#totalBytes ? Buffer.concat(this.#parts) : undefined;
   }
 
   /** Returns false once the upload has taken too long. */
@@ -44,7 +44,7 @@ export class Upload {
 
   release(): void {
     this.#budget.release(this.#bytes);
-    this.#options = [];
+    this.#parts = [];
     this.#bytes = 0;
   }
 }
