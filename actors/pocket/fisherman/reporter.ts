@@ -39,8 +39,8 @@ interface PendingReport {
 }
 
 /**
- * Submits reports, and proofs for the selected ones, at every block until the chain's state shows them. Both derive only from
- * the samples on disk, so a restart builds the same transactions and reads their progress from the chain.
+ * Submits reports, and proofs for the selected ones, at every block until the chain's state shows them. Both derive
+ * only from the samples on disk, so a restart builds the same transactions and reads their progress from the chain.
  */
 export class Reporter {
   readonly #options: ReporterOptions;
@@ -126,7 +126,7 @@ export class Reporter {
     if (proof !== null) await this.#send(report, proof);
   }
 
-  /** False if the report would be fined for lack of a proof. One that only lacks the fees is tried again at the next block. */
+  /** False if the report would be fined for lack of a proof. One that only lacks the fees is retried next block. */
   async #canProve(report: PendingReport, budget: FeeBudget): Promise<boolean> {
     const { fisherman, servicer, application, service, session_height } = report.entry;
     const record = report.session.samplesOf(servicer).find((sample) => sample.record !== null)?.record;

@@ -19,7 +19,7 @@ import type { FishermanMetrics } from './metrics.ts';
 const MAX_ROUNDS = 32;
 /** One slow servicer must not delay a round until its session is over. It is still sampled. */
 const HEIGHT_TIMEOUT_MS = 2_000;
-/** Servicers may be starting at the same time as the fisherman, as in a local network. Their failures count only after this. */
+/** Servicers may start together with the fisherman, as in a local network. Their failures count only after this. */
 const WARM_UP_MS = 30_000;
 
 export interface SchedulerOptions {
@@ -40,7 +40,7 @@ interface Assignment {
   readonly sampler: Sampler;
   readonly gateway: GatewayClient;
   readonly samples: SessionSamples;
-  /** When the remaining rounds are due, in blocks since the session began. The fraction is a part of the block interval. */
+  /** When the remaining rounds are due, in fractional blocks since the session began. */
   times: number[];
   /** Each reason is logged once for a session. */
   readonly warnings: Set<string>;

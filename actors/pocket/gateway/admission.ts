@@ -17,7 +17,8 @@ export class Admission {
 
   /**
    * Counts the request as admitted or rejected. One that is rejected uses none of the client's rate.
-   * @throws GATEWAY_KEY_UNKNOWN, GATEWAY_BUDGET_SPENT, GATEWAY_BATCH_TOO_LARGE, GATEWAY_METHOD_DENIED, GATEWAY_RATE_EXCEEDED
+   * @throws GATEWAY_KEY_UNKNOWN, GATEWAY_BUDGET_SPENT, GATEWAY_BATCH_TOO_LARGE, GATEWAY_METHOD_DENIED,
+   * GATEWAY_RATE_EXCEEDED
    */
   async admit(account: Account, service: string, request: ParsedRequest): Promise<void> {
     try {

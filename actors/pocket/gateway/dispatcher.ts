@@ -32,7 +32,7 @@ const BLOCK_WAITS_MS = [250, 750];
 /** With a fallback URL, the wait for an unreachable node, and the part of a read's time that servicers get. */
 const SESSION_WAIT_BEFORE_FALLBACK_MS = 1_000;
 const SERVICERS_TIME_SHARE = 2 / 3;
-/** Takes the place of a servicer's address for the fallback URL. */
+/** Stands in for a servicer's address for the fallback URL. */
 const FALLBACK = 'fallback';
 const STREAM_TYPE = /event-stream|ndjson/i;
 
@@ -83,7 +83,10 @@ export class Dispatcher {
     this.#guideOptions = { ...options, probes: this.probes };
   }
 
-  /** @throws GATEWAY_NO_SESSION, GATEWAY_NO_ANSWER, GATEWAY_ANSWER_TOO_LARGE, GATEWAY_SERVICER_UNKNOWN, GATEWAY_BLOCK_UNAVAILABLE, GATEWAY_CANCELLED */
+  /**
+   * @throws GATEWAY_NO_SESSION, GATEWAY_NO_ANSWER, GATEWAY_ANSWER_TOO_LARGE, GATEWAY_SERVICER_UNKNOWN,
+   * GATEWAY_BLOCK_UNAVAILABLE, GATEWAY_CANCELLED
+   */
   async relay(call: RelayCall): Promise<RelayResult> {
     let delivery = this.#begin(call);
     for (let waits = 0; ; waits++) {
@@ -234,7 +237,7 @@ export class Dispatcher {
     return call.isClientsChoice ? { ...seat, reputation: new Reputation() } : seat;
   }
 
-  /** Asks a second servicer if the first takes longer than 95 % of such requests do. The first answer cancels the other try. */
+  /** Asks a second servicer if the first is slower than 95 % of such requests. The first answer cancels the other. */
   async #tryWithHedge(delivery: Delivery, seat: Seat): Promise<RelayResult | undefined> {
     const { clock, metrics } = this.#options;
     const { service, signal } = delivery.call;
@@ -270,7 +273,10 @@ export class Dispatcher {
     }
   }
 
-  /** Returns undefined after a failure, which it records in `delivery`. @throws GATEWAY_ANSWER_TOO_LARGE, GATEWAY_PRICE_TOO_HIGH, GATEWAY_BUDGET_SPENT */
+  /**
+   * Returns undefined after a failure, which it records in `delivery`.
+   * @throws GATEWAY_ANSWER_TOO_LARGE, GATEWAY_PRICE_TOO_HIGH, GATEWAY_BUDGET_SPENT
+   */
   async #try(delivery: Delivery, seat: Seat, signal: AbortSignal | undefined): Promise<RelayResult | undefined> {
     const { accounts, picker, sender, settings, clock } = this.#options;
     const { application, service, isClientsChoice: wantsRecord } = delivery.call;

@@ -15,7 +15,7 @@ export interface CallContext {
   readonly untilMs?: number | undefined;
   /** If set, only the servicer with this address is asked, once. */
   readonly servicer?: string | undefined;
-  /** True if the client chose the servicer. It gets the relay's record, and the outcome does not change the servicer's score. */
+  /** True if the client chose the servicer. It gets the relay's record, and the servicer's score does not change. */
   readonly isClientsChoice?: boolean | undefined;
   /** The address of the servicer to use if it is as good as any. */
   readonly preferred?: string | undefined;

@@ -21,7 +21,7 @@ import type { Readiness } from './readiness.ts';
 import type { CallHandler, RelayCall } from './relay-call.ts';
 import { reportError } from './report-error.ts';
 
-/** A request that is rejected by its head alone gets its ids back only up to this size, because parsing costs CPU time. */
+/** A request that is rejected by its head gets its ids back only up to this size, because parsing costs CPU time. */
 const MAX_UNADMITTED_BYTES = 2 ** 20;
 const JSON_TYPE = ['content-type', 'application/json; charset=utf-8'];
 const STATUS_HEADERS = [...JSON_TYPE, 'cache-control', 'no-store'];

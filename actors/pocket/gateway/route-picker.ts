@@ -44,7 +44,7 @@ export interface Seat extends Candidate {
   /** The service's chain tracker, and what it knows about this servicer. */
   readonly tracker: ChainTracker;
   readonly view: BackendView;
-  /** True if the application has used up this servicer's allowance in this session. Other applications can still use the servicer. */
+  /** True if the application has spent this servicer's allowance in this session. Other applications can use it. */
   isSpent: boolean;
 }
 
@@ -140,8 +140,8 @@ export class RoutePicker {
   }
 
   /**
-   * Accepts any failure, and ignores those that are not the servicer's fault. After one of the SESSION_CODES it resolves when the
-   * session has been fetched again. Never rejects.
+   * Accepts any failure, and ignores those that are not the servicer's fault. After one of the SESSION_CODES it
+   * resolves when the session has been fetched again. Never rejects.
    */
   async reportFailure(seat: Seat, reason: string, circumstances: Circumstances = {}): Promise<void> {
     const { sessions, metrics, clock } = this.#options;

@@ -8,7 +8,7 @@ import { gatewayError } from './errors.ts';
 import type { CallContext, CallHandler } from './relay-call.ts';
 
 const HEADERS = [...JSON_HEADERS, VIA];
-/** The code of an error that the service returned. Its `data.error` is the JSON-RPC error. It never reaches a client as such. */
+/** The code of a service's own error. Its `data.error` is the JSON-RPC error. The code never reaches a client. */
 export const SERVICE_ERROR = 'SERVICE_ERROR';
 
 export interface RpcClientOptions {

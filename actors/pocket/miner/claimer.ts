@@ -42,8 +42,9 @@ interface Sent extends SignedSubmission {
 }
 
 /**
- * uPOKT in fines so far, by servicer and settlement height. The chain settles the claims of one block in the order of their keys, and
- * a fine lowers the stake that later ones are checked against, so the claimer goes through them in the same order.
+ * uPOKT in fines so far, by servicer and settlement height. The chain settles the claims of one block in the order of
+ * their keys, and a fine lowers the stake that later ones are checked against, so the claimer goes through them in the
+ * same order.
  */
 type Fines = Map<string, bigint>;
 
@@ -153,7 +154,7 @@ export class Claimer {
     await this.#settle(work, step);
   }
 
-  /** False if the claim would be fined for lack of a proof. One that only lacks the fees is tried again at the next block. */
+  /** False if the claim would be fined for lack of a proof. One that only lacks the fees is retried next block. */
   async #canProve(work: PendingClaim, budget: FeeBudget): Promise<boolean> {
     const { servicer, application, service } = work.earning;
     const sessionId = await work.log.readSessionId();

@@ -61,7 +61,7 @@ export class RelayLogStore {
     return this.#works.get(name);
   }
 
-  /** Adds the records of a closed shared log, all or none. A file from before the servicer used Valkey keeps its records too. */
+  /** Adds the records of a closed shared log, all or none. A file from before Valkey was used keeps its records too. */
   async adopt(id: RelayLogId, pages: AsyncIterable<Uint8Array[]>): Promise<void> {
     const name = logName(id);
     const before = this.#works.get(name);

@@ -10,8 +10,8 @@ import type { ChainApi } from './io/chain-api.ts';
 import type { PendingClaim } from './relay-log-store.ts';
 
 /**
- * Finds the difficulty targets of sessions, at one height. A target is saved with its session's earnings, because the node
- * forgets a session once it is settled.
+ * Finds the difficulty targets of sessions, at one height. A target is saved with its session's earnings, because the
+ * node forgets a session once it is settled.
  */
 export class SessionTargets {
   readonly #api: ChainApi;

@@ -26,8 +26,8 @@ export interface CollectorOptions {
 }
 
 /**
- * Holds the leases of the servicers for which no other miner is alive, and copies their shared logs to disk when they are due. From
- * there the claimer treats them like any other log, even if Valkey or the lease is lost.
+ * Holds the leases of the servicers for which no other miner is alive, and copies their shared logs to disk when they
+ * are due. From there the claimer treats them like any other log, even if Valkey or the lease is lost.
  */
 export class SharedLogCollector {
   readonly #options: CollectorOptions;

@@ -42,7 +42,7 @@ interface AcceptedBatch {
   readonly acceptedMs: number;
 }
 
-/** A relay of a verified batch. It must be passed to AnswerSigner exactly once, because it holds up its session's claim. */
+/** A relay of a verified batch. Pass it to AnswerSigner exactly once, because it holds up its session's claim. */
 export interface AcceptedRelay {
   readonly batch: AcceptedBatch;
   /** The relay's position in its batch. */

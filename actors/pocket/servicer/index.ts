@@ -23,7 +23,7 @@ import { answerStatus, readinessOf } from './status-routes.ts';
 import { PostHandler } from './transport/post-handler.ts';
 import { SocketServer } from './transport/socket-server.ts';
 
-/** Loads the keys and starts the server. @throws KEYS_MISSING, KEY_*, BACKEND_CA_UNREADABLE, PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
+/** Starts the server. @throws KEYS_MISSING, KEY_*, BACKEND_CA_UNREADABLE, PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
 async function open(context: Context<ServicerProtocol, ServicerStart>) {
   const { clock, log, config } = context;
   const { servicer, keys: directory, nodeAddressFile, addressFile } = config;

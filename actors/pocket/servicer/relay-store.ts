@@ -18,8 +18,8 @@ export interface RelayStore {
   /** The error code with which relays are currently refused; null if they are accepted. */
   readonly problem: string | null;
   /**
-   * Returns SERVED, REPEATED or ALLOWANCE_SPENT for each relay. The units of a relay with SERVED are spent, and must later be passed to
-   * `record`, `skip` or `refund`.
+   * Returns SERVED, REPEATED or ALLOWANCE_SPENT for each relay. The units of a relay with SERVED are spent, and must
+   * later be passed to `record`, `skip` or `refund`.
    * @throws RELAY_STORE_DOWN, RELAY_STORE_FULL, RELAY_SESSION_OVER
    */
   admit(session: ServedSession, relays: readonly PricedRelay[]): Promise<number[]>;

@@ -18,7 +18,7 @@ export interface StatusSources {
   readonly store: Pick<RelayStore, 'problem'>;
 }
 
-/** Answers `/v1/health`, `/v1/ready` and `/v1/ready/<service>`; null for other requests. Anyone can read these, so they name no backend. */
+/** Answers `/v1/health` and `/v1/ready[/<service>]`, and nothing else. They are public, so they name no backend. */
 export function answerStatus({ method, url = '' }: IncomingMessage, sources: StatusSources): ServerReply | null {
   const match = method === 'GET' || method === 'HEAD' ? ROUTE.exec(url) : null;
   if (match === null) return null;

@@ -3,13 +3,13 @@ import { ANSWER } from '../chain/relays/relay.ts';
 
 /** The Lua scripts of the shared logs. README.md describes the keys. Only ADMIT is refused when memory is full. */
 
-/** A key expires this long after its last use. The miner that holds the lease uses every unsettled log at every block. */
+/** A key expires this long after its last use. The miner with the lease uses every unsettled log at every block. */
 const EXPIRY_S = 24 * 60 * 60;
 const ALWAYS = { runsWhenFull: true };
 const LOG_KEYS = 'local state, seen, records = KEYS[1], KEYS[2], KEYS[3]';
 const KEEP_KEYS = `for _, key in ipairs(KEYS) do redis.call('EXPIRE', key, ${EXPIRY_S}) end`;
 
-/** ARGV: the allowance in units, then the hash and the units of each relay. Returns their codes, or nil if the log is closed. */
+/** ARGV: the allowance in units, then each relay's hash and units. Returns their codes, or nil if the log is closed. */
 export const ADMIT = defineScript(`${LOG_KEYS}
 local fields = redis.call('HMGET', state, 'spent', 'closed')
 if fields[2] then return nil end
@@ -53,7 +53,7 @@ return 1`,
   ALWAYS,
 );
 
-/** Returns the number of records, their units, the spent units less the skipped ones, and whether it is closed; nil if settled or gone. */
+/** Returns the record count, their units, spent less skipped units, and the closed flag; nil if settled or gone. */
 export const STATUS = defineScript(
   `${LOG_KEYS}
 local fields = redis.call('HMGET', state, 'served', 'spent', 'closed', 'settled_by', 'skipped')
@@ -92,7 +92,7 @@ return redis.call('HGET', state, 'settled_by') == ARGV[1] and 1 or 0`,
 export const LIST = defineScript(`redis.call('SADD', KEYS[1], ARGV[1])\n${KEEP_KEYS}`, ALWAYS);
 export const UNLIST = defineScript(`redis.call('SREM', KEYS[1], ARGV[1])`, ALWAYS);
 
-/** KEYS: the lease and the index. ARGV: the miner, its height, and the blocks that a lease lasts. Returns the index, or nil. */
+/** KEYS: the lease and the index. ARGV: the miner, its height, and a lease's blocks. Returns the index, or nil. */
 export const LEASE = defineScript(
   `local lease = redis.call('HMGET', KEYS[1], 'miner', 'height')
 if lease[1] and lease[1] ~= ARGV[1] and ARGV[2] - lease[2] < tonumber(ARGV[3]) then return nil end

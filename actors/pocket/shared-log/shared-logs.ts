@@ -58,7 +58,7 @@ export class SharedLogs {
     return isOpen === 1;
   }
 
-  /** Takes or renews a servicer's lease, and returns its unsettled logs. Null if another miner has renewed it within `blocks`. */
+  /** Takes or renews a servicer's lease, and returns its unsettled logs. Null while another miner's lease lasts. */
   async lease(servicer: Uint8Array, miner: string, height: bigint, blocks: bigint): Promise<RelayLogId[] | null> {
     const keys = [this.#valkey.key(toHex(servicer), 'lease'), this.#indexOf(servicer)];
     const names = await this.#valkey.run<Buffer[] | null>(scripts.LEASE, keys, [miner, String(height), String(blocks)]);

@@ -5,8 +5,8 @@ import { isObject } from '../../relay-wire/json-text.ts';
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?[0-9][0-9.e+-]*/gi;
 
 /**
- * Returns a text that is equal for equal answers, whatever their key order, spacing, hex letter case or JSON-RPC id. Returns null
- * if the backend declined: with an error status, a JSON-RPC error or a null result.
+ * Returns a text that is equal for equal answers, whatever their key order, spacing, hex letter case or JSON-RPC id.
+ * Returns null if the backend declined: with an error status, a JSON-RPC error or a null result.
  * @param fields dotted paths. If the response has none of them, all of it is compared.
  */
 export function normalizeAnswer(status: number, text: string, fields: readonly string[]): string | null {

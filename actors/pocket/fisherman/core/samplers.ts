@@ -1,6 +1,6 @@
 import type { RequestTemplate, SampledService } from '../config.ts';
 
-/** Twelve Ethereum blocks are deeper than any ordinary reorganisation, and well within the state that a pruned node keeps. */
+/** Deeper than any ordinary Ethereum reorganization, and well within the state that a pruned node keeps. */
 const DEFAULT_CONFIRMATIONS = 12;
 
 /** How one service is sampled. */

@@ -12,7 +12,7 @@ import type { SampleRequest } from '../core/samplers.ts';
 /** A round asks all servicers at once, and a wait for a connection would count as their latency. */
 const CONNECTIONS = 1_024;
 const MAX_ANSWER_BYTES = 2 ** 20;
-/** The failures of GATEWAY_NO_ANSWER that are the servicer's. Others, such as a session change or a spent allowance, are not. */
+/** The failures of GATEWAY_NO_ANSWER that are the servicer's, unlike a session change or a spent allowance. */
 const SERVICER_FAILURES: ReadonlySet<string> = new Set([
   'HTTP_UNREACHABLE',
   'HTTP_TIMEOUT',
@@ -73,7 +73,7 @@ export class GatewayClient {
   }
 }
 
-/** Makes the checks that the chain makes of a proof. A record that fails them would get the fisherman fined. @throws RELAY_* */
+/** Checks a record as the chain checks a proof: an invalid one would get the fisherman fined. @throws RELAY_* */
 function requireProvable(record: Uint8Array, { session, servicer }: SampleTarget): void {
   verifyRecord(record, {
     sessionId: session.session_id,

@@ -60,7 +60,7 @@ export class AnswerCache {
     return entry?.epoch === undefined ? [entry?.owner, entry?.rival].filter((owner) => owner !== undefined) : [];
   }
 
-  /** Copies the entries that other gateways have stored into memory. Returns undefined if there is nothing to wait for. */
+  /** Copies the entries of other gateways into memory. Returns undefined if there is nothing to wait for. */
   load(slots: readonly CacheSlot[]): Promise<unknown> | undefined {
     const { shared, clock } = this.#options;
     const wanted = shared && slots.filter(({ dependency }) => canBecomeFinal(dependency));

@@ -160,7 +160,7 @@ export class CacheLayer {
     answers.set(one, { ...outcome, text: `{"id":${one.id},${outcome.text.slice(1)}`, status: 'coalesced' });
   }
 
-  /** Relays some calls. Returns the result if they are the whole request, and otherwise adds their answers to the job. */
+  /** Relays some calls. Returns the result if they are the whole request, and otherwise adds the answers to the job. */
   async #send(job: Job, own: Map<RpcCall, Flight>, epoch: number): Promise<RelayResult | undefined> {
     const { call, settings, untilMs, answers } = job;
     const request = withCalls(call.request, [...own.keys()]);

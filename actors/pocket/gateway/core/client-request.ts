@@ -5,7 +5,7 @@ import { gatewayError } from '../errors.ts';
 import { forwardedHeaders } from './forwarded-headers.ts';
 import type { Settings } from './settings.ts';
 
-/** Captures the service ID and the path to relay. A request target may also be a whole URL (RFC 9112, section 3.2.2). */
+/** Captures the service ID and the path to relay. The target may also be a whole URL (RFC 9112, section 3.2.2). */
 const ROUTE = /^(?:https?:\/\/[^/?]*)?\/v1\/([0-9A-Za-z]{4})(?=[/?]|$)([^?]*)(?:\?(.*))?$/;
 const KEY_PARAMETER = 'api_key=';
 /** RFC 9110, section 7.6.3. */
@@ -34,7 +34,7 @@ export interface ClientHead {
   readonly headers: readonly HttpHeader[];
 }
 
-/** @throws GATEWAY_ROUTE_UNKNOWN; GATEWAY_REQUEST_INVALID or RELAY_MALFORMED for a request that a servicer would reject */
+/** @throws GATEWAY_ROUTE_UNKNOWN; GATEWAY_REQUEST_INVALID or RELAY_MALFORMED if a servicer would reject the request */
 export function readClientHead(incoming: IncomingHead, settings: Settings): ClientHead {
   const [, service, rest, query] = ROUTE.exec(incoming.url ?? '') ?? [];
   if (service === undefined) throw gatewayError('GATEWAY_ROUTE_UNKNOWN');
@@ -65,8 +65,8 @@ function headerKey({ headers }: IncomingHead): string | undefined {
 }
 
 /**
- * The password of basic authentication. Bitcoin clients and front proxies send a login even where no key is needed, so one that
- * is not a key is ignored.
+ * The password of basic authentication. Bitcoin clients and front proxies send a login even where no key is needed, so
+ * one that is not a key is ignored.
  */
 function loginKey({ headers }: IncomingHead, settings: Settings): string | undefined {
   const encoded = /^Basic +(\S+)$/i.exec(String(headers.authorization))?.[1];

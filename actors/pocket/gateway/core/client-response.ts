@@ -16,8 +16,8 @@ const SANDBOX_HEADERS = [
 ];
 
 /**
- * Turns a servicer's response into one that is safe to send under the gateway's name, once links.ts has rewritten its links.
- * Returns null if there is none.
+ * Turns a servicer's response into one that is safe to send under the gateway's name, once links.ts has rewritten its
+ * links. Returns null if there is none.
  */
 export function toClientResponse({ status, headers, body }: HttpResponse): HttpResponse | null {
   if (status < 200 || status > 599 || CONNECTION_STATUSES.has(status)) return null;

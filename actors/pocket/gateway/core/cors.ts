@@ -3,7 +3,7 @@ import type { IncomingHead } from './client-request.ts';
 /** Browsers cap this at two hours or more. */
 const PREFLIGHT_MAX_AGE_S = 7_200;
 
-/** Requests that do not come from a web page have no origin, and are always allowed. @param origins `gateway.cors_origins` */
+/** A request without an origin is not from a web page, and is always allowed. @param origins `gateway.cors_origins` */
 export function isOriginAllowed({ headers }: IncomingHead, origins: readonly string[]): boolean {
   if (headers.origin === undefined) return true;
   const origin = String(headers.origin).toLowerCase();

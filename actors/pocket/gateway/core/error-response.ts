@@ -8,7 +8,7 @@ const CODES: Readonly<Record<string, GatewayErrorCode>> = {
   SERVER_FULL: 'GATEWAY_FULL',
   RELAY_MALFORMED: 'GATEWAY_REQUEST_INVALID',
 };
-/** Client libraries act on these JSON-RPC codes: -32601 is "method not found" and -32005 is "limit exceeded" (EIP-1474). */
+/** Client libraries act on these codes: -32601 is "method not found" and -32005 is "limit exceeded" (EIP-1474). */
 const RPC_CODES: Readonly<Record<string, number>> = {
   GATEWAY_METHOD_DENIED: -32_601,
   GATEWAY_BATCH_TOO_LARGE: -32_600,

@@ -5,14 +5,14 @@ import { words } from '../../relay-wire/name-patterns.ts';
 /** Decides which of a client's headers a servicer sees. All names here are normalized. */
 
 /**
- * Headers that the gateway itself acts on: the API key, compression, CORS and the `relay-` family. A servicer must not be able to
- * tell a request with `relay-servicer` from any other.
+ * Headers that the gateway itself acts on: the API key, compression, CORS and the `relay-` family. A servicer must not
+ * be able to tell a request with `relay-servicer` from any other.
  */
 const GATEWAY_HEADER = /^(?:x-api-key|accept-encoding|content-encoding|origin|access-control-.*|relay-.*)$/;
 
 /**
- * The starts of the names under which front proxies pass a credential or a user's identity. Names are not guessed from words such
- * as `token`, because services need headers such as `x-algo-api-token`.
+ * The starts of the names under which front proxies pass a credential or a user's identity. Names are not guessed from
+ * words such as `token`, because services need headers such as `x-algo-api-token`.
  */
 const PROXY_PREFIXES = words(`
   cf-access- cf-client-cert cf-cert- fastly-key x-vercel-

@@ -6,8 +6,8 @@ const MAX_KNOWN = 10_000;
 const MAX_KEY_LENGTH = 200;
 
 /**
- * The paths and methods that some servicer has served. A healthy backend refuses a path that it does not have, or a method that it
- * does not offer, so only the refusal of a known request shows that a servicer is broken.
+ * The paths and methods that some servicer has served. A healthy backend refuses a path that it does not have, or a
+ * method that it does not offer, so only the refusal of a known request shows that a servicer is broken.
  */
 export class KnownRequests {
   readonly #keys = new BoundedMap<string, true>(MAX_KNOWN);

@@ -8,8 +8,8 @@ const ROOT = 'http://service.invalid';
 type Request = Pick<ClientHead, 'service' | 'path' | 'urlKey'>;
 
 /**
- * Moves the links in response headers below `/v1/<service>`. Links to other hosts are removed, because a client that followed
- * one would send its `x-api-key` to a host of the servicer's choice.
+ * Moves the links in response headers below `/v1/<service>`. Links to other hosts are removed, because a client that
+ * followed one would send its `x-api-key` to a host of the servicer's choice.
  */
 export function rebaseLinks(headers: readonly HttpHeader[], request: Request): readonly HttpHeader[] {
   if (!headers.some(({ name }) => LINK_HEADER.test(name))) return headers;

@@ -3,8 +3,8 @@ import { NamePatterns, words } from '../../relay-wire/name-patterns.ts';
 import { parseTarget } from '../../relay-wire/request-target.ts';
 
 /**
- * Methods and paths that are known to change nothing. There is no `eth_get*` or `get*`: eth_getFilterChanges consumes events, and
- * Bitcoin's getnewaddress creates a key.
+ * Methods and paths that are known to change nothing. There is no `eth_get*` or `get*`: eth_getFilterChanges consumes
+ * events, and Bitcoin's getnewaddress creates a key.
  */
 const READS = {
   ethereum: words(`

@@ -19,7 +19,7 @@ const VERY_SLOW_MS = 1_000;
 
 /** Methods with a score of their own. The oldest is dropped. */
 const MAX_METHODS = 128;
-/** After this many unrecognized errors in a row, another servicer is asked. If it fails too, more are accepted first. */
+/** After this many unknown errors in a row, another servicer is asked. If it fails too, more are accepted first. */
 const MAX_ERRORS = 3;
 const EXCUSED_ERRORS = 30;
 
@@ -60,7 +60,7 @@ export class Reputation {
     return isStalled || this.#slowStrikes >= SLOW_STRIKES ? 'slow' : 'healthy';
   }
 
-  /** True if the latest try failed, and recently. A gateway that a load balancer has taken out must become ready again without traffic. */
+  /** True if the latest try failed recently. It expires, so that a gateway becomes ready again without traffic. */
   isDown(nowMs: number): boolean {
     // One client can keep every servicer busy.
     return this.#failures > 0 && nowMs - this.#lastTryMs < DOWN_MS && this.lastFailure !== 'RELAY_BUSY';

@@ -60,8 +60,8 @@ function hasIds(json: unknown, calls: readonly RpcCall[]): boolean {
 }
 
 /**
- * True if each call has its response. Servers answer an invalid call with an error that has no id, and may change an unusual id,
- * answer a repeated one once, or ignore a message that is not a call. None of that is the servicer's fault.
+ * True if each call has its response. Servers answer an invalid call with an error that has no id, and may change an
+ * unusual id, answer a repeated one once, or ignore a message that is not a call. None of that is the servicer's fault.
  */
 function isResponseTo(json: unknown, calls: readonly RpcCall[]): boolean {
   const responses = toResponses(json);

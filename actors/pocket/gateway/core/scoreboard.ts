@@ -17,7 +17,7 @@ const MAJOR_FAULTS: ReadonlySet<string> = new Set([
 ]);
 /** Failures that say nothing about the servicer. */
 const NO_FAULTS: ReadonlySet<string> = new Set(['RELAY_CANCELLED', 'GATEWAY_FULL', 'RELAY_STREAMS_UNSUPPORTED']);
-/** With these a servicer blames the request. That is believed unless it does so again and again. */
+/** With these a servicer blames the request. That is accepted unless it does so repeatedly. */
 const EXCUSES: ReadonlySet<string> = new Set([
   'RELAY_ANSWER_TOO_LARGE',
   'RELAY_TOO_LARGE',

@@ -36,7 +36,7 @@ export function stateOf({ reputation, view }: Candidate, nowMs: number, slowAbov
   return view.isForeign ? 'wrong_chain' : view.isAhead ? 'ahead' : reputation.state(nowMs, slowAboveMs);
 }
 
-/** Picks at random among the most suitable servicers in the best state, or one in a worse state that is due for a trial. */
+/** Picks at random among the most suitable servicers in the best state, or a worse one that is due for a trial. */
 export function selectServicer<T extends Candidate>(all: readonly T[], options: SelectionOptions): T | undefined {
   const {
     nowMs,

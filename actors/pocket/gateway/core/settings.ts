@@ -31,7 +31,7 @@ export interface ServiceSettings extends ServiceConfig {
   readonly reads: NamePatterns;
 }
 
-/** The current configuration, indexed for requests. A reload replaces it, so read it for each request and keep nothing. */
+/** The current configuration, indexed for requests. A reload replaces it, so read it again for each request. */
 export class Settings {
   #index: ReturnType<typeof indexConfig>;
 

@@ -9,7 +9,7 @@ import { REORG_DEPTH } from '../tracker/core/backend-view.ts';
 import { type Anchor, EventHistory, type Log, parseLog } from './core/event-history.ts';
 import { fetchLogPages } from './log-pages.ts';
 
-/** Finds what has happened on an Ethereum chain since a history's tip. A step that fails leaves the history unchanged. */
+/** Finds what has happened on an Ethereum chain since a history's tip. A failed step leaves the history unchanged. */
 
 /** The most new blocks that one step covers, and the size of logs after which it ends. */
 const MAX_LOG_BLOCKS = 1_000n;
@@ -32,7 +32,7 @@ export type Topic = 'hashes' | 'headers' | JsonObject;
 export interface Step {
   /** Source texts. After a reorganization, logs start with those that it removed, marked `removed: true`. */
   readonly events: readonly string[];
-  /** The backend's latest block. The history's tip is lower if another step is needed, and higher if the backend is behind. */
+  /** The backend's latest block. The history's tip is lower if a step remains, and higher if the backend is behind. */
   readonly head: bigint;
 }
 

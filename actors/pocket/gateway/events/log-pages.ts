@@ -35,7 +35,8 @@ export function isRangeError(error: unknown): boolean {
 }
 
 /**
- * Yields the logs of a range in order, and halves the span whenever a backend refuses it. The pages may end before the range does.
+ * Yields the logs of a range in order, and halves the span whenever a backend refuses it. The pages may end before the
+ * range does.
  * @throws the errors of `RpcClient.call`
  */
 export async function* fetchLogPages(

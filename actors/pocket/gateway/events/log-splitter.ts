@@ -25,7 +25,7 @@ export interface LogSplitterOptions extends CommonOptions {
   readonly handler: CallHandler;
 }
 
-/** A layer that fetches a refused `eth_getLogs` in parts. If that fails, the client gets the refusal, and can narrow its range. */
+/** A layer that fetches a refused `eth_getLogs` in parts. If that fails, the client gets the refusal. */
 export class LogSplitter {
   readonly #options: LogSplitterOptions;
   #heldBytes = 0;

@@ -66,7 +66,7 @@ export class FilterLayer {
     return { response, servicer: clients.find(({ servicer }) => servicer !== undefined)?.servicer ?? '' };
   }
 
-  /** Returns the responses to the other calls of a batch. Their failure must not fail the batch, which would lose its events. */
+  /** The responses to the other calls of a batch. Their failure must not fail the batch, or its events are lost. */
   async #relayOthers(call: RelayCall): Promise<string[]> {
     const others = call.request.rpc.calls.filter((one) => !isFilterCall(one));
     if (others.length === 0) return [];

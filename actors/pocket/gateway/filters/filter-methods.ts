@@ -52,7 +52,7 @@ export interface FilterContext extends FilterOwner {
 
 type ChainFilter = Extract<Filter, { kind: 'chain' }>;
 
-/** Returns the source text of a call's result, and moves its filter on. It runs only if the client is still there to get the result. */
+/** Returns the source text of a call's result, and advances its filter. It runs only if the client is still there. */
 export type Commit = () => string;
 
 /** Implements Ethereum's filter methods, so that a filter outlives sessions and servicers. */

@@ -53,7 +53,7 @@ export class FilterStore {
     return true;
   }
 
-  /** Returns the filter, and restarts its idle time. It moves to this account if there is room, so it survives a change of keys. */
+  /** Restarts the filter's idle time. It moves to this account if there is room, so it survives a change of keys. */
   use(id: string, { account, service }: FilterOwner, nowMs: number): Filter | undefined {
     this.expire(nowMs);
     const entry = this.#entries.get(id);
@@ -77,7 +77,7 @@ export class FilterStore {
     for (const [id, { account }] of this.#entries) if (account.isRevoked) this.delete(id);
   }
 
-  /** Drops the least recently used filter of the account that has the most, unless it would then have fewer than the newcomer. */
+  /** Evicts the least recently used filter of the largest holder, unless that leaves it fewer than the newcomer. */
   #evictFor(newcomer: Account): boolean {
     let most = newcomer.held.filters + 1;
     let victim: string | undefined;

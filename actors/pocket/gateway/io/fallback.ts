@@ -15,7 +15,7 @@ const LINK_HEADERS: ReadonlySet<string> = new Set(['location', 'content-location
 /** The body is decompressed here, and `link` would reveal the endpoint's path. */
 const DROPPED_HEADERS: ReadonlySet<string> = new Set(['content-encoding', 'link']);
 
-/** The operator's own endpoints, which are called without a relay. Their addresses and credentials never reach a client. */
+/** The operator's own endpoints, called without a relay. Their addresses and credentials never reach a client. */
 export class Fallbacks {
   readonly #options: CommonOptions;
   /** By URL. One that a reload has removed only keeps its idle pool. */

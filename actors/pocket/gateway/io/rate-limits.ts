@@ -6,7 +6,7 @@ import type { GatewayMetrics } from '../metrics.ts';
 /** Buckets for each distinct rate. Only configured API keys have one. */
 const MAX_CLIENTS = 1_000_000;
 
-/** The token buckets of clients, in this process or on Valkey. They survive a reload unless the client's rate changes. */
+/** The token buckets of clients, in this process or on Valkey. They survive a reload unless the rate changes. */
 export class RateLimits {
   readonly #clock: Clock;
   readonly #metrics: Pick<GatewayMetrics, 'localRateChecks'>;
@@ -19,7 +19,7 @@ export class RateLimits {
     this.#shared = shared;
   }
 
-  /** While Valkey is down, each gateway enforces the whole limit by itself. That is better than refusing all clients. */
+  /** While Valkey is down, each gateway enforces the whole limit by itself instead of refusing all clients. */
   async take(client: string, rate: Rate, calls: number): Promise<boolean> {
     try {
       if (this.#shared !== undefined) return (await this.#shared.take(client, { ...rate, cost: calls })) === 0;

@@ -28,7 +28,7 @@ export function isNodeOutage(code: string): boolean {
   return code.startsWith('HTTP_') || code === 'NODE_BEHIND';
 }
 
-/** Caches the current session of each application and service. The next session is fetched while the old one still serves. */
+/** Caches the current session of each application and service. The next is fetched while the old one still serves. */
 export class SessionCache {
   readonly #api: NodeApi;
   readonly #chain: ChainView;
@@ -66,7 +66,7 @@ export class SessionCache {
     return timeoutMs === undefined ? fetching : this.#within(timeoutMs, fetching);
   }
 
-  /** Checks a servicer's claim that a session is not the current one. The cached session stays if the node does not answer. */
+  /** Checks a servicer's claim that a session is not current. The cached session stays if the node does not answer. */
   async hasEnded(session: Session, service: string): Promise<boolean> {
     const application = toHex(session.application.address);
     const key = `${service} ${application}`;

@@ -29,8 +29,9 @@ export interface TargetPolicyOptions {
 }
 
 /**
- * Decides which servicer addresses may be connected to. Anyone can stake any URL, so a public network must not lead a gateway into
- * its operator's own network. Non-public addresses are allowed only if they are on the allow-list or no validator is public.
+ * Decides which servicer addresses may be connected to. Anyone can stake any URL, so a public network must not lead a
+ * gateway into its operator's own network. Non-public addresses are allowed only if they are on the allow-list or no
+ * validator is public.
  */
 export class TargetPolicy {
   readonly #api: Caller;

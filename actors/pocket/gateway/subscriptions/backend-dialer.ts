@@ -66,7 +66,7 @@ export class BackendDialer {
     return this.#options.settings.service(this.#head.service).subscription_check_ms;
   }
 
-  /** Returns a client for ordinary relays to the servicer. A backend's WebSocket may serve nothing but subscriptions. */
+  /** A client for ordinary relays to the servicer. A backend's WebSocket may serve nothing but subscriptions. */
   connect({ address }: Seat): RpcClient {
     return this.#connect({ servicer: address });
   }
@@ -127,7 +127,7 @@ export class BackendDialer {
     throw gatewayError('GATEWAY_NO_ANSWER', `No WebSocket to a backend could be opened. Last failure: ${reason}.`);
   }
 
-  /** False once the current session, or the service's lists, no longer include the servicer. True while that is unknown. */
+  /** False once the current session or the service's lists exclude the servicer. True while that is unknown. */
   async isSeated({ address }: Seat): Promise<boolean> {
     return (await this.#listSeats())?.some((seat) => seat.address === address) ?? true;
   }
@@ -145,7 +145,7 @@ export class BackendDialer {
     return this.isTracked && view.isForeign;
   }
 
-  /** The client chooses the path, and a backend may serve HTTP only, so a failed WebSocket does not lower the servicer's score. */
+  /** The client chooses the path, and a backend may serve HTTP only, so a failed WebSocket does not lower the score. */
   async reportFailure(seat: Seat, reason: string, cause?: string): Promise<void> {
     if (SESSION_CODES.has(reason)) await this.#options.picker.reportFailure(seat, reason);
     else if (reason !== 'RELAY_CANCELLED') this.#options.picker.reportSocketFailure(seat, reason, cause);

@@ -101,7 +101,7 @@ export class ClientConnection {
       if (kind === 'managed') await this.#answerManaged(request.rpc);
       else this.#reply(await this.#relay(request));
     } catch (error) {
-      // A client of another protocol would not understand a JSON-RPC error, and must not miss that its message was dropped.
+      // A client of another protocol cannot read a JSON-RPC error, and must learn that its message was dropped.
       if (request.rpc.form === 'json-rpc' || this.#isEthereum) this.#reply(this.#errorText(error, request.rpc));
       else if (!this.#closeIfAccountEnded()) this.#close(CLOSE.TRY_AGAIN_LATER, error);
     } finally {

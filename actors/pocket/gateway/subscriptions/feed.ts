@@ -61,7 +61,7 @@ export class Feed {
     this.#transactions = params[0] === 'newPendingTransactions' ? new RecentTransactions() : undefined;
   }
 
-  /** True if a check has found events that the socket has not sent, or if pending transactions have stopped arriving. */
+  /** True if a check has found events that the socket has not sent, or if pending transactions have stopped. */
   get isSilent(): boolean {
     const nowMs = this.#options.clock.monotonicMs();
     return (
@@ -69,7 +69,7 @@ export class Feed {
     );
   }
 
-  /** Subscribes for the first time, and returns the backend's answer. @throws the errors of the socket and of `RpcClient.call` */
+  /** Subscribes for the first time. @throws the errors of the socket and of `RpcClient.call` */
   start(socket: RpcSocket): Promise<RpcAnswer> {
     return this.#subscribe(socket, async (answer) => {
       const topic = topicOf(this.#params);
@@ -82,7 +82,8 @@ export class Feed {
   }
 
   /**
-   * Subscribes on another socket, and delivers what was missed before any live event. The previous socket may still deliver.
+   * Subscribes on another socket, and delivers what was missed before any live event. The previous socket may still
+   * deliver.
    * @throws GATEWAY_EVENTS_LOST, ANSWER_FAULTY, and the errors of the socket and of `RpcClient.call`
    */
   async resume(socket: RpcSocket): Promise<void> {

@@ -13,7 +13,7 @@ const MIN_MOVE_INTERVAL_MS = 500;
 /** A backend that is behind may be the only one with WebSockets, so leaving it is tried only this often. */
 const BEHIND_MOVE_INTERVAL_MS = 60_000;
 
-/** Feeds that share a backend socket, and move together. It ends with its last feed, not with the client that opened it. */
+/** Feeds that share a backend socket, and move together. It ends with its last feed, not with its first client. */
 export class Upstream {
   readonly dialer: BackendDialer;
   readonly #options: SocketOptions;

@@ -62,7 +62,7 @@ class ServiceSchedule {
 
 type HeightOutcome = 'reported' | 'unsupported' | 'failed';
 
-/** Asks backends what client traffic has not revealed. Probes are paid, so traffic triggers them: an idle service costs nothing. */
+/** Asks backends what client traffic has not revealed. Probes are paid, so only traffic triggers them. */
 export class Probes {
   readonly #options: ProbesOptions;
   readonly #backends = new WeakMap<BackendView, Schedule>();
@@ -264,7 +264,7 @@ export class Probes {
     reputation.nextArchivalCheckMs = nowMs + ARCHIVAL_INTERVAL_MS;
   }
 
-  /** Returns the result, null for an error of the service, or undefined if the relay failed. The dispatcher scores that failure. */
+  /** Returns the result, null for the service's error, or undefined for a failed relay, which the dispatcher scores. */
   async #probe(
     application: string,
     { route, address }: Seat,

@@ -58,8 +58,8 @@ interface SeatAttempt extends Attempt {
 }
 
 /**
- * Guides one request by what the chain tracker knows: says which servicers suit it, reports their responses to the tracker, and
- * decides which calls deserve another try.
+ * Guides one request by what the chain tracker knows: says which servicers suit it, reports their responses to the
+ * tracker, and decides which calls deserve another try.
  */
 export class RequestGuide {
   /** What the next try sends: the calls that have no good response yet. */
@@ -125,14 +125,14 @@ export class RequestGuide {
     );
   }
 
-  /** Checks a picked servicer's chain ID and height, where an answer would not reveal a mismatch. If false, pick again. */
+  /** Checks a picked servicer's chain ID and height, where an answer would hide a mismatch. If false, pick again. */
   admits(seat: Seat): boolean | Promise<boolean> {
     if (this.#call.servicer !== undefined) return true;
     const isUnverified = this.#settings.chain_id !== undefined && seat.view.chainId === undefined;
     return isUnverified || seat.view.usableHeight < this.#neededForLogs() ? this.#check(seat) : true;
   }
 
-  /** Call when no seat is left. Returns true if the request reaches beyond the chain's head, so that it can be sent after all. */
+  /** Call when no seat is left. Returns true if the request reaches beyond the chain's head, and so can be sent. */
   relax(): boolean {
     const tracker = this.#tracker;
     if (tracker === undefined || this.#heightChecks === 0 || this.#chainEnd !== FURTHEST) return false;
@@ -160,7 +160,8 @@ export class RequestGuide {
   }
 
   /**
-   * Returns the client's response, or undefined if another servicer should be asked. `conclude` then has the best so far.
+   * Returns the client's response, or undefined if another servicer should be asked. `conclude` then has the best so
+   * far.
    * @param sent the value of `request` when the try began
    */
   review(seat: Seat, sent: ParsedRequest, result: RelayResult): RelayResult | undefined {
@@ -245,7 +246,7 @@ export class RequestGuide {
     return rpc.form === 'json-rpc' ? rpc.calls.map((call) => this.#topicOf(call)) : [method];
   }
 
-  /** What a method's score is kept under. A backend without old state still serves the same method for recent blocks. */
+  /** The key of a method's score. A backend without old state still serves the same method for recent blocks. */
   #topicOf(call: RpcCall): string {
     const block = findNamedBlock(call);
     const isOld = typeof block === 'bigint' && block < this.#tracker!.highest - BigInt(this.#settings.archival_depth);
@@ -341,8 +342,8 @@ export class RequestGuide {
   }
 
   /**
-   * A missing block is looked for with every try, because the client may know of it from another gateway. Clients poll for receipts,
-   * so those get a third try only at a backend whose height is unknown.
+   * A missing block is looked for with every try, because the client may know of it from another gateway. Clients poll
+   * for receipts, so those get a third try only at a backend whose height is unknown.
    */
   #mayExist(call: RpcCall, attempts: readonly SeatAttempt[]): boolean {
     if (findNamedBlock(call) !== undefined || attempts.filter(({ reason }) => reason === undefined).length < 2)

@@ -10,8 +10,8 @@ import type { TransportOptions } from './options.ts';
 const HANDSHAKE_TIMEOUT_MS = 3_000;
 
 /**
- * Opens the WebSocket of a servicer. Returns `refused` if the server does not accept one, and `reset` if it closed the connection
- * instead of answering, as a server does that is dying or full.
+ * Opens the WebSocket of a servicer. Returns `refused` if the server does not accept one, and `reset` if it closed the
+ * connection instead of answering, as a server does that is dying or full.
  * @param adopt called as soon as the socket is open, before it can emit an event
  * @throws HTTP_UNREACHABLE, HTTP_ADDRESS_BLOCKED
  */

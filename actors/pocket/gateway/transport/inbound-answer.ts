@@ -8,7 +8,7 @@ import type { PendingRelay } from './pending-relay.ts';
 /** Credit is returned for this many parts at a time, a quarter of the window. */
 const PARTS_PER_CREDIT = 8;
 
-/** Collects the parts of a large answer. Its relay succeeds once they match the hash, and the signature over that hash is valid. */
+/** Collects the parts of a large answer. Its relay succeeds once they match the hash and its signature is valid. */
 export class InboundAnswer {
   readonly #relay: PendingRelay;
   readonly #answer: FramedAnswer;

@@ -12,7 +12,7 @@ export interface TransportOptions {
   readonly signer: RelaySigner;
   /** Counts the bytes on their way to and from servicers. */
   readonly budget: ByteBudget;
-  /** The route to the same servicer in the current session, or the given route if it has no seat there. Never rejects. */
+  /** The route to the same servicer in the current session, or the given one if it has no seat there. Never rejects. */
   renew(route: Route): Promise<Route>;
   /** The compute units of a request body in the route's session. @throws GATEWAY_PRICE_TOO_HIGH */
   price(route: Route, body: Uint8Array): bigint;

@@ -18,7 +18,8 @@ export interface RelayStream {
   /** Ends the stream at once. */
   close(reason?: string): void;
   /**
-   * Sends relays that refer to this stream as one batch, in the latest session in which the servicer has a seat, at its prices.
+   * Sends relays that refer to this stream as one batch, in the latest session in which the servicer has a seat, at its
+   * prices.
    * @throws GATEWAY_PRICE_TOO_HIGH, and the errors of the payer; none is sent then
    */
   sendRelays(requests: readonly { method: string; body: Uint8Array }[]): Promise<PendingRelay[]>;

@@ -11,7 +11,7 @@ import type { TransportOptions } from './options.ts';
 import type { PendingRelay } from './pending-relay.ts';
 import { recordOf, type SignedRelay } from './relay-signer.ts';
 
-/** Relays travel alone while fewer requests than this are in progress. Beyond that they share requests, and wait for each other. */
+/** Relays travel alone below this many requests in progress. Beyond it they share requests, and wait for each other. */
 const MAX_SINGLE_REQUESTS = 256;
 const CONNECTIONS = 2 * MAX_SINGLE_REQUESTS;
 /** The most that a RelayAnswers adds to its payloads. */
@@ -21,7 +21,7 @@ const MAX_TIMEOUT_MS = 600_000;
 /** Failures that happen before the batch is sent. */
 const NOT_SENT: ReadonlySet<string> = new Set(['HTTP_UNREACHABLE', 'HTTP_ADDRESS_BLOCKED']);
 
-/** Sends relays with `POST /v1/relays`, to a servicer that accepts no WebSocket. A response has all answers of its request. */
+/** Sends relays with `POST /v1/relays`, to a servicer that accepts no WebSocket. One response has all the answers. */
 export class PostTransport {
   readonly #options: TransportOptions;
   readonly #client: HttpClient;
@@ -82,7 +82,7 @@ export class PostTransport {
     }
   }
 
-  /** @param received counts the bytes that are reserved in the budget. @throws RELAY_ANSWER_TOO_LARGE, GATEWAY_FULL, HTTP_* */
+  /** @param received counts the bytes reserved in the budget. @throws RELAY_ANSWER_TOO_LARGE, GATEWAY_FULL, HTTP_* */
   async #readBody(stream: Readable, received: { bytes: number }): Promise<Uint8Array> {
     const { config, budget } = this.#options;
     const body = new BodyBuffer();

@@ -65,7 +65,7 @@ export class RelaySigner {
     };
   }
 
-  /** Returns null if the signature is invalid. The signatures of all servicers that arrive in one turn are verified together. */
+  /** Null if the signature is invalid. The signatures of all servicers that arrive in one turn are verified at once. */
   async verify(
     publicKey: Uint8Array,
     results: readonly Uint8Array[],

@@ -26,13 +26,13 @@ import { PendingRelay } from './pending-relay.ts';
 import { recordOf, type SignedRelay, type VerifiedAnswers } from './relay-signer.ts';
 import { Upload } from './upload.ts';
 
-/** A connection without relays or streams is closed after this long, which is well before the servicer would close it. */
+/** A connection without relays or streams is closed after this long, well before the servicer would close it. */
 const IDLE_TICKS = 60_000 / TICK_MS;
 const NORMAL_CLOSURE = 1_000;
 /** Only the code at the start of a refusal is read. */
 const REFUSAL_BYTES = 100;
 
-/** True if this many relays with this many payload bytes fit into one BATCH frame. A larger relay travels alone, in parts. */
+/** True if this many relays and payload bytes fit into one BATCH frame. A larger relay travels alone, in parts. */
 export function canShareBatch(relays: number, bytes: number): boolean {
   return relays <= MAX_RELAYS && bytes <= PART_BYTES;
 }

@@ -15,7 +15,7 @@ interface Batch {
   bytes: number;
 }
 
-/** The way to one service URL: gathers relays into batches, and sends them over a WebSocket if possible and with POST if not. */
+/** The link to one service URL: batches relays, and sends them over a WebSocket if possible and with POST if not. */
 export class ServicerLink {
   readonly #url: URL;
   readonly #options: TransportOptions;
@@ -38,8 +38,8 @@ export class ServicerLink {
   }
 
   /**
-   * Sends the relay together with those for the same servicer that follow within `batch_wait_ms`. An idle link waits only for the end
-   * of the event loop's turn, because a client that sends one call at a time would gain nothing.
+   * Sends the relay together with those for the same servicer that follow within `batch_wait_ms`. An idle link waits
+   * only for the end of the event loop's turn, because a client that sends one call at a time would gain nothing.
    */
   submit(relay: PendingRelay): void {
     const isIdle = this.#unsettled++ === 0;

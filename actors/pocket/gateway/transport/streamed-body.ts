@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { RelayStream } from './pending-relay.ts';
 
-/** Presents a stream as the body of an HTTP response. The body fails unless the servicer signs that the backend completed it. */
+/** Presents a stream as an HTTP response body. It fails unless the servicer signs that the backend completed it. */
 export function toStreamedBody(stream: RelayStream): Readable {
   let failure: Error | undefined;
   /** True between a call of `read` and the next part. */

@@ -54,7 +54,7 @@ export class ChainApi extends Submitter {
     return actor && convertAnswer('stake', () => parseAmount(actor.staked_amount));
   }
 
-  /** The part of its pay that a servicer's report card left it in a block, in parts per million. All of it if the node cannot tell. */
+  /** The part of its pay that a servicer's report card left it in a block, in ppm. Full if the node cannot tell. */
   async payFactor({ servicer, service }: { servicer: string; service: string }, height: bigint): Promise<bigint> {
     const cards = readAllPages(this.#api, listReportCards, { servicer, height }, (page) => page.report_cards, PINNED);
     const card = (await orNull(cards, 'HEIGHT_PRUNED'))?.find((one) => one.service === service);

@@ -19,8 +19,8 @@ const NO_SECRET = new Uint8Array();
 const BUCKETS = 2 ** 16;
 
 /**
- * The trie of a claim, built from the log in one pass. A million relays take about 250 MB in a separate kernel. Building
- * it at once takes seconds, where updating it for each relay would take minutes.
+ * The trie of a claim, built from the log in one pass. A million relays take about 250 MB in a separate kernel.
+ * Building it at once takes seconds, where updating it for each relay would take minutes.
  */
 export class ClaimTrie {
   readonly #log: RelayLog;

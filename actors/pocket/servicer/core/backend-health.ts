@@ -5,7 +5,7 @@ const FAILING_MS = 30_000;
 /** A cause is logged again only after this long, however often the backend fails and recovers. */
 const REPEAT_LOG_MS = 60_000;
 
-/** `down`: it cannot be reached, or fails its health check. `failing`: it accepts connections, but its calls keep failing. */
+/** `down`: it is unreachable, or fails its health check. `failing`: it accepts connections, but its calls fail. */
 export type BackendState = 'unknown' | 'up' | 'failing' | 'down';
 
 /** Tracks the state of a backend, and decides which events are worth a log line. Times are monotonic. */

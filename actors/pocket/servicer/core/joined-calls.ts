@@ -2,8 +2,8 @@ import { parseJson, splitJson } from '../../relay-wire/json-text.ts';
 import { words } from '../../relay-wire/name-patterns.ts';
 
 /**
- * Reads that a node answers from one lookup. They are safe to repeat, and quick enough that none holds up the others in its batch.
- * `eth_call` and whole blocks are left out, because their cost depends on their parameters.
+ * Reads that a node answers from one lookup. They are safe to repeat, and quick enough that none holds up the others in
+ * its batch. `eth_call` and whole blocks are left out, because their cost depends on their parameters.
  */
 const CHEAP_READS: ReadonlySet<unknown> = new Set(
   words(`
@@ -47,8 +47,9 @@ export function joinCalls(calls: readonly JoinableCall[]): Uint8Array {
 }
 
 /**
- * The response to each call, with its own id and otherwise the backend's bytes. An entry is null if the backend returned an error for it,
- * which may concern the batch and not the call. The whole result is null if the body does not answer every call exactly once.
+ * The response to each call, with its own id and otherwise the backend's bytes. An entry is null if the backend
+ * returned an error for it, which may concern the batch and not the call. The whole result is null if the body does not
+ * answer every call exactly once.
  */
 export function splitResponses(calls: readonly JoinableCall[], body: Uint8Array): (Uint8Array | null)[] | null {
   const text = toByteText(body);

@@ -69,7 +69,7 @@ export class ServedSession {
     this.prices = terms.prices;
     this.#target = terms.target;
     const cap = claimCap(terms.stake, terms.services, terms.servicers.length);
-    // Counting is random, so fewer relays may count than expected. Serving more than the cap pays for makes up for that.
+    // Counting is random, so fewer relays may count than expected. Serving beyond the cap makes up for that.
     const marginPpm = terms.target === null ? 0 : Math.round(volumeAccuracy * MILLION);
     const limit = (cap * BigInt(MILLION + marginPpm)) / BigInt(MILLION);
     this.allowance = findMostUnits((total) => priceOfUnits(total, rules) <= limit);
@@ -104,7 +104,7 @@ export class ServedSession {
   }
 }
 
-/** The largest number that is affordable, by bisection. It stays below 2^52, which Valkey's scripts can count exactly. */
+/** The largest affordable number, by bisection. It stays below 2^52, which Valkey's scripts can count exactly. */
 function findMostUnits(isAffordable: (units: bigint) => boolean): bigint {
   let units = 0n;
   for (let step = 2n ** 51n; step > 0n; step /= 2n) if (isAffordable(units + step)) units += step;

@@ -1,8 +1,8 @@
 /** Intervals that may be sent before their payment arrives. They cover the round trip of a payment. */
 const MAX_OWED = 4;
 /**
- * Intervals that are sent unpaid after the last paying session has ended, because the servicer may have no seat in the next one. That
- * is about 10 MiB, the default limit of the answer that a single relay pays for.
+ * Intervals that are sent unpaid after the last paying session has ended, because the servicer may have no seat in the
+ * next one. That is about 10 MiB, the default limit of the answer that a single relay pays for.
  */
 const MAX_FREE = 160;
 

@@ -12,9 +12,9 @@ const REFRESH_MS = 5_000;
 const MAX_PAGES = 100;
 
 /**
- * Limits the node queries that batches for invented applications can cause. A batch's signature covers the session id, so it cannot
- * be verified before the session is looked up. A plain rate limit would let a flood lock out real applications. Above the rate,
- * applications are therefore checked against the list of staked ones.
+ * Limits the node queries that batches for invented applications can cause. A batch's signature covers the session id,
+ * so it cannot be verified before the session is looked up. A plain rate limit would let a flood lock out real
+ * applications. Above the rate, applications are therefore checked against the list of staked ones.
  */
 export class ApplicationFilter {
   readonly #api: NodeApi;

@@ -19,11 +19,11 @@ import { RequestSlots } from './request-slots.ts';
 export type BackendRequest = Pick<HttpCall, 'method' | 'path' | 'headers' | 'body'>;
 export type SendOptions = Omit<HttpCall, keyof BackendRequest>;
 
-/** Headers of the client's own WebSocket handshake. Nodes reject an unknown `origin`, which the gateway has already checked. */
+/** Headers of the client's own WebSocket handshake. Nodes reject an unknown `origin`, which the gateway has checked. */
 const HANDSHAKE_HEADER = /^(?:sec-websocket-|origin$)/i;
 const TOKENS = /[\w!#$%&'*+.^`|~-]+/g;
 
-/** The connections to one backend, with its credentials and limits. All methods throw the errors of `HttpClient.call`. */
+/** The connections to one backend, with its credentials and limits. Methods throw the errors of `HttpClient.call`. */
 export class BackendClient {
   readonly url: BackendUrl;
   readonly #socketUrl: BackendUrl;
@@ -141,8 +141,8 @@ export class BackendClient {
   }
 
   /**
-   * A request has been executed when it turns out to be a stream, so one beyond max_streams keeps its connection. Half of the
-   * connections stay free of them, because streams can last for hours.
+   * A request has been executed when it turns out to be a stream, so one beyond max_streams keeps its connection. Half
+   * of the connections stay free of them, because streams can last for hours.
    */
   #adopt(stream: Readable): void {
     const { connections, max_streams } = this.#config;

@@ -20,7 +20,7 @@ export interface BackendMonitorOptions {
   countFailure(cause: string): void;
 }
 
-/** Follows a backend's health through its calls and through periodic checks, and logs each failure and recovery once. */
+/** Follows a backend's health through its calls and periodic checks, and logs each failure and recovery once. */
 export class BackendMonitor {
   readonly health = new BackendHealth();
   readonly #socketHealth = new BackendHealth();

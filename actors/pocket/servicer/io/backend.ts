@@ -25,8 +25,8 @@ export interface BackendOutcome {
   readonly code: number;
   readonly payload: Uint8Array;
   /**
-   * The body of a streamed response, whose payload is then only the head. No timeout or size limit applies to it. The caller must read
-   * it to its end or destroy it.
+   * The body of a streamed response, whose payload is then only the head. No timeout or size limit applies to it. The
+   * caller must read it to its end or destroy it.
    */
   readonly stream?: Readable;
 }
@@ -106,8 +106,9 @@ export class Backend {
   }
 
   /**
-   * Opens a WebSocket to the backend. Never rejects. The socket is paused until the caller has added its listeners and resumes it.
-   * The caller passes outgoing messages through `canSend` and incoming ones through `redact`, and closes the socket.
+   * Opens a WebSocket to the backend. Never rejects. The socket is paused until the caller has added its listeners and
+   * resumes it. The caller passes outgoing messages through `canSend` and incoming ones through `redact`, and closes
+   * the socket.
    */
   async dial(
     { path, headers }: Pick<HttpRequest, 'path' | 'headers'>,

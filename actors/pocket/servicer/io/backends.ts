@@ -51,7 +51,7 @@ export class Backends {
     await Promise.all([...this.#byService.values(), ...this.#retiring.keys()].map((backend) => backend.close()));
   }
 
-  /** An unchanged backend keeps its connections. One with a CA file is always rebuilt, because the file may have changed. */
+  /** An unchanged backend keeps its connections. One with a CA file is rebuilt, because the file may have changed. */
   #backendFor(service: string, config: BackendConfig): Backend {
     const current = this.#byService.get(service);
     if (current !== undefined && config.ca_file === '' && isDeepStrictEqual(current.config, config)) return current;

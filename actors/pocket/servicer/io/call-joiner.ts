@@ -4,14 +4,14 @@ import type { BackendConfig } from '../config.ts';
 import { type JoinableCall, joinCalls, splitResponses, toJoinableCall } from '../core/joined-calls.ts';
 import type { BackendClient, BackendRequest } from './backend-client.ts';
 
-/** Cheap reads take milliseconds. After this part of `timeout_ms`, one is holding up the others, so all are sent again singly. */
+/** Cheap reads take milliseconds. After this part of `timeout_ms`, one is delaying the rest, so all are sent singly. */
 const JOINED_TIMEOUT_PART = 1 / 20;
 const MIN_JOINED_TIMEOUT_MS = 250;
 /** The same applies to a joined response of this size. */
 const MAX_JOINED_BYTES = 2 ** 20;
 /** Joining pauses this long after a joined call fails, because each failure doubles the backend's work. */
 const PAUSE_MS = 10_000;
-/** The pause after the backend has refused a batch. It is not for ever, because a client's path or header may have been the cause. */
+/** The pause after the backend has refused a batch. It ends, because a client's path or header may be the cause. */
 const REFUSED_PAUSE_MS = 600_000;
 /** Statuses that say nothing about whether the backend accepts batches. */
 const TRANSIENT_STATUSES: ReadonlySet<number> = new Set([408, 429, 502, 503, 504]);
@@ -36,7 +36,7 @@ export interface CallJoinerOptions {
   readonly joined: { inc(calls: number): void };
 }
 
-/** Sends the cheap reads of one event-loop turn as one JSON-RPC batch, because an HTTP request costs far more than such a read. */
+/** Sends the cheap reads of one event-loop turn as one JSON-RPC batch. An HTTP request costs far more than a read. */
 export class CallJoiner {
   readonly #options: CallJoinerOptions;
   /** Calls are joined only if their paths and headers are identical, so no client's headers apply to another's call. */

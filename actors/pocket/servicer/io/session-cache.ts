@@ -16,11 +16,11 @@ import type { ServicerErrorCode } from '../errors.ts';
 import { createServicerError } from '../errors.ts';
 import { ApplicationFilter } from './application-filter.ts';
 
-/** Cached sessions. When the cache is full, the oldest is dropped. Failed lookups are cached separately and cannot evict these. */
+/** Cached sessions. Beyond this, the oldest is dropped. Failed lookups are cached separately and cannot evict these. */
 const MAX_SESSIONS = 20_000;
 /** Session lookups in progress. Batches that need another one are rejected. */
 const MAX_LOOKUPS = 1_024;
-/** A gateway may see a block before this servicer's node does. A batch waits this long for a node that is this close. */
+/** A gateway may see a block before this servicer's node does. A batch waits this long for a node this close. */
 const CATCH_UP_MS = 1_000;
 const CATCH_UP_BLOCKS = 8n;
 /** How long a failed lookup is cached. The members of a session never change, so those failures are cached longer. */
@@ -61,8 +61,8 @@ export class SessionCache {
   }
 
   /**
-   * @throws RELAY_NODE_BEHIND, RELAY_SESSION_UNKNOWN, RELAY_SESSION_OVER, RELAY_APPLICATION_UNKNOWN, RELAY_NOT_IN_SESSION,
-   * RELAY_SERVER_FULL
+   * @throws RELAY_NODE_BEHIND, RELAY_SESSION_UNKNOWN, RELAY_SESSION_OVER, RELAY_APPLICATION_UNKNOWN,
+   * RELAY_NOT_IN_SESSION, RELAY_SERVER_FULL
    */
   async getServedSession(key: SessionKey): Promise<ServedSession> {
     const { chain, maxAgeMs } = this.#options;

@@ -75,7 +75,7 @@ export class BackendSocket implements StreamInput {
   }
 
   tick(): void {
-    // A paused socket cannot hear the backend.
+    // A paused socket receives nothing from the backend.
     if (this.#webSocket.isPaused) return;
     if (++this.#silentTicks > SILENCE_TICKS) this.#webSocket.terminate();
     else if (this.#silentTicks % PING_TICKS === 0) this.#webSocket.ping();

@@ -15,8 +15,8 @@ const MAX_TASKS = 16_384;
 const MAX_UNAUTHENTICATED_TASKS = 1_024;
 const MAX_UPLOADS = 1_024;
 /**
- * Unauthenticated connections get memory only while less than this fraction of the budget is in use. That for a batch is above
- * LARGE_SHARE, so that large answers cannot lock out a new gateway.
+ * Unauthenticated connections get memory only while less than this fraction of the budget is in use. That for a batch
+ * is above LARGE_SHARE, so that large answers cannot lock out a new gateway.
  */
 const UNAUTHENTICATED_SHARE = { batch: 0.9, upload: 0.5 };
 /** A connection is closed this long after its last valid batch, unless it has relays or streams in progress. */

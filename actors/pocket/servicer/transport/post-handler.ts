@@ -10,8 +10,8 @@ import { readAnswerLimit } from './answer-limit.ts';
 import type { TransportOptions } from './options.ts';
 
 /**
- * A batch that has an answer ready waits no longer than this for its other relays. Gateways give up on the whole batch after 12 s
- * by default.
+ * A batch that has an answer ready waits no longer than this for its other relays. Gateways give up on the whole batch
+ * after 12 s by default.
  */
 const MAX_BATCH_MS = 10_000;
 /** Any web page may read a response: a relay is authorized by its signature, never by cookies or by its origin. */

@@ -7,7 +7,7 @@ import { createServicerError } from '../errors.ts';
 /** The same time as for the body of a POST request. */
 const UPLOAD_TICKS = 60_000 / TICK_MS;
 
-/** Collects the UPLOAD frames of a large batch. Memory is reserved for the bytes that have arrived, not for those announced. */
+/** Collects the UPLOAD frames of a large batch. Memory is reserved for the bytes received, not for those announced. */
 export class Upload {
   readonly #totalBytes: number;
   readonly #budget: ByteBudget;

@@ -35,7 +35,7 @@ export class UsageLedger {
     return { version: 1, day: this.#day, accounts: rows.filter((row) => COUNTERS.some((name) => row[name] > 0)) };
   }
 
-  /** Starts a later day. A clock that is set back changes nothing, because the earlier day's usage would be overwritten. */
+  /** Starts a later day. A clock that is set back is ignored, or the earlier day's usage would be overwritten. */
   advanceTo(day: string): void {
     if (day <= this.#day) return;
     for (const meter of this.#meters.values()) meter.beginDay(this.#day, day);

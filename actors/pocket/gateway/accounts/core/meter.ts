@@ -9,7 +9,7 @@ interface Spending {
   otherRuns: number;
 }
 
-/** Counts the usage of one account. It outlives the account, so a key that is removed and added again keeps what it has spent. */
+/** Counts the usage of one account. It outlives the account, so a key that is added again keeps what it has spent. */
 export class Meter {
   /** Since the gateway started. */
   readonly total: UsageRow;

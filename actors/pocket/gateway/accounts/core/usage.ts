@@ -12,7 +12,7 @@ const rowSchema = z.object({
   rejected: countSchema,
   relays: countSchema,
   compute_units: countSchema,
-  /** The part of `compute_units` for relays that were sent and never validly answered. Their servicers may claim them. */
+  /** The part of `compute_units` for relays that were sent and never validly answered. Servicers may claim them. */
   unconfirmed_units: countSchema,
 });
 export type UsageRow = z.infer<typeof rowSchema>;

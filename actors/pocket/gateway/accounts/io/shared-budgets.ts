@@ -5,7 +5,7 @@ import { type BudgetPeriod, keyOf, periodOf } from '../core/usage.ts';
 /** Longer than any period. */
 const EXPIRY_S = 32 * 86_400;
 
-/** Each run of a gateway stores its own total, so repeating the script counts nothing twice. Returns the sum of the other runs. */
+/** Each run of a gateway stores its own total, so a repeat counts nothing twice. Returns the sum of the other runs. */
 const EXCHANGE = defineScript(`
 redis.call('HSET', KEYS[1], ARGV[1], ARGV[2])
 redis.call('EXPIRE', KEYS[1], ARGV[3])

@@ -66,7 +66,7 @@ export function hitsFor(isConfirmed: boolean): number {
   return isConfirmed ? Number.POSITIVE_INFINITY : UNCONFIRMED_HITS;
 }
 
-/** The entry for an answer that cannot change. If it contradicts the previous one, it is not served until another owner repeats it. */
+/** The entry for a final answer. One that contradicts the previous one is not served until another owner repeats it. */
 export function toFinalEntry(
   answer: Pick<CacheEntry, 'result' | 'servicer' | 'owner'>,
   previous: CacheEntry | undefined,

@@ -43,7 +43,7 @@ export class MemoryCache {
   }
 }
 
-/** A slice would keep the text of a whole batch alive. A text that is not ASCII may take two bytes for each character. */
+/** A slice would keep the text of a whole batch alive. Text that is not ASCII may take two bytes per character. */
 function copy(slice: string): { text: string; bytes: number } {
   const encoded = UTF8.encoder.encode(slice);
   return { text: UTF8.decoder.decode(encoded), bytes: slice.length * (encoded.length === slice.length ? 1 : 2) };

@@ -1,6 +1,6 @@
 import { isObject } from '../../../relay-wire/json-text.ts';
 
-/** A block's place in the chain. */
+/** A block's position in the chain. */
 export interface BlockId {
   readonly number: bigint;
   readonly hash: string;

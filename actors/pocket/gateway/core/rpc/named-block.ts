@@ -52,7 +52,7 @@ export function parseNamedBlock(parameter: unknown): NamedBlock | undefined {
   return hash === null ? (parseBlockNumber(block) ?? undefined) : { hash };
 }
 
-/** True if a call may read the state of a block below `oldestRecent`. A block hash does not tell its age, so it counts as old. */
+/** True if a call may read the state of a block below `oldestRecent`. A block hash has no age, so it counts as old. */
 export function needsArchive({ calls }: RpcBody, oldestRecent: bigint): boolean {
   return calls.some((call) => {
     const block = STATE_METHODS.has(call.method) ? findNamedBlock(call) : undefined;

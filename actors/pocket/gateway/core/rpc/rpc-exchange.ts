@@ -2,7 +2,7 @@ import type { HttpResponse } from '../../../chain/relays/relay.ts';
 import type { ParsedRequest, RpcCall } from '../../../relay-wire/json-rpc.ts';
 import { decodeText, isObject, type JsonObject, parseJson, splitJson } from '../../../relay-wire/json-text.ts';
 
-/** Takes JSON-RPC requests and responses apart by call, and puts them together again. Results keep their source text. */
+/** Splits JSON-RPC requests and responses by call, and joins them again. Results keep their source text. */
 
 export const JSON_HEADERS = [{ name: 'content-type', value: 'application/json' }];
 const CALL_KEYS: ReadonlySet<string> = new Set(['"jsonrpc"', '"id"', '"method"', '"params"']);

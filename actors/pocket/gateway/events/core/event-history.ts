@@ -48,8 +48,8 @@ export function parseLog(log: unknown, text: string): Log | null {
 }
 
 /**
- * What a filter or a subscription has delivered. It needs no state at a backend, so any servicer can continue where another one
- * stopped. The methods return the source text of the events to deliver.
+ * What a filter or a subscription has delivered. It needs no state at a backend, so any servicer can continue where
+ * another one stopped. The methods return the source text of the events to deliver.
  */
 export class EventHistory {
   /** Oldest first, and never empty. */

@@ -14,7 +14,7 @@ export const MAX_CALL_LENGTH = 65_536;
 const ETHEREUM_METHOD = /^(?:eth|net|web3|debug|trace|txpool)_/;
 const STATEFUL_METHOD = /subscri|watch|follow/i;
 
-/** @param isEthereum true if the client has called Ethereum methods before. Chains add namespaces of their own to those. */
+/** @param isEthereum true if the client has called Ethereum methods before. Chains add their own namespaces. */
 export function classifyMessage({ form, calls }: RpcBody, isEthereum: boolean): MessageKind {
   if (form !== 'json-rpc') return 'tunnel';
   if (calls.some(isManagedCall)) return 'managed';

@@ -6,7 +6,7 @@ const MAX_HASHES = 4_096;
 /** How long after a move the new backend may report transactions that the previous one has reported. */
 const OVERLAP_MS = 10_000;
 
-/** The pending transactions that a subscription has delivered. It recognizes those that are repeated because of a move. */
+/** The pending transactions that a subscription has delivered. It recognizes those that a move repeats. */
 export class RecentTransactions {
   readonly #hashes = new BoundedMap<string, true>(MAX_HASHES);
   #movedMs = Number.NEGATIVE_INFINITY;

@@ -1,7 +1,7 @@
 /** The first wait for an event, and the time that a socket gets to send an event that a check has found. */
 const FIRST_WAIT_MS = 5_000;
 
-/** Decides when a subscription is compared with the chain, and when its socket has fallen silent. Times are monotonic. */
+/** Decides when a subscription is compared with the chain, and when its socket is silent. Times are monotonic. */
 export class SilenceWatch {
   readonly #intervalMs: number;
   readonly #firstWaitMs: number;

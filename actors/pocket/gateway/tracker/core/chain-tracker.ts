@@ -7,7 +7,7 @@ const MAX_BACKENDS = 256;
 const MAX_BLOCK_NUMBERS = 1_024;
 /** An older height no longer counts as a vote. */
 const VOTE_MS = 60_000;
-/** The chain's pace is measured over at least this time, and believed up to this rate. */
+/** The chain's pace is measured over at least this time, and trusted up to this rate. */
 const PACE_WINDOW_MS = 2_000;
 const MAX_BLOCKS_PER_MS = 0.02;
 /** The announced height falls once nobody has served it for this long: briefly if every backend denies it. */
@@ -22,7 +22,7 @@ export interface TrackerRules {
   readonly allowance: bigint;
   /** The owners in the session that can be asked. With fewer than three, there is no majority. */
   readonly owners: number;
-  /** True if the session has one owner, whose word must do. */
+  /** True if the session has one owner, whose report must suffice. */
   readonly hasOneOwner: boolean;
 }
 
@@ -152,7 +152,7 @@ export class ChainTracker {
     return nowMs - (this.#missedSinceMs ?? nowMs) > DENIED_MS;
   }
 
-  /** No backend could serve the announced height. If that lasts, the chain has become shorter. @param height the best on offer */
+  /** No backend served the announced height. If that lasts, the chain has shrunk. @param height the best on offer */
   reportUnavailable(height: bigint, nowMs: number): void {
     if (height >= this.#announced) return;
     this.#missedSinceMs ??= nowMs;
@@ -166,7 +166,7 @@ export class ChainTracker {
     return first !== undefined && first.height > (second?.height ?? -1n) ? first : undefined;
   }
 
-  /** The backend has claimed a block that it does not have. For a while, its height counts only once another has reached it. */
+  /** The backend has claimed a block that it lacks. For a while, its height counts only once another reaches it. */
   distrust(view: BackendView, nowMs: number): void {
     view.distrustedUntilMs = nowMs + DISTRUST_MS;
     this.#update(view, nowMs);

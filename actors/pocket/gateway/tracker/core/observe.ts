@@ -47,7 +47,7 @@ export function observeEvent(
   tracker.announce(view, number, nowMs);
 }
 
-/** Reports the block of the last log in a response to `eth_getLogs`. A search spares a large response from being parsed. */
+/** Reports the block of the last log in a response to `eth_getLogs`. A search avoids parsing a large response. */
 export function observeLogs({ tracker, view }: Source, body: Uint8Array, nowMs: number): void {
   const bytes = Buffer.from(body.buffer, body.byteOffset, body.length);
   const start = bytes.lastIndexOf('"blockNumber"');
