@@ -16,7 +16,7 @@ const APPLICATION_STAKE_UPOKT = '1500000000000';
 const SERVICER_STAKE_UPOKT = '15000000000';
 /** The stake, and fees of claims and proofs. */
 const SERVICER_FUNDS_UPOKT = '15100000000';
-/** The session length. At one block a second, a killed servicer is back in time for its claims and proofs. */
+/** The session length. Its windows leave time for a servicer that is slow, or that is killed and restarted. */
 export const SESSION = 20;
 /** The longest that a session may take on a busy machine. */
 export const SESSION_MS = 120_000;

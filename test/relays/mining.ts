@@ -15,14 +15,14 @@ import { potoroo } from '../support/command.ts';
 import type { LocalNetwork } from '../support/local-network.ts';
 import { startBackend } from '../support/relays/fixture.ts';
 import { runScenario } from '../support/scenario.ts';
-import { SERVICE, startNetwork } from './deployment.ts';
+import { SERVICE, SESSION, SESSION_PARAMS, startNetwork } from './deployment.ts';
 
 const { values: flags } = parseArgs({
   options: { sessions: { type: 'string', default: '50' }, relays: { type: 'string', default: '1000' } },
 });
 const [sessions, relaysPerSession] = [Number(flags.sessions), Number(flags.relays)];
 
-const SESSION_BLOCKS = 8;
+const TARGET_RELAYS = Math.round(relaysPerSession / 10);
 /** The target follows payments, which begin this many sessions after the traffic. */
 const UNMINED_SESSIONS = 5;
 const UPOKT_PER_RELAY = 1_000n;
@@ -35,15 +35,11 @@ const GENESIS = {
   block_interval_ms: 250,
   empty_block_interval_ms: 250,
   params: {
-    blocks_per_session: String(SESSION_BLOCKS),
-    session_grace: '1',
-    claim_window_open_offset: '1',
-    claim_window_close_offset: '6',
-    proof_window_close_offset: '6',
+    ...SESSION_PARAMS,
     proof_request_probability_ppm: '1000000',
     compute_units_to_tokens_multiplier: String(UPOKT_PER_RELAY),
     compute_unit_cost_granularity: '1',
-    target_num_relays: String(Math.round(relaysPerSession / 10)),
+    target_num_relays: String(TARGET_RELAYS),
   },
 };
 
@@ -56,8 +52,8 @@ async function sendTraffic(network: LocalNetwork): Promise<number> {
     connections: PARALLEL,
     maxBytes: 4_096,
   });
-  const first = SESSION_BLOCKS * Math.ceil(((await network.height(1)) + 4) / SESSION_BLOCKS);
-  const blocks = SESSION_BLOCKS * (UNMINED_SESSIONS + sessions);
+  const first = SESSION * Math.ceil(((await network.height(1)) + 4) / SESSION);
+  const blocks = SESSION * (UNMINED_SESSIONS + sessions);
   let answered = 0;
   const call = async (): Promise<void> => {
     const { status } = await gateway.call({
@@ -72,9 +68,8 @@ async function sendTraffic(network: LocalNetwork): Promise<number> {
   };
   for (let block = 0; block < blocks; block++) {
     while ((await network.height(1)) < first + block - 1) await sleep(50);
-    await Promise.all(Array.from({ length: relaysPerSession / SESSION_BLOCKS }, call));
-    if (block % (10 * SESSION_BLOCKS) === 0)
-      console.log(`session ${block / SESSION_BLOCKS}: ${answered} relays answered`);
+    await Promise.all(Array.from({ length: relaysPerSession / SESSION }, call));
+    if (block % (10 * SESSION) === 0) console.log(`session ${block / SESSION}: ${answered} relays answered`);
   }
   await gateway.close();
   return answered;
@@ -103,7 +98,7 @@ await runScenario('mining', async (fixture) => {
   const fundsBefore = await readServicerFunds(network);
   const answered = await sendTraffic(network);
   const probability = Number(await readField(network, 'probability', 'service', 'show', SERVICE));
-  await network.advances(SESSION_BLOCKS);
+  await network.advances(SESSION);
   const read = (): Earning[] => readEarnings(network.home(1).relays).sessions;
   await network.until('all claims are settled', () => read().every(isSettled));
   const all = read();
@@ -115,9 +110,13 @@ await runScenario('mining', async (fixture) => {
   const owed = Number(splitPayment(BigInt(served) * UPOKT_PER_RELAY).servicer);
   const received = (await readServicerFunds(network)) - fundsBefore + FEES_UPOKT * BigInt(all.length);
   const minedSessions = new Set(mined.map(({ session_height }) => session_height)).size;
-  console.log(JSON.stringify({ mined_sessions: minedSessions, probability, served, logged, paid, owed }));
-  assert.ok(probability > 0.07 && probability < 0.15, 'the probability is about a tenth');
-  assert.ok(logged > 0.07 * served && logged < 0.15 * served, 'about a tenth of the relays are logged');
+  // This is a tenth, unless a busy machine has spread the traffic over more sessions.
+  const expected = (TARGET_RELAYS * minedSessions) / served;
+  const isExpected = (share: number): boolean => share > 0.7 * expected && share < 1.5 * expected;
+  console.log(JSON.stringify({ mined_sessions: minedSessions, expected, probability, served, logged, paid, owed }));
+  assert.ok(logged < served / 2, 'most relays are not logged');
+  assert.ok(isExpected(probability), 'the probability follows the traffic');
+  assert.ok(isExpected(logged / served), 'about the target number of relays are logged');
   assert.ok(Math.abs(paid - owed) < 0.05 * owed, 'the pay is within 5 % of that for all relays');
   const unproved = all.filter(({ state, proof_needed }) => state !== 'paid' || !proof_needed);
   assert.deepEqual(unproved, [], 'every claim was proved and paid');
