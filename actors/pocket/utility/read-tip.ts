@@ -45,13 +45,15 @@ export async function readTip(
     prepared.some((one) => getFalseVote(one) !== null) ? readCheckpoints(persistence, null, prepared) : undefined,
     readGroups(persistence, null, prepared, rules),
   ]);
+  // Persistence may have committed a block whose event is still on its way. That block may fix the seed of proofs.
+  const hasAdvanced = relays !== null && read.height >= nextHeight;
   return {
     height: read.height,
     balances: read.amounts,
     hasRecipient: readsRecipients ? read.stored.subarray(batch.count) : undefined,
     replayed: new Set(read.replayed),
     validators: validatorsByAddress(actors),
-    relays,
+    relays: hasAdvanced ? await readRelays(persistence, claims, rules, read.height + 1n) : relays,
     daoBalance: read.pools[0]?.amount ?? 0n,
     vouchers,
     groups: groupOverlay(groups),
