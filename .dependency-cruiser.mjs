@@ -63,7 +63,9 @@ const rules = [
   {
     name: 'api-runs-in-a-browser',
     from: { path: '^actors/pocket/api/', pathNot: TEST_CODE },
-    to: { pathNot: `^actors/pocket/(api|chain)/|^wasm/|^runtime/(errors|logging/secrets)\\.ts$|${PURE_PACKAGES}` },
+    to: {
+      pathNot: `^actors/pocket/(api|chain)/|^wasm/|^runtime/(backoff|errors|logging/secrets)\\.ts$|${PURE_PACKAGES}`,
+    },
   },
   {
     name: 'wasm-imports-only-errors',

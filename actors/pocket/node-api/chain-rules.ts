@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../runtime/bounded-map.ts';
 import { listParams, listSessions } from '../api/routes/governance.ts';
 import { hashParams } from '../chain/governance/params-hash.ts';
 import type { Params } from '../chain/governance/protocol-state.ts';
@@ -16,7 +17,7 @@ export class ChainRules {
   #current: RelayRules | undefined;
   #paramsHash: string | undefined;
   /** By first height, oldest first. */
-  readonly #sessions = new Map<bigint, RelayRules>();
+  readonly #sessions = new BoundedMap<bigint, RelayRules>(REMEMBERED_SESSIONS);
   /** The height after the latest known session. */
   #nextStart = 0n;
 
@@ -71,6 +72,5 @@ export class ChainRules {
       this.#sessions.set(BigInt(session_height), rules);
       this.#nextStart = BigInt(session_height) + rules.blocksPerSession;
     }
-    for (const height of [...this.#sessions.keys()].slice(0, -REMEMBERED_SESSIONS)) this.#sessions.delete(height);
   }
 }

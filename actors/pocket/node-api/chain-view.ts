@@ -28,11 +28,7 @@ export interface ChainViewOptions {
 
 /** Follows the tip of the chain by polling a node. */
 export class ChainView {
-  readonly #api: Caller;
-  readonly #clock: Clock;
-  readonly #log: Logger;
-  readonly #onHeight: (height: bigint) => void;
-  readonly #onNetworkChanged: ChainViewOptions['onNetworkChanged'];
+  readonly #options: ChainViewOptions;
   #networkId: string | undefined;
   #height = -1n;
   #blockTimeMs = 0;
@@ -46,12 +42,8 @@ export class ChainView {
   #isUnreachable = false;
 
   constructor(options: ChainViewOptions) {
-    this.#onNetworkChanged = options.onNetworkChanged;
-    this.#api = options.api;
+    this.#options = options;
     this.#rules = new ChainRules(options.api);
-    this.#clock = options.clock;
-    this.#log = options.log;
-    this.#onHeight = options.onHeight ?? (() => undefined);
   }
 
   /** The latest committed height; -1 until the node has responded. */
@@ -66,7 +58,7 @@ export class ChainView {
 
   /** The age of the latest block. */
   get ageMs(): number {
-    return this.#clock.now() - this.#blockTimeMs;
+    return this.#options.clock.now() - this.#blockTimeMs;
   }
 
   /** The governance parameters; undefined until the node has responded and relays have begun. */
@@ -104,15 +96,16 @@ export class ChainView {
         resolve();
       };
       const waiter = { height, release };
-      const cancel = this.#clock.after(timeoutMs, release);
+      const cancel = this.#options.clock.after(timeoutMs, release);
       this.#waiters.add(waiter);
     });
   }
 
   async #poll(): Promise<void> {
+    const { api, clock, log } = this.#options;
     let delayMs = POLL_MS;
     try {
-      const { params_hash, network_id, ...health } = await this.#api.call(getHealth);
+      const { params_hash, network_id, ...health } = await api.call(getHealth);
       const [height, timeMs] = [BigInt(health.height), Date.parse(health.block_time)];
       const hasValidId = network_id === undefined || NETWORK_ID.test(network_id);
       // The height is negative, and the time empty, while the node's database is unavailable.
@@ -129,10 +122,10 @@ export class ChainView {
       delayMs = RETRY_MS;
       this.#seenMs = null;
       if (this.#isStopped) return;
-      if (!this.#isUnreachable) this.#log.warn({ error: toErrorRecord(error) }, 'cannot query the node; retrying');
+      if (!this.#isUnreachable) log.warn({ error: toErrorRecord(error) }, 'cannot query the node; retrying');
       this.#isUnreachable = true;
     }
-    if (!this.#isStopped) this.#cancel = this.#clock.after(delayMs, () => void this.#poll());
+    if (!this.#isStopped) this.#cancel = clock.after(delayMs, () => void this.#poll());
   }
 
   /** False if the node's network is no longer the one that this view has followed. */
@@ -141,7 +134,7 @@ export class ChainView {
     const isRestarted = this.#networkId === undefined && height >= 0n && height < this.#height;
     if (isRestarted || (this.#networkId ?? networkId) !== networkId) {
       this.stop();
-      this.#onNetworkChanged?.(networkChangedError(this.#networkId ?? 'an earlier one', networkId));
+      this.#options.onNetworkChanged?.(networkChangedError(this.#networkId ?? 'an earlier one', networkId));
       return false;
     }
     if (height >= 0n) this.#networkId = networkId;
@@ -152,11 +145,11 @@ export class ChainView {
     this.#height = height;
     this.#blockTimeMs = blockTimeMs;
     for (const waiter of this.#waiters) if (waiter.height <= height) waiter.release();
-    this.#onHeight(height);
+    this.#options.onHeight?.(height);
   }
 
   #quietMs(): number {
-    const nowMs = this.#clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     const gapMs = nowMs - (this.#seenMs ?? nowMs);
     this.#seenMs = nowMs;
     return Math.max(POLL_MS, Math.min(QUIET_PART * gapMs, QUIET_MAX_MS));

@@ -30,11 +30,8 @@ export async function fetchSession(
   height: bigint,
   options?: CallOptions,
 ): Promise<Session> {
-  const json = await api.call(
-    getSession,
-    { app_address: application, chain: service, session_height: height },
-    options,
-  );
+  const request = { app_address: application, chain: service, session_height: height };
+  const json = await api.call(getSession, request, options);
   return convertAnswer('session', () => toSession(json));
 }
 

@@ -1,8 +1,8 @@
 import { hasCode, orNull } from '../../../runtime/errors.ts';
 import { printable } from '../api/client/node-error.ts';
-import { type BlockHashes, getBlock, listTxHashes, MAX_HASH_BLOCKS } from '../api/routes/blocks.ts';
+import { scanBlocks, searchedIn } from '../api/client/transaction-search.ts';
+import { getBlock, listTxHashes } from '../api/routes/blocks.ts';
 import { broadcastTxSync } from '../api/routes/broadcast.ts';
-import type { SearchedHeights } from '../api/routes/fields.ts';
 import { getHealth } from '../api/routes/node.ts';
 import { getTx } from '../api/routes/transactions.ts';
 import { equalBytes, fromHex, toHex } from '../chain/encoding/hex.ts';
@@ -15,6 +15,8 @@ import { fetchSession, OPEN_SESSION } from './session-api.ts';
 
 /** The chain refuses a claim or report for such a session anyway. */
 const NO_SESSION = ['SESSION_APPLICATION_UNKNOWN', 'SESSION_EMPTY'];
+/** For a list of hashes from a committed height on. A node that lists no block is behind. */
+const COMMITTED_RANGE = { isBehind: (result: unknown) => Array.isArray(result) && result.length === 0 };
 
 export interface SignedSubmission {
   readonly bytes: Uint8Array;
@@ -61,7 +63,8 @@ export class Submitter {
 
   /** A committed block's beacon, which is its hash in protocol version 1. Null if the node has pruned the block. */
   async beacon(height: bigint): Promise<Uint8Array | null> {
-    const [block] = await this.#blocks(height, height);
+    const lookup = this.#api.call(listTxHashes, { from: height, to: height }, COMMITTED_RANGE);
+    const [block] = (await orNull(lookup, 'HEIGHT_PRUNED')) ?? [];
     return block === undefined ? null : convertAnswer('beacon', () => fromHex(block.beacon ?? block.block_hash));
   }
 
@@ -72,35 +75,20 @@ export class Submitter {
    */
   async heightOf(hash: Uint8Array, first: bigint, last: bigint): Promise<bigint | null> {
     const wanted = toHex(hash);
-    const searchedTo = (result: unknown) => (result as { data?: { searched?: SearchedHeights } }).data?.searched?.to;
-    const isBehind = (result: unknown): boolean => (searchedTo(result) ?? last) < last;
+    const isBehind = (result: unknown): boolean => (searchedIn(result)?.to ?? last) < last;
     try {
       return BigInt((await this.#api.call(getTx, { hash: wanted }, { isBehind })).height);
     } catch (error) {
       if (!hasCode(error, 'TX_NOT_FOUND')) throw error;
-      if (searchedTo(error) !== undefined) return null;
+      if (searchedIn(error) !== undefined) return null;
     }
-    // A released node does not say what it has searched, but its lists of hashes name their blocks.
-    for (let next = first; next <= last; ) {
-      const blocks = await this.#blocks(next, last);
-      const found = blocks.find(({ hashes }) => hashes.includes(wanted));
-      if (found !== undefined) return BigInt(found.height);
-      if (blocks.length === 0) break;
-      next += BigInt(blocks.length);
-    }
-    return null;
+    const scan = await scanBlocks(this.#api, { hash: wanted, firstHeight: first, lastHeight: last }, COMMITTED_RANGE);
+    return typeof scan === 'bigint' ? scan : null;
   }
 
   /** Returns null if the node accepts the transaction, and the reason otherwise. */
   async submit(transaction: Uint8Array): Promise<{ code: number; message: string } | null> {
     const { code, message } = await this.#api.call(broadcastTxSync, { raw_hex_bytes: toHex(transaction) });
     return isAccepted(code) ? null : { code, message: printable(message) };
-  }
-
-  /** The first blocks of a committed range: at least one, or none if it is pruned. */
-  async #blocks(from: bigint, last: bigint): Promise<BlockHashes[]> {
-    const to = last - from < MAX_HASH_BLOCKS ? last : from + BigInt(MAX_HASH_BLOCKS - 1);
-    const isBehind = (result: unknown): boolean => Array.isArray(result) && result.length === 0;
-    return (await orNull(this.#api.call(listTxHashes, { from, to }, { isBehind }), 'HEIGHT_PRUNED')) ?? [];
   }
 }

@@ -1,19 +1,18 @@
 import { sleep } from '../../../actors/pocket/api/client/abort.ts';
 import type { CallOptions, Connection } from '../../../actors/pocket/api/client/connection.ts';
 import { checkTimeout, isOutage } from '../../../actors/pocket/api/client/errors.ts';
-import { listTxHashes, MAX_HASH_BLOCKS } from '../../../actors/pocket/api/routes/blocks.ts';
+import { scanBlocks, searchedIn } from '../../../actors/pocket/api/client/transaction-search.ts';
 import { broadcastTxSync } from '../../../actors/pocket/api/routes/broadcast.ts';
-import { type SearchedHeights, searchedHeights } from '../../../actors/pocket/api/routes/fields.ts';
+import type { SearchedHeights } from '../../../actors/pocket/api/routes/fields.ts';
 import { getTx } from '../../../actors/pocket/api/routes/transactions.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import {
+  isAccepted,
   RESULT_COMMITTED,
-  RESULT_DUPLICATE,
   RESULT_EXPIRED,
   RESULT_MAX_FEE_EXCEEDED,
-  RESULT_OK,
 } from '../../../actors/pocket/chain/transactions/submission-codes.ts';
-import { CodedError, hasCode, orNull } from '../../../runtime/errors.ts';
+import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { type Hex, hashToHex } from '../arguments.ts';
 import { errorWithFix } from '../errors.ts';
 import { toTransaction } from '../queries/results.ts';
@@ -46,6 +45,7 @@ export async function awaitCommit(
   const stallMs = checkTimeout('stallMs', options.stallMs ?? STALL_MS);
   const ofNetwork = { ...options, requiredNetwork: pending.networkId };
   const isPruned = ({ from, to }: SearchedHeights): boolean => from > firstHeight && (isCommitted || to >= lastHeight);
+  const absenceIn = ({ from }: SearchedHeights) => (from > firstHeight ? 'pruned' : 'absent');
   let isCommitted = pending.isCommitted ?? false;
   let deadline = performance.now() + stallMs;
   let highest = -1n;
@@ -60,11 +60,7 @@ export async function awaitCommit(
       if (height > highest) [highest, deadline] = [height, performance.now() + stallMs];
       resubmitHeight ??= height + RESUBMIT_BLOCKS;
       if (height >= lastHeight) {
-        const scan = searched
-          ? searched.from > firstHeight
-            ? 'pruned'
-            : 'absent'
-          : await scanBlocks(node, pending, ofNetwork);
+        const scan = searched ? absenceIn(searched) : await scanBlocks(node, pending, ofNetwork);
         if (scan === 'pruned')
           throw unknownOutcome(pending, `${node.url} does not have block ${firstHeight}`, isCommitted);
         if (scan === 'absent' && isCommitted) throw unknownOutcome(pending, 'it has another signature there', true);
@@ -76,7 +72,7 @@ export async function awaitCommit(
         isCommitted = result.code === RESULT_COMMITTED;
         if (result.code === RESULT_MAX_FEE_EXCEEDED && refusal?.code !== result.code)
           options.onMaxFeeExceeded?.(result.message);
-        if (![RESULT_OK, RESULT_DUPLICATE, RESULT_COMMITTED, RESULT_EXPIRED].includes(result.code)) refusal = result;
+        if (!isAccepted(result.code) && result.code !== RESULT_EXPIRED) refusal = result;
       }
     } catch (error) {
       if (!isOutage(error)) throw error;
@@ -135,33 +131,6 @@ async function lookUp(
     if (!hasCode(error, 'TX_NOT_FOUND')) throw error;
     return { searched: searchedIn(error) };
   }
-}
-
-function searchedIn(result: unknown): SearchedHeights | undefined {
-  return result instanceof CodedError ? searchedHeights.safeParse(result.data.searched).data : undefined;
-}
-
-/**
- * Searches the blocks themselves, for nodes that do not say what they searched. A block is the same on every node, so
- * these responses can be combined.
- */
-async function scanBlocks(
-  node: Connection,
-  pending: PendingTransaction,
-  options: CallOptions,
-): Promise<'found' | 'absent' | 'pruned' | 'behind'> {
-  const last = Number(pending.lastHeight);
-  for (let from = Number(pending.firstHeight); from <= last; ) {
-    const range = { from, to: Math.min(last, from + MAX_HASH_BLOCKS - 1) };
-    const blocks = await orNull(node.call(listTxHashes, range, options), 'HEIGHT_PRUNED');
-    if (blocks === null) return 'pruned';
-    if (blocks.length === 0) return 'behind';
-    for (const { height, hashes } of blocks) {
-      if (height !== from++) return 'pruned';
-      if (hashes.includes(pending.hash)) return 'found';
-    }
-  }
-  return 'absent';
 }
 
 function expiredError(

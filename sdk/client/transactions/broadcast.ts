@@ -3,6 +3,7 @@ import type { NodePosition } from '../../../actors/pocket/api/client/transport.t
 import { broadcastTxSync, type SubmitResult } from '../../../actors/pocket/api/routes/broadcast.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import {
+  isAccepted,
   RESULT_COMMITTED,
   RESULT_DUPLICATE,
   RESULT_EXPIRED,
@@ -57,5 +58,5 @@ export async function broadcastTransaction(
 
 function mayBeAccepted(result: unknown): boolean {
   if (result instanceof CodedError) return !result.data.isRefused && result.code !== 'RPC_BUSY';
-  return [RESULT_OK, RESULT_DUPLICATE, RESULT_COMMITTED].includes((result as SubmitResult).code);
+  return isAccepted((result as SubmitResult).code);
 }

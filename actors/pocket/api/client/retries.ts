@@ -1,3 +1,4 @@
+import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
 import type { CodedError } from '../../../../runtime/errors.ts';
 import type { Endpoint } from './endpoint.ts';
 import { isOutage, isTimeout } from './errors.ts';
@@ -44,7 +45,7 @@ export class Retries {
     this.#tries.set(endpoint, tries);
     const count = isMisrouted ? ++tries.misrouted : ++tries.failures;
     if (isTimeout(error)) tries.timeouts++;
-    const backoffMs = isMisrouted ? MISROUTED_PAUSE_MS : Math.min(FIRST_PAUSE_MS * 2 ** (count - 2), MAX_PAUSE_MS);
+    const backoffMs = isMisrouted ? MISROUTED_PAUSE_MS : exponentialDelayMs(count - 2, FIRST_PAUSE_MS, MAX_PAUSE_MS);
     const pauseMs = Math.max(count === 1 ? 0 : backoffMs * (1 - Math.random() / 4), retryAfterMs(error));
     const limit = this.#limit * (isMisrouted ? MISROUTED_TRIES_FACTOR : 1);
     const isSpent = count > limit || tries.timeouts >= MAX_TIMEOUTS || pauseMs > MAX_PAUSE_MS;

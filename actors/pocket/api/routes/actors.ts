@@ -35,11 +35,8 @@ export type StakedActor = z.infer<typeof stakedActor>;
 
 /** The routes of a type of actor. `one` and `many` are its names in V1. */
 function routesOf<Many extends string>(type: string, one: string, many: Many) {
-  const shape = { [many]: z.array(stakedActor), [`total_${many}`]: z.int() } as Record<
-    Many,
-    z.ZodArray<typeof stakedActor>
-  > &
-    Record<`total_${Many}`, z.ZodInt>;
+  type Shape = Record<Many, z.ZodArray<typeof stakedActor>> & Record<`total_${Many}`, z.ZodInt>;
+  const shape = { [many]: z.array(stakedActor), [`total_${many}`]: z.int() } as Shape;
   return {
     field: many,
     get: defineRoute({

@@ -192,7 +192,7 @@ export const listRateLimits = defineRoute({
   }),
   response: z
     .object({
-      height: integer('The latest height, whose state this is.'),
+      height: latestHeight,
       time_ms: integer('The time of the latest block, in ms since 1970.'),
       rate_limits: z.array(rateLimit),
       next_cursor: nextCursor,

@@ -20,7 +20,7 @@ const stakeFields = {
   actor_type: actorType,
   chains,
   service_url: z.string(),
-  signer: hex('Signer, who pays the fee.'),
+  signer,
   ...coin.shape,
   geo_zone: actorOptionsSchema.shape.geo_zone,
 };
@@ -30,15 +30,11 @@ const ofStake = z.strictObject({
   ...stakeFields,
 });
 const ofEditStake = z.strictObject({ address: hex('The actor.'), ...stakeFields });
-const onActor = z.strictObject({
-  actor_type: actorType,
-  address: hex('The actor.'),
-  signer: hex('Signer, who pays the fee.'),
-});
+const onActor = z.strictObject({ actor_type: actorType, address: hex('The actor.'), signer });
 const onGateway = z.strictObject({
   application: hex('The application.'),
   gateway: hex('Gateway that gains or loses the right to sign relays for the application.'),
-  signer: hex('Signer, who pays the fee.'),
+  signer,
 });
 const ofClaim = z.strictObject({
   servicer: hex('Servicer address.'),
@@ -47,7 +43,7 @@ const ofClaim = z.strictObject({
   session_height: integer('First block of the session.'),
   root: hex('Claims only: root of the relay trie, 48 bytes.').optional(),
   record: hex('Proofs only: the sampled relay.').optional(),
-  signer: hex('Signer, who pays the fee.'),
+  signer,
 });
 const ofService = z.strictObject({ id: z.string(), name: z.string(), ...pricesSchema.shape, signer });
 const ofShares = z.strictObject({ servicer: hex('Servicer address.'), revenue_shares: revenueSharesSchema, signer });
