@@ -96,14 +96,16 @@ export async function sendRelay(
   const computeUnits = priceOf(request, session, options.maxComputeUnits);
   const { batch, meta } = await signRelay(signer, { session, service, servicer }, request, computeUnits);
   try {
-    const url = targetOf(
-      servicer,
-      options.allowPrivate ?? node.url.split(', ').every((one) => isPrivate(new URL(one))),
-    );
-    const { status, headers, body } = verifyAnswer(await post(url, batch, timeoutMs, options), meta, servicer);
+    const allowPrivate = options.allowPrivate ?? node.url.split(', ').every((one) => isPrivate(new URL(one)));
+    const answer = await post(targetOf(servicer, allowPrivate), batch, timeoutMs, options);
+    const { status, headers, body } = verifyAnswer(answer, meta, servicer);
     return {
-      ...{ servicer: servicer.address, sessionHeight: session.sessionHeight },
-      ...{ status, headers: filterResponseHeaders(headers), body, text: () => new TextDecoder().decode(body) },
+      servicer: servicer.address,
+      sessionHeight: session.sessionHeight,
+      status,
+      headers: filterResponseHeaders(headers),
+      body,
+      text: () => new TextDecoder().decode(body),
     };
   } catch (cause) {
     if (hasCode(cause, 'ABORTED')) throw cause;
@@ -159,7 +161,10 @@ async function signRelay(
   const bytes = batchSignBytes('request', [meta]);
   const signature = await signer.sign(bytes, { kind: 'relay', service, request, computeUnits });
   const batch = encodeRelayBatch({
-    ...{ id: BATCH_ID, application: fromHex(session.application.address), service, ...parties },
+    ...parties,
+    id: BATCH_ID,
+    application: fromHex(session.application.address),
+    service,
     sessionHeight: session.sessionHeight,
     signature: toBytes('the signature', signature),
     relays: [{ computeUnits, nonce, payload }],
@@ -176,7 +181,7 @@ function targetOf({ serviceUrl }: Actor, allowPrivate: boolean): string {
   return url.origin + url.pathname.replace(/\/+$/, '') + RELAYS_PATH;
 }
 
-/** Judges the URL alone: `fetch` does not tell which address a name resolves to. */
+/** Checks only the URL: `fetch` does not tell which address a name resolves to. */
 function isPrivate({ hostname }: URL): boolean {
   const host = hostname.replace(/^\[|\]$|\.$/g, '');
   if (/^[\d.]+$|:/.test(host)) return !isPublicAddress(host);
@@ -190,17 +195,14 @@ async function post(url: string, body: Uint8Array, timeoutMs: number, options: R
   const { signal } = deadline;
   try {
     deadline.start(timeoutMs, () => new CodedError('HTTP_TIMEOUT', `No response within ${timeoutMs} ms.`));
-    const answer = await readBody(
-      await transport({ url, method: 'POST', headers: {}, body, signal }),
-      MAX_ANSWER_BYTES,
-    );
+    const response = await transport({ url, method: 'POST', headers: {}, body, signal });
+    const answer = await readBody(response, MAX_ANSWER_BYTES);
     if (answer !== null) return answer;
     throw new CodedError('RELAY_ANSWER_TOO_LARGE', `The response exceeds ${MAX_ANSWER_BYTES} bytes.`);
   } catch (error) {
     if (signal.aborted) throw signal.reason;
-    throw error instanceof CodedError
-      ? error
-      : new CodedError('HTTP_BROKEN', 'The connection failed.', {}, { cause: error });
+    if (error instanceof CodedError) throw error;
+    throw new CodedError('HTTP_BROKEN', 'The connection failed.', {}, { cause: error });
   } finally {
     deadline.release();
   }

@@ -171,13 +171,8 @@ export class QueryClient extends Connection {
   async groups(options: GroupsOptions = {}): Promise<Group[]> {
     const { readAllPages, listGroups, toGroup } = await loadApi();
     const [member] = await this.#filters([options.member], options);
-    return readAllPages(
-      this,
-      listGroups,
-      { member, ...atHeight(options) },
-      (page) => page.groups.map(toGroup),
-      options,
-    );
+    const request = { member, ...atHeight(options) };
+    return readAllPages(this, listGroups, request, (page) => page.groups.map(toGroup), options);
   }
 
   /** Null if the proposal is not open. */

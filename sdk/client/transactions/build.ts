@@ -15,6 +15,13 @@ export interface Prefixed {
   readonly addressPrefix?: string | undefined;
 }
 
+export interface Signed extends Prefixed {
+  /** The address that signs the transaction and pays its fee. */
+  readonly signer: Hex;
+}
+
+type WithoutSigner<M> = M extends { readonly signer: Uint8Array } ? Omit<M, 'signer'> : never;
+
 /** @throws ADDRESS_INVALID */
 export type ReadAddress = (address: Hex) => Uint8Array;
 
@@ -35,6 +42,11 @@ export function build(
   );
   if (sources.length > 0) bech32Sources.set(message, sources);
   return message;
+}
+
+/** Like `build`, and adds the field `signer`. */
+export function buildSigned(fields: Signed, make: (address: ReadAddress) => WithoutSigner<Message>): Message {
+  return build(fields, (address) => ({ ...make(address), signer: address(fields.signer) }));
 }
 
 /** Refuses a message that was built from addresses of another network than the node's. @throws ADDRESS_INVALID */

@@ -15,17 +15,12 @@ import { recipientOf } from '../../../actors/pocket/chain/transactions/message-c
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { type Hex, toBytes } from '../arguments.ts';
 import type { ActorType } from '../queries/types.ts';
-import { build, type Prefixed, type ReadAddress } from './build.ts';
+import { build, buildSigned, type Prefixed, type ReadAddress, type Signed } from './build.ts';
 
 /**
  * Builders of messages. They take addresses as bytes, hex or Bech32, and amounts as bigint in uPOKT. They run the checks that need no state,
  * and throw ARGUMENT_INVALID, ADDRESS_INVALID or the TX_* code that a node would return.
  */
-
-interface Signed extends Prefixed {
-  /** The address that signs the transaction and pays its fee. */
-  readonly signer: Hex;
-}
 
 interface Stake extends Signed {
   readonly actorType: ActorType;
@@ -86,7 +81,7 @@ interface OnProposal extends Signed {
 
 /** Transfers funds between two accounts. `denom` is `upokt`, the default, or the name of an IBC voucher, which makes it a MessageVoucherSend. */
 export function send(fields: Prefixed & { from: Hex; to: Hex; amount: bigint; denom?: string }): Message {
-  const denom = normalizeDenom(String(fields.denom ?? NATIVE_DENOM));
+  const denom = denomOf(fields);
   return build(fields, (address) => {
     const terms = { from: address(fields.from), to: address(fields.to), amount: big('amount', fields.amount) };
     if (denom === NATIVE_DENOM) return { type: 'utility.MessageSend', ...terms };
@@ -117,7 +112,7 @@ export function ibcTransfer(
     channel,
     receiver,
     amount: big('amount', fields.amount),
-    denom: normalizeDenom(String(fields.denom ?? NATIVE_DENOM)),
+    denom: denomOf(fields),
     timeoutNs: BigInt(timeout.getTime()) * NS_PER_MS,
     memo,
   }));
@@ -125,9 +120,9 @@ export function ibcTransfer(
 
 /** Carries ibc-go's client, connection and channel messages, each as a protobuf Any with an empty `signer`. Relayers send these. */
 export function ibc(fields: Signed & { messages: readonly { typeUrl: string; value: Hex }[] }): Message {
-  const { messages, signer } = fields;
+  const { messages } = fields;
   const inner = messages.map(({ typeUrl, value }) => unpackIbcMessage({ typeUrl, value: toBytes('value', value) }));
-  return build(fields, (address) => ({ type: 'utility.MessageIbc', messages: inner, signer: address(signer) }));
+  return buildSigned(fields, () => ({ type: 'utility.MessageIbc', messages: inner }));
 }
 
 /** Stakes the actor that has this public key. `output` receives the stake after unstaking, and defaults to the signer. */
@@ -174,26 +169,18 @@ export function undelegate(fields: OnGateway): Message {
 export function service(
   fields: Signed & { id: string; name: string; computeUnits: bigint; methods?: readonly MethodUnits[] },
 ): Message {
-  const { id, name, computeUnits, methods = [], signer } = fields;
-  return build(fields, (address) => ({
-    type: 'utility.MessageService',
-    id,
-    name,
-    computeUnits,
-    methods,
-    signer: address(signer),
-  }));
+  const { id, name, computeUnits, methods = [] } = fields;
+  return buildSigned(fields, () => ({ type: 'utility.MessageService', id, name, computeUnits, methods }));
 }
 
 /** Replaces the revenue shares of a servicer, which defaults to the signer. */
 export function revenueShare(
   fields: Signed & { servicer?: Hex; shares: readonly { address: Hex; basisPoints: number }[] },
 ): Message {
-  return build(fields, (address) => ({
+  return buildSigned(fields, (address) => ({
     type: 'utility.MessageRevenueShare',
     servicer: address(fields.servicer ?? fields.signer),
     shares: fields.shares.map((share) => ({ address: address(share.address), basisPoints: share.basisPoints })),
-    signer: address(fields.signer),
   }));
 }
 
@@ -239,11 +226,14 @@ export function report(
     root: Hex;
   },
 ): Message {
-  const { samples, answered, correct, latencyP50Ms, latencyP90Ms } = fields;
   return build(fields, (address) => ({
     type: 'utility.MessageReport',
     ...sessionFields(fields, address),
-    ...{ samples, answered, correct, latencyP50Ms, latencyP90Ms },
+    samples: fields.samples,
+    answered: fields.answered,
+    correct: fields.correct,
+    latencyP50Ms: fields.latencyP50Ms,
+    latencyP90Ms: fields.latencyP90Ms,
     fisherman: address(fields.fisherman),
     root: toBytes('root', fields.root),
   }));
@@ -262,60 +252,44 @@ export function reportProof(fields: OnReport & { record: Hex; path: readonly Hex
 
 /** Sets a parameter. Its owner signs. Bech32 addresses in the value become hex. */
 export function changeParameter(fields: Signed & { name: string; value: string }): Message {
-  const { name, value, signer } = fields;
-  return build(fields, (address) => ({
+  const { name, value } = fields;
+  return buildSigned(fields, (address) => ({
     type: 'utility.MessageChangeParameter',
     name,
     value: paramValue(name, value, address),
-    signer: address(signer),
   }));
 }
 
 /** Schedules a protocol version for a future session start. Height 0 cancels the pending upgrade. */
 export function upgrade(fields: Signed & { version: number; height: bigint }): Message {
-  const { version, height, signer } = fields;
-  return build(fields, (address) => ({
-    type: 'utility.MessageUpgrade',
-    version,
-    height: big('height', height),
-    signer: address(signer),
-  }));
+  const { version, height } = fields;
+  return buildSigned(fields, () => ({ type: 'utility.MessageUpgrade', version, height: big('height', height) }));
 }
 
 /** Turns a feature on or off at a future session start. Height 0 cancels the pending switch. */
 export function feature(fields: Signed & { name: string; enabled: boolean; height: bigint }): Message {
-  const { name, enabled, height, signer } = fields;
+  const { name, enabled, height } = fields;
   checkArgument(typeof enabled === 'boolean', 'enabled', 'true or false');
-  return build(fields, (address) => ({
-    type: 'utility.MessageFeature',
-    name,
-    enabled,
-    height: big('height', height),
-    signer: address(signer),
-  }));
+  return buildSigned(fields, () => ({ type: 'utility.MessageFeature', name, enabled, height: big('height', height) }));
 }
 
 /** Transfers funds of the DAO pool. */
 export function daoSend(fields: Signed & { to: Hex; amount: bigint }): Message {
-  const { to, amount, signer } = fields;
-  return build(fields, (address) => ({
+  return buildSigned(fields, (address) => ({
     type: 'utility.MessageDaoTreasury',
     action: 'send',
-    to: address(to),
-    amount: big('amount', amount),
-    signer: address(signer),
+    to: address(fields.to),
+    amount: big('amount', fields.amount),
   }));
 }
 
 /** Burns funds of the DAO pool. */
 export function daoBurn(fields: Signed & { amount: bigint }): Message {
-  const { amount, signer } = fields;
-  return build(fields, (address) => ({
+  return buildSigned(fields, () => ({
     type: 'utility.MessageDaoTreasury',
     action: 'burn',
     to: new Uint8Array(),
-    amount: big('amount', amount),
-    signer: address(signer),
+    amount: big('amount', fields.amount),
   }));
 }
 
@@ -344,11 +318,10 @@ export function removeRateLimit(fields: OnToken): Message {
 
 /** Creates a group account. `salt` distinguishes groups with the same creator and policy. */
 export function createGroup(fields: Signed & Policy & { salt?: number }): Message {
-  return build(fields, (address) => ({
+  return buildSigned(fields, (address) => ({
     type: 'utility.MessageGroupCreate',
     policy: policyOf(fields, address),
     salt: fields.salt ?? 0,
-    signer: address(fields.signer),
   }));
 }
 
@@ -368,12 +341,8 @@ export function updateGroup(fields: Prefixed & Policy & { group: Hex }): Message
 
 /** Proposes a message whose signer is a group, and approves it. `signer` is a member. */
 export function propose(fields: Signed & { message: Message }): Message {
-  const { message, signer } = fields;
-  return build(fields, (address) => ({
-    type: 'utility.MessageGroupPropose',
-    message: message as ProposedMessage,
-    signer: address(signer),
-  }));
+  const message = fields.message as ProposedMessage;
+  return buildSigned(fields, () => ({ type: 'utility.MessageGroupPropose', message }));
 }
 
 export function approve(fields: OnProposal): Message {
@@ -439,13 +408,16 @@ function sessionFields({ servicer, application, service, sessionHeight, signer }
 }
 
 function rateLimitOf(fields: OnToken, terms: Pick<MessageRateLimit, 'maxInflow' | 'maxOutflow' | 'windowMs'>): Message {
-  return build(fields, (address) => ({
+  return buildSigned(fields, () => ({
     type: 'utility.MessageRateLimit',
     channel: fields.channel,
-    denom: normalizeDenom(String(fields.denom ?? NATIVE_DENOM)),
+    denom: denomOf(fields),
     ...terms,
-    signer: address(fields.signer),
   }));
+}
+
+function denomOf({ denom }: Pick<OnToken, 'denom'>): string {
+  return normalizeDenom(String(denom ?? NATIVE_DENOM));
 }
 
 function paramValue(name: string, value: string, address: ReadAddress): string {
