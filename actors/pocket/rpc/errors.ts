@@ -1,4 +1,7 @@
-/** Error codes of the HTTP API. Every HTTP error body is {code, message}. */
+/**
+ * Error codes of the HTTP API. Every HTTP error body is {code, message}, and has the first status that the code's
+ * description names. A code without one only ends a subscription.
+ */
 export const RPC_ERRORS = {
   BODY_NOT_JSON: 'The body is not valid JSON (400). Send one JSON object.',
   INVALID_REQUEST: 'The body or query string has an invalid field (400). The message names the field.',
@@ -57,57 +60,8 @@ export const RPC_ERRORS = {
   INTERNAL_ERROR: 'Internal error (500). See the node log for details.',
 } as const;
 
-type RpcErrorCode = keyof typeof RPC_ERRORS;
-
-const STATUS: Readonly<Record<RpcErrorCode, number>> = {
-  BODY_NOT_JSON: 400,
-  INVALID_REQUEST: 400,
-  ADDRESS_INVALID: 400,
-  HEX_INVALID: 400,
-  BAD_HTTP: 400,
-  REQUEST_TIMEOUT: 408,
-  ROUTE_NOT_FOUND: 404,
-  BLOCK_NOT_FOUND: 404,
-  HEIGHT_PRUNED: 410,
-  PROOF_PRUNED: 410,
-  CHECKPOINT_NOT_FOUND: 404,
-  IBC_STATE_EMPTY: 404,
-  TX_NOT_FOUND: 404,
-  ACTOR_NOT_FOUND: 404,
-  RELAYS_NOT_BEGUN: 404,
-  SESSION_UNKNOWN: 404,
-  SESSION_APPLICATION_UNKNOWN: 404,
-  SESSION_EMPTY: 404,
-  SERVICE_UNKNOWN: 404,
-  GROUP_UNKNOWN: 404,
-  PROPOSAL_UNKNOWN: 404,
-  PARAM_NOT_FOUND: 404,
-  PAGE_NOT_FOUND: 404,
-  STATE_FILE_NOT_FOUND: 404,
-  PAGE_TOO_LARGE: 400,
-  BODY_TOO_LARGE: 413,
-  UNSUPPORTED_MEDIA_TYPE: 415,
-  ORIGIN_FORBIDDEN: 403,
-  REPORT_MISSING: 404,
-  REPORT_UNREADABLE: 500,
-  SUBSCRIBER_TOO_SLOW: 503,
-  SERVER_STOPPING: 503,
-  RPC_BUSY: 503,
-  RPC_STOPPING: 503,
-  BACKPRESSURE: 503,
-  NOT_READY: 503,
-  ACTOR_RESTARTED: 503,
-  CONSENSUS_STARTING: 503,
-  MAILBOX_FULL: 503,
-  DEAD_LETTER: 422,
-  DEADLINE_EXCEEDED: 504,
-  DATABASE_UNAVAILABLE: 503,
-  STORAGE_UNAVAILABLE: 503,
-  QUERY_TIMEOUT: 504,
-  INTERNAL_ERROR: 500,
-};
-
 /** The HTTP status of a code; 500 for an unknown code. */
 export function getHttpStatus(code: string): number {
-  return (STATUS as Readonly<Record<string, number>>)[code] ?? 500;
+  const description = (RPC_ERRORS as Readonly<Record<string, string>>)[code] ?? '';
+  return Number(/\((\d{3})\b/.exec(description)?.[1] ?? 500);
 }

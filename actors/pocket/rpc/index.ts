@@ -19,7 +19,7 @@ import { type RpcProtocol, rpcProtocol } from './protocol.ts';
 /** The server starts listening only after the other actors are connected, so it can serve its first request. */
 async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour<RpcProtocol>> {
   const { clock, log } = context;
-  const { rpc: config, version, genesis, networkId, txWindowBlocks, validatorLimit, crashes, home } = context.config;
+  const { rpc: config, networkId } = context.config;
   const metrics = rpcMetrics(context.metrics);
   const tip = new SharedTip(context.config.sharedTip);
   const { url, schema, read_url, read_wait_ms } = context.config.database;
@@ -39,19 +39,11 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     const { syncing, aloneSeconds } = await consensus.ask('state', {});
     return syncing || aloneSeconds > 0;
   };
-  const parts = {
+  const options = {
+    ...context.config,
+    config,
     tip,
     position: new NodePosition(networkId, tip, clock, checkSyncing),
-    config,
-    version,
-    genesis,
-    networkId,
-    addressPrefix: context.config.addressPrefix,
-    txWindowBlocks,
-    validatorLimit,
-    skipUpgrades: context.config.skipUpgrades,
-    crashes,
-    home,
     tracer: context.tracer,
     clock,
     log,
@@ -64,10 +56,10 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     checkpointer: context.peer(checkpointerProtocol),
     supervisor: context.peer(mainProtocol),
   };
-  const { app, hub, recent, state } = await createApi(parts);
+  const { app, hub, recent, state } = await createApi(options);
   const readValidator = createValidatorReader(clock, createQueries(database));
   exportValidatorMetrics(clock, context.metrics, async () => {
-    const { address } = (await parts.p2p.ask('peers', {})).self;
+    const { address } = (await options.p2p.ask('peers', {})).self;
     return address === '' ? undefined : readValidator(address);
   });
   return {
@@ -77,7 +69,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
       ...listen(persistenceProtocol, {
         committed: (block) => {
           recent.add(block);
-          parts.position.onCommit(block.height);
+          options.position.onCommit(block.height);
           hub.onCommit(block.height);
         },
       }),
@@ -86,16 +78,16 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     },
     ready() {
       hub.onCommit(tip.height ?? -1n);
-      return serve(app, parts);
+      return serve(app, options);
     },
     // Its next incarnation may have found another chain in the database.
     rebound(peer) {
       if (peer !== persistenceProtocol.name) return;
       recent.clear();
-      parts.position.clear();
+      options.position.clear();
     },
     async stop() {
-      await close(app, parts);
+      await close(app, options);
       await database.stop();
     },
   };

@@ -75,15 +75,8 @@ const PENDING_CAUSES: Readonly<Record<PendingCause, string>> = {
 };
 
 /** Computes node health from the probes and the supervisor's status. */
-export function computeHealth({
-  validator,
-  params,
-  stateBytes,
-  skipUpgrades,
-  standbys,
-  delivery,
-  ...probes
-}: ProbeResults): Serializable<Health> {
+export function computeHealth(results: ProbeResults): Serializable<Health> {
+  const { validator, params, stateBytes, skipUpgrades, standbys, delivery, ...probes } = results;
   const causes = new Map<string, string>();
   // Keep the first reason for each part: it is the most actionable.
   const add = (part: string, cause: string) => void (causes.has(part) || causes.set(part, cause));

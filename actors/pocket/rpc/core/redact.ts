@@ -1,7 +1,5 @@
-import { withoutPassword } from '../../../../runtime/logging/secrets.ts';
+import { HIDDEN, withoutPassword } from '../../../../runtime/logging/secrets.ts';
 
-/** Replaces a possible secret. */
-const HIDDEN = '***';
 /** Leading digits of a hash or key that are kept: enough to find a block. */
 const SHOWN_DIGITS = 8;
 

@@ -15,14 +15,13 @@ export function claimQueries(database: Database) {
   return {
     /** A page of claims, in the order in which they are settled. */
     async claims(filter: ClaimFilter, page: { offset: number; limit: number }): Promise<Serializable<Claim>[]> {
-      const rows = await database.query(
+      return database.query(
         'claims',
         (sql) => sql<Serializable<Claim>[]>`
         select servicer, application, service, session_height, root, amount::text as amount, proved, settle_height
         from (${matching(sql, filter)}) c
         order by settle_height, session_height, servicer, application, service limit ${page.limit} offset ${page.offset}`,
       );
-      return [...rows];
     },
 
     async claimCount(filter: ClaimFilter): Promise<number> {

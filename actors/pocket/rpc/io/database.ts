@@ -54,7 +54,10 @@ export class Database {
     this.#standbys =
       standbys &&
       new Standbys({
-        ...{ url: standbys.url, waitMs: standbys.waitMs, log: standbys.log, connections, clock, metrics },
+        ...standbys,
+        connections,
+        clock,
+        metrics,
         queryTimeoutMs: statementTimeoutMs + GRACE_MS,
         // Outside the concurrency limit: these are part of a query that is already counted.
         primary: new PrimaryChain(standbys.tip, (run) => this.#onPrimary(run)),
@@ -86,12 +89,8 @@ export class Database {
    * @throws RPC_BUSY, QUERY_TIMEOUT, DATABASE_UNAVAILABLE
    */
   queryTip<T>(name: string, run: (sql: Sql) => Promise<T>): Promise<T> {
-    return this.#measure(name, () =>
-      this.#atMost(
-        TIP_TIMEOUT_MS,
-        this.#gate.run(() => this.#onPrimary(run)),
-      ),
-    );
+    const query = (): Promise<T> => this.#gate.run(() => this.#onPrimary(run));
+    return this.#measure(name, () => this.#atMost(TIP_TIMEOUT_MS, query()));
   }
 
   /** Like `queryTip`, but outside the concurrency limit, so that clients cannot make the node unready. One runs at a time. */
@@ -124,13 +123,13 @@ export class Database {
 
   #atMost<T>(limitMs: number, answer: Promise<T>): Promise<T> {
     return new Promise<T>((resolve, reject) => {
-      const cancel = this.#options.clock.after(limitMs, () => reject(silent(limitMs)));
+      const cancel = this.#options.clock.after(limitMs, () => reject(timeoutError(limitMs)));
       answer.then(resolve, reject).finally(cancel);
     });
   }
 }
 
-function silent(limitMs: number): CodedError {
+function timeoutError(limitMs: number): CodedError {
   return new CodedError('DATABASE_UNAVAILABLE', `the database did not respond within ${limitMs} ms: retry later`);
 }
 

@@ -1,11 +1,10 @@
 import type { Socket } from 'node:net';
 import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify';
-import type { Logger } from 'pino';
 import { INTERNAL_ERROR, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { RpcConfig } from '../config.ts';
 import { toJson } from '../core/json.ts';
 import { getHttpStatus, RPC_ERRORS } from '../errors.ts';
-import type { RpcMetrics } from '../metrics.ts';
+import type { ApiOptions } from './context.ts';
 import { isEventSource, sendRetryLater } from './live/event-stream.ts';
 
 /** Longest error text sent to a client. */
@@ -13,12 +12,6 @@ const MESSAGE_LENGTH = 500;
 /** The Retry-After header, in seconds. */
 const RETRY_AFTER_S = '1';
 export const JSON_TYPE = 'application/json; charset=utf-8';
-
-interface ErrorParts {
-  readonly config: RpcConfig;
-  readonly log: Logger;
-  readonly metrics: RpcMetrics;
-}
 
 /** Maps Fastify's client errors to API codes. */
 const FASTIFY_CODES: Readonly<Record<string, keyof typeof RPC_ERRORS>> = {
@@ -47,25 +40,25 @@ const TRANSIENT_CODES: Readonly<Record<string, keyof typeof RPC_ERRORS>> = {
 };
 
 /** Counts a failed request, logs it if the fault is ours, and returns the parts of its response. */
-export function describeError(parts: ErrorParts, route: string | undefined, error: unknown) {
+export function describeError(options: ApiOptions, route: string | undefined, error: unknown) {
   const { code, message, data } = clientError(error);
   const status = getHttpStatus(code);
-  parts.metrics.refused.inc({ code });
-  if (status === 500) parts.log.error({ err: error, route }, 'request failed');
+  options.metrics.refused.inc({ code });
+  if (status === 500) options.log.error({ err: error, route }, 'request failed');
   const retryAfter = status === 503 || status === 504 ? RETRY_AFTER_S : null;
   const details = code === 'TX_NOT_FOUND' && { searched: data?.searched };
   return { status, retryAfter, body: { code, message: message.slice(0, MESSAGE_LENGTH), ...details } };
 }
 
-export function sendError(parts: ErrorParts, reply: FastifyReply, error: unknown): FastifyReply {
-  const { status, retryAfter, body } = describeError(parts, reply.request.routeOptions.url, error);
+export function sendError(options: ApiOptions, reply: FastifyReply, error: unknown): FastifyReply {
+  const { status, retryAfter, body } = describeError(options, reply.request.routeOptions.url, error);
   if (retryAfter !== null) reply.header('retry-after', retryAfter);
   if (retryAfter !== null && reply.request.routeOptions.config.isStreaming && isEventSource(reply.request.raw)) {
     return sendRetryLater(reply, body);
   }
   if (!reply.request.raw.complete) {
     // Closing a connection while the client is still writing resets it, and the response is lost.
-    if (isWorthDraining(reply.request, parts.config)) reply.removeHeader('connection');
+    if (isWorthDraining(reply.request, options.config)) reply.removeHeader('connection');
     else reply.header('connection', 'close');
   }
   return reply.code(status).type(JSON_TYPE).serializer(toJson).send(body);

@@ -2,9 +2,9 @@ import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'n
 import { listTxHashes, MAX_HASH_BLOCKS } from '../../api/routes/blocks.ts';
 import { broadcastTxSync, broadcastTxsSync, MAX_BATCH } from '../../api/routes/broadcast.ts';
 import type { RecentBlocks } from '../core/recent-blocks.ts';
+import type { ApiOptions } from './context.ts';
 import { describeError, JSON_TYPE } from './error-responses.ts';
 import type { RequestGate } from './request-gate.ts';
-import type { ServerParts } from './server.ts';
 import type { Submitter } from './submitter.ts';
 
 /** Bodies that arrive with their headers. For a larger one, the cost of the framework no longer matters. */
@@ -13,7 +13,7 @@ const HASHES_URL = new RegExp(`^${listTxHashes.path}\\?from=(0|[1-9]\\d{0,14})&t
 const ONE_BODY = /^\{"raw_hex_bytes":"((?:[0-9a-f]{2})+)"\}$/;
 const BATCH_BODY = /^\{"raw_hex_bytes":\["((?:[0-9a-f]{2})+(?:","(?:[0-9a-f]{2})+)*)"\]\}$/;
 
-interface FastPathParts extends ServerParts {
+interface FastPathOptions extends ApiOptions {
   readonly gate: RequestGate;
   readonly recent: RecentBlocks;
   readonly submitter: Submitter;
@@ -25,19 +25,19 @@ interface FastPathParts extends ServerParts {
  * errors exist once.
  */
 export class FastPath {
-  readonly #parts: FastPathParts;
+  readonly #options: FastPathOptions;
   readonly #fastify: RequestListener;
 
-  private constructor(parts: FastPathParts, fastify: RequestListener) {
-    this.#parts = parts;
+  private constructor(options: FastPathOptions, fastify: RequestListener) {
+    this.#options = options;
     this.#fastify = fastify;
   }
 
-  static install(server: Server, parts: FastPathParts): void {
+  static install(server: Server, options: FastPathOptions): void {
     // The CORS plugin adds headers to every response.
-    if (parts.config.cors_origins.length > 0) return;
+    if (options.config.cors_origins.length > 0) return;
     const [fastify] = server.listeners('request') as [RequestListener];
-    const path = new FastPath(parts, fastify);
+    const path = new FastPath(options, fastify);
     server.off('request', fastify).on('request', (request, response) => path.#route(request, response));
   }
 
@@ -48,7 +48,7 @@ export class FastPath {
       return;
     }
     // Read first, because persistence commits on another thread.
-    const position = this.#parts.position.headers();
+    const position = this.#options.position.headers();
     const json = request.method === 'GET' ? this.#poll(request.url!) : null;
     if (json === null) this.#fastify(request, response);
     else if (this.#enter(listTxHashes.path, response, null, position)) this.#send(response, 200, json);
@@ -58,7 +58,7 @@ export class FastPath {
     const range = HASHES_URL.exec(url);
     if (range === null) return null;
     const [from, to] = [BigInt(range[1]!), BigInt(range[2]!)];
-    return from <= to && to - from < MAX_HASH_BLOCKS ? this.#parts.recent.hashesJson(from, to) : null;
+    return from <= to && to - from < MAX_HASH_BLOCKS ? this.#options.recent.hashesJson(from, to) : null;
   }
 
   #isSmallSubmission({ method, url, headers }: IncomingMessage): boolean {
@@ -66,7 +66,7 @@ export class FastPath {
       method === 'POST' &&
       (url === broadcastTxsSync.path || url === broadcastTxSync.path) &&
       headers['content-type'] === 'application/json' &&
-      Number(headers['content-length']) <= Math.min(MAX_BODY_BYTES, this.#parts.config.max_body_bytes)
+      Number(headers['content-length']) <= Math.min(MAX_BODY_BYTES, this.#options.config.max_body_bytes)
     );
   }
 
@@ -79,8 +79,8 @@ export class FastPath {
       this.#fastify(request, response);
       return;
     }
-    if (!this.#enter(route, response, body.length, this.#parts.position.headers())) return;
-    const { submitter } = this.#parts;
+    if (!this.#enter(route, response, body.length, this.#options.position.headers())) return;
+    const { submitter } = this.#options;
     (route === broadcastTxSync.path ? submitter.submitOne(texts[0]!) : submitter.submitBatch(texts)).then(
       (json) => this.#send(response, 200, json),
       (error: unknown) => this.#fail(route, response, error),
@@ -89,7 +89,7 @@ export class FastPath {
 
   /** Returns false if a limit has refused the request. */
   #enter(route: string, response: ServerResponse, bodyBytes: number | null, position: Record<string, string>): boolean {
-    const { gate } = this.#parts;
+    const { gate } = this.#options;
     gate.count(route, response);
     for (const name in position) response.setHeader(name, position[name]!);
     try {
@@ -102,13 +102,13 @@ export class FastPath {
   }
 
   #fail(route: string, response: ServerResponse, error: unknown): void {
-    const { status, retryAfter, body } = describeError(this.#parts, route, error);
+    const { status, retryAfter, body } = describeError(this.#options, route, error);
     if (retryAfter !== null) response.setHeader('retry-after', retryAfter);
     this.#send(response, status, JSON.stringify(body));
   }
 
   #send(response: ServerResponse, status: number, json: string): void {
-    if (this.#parts.gate.isStopping) response.setHeader('connection', 'close');
+    if (this.#options.gate.isStopping) response.setHeader('connection', 'close');
     response.writeHead(status, { 'content-type': JSON_TYPE, 'content-length': Buffer.byteLength(json) });
     response.end(json);
   }

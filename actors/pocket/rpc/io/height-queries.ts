@@ -72,13 +72,12 @@ export function heightQueries(database: Database) {
 
     /** The latest blocks, newest first, for computing the block rate. */
     async pace(blocks: number): Promise<PaceBlock[]> {
-      const rows = await database.queryTip(
+      return database.queryTip(
         'pace',
         (sql) => sql<PaceBlock[]>`
         select height, timestamp_ms, coalesce(transactions, 0) as transactions from v_blocks
         order by height desc limit ${blocks}`,
       );
-      return [...rows];
     },
   };
 }

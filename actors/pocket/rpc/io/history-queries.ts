@@ -8,6 +8,7 @@ import type { Serializable } from '../core/json.ts';
 import type { Fees, IndexedTransaction } from '../core/render.ts';
 import { summarizeSigners } from '../core/signers.ts';
 import type { Database, Sql } from './database.ts';
+import type { PageRange } from './list-rows.ts';
 import { isIbcRow, type TransactionRow, toIndexedTransaction, transactionColumns } from './transaction-queries.ts';
 
 /**
@@ -19,9 +20,7 @@ import { isIbcRow, type TransactionRow, toIndexedTransaction, transactionColumns
 const MAX_HISTORY = 10_000;
 const ANY_HEIGHT = 2n ** 63n - 1n;
 
-interface Page {
-  readonly offset: number;
-  readonly limit: number;
+interface Page extends PageRange {
   /** In the history of an account: only items before this position. */
   readonly cursor?: Position | undefined;
 }
@@ -115,13 +114,12 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
     /** A page of the balances that an address had, the latest first. */
     async balances(address: string, { offset, limit, cursor }: Page): Promise<Serializable<BalanceChange>[]> {
       const upTo = cursor === undefined ? ANY_HEIGHT : cursor.height - 1n;
-      const rows = await database.query(
+      return database.query(
         'balances',
         (sql) => sql<Serializable<BalanceChange>[]>`
         select height, amount::text as amount from latest_balances_of(${address}, ${upTo}, ${offset + limit})
         order by height desc offset ${offset}`,
       );
-      return [...rows];
     },
 
     async balanceCount(address: string): Promise<number> {

@@ -6,6 +6,8 @@ export interface PageRange {
   readonly limit: number;
 }
 
+export type SortedPage = PageRange & { readonly sort: 'asc' | 'desc' };
+
 /** One page of a list, and the length of the whole list. */
 export interface Listed<T> {
   readonly items: T[];

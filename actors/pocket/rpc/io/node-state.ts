@@ -1,20 +1,14 @@
-import type { Peer } from '../../../../runtime/actor/actor.ts';
-import type { MainProtocol } from '../../../../runtime/actor/main-protocol.ts';
-import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Health } from '../../api/routes/node.ts';
 import { openNetworkWarning } from '../../chain/governance/voting-rules.ts';
-import type { ConsensusProtocol, ConsensusState } from '../../consensus/protocol.ts';
-import type { P2pProtocol } from '../../p2p/protocol.ts';
-import type { PersistenceProtocol } from '../../persistence/protocol.ts';
-import type { DeliveryStatus, UtilityProtocol } from '../../utility/protocol.ts';
+import type { ConsensusState } from '../../consensus/protocol.ts';
+import type { DeliveryStatus } from '../../utility/protocol.ts';
 import { cached } from '../core/cached.ts';
 import { computeHealth, type ProbeResult } from '../core/health.ts';
 import type { Serializable } from '../core/json.ts';
 import type { OwnValidator } from '../core/validator-status.ts';
-import type { Database } from './database.ts';
-import { createValidatorReader } from './own-validator.ts';
-import type { Queries } from './queries.ts';
+import type { ApiContext } from './context.ts';
+import { createValidatorReader, type ValidatorReader } from './own-validator.ts';
 
 /** Probes and load balancers request health many times per second. They share one result for this long. */
 const HEALTH_CACHE_MS = 250;
@@ -27,38 +21,27 @@ const DELIVERY_TIMEOUT_MS = 250;
 /** Warnings rarely change, and need the whole validator set. */
 const WARNINGS_CACHE_MS = 5_000;
 
-export interface StateParts {
-  readonly networkId: string;
-  readonly addressPrefix: string;
-  readonly skipUpgrades?: readonly number[] | undefined;
-  readonly clock: Clock;
-  readonly consensus: Peer<ConsensusProtocol>;
-  readonly p2p: Peer<P2pProtocol>;
-  readonly persistence: Peer<PersistenceProtocol>;
-  readonly utility: Peer<UtilityProtocol>;
-  readonly supervisor: Peer<MainProtocol>;
-  readonly queries: Queries;
-  readonly database: Pick<Database, 'standbys'>;
-}
-
 /** The state that other actors report, cached for all callers. */
 export interface NodeState {
   health(): Promise<Serializable<Health>>;
   consensus(): Promise<ConsensusState>;
 }
 
-export function createNodeState(parts: StateParts): NodeState {
-  const { clock, consensus } = parts;
-  const validator = latestValidator(parts);
-  const delivery = latestDelivery(parts);
-  const warnings = cached(clock, WARNINGS_CACHE_MS, () => askWarnings(parts));
+export function createNodeState(context: ApiContext): NodeState {
+  const { clock, consensus } = context;
+  const validator = latestValidator(context);
+  const delivery = latestDelivery(context);
+  const warnings = cached(clock, WARNINGS_CACHE_MS, () => askWarnings(context));
   return {
     health: cached(clock, HEALTH_CACHE_MS, async () => {
-      const [health, found] = await Promise.all([askHealth(parts, validator, delivery()), warnings().catch(() => [])]);
+      const [health, found] = await Promise.all([
+        askHealth(context, validator, delivery()),
+        warnings().catch(() => []),
+      ]);
       return {
         ...health,
-        network_id: parts.networkId,
-        address_prefix: parts.addressPrefix,
+        network_id: context.networkId,
+        address_prefix: context.addressPrefix,
         ...(found.length > 0 && { warnings: found }),
       };
     }),
@@ -66,7 +49,7 @@ export function createNodeState(parts: StateParts): NodeState {
   };
 }
 
-async function askWarnings({ persistence }: StateParts): Promise<string[]> {
+async function askWarnings({ persistence }: ApiContext): Promise<string[]> {
   const options = { timeoutMs: HEALTH_TIMEOUT_MS };
   const [{ validators }, { params }] = await Promise.all([
     persistence.ask('tip', {}, options),
@@ -77,10 +60,8 @@ async function askWarnings({ persistence }: StateParts): Promise<string[]> {
   return warning === null ? [] : [warning];
 }
 
-type ValidatorLookup = (address: string) => Promise<OwnValidator | null>;
-
 /** Reads the node's own validator. If the read fails or is slow, the last result stands, so that a problem does not flicker. */
-function latestValidator({ clock, queries }: StateParts): ValidatorLookup {
+function latestValidator({ clock, queries }: ApiContext): ValidatorReader {
   const read = createValidatorReader(clock, queries);
   let latest: OwnValidator | null = null;
   return (address) =>
@@ -95,7 +76,7 @@ function latestValidator({ clock, queries }: StateParts): ValidatorLookup {
 }
 
 /** Asks utility about the accepted transactions. If it does not respond, the last result stands. */
-function latestDelivery({ utility }: StateParts): () => Promise<DeliveryStatus | null> {
+function latestDelivery({ utility }: ApiContext): () => Promise<DeliveryStatus | null> {
   let latest: DeliveryStatus | null = null;
   return async () => {
     latest = await utility.ask('delivery', {}, { timeoutMs: DELIVERY_TIMEOUT_MS }).catch(() => latest);
@@ -105,11 +86,11 @@ function latestDelivery({ utility }: StateParts): () => Promise<DeliveryStatus |
 
 /** Queries every component and the supervisor. */
 async function askHealth(
-  parts: StateParts,
-  validator: ValidatorLookup,
+  context: ApiContext,
+  validator: ValidatorReader,
   delivery: Promise<DeliveryStatus | null>,
 ): Promise<Serializable<Health>> {
-  const { queries, consensus, p2p, persistence, supervisor } = parts;
+  const { queries, consensus, p2p, persistence, supervisor } = context;
   const options = { timeoutMs: HEALTH_TIMEOUT_MS };
   const pending = {
     database: toProbeResult(queries.latest()),
@@ -133,9 +114,9 @@ async function askHealth(
     p2p: network,
     persistence: await pending.persistence,
     ...(await pending.params),
-    skipUpgrades: parts.skipUpgrades,
+    skipUpgrades: context.skipUpgrades,
     delivery: await delivery,
-    standbys: parts.database.standbys,
+    standbys: context.database.standbys,
     supervisor: await pending.supervisor,
   });
 }

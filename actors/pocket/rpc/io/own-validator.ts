@@ -1,6 +1,6 @@
 import type { Registry } from 'prom-client';
 import type { Clock } from '../../../../runtime/clock.ts';
-import { hasCode } from '../../../../runtime/errors.ts';
+import { orNull } from '../../../../runtime/errors.ts';
 import { cached } from '../core/cached.ts';
 import {
   type OwnValidator,
@@ -24,19 +24,15 @@ export type ValidatorReader = (address: string) => Promise<OwnValidator | null>;
 export function createValidatorReader(clock: Clock, queries: Queries): ValidatorReader {
   const limits = cached(clock, LIMITS_CACHE_MS, () => readLimits(queries));
   return async (address) => {
-    try {
-      const actor = await queries.actor('validator', address, 0n);
-      return {
-        stake: BigInt(actor.staked_amount),
-        missedBlocks: BigInt(actor.missed_blocks),
-        pausedHeight: BigInt(actor.paused_height),
-        unstakingHeight: BigInt(actor.unstaking_height),
-        limits: await limits(),
-      };
-    } catch (error) {
-      if (hasCode(error, 'ACTOR_NOT_FOUND')) return null;
-      throw error;
-    }
+    const actor = await orNull(queries.actor('validator', address, 0n), 'ACTOR_NOT_FOUND');
+    if (actor === null) return null;
+    return {
+      stake: BigInt(actor.staked_amount),
+      missedBlocks: BigInt(actor.missed_blocks),
+      pausedHeight: BigInt(actor.paused_height),
+      unstakingHeight: BigInt(actor.unstaking_height),
+      limits: await limits(),
+    };
   };
 }
 

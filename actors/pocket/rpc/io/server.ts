@@ -1,8 +1,6 @@
 import cors from '@fastify/cors';
 import Fastify, { type FastifyInstance, type FastifyRequest } from 'fastify';
-import type { Logger } from 'pino';
 import type * as z from 'zod';
-import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { httpUrl, listenError, publishedPort, writeAddressFile } from '../../../../runtime/http/listen.ts';
 import { HEIGHT_HEADER, NETWORK_HEADER, SYNCING_HEADER } from '../../api/routes/route.ts';
@@ -10,7 +8,7 @@ import type { RpcConfig } from '../config.ts';
 import { toJson } from '../core/json.ts';
 import type { NodePosition } from '../core/node-position.ts';
 import { parseRequest } from '../core/parse-request.ts';
-import type { RpcMetrics } from '../metrics.ts';
+import type { ApiOptions } from './context.ts';
 import { sendError, sendMalformedHttpError } from './error-responses.ts';
 import { isWebSocketRequest } from './live/upgrades.ts';
 import { registerOpenApi } from './openapi.ts';
@@ -23,20 +21,9 @@ const HEADER_BYTES = 8 * 1024;
 /** Requests per connection. Closing it lets a load balancer rebalance. */
 const REQUESTS_PER_SOCKET = 10_000;
 
-export interface ServerParts {
-  readonly config: RpcConfig;
-  /** Version of this software. */
-  readonly version: string;
-  readonly addressPrefix: string;
-  readonly log: Logger;
-  readonly clock: Clock;
-  readonly metrics: RpcMetrics;
-  readonly position: NodePosition;
-}
-
 /** The HTTP server: limits, errors and the OpenAPI document; routes are added to it. */
-export async function createServer(parts: ServerParts, gate: RequestGate): Promise<FastifyInstance> {
-  const { config } = parts;
+export async function createServer(options: ApiOptions, gate: RequestGate): Promise<FastifyInstance> {
+  const { config } = options;
   const app = Fastify({
     logger: false,
     bodyLimit: SMALL_BODY_BYTES,
@@ -57,35 +44,31 @@ export async function createServer(parts: ServerParts, gate: RequestGate): Promi
       ...{ shouldUpgradeCallback: isWebSocketRequest },
     },
     clientErrorHandler: sendMalformedHttpError,
-    frameworkErrors: (error, _request, reply) => sendError(parts, reply, error),
+    frameworkErrors: (error, _request, reply) => sendError(options, reply, error),
   });
   app.server.maxConnections = config.max_connections + SPARE_CONNECTIONS;
   app.server.on('connection', (socket) => gate.track(socket));
-  app.server.on('drop', () => parts.metrics.connections.inc());
+  app.server.on('drop', () => options.metrics.connections.inc());
   app.removeContentTypeParser('text/plain');
-  app.setValidatorCompiler(({ schema }) => validator(schema as z.ZodType, parts.addressPrefix));
+  app.setValidatorCompiler(({ schema }) => validator(schema as z.ZodType, options.addressPrefix));
   app.setSerializerCompiler(() => toJson);
   app.setReplySerializer(toJson);
-  app.setErrorHandler((error, _request, reply) => sendError(parts, reply, error));
-  app.setNotFoundHandler((request, reply) =>
-    sendError(
-      parts,
-      reply,
-      new CodedError('ROUTE_NOT_FOUND', `no route ${request.method} ${request.url}: see /v1/openapi.json`),
-    ),
+  app.setErrorHandler((error, _request, reply) => sendError(options, reply, error));
+  app.setNotFoundHandler(({ method, url }, reply) =>
+    sendError(options, reply, new CodedError('ROUTE_NOT_FOUND', `no route ${method} ${url}: see /v1/openapi.json`)),
   );
-  beginRequests(app, gate, parts.position);
+  beginRequests(app, gate, options.position);
   const { cors_origins: origins } = config;
   const exposedHeaders = [NETWORK_HEADER, HEIGHT_HEADER, SYNCING_HEADER, 'retry-after'];
   if (origins.length > 0) await app.register(cors, { origin: origins.includes('*') ? '*' : origins, exposedHeaders });
   // This must follow CORS, because a cross-origin page can read a rejection only if it has the CORS headers.
   admitRequests(app, gate);
-  await registerOpenApi(app, parts.version);
+  await registerOpenApi(app, options.version);
   return app;
 }
 
 /** Binds, and publishes the address. @throws PORT_BUSY, PORT_FORBIDDEN, HOST_UNKNOWN */
-export async function listen(app: FastifyInstance, { config, log }: ServerParts): Promise<void> {
+export async function listen(app: FastifyInstance, { config, log }: ApiOptions): Promise<void> {
   const { host, address_file } = config;
   try {
     await listenOn(app, config, config.port === 0 ? publishedPort(address_file) : config.port);
@@ -111,7 +94,7 @@ async function listenOn(app: FastifyInstance, config: RpcConfig, port: number): 
 }
 
 /** Drains in-flight requests, then closes the remaining connections. */
-export async function close(app: FastifyInstance, { clock, config }: ServerParts): Promise<void> {
+export async function close(app: FastifyInstance, { clock, config }: ApiOptions): Promise<void> {
   const cancel = clock.after(config.drain_timeout_ms, () => app.server.closeAllConnections());
   await app.close();
   cancel();

@@ -6,6 +6,7 @@ import type { Serializable } from '../core/json.ts';
 import type { Fees } from '../core/render.ts';
 import type { Database, Sql } from './database.ts';
 import type { HeightQueries } from './height-queries.ts';
+import type { SortedPage } from './list-rows.ts';
 
 export interface PoolRecord {
   readonly address: string;
@@ -47,22 +48,18 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
         (sql) => sql<{ amount: string }[]>`
         select coalesce(sum(amount), 0) as amount from accounts_at(${at})`,
       );
-      return { pools: [...pools], accounts: BigInt(sum?.amount ?? 0) };
+      return { pools, accounts: BigInt(sum?.amount ?? 0) };
     },
 
     /** A page of the actors of a type at a height, by address. */
-    async actors(
-      type: string,
-      height: bigint,
-      page: { offset: number; limit: number; sort: 'asc' | 'desc' },
-    ): Promise<Serializable<StakedActor>[]> {
+    async actors(type: string, height: bigint, page: SortedPage): Promise<Serializable<StakedActor>[]> {
       const rows = await database.query(
         'actors',
         (sql) => sql<ActorRow[]>`
         select ${actorColumns(sql)} from actors_of(${type}, ${height}, ${page.sort === 'desc'})
         limit ${page.limit} offset ${page.offset}`,
       );
-      return rows.map(actorAnswer);
+      return rows.map(toStakedActor);
     },
 
     async actorCount(type: string, height: bigint): Promise<number> {
@@ -81,19 +78,18 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
         (sql) => sql<ActorRow[]>`
         select ${actorColumns(sql)} from actor_at(${type}, ${address}, ${at})`,
       );
-      if (row !== undefined) return actorAnswer(row);
+      if (row !== undefined) return toStakedActor(row);
       throw new CodedError('ACTOR_NOT_FOUND', `no ${type} with this address is staked at height ${at}`, { address });
     },
 
     /** The validators that are eligible for the next height, sorted by address. */
     async active(height: bigint): Promise<ValidatorStake[]> {
-      const rows = await database.query(
+      return database.query(
         'active',
         (sql) => sql<ValidatorStake[]>`
         select address, staked_amount::text as staked_amount from actors_of('validator', ${height})
         where paused_height < 0 and unstaking_height < 0 order by address`,
       );
-      return [...rows];
     },
 
     /** Message fees in the block of a height, by parameter name. */
@@ -132,12 +128,11 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
 
     async params(): Promise<{ name: string; value: string }[]> {
       const at = await tip();
-      const rows = await database.query(
+      return database.query(
         'params',
         (sql) => sql<{ name: string; value: string }[]>`
         select name, value from params_at(${at}) order by name`,
       );
-      return [...rows];
     },
   };
 }
@@ -148,14 +143,8 @@ function actorColumns(sql: Sql) {
     punished_height, to_json(gateways)::text as gateways, geo_zone, revenue_shares::text as revenue_shares`;
 }
 
-function actorAnswer({
-  chains,
-  output_address,
-  gateways,
-  geo_zone,
-  revenue_shares,
-  ...row
-}: ActorRow): Serializable<StakedActor> {
+function toStakedActor(stored: ActorRow): Serializable<StakedActor> {
+  const { chains, output_address, gateways, geo_zone, revenue_shares, ...row } = stored;
   const options = actorOptionsJson(parseActorOptionsJson({ geo_zone, revenue_shares: JSON.parse(revenue_shares) }));
   const answer = { ...row, chains: JSON.parse(chains) as string[], output_addr: output_address, ...options };
   return row.actor_type === 'application' ? { ...answer, gateways: JSON.parse(gateways) as string[] } : answer;

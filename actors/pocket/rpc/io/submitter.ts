@@ -1,37 +1,21 @@
-import type { Peer } from '../../../../runtime/actor/actor.ts';
-import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
-import type { Tracer } from '../../../../runtime/tracing/span.ts';
 import { transactionTrace } from '../../chain/transactions/trace.ts';
-import { type SubmitReply, submitResults, type UtilityProtocol } from '../../utility/protocol.ts';
-import type { RpcConfig } from '../config.ts';
+import { type SubmitReply, submitResults } from '../../utility/protocol.ts';
 import { Limiter } from '../core/limiter.ts';
 import { expiredHashes, packHex, resultsJson } from '../core/submit/encoding.ts';
 import { Gatherer } from '../core/submit/gatherer.ts';
 import { RPC_ERRORS } from '../errors.ts';
-import type { RpcMetrics } from '../metrics.ts';
-import type { Queries } from './queries.ts';
-
-interface SubmitterParts {
-  readonly config: RpcConfig;
-  readonly utility: Peer<UtilityProtocol>;
-  readonly metrics: RpcMetrics;
-  readonly clock: Clock;
-  /** Present only if tracing is enabled. */
-  readonly tracer?: Tracer | undefined;
-}
+import type { ApiContext } from './context.ts';
 
 /** Submits validated hex transactions to utility, and resolves with the JSON of the response once they are durable. */
 export class Submitter {
-  readonly #parts: SubmitterParts;
-  readonly #queries: Pick<Queries, 'findCommitted'>;
+  readonly #context: ApiContext;
   readonly #limiter: Limiter;
   readonly #gatherer: Gatherer;
 
-  constructor(parts: SubmitterParts, queries: Pick<Queries, 'findCommitted'>) {
-    const { clock, config, utility } = parts;
-    this.#parts = parts;
-    this.#queries = queries;
+  constructor(context: ApiContext) {
+    const { clock, config, utility } = context;
+    this.#context = context;
     this.#limiter = new Limiter(config.max_concurrent_submits, 'rpc.max_concurrent_submits');
     // Submissions that only wait must not use up the limit.
     const limits = { intervalMs: config.submit_interval_ms, maxWaiting: config.max_concurrent_submits / 2 };
@@ -55,14 +39,14 @@ export class Submitter {
     const expired = expiredHashes(reply);
     if (expired.length === 0) return resultsJson(reply);
     // The other results of a batch are durable, and must not be lost to a busy database.
-    return this.#queries.findCommitted(expired).then(
+    return this.#context.queries.findCommitted(expired).then(
       (search) => resultsJson(reply, search),
       () => resultsJson(reply),
     );
   }
 
   async #submit(texts: readonly string[]): Promise<SubmitReply> {
-    const { clock, metrics, tracer, utility } = this.#parts;
+    const { clock, metrics, tracer, utility } = this.#context;
     const release = this.#limiter.acquire();
     try {
       // A restarting actor is also not ready. The client handles both the same way.

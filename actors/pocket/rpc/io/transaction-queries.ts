@@ -7,6 +7,7 @@ import type { IndexedTransaction } from '../core/render.ts';
 import type { Search } from '../core/submit/encoding.ts';
 import type { Database, Sql } from './database.ts';
 import { prunedHint, unknownHeight } from './height-queries.ts';
+import type { SortedPage } from './list-rows.ts';
 
 /** The limit of hashes in a tx_hashes response, which is about 3.5 MB of JSON. */
 const MAX_HASHES = 50_000n;
@@ -24,6 +25,15 @@ export interface TransactionRow {
   message_type: string;
   bytes: Uint8Array;
   timestamp_ms: bigint;
+}
+
+interface HashesRow {
+  height: bigint;
+  hash: string;
+  beacon: string | null;
+  state_hash: string;
+  timestamp_ms: bigint;
+  hashes: string;
 }
 
 /** The stored blocks. They are read in the statement that searches them, so no commit and no pruning can come between. */
@@ -51,10 +61,7 @@ export function transactionQueries(database: Database) {
       return row.transactions;
     },
 
-    async blockTransactions(
-      height: bigint,
-      page: { offset: number; limit: number; sort: 'asc' | 'desc' },
-    ): Promise<IndexedTransaction[]> {
+    async blockTransactions(height: bigint, page: SortedPage): Promise<IndexedTransaction[]> {
       const rows = await database.query(
         'block_txs',
         (sql) => sql<TransactionRow[]>`
@@ -99,16 +106,7 @@ export function transactionQueries(database: Database) {
     async hashes(from: bigint, to: bigint): Promise<Reply<typeof listTxHashes>> {
       const rows = await database.query(
         'tx_hashes',
-        (sql) => sql<
-          {
-            height: bigint;
-            hash: string;
-            beacon: string | null;
-            state_hash: string;
-            timestamp_ms: bigint;
-            hashes: string;
-          }[]
-        >`
+        (sql) => sql<HashesRow[]>`
         select b.height, b.hash, b.beacon, b.state_hash, b.timestamp_ms, coalesce((
             select string_agg(t.hash, ',' order by t.index) from block_transactions(b.height) t
           ), '') as hashes

@@ -4,8 +4,8 @@ const IPV4 = /^\d+\.\d+\.\d+\.\d+$/;
 
 /** The Host and Origin headers of a request. */
 export interface RequestOrigin {
-  readonly host: string | undefined;
-  readonly origin: string | undefined;
+  readonly host?: string | undefined;
+  readonly origin?: string | undefined;
 }
 
 /**

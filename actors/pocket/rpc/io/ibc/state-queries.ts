@@ -47,13 +47,8 @@ interface StateRow {
 /** The SQL for the tries `ibc` and `token`. Each result comes from one statement, and so from one height. */
 export function ibcStateQueries(database: Database) {
   return {
-    async entries({
-      tree,
-      prefix,
-      keys,
-      cursor = '',
-      limit,
-    }: ParsedRequestOf<typeof listIbcEntries>): Promise<Reply<typeof listIbcEntries>> {
+    async entries(request: ParsedRequestOf<typeof listIbcEntries>): Promise<Reply<typeof listIbcEntries>> {
+      const { tree, prefix, keys, cursor = '', limit } = request;
       const rows = await database.query('ibc_state', (sql) => {
         const source =
           keys === undefined
@@ -86,12 +81,8 @@ export function ibcStateQueries(database: Database) {
           select denom, path, amount::text from vouchers_of(${address}, ${height}, ${after}) limit ${limit}`,
       ),
 
-    async rateLimits({
-      channel_id,
-      denom,
-      cursor = '',
-      limit,
-    }: ParsedRequestOf<typeof listRateLimits>): Promise<Reply<typeof listRateLimits>> {
+    async rateLimits(request: ParsedRequestOf<typeof listRateLimits>): Promise<Reply<typeof listRateLimits>> {
+      const { channel_id, denom, cursor = '', limit } = request;
       const prefix = channel_id === undefined ? RATE_LIMITS_PREFIX : rateLimitKey(channel_id, '');
       const rows = await database.query(
         'ibc_rate_limits',

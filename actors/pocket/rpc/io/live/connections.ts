@@ -11,7 +11,7 @@ const CLOSE_OTHER = 1011;
 const MAX_WAITING_BYTES = 128 * 1024;
 
 /** A comment line, which an EventSource ignores. */
-const SIGN_OF_LIFE = Buffer.from(':\n\n');
+const HEARTBEAT = Buffer.from(':\n\n');
 
 /** Writes frames directly to the socket, because the library would encode them again for each client. They are never fragmented or compressed. */
 export function createWebSocketConnection(client: WebSocket, socket: Socket): Connection {
@@ -45,7 +45,7 @@ export function createEventStreamConnection(response: ServerResponse, socket: So
     socket,
     write: (bytes) => void response.write(bytes),
     beat() {
-      response.write(SIGN_OF_LIFE);
+      response.write(HEARTBEAT);
       return true;
     },
     close: () => void response.end(),

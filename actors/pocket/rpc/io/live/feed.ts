@@ -36,7 +36,7 @@ export class Feed {
     const known = this.#kept.get(height);
     if (known !== undefined) return known.events;
     const isPast = tip - height >= MAX_KEPT;
-    const kept: Kept = { events: this.#read(height, isPast ? this.#inTurn : (query) => query()), bytes: 0 };
+    const kept: Kept = { events: this.#read(height, isPast ? this.#serially : (query) => query()), bytes: 0 };
     this.#kept.set(height, kept);
     kept.events.then(
       ({ block }) => {
@@ -55,7 +55,7 @@ export class Feed {
   }
 
   /** Past heights are read one query at a time, so they do not delay new blocks or other requests. */
-  readonly #inTurn: Pace = (query) => this.#backfill.run(query);
+  readonly #serially: Pace = (query) => this.#backfill.run(query);
 
   #forgetOldest(): void {
     let bytes = [...this.#kept.values()].reduce((sum, kept) => sum + kept.bytes, 0);

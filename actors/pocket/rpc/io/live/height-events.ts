@@ -1,6 +1,11 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
-import type { BlockEvent, LiveEvent, TransactionEvent, ValidatorsEvent } from '../../../api/routes/events.ts';
-import { matchesFilter } from '../../../api/routes/events.ts';
+import {
+  type BlockEvent,
+  type LiveEvent,
+  matchesFilter,
+  type TransactionEvent,
+  type ValidatorsEvent,
+} from '../../../api/routes/events.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { voucherOf } from '../../../chain/transactions/messages.ts';
 import { decodeTransaction } from '../../../chain/transactions/transaction.ts';
@@ -46,16 +51,14 @@ export class HeightEvents {
   async pieces(subscription: Subscription, transport: Transport): Promise<Iterable<Buffer>> {
     const transactions = subscription.events.has('transaction') ? await this.#transactions() : [];
     const validators = subscription.events.has('validators') ? await this.#validators() : null;
-    return joined(this.#frames(subscription, transport, [transactions, validators]));
+    return joined(this.#frames(subscription, transport, transactions, validators));
   }
 
   *#frames(
     { events, filter }: Subscription,
     transport: Transport,
-    [transactions, validators]: [
-      Encoded<Serializable<TransactionEvent>>[],
-      Encoded<Serializable<ValidatorsEvent>> | null,
-    ],
+    transactions: readonly Encoded<Serializable<TransactionEvent>>[],
+    validators: Encoded<Serializable<ValidatorsEvent>> | null,
   ): Generator<Buffer> {
     for (const one of transactions) if (matchesFilter(filter, one.event)) yield one.frame(transport);
     if (validators !== null) yield validators.frame(transport);

@@ -1,16 +1,12 @@
-import type { Logger } from 'pino';
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import type { ActorEvent } from '../../../../../runtime/actor/main-protocol.ts';
-import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
 import type { EventName, LiveEvent } from '../../../api/routes/events.ts';
-import type { ConsensusProtocol } from '../../../consensus/protocol.ts';
+import type { ConsensusState } from '../../../consensus/protocol.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Subscription } from '../../core/live/subscription.ts';
 import { RPC_ERRORS } from '../../errors.ts';
-import type { RpcMetrics } from '../../metrics.ts';
+import type { ApiContext } from '../context.ts';
 import type { NodeState } from '../node-state.ts';
-import type { Queries } from '../queries.ts';
 import { Feed } from './feed.ts';
 import { encodeEvent, type Transport } from './frames.ts';
 import type { NodeStats } from './node-stats.ts';
@@ -21,30 +17,9 @@ const TICK_MS = 1_000;
 /** Proxies close connections that are silent for a minute or less. */
 const TICKS_PER_BEAT = 15;
 
-interface HubParts {
-  readonly clock: Clock;
-  readonly log: Logger;
-  readonly metrics: RpcMetrics;
-  readonly queries: Queries;
-  readonly state: NodeState;
-  readonly stats: NodeStats;
-  readonly consensus: Peer<ConsensusProtocol>;
-  readonly maxWaitingBytes: number;
-  /** Time for clients to disconnect during shutdown. */
-  readonly drainMs: number;
-}
-
-/** A consensus step. */
-interface Step {
-  readonly height: bigint;
-  readonly round: number;
-  readonly step: number;
-  readonly leader: string;
-}
-
 /** All subscribers. Each event is loaded and encoded once, and only if someone has subscribed to it. */
 export class Hub {
-  readonly #parts: HubParts;
+  readonly #context: ApiContext & { readonly state: NodeState; readonly stats: NodeStats };
   readonly #feed: Feed;
   #isClosed = false;
   readonly #subscribers = new Set<Subscriber>();
@@ -52,21 +27,26 @@ export class Hub {
   #ticks = 0;
   #cancelTick = (): void => undefined;
 
-  constructor(parts: HubParts) {
-    this.#parts = parts;
-    this.#feed = new Feed(parts.clock, parts.queries);
+  constructor(context: ApiContext, state: NodeState, stats: NodeStats) {
+    this.#context = { ...context, state, stats };
+    this.#feed = new Feed(context.clock, context.queries);
   }
 
   /** Serves a client until either side disconnects. @param next the first height to send */
   async subscribe(subscription: Subscription, connection: Connection, next: bigint): Promise<void> {
     // The client disconnected during the handshake.
     if (connection.socket.destroyed) return;
-    const { clock, metrics, maxWaitingBytes } = this.#parts;
+    const { clock, metrics, config } = this.#context;
     const subscriber: Subscriber = new Subscriber({
-      ...{ subscription, connection, clock, maxWaitingBytes, next, feed: this.#feed },
-      ended: (code) => {
+      subscription,
+      connection,
+      clock,
+      maxWaitingBytes: config.max_subscriber_bytes,
+      next,
+      feed: this.#feed,
+      onEnd: (code) => {
         metrics.subscribersLost.inc({ code });
-        this.#leave(subscriber);
+        this.#remove(subscriber);
       },
     });
     this.#subscribers.add(subscriber);
@@ -75,7 +55,7 @@ export class Hub {
     if (this.#isClosed) return this.close();
     if (this.#subscribers.size === 1) this.#tickSoon();
     subscriber.onCommit(this.#tip);
-    await this.#greet(subscriber);
+    await this.#sendState(subscriber);
   }
 
   /**
@@ -84,10 +64,10 @@ export class Hub {
    */
   async knownTip(): Promise<bigint> {
     try {
-      this.onCommit(await this.#parts.queries.tip());
+      this.onCommit(await this.#context.queries.tip());
     } catch (error) {
       if (this.#tip < 0n) throw error;
-      this.#passes(error);
+      this.#logSkipped(error);
     }
     return this.#tip;
   }
@@ -96,16 +76,16 @@ export class Hub {
   onCommit(height: bigint): void {
     if (height <= this.#tip) return;
     this.#tip = height;
-    this.#parts.stats.onCommit(height);
+    this.#context.stats.onCommit(height);
     for (const subscriber of this.#subscribers) subscriber.onCommit(height);
   }
 
-  onStep({ height, round, step, leader }: Step): void {
-    this.#tell({ event: 'consensus', height, round, step, leader });
+  onStep({ height, round, step, leader }: Pick<ConsensusState, 'height' | 'round' | 'step' | 'leader'>): void {
+    this.#publish({ event: 'consensus', height, round, step, leader });
   }
 
   onActor({ name, group, phase, reason, restarts }: ActorEvent): void {
-    this.#tell({ event: 'actor', name, group, phase, reason, restarts });
+    this.#publish({ event: 'actor', name, group, phase, reason, restarts });
   }
 
   /** Ends all subscriptions for shutdown. */
@@ -113,41 +93,41 @@ export class Hub {
     this.#isClosed = true;
     this.#cancelTick();
     const reason = new CodedError('SERVER_STOPPING', RPC_ERRORS.SERVER_STOPPING);
-    for (const subscriber of this.#subscribers) subscriber.end(reason, this.#parts.drainMs);
+    for (const subscriber of this.#subscribers) subscriber.end(reason, this.#context.config.drain_timeout_ms);
   }
 
-  #leave(subscriber: Subscriber): void {
+  #remove(subscriber: Subscriber): void {
     this.#subscribers.delete(subscriber);
-    this.#parts.metrics.subscribers.set(this.#subscribers.size);
+    this.#context.metrics.subscribers.set(this.#subscribers.size);
     if (this.#subscribers.size > 0) return;
-    this.#parts.metrics.subscriberBytes.set(0);
+    this.#context.metrics.subscriberBytes.set(0);
     this.#cancelTick();
     this.#feed.clear();
   }
 
   /** Sends the current state to a new subscriber. */
-  async #greet(subscriber: Subscriber): Promise<void> {
-    const { consensus, stats, state } = this.#parts;
-    const say = (event: Serializable<LiveEvent>): void => subscriber.send(encodeEvent(subscriber.transport, event));
-    const greetings: Partial<Record<EventName, () => Promise<void>>> = {
+  async #sendState(subscriber: Subscriber): Promise<void> {
+    const { consensus, stats, state } = this.#context;
+    const send = (event: Serializable<LiveEvent>): void => subscriber.send(encodeEvent(subscriber.transport, event));
+    const senders: Partial<Record<EventName, () => Promise<void>>> = {
       actor: async () => {
         for (const { name, group, phase, last_death, restarts } of await stats.actors()) {
-          say({ event: 'actor', name, group, phase, reason: last_death?.code ?? '', restarts });
+          send({ event: 'actor', name, group, phase, reason: last_death?.code ?? '', restarts });
         }
       },
       consensus: async () => {
         consensus.tell('follow', {});
         const { height, round, step, leader } = await state.consensus();
-        say({ event: 'consensus', height, round, step, leader });
+        send({ event: 'consensus', height, round, step, leader });
       },
-      node: async () => say(await stats.node()),
+      node: async () => send(await stats.node()),
     };
-    await Promise.all([...subscriber.subscription.events].map((event) => greetings[event]?.().catch(this.#passes)));
+    await Promise.all([...subscriber.subscription.events].map((event) => senders[event]?.().catch(this.#logSkipped)));
   }
 
   /** An actor or the database is restarting or busy. The next tick retries. */
-  readonly #passes = (error: unknown): void => {
-    this.#parts.log.debug({ error: toErrorRecord(error) }, 'skipped an update for subscribers');
+  readonly #logSkipped = (error: unknown): void => {
+    this.#context.log.debug({ error: toErrorRecord(error) }, 'skipped an update for subscribers');
   };
 
   #isWanted(event: EventName): boolean {
@@ -155,7 +135,7 @@ export class Hub {
     return false;
   }
 
-  #tell(event: Exclude<Serializable<LiveEvent>, { event: 'end' }>): void {
+  #publish(event: Exclude<Serializable<LiveEvent>, { event: 'end' }>): void {
     const frames: Partial<Record<Transport, Buffer>> = {};
     for (const subscriber of this.#subscribers) {
       if (!subscriber.wants(event.event)) continue;
@@ -167,14 +147,14 @@ export class Hub {
 
   #tickSoon(): void {
     this.#cancelTick();
-    this.#cancelTick = this.#parts.clock.after(TICK_MS, () => {
+    this.#cancelTick = this.#context.clock.after(TICK_MS, () => {
       this.#tickSoon();
       this.#tick();
     });
   }
 
   #tick(): void {
-    const { consensus, stats, metrics } = this.#parts;
+    const { consensus, stats, metrics } = this.#context;
     const isBeat = ++this.#ticks % TICKS_PER_BEAT === 0;
     let waitingBytes = 0;
     for (const subscriber of this.#subscribers) {
@@ -185,8 +165,8 @@ export class Hub {
     }
     metrics.subscriberBytes.set(waitingBytes);
     // Persistence reports new heights. Polling covers lost reports.
-    this.knownTip().catch(this.#passes);
+    this.knownTip().catch(this.#logSkipped);
     if (this.#isWanted('consensus')) consensus.tell('follow', {});
-    if (this.#isWanted('node')) stats.node().then((event) => this.#tell(event), this.#passes);
+    if (this.#isWanted('node')) stats.node().then((event) => this.#publish(event), this.#logSkipped);
   }
 }

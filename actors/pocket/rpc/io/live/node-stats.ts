@@ -1,49 +1,38 @@
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
-import type { MainProtocol } from '../../../../../runtime/actor/main-protocol.ts';
-import type { Clock } from '../../../../../runtime/clock.ts';
 import type { ActorStatus } from '../../../../../runtime/supervision/child-spec.ts';
 import type { ActorStats } from '../../../api/routes/diagnostics.ts';
 import type { NodeEvent } from '../../../api/routes/events.ts';
 import type { ConsensusState } from '../../../consensus/protocol.ts';
-import type { UtilityProtocol } from '../../../utility/protocol.ts';
 import { cached } from '../../core/cached.ts';
 import type { Serializable } from '../../core/json.ts';
 import { CpuUsage } from '../../core/live/cpu-usage.ts';
 import { type LastCommit, measurePace, PACE_BLOCKS } from '../../core/live/pace.ts';
 import { redactText } from '../../core/redact.ts';
+import type { ApiContext } from '../context.ts';
 import { HEALTH_TIMEOUT_MS, type NodeState } from '../node-state.ts';
-import type { Queries } from '../queries.ts';
 
 /** Slightly less than the one-second interval of `node` events. */
 const CACHE_MS = 900;
-
-export interface NodeStatsParts {
-  readonly clock: Clock;
-  readonly version: string;
-  readonly state: NodeState;
-  readonly queries: Queries;
-  readonly utility: Peer<UtilityProtocol>;
-  readonly supervisor: Peer<MainProtocol>;
-}
 
 /** Collects the node's statistics on demand. Concurrent callers share one result. */
 export class NodeStats {
   readonly actors: () => Promise<ActorStats[]>;
   readonly node: () => Promise<Serializable<NodeEvent>>;
-  readonly #parts: NodeStatsParts;
-  readonly #shares = new CpuUsage();
+  readonly #context: ApiContext;
+  readonly #state: NodeState;
+  readonly #cpuUsage = new CpuUsage();
   #lastCommit: LastCommit = { height: -1n, seenAtMs: 0, isLive: false };
 
-  constructor(parts: NodeStatsParts) {
-    this.#parts = parts;
-    this.actors = cached(parts.clock, CACHE_MS, () => this.readActors());
-    this.node = cached(parts.clock, CACHE_MS, () => this.#sample());
+  constructor(context: ApiContext, state: NodeState) {
+    this.#context = context;
+    this.#state = state;
+    this.actors = cached(context.clock, CACHE_MS, () => this.readActors());
+    this.node = cached(context.clock, CACHE_MS, () => this.#sample());
   }
 
   /** The block of this height was committed just now. */
   onCommit(height: bigint): void {
     const last = this.#lastCommit.height;
-    if (height > last) this.#lastCommit = { height, seenAtMs: this.#parts.clock.now(), isLive: height === last + 1n };
+    if (height > last) this.#lastCommit = { height, seenAtMs: this.#context.clock.now(), isLive: height === last + 1n };
   }
 
   /** @param consensus its current state; null if unknown */
@@ -52,14 +41,14 @@ export class NodeStats {
   }
 
   async #sample(): Promise<Serializable<NodeEvent>> {
-    const { clock, version, state, queries, utility } = this.#parts;
+    const { clock, version, queries, utility } = this.#context;
     const options = { timeoutMs: HEALTH_TIMEOUT_MS };
     const [health, consensus, mempool, pace, actors] = await Promise.all([
-      state.health(),
-      orNull(state.consensus()),
-      orNull(utility.ask('load', {}, options)),
-      orNull(queries.pace(PACE_BLOCKS)),
-      orNull(this.actors()),
+      this.#state.health(),
+      nullOnError(this.#state.consensus()),
+      nullOnError(utility.ask('load', {}, options)),
+      nullOnError(queries.pace(PACE_BLOCKS)),
+      nullOnError(this.actors()),
     ]);
     return {
       event: 'node',
@@ -81,13 +70,13 @@ export class NodeStats {
 
   /** Like `actors`, without the cache. */
   async readActors(): Promise<ActorStats[]> {
-    const { actors } = await this.#parts.supervisor.ask('actors', {}, { timeoutMs: HEALTH_TIMEOUT_MS });
-    return actors.map((actor) => this.#figuresOf(actor));
+    const { actors } = await this.#context.supervisor.ask('actors', {}, { timeoutMs: HEALTH_TIMEOUT_MS });
+    return actors.map((actor) => this.#toStats(actor));
   }
 
-  #figuresOf(actor: ActorStatus): ActorStats {
+  #toStats(actor: ActorStatus): ActorStats {
     const { name, incarnation, lastDeath, uptime_ms, cpu_s, heap_bytes, external_bytes } = actor;
-    const atMs = this.#parts.clock.monotonicMs();
+    const atMs = this.#context.clock.monotonicMs();
     const isKnown = cpu_s !== null && uptime_ms !== null;
     return {
       name,
@@ -104,7 +93,7 @@ export class NodeStats {
       },
       mailbox: actor.waiting,
       delay_ms: actor.delay_ms === null ? null : Math.round(actor.delay_ms),
-      cpu: isKnown ? this.#shares.record({ name, incarnation, uptimeMs: uptime_ms, atMs, cpuSeconds: cpu_s }) : null,
+      cpu: isKnown ? this.#cpuUsage.record({ name, incarnation, uptimeMs: uptime_ms, atMs, cpuSeconds: cpu_s }) : null,
       memory_bytes: heap_bytes === null ? null : heap_bytes + (external_bytes ?? 0),
       heap_bytes,
       external_bytes,
@@ -112,6 +101,6 @@ export class NodeStats {
   }
 }
 
-export function orNull<T>(answer: Promise<T>): Promise<T | null> {
+export function nullOnError<T>(answer: Promise<T>): Promise<T | null> {
   return answer.catch(() => null);
 }

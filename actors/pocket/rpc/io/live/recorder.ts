@@ -1,12 +1,11 @@
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import type { HistorySample } from '../../../api/routes/diagnostics.ts';
 import type { ConsensusState } from '../../../consensus/protocol.ts';
-import type { P2pProtocol } from '../../../p2p/protocol.ts';
 import { cached } from '../../core/cached.ts';
 import type { Serializable } from '../../core/json.ts';
 import { type LastCommit, measurePace, PACE_BLOCKS } from '../../core/live/pace.ts';
-import { HEALTH_TIMEOUT_MS } from '../node-state.ts';
-import { type NodeStats, type NodeStatsParts, orNull } from './node-stats.ts';
+import type { ApiContext } from '../context.ts';
+import { HEALTH_TIMEOUT_MS, type NodeState } from '../node-state.ts';
+import { type NodeStats, nullOnError } from './node-stats.ts';
 
 /** Threads report their CPU time at this interval. */
 const SAMPLE_INTERVAL_MS = 2_000;
@@ -20,11 +19,6 @@ const MAX_SAMPLES = 60;
 /** Blocks read for one response. Samples older than these get no block figures. */
 const MAX_BLOCKS = 2_000;
 const CACHE_MS = 900;
-
-interface RecorderParts extends Omit<NodeStatsParts, 'version' | 'supervisor'> {
-  readonly stats: NodeStats;
-  readonly p2p: Peer<P2pProtocol>;
-}
 
 /** What the other actors report. */
 interface Reading extends Pick<HistorySample, 'mempool_transactions' | 'peers' | 'cpu'> {
@@ -42,7 +36,7 @@ interface Sample extends Omit<Reading, 'consensus'>, Pick<HistorySample, 'time_m
 export class Recorder {
   /** Oldest first. */
   readonly history: () => Promise<Serializable<HistorySample>[]>;
-  readonly #parts: RecorderParts;
+  readonly #context: ApiContext & { readonly state: NodeState; readonly stats: NodeStats };
   readonly #samples: Sample[] = [];
   /** The last reading, if it showed a synced node whose actors all responded. */
   #healthyReading: Reading | null = null;
@@ -51,13 +45,13 @@ export class Recorder {
   #watchedUntil = 0;
   #cancel = (): void => undefined;
 
-  constructor(parts: RecorderParts) {
-    this.#parts = parts;
-    this.history = cached(parts.clock, CACHE_MS, () => this.#readHistory());
+  constructor(context: ApiContext, state: NodeState, stats: NodeStats) {
+    this.#context = { ...context, state, stats };
+    this.history = cached(context.clock, CACHE_MS, () => this.#readHistory());
   }
 
   start(): void {
-    this.#cancel = this.#parts.clock.after(SAMPLE_INTERVAL_MS, () => {
+    this.#cancel = this.#context.clock.after(SAMPLE_INTERVAL_MS, () => {
       this.start();
       void this.#sample();
     });
@@ -68,7 +62,7 @@ export class Recorder {
   }
 
   async #sample(): Promise<void> {
-    const { clock, stats } = this.#parts;
+    const { clock, stats } = this.#context;
     const isDue = this.#sampleCount++ % SAMPLES_PER_READING === 0 || this.#sampleCount <= this.#watchedUntil;
     const { consensus, ...reading } = (isDue ? null : this.#healthyReading) ?? (await this.#readActors());
     this.#samples.push({ ...reading, time_ms: clock.now(), commit: stats.lastCommit(consensus) });
@@ -76,13 +70,13 @@ export class Recorder {
   }
 
   async #readActors(): Promise<Reading> {
-    const { stats, p2p, state, utility } = this.#parts;
+    const { stats, p2p, state, utility } = this.#context;
     const options = { timeoutMs: HEALTH_TIMEOUT_MS };
     const [consensus, mempool, network, actors] = await Promise.all([
-      orNull(state.consensus()),
-      orNull(utility.ask('load', {}, options)),
-      orNull(p2p.ask('peers', {}, options)),
-      orNull(stats.readActors()),
+      nullOnError(state.consensus()),
+      nullOnError(utility.ask('load', {}, options)),
+      nullOnError(p2p.ask('peers', {}, options)),
+      nullOnError(stats.readActors()),
     ]);
     const reading = {
       consensus,
@@ -95,12 +89,12 @@ export class Recorder {
   }
 
   async #readHistory(): Promise<Serializable<HistorySample>[]> {
-    const { stats, queries } = this.#parts;
+    const { stats, queries } = this.#context;
     this.#watchedUntil = this.#sampleCount + MAX_SAMPLES;
     const samples = [...this.#samples];
     const newBlocks = Number(stats.lastCommit(null).height - (samples[0]?.commit.height ?? 0n));
     // Twice the window: the database may be ahead of the last commit that was reported.
-    const blocks = (await orNull(queries.pace(Math.min(MAX_BLOCKS, newBlocks + 2 * PACE_BLOCKS)))) ?? [];
+    const blocks = (await nullOnError(queries.pace(Math.min(MAX_BLOCKS, newBlocks + 2 * PACE_BLOCKS)))) ?? [];
     return samples.map(({ commit, ...sample }) => {
       const window = blocks.filter(({ height }) => height <= commit.height).slice(0, PACE_BLOCKS);
       return { ...sample, ...measurePace(window, commit, sample.time_ms) };

@@ -7,6 +7,7 @@ import type { RpcConfig } from '../../config.ts';
 import { Limiter } from '../../core/limiter.ts';
 import { checkHost, checkOrigin } from '../../core/live/origin-check.ts';
 import { hasChainEvents, type Subscription } from '../../core/live/subscription.ts';
+import type { ApiContext } from '../context.ts';
 import type { Queries } from '../queries.ts';
 import { registerRaw } from '../register.ts';
 import { createEventStreamConnection, createWebSocketConnection } from './connections.ts';
@@ -18,7 +19,7 @@ import { Upgrades } from './upgrades.ts';
 type Query = ParsedRequestOf<typeof subscribeEvents>;
 
 /** The subscription route. */
-export function registerSubscribeRoute(app: FastifyInstance, config: RpcConfig, hub: Hub, queries: Queries): void {
+export function registerSubscribeRoute(app: FastifyInstance, { config, queries }: ApiContext, hub: Hub): void {
   const upgrades = new Upgrades(app);
   const gate = new Limiter(config.max_subscribers, 'rpc.max_subscribers');
   app.addHook('preClose', async () => hub.close());
@@ -39,13 +40,12 @@ export function registerSubscribeRoute(app: FastifyInstance, config: RpcConfig, 
 
 /** Checks access and returns the requested subscription. @throws ORIGIN_FORBIDDEN, INVALID_REQUEST */
 function admit({ headers }: IncomingMessage, query: Query, { cors_origins, page }: RpcConfig): Subscription {
-  const visitor = { host: headers.host, origin: headers.origin };
-  checkOrigin(visitor, cors_origins);
+  checkOrigin(headers, cors_origins);
   const { events, from: _, ...filter } = query;
   if (DIAGNOSTIC_EVENTS.some((event) => events.includes(event))) {
     if (!page)
       throw new CodedError('INVALID_REQUEST', `events: ${DIAGNOSTIC_EVENTS.join(' and ')} are disabled (rpc.page)`);
-    checkHost(visitor, cors_origins);
+    checkHost(headers, cors_origins);
   }
   return { events: new Set(events), filter };
 }

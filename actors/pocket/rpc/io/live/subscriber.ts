@@ -10,7 +10,7 @@ import { encodeEvent, type Transport } from './frames.ts';
 /** A client with unread data for this long is disconnected. */
 const READ_TIMEOUT_MS = 10_000;
 /** Time for a disconnected client to read the `end` event. */
-const FAREWELL_MS = 10_000;
+const CLOSE_TIMEOUT_MS = 10_000;
 
 /** The connection to one client. */
 export interface Connection {
@@ -23,7 +23,7 @@ export interface Connection {
   close(code: string): void;
 }
 
-interface SubscriberParts {
+interface SubscriberOptions {
   readonly subscription: Subscription;
   readonly connection: Connection;
   readonly feed: Feed;
@@ -33,7 +33,7 @@ interface SubscriberParts {
   /** The first height to send. */
   readonly next: bigint;
   /** Called once, with the code of the reason why the subscription ended. */
-  readonly ended: (code: string) => void;
+  readonly onEnd: (code: string) => void;
 }
 
 /**
@@ -43,29 +43,29 @@ interface SubscriberParts {
 export class Subscriber {
   readonly subscription: Subscription;
   readonly transport: Transport;
-  readonly #parts: SubscriberParts;
+  readonly #options: SubscriberOptions;
   readonly #isOfChain: boolean;
   #next: bigint;
   #tip = -1n;
   /** True while the client is catching up on past heights. */
   #isBehind = true;
   #isSending = false;
-  #isOver = false;
+  #isEnded = false;
   /** When the client last had no unread data. */
   #readMs: number;
 
-  constructor(parts: SubscriberParts) {
-    this.subscription = parts.subscription;
-    this.transport = parts.connection.transport;
-    this.#parts = parts;
-    this.#isOfChain = hasChainEvents(parts.subscription);
-    this.#next = parts.next;
-    this.#readMs = parts.clock.monotonicMs();
-    parts.connection.socket.once('close', () => this.#over('CLIENT_GONE'));
+  constructor(options: SubscriberOptions) {
+    this.subscription = options.subscription;
+    this.transport = options.connection.transport;
+    this.#options = options;
+    this.#isOfChain = hasChainEvents(options.subscription);
+    this.#next = options.next;
+    this.#readMs = options.clock.monotonicMs();
+    options.connection.socket.once('close', () => this.#markEnded('CLIENT_GONE'));
   }
 
   get waitingBytes(): number {
-    return this.#parts.connection.socket.writableLength;
+    return this.#options.connection.socket.writableLength;
   }
 
   wants(event: EventName): boolean {
@@ -80,46 +80,46 @@ export class Subscriber {
 
   /** Sends a transient event. */
   send(bytes: Buffer): void {
-    if (this.#isOver) return;
+    if (this.#isEnded) return;
     const waiting = this.waitingBytes;
-    if (waiting > 0 && waiting + bytes.length > this.#parts.maxWaitingBytes) this.#tooSlow();
-    else this.#parts.connection.write(bytes);
+    if (waiting > 0 && waiting + bytes.length > this.#options.maxWaitingBytes) this.#endAsTooSlow();
+    else this.#options.connection.write(bytes);
   }
 
   /** Disconnects the client if it has stopped reading. @param isBeat true if a heartbeat is due */
   checkLiveness(isBeat: boolean): void {
-    const { clock, connection } = this.#parts;
+    const { clock, connection } = this.#options;
     const nowMs = clock.monotonicMs();
     if (this.waitingBytes === 0) this.#readMs = nowMs;
-    if (nowMs - this.#readMs > READ_TIMEOUT_MS || (isBeat && !connection.beat())) this.#tooSlow();
+    if (nowMs - this.#readMs > READ_TIMEOUT_MS || (isBeat && !connection.beat())) this.#endAsTooSlow();
   }
 
-  /** Sends the `end` event and closes. @param farewellMs time for the client to read it */
-  end({ code, message }: CodedError, farewellMs = FAREWELL_MS): void {
-    if (this.#isOver) return;
-    const { clock, connection } = this.#parts;
+  /** Sends the `end` event and closes. @param timeoutMs time for the client to read it */
+  end({ code, message }: CodedError, timeoutMs = CLOSE_TIMEOUT_MS): void {
+    if (this.#isEnded) return;
+    const { clock, connection } = this.#options;
     const from = this.#isOfChain ? this.#next : null;
     connection.write(encodeEvent(connection.transport, { event: 'end', code, message, from }));
     connection.close(code);
-    const cancel = clock.after(farewellMs, () => connection.socket.destroy());
+    const cancel = clock.after(timeoutMs, () => connection.socket.destroy());
     connection.socket.once('close', cancel);
-    this.#over(code);
+    this.#markEnded(code);
   }
 
-  #over(code: string): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
-    this.#parts.ended(code);
+  #markEnded(code: string): void {
+    if (this.#isEnded) return;
+    this.#isEnded = true;
+    this.#options.onEnd(code);
   }
 
-  #tooSlow(): void {
+  #endAsTooSlow(): void {
     this.end(new CodedError('SUBSCRIBER_TOO_SLOW', RPC_ERRORS.SUBSCRIBER_TOO_SLOW));
   }
 
   async #catchUp(): Promise<void> {
     this.#isSending = true;
     try {
-      for (; !this.#isOver && this.#next <= this.#tip; this.#next++) await this.#sendHeight();
+      for (; !this.#isEnded && this.#next <= this.#tip; this.#next++) await this.#sendHeight();
       this.#isBehind = false;
     } catch (error) {
       if (hasCode(error, 'BLOCK_NOT_FOUND') || hasCode(error, 'HEIGHT_PRUNED')) this.end(error as CodedError);
@@ -131,10 +131,10 @@ export class Subscriber {
 
   /** Loads everything before the first write, so a retry never sends an event twice. */
   async #sendHeight(): Promise<void> {
-    const { clock, feed, connection } = this.#parts;
+    const { clock, feed, connection } = this.#options;
     const events = await feed.at(this.#next, this.#tip);
     for (const piece of await events.pieces(this.subscription, connection.transport)) {
-      if (this.#isOver) return;
+      if (this.#isEnded) return;
       connection.write(piece);
       if (connection.socket.writableNeedDrain) await drained(connection.socket);
       // A client that is catching up always has unread data. It only has to make progress.

@@ -1,24 +1,16 @@
 import type { FastifyInstance } from 'fastify';
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
-import type { Clock } from '../../../../../runtime/clock.ts';
 import { listTreeBroadcasts, type TreeBroadcast, type TreeBroadcasts } from '../../../api/routes/diagnostics.ts';
-import type { BroadcastRecord, P2pProtocol, PlannedTree } from '../../../p2p/protocol.ts';
-import type { RpcConfig } from '../../config.ts';
+import type { BroadcastRecord, PlannedTree } from '../../../p2p/protocol.ts';
 import { cached } from '../../core/cached.ts';
+import type { ApiContext } from '../context.ts';
 import { register } from '../register.ts';
 import { diagnosticGuard } from './diagnostic-routes.ts';
 
 /** However many clients ask, p2p is asked for the list at most four times a second. */
 const CACHE_MS = 250;
 
-interface BroadcastParts {
-  readonly clock: Clock;
-  readonly config: RpcConfig;
-  readonly p2p: Peer<P2pProtocol>;
-}
-
 /** The diagnostic route for tree broadcasts. */
-export function registerBroadcastRoutes(app: FastifyInstance, { clock, config, p2p }: BroadcastParts): void {
+export function registerBroadcastRoutes(app: FastifyInstance, { clock, config, p2p }: ApiContext): void {
   const read = cached(clock, CACHE_MS, () => p2p.ask('broadcasts', {}));
   /** By message id. p2p reconstructs the tree of a listed message at most once. */
   const trees = new Map<string, () => Promise<{ tree: PlannedTree | null }>>();

@@ -1,27 +1,17 @@
 import type { FastifyInstance } from 'fastify';
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import { getCheckpoint, getCheckpointValidators, submitEvidence } from '../../../api/routes/checkpoints.ts';
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { falseCheckpointTransaction } from '../../../chain/transactions/transaction.ts';
-import type { CheckpointerProtocol } from '../../../checkpointer/protocol.ts';
-import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
-import { submitResults, type UtilityProtocol } from '../../../utility/protocol.ts';
+import { submitResults } from '../../../utility/protocol.ts';
 import { accusedVotes, checkpointJson, missingCheckpoint, validatorsJson } from '../../core/ibc/checkpoints.ts';
 import type { Limiter } from '../../core/limiter.ts';
+import type { ApiContext } from '../context.ts';
 import { register } from '../register.ts';
 
-interface CheckpointParts {
-  readonly persistence: Peer<PersistenceProtocol>;
-  readonly checkpointer: Peer<CheckpointerProtocol>;
-  readonly utility: Peer<UtilityProtocol>;
-  readonly networkId: string;
-  readonly txWindowBlocks: number;
-}
-
 /** Routes from which a relayer updates another chain's client of this one, and to which it reports a forged header. */
-export function registerCheckpointRoutes(app: FastifyInstance, parts: CheckpointParts, gate: Limiter): void {
-  const { persistence, checkpointer, utility, networkId, txWindowBlocks } = parts;
+export function registerCheckpointRoutes(app: FastifyInstance, context: ApiContext, gate: Limiter): void {
+  const { persistence, checkpointer, utility, networkId, txWindowBlocks } = context;
 
   register(app, getCheckpoint, async ({ height }) => {
     const { signedHeader } = await gate.run(() => persistence.ask('checkpoint', { height }));

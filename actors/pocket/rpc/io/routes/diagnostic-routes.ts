@@ -1,5 +1,4 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { homeLayout } from '../../../../../runtime/files/home-layout.ts';
 import { crashReportSchema, readRecord, readRecords } from '../../../../../runtime/supervision/records.ts';
@@ -12,6 +11,7 @@ import type { Reply } from '../../core/json.ts';
 import { checkHost, checkOrigin } from '../../core/live/origin-check.ts';
 import { redactText, redactValue } from '../../core/redact.ts';
 import { RPC_ERRORS } from '../../errors.ts';
+import type { ApiContext } from '../context.ts';
 import type { NodeStats } from '../live/node-stats.ts';
 import type { Recorder } from '../live/recorder.ts';
 import { register } from '../register.ts';
@@ -19,20 +19,12 @@ import { register } from '../register.ts';
 /** Report files and the relay roles are read at most once per second. */
 const CACHE_MS = 1_000;
 
-interface DiagnosticParts {
-  readonly clock: Clock;
-  readonly config: RpcConfig;
-  readonly stats: NodeStats;
-  readonly recorder: Recorder;
-  /** Directory of crash reports. */
-  readonly crashes: string;
-  readonly home: string;
-}
-
 /** Diagnostic routes for the operator: actor status, recent figures, relay roles and crash reports. */
 export function registerDiagnosticRoutes(
   app: FastifyInstance,
-  { clock, config, stats, recorder, crashes, home }: DiagnosticParts,
+  { clock, config, crashes, home }: ApiContext,
+  stats: NodeStats,
+  recorder: Recorder,
 ): void {
   const reports = cached(clock, CACHE_MS, async () => reportsIn(crashes));
   const relays = cached(clock, CACHE_MS, async () => {
@@ -50,9 +42,8 @@ export function registerDiagnosticRoutes(
 /** Returns a hook that keeps other web sites from reading a diagnostic route. */
 export function diagnosticGuard({ cors_origins }: RpcConfig): (request: FastifyRequest) => Promise<void> {
   return async ({ headers }) => {
-    const visitor = { host: headers.host, origin: headers.origin };
-    checkOrigin(visitor, cors_origins);
-    checkHost(visitor, cors_origins);
+    checkOrigin(headers, cors_origins);
+    checkHost(headers, cors_origins);
   };
 }
 

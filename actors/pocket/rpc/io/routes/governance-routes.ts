@@ -1,23 +1,15 @@
 import type { FastifyInstance } from 'fastify';
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { getGovernance, getParam, listParamChanges, listParams, listSessions } from '../../../api/routes/governance.ts';
 import type { Param } from '../../../chain/state/state-values.ts';
-import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import { renderGovernance } from '../../core/governance.ts';
-import type { Database } from '../database.ts';
-import type { Queries } from '../queries.ts';
+import type { ApiContext } from '../context.ts';
 import { register } from '../register.ts';
 
 const MAX_HISTORY = 1_000;
 
 /** Routes for parameters, upgrades and features. */
-export function registerGovernanceRoutes(
-  app: FastifyInstance,
-  database: Database,
-  queries: Queries,
-  persistence: Peer<PersistenceProtocol>,
-): void {
+export function registerGovernanceRoutes(app: FastifyInstance, { database, queries, persistence }: ApiContext): void {
   register(app, listParams, async () =>
     (await queries.params()).map(({ name, value }) => ({ parameter_name: name, parameter_value: value })),
   );
@@ -45,7 +37,7 @@ export function registerGovernanceRoutes(
         select height, value as parameter_value from v_param_history
         where name = ${name} and height <= ${at} order by height desc limit ${MAX_HISTORY}`,
     );
-    if (rows.length > 0) return { parameter_name: name, changes: [...rows] };
+    if (rows.length > 0) return { parameter_name: name, changes: rows };
     throw new CodedError('PARAM_NOT_FOUND', `the network has no parameter ${name} at height ${at}`, { name });
   });
   register(app, listSessions, async () => {

@@ -5,18 +5,12 @@ import { listAccountTxs, listTxs } from '../../../api/routes/transactions.ts';
 import { type CursorRequest, cursorRangeOf, cutPage } from '../../core/cursor.ts';
 import { paginate, rangeOf } from '../../core/paging.ts';
 import { renderIndexed } from '../../core/render.ts';
-import type { Database } from '../database.ts';
+import type { ApiContext } from '../context.ts';
 import { createHistoryQueries } from '../history-queries.ts';
-import type { Queries } from '../queries.ts';
 import { register } from '../register.ts';
 
 /** Paginated routes for explorers. */
-export function registerHistoryRoutes(
-  app: FastifyInstance,
-  database: Database,
-  queries: Queries,
-  validatorLimit: number,
-): void {
+export function registerHistoryRoutes(app: FastifyInstance, { database, queries, validatorLimit }: ApiContext): void {
   const history = createHistoryQueries(database, validatorLimit);
 
   const transactions = async (address: string | null, request: CursorRequest) => {

@@ -1,5 +1,4 @@
 import type { FastifyInstance } from 'fastify';
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
 import {
   getIbcSummary,
@@ -10,25 +9,21 @@ import {
 } from '../../../api/routes/ibc.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { NATIVE_DENOM } from '../../../chain/ibc/packet.ts';
-import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import { checkpointJson, missingCheckpoint } from '../../core/ibc/checkpoints.ts';
 import type { Reply } from '../../core/json.ts';
 import type { Limiter } from '../../core/limiter.ts';
-import type { Queries } from '../queries.ts';
+import type { ApiContext } from '../context.ts';
 import { register } from '../register.ts';
 
+type Persistence = ApiContext['persistence'];
 type ProofsResponse = Reply<typeof proveIbcKeys>;
 
 /**
  * Routes for the IBC state, its proofs, and the balances of vouchers.
  * @param proofGate limits the proofs of all routes together
  */
-export function registerIbcStateRoutes(
-  app: FastifyInstance,
-  queries: Queries,
-  persistence: Peer<PersistenceProtocol>,
-  proofGate: Limiter,
-): void {
+export function registerIbcStateRoutes(app: FastifyInstance, context: ApiContext, proofGate: Limiter): void {
+  const { queries, persistence } = context;
   register(app, proveIbcKeys, ({ keys, height }) =>
     proofGate.run(() => (height === 0n ? proveAtCheckpoint(persistence, keys) : proveKeys(persistence, keys, height))),
   );
@@ -47,7 +42,7 @@ export function registerIbcStateRoutes(
 }
 
 /** @throws CHECKPOINT_NOT_FOUND, PROOF_PRUNED */
-async function proveAtCheckpoint(persistence: Peer<PersistenceProtocol>, keys: string[]): Promise<ProofsResponse> {
+async function proveAtCheckpoint(persistence: Persistence, keys: string[]): Promise<ProofsResponse> {
   const { height, signedHeader } = await persistence.ask('checkpoint', { height: 0n });
   if (signedHeader === null) throw missingCheckpoint(0n);
   try {
@@ -62,11 +57,7 @@ async function proveAtCheckpoint(persistence: Peer<PersistenceProtocol>, keys: s
   }
 }
 
-async function proveKeys(
-  persistence: Peer<PersistenceProtocol>,
-  keys: string[],
-  height: bigint,
-): Promise<ProofsResponse> {
+async function proveKeys(persistence: Persistence, keys: string[], height: bigint): Promise<ProofsResponse> {
   const { proofs } = await persistence.ask('proveIbc', { height, keys });
   return {
     height,

@@ -1,8 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import { buildCommit } from '../../../../../runtime/build-commit.ts';
-import type { Clock } from '../../../../../runtime/clock.ts';
-import type { PinnedText } from '../../../../../runtime/files/pinned-text.ts';
 import {
   getBuild,
   getConsensusState,
@@ -11,8 +8,9 @@ import {
   getVersion,
   listPeers,
 } from '../../../api/routes/node.ts';
-import type { P2pProtocol, PeerInfo } from '../../../p2p/protocol.ts';
+import type { PeerInfo } from '../../../p2p/protocol.ts';
 import { cached } from '../../core/cached.ts';
+import type { ApiContext } from '../context.ts';
 import type { NodeState } from '../node-state.ts';
 import { register, registerRaw } from '../register.ts';
 import { registerGenesisRoutes } from './genesis-routes.ts';
@@ -20,17 +18,9 @@ import { registerGenesisRoutes } from './genesis-routes.ts';
 /** How long a response is cached. */
 const PEERS_CACHE_MS = 250;
 
-interface NodeParts {
-  readonly clock: Clock;
-  readonly version: string;
-  readonly genesis: PinnedText;
-  readonly p2p: Peer<P2pProtocol>;
-  readonly state: NodeState;
-}
-
 /** Routes about the node itself. */
-export function registerNodeRoutes(app: FastifyInstance, parts: NodeParts): void {
-  const { clock, p2p, state } = parts;
+export function registerNodeRoutes(app: FastifyInstance, context: ApiContext, state: NodeState): void {
+  const { clock, p2p, version, genesis } = context;
   const peers = cached(clock, PEERS_CACHE_MS, async () => {
     const { self, peers } = await p2p.ask('peers', {});
     return { self: renderPeer(self), peers: peers.map(renderPeer) };
@@ -43,11 +33,11 @@ export function registerNodeRoutes(app: FastifyInstance, parts: NodeParts): void
     return health;
   });
   registerRaw(app, getVersion, (_request, reply) =>
-    reply.type('text/plain; charset=utf-8').serializer(String).send(parts.version),
+    reply.type('text/plain; charset=utf-8').serializer(String).send(version),
   );
-  const build = { version: parts.version, commit: buildCommit() ?? '' };
+  const build = { version, commit: buildCommit() ?? '' };
   register(app, getBuild, () => build);
-  registerGenesisRoutes(app, parts.genesis);
+  registerGenesisRoutes(app, genesis);
   register(app, getConsensusState, async () => {
     const { height, round, step, sync } = await state.consensus();
     return { height, round, step, sync };
@@ -55,13 +45,6 @@ export function registerNodeRoutes(app: FastifyInstance, parts: NodeParts): void
   register(app, listPeers, peers);
 }
 
-function renderPeer(peer: PeerInfo) {
-  return {
-    peer_id: peer.peerId,
-    address: peer.address,
-    multiaddr: peer.multiaddr,
-    connected: peer.connected,
-    direction: peer.direction,
-    addresses: peer.addresses,
-  };
+function renderPeer({ peerId, address, multiaddr, connected, direction, addresses }: PeerInfo) {
+  return { peer_id: peerId, address, multiaddr, connected, direction, addresses };
 }

@@ -1,5 +1,4 @@
 import type { FastifyInstance } from 'fastify';
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import * as routes from '../../../api/routes/proofs.ts';
 import type { ParsedRequestOf } from '../../../api/routes/route.ts';
 import { fromHex } from '../../../chain/encoding/hex.ts';
@@ -10,13 +9,14 @@ import { reportKey } from '../../../chain/state/report.ts';
 import { serviceKey } from '../../../chain/state/service.ts';
 import { sessionKey } from '../../../chain/state/session-start.ts';
 import { ACTOR_KINDS } from '../../../chain/state/state-values.ts';
-import type { PersistenceProtocol, ProofRequest } from '../../../persistence/protocol.ts';
+import type { ProofRequest } from '../../../persistence/protocol.ts';
 import type { Limiter } from '../../core/limiter.ts';
 import { renderValidatorChange, renderValidatorSet } from '../../core/validator-changes.ts';
+import type { ApiContext } from '../context.ts';
 import { register } from '../register.ts';
 
 /** Routes that prove a value of the state, or its absence, at one of the latest heights, and the changes of the validator set. */
-export function registerProofRoutes(app: FastifyInstance, persistence: Peer<PersistenceProtocol>, gate: Limiter): void {
+export function registerProofRoutes(app: FastifyInstance, { persistence }: ApiContext, gate: Limiter): void {
   const prove = (request: ProofRequest): Promise<StateProofJson> =>
     gate.run(async () => {
       const { tree, key } = request;
@@ -58,11 +58,7 @@ export function registerProofRoutes(app: FastifyInstance, persistence: Peer<Pers
   );
 }
 
-function claimIdOf({
-  servicer,
-  application,
-  service,
-  session_height,
-}: ParsedRequestOf<typeof routes.proveClaim>): ClaimId {
+function claimIdOf(request: ParsedRequestOf<typeof routes.proveClaim>): ClaimId {
+  const { servicer, application, service, session_height } = request;
   return { servicer: fromHex(servicer), application: fromHex(application), service, sessionHeight: session_height };
 }

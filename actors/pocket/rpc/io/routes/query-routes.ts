@@ -1,5 +1,4 @@
 import type { FastifyInstance } from 'fastify';
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import { getAccount, getAddress, getBalance, getSupply } from '../../../api/routes/accounts.ts';
 import { getBlock, listTxHashes } from '../../../api/routes/blocks.ts';
 import { getHeight } from '../../../api/routes/height.ts';
@@ -7,20 +6,18 @@ import { getRetention } from '../../../api/routes/node.ts';
 import { getTx, listBlockTxs, listUnconfirmedTxs } from '../../../api/routes/transactions.ts';
 import { toBech32 } from '../../../chain/encoding/address-text.ts';
 import { upokt } from '../../../chain/transactions/rows/row.ts';
-import type { UtilityProtocol } from '../../../utility/protocol.ts';
 import { paginate, rangeOf } from '../../core/paging.ts';
 import type { RecentBlocks } from '../../core/recent-blocks.ts';
 import { renderBlock, renderIndexed, renderTransaction } from '../../core/render.ts';
+import type { ApiContext } from '../context.ts';
 import { JSON_TYPE } from '../error-responses.ts';
-import type { Queries } from '../queries.ts';
 import { register, registerRaw } from '../register.ts';
 
 /** Routes that read blocks, transactions and the mempool. */
 export function registerChainRoutes(
   app: FastifyInstance,
-  queries: Queries,
+  { queries, utility }: ApiContext,
   recent: RecentBlocks,
-  utility: Peer<UtilityProtocol>,
 ): void {
   register(app, getHeight, async () => ({ height: await queries.tip() }));
   register(app, getRetention, async () => {
@@ -58,7 +55,7 @@ export function registerChainRoutes(
   });
 }
 
-export function registerAccountRoutes(app: FastifyInstance, queries: Queries, addressPrefix: string): void {
+export function registerAccountRoutes(app: FastifyInstance, { queries, addressPrefix }: ApiContext): void {
   register(app, getAccount, async ({ address, height }) => ({
     address,
     coins: [upokt(await queries.balance(address, height))],

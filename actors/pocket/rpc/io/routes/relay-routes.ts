@@ -1,23 +1,17 @@
 import type { FastifyInstance } from 'fastify';
-import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import type { StakedActor } from '../../../api/routes/actors.ts';
 import { getSession, listClaims, listFishermanSessions } from '../../../api/routes/relays.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_TYPE_NAMES, type Actor } from '../../../chain/state/actor.ts';
 import { actorOptionsJson } from '../../../chain/state/actor-options.ts';
 import { serviceSettingsJson } from '../../../chain/state/record-json.ts';
-import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import type { Serializable } from '../../core/json.ts';
 import { pageOf, paginate, rangeOf } from '../../core/paging.ts';
-import type { Queries } from '../queries.ts';
+import type { ApiContext } from '../context.ts';
 import { register } from '../register.ts';
 
 /** Routes for relay sessions and claims. */
-export function registerRelayRoutes(
-  app: FastifyInstance,
-  queries: Queries,
-  persistence: Peer<PersistenceProtocol>,
-): void {
+export function registerRelayRoutes(app: FastifyInstance, { queries, persistence }: ApiContext): void {
   register(app, getSession, async ({ app_address, chain, session_height }) => {
     const request = { application: fromHex(app_address), service: chain, height: session_height };
     const session = await persistence.ask('session', request);

@@ -69,7 +69,7 @@ export class Standby {
 
   /** Checks now, and then periodically. */
   async start(): Promise<void> {
-    // A failure here is the primary's, which health reports. The standby cannot be judged without it.
+    // A failure here is the primary's, which health reports. The standby cannot be checked without it.
     await this.#check().catch(() => undefined);
     if (!this.#isStopped) this.#cancelTimer = this.#options.clock.after(CHECK_INTERVAL_MS, () => void this.start());
   }
