@@ -1,5 +1,6 @@
 import { BoundedMap } from '../../../runtime/bounded-map.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { min } from '../chain/encoding/bigint.ts';
 import type { Header } from '../chain/gen/ibc/cometbft_pb.ts';
 import { heightOf, revisionOf } from '../chain/ibc/tendermint/height.ts';
 import { NS_PER_MS, toNs } from '../chain/ibc/tendermint/time.ts';
@@ -114,12 +115,8 @@ export class ClientJob implements Job {
   async #findConflict(view: ClientView, newest: CommittedHeader): Promise<Conflict | null> {
     const cursor = this.#cursor;
     this.#cursor = null;
-    const { items, next } = await this.#client.host.consensusStates(
-      view.id,
-      revisionOf(view.state.chainId),
-      cursor,
-      PAGE,
-    );
+    const revision = revisionOf(view.state.chainId);
+    const { items, next } = await this.#client.host.consensusStates(view.id, revision, cursor, PAGE);
     this.#cursor = next;
     let conflict: Conflict | null = null;
     for (const stored of [...items, view.latest].sort((a, b) => Number(a.height - b.height))) {
@@ -161,7 +158,7 @@ export class ClientJob implements Job {
 
   async #freeze(view: ClientView, { stored, truth }: Conflict): Promise<void> {
     const { host, source } = this.#client;
-    const below = [stored.height, truth.header.height].reduce((a, b) => (a < b ? a : b));
+    const below = min(stored.height, truth.header.height);
     let base = 0n;
     for (const [height, known] of this.#compared) if (known === true && height < below && height > base) base = height;
     const trusted = await this.#client.storedState(view, base);

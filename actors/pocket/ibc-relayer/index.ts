@@ -39,16 +39,10 @@ async function open(context: RelayerContext): Promise<{ stop(): Promise<void> }>
   await chains.unlock(linkedChains(config));
   const metrics = ibcRelayerMetrics(context.metrics, () => clock.now());
   const options = { clock, log, metrics };
-  const checks = new CheckJob(
-    config.held.map((i) => links[i]!),
-    (held) => checkLinks(chains, held),
-    options,
-  );
-  const relayer = new Relayer(
-    { ...config, checks, readSubstitutes: () => readSubstitutes(config.file) },
-    chains,
-    options,
-  );
+  const held = config.held.map((i) => links[i]!);
+  const checks = new CheckJob(held, (some) => checkLinks(chains, some), options);
+  const relayerConfig = { ...config, checks, readSubstitutes: () => readSubstitutes(config.file) };
+  const relayer = new Relayer(relayerConfig, chains, options);
   const running = relayer.run().catch((error: unknown) => context.fail(error));
   log.info({ links: links.length }, 'relaying');
   return {

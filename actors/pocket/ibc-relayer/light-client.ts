@@ -1,5 +1,7 @@
 import { create } from '@bufbuild/protobuf';
 import { CodedError, hasCode, orNull } from '../../../runtime/errors.ts';
+import { printable } from '../api/client/node-error.ts';
+import { min } from '../chain/encoding/bigint.ts';
 import { equalBytes } from '../chain/encoding/hex.ts';
 import { MsgUpdateClientSchema } from '../chain/gen/ibc/client_pb.ts';
 import type { ValidatorSet } from '../chain/gen/ibc/cometbft_pb.ts';
@@ -12,7 +14,7 @@ import { heightOf } from '../chain/ibc/tendermint/height.ts';
 import { verifyUpdate } from '../chain/ibc/tendermint/verify-header.ts';
 import type { Chain, CommittedHeader, CreatedIds, Proofs, StoredState } from './core/chain.ts';
 import { type ClientView, clientStatus, contradicts } from './core/client.ts';
-import { decodeStored, invalidResponse, quote } from './core/untrusted.ts';
+import { decodeStored, invalidResponse } from './core/untrusted.ts';
 import { sendMessages } from './send-batch.ts';
 
 /** Enough for a hundred complete changes of the validators between two updates. */
@@ -96,24 +98,22 @@ export class LightClient {
     const { header } = target;
     this.requireSource(view, header.chainId);
     if (header.height > view.latest.height) return this.buildUpdates(view, view.latest, target);
-    if (header.height === view.latest.height && !contradicts(view.latest, header)) return [];
     const where = `height ${view.latest.height} of ${this.source.name}`;
-    throw header.height === view.latest.height
-      ? new CodedError(
-          'IBC_CLIENT_CONFLICT',
-          `The client ${view.id} on ${this.host.name} has another header at ${where}.`,
-        )
-      : new CodedError('IBC_HEADER_UNAVAILABLE', `The client is at ${where}, but the node is at ${header.height}.`);
+    if (header.height < view.latest.height)
+      throw new CodedError('IBC_HEADER_UNAVAILABLE', `The client is at ${where}, but the node is at ${header.height}.`);
+    if (!contradicts(view.latest, header)) return [];
+    const message = `The client ${view.id} on ${this.host.name} has another header at ${where}.`;
+    throw new CodedError('IBC_CLIENT_CONFLICT', message);
   }
 
   /** @throws IBC_LINK_INVALID */
   requireSource({ id, state }: ClientView, chainId: string): void {
     if (chainId === state.chainId) return;
     this.source.failOver();
-    const followed = `The client ${id} on ${this.host.name} follows ${quote(state.chainId)}`;
+    const followed = `The client ${id} on ${this.host.name} follows ${printable(state.chainId)}`;
     throw new CodedError(
       'IBC_LINK_INVALID',
-      `${followed}, but the URL of ${this.source.name} serves ${quote(chainId)}.`,
+      `${followed}, but the URL of ${this.source.name} serves ${printable(chainId)}.`,
     );
   }
 
@@ -182,8 +182,7 @@ export class LightClient {
     if (served !== null) return served;
     const readOldest = async (): Promise<ValidatorSet[]> => {
       const { height: latest, earliestHeight = latest } = await this.source.head();
-      const oldest = earliestHeight + PRUNING_MARGIN_BLOCKS;
-      return [await this.source.validators(oldest < latest ? oldest : latest)];
+      return [await this.source.validators(min(earliestHeight + PRUNING_MARGIN_BLOCKS, latest))];
     };
     for (const read of [async () => [this.#lastValidators], readOldest, readFromHost]) {
       const found = (await orNull(read(), ...PRUNED))?.find((set) => hasHash(set, hash));

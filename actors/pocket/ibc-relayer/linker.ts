@@ -136,10 +136,8 @@ export async function createClient(
     // The first header of a Cosmos chain may have no app hash.
     return latest.header.height > 1n ? latest : undefined;
   });
-  return requireId(
-    await sendMessages(host, [createClientMessage(header, source.proofSpecs, periods, like)], onSent),
-    'client',
-  );
+  const message = createClientMessage(header, source.proofSpecs, periods, like);
+  return requireId(await sendMessages(host, [message], onSent), 'client');
 }
 
 function opposite(side: Step['side']): Step['side'] {

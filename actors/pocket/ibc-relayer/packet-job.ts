@@ -33,6 +33,7 @@ export interface ChannelSide {
 /** Relays the packets of one direction of a channel, and their acknowledgements and timeouts. */
 export class PacketJob implements Job {
   readonly subject: Job['subject'];
+  readonly #labels: { readonly chain: string; readonly channel: string };
   readonly #from: ChannelSide;
   readonly #to: ChannelSide;
   readonly #options: JobOptions;
@@ -54,6 +55,7 @@ export class PacketJob implements Job {
     maxPacketBytes?: number,
   ) {
     this.subject = { chain: from.client.host.name, id: from.channel };
+    this.#labels = { chain: from.client.host.name, channel: from.channel };
     this.#from = from;
     this.#to = to;
     this.#options = options;
@@ -66,8 +68,7 @@ export class PacketJob implements Job {
     const commitments = await this.#nextPage();
     const hasWorked = commitments.length > 0 && (await this.#relay(commitments));
     const { open, stuck, filtered } = this.#pass;
-    const labels = { chain: this.subject.chain, channel: this.subject.id };
-    if (this.#cursor === null) this.#options.metrics.filteredPackets.set(labels, filtered);
+    if (this.#cursor === null) this.#options.metrics.filteredPackets.set(this.#labels, filtered);
     if (hasWorked) return 'worked';
     if (this.#cursor !== null || stuck + filtered < open) return 'waiting';
     return open === filtered ? 'idle' : 'stuck';
@@ -83,7 +84,7 @@ export class PacketJob implements Job {
     this.#pass.open += commitments.length;
     for (const { sequence } of commitments) if (sequence > this.#pass.newest) this.#pass.newest = sequence;
     if (next === null) {
-      this.#options.metrics.openPackets.set({ chain: this.subject.chain, channel: this.subject.id }, this.#pass.open);
+      this.#options.metrics.openPackets.set(this.#labels, this.#pass.open);
       if (this.#isBacklogOnly) this.#lastSequence ??= this.#pass.newest;
     }
     return commitments;
@@ -94,13 +95,8 @@ export class PacketJob implements Job {
     const open = await this.#findPackets(commitments);
     if (open.length === 0) return false;
     const destination = this.#to.client.host;
-    const [received, head] = await Promise.all([
-      destination.received(
-        this.#to.channel,
-        open.map(({ sequence }) => sequence),
-      ),
-      destination.head(),
-    ]);
+    const sequences = open.map(({ sequence }) => sequence);
+    const [received, head] = await Promise.all([destination.received(this.#to.channel, sequences), destination.head()]);
     const nowMs = this.#options.clock.monotonicMs();
     const maxPacketBytes = this.#maxPacketBytes;
     const plan = planRound({ open, received, destination: head, failures: this.#failures, nowMs, maxPacketBytes });
@@ -137,10 +133,7 @@ export class PacketJob implements Job {
       try {
         keep(await this.#from.client.host.packets(this.#from.channel, sequences, found));
         const missing = wanted.filter((commitment) => cached(commitment).length === 0);
-        this.#postponeLookups(
-          missing.map(({ sequence }) => sequence),
-          nowMs,
-        );
+        this.#postponeLookups(missing, nowMs);
       } catch (error) {
         // The round goes on with what is known.
         keep(found);
@@ -153,7 +146,8 @@ export class PacketJob implements Job {
     return packets;
   }
 
-  #postponeLookups(sequences: readonly bigint[], nowMs: number): void {
+  #postponeLookups(commitments: readonly Commitment[], nowMs: number): void {
+    const sequences = commitments.map(({ sequence }) => sequence);
     for (const sequence of sequences) this.#failures.record([lookupKey(sequence)], nowMs);
     // A first miss is normal: a node indexes a block after it commits it, and another relayer may have finished the packet.
     const missing = sequences.filter((sequence) => this.#failures.isStuck(lookupKey(sequence)));
@@ -237,9 +231,8 @@ export class PacketJob implements Job {
   #finish(tasks: readonly Task[]): void {
     // If an endpoint keeps showing these tasks as undone, each repeat costs a fee. So a repeat backs off like a failure.
     for (const task of tasks) this.#failures.record([taskKey(task)], this.#options.clock.monotonicMs());
-    const labels = { chain: this.subject.chain, channel: this.subject.id };
-    for (const { action } of tasks) this.#options.metrics.packets.inc({ ...labels, action });
-    this.#options.log.info({ ...labels, ...toLogFields(tasks.map(taskKey)) }, 'relayed');
+    for (const { action } of tasks) this.#options.metrics.packets.inc({ ...this.#labels, action });
+    this.#options.log.info({ ...this.#labels, ...toLogFields(tasks.map(taskKey)) }, 'relayed');
   }
 }
 

@@ -1,11 +1,12 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import { printable } from '../../api/client/node-error.ts';
 import { type CompleteLink, hasAllIds, type Link } from '../config.ts';
-import { quote } from '../core/untrusted.ts';
 import type { Chains } from '../io/chains.ts';
 import { CosmosChain } from '../io/cosmos-chain.ts';
+import type { PotorooChain } from '../io/potoroo-chain.ts';
 import { LightClient } from '../light-client.ts';
 import { cosmosChecks } from './cosmos-checks.ts';
-import { describeFinding, type Finding, isProblem, type Purpose, runChecks } from './finding.ts';
+import { type Checks, describeFinding, type Finding, isProblem, type Purpose, runChecks } from './finding.ts';
 import { linkChecks } from './link-checks.ts';
 import { potorooChecks } from './potoroo-checks.ts';
 
@@ -31,12 +32,8 @@ export async function checkSetup(
 
 /** Checks the links of a relayer, and their chains. */
 export function checkLinks(chains: Chains, links: readonly CompleteLink[]): Promise<Finding[]> {
-  return checkSetup(
-    chains,
-    links.flatMap(({ a, b }) => [a.chain, b.chain]),
-    links,
-    'relay',
-  );
+  const names = links.flatMap(({ a, b }) => [a.chain, b.chain]);
+  return checkSetup(chains, names, links, 'relay');
 }
 
 /** @throws IBC_CHECK_FAILED if there are any */
@@ -47,15 +44,9 @@ export function refuseProblems(problems: readonly Finding[]): void {
 
 async function checkChain(chains: Chains, name: string, purpose: Purpose): Promise<Finding[]> {
   const endpoints = chains.eachEndpoint(name);
-  const results = await Promise.all(
-    endpoints.map(({ host, chain }) =>
-      runChecks(
-        name,
-        host,
-        chain instanceof CosmosChain ? cosmosChecks(chain, purpose) : potorooChecks(chain, purpose),
-      ),
-    ),
-  );
+  const checksOf = (chain: CosmosChain | PotorooChain): Checks =>
+    chain instanceof CosmosChain ? cosmosChecks(chain, purpose) : potorooChecks(chain, purpose);
+  const results = await Promise.all(endpoints.map(({ host, chain }) => runChecks(name, host, checksOf(chain))));
   // The relayer does without an endpoint that is down, if it has another.
   const usable = endpoints.filter((_, i) => !results[i]!.some(isProblem));
   if (usable.length === 0) return results.flat();
@@ -66,7 +57,7 @@ async function checkChain(chains: Chains, name: string, purpose: Purpose): Promi
   const compare = async (): Promise<['ok' | 'failed', string]> => {
     const ids = await Promise.all(usable.map(async ({ chain }) => (await chain.head()).chainId));
     if (new Set(ids).size === 1) return ['ok', `all serve ${ids[0]}`];
-    return ['failed', `They serve different chains: ${quote(ids.join(', '))}. Correct fallback_urls.`];
+    return ['failed', `They serve different chains: ${printable(ids.join(', '))}. Correct fallback_urls.`];
   };
   return [...findings, ...(await runChecks(name, 'all endpoints', { chain: compare }))];
 }

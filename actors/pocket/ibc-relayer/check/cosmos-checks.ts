@@ -1,7 +1,7 @@
 import { create, toBinary } from '@bufbuild/protobuf';
-import { EmptySchema } from '@bufbuild/protobuf/wkt';
 import * as z from 'zod';
 import { orNull, toErrorRecord } from '../../../../runtime/errors.ts';
+import { printable } from '../../api/client/node-error.ts';
 import * as sdk from '../../chain/gen/cosmos/sdk_pb.ts';
 import { ConnectionEndSchema } from '../../chain/gen/ibc/connection_pb.ts';
 import { packIbcMessage } from '../../chain/ibc/messages.ts';
@@ -10,10 +10,9 @@ import { ED25519_KEY, type NodeStatus } from '../core/cosmos/comet-json.ts';
 import { formatGasPrice, parseGasPrice, parseGasPrices } from '../core/cosmos/gas-price.ts';
 import { classifyRefusal } from '../core/cosmos/refusals.ts';
 import { replyMessage } from '../core/handshake.ts';
-import { quote } from '../core/untrusted.ts';
 import type { CosmosChain } from '../io/cosmos-chain.ts';
 import { LightClient } from '../light-client.ts';
-import { type Checks, checkFunds, checkHead, type Purpose, type Verdict } from './finding.ts';
+import { type CheckResult, type Checks, checkFunds, checkHead, type Purpose } from './finding.ts';
 
 /** With less history, a pause of the relayer for a few minutes can lose the validators that a client trusts. */
 const SHORT_HISTORY_BLOCKS = 1_000n;
@@ -43,14 +42,14 @@ export function cosmosChecks(chain: CosmosChain, purpose: Purpose): Checks {
   };
 }
 
-function checkVersion(version: string): Verdict {
+function checkVersion(version: string): CheckResult {
   const [, major, minor] = /^v?(\d+)\.(\d+)/.exec(version) ?? [];
   if (major === undefined) return ['warning', 'The node hides its version. It must be CometBFT 0.37 or later.'];
-  if (Number(major) > 0 || Number(minor) >= 37) return ['ok', `CometBFT ${quote(version)}`];
-  return ['failed', `The node runs CometBFT ${quote(version)}. Use one with 0.37 or later.`];
+  if (Number(major) > 0 || Number(minor) >= 37) return ['ok', `CometBFT ${printable(version)}`];
+  return ['failed', `The node runs CometBFT ${printable(version)}. Use one with 0.37 or later.`];
 }
 
-async function checkIndex(chain: CosmosChain): Promise<Verdict> {
+async function checkIndex(chain: CosmosChain): Promise<CheckResult> {
   const search = chain.rpc.transaction('0'.repeat(64)).catch((error: unknown) => {
     // A proxy may block the method although the node has an index.
     if (BLOCKED.includes(Number(toErrorRecord(error).data.status))) return null;
@@ -60,23 +59,17 @@ async function checkIndex(chain: CosmosChain): Promise<Verdict> {
   return ['failed', 'The node refuses tx_search. Set indexer = "kv" in its config.toml, or use another node.'];
 }
 
-function checkHistory({ height, earliestHeight = 0n }: NodeStatus): Verdict {
+function checkHistory({ height, earliestHeight = 0n }: NodeStatus): CheckResult {
   if (earliestHeight <= 1n) return ['ok', 'all blocks'];
   const found = `${height - earliestHeight + 1n} blocks, from height ${earliestHeight}`;
   if (height - earliestHeight >= SHORT_HISTORY_BLOCKS) return ['ok', found];
   return ['warning', `The node has only ${found}. Raise min-retain-blocks in its app.toml, or add fallback_urls.`];
 }
 
-async function checkModules(chain: CosmosChain): Promise<Verdict> {
+async function checkModules(chain: CosmosChain): Promise<CheckResult> {
   const [clients, transfer, unbondingNs] = await Promise.all([
-    orNull(
-      chain.grpc('ibc.core.client.v1.Query/ClientParams', EmptySchema, {}, sdk.QueryClientParamsResponseSchema),
-      MISSING,
-    ),
-    orNull(
-      chain.grpc('ibc.applications.transfer.v1.Query/Params', EmptySchema, {}, sdk.QueryTransferParamsResponseSchema),
-      MISSING,
-    ),
+    orNull(chain.query('ibc.core.client.v1.Query/ClientParams', sdk.QueryClientParamsResponseSchema), MISSING),
+    orNull(chain.query('ibc.applications.transfer.v1.Query/Params', sdk.QueryTransferParamsResponseSchema), MISSING),
     orNull(chain.unbondingPeriodNs(), 'IBC_UNBONDING_UNKNOWN'),
   ]);
   if (clients === null || transfer === null) {
@@ -97,7 +90,7 @@ async function checkModules(chain: CosmosChain): Promise<Verdict> {
   return ['ok', 'ibc, transfer and staking'];
 }
 
-async function checkProofs(chain: CosmosChain): Promise<Verdict> {
+async function checkProofs(chain: CosmosChain): Promise<CheckResult> {
   const proving = new LightClient(chain, chain, '').prove(['nextClientSequence']);
   if (await orNull(proving, 'IBC_ENDPOINT_ERROR')) return ['ok', 'IAVL proofs match the header'];
   return [
@@ -106,27 +99,26 @@ async function checkProofs(chain: CosmosChain): Promise<Verdict> {
   ];
 }
 
-async function checkValidators(chain: CosmosChain): Promise<Verdict> {
+async function checkValidators(chain: CosmosChain): Promise<CheckResult> {
   const keyTypes = z.object({ validators: z.array(z.object({ pub_key: z.object({ type: z.string() }) })) });
   const { validators } = await chain.rpc.call('validators', { per_page: '100' }, keyTypes);
   const other = validators.find(({ pub_key }) => pub_key.type !== ED25519_KEY);
   if (other === undefined) return ['ok', 'Ed25519 keys'];
   return [
     'failed',
-    `A validator has a key of type ${quote(other.pub_key.type)}. Potoroo can follow only chains with Ed25519 keys.`,
+    `A validator has a key of type ${printable(other.pub_key.type)}. Potoroo can follow only chains with Ed25519 keys.`,
   ];
 }
 
-async function checkGasPrice(chain: CosmosChain): Promise<Verdict> {
+async function checkGasPrice(chain: CosmosChain): Promise<CheckResult> {
   const { gas_price, max_gas_price = gas_price } = chain.config;
-  const query = chain.grpc('cosmos.base.node.v1beta1.Service/Config', EmptySchema, {}, sdk.NodeConfigResponseSchema);
-  const prices = parseGasPrices((await orNull(query, MISSING))?.minimumGasPrice ?? '').filter(
-    ({ scaled }) => scaled > 0n,
-  );
+  const query = chain.query('cosmos.base.node.v1beta1.Service/Config', sdk.NodeConfigResponseSchema);
+  const minimums = (await orNull(query, MISSING))?.minimumGasPrice ?? '';
+  const prices = parseGasPrices(minimums).filter(({ scaled }) => scaled > 0n);
   if (prices.length === 0) return ['ok', `${gas_price}; the node names no minimum`];
   const highest = parseGasPrice(max_gas_price);
   const minimum = prices.find(({ denom }) => denom === highest.denom);
-  const asked = `The node asks for ${quote(prices.map(formatGasPrice).join(' or '))}`;
+  const asked = `The node asks for ${printable(prices.map(formatGasPrice).join(' or '))}`;
   // A fee module may accept tokens that the node does not list.
   if (minimum === undefined) return ['warning', `${asked}, and may refuse ${highest.denom}. Check gas_price.`];
   if (minimum.scaled > highest.scaled) return ['failed', `${asked}. Raise gas_price or max_gas_price to that.`];
@@ -137,10 +129,10 @@ async function checkGasPrice(chain: CosmosChain): Promise<Verdict> {
  * Simulates the second step of a handshake, for a client that does not exist. If only the message fails, the chain accepts the
  * account's address and key, and its ibc-go accepts Potoroo's handshake.
  */
-async function checkAccount(chain: CosmosChain, purpose: Purpose): Promise<Verdict> {
-  const query = chain.grpc('cosmos.auth.v1beta1.Query/Bech32Prefix', EmptySchema, {}, sdk.Bech32PrefixResponseSchema);
+async function checkAccount(chain: CosmosChain, purpose: Purpose): Promise<CheckResult> {
+  const query = chain.query('cosmos.auth.v1beta1.Query/Bech32Prefix', sdk.Bech32PrefixResponseSchema);
   const prefix = (await orNull(query, MISSING))?.bech32Prefix || chain.config.address_prefix;
-  if (prefix !== chain.config.address_prefix) return ['failed', `Set address_prefix to "${quote(prefix)}".`];
+  if (prefix !== chain.config.address_prefix) return ['failed', `Set address_prefix to "${printable(prefix)}".`];
 
   const account = await chain.account();
   const end = { chain: '', client: `07-tendermint-${2n ** 63n}`, connection: 'connection-0' };
@@ -160,5 +152,5 @@ async function checkAccount(chain: CosmosChain, purpose: Purpose): Promise<Verdi
     return ['ok', 'the chain accepts its secp256k1 key'];
   }
   const fix = 'The chain must take secp256k1 keys and relayers without a permit';
-  return ['failed', `The chain refuses the transactions of ${account.address}. ${fix}: ${quote(log)}`];
+  return ['failed', `The chain refuses the transactions of ${account.address}. ${fix}: ${printable(log)}`];
 }

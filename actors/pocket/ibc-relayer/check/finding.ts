@@ -6,9 +6,9 @@ import { isOutage } from '../io/endpoints.ts';
 
 /** `failed` needs the operator. `unavailable` may pass by itself, as when a node is down or syncing. */
 type Status = 'ok' | 'warning' | 'unavailable' | 'failed';
-export type Verdict = readonly [status: Status, detail: string];
+export type CheckResult = readonly [status: Status, detail: string];
 /** By the name of each check, in the order in which they run. */
-export type Checks = Readonly<Record<string, () => Promise<Verdict>>>;
+export type Checks = Readonly<Record<string, () => Promise<CheckResult>>>;
 
 export interface Finding {
   readonly chain: string;
@@ -32,7 +32,7 @@ const HANDSHAKE_TRANSACTIONS = 5n;
 export async function runChecks(chain: string, subject: string, checks: Checks): Promise<Finding[]> {
   const findings: Finding[] = [];
   for (const [check, run] of Object.entries(checks)) {
-    const [status, detail] = await run().catch((error: unknown): Verdict => {
+    const [status, detail] = await run().catch((error: unknown): CheckResult => {
       const { code, message } = toErrorRecord(error);
       return [isOutage(error) ? 'unavailable' : 'failed', `${code}: ${message}`];
     });
@@ -57,7 +57,7 @@ export function problemsOf({ a, b }: CompleteLink, findings: readonly Finding[])
   return findings.filter(isProblem).filter(concerns);
 }
 
-export function checkHead({ chainId, height, timeNs }: Head, isSyncing: boolean): Verdict {
+export function checkHead({ chainId, height, timeNs }: Head, isSyncing: boolean): CheckResult {
   const where = `${chainId} at height ${height}`;
   if (isSyncing) return ['unavailable', `${where} is still syncing. Wait, or use another node.`];
   const ageMs = Date.now() - Number(timeNs / NS_PER_MS);
@@ -69,7 +69,7 @@ export function checkHead({ chainId, height, timeNs }: Head, isSyncing: boolean)
   ];
 }
 
-export function checkFunds({ address, denom, balance, fee, minBalance }: Funds, purpose: Purpose): Verdict {
+export function checkFunds({ address, denom, balance, fee, minBalance }: Funds, purpose: Purpose): CheckResult {
   const needed = purpose === 'link' ? HANDSHAKE_TRANSACTIONS * fee : fee;
   const found = `${address} has ${balance} ${denom}`;
   if (balance < needed) return ['failed', `${found}, but needs about ${needed}. Send funds to it.`];

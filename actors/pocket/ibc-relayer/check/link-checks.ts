@@ -1,4 +1,5 @@
 import { orNull, toErrorRecord } from '../../../../runtime/errors.ts';
+import { printable } from '../../api/client/node-error.ts';
 import { ChannelSchema } from '../../chain/gen/ibc/channel_pb.ts';
 import { ConnectionEndSchema, State } from '../../chain/gen/ibc/connection_pb.ts';
 import { revisionOf } from '../../chain/ibc/tendermint/height.ts';
@@ -6,9 +7,9 @@ import { NS_PER_SECOND, toNs } from '../../chain/ibc/tendermint/time.ts';
 import type { CompleteLink } from '../config.ts';
 import { type ClientView, clientStatus } from '../core/client.ts';
 import { endKey } from '../core/handshake.ts';
-import { decodeResponse, quote } from '../core/untrusted.ts';
+import { decodeResponse } from '../core/untrusted.ts';
 import type { LightClient } from '../light-client.ts';
-import type { Checks, Verdict } from './finding.ts';
+import type { CheckResult, Checks } from './finding.ts';
 
 type End = CompleteLink['a'];
 
@@ -21,7 +22,7 @@ export function linkChecks(client: LightClient, own: End, other: End): Checks {
   };
 }
 
-async function checkChannel({ host }: LightClient, own: End, other: End): Promise<Verdict> {
+async function checkChannel({ host }: LightClient, own: End, other: End): Promise<CheckResult> {
   const fix = 'Check the URL, and the IDs in links.';
   const stored = await host.read(endKey('channel', own.channel));
   if (stored === null) return ['failed', `${host.name} has no ${own.channel}. ${fix}`];
@@ -32,12 +33,12 @@ async function checkChannel({ host }: LightClient, own: End, other: End): Promis
   const connection = await host.read(endKey('connection', connectionHops[0] ?? own.connection));
   const { clientId } = decodeResponse(ConnectionEndSchema, connection ?? new Uint8Array());
   if (counterparty?.channelId !== other.channel || clientId !== own.client) {
-    return ['failed', `It leads to ${quote(`${counterparty?.channelId} through ${clientId}`)}. ${fix}`];
+    return ['failed', `It leads to ${printable(`${counterparty?.channelId} through ${clientId}`)}. ${fix}`];
   }
   return state === State.OPEN ? ['ok', `open to ${other.channel} on ${other.chain}`] : ['warning', 'It is not open.'];
 }
 
-async function checkClient(client: LightClient): Promise<Verdict> {
+async function checkClient(client: LightClient): Promise<CheckResult> {
   const view = await client.load();
   const status = clientStatus(view);
   const command = `potoroo ibc create-client ${client.host.name} ${client.source.name} --like ${client.id}`;
@@ -45,7 +46,7 @@ async function checkClient(client: LightClient): Promise<Verdict> {
   if (status !== 'active') return ['warning', `${view.id} is ${status}: ${recovery}.`];
   const { chainId } = await client.source.head();
   if (revisionOf(chainId) > revisionOf(view.state.chainId)) {
-    const problem = `${view.id} follows ${quote(view.state.chainId)}, but the chain has restarted as ${quote(chainId)}`;
+    const problem = `${view.id} follows ${printable(view.state.chainId)}, but the chain has restarted as ${printable(chainId)}`;
     return ['warning', `${problem}. When it has expired, ${recovery}.`];
   }
   client.requireSource(view, chainId);
@@ -57,7 +58,7 @@ async function checkClient(client: LightClient): Promise<Verdict> {
   return checkUpdate(client, view);
 }
 
-async function checkUpdate(client: LightClient, view: ClientView): Promise<Verdict> {
+async function checkUpdate(client: LightClient, view: ClientView): Promise<CheckResult> {
   try {
     await client.updatesTo(view, await client.source.latestHeader());
     return ['ok', `${view.id} is active, and can be updated`];
@@ -67,7 +68,7 @@ async function checkUpdate(client: LightClient, view: ClientView): Promise<Verdi
   }
 }
 
-async function checkPackets({ host }: LightClient, { channel }: End): Promise<Verdict> {
+async function checkPackets({ host }: LightClient, { channel }: End): Promise<CheckResult> {
   const [open] = (await host.commitments(channel, null, 1)).items;
   if (open === undefined) return ['ok', 'none is open'];
   if ((await host.packets(channel, [open.sequence])).length > 0)

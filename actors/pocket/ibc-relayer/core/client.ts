@@ -1,6 +1,8 @@
 /** Decisions about 07-tendermint clients. */
+
 import { create } from '@bufbuild/protobuf';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { min } from '../../chain/encoding/bigint.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import { MsgCreateClientSchema } from '../../chain/gen/ibc/client_pb.ts';
 import type { Header } from '../../chain/gen/ibc/cometbft_pb.ts';
@@ -95,7 +97,7 @@ export function choosePeriods(
   wantedNs: bigint | undefined,
   { unbondingNs = ownNs, oldTrustingNs }: GivenPeriods = {},
 ): TrustPeriods {
-  const limitNs = ownNs < unbondingNs ? ownNs : unbondingNs;
+  const limitNs = min(ownNs, unbondingNs);
   const isOldSafe = oldTrustingNs !== undefined && (limitNs === unbondingNs || 2n * oldTrustingNs <= limitNs);
   const chosenNs = wantedNs ?? (isOldSafe ? oldTrustingNs : undefined);
   const trustingNs = chosenNs ?? limitNs / 2n;

@@ -46,14 +46,8 @@ export function taskKey({ action, packet }: Task): string {
   return `${action}/${packet.sequence}`;
 }
 
-export function planRound({
-  open,
-  received,
-  destination,
-  failures,
-  nowMs,
-  maxPacketBytes = Infinity,
-}: RoundState): Plan {
+export function planRound(state: RoundState): Plan {
+  const { open, received, destination, failures, nowMs, maxPacketBytes = Infinity } = state;
   const all = open
     .toSorted((a, b) => Number(a.sequence - b.sequence))
     .flatMap((packet) => {
@@ -62,15 +56,11 @@ export function planRound({
     });
   const tasks = all.filter(({ action, packet }) => action !== 'receive' || packet.data.length <= maxPacketBytes);
   const due = tasks.filter((task) => failures.isDue(taskKey(task), nowMs));
+  const receiving = due.filter(({ action }) => action === 'receive');
+  const returning = due.filter(({ action }) => action !== 'receive');
   return {
-    toDestination: toBatches(
-      due.filter(({ action }) => action === 'receive'),
-      failures,
-    ),
-    toSource: toBatches(
-      due.filter(({ action }) => action !== 'receive'),
-      failures,
-    ),
+    toDestination: toBatches(receiving, failures),
+    toSource: toBatches(returning, failures),
     stuck: tasks.filter((task) => failures.isStuck(taskKey(task))).length,
     filtered: all.length - tasks.length,
   };

@@ -8,9 +8,6 @@ const OVERHEAD_BYTES = 160;
 /** The data of an error that a smaller transaction may avoid. No fee was paid. */
 export const MAY_BE_TOO_LARGE = { mayBeTooLarge: true } as const;
 
-/** A node that takes the same transaction as new this often keeps losing it. */
-export const MAX_READMISSIONS = 3;
-
 export function mayBeTooLarge(error: unknown): boolean {
   return error instanceof CodedError && error.data.mayBeTooLarge === true;
 }

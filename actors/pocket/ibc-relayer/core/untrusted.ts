@@ -5,21 +5,15 @@ import { AnySchema } from '@bufbuild/protobuf/wkt';
 import { hex } from '@scure/base';
 import * as z from 'zod';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { printable } from '../../api/client/node-error.ts';
 import { isUint64 } from '../../chain/encoding/canonical.ts';
 import { nullIfInvalid } from '../../chain/encoding/invalid-data.ts';
 import { MsgUpdateClientSchema } from '../../chain/gen/ibc/client_pb.ts';
 import { type Header, HeaderSchema } from '../../chain/gen/ibc/tendermint_pb.ts';
 import type { Packed } from '../../chain/ibc/messages.ts';
 
-const MAX_QUOTE_LENGTH = 500;
-
-/** Makes an endpoint's text fit for a log or a terminal. */
-export function quote(text: string): string {
-  return text.slice(0, MAX_QUOTE_LENGTH).replace(/\p{Cc}/gu, ' ');
-}
-
 export function invalidResponse(problem: string, data: Record<string, unknown> = {}): CodedError {
-  return new CodedError('IBC_ENDPOINT_INVALID', `The endpoint's response is invalid: ${quote(problem)}`, data);
+  return new CodedError('IBC_ENDPOINT_INVALID', `The endpoint's response is invalid: ${printable(problem)}`, data);
 }
 
 /** A string that `parse` converts. Whatever it throws becomes an issue of the schema. */

@@ -76,9 +76,6 @@ export class Chains {
 }
 
 /** The 32 secret bytes of a key file: an Ed25519 seed on Potoroo, and a secp256k1 key on a Cosmos chain. */
-async function readKey({
-  key_file,
-  password_file,
-}: Pick<ChainConfig, 'key_file' | 'password_file'>): Promise<Uint8Array> {
+async function readKey({ key_file, password_file }: ChainConfig): Promise<Uint8Array> {
   return (await loadKey(key_file, ...(password_file === '' ? [] : await readPasswords(password_file)))).seed;
 }

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { CodedError, orNull } from '../../../../runtime/errors.ts';
 import { HttpClient } from '../../../../runtime/http/client.ts';
+import { printable } from '../../api/client/node-error.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import {
   type AbciResponse,
@@ -10,7 +11,7 @@ import {
   statusResult,
   txSearchResult,
 } from '../core/cosmos/comet-json.ts';
-import { invalidResponse, quote } from '../core/untrusted.ts';
+import { invalidResponse } from '../core/untrusted.ts';
 import { Endpoints, type Warn } from './endpoints.ts';
 
 /** A transaction of 1 MB has events of several times its size. */
@@ -67,7 +68,7 @@ export class CometRpc {
     return this.endpoints.call(async (http) => {
       const response = await exchange(http, 'abci_query', params, abciQueryResult, maxBytes);
       if (response.code === 0) return response;
-      throw new CodedError('IBC_ENDPOINT_ERROR', `The query ${path} failed: ${quote(response.log)}`);
+      throw new CodedError('IBC_ENDPOINT_ERROR', `The query ${path} failed: ${printable(response.log)}`);
     });
   }
 
@@ -117,7 +118,7 @@ async function exchange<T>(
   const data = { status, retryAfter: headers['retry-after'] };
   if (error !== undefined) {
     if (RATE_LIMIT.test(error.message)) data.status = 429;
-    throw new CodedError('IBC_ENDPOINT_ERROR', `${method} failed: ${quote(error.data || error.message)}`, data);
+    throw new CodedError('IBC_ENDPOINT_ERROR', `${method} failed: ${printable(error.data || error.message)}`, data);
   }
   if (result === undefined)
     throw invalidResponse(`${method} returned HTTP status ${status} and no JSON-RPC result`, data);

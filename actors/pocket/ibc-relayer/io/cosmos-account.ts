@@ -2,6 +2,7 @@ import { create, toBinary } from '@bufbuild/protobuf';
 import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { printable } from '../../api/client/node-error.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import {
   QueryAccountInfoRequestSchema,
@@ -21,8 +22,8 @@ import {
 import { raiseGasPrice } from '../core/cosmos/gas-price.ts';
 import { classifyRefusal, type Refusal } from '../core/cosmos/refusals.ts';
 import { type CosmosTransaction, expectedSequence, signCosmosTransaction } from '../core/cosmos/transaction.ts';
-import { MAX_READMISSIONS, MAY_BE_TOO_LARGE } from '../core/transactions.ts';
-import { decodeResponse, quote } from '../core/untrusted.ts';
+import { MAY_BE_TOO_LARGE } from '../core/transactions.ts';
+import { decodeResponse } from '../core/untrusted.ts';
 import type { CometRpc } from './comet-rpc.ts';
 import { ignoreOutage, isOutage } from './endpoints.ts';
 import { poll } from './poll.ts';
@@ -33,6 +34,8 @@ const VALID_BLOCKS = 20n;
 const COMMIT_TIMEOUT_MS = 180_000;
 /** A transaction that is still missing after this many blocks is sent again. A node indexes a block within the same time. */
 const RESEND_BLOCKS = 2n;
+/** A node that takes the same transaction as new this often keeps losing it. */
+const MAX_READMISSIONS = 3;
 const STATUS_INTERVAL_MS = 1_000;
 /** Each corrects the sequence, the gas price or the timeout height. */
 const MAX_ATTEMPTS = 8;
@@ -84,7 +87,7 @@ export class CosmosAccount {
     const committed = await this.#confirm(sent);
     if (committed === null) return [];
     if (committed.code === 0) return committed.events;
-    const problem = `Transaction ${sent.hash} failed: ${quote(committed.log)}`;
+    const problem = `Transaction ${sent.hash} failed: ${printable(committed.log)}`;
     if (classifyRefusal(committed) !== 'fee') throw new CodedError('IBC_TX_FAILED', problem);
     // A fee market checks the fee again in the block.
     this.#raisePrice(sent.transaction, committed.log);
@@ -137,7 +140,7 @@ export class CosmosAccount {
     const gasPrice = raiseGasPrice(offered, max_gas_price, gasLimit, log);
     if (gasPrice === null) {
       const problem = `A gas price of ${max_gas_price} is too low. Raise max_gas_price, or change the token of gas_price`;
-      throw new CodedError('IBC_TX_REJECTED', `${problem}: ${quote(log)}`);
+      throw new CodedError('IBC_TX_REJECTED', `${problem}: ${printable(log)}`);
     }
     this.#raised = { gasPrice, untilMs: performance.now() + RAISED_PRICE_MS };
     return gasPrice;
@@ -151,7 +154,7 @@ export class CosmosAccount {
     );
     const info = code === 0 ? decodeResponse(QueryAccountInfoResponseSchema, value).info : undefined;
     if (info !== undefined) return { accountNumber: info.accountNumber, sequence: info.sequence };
-    const message = `Cannot read the account ${this.address}. Send funds to it, and check address_prefix: ${quote(log)}`;
+    const message = `Cannot read the account ${this.address}. Send funds to it, and check address_prefix: ${printable(log)}`;
     throw new CodedError('IBC_ACCOUNT_UNFUNDED', message);
   }
 
@@ -230,11 +233,8 @@ export class CosmosAccount {
     if (result === 'redundant') return null;
     if (typeof result === 'object') return result;
     // CometBFT also drops, without an error, a transaction that wants more gas than a block has.
-    throw new CodedError(
-      'IBC_TX_UNCONFIRMED',
-      `Transaction ${hash} was not committed.`,
-      result === 'dropped' ? MAY_BE_TOO_LARGE : {},
-    );
+    const data = result === 'dropped' ? MAY_BE_TOO_LARGE : {};
+    throw new CodedError('IBC_TX_UNCONFIRMED', `Transaction ${hash} was not committed.`, data);
   }
 }
 
@@ -245,7 +245,7 @@ function refusalIn(error: unknown): Refused {
 }
 
 function toError({ kind, log }: Refused, isSimulated: boolean): CodedError {
-  const problem = `${isSimulated ? 'The simulation failed' : 'The node rejected the transaction'}: ${quote(log)}`;
+  const problem = `${isSimulated ? 'The simulation failed' : 'The node rejected the transaction'}: ${printable(log)}`;
   if (kind === 'size') return new CodedError('IBC_TX_FAILED', problem, MAY_BE_TOO_LARGE);
   if (kind === 'message' || (kind === 'unknown' && isSimulated)) return new CodedError('IBC_TX_FAILED', problem);
   // A chain can word its own limits in any way.

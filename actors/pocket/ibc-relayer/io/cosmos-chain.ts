@@ -79,7 +79,7 @@ export class CosmosChain implements Chain {
 
   async unbondingPeriodNs(): Promise<bigint> {
     const method = 'cosmos.staking.v1beta1.Query/Params';
-    const query = this.grpc(method, EmptySchema, {}, sdk.QueryStakingParamsResponseSchema);
+    const query = this.query(method, sdk.QueryStakingParamsResponseSchema);
     const periodNs = toNs((await orNull(query, 'IBC_ENDPOINT_ERROR'))?.params?.unbondingTime);
     if (periodNs > 0n) return periodNs;
     const problem = `${this.name} does not answer the staking module's query, so its unbonding period is unknown`;
@@ -152,7 +152,7 @@ export class CosmosChain implements Chain {
     cursor: string | null,
     limit: number,
   ): Promise<Page<StoredState>> {
-    const { consensusStates, pagination } = await this.grpc(
+    const { consensusStates, pagination } = await this.#grpc(
       'ibc.core.client.v1.Query/ConsensusStates',
       sdk.QueryConsensusStatesRequestSchema,
       { clientId, pagination: pageRequest(cursor, limit) },
@@ -169,7 +169,7 @@ export class CosmosChain implements Chain {
   }
 
   async commitments(channel: string, cursor: string | null, limit: number): Promise<Page<Commitment>> {
-    const { commitments, pagination } = await this.grpc(
+    const { commitments, pagination } = await this.#grpc(
       'ibc.core.channel.v1.Query/PacketCommitments',
       sdk.QueryPacketCommitmentsRequestSchema,
       { portId: TRANSFER_PORT, channelId: channel, pagination: pageRequest(cursor, limit) },
@@ -199,7 +199,7 @@ export class CosmosChain implements Chain {
   }
 
   async received(channel: string, sequences: readonly bigint[]): Promise<Set<bigint>> {
-    const unreceived = await this.grpc(
+    const unreceived = await this.#grpc(
       'ibc.core.channel.v1.Query/UnreceivedPackets',
       sdk.QueryUnreceivedPacketsRequestSchema,
       { portId: TRANSFER_PORT, channelId: channel, packetCommitmentSequences: [...sequences] },
@@ -247,7 +247,7 @@ export class CosmosChain implements Chain {
   async funds(): Promise<Funds> {
     const { address, gasPrice } = await this.account();
     const { denom } = parseGasPrice(gasPrice);
-    const { balance } = await this.grpc(
+    const { balance } = await this.#grpc(
       'cosmos.bank.v1beta1.Query/Balance',
       sdk.QueryBalanceRequestSchema,
       { address, denom },
@@ -273,8 +273,13 @@ export class CosmosChain implements Chain {
     return this.rpc.close();
   }
 
+  /** Calls a gRPC method that takes no arguments. */
+  query<Response extends DescMessage>(method: string, schema: Response): Promise<MessageShape<Response>> {
+    return this.#grpc(method, EmptySchema, {}, schema);
+  }
+
   /** Calls a gRPC method of the application through `abci_query`. */
-  async grpc<Request extends DescMessage, Response extends DescMessage>(
+  async #grpc<Request extends DescMessage, Response extends DescMessage>(
     method: string,
     requestSchema: Request,
     request: MessageInitShape<Request>,

@@ -165,11 +165,8 @@ export class Endpoints<Client extends { close(): Promise<void> }> {
     else if (retryAfter === undefined) return;
     endpoint.resumeAtMs = Math.max(endpoint.resumeAtMs, nowMs + pauseMs);
     this.#report('IBC_ENDPOINT_LIMITED', `${endpoint.host} ${reason}; pausing for ${Math.ceil(pauseMs / 1_000)} s`);
-    if (endpoint !== this.#current) return;
-    this.#switchTo(
-      this.#inOrder().find(({ resumeAtMs }) => resumeAtMs <= nowMs),
-      reason,
-    );
+    const ready = this.#inOrder().find(({ resumeAtMs }) => resumeAtMs <= nowMs);
+    if (endpoint === this.#current) this.#switchTo(ready, reason);
   }
 
   /** The current endpoint first. */

@@ -3,8 +3,9 @@ import { toBinary } from '@bufbuild/protobuf';
 import { CodedError, hasCode, orNull, toErrorRecord } from '../../../../runtime/errors.ts';
 import { publicKeyOf } from '../../../../wasm/ed25519/ed25519.ts';
 import type { CallOptions } from '../../api/client/connection.ts';
+import { printable } from '../../api/client/node-error.ts';
 import { followCursor } from '../../api/client/paging.ts';
-import { getBlock } from '../../api/routes/blocks.ts';
+import { type Block, getBlock } from '../../api/routes/blocks.ts';
 import { getCheckpoint, getCheckpointValidators, submitEvidence } from '../../api/routes/checkpoints.ts';
 import { getParam } from '../../api/routes/governance.ts';
 import { listIbcEntries, proveIbcKeys } from '../../api/routes/ibc.ts';
@@ -52,7 +53,7 @@ import type {
 import { reduceToEvidence } from '../core/evidence.ts';
 import { type Entry, lastNumber, toCommittedHeader, toCreatedIds, toEntry } from '../core/potoroo-responses.ts';
 import { MAY_BE_TOO_LARGE } from '../core/transactions.ts';
-import { decodeResponse, decodeStored, invalidResponse, quote, uint64, updatesIn } from '../core/untrusted.ts';
+import { decodeResponse, decodeStored, invalidResponse, uint64, updatesIn } from '../core/untrusted.ts';
 import { Endpoints, ignoreOutage, type Warn } from './endpoints.ts';
 import { poll } from './poll.ts';
 
@@ -123,7 +124,7 @@ export class PotorooChain implements Chain {
     return this.#endpoints.head(async (api) => {
       const { height, block_time, network_id = chainId } = await api.call(getHealth);
       const timeNs = convertAnswer('health', () => BigInt(Date.parse(block_time)) * NS_PER_MS);
-      return { chainId: quote(network_id), height: BigInt(height), timeNs };
+      return { chainId: printable(network_id), height: BigInt(height), timeNs };
     });
   }
 
@@ -234,12 +235,8 @@ export class PotorooChain implements Chain {
     const [entry] = await this.#entries('ibc', [key]);
     if (entry === undefined) return [];
     const options = { ...PINNED, maxBytes: LARGE_RESPONSE_BYTES };
-    const answer = this.#call(
-      getBlock,
-      { height: entry.height },
-      ({ block }) => block.transactions.map(fromHex),
-      options,
-    );
+    const toTransactions = ({ block }: Block): Uint8Array[] => block.transactions.map(fromHex);
+    const answer = this.#call(getBlock, { height: entry.height }, toTransactions, options);
     const transactions = (await orNull(answer, 'HEIGHT_PRUNED')) ?? [];
     return transactions.flatMap((bytes) => {
       const { message } = decodeTransaction(bytes);
@@ -273,7 +270,7 @@ export class PotorooChain implements Chain {
     });
     if (refusal !== null) {
       // A smaller transaction also has a smaller fee.
-      const problem = `The node rejected the transaction: ${quote(refusal.message)}`;
+      const problem = `The node rejected the transaction: ${printable(refusal.message)}`;
       throw new CodedError('IBC_TX_REJECTED', problem, MAY_BE_TOO_LARGE);
     }
     onSent?.(hash);
@@ -284,7 +281,7 @@ export class PotorooChain implements Chain {
       throw new CodedError('IBC_TX_UNCONFIRMED', `Transaction ${hash} was not committed.`, data);
     }
     if (committed.result_code === 0) return toCreatedIds(committed);
-    throw new CodedError('IBC_TX_FAILED', `Transaction ${hash} failed: ${quote(committed.error)}`);
+    throw new CodedError('IBC_TX_FAILED', `Transaction ${hash} failed: ${printable(committed.error)}`);
   }
 
   /** Null if the transaction has expired, and undefined if the wait times out. */
