@@ -1,5 +1,4 @@
-import type { Proposal } from '../../actors/pocket/api/routes/groups.ts';
-import { getGroup, listProposals } from '../../actors/pocket/api/routes/groups.ts';
+import { getGroup, listProposals, type Proposal } from '../../actors/pocket/api/routes/groups.ts';
 import { useQuery } from '../data/api.ts';
 import { refreshCount } from '../data/live.ts';
 import { formatNumber } from '../text/format.ts';

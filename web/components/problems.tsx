@@ -8,13 +8,9 @@ export function Problems() {
   return <ProblemList label="Problems" problems={causes.map((reason) => ({ reason, ...getAdvice(reason) }))} />;
 }
 
-export function ProblemList({
-  label,
-  problems,
-}: {
-  label: string;
-  problems: readonly (Advice & { reason: string })[];
-}) {
+type Problem = Advice & { readonly reason: string };
+
+export function ProblemList({ label, problems }: { label: string; problems: readonly Problem[] }) {
   if (problems.length === 0) return null;
   return (
     <section class="notice down" aria-label={label}>

@@ -1,15 +1,19 @@
 import type { ComponentChildren } from 'preact';
 
-/** A list of names and values. */
-export function Properties({ entries }: { entries: readonly (readonly [string, ComponentChildren])[] }) {
+type Entry = readonly [name: string, value: ComponentChildren];
+
+/** A list of names and values. An entry that is `false` is left out. */
+export function Properties({ entries }: { entries: readonly (Entry | false)[] }) {
   return (
     <dl class="properties">
-      {entries.map(([name, value]) => (
-        <div key={name}>
-          <dt>{name}</dt>
-          <dd>{value}</dd>
-        </div>
-      ))}
+      {entries
+        .filter((entry) => entry !== false)
+        .map(([name, value]) => (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
     </dl>
   );
 }

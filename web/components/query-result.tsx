@@ -3,7 +3,7 @@ import { isOutage } from '../../actors/pocket/api/client/errors.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import type { QueryState } from '../data/query.ts';
 
-interface QueryResultProps<T> {
+export interface QueryResultProps<T> {
   readonly query: QueryState<T>;
   /** Completes the text "Loading …". */
   readonly what: string;

@@ -1,22 +1,33 @@
 import type { ComponentChildren } from 'preact';
+import { Empty } from './query-result.tsx';
 
 export interface Column<Row> {
   readonly name: string;
+  /** For the heading and the cells. */
   readonly class?: string;
+  /** Replaces `class` in the cells. */
+  readonly cellClass?: string;
+  /** False if a cell is clear without the column's name. */
+  readonly hasLabel?: boolean;
   cell(row: Row): ComponentChildren;
 }
 
-interface TableProps<Row> {
+export interface TableProps<Row> {
   readonly rows: readonly Row[];
   readonly columns: readonly Column<Row>[];
-  keyOf(row: Row): string;
+  /** Shown instead of a table without rows. */
+  readonly empty?: string;
+  /** Keeps the columns on narrow screens. */
+  readonly isPlain?: boolean;
+  keyOf(row: Row, index: number): string | number;
 }
 
 /** A table whose rows wrap on narrow screens, where each cell is labelled with its column. */
-export function Table<Row>({ rows, columns, keyOf }: TableProps<Row>) {
+export function Table<Row>({ rows, columns, empty, isPlain, keyOf }: TableProps<Row>) {
+  if (rows.length === 0 && empty !== undefined) return <Empty>{empty}</Empty>;
   return (
     <div class="scroll">
-      <table class="cards">
+      <table class={isPlain ? undefined : 'cards'}>
         <thead>
           <tr>
             {columns.map((column) => (
@@ -27,11 +38,11 @@ export function Table<Row>({ rows, columns, keyOf }: TableProps<Row>) {
           </tr>
         </thead>
         <tbody>
-          {rows.map((row) => (
-            <tr key={keyOf(row)}>
-              {columns.map((column) => (
-                <td key={column.name} class={column.class} data-label={column.name}>
-                  {column.cell(row)}
+          {rows.map((row, index) => (
+            <tr key={keyOf(row, index)}>
+              {columns.map(({ name, hasLabel = true, cell, ...column }) => (
+                <td key={name} class={column.cellClass ?? column.class} data-label={hasLabel ? name : undefined}>
+                  {cell(row)}
                 </td>
               ))}
             </tr>

@@ -2,7 +2,7 @@ import type { TxMessage } from '../../actors/pocket/api/routes/messages.ts';
 import type { CommittedTx } from '../../actors/pocket/api/routes/transactions.ts';
 import { UNKNOWN } from '../text/format.ts';
 import { messageName } from '../text/message.ts';
-import { Empty } from './query-result.tsx';
+import { type Column, Table } from './table.tsx';
 import { Address, Amount, Height, Hex, Time } from './values.tsx';
 
 interface TransactionsProps {
@@ -13,54 +13,26 @@ interface TransactionsProps {
   readonly hasHeights?: boolean;
 }
 
+const BLOCK_COLUMNS: readonly Column<CommittedTx>[] = [
+  { name: 'Block', class: 'end', cell: ({ height }) => <Height value={height} /> },
+  { name: 'Age', hasLabel: false, cell: (row) => row.timestamp_ms !== undefined && <Time atMs={row.timestamp_ms} /> },
+];
+
+const COLUMNS: readonly Column<CommittedTx>[] = [
+  { name: 'Transaction', hasLabel: false, cell: ({ tx }) => <Hex value={tx.hash} what="hash" view="transaction" /> },
+  { name: 'Type', hasLabel: false, cell: ({ message_type }) => messageName(message_type) },
+  { name: 'Result', hasLabel: false, cell: ({ result_code }) => <Result code={result_code} /> },
+  { name: 'From', class: 'wide', cell: ({ signer_addr }) => <Address value={signer_addr} /> },
+  { name: 'To', class: 'wide', cell: ({ recipient_addr }) => <Address value={recipient_addr} /> },
+];
+
 export function Transactions({ transactions, of, hasHeights = true }: TransactionsProps) {
-  if (transactions.length === 0) return <Empty>No transactions.</Empty>;
-  return (
-    <div class="scroll">
-      <table class="cards">
-        <thead>
-          <tr>
-            {hasHeights && <th class="end">Block</th>}
-            {hasHeights && <th>Age</th>}
-            <th>Transaction</th>
-            <th>Type</th>
-            <th>Result</th>
-            <th class="wide">From</th>
-            <th class="wide">To</th>
-            <th class="end">Amount</th>
-          </tr>
-        </thead>
-        <tbody>
-          {transactions.map((one) => (
-            <tr key={one.tx.hash}>
-              {hasHeights && (
-                <td class="end" data-label="Block">
-                  <Height value={one.height} />
-                </td>
-              )}
-              {hasHeights && <td>{one.timestamp_ms !== undefined && <Time atMs={one.timestamp_ms} />}</td>}
-              <td>
-                <Hex value={one.tx.hash} what="hash" view="transaction" />
-              </td>
-              <td>{messageName(one.message_type)}</td>
-              <td>
-                <Result code={one.result_code} />
-              </td>
-              <td class="wide">
-                <Address value={one.signer_addr} />
-              </td>
-              <td class="wide">
-                <Address value={one.recipient_addr} />
-              </td>
-              <td class="end">
-                <Sum transaction={one} of={of} />
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
-  );
+  const columns: Column<CommittedTx>[] = [
+    ...(hasHeights ? BLOCK_COLUMNS : []),
+    ...COLUMNS,
+    { name: 'Amount', class: 'end', hasLabel: false, cell: (row) => <Sum transaction={row} of={of} /> },
+  ];
+  return <Table rows={transactions} columns={columns} keyOf={({ tx }) => tx.hash} empty="No transactions." />;
 }
 
 /** Whether a committed transaction succeeded. */

@@ -11,6 +11,10 @@ const timeOfDay = new Intl.DateTimeFormat(undefined, { timeStyle: 'medium' });
 /** Placeholder for an unknown value. */
 export const UNKNOWN = '–';
 
+export function orUnknown(value: number | null, format: (value: number) => string): string {
+  return value === null ? UNKNOWN : format(value);
+}
+
 export function formatNumber(value: number | bigint): string {
   return whole.format(value);
 }

@@ -1,19 +1,18 @@
-import type { BalanceChange } from '../../actors/pocket/api/routes/accounts.ts';
-import { listBalances } from '../../actors/pocket/api/routes/accounts.ts';
+import { type BalanceChange, listBalances } from '../../actors/pocket/api/routes/accounts.ts';
 import { ACTOR_ROUTES, type ActorTypeName } from '../../actors/pocket/api/routes/actors.ts';
 import { listAccountTxs } from '../../actors/pocket/api/routes/transactions.ts';
 import { Bech32Address } from '../components/address-forms.tsx';
 import { GroupAccount, isGroup } from '../components/group.tsx';
 import { Vouchers } from '../components/ibc/vouchers.tsx';
-import { Pager } from '../components/pager.tsx';
+import { PagedResult } from '../components/paged-result.tsx';
 import { Proof } from '../components/proof.tsx';
 import { Properties } from '../components/properties.tsx';
-import { PrunedNote } from '../components/pruned-note.tsx';
-import { Empty, QueryResult } from '../components/query-result.tsx';
+import { QueryResult } from '../components/query-result.tsx';
 import { Claims } from '../components/relays/claims.tsx';
 import { OpenReports, ReportCards } from '../components/relays/reports.tsx';
 import { Session } from '../components/relays/session.tsx';
 import { StakingStatus } from '../components/staking-status.tsx';
+import { Table } from '../components/table.tsx';
 import { Title } from '../components/title.tsx';
 import { Transactions } from '../components/transactions.tsx';
 import { Address, Amount, ChainText, Height, Hex } from '../components/values.tsx';
@@ -73,49 +72,29 @@ export function Balances({ id: address, page }: Route) {
       <p class="lead">
         <Address value={address} isWhole />
       </p>
-      <QueryResult query={query} what="balances">
+      <PagedResult query={query} what="balances" view="balances" id={address} page={page}>
         {({ balances, total_pages, pruned_below }) => (
-          <>
-            <BalanceTable balances={balances} isEnd={page === total_pages && !pruned_below} />
-            <Pager view="balances" id={address} page={page} pages={total_pages} />
-            <PrunedNote below={pruned_below} />
-          </>
+          <BalanceTable balances={balances} isEnd={page === total_pages && !pruned_below} />
         )}
-      </QueryResult>
+      </PagedResult>
     </>
   );
 }
 
 /** @param isEnd true if the last row is the account's first balance; otherwise the change in that row is unknown */
 function BalanceTable({ balances, isEnd }: { balances: readonly BalanceChange[]; isEnd: boolean }) {
-  if (balances.length === 0) return <Empty>This account has never held funds.</Empty>;
+  const rows = balances.map((one, i) => ({ ...one, before: balances[i + 1]?.amount ?? (isEnd ? '0' : null) }));
   return (
-    <div class="scroll">
-      <table class="cards">
-        <thead>
-          <tr>
-            <th class="end">Block</th>
-            <th class="end">Change</th>
-            <th class="end">Balance</th>
-          </tr>
-        </thead>
-        <tbody>
-          {balances.map(({ height, amount }, i) => (
-            <tr key={height}>
-              <td class="end" data-label="Block">
-                {height === 0 ? 'genesis' : <Height value={height} />}
-              </td>
-              <td class="end" data-label="Change">
-                <Change from={balances[i + 1]?.amount ?? (isEnd ? '0' : null)} to={amount} />
-              </td>
-              <td class="end" data-label="Balance">
-                <Amount value={amount} />
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <Table
+      rows={rows}
+      columns={[
+        { name: 'Block', class: 'end', cell: ({ height }) => (height === 0 ? 'genesis' : <Height value={height} />) },
+        { name: 'Change', class: 'end', cell: ({ before, amount }) => <Change from={before} to={amount} /> },
+        { name: 'Balance', class: 'end', cell: ({ amount }) => <Amount value={amount} /> },
+      ]}
+      keyOf={({ height }) => height}
+      empty="This account has never held funds."
+    />
   );
 }
 
@@ -130,15 +109,9 @@ function History({ address, page }: { address: string; page: number }) {
   return (
     <section>
       <h2>Transactions</h2>
-      <QueryResult query={query} what="transactions">
-        {({ txs, total_pages, pruned_below }) => (
-          <>
-            <Transactions transactions={txs} of={address} />
-            <Pager view="account" id={address} page={page} pages={total_pages} />
-            <PrunedNote below={pruned_below} />
-          </>
-        )}
-      </QueryResult>
+      <PagedResult query={query} what="transactions" view="account" id={address} page={page}>
+        {({ txs }) => <Transactions transactions={txs} of={address} />}
+      </PagedResult>
     </section>
   );
 }
@@ -168,11 +141,9 @@ function Role({ type, name, address }: { type: ActorTypeName; name: string; addr
           ['Services', <ChainText key="services" value={chains.join(', ') || 'none'} />],
           ['Output address', <Address key="output" value={actor.output_addr} isWhole />],
           ['Public key', <Hex key="key" value={actor.public_key} what="public key" isWhole />],
-          ...(type === 'validator' ? [['Consecutive missed blocks', formatNumber(actor.missed_blocks)] as const] : []),
-          ...(gateways.length > 0
-            ? [['Gateways', gateways.map((one) => <Address key={one} value={one} />)] as const]
-            : []),
-          ...(geo_zone === undefined ? [] : [['Geo zone', <ChainText key="zone" value={geo_zone} />] as const]),
+          type === 'validator' && ['Consecutive missed blocks', formatNumber(actor.missed_blocks)],
+          gateways.length > 0 && ['Gateways', gateways.map((one) => <Address key={one} value={one} />)],
+          geo_zone !== undefined && ['Geo zone', <ChainText key="zone" value={geo_zone} />],
           ...revenue_shares.map(
             (share, i) =>
               [

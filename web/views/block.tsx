@@ -1,7 +1,11 @@
-import type { BlockSummary, Block as CommittedBlock } from '../../actors/pocket/api/routes/blocks.ts';
-import { getBlock, listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
+import {
+  type BlockSummary,
+  type Block as CommittedBlock,
+  getBlock,
+  listBlocks,
+} from '../../actors/pocket/api/routes/blocks.ts';
 import { listBlockTxs } from '../../actors/pocket/api/routes/transactions.ts';
-import { Pager } from '../components/pager.tsx';
+import { PagedResult } from '../components/paged-result.tsx';
 import { Properties } from '../components/properties.tsx';
 import { QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
@@ -45,20 +49,15 @@ export function Block({ id, page }: Route) {
         </nav>
       </header>
       <QueryResult query={query} what="block">
-        {(block) => <BlockProperties block={block} summary={listed.value?.blocks[0]} />}
+        {(block) => <BlockProperties committed={block} summary={listed.value?.blocks[0]} />}
       </QueryResult>
       {height > 0 && query.value && <Contents height={height} page={page} />}
     </>
   );
 }
 
-function BlockProperties({
-  block: { block, commit_cert },
-  summary,
-}: {
-  block: CommittedBlock;
-  summary: BlockSummary | undefined;
-}) {
+function BlockProperties({ committed, summary }: { committed: CommittedBlock; summary: BlockSummary | undefined }) {
+  const { block, commit_cert } = committed;
   const header = block.block_header;
   return (
     <>
@@ -97,9 +96,7 @@ function BlockProperties({
               'Next validators',
               <Hex key="next" value={header.next_val_set_hash} what="next validator set hash" isWhole />,
             ],
-            ...(header.beacon
-              ? [['Beacon', <Hex key="beacon" value={header.beacon} what="beacon" isWhole />] as const]
-              : []),
+            !!header.beacon && ['Beacon', <Hex key="beacon" value={header.beacon} what="beacon" isWhole />],
             ...Object.entries(header.state_tree_hashes).map(
               ([tree, root]) =>
                 [`Trie ${tree}`, <Hex key={tree} value={root} what={`root of ${tree}`} isWhole />] as const,
@@ -131,14 +128,9 @@ function Contents({ height, page }: { height: number; page: number }) {
   return (
     <section>
       <h2>Transactions</h2>
-      <QueryResult query={query} what="transactions">
-        {({ transactions, total_pages }) => (
-          <>
-            <Transactions transactions={transactions} hasHeights={false} />
-            <Pager view="block" id={String(height)} page={page} pages={total_pages} />
-          </>
-        )}
-      </QueryResult>
+      <PagedResult query={query} what="transactions" view="block" id={String(height)} page={page}>
+        {({ transactions }) => <Transactions transactions={transactions} hasHeights={false} />}
+      </PagedResult>
     </section>
   );
 }

@@ -1,15 +1,28 @@
-import type { TreeBroadcast, TreeBroadcasts } from '../../actors/pocket/api/routes/diagnostics.ts';
-import { isRepair, listTreeBroadcasts } from '../../actors/pocket/api/routes/diagnostics.ts';
+import {
+  isRepair,
+  listTreeBroadcasts,
+  type TreeBroadcast,
+  type TreeBroadcasts,
+} from '../../actors/pocket/api/routes/diagnostics.ts';
 import { BroadcastTree } from '../components/broadcast-tree.tsx';
 import { Legend } from '../components/legend.tsx';
 import { Properties } from '../components/properties.tsx';
 import { Empty, QueryResult } from '../components/query-result.tsx';
+import { type Column, Table } from '../components/table.tsx';
 import { Title } from '../components/title.tsx';
 import { Address, Height, Time } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
-import { formatBytes, formatCount, formatDuration, formatNumber, shortenHex, UNKNOWN } from '../text/format.ts';
+import {
+  formatBytes,
+  formatCount,
+  formatDuration,
+  formatNumber,
+  orUnknown,
+  shortenHex,
+  UNKNOWN,
+} from '../text/format.ts';
 
 /** How large consensus messages reached this node. Without an id, the view follows the latest one. */
 export function Broadcasts({ id }: Route) {
@@ -81,7 +94,7 @@ function Chosen({ address, broadcasts, tree, isLatest }: TreeBroadcasts & { isLa
               ['Size', formatBytes(size)],
               ['Delivery', <Delivery {...broadcast} />],
               ['Received from', from === null ? UNKNOWN : <Address value={from} />],
-              ['Received after', elapsed_ms === null ? UNKNOWN : formatDuration(elapsed_ms)],
+              ['Received after', orUnknown(elapsed_ms, formatDuration)],
               ['Copies', `${formatNumber(copies_received)} received, ${formatNumber(copies_sent)} sent`],
             ]}
           />
@@ -113,56 +126,30 @@ function Delivery(broadcast: TreeBroadcast) {
 }
 
 function Recent({ broadcasts, chosen }: { broadcasts: readonly TreeBroadcast[]; chosen: string | undefined }) {
+  const columns: Column<TreeBroadcast>[] = [
+    {
+      name: 'Message',
+      cell: ({ id }) => (
+        <a href={toHref('broadcasts', id)} aria-current={id === chosen || undefined}>
+          <code>{id.slice(0, 8)}</code>
+        </a>
+      ),
+    },
+    { name: 'Height', class: 'end', cell: ({ height }) => <Height value={height} /> },
+    { name: 'Age', class: 'wide', cell: ({ announced_ms }) => <Time atMs={announced_ms} /> },
+    { name: 'Author', class: 'wide', cell: ({ author }) => <Address value={author} /> },
+    { name: 'Size', class: 'wide end', cell: ({ size }) => formatBytes(size) },
+    { name: 'Delivery', cell: (row) => <Delivery {...row} /> },
+    { name: 'After', class: 'wide end', cell: ({ elapsed_ms }) => orUnknown(elapsed_ms, formatDuration) },
+    { name: 'Copies in / out', class: 'wide end', cell: (row) => `${row.copies_received} / ${row.copies_sent}` },
+  ];
   return (
     <section>
       <header class="title">
         <h2>Last {formatCount(broadcasts.length, 'broadcast')}</h2>
         <p class="soft">{formatCount(broadcasts.filter(isRepair).length, 'repair')}</p>
       </header>
-      <div class="scroll">
-        <table>
-          <thead>
-            <tr>
-              <th>Message</th>
-              <th class="end">Height</th>
-              <th class="wide">Age</th>
-              <th class="wide">Author</th>
-              <th class="wide end">Size</th>
-              <th>Delivery</th>
-              <th class="wide end">After</th>
-              <th class="wide end">Copies in / out</th>
-            </tr>
-          </thead>
-          <tbody>
-            {broadcasts.toReversed().map((one) => (
-              <tr key={`${one.author} ${one.id}`}>
-                <td>
-                  <a href={toHref('broadcasts', one.id)} aria-current={one.id === chosen || undefined}>
-                    <code>{one.id.slice(0, 8)}</code>
-                  </a>
-                </td>
-                <td class="end">
-                  <Height value={one.height} />
-                </td>
-                <td class="wide">
-                  <Time atMs={one.announced_ms} />
-                </td>
-                <td class="wide">
-                  <Address value={one.author} />
-                </td>
-                <td class="wide end number">{formatBytes(one.size)}</td>
-                <td>
-                  <Delivery {...one} />
-                </td>
-                <td class="wide end number">{one.elapsed_ms === null ? UNKNOWN : formatDuration(one.elapsed_ms)}</td>
-                <td class="wide end number">
-                  {one.copies_received} / {one.copies_sent}
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
+      <Table rows={broadcasts.toReversed()} columns={columns} keyOf={({ author, id }) => `${author} ${id}`} isPlain />
     </section>
   );
 }

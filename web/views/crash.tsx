@@ -2,11 +2,19 @@ import { getCrash } from '../../actors/pocket/api/routes/diagnostics.ts';
 import type { CrashReport } from '../../runtime/supervision/crash-report.ts';
 import { Properties } from '../components/properties.tsx';
 import { QueryResult } from '../components/query-result.tsx';
+import { type Column, Table } from '../components/table.tsx';
 import { Title } from '../components/title.tsx';
 import { Time } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import type { Route } from '../data/route.ts';
 import { formatBytes, formatDecimal, formatDuration, formatNumber, formatTime } from '../text/format.ts';
+
+const MESSAGE_COLUMNS: readonly Column<CrashReport['messages'][number]>[] = [
+  { name: 'Time', cell: ({ at }) => formatTime(Date.parse(at)) },
+  { name: 'From', cell: ({ from }) => from },
+  { name: 'Message', cell: ({ message }) => <code>{message}</code> },
+  { name: 'State', cell: ({ inHand }) => (inHand ? <span class="tag down">in progress</span> : 'done') },
+];
 
 /** A crash report: the cause, the stack trace and the actor's last messages. */
 export function Crash({ id }: Route) {
@@ -52,39 +60,10 @@ function Report({ report }: { report: CrashReport }) {
       {messages.length > 0 && (
         <section>
           <h2>Last messages</h2>
-          <Messages messages={messages} />
+          {/* A report never changes, so an index is a stable key. */}
+          <Table rows={messages.toReversed()} columns={MESSAGE_COLUMNS} keyOf={(_, index) => index} isPlain />
         </section>
       )}
     </>
-  );
-}
-
-function Messages({ messages }: Pick<CrashReport, 'messages'>) {
-  return (
-    <div class="scroll">
-      <table>
-        <thead>
-          <tr>
-            <th>Time</th>
-            <th>From</th>
-            <th>Message</th>
-            <th>State</th>
-          </tr>
-        </thead>
-        <tbody>
-          {[...messages].reverse().map(({ at, from, message, inHand }, i) => (
-            // A report never changes
-            <tr key={i}>
-              <td class="number">{formatTime(Date.parse(at))}</td>
-              <td>{from}</td>
-              <td>
-                <code>{message}</code>
-              </td>
-              <td>{inHand ? <span class="tag down">in progress</span> : 'done'}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
   );
 }

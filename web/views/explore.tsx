@@ -1,8 +1,7 @@
 import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
 import { listTxs } from '../../actors/pocket/api/routes/transactions.ts';
 import { BlockTable } from '../components/block-table.tsx';
-import { Pager } from '../components/pager.tsx';
-import { PrunedNote } from '../components/pruned-note.tsx';
+import { PagedResult } from '../components/paged-result.tsx';
 import { QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
 import { Transactions } from '../components/transactions.tsx';
@@ -47,15 +46,9 @@ export function Blocks({ page }: Route) {
   return (
     <>
       <Title>Blocks</Title>
-      <QueryResult query={query} what="blocks">
-        {({ blocks: lines, total_pages, pruned_below }) => (
-          <>
-            <BlockTable blocks={lines} />
-            <Pager view="blocks" page={page} pages={total_pages} />
-            <PrunedNote below={pruned_below} />
-          </>
-        )}
-      </QueryResult>
+      <PagedResult query={query} what="blocks" view="blocks" page={page}>
+        {(found) => <BlockTable blocks={found.blocks} />}
+      </PagedResult>
     </>
   );
 }
@@ -65,15 +58,9 @@ export function LatestTransactions({ page }: Route) {
   return (
     <>
       <Title>Transactions</Title>
-      <QueryResult query={query} what="transactions">
-        {({ txs, total_pages, pruned_below }) => (
-          <>
-            <Transactions transactions={txs} />
-            <Pager view="transactions" page={page} pages={total_pages} />
-            <PrunedNote below={pruned_below} />
-          </>
-        )}
-      </QueryResult>
+      <PagedResult query={query} what="transactions" view="transactions" page={page}>
+        {({ txs }) => <Transactions transactions={txs} />}
+      </PagedResult>
     </>
   );
 }

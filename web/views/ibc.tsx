@@ -1,7 +1,6 @@
-import type { IbcSummary } from '../../actors/pocket/api/routes/ibc.ts';
-import { getIbcSummary } from '../../actors/pocket/api/routes/ibc.ts';
+import { getIbcSummary, type IbcSummary } from '../../actors/pocket/api/routes/ibc.ts';
 import { Empty, QueryResult } from '../components/query-result.tsx';
-import { type Column, Table } from '../components/table.tsx';
+import { type Column, Table, type TableProps } from '../components/table.tsx';
 import { Title } from '../components/title.tsx';
 import { Address, Amount, ChainText, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
@@ -119,11 +118,11 @@ function Lists({ truncated, channels, clients, packets, escrows, denoms }: IbcSu
   );
 }
 
-function Section<Row>({ title, ...table }: { title: string } & Parameters<typeof Table<Row>>[0]) {
+function Section<Row>({ title, ...table }: { title: string } & TableProps<Row>) {
   return (
     <section>
       <h2>{title}</h2>
-      {table.rows.length === 0 ? <Empty>No {title.toLowerCase()}.</Empty> : <Table {...table} />}
+      <Table {...table} empty={`No ${title.toLowerCase()}.`} />
     </section>
   );
 }

@@ -1,5 +1,4 @@
-import type { StakedActor } from '../../actors/pocket/api/routes/actors.ts';
-import { listValidators } from '../../actors/pocket/api/routes/actors.ts';
+import { listValidators, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 import { BlockBars } from '../components/block-bars.tsx';
 import { Chart } from '../components/chart.tsx';
 import { Legend } from '../components/legend.tsx';

@@ -1,5 +1,4 @@
-import type { ActorStats } from '../../actors/pocket/api/routes/diagnostics.ts';
-import { listCrashes } from '../../actors/pocket/api/routes/diagnostics.ts';
+import { type ActorStats, listCrashes } from '../../actors/pocket/api/routes/diagnostics.ts';
 import type { NodeEvent } from '../../actors/pocket/api/routes/events.ts';
 import { Empty, Loading, QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
@@ -16,6 +15,7 @@ import {
   formatDuration,
   formatNumber,
   formatPercent,
+  orUnknown,
   UNKNOWN,
 } from '../text/format.ts';
 
@@ -67,7 +67,7 @@ function Totals({ event }: { event: NodeEvent }) {
       <Total name="Running" value={`${running} of ${actors.length}`} />
       <Total name="Restarts" value={formatNumber(restartsOf(event))} />
       <Total name="CPU" value={formatPercent(cpu)} />
-      <Total name="Memory" value={memory_bytes === null ? UNKNOWN : formatBytes(memory_bytes)} />
+      <Total name="Memory" value={orUnknown(memory_bytes, formatBytes)} />
       <Total name="Version" value={version} />
     </dl>
   );
@@ -138,10 +138,10 @@ function ActorRow({ actor, now }: { actor: ActorStats; now: number }) {
       <td class="timeline">
         <Timeline name={name} now={now} />
       </td>
-      <td class="end number">{cpu === null ? UNKNOWN : formatPercent(cpu)}</td>
-      <td class="end wide number">{delay_ms === null ? UNKNOWN : formatDuration(delay_ms)}</td>
-      <td class="end wide number">{mailbox === null ? UNKNOWN : formatNumber(mailbox)}</td>
-      <td class="end wide number">{memory_bytes === null ? UNKNOWN : formatBytes(memory_bytes)}</td>
+      <td class="end number">{orUnknown(cpu, formatPercent)}</td>
+      <td class="end wide number">{orUnknown(delay_ms, formatDuration)}</td>
+      <td class="end wide number">{orUnknown(mailbox, formatNumber)}</td>
+      <td class="end wide number">{orUnknown(memory_bytes, formatBytes)}</td>
       <td class="end number">{formatNumber(restarts)}</td>
       <td class="end wide number">{uptime_s === null ? UNKNOWN : formatDuration(uptime_s * 1_000)}</td>
     </tr>

@@ -1,6 +1,5 @@
 import { useEffect, useRef } from 'preact/hooks';
-import type { Governance } from '../../actors/pocket/api/routes/governance.ts';
-import { getGovernance } from '../../actors/pocket/api/routes/governance.ts';
+import { type Governance, getGovernance } from '../../actors/pocket/api/routes/governance.ts';
 import { Copy } from '../components/copy.tsx';
 import { Properties } from '../components/properties.tsx';
 import { QueryResult } from '../components/query-result.tsx';

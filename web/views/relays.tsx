@@ -1,5 +1,4 @@
-import type { StakedActor } from '../../actors/pocket/api/routes/actors.ts';
-import { listApplications } from '../../actors/pocket/api/routes/actors.ts';
+import { listApplications, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 import { getRelayStatus } from '../../actors/pocket/api/routes/relay-status.ts';
 import { Empty, QueryResult } from '../components/query-result.tsx';
 import { Claims } from '../components/relays/claims.tsx';

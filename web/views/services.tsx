@@ -1,7 +1,7 @@
 import { listServices } from '../../actors/pocket/api/routes/services.ts';
 import type { ServiceJson } from '../../actors/pocket/chain/state/record-json.ts';
-import { Pager } from '../components/pager.tsx';
-import { Empty, QueryResult } from '../components/query-result.tsx';
+import { PagedResult } from '../components/paged-result.tsx';
+import { type Column, Table } from '../components/table.tsx';
 import { Title } from '../components/title.tsx';
 import { Address, ChainText } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
@@ -10,6 +10,37 @@ import type { Route } from '../data/route.ts';
 import { formatNumber, formatShare } from '../text/format.ts';
 
 const PER_PAGE = 50;
+const EMPTY = 'No services have been added, and no relays were paid for recently.';
+
+const COLUMNS: readonly Column<ServiceJson>[] = [
+  {
+    name: 'Service',
+    cellClass: 'written',
+    hasLabel: false,
+    cell: ({ id, name }) => (
+      <>
+        <code>{id}</code> <ChainText value={name} />
+      </>
+    ),
+  },
+  { name: 'Owner', class: 'wide', cell: ({ owner }) => <Address value={owner} /> },
+  {
+    name: 'Compute units per call',
+    cellClass: 'written',
+    cell: ({ compute_units, methods }) => (
+      <>
+        {formatNumber(compute_units)}
+        {methods.map((method) => (
+          <div key={method.name} class="soft">
+            <ChainText value={method.name} /> {formatNumber(method.units)}
+          </div>
+        ))}
+      </>
+    ),
+  },
+  { name: 'Relays per session', class: 'wide end', cell: (row) => formatNumber(BigInt(row.average_relays)) },
+  { name: 'Relays that count', class: 'end', cell: ({ probability }) => formatShare(probability) },
+];
 
 /** The services, with their prices and difficulty. */
 export function Services({ page }: Route) {
@@ -17,57 +48,9 @@ export function Services({ page }: Route) {
   return (
     <>
       <Title>Services</Title>
-      <QueryResult query={query} what="services">
-        {({ services, total_pages }) => (
-          <>
-            <ServiceTable services={services} />
-            <Pager view="services" page={page} pages={total_pages} />
-          </>
-        )}
-      </QueryResult>
+      <PagedResult query={query} what="services" view="services" page={page}>
+        {({ services }) => <Table rows={services} columns={COLUMNS} keyOf={({ id }) => id} empty={EMPTY} />}
+      </PagedResult>
     </>
-  );
-}
-
-function ServiceTable({ services }: { services: readonly ServiceJson[] }) {
-  if (services.length === 0) return <Empty>No services have been added, and no relays were paid for recently.</Empty>;
-  return (
-    <div class="scroll">
-      <table class="cards">
-        <thead>
-          <tr>
-            <th>Service</th>
-            <th class="wide">Owner</th>
-            <th>Compute units per call</th>
-            <th class="wide end">Relays per session</th>
-            <th class="end">Relays that count</th>
-          </tr>
-        </thead>
-        <tbody>
-          {services.map(({ id, name, owner, compute_units, methods, average_relays, probability }) => (
-            <tr key={id}>
-              <td class="written">
-                <code>{id}</code> <ChainText value={name} />
-              </td>
-              <td class="wide">
-                <Address value={owner} />
-              </td>
-              <td class="written" data-label="Compute units per call">
-                {formatNumber(compute_units)}
-                {methods.map((method) => (
-                  <div key={method.name} class="soft">
-                    <ChainText value={method.name} /> {formatNumber(method.units)}
-                  </div>
-                ))}
-              </td>
-              <td class="wide end number">{formatNumber(BigInt(average_relays))}</td>
-              <td class="end number" data-label="Relays that count">
-                {formatShare(probability)}
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
   );
 }

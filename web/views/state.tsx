@@ -1,9 +1,9 @@
 import { getSupply } from '../../actors/pocket/api/routes/accounts.ts';
-import type { StakedActor } from '../../actors/pocket/api/routes/actors.ts';
-import { ACTOR_ROUTES, type ActorTypeName, actorsOn } from '../../actors/pocket/api/routes/actors.ts';
-import { Pager } from '../components/pager.tsx';
-import { Empty, QueryResult } from '../components/query-result.tsx';
+import { ACTOR_ROUTES, type ActorTypeName, actorsOn, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
+import { PagedResult } from '../components/paged-result.tsx';
+import { QueryResult } from '../components/query-result.tsx';
 import { StakingStatus } from '../components/staking-status.tsx';
+import { type Column, Table } from '../components/table.tsx';
 import { Title } from '../components/title.tsx';
 import { Address, Amount, ChainText } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
@@ -21,6 +21,19 @@ const LISTS: Readonly<Record<string, readonly [type: ActorTypeName, title: strin
   fishermen: ['fisherman', 'Fishermen'],
 };
 
+const COLUMNS: readonly Column<StakedActor>[] = [
+  { name: 'Address', hasLabel: false, cell: ({ address }) => <Address value={address} /> },
+  { name: 'Stake', class: 'end', hasLabel: false, cell: ({ staked_amount }) => <Amount value={staked_amount} /> },
+  { name: 'Status', hasLabel: false, cell: (actor) => <StakingStatus actor={actor} /> },
+  { name: 'Services', class: 'wide', cell: ({ chains }) => <ChainText value={chains.join(', ')} /> },
+  {
+    name: 'Service URL',
+    class: 'wide',
+    cellClass: 'wide written',
+    cell: ({ service_url }) => <ChainText value={service_url} />,
+  },
+];
+
 export function Staked({ id, page }: Route) {
   const list = Object.hasOwn(LISTS, id) ? id : 'validators';
   const [type, title] = LISTS[list]!;
@@ -28,55 +41,12 @@ export function Staked({ id, page }: Route) {
   return (
     <>
       <Title>{title}</Title>
-      <QueryResult query={query} what={title.toLowerCase()}>
+      <PagedResult query={query} what={title.toLowerCase()} view="staked" id={list} page={page}>
         {(found) => (
-          <>
-            <ActorTable actors={actorsOn(type, found)} />
-            <Pager view="staked" id={list} page={page} pages={found.total_pages} />
-          </>
+          <Table rows={actorsOn(type, found)} columns={COLUMNS} keyOf={(row) => row.address} empty="None are staked." />
         )}
-      </QueryResult>
+      </PagedResult>
     </>
-  );
-}
-
-function ActorTable({ actors }: { actors: readonly StakedActor[] }) {
-  if (actors.length === 0) return <Empty>None are staked.</Empty>;
-  return (
-    <div class="scroll">
-      <table class="cards">
-        <thead>
-          <tr>
-            <th>Address</th>
-            <th class="end">Stake</th>
-            <th>Status</th>
-            <th class="wide">Services</th>
-            <th class="wide">Service URL</th>
-          </tr>
-        </thead>
-        <tbody>
-          {actors.map((actor) => (
-            <tr key={actor.address}>
-              <td>
-                <Address value={actor.address} />
-              </td>
-              <td class="end">
-                <Amount value={actor.staked_amount} />
-              </td>
-              <td>
-                <StakingStatus actor={actor} />
-              </td>
-              <td class="wide">
-                <ChainText value={actor.chains.join(', ')} />
-              </td>
-              <td class="wide written">
-                <ChainText value={actor.service_url} />
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
   );
 }
 
@@ -86,45 +56,37 @@ export function Supply() {
     <>
       <Title>Supply</Title>
       <QueryResult query={query} what="supply">
-        {({ pools, accounts }) => {
-          const lines = [{ address: '', name: 'All accounts', amount: accounts.amount }, ...pools];
-          const total = lines.reduce((sum, { amount }) => sum + BigInt(amount), 0n);
-          return (
-            <>
-              <p class="huge number">
-                <Amount value={String(total)} />
-              </p>
-              <div class="scroll">
-                <table class="cards">
-                  <thead>
-                    <tr>
-                      <th>Holder</th>
-                      <th class="end">Amount</th>
-                      <th class="wide share">Share</th>
-                    </tr>
-                  </thead>
-                  <tbody>
-                    {lines.map(({ address, name, amount }) => {
-                      const share = total === 0n ? 0 : Number((BigInt(amount) * 1_000n) / total) / 1_000;
-                      return (
-                        <tr key={address}>
-                          <td>{name}</td>
-                          <td class="end">
-                            <Amount value={amount} />
-                          </td>
-                          <td class="wide share">
-                            <meter min={0} max={1} value={share} aria-label={`Share of ${name}`} />
-                          </td>
-                        </tr>
-                      );
-                    })}
-                  </tbody>
-                </table>
-              </div>
-            </>
-          );
-        }}
+        {({ pools, accounts }) => (
+          <Holders holders={[{ address: '', name: 'All accounts', amount: accounts.amount }, ...pools]} />
+        )}
       </QueryResult>
+    </>
+  );
+}
+
+function Holders({ holders }: { holders: readonly { address: string; name: string; amount: string }[] }) {
+  const total = holders.reduce((sum, { amount }) => sum + BigInt(amount), 0n);
+  const shareOf = (amount: string): number => (total === 0n ? 0 : Number((BigInt(amount) * 1_000n) / total) / 1_000);
+  return (
+    <>
+      <p class="huge number">
+        <Amount value={String(total)} />
+      </p>
+      <Table
+        rows={holders}
+        columns={[
+          { name: 'Holder', hasLabel: false, cell: ({ name }) => name },
+          { name: 'Amount', class: 'end', hasLabel: false, cell: ({ amount }) => <Amount value={amount} /> },
+          {
+            name: 'Share',
+            class: 'wide share',
+            cell: ({ name, amount }) => (
+              <meter min={0} max={1} value={shareOf(amount)} aria-label={`Share of ${name}`} />
+            ),
+          },
+        ]}
+        keyOf={({ address }) => address}
+      />
     </>
   );
 }

@@ -1,5 +1,4 @@
-import type { CommittedTx } from '../../actors/pocket/api/routes/transactions.ts';
-import { getTx } from '../../actors/pocket/api/routes/transactions.ts';
+import { type CommittedTx, getTx } from '../../actors/pocket/api/routes/transactions.ts';
 import { Field } from '../components/field.tsx';
 import { IbcMessages } from '../components/ibc/ibc-messages.tsx';
 import { Properties } from '../components/properties.tsx';
@@ -67,10 +66,10 @@ function Contents({ transaction }: { transaction: CommittedTx }) {
               </span>,
             ],
             ['Time', timestamp_ms !== undefined && <Time key="time" atMs={timestamp_ms} isWhole />],
-            ...(memo ? [['Memo', <ChainText key="memo" value={memo} />] as const] : []),
-            ...(created ? [['Created', <ChainText key="created" value={created.join(', ')} />] as const] : []),
+            !!memo && ['Memo', <ChainText key="memo" value={memo} />],
+            !!created && ['Created', <ChainText key="created" value={created.join(', ')} />],
             ['Fee', <Amount key="fee" value={fee.amount} />],
-            ...(max_fee ? [['Maximum fee', <Amount key="max" value={max_fee.amount} />] as const] : []),
+            !!max_fee && ['Maximum fee', <Amount key="max" value={max_fee.amount} />],
             ['Valid until block', formatNumber(valid_until_height)],
             ['Nonce', <ChainText key="nonce" value={nonce} />],
             ['Public key', <Hex key="key" value={signature.public_key} what="public key" isWhole />],

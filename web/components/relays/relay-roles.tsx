@@ -1,46 +1,80 @@
 import type { ComponentChildren } from 'preact';
-import type { GatewayStatus, ServicerStatus } from '../../../actors/pocket/api/routes/relay-status.ts';
+import type {
+  GatewayReadiness,
+  GatewayStatus,
+  ServicerReadiness,
+  ServicerStatus,
+} from '../../../actors/pocket/api/routes/relay-status.ts';
 import { formatNumber, UNKNOWN } from '../../text/format.ts';
 import { ProblemList } from '../problems.tsx';
+import { type Column, Table } from '../table.tsx';
 import { Address, Amount, ChainText, Height } from '../values.tsx';
+import { SERVICE, SERVICER } from './columns.tsx';
 
 type RoleStatus = GatewayStatus | ServicerStatus;
+type EarningsSummary = NonNullable<ServicerStatus['earnings']>;
+/** A service's ID, and its readiness in a role. */
+type ServiceRow<Readiness extends GatewayReadiness | ServicerReadiness> = [string, Readiness['services'][string]];
 
 const GOOD_STATES = ['ready', 'up', 'healthy', 'staked', 'paid'];
 const BAD_STATES = ['stopped', 'silent', 'not_ready', 'down', 'failing', 'wrong_chain', 'missing', 'unstaked', 'lost'];
 const DOUBTFUL_STATES = ['slow', 'behind', 'ahead', 'paused', 'unstaking'];
 
+const GATEWAY_COLUMNS: readonly Column<ServiceRow<GatewayReadiness>>[] = [
+  {
+    name: 'Service',
+    hasLabel: false,
+    cell: ([id, { ready }]) => (
+      <>
+        <ChainText value={id} /> <State state={ready ? 'ready' : 'not_ready'} />
+      </>
+    ),
+  },
+  {
+    name: 'Servicers in the session',
+    cellClass: 'written',
+    hasLabel: false,
+    cell: ([, { servicers }]) =>
+      Object.entries(servicers).map(([address, { state, score, last_failure }]) => (
+        <div key={address}>
+          <Address value={address} /> <State state={state} />{' '}
+          <span class="soft">
+            score {formatNumber(score)} {state === 'failing' && last_failure}
+          </span>
+        </div>
+      )),
+  },
+];
+
 /** The node's gateway: its services, and the servicers of their sessions. */
 export function Gateway({ status }: { status: GatewayStatus }) {
+  const columns = [...GATEWAY_COLUMNS, ...trafficColumns(status, 'Requests', 'Status 5xx')];
   return (
     <Role name="Gateway" status={status}>
-      <Table headings={['Service', 'Servicers in the session']} figures={['Requests', 'Status 5xx']}>
-        {Object.entries(status.readiness?.services ?? {}).map(([id, { ready, servicers }]) => (
-          <tr key={id}>
-            <td>
-              <ChainText value={id} /> <State state={ready ? 'ready' : 'not_ready'} />
-            </td>
-            <td class="written">
-              {Object.entries(servicers).map(([address, { state, score, last_failure }]) => (
-                <div key={address}>
-                  <Address value={address} /> <State state={state} />{' '}
-                  <span class="soft">
-                    score {formatNumber(score)} {state === 'failing' && last_failure}
-                  </span>
-                </div>
-              ))}
-            </td>
-            <Counts status={status} service={id} labels={['Requests', 'Status 5xx']} />
-          </tr>
-        ))}
-      </Table>
+      <Table rows={Object.entries(status.readiness?.services ?? {})} columns={columns} keyOf={([id]) => id} />
     </Role>
   );
 }
 
+const SERVICER_COLUMNS: readonly Column<ServiceRow<ServicerReadiness>>[] = [
+  { name: 'Service', hasLabel: false, cell: ([id]) => <ChainText value={id} /> },
+  {
+    name: 'Backend',
+    cellClass: 'written',
+    hasLabel: false,
+    cell: ([, { backend }]) => (
+      <>
+        <State state={backend.state} /> <span class="soft">{backend.cause}</span>
+      </>
+    ),
+  },
+  { name: 'In progress', class: 'end', cell: ([, { backend }]) => formatNumber(backend.calls + backend.streams) },
+];
+
 /** The node's servicer: its keys, backends and earnings. */
 export function Servicer({ status }: { status: ServicerStatus }) {
   const { readiness, earnings } = status;
+  const columns = [...SERVICER_COLUMNS, ...trafficColumns(status, 'Relays', 'Rejected')];
   return (
     <>
       <Role name="Servicer" status={status}>
@@ -51,22 +85,7 @@ export function Servicer({ status }: { status: ServicerStatus }) {
             </li>
           ))}
         </ul>
-        <Table headings={['Service', 'Backend']} figures={['In progress', 'Relays', 'Rejected']}>
-          {Object.entries(readiness?.services ?? {}).map(([id, { backend }]) => (
-            <tr key={id}>
-              <td>
-                <ChainText value={id} />
-              </td>
-              <td class="written">
-                <State state={backend.state} /> <span class="soft">{backend.cause}</span>
-              </td>
-              <td class="end number" data-label="In progress">
-                {formatNumber(backend.calls + backend.streams)}
-              </td>
-              <Counts status={status} service={id} labels={['Relays', 'Rejected']} />
-            </tr>
-          ))}
-        </Table>
+        <Table rows={Object.entries(readiness?.services ?? {})} columns={columns} keyOf={([id]) => id} />
       </Role>
       {earnings && <Earnings earnings={earnings} />}
     </>
@@ -94,7 +113,17 @@ function Role({ name, status, children }: { name: string; status: RoleStatus; ch
   );
 }
 
-function Earnings({ earnings: { settled, sessions } }: { earnings: NonNullable<ServicerStatus['earnings']> }) {
+const EARNINGS_COLUMNS: readonly Column<EarningsSummary['sessions'][number]>[] = [
+  { name: 'Session start', cell: ({ session_height }) => <Height value={BigInt(session_height)} /> },
+  { ...SERVICE, hasLabel: false },
+  { ...SERVICER, hasLabel: true },
+  { name: 'Application', cell: ({ application }) => <Address value={application} /> },
+  { name: 'State', hasLabel: false, cell: ({ state }) => <State state={state} /> },
+  { name: 'Relays', class: 'end', cell: ({ relays }) => formatNumber(relays) },
+  { name: 'Amount', class: 'end', hasLabel: false, cell: ({ upokt }) => <Amount value={upokt} /> },
+];
+
+function Earnings({ earnings: { settled, sessions } }: { earnings: EarningsSummary }) {
   return (
     <section aria-label="Earnings">
       <header class="title">
@@ -104,77 +133,23 @@ function Earnings({ earnings: { settled, sessions } }: { earnings: NonNullable<S
           <Amount value={settled.paid} />
         </p>
       </header>
-      <Table headings={['Session start', 'Service', 'Servicer', 'Application', 'State']} figures={['Relays', 'Amount']}>
-        {sessions.toReversed().map(({ servicer, application, service, session_height, state, relays, upokt }) => (
-          <tr key={`${servicer} ${application} ${service} ${session_height}`}>
-            <td data-label="Session start">
-              <Height value={BigInt(session_height)} />
-            </td>
-            <td>
-              <ChainText value={service} />
-            </td>
-            <td data-label="Servicer">
-              <Address value={servicer} />
-            </td>
-            <td data-label="Application">
-              <Address value={application} />
-            </td>
-            <td>
-              <State state={state} />
-            </td>
-            <td class="end number" data-label="Relays">
-              {formatNumber(relays)}
-            </td>
-            <td class="end">
-              <Amount value={upokt} />
-            </td>
-          </tr>
-        ))}
-      </Table>
+      <Table
+        rows={sessions.toReversed()}
+        columns={EARNINGS_COLUMNS}
+        keyOf={(one) => `${one.servicer} ${one.application} ${one.service} ${one.session_height}`}
+      />
     </section>
   );
 }
 
-/** @param figures the headings of the last columns, which are right-aligned */
-function Table({
-  headings,
-  figures,
-  children,
-}: {
-  headings: string[];
-  figures: string[];
-  children: ComponentChildren;
-}) {
-  return (
-    <div class="scroll">
-      <table class="cards">
-        <thead>
-          <tr>
-            {[...headings, ...figures].map((heading) => (
-              <th key={heading} class={figures.includes(heading) ? 'end' : undefined}>
-                {heading}
-              </th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>{children}</tbody>
-      </table>
-    </div>
-  );
-}
-
-/** Two cells: all requests for a service, and the failed ones. */
-function Counts({ status: { traffic }, service, labels }: { status: RoleStatus; service: string; labels: string[] }) {
-  const { total = 0, failed = 0 } = traffic?.services[service] ?? {};
-  return (
-    <>
-      {[total, failed].map((count, index) => (
-        <td key={labels[index]} class="end number" data-label={labels[index]}>
-          {traffic === null ? UNKNOWN : formatNumber(count)}
-        </td>
-      ))}
-    </>
-  );
+/** Two columns, with these names: all requests for a service, and the failed ones. */
+function trafficColumns({ traffic }: RoleStatus, total: string, failed: string): Column<[string, unknown]>[] {
+  const countOf = (id: string, count: 'total' | 'failed'): string =>
+    traffic === null ? UNKNOWN : formatNumber(traffic.services[id]?.[count] ?? 0);
+  return [
+    { name: total, class: 'end', cell: ([id]) => countOf(id, 'total') },
+    { name: failed, class: 'end', cell: ([id]) => countOf(id, 'failed') },
+  ];
 }
 
 function State({ state }: { state: string }) {

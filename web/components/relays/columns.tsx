@@ -1,0 +1,26 @@
+import { formatNumber } from '../../text/format.ts';
+import type { Column } from '../table.tsx';
+import { Address, ChainText } from '../values.tsx';
+
+/** The columns that claims, reports and earnings share. */
+
+export const SERVICER: Column<{ servicer: string }> = {
+  name: 'Servicer',
+  hasLabel: false,
+  cell: ({ servicer }) => <Address value={servicer} />,
+};
+
+export const SERVICE: Column<{ service: string }> = {
+  name: 'Service',
+  cell: ({ service }) => <ChainText value={service} />,
+};
+
+export const SETTLEMENT: Column<{ proved: boolean; settle_height: number }> = {
+  name: 'Settles at block',
+  class: 'end',
+  cell: ({ proved, settle_height }) => (
+    <>
+      {proved && <span class="tag up">proved</span>} {formatNumber(settle_height)}
+    </>
+  ),
+};
