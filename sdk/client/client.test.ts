@@ -88,12 +88,22 @@ describe('messages', () => {
 
   it('are shown with every field', () => {
     assert.deepEqual(sdk.toTransactionFile(unsigned(built.send())).message, {
-      ...{ type: 'utility.MessageVoucherSend', from: signer, to: 'ab'.repeat(20) },
-      ...{ amount: String(2n ** 100n), denom: VOUCHER },
+      type: 'utility.MessageVoucherSend',
+      from: signer,
+      to: 'ab'.repeat(20),
+      amount: String(2n ** 100n),
+      denom: VOUCHER,
     });
     assert.deepEqual(sdk.toTransactionFile(unsigned(built.stake())).message, {
-      ...{ type: 'utility.MessageStake', actor_type: 'servicer', public_key: toHex(key.publicKey), chains: ['0001'] },
-      ...{ amount: '5', service_url: stake.serviceUrl, geo_zone: 'eu', output: signer, signer },
+      type: 'utility.MessageStake',
+      actor_type: 'servicer',
+      public_key: toHex(key.publicKey),
+      chains: ['0001'],
+      amount: '5',
+      service_url: stake.serviceUrl,
+      geo_zone: 'eu',
+      output: signer,
+      signer,
     });
   });
 
@@ -193,8 +203,11 @@ describe('a relay', () => {
   const { address, publicKey } = sdk.signerFromKey(servicerSeed);
   const sessionAt = (serviceUrl: string) =>
     ({
-      ...{ sessionId: '09'.repeat(32), sessionHeight: 10n, service: { computeUnits: 1n, methods: [] } },
-      ...{ application: { address: signer }, servicers: [{ address, publicKey: toHex(publicKey), serviceUrl }] },
+      sessionId: '09'.repeat(32),
+      sessionHeight: 10n,
+      service: { computeUnits: 1n, methods: [] },
+      application: { address: signer },
+      servicers: [{ address, publicKey: toHex(publicKey), serviceUrl }],
     }) as unknown as sdk.Session;
   const responseOf = (text: string) => relay.encodeHttpResponse({ status: 200, headers: [], body: Buffer.from(text) });
 

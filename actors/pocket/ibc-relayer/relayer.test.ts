@@ -29,9 +29,7 @@ test('a handshake that is interrupted after every transaction resumes, and repea
   const chains = twoChains();
   let link = UNLINKED;
   const sentCount = (): number => chains.a.sent.length + chains.b.sent.length;
-  const save = (saved: Link): void => {
-    link = structuredClone(saved);
-  };
+  const save = (saved: Link) => (link = structuredClone(saved));
   for (let runs = 1; sentCount() < 10; runs++) {
     const report = (): void => assert.ok(sentCount() < runs, 'interrupted');
     await completeLink(link, chains, { save, report }).catch(({ message }) => assert.equal(message, 'interrupted'));

@@ -7,14 +7,14 @@ import { VirtualClock } from '../../../runtime/testing/virtual-clock.ts';
 import { RELAY_PARAMS } from '../chain/state/params.ts';
 import { ChainView } from './chain-view.ts';
 
-/** Blocks come so often. */
-const INTERVAL_MS = 250;
+const BLOCK_MS = 250;
+const log = pino({ level: 'silent' });
 
 it('misses almost no fast blocks after startup or after a node outage', async () => {
   const clock = new VirtualClock(3_600_000);
   const seen: bigint[] = [];
   let isAway = false;
-  const height = () => Math.floor(clock.monotonicMs() / INTERVAL_MS);
+  const height = () => Math.floor(clock.monotonicMs() / BLOCK_MS);
   const health = () => ({ height: height(), block_time: new Date(clock.now()).toISOString() });
   const call = async ({ path }: { path: string }) => {
     if (isAway) throw new Error('away');
@@ -22,12 +22,7 @@ it('misses almost no fast blocks after startup or after a node outage', async ()
       ? health()
       : [...RELAY_PARAMS].map(([parameter_name, parameter_value]) => ({ parameter_name, parameter_value }));
   };
-  const view = new ChainView({
-    api: { call: call as never },
-    clock,
-    log: pino({ level: 'silent' }),
-    onHeight: (at) => seen.push(at),
-  });
+  const view = new ChainView({ api: { call: call as never }, clock, log, onHeight: (at) => seen.push(at) });
   const step = async () => {
     clock.step();
     await new Promise(setImmediate);
@@ -52,7 +47,6 @@ it('ignores the height of a node that is behind, but follows a rollback', async 
   const tips = [50, 20, 51, 40, 41].map((height) => ({ height, block_time: `20${height === 20 ? 20 : 30}-01-01` }));
   for (const tip of tips.slice(3)) tip.block_time = '2031-01-01';
   const call = async ({ path }: { path: string }) => (path === '/v1/health' ? tips.shift() : []);
-  const log = pino({ level: 'silent' });
   new ChainView({ api: { call: call as never }, clock, log, onHeight: (at) => seen.push(at) }).start();
   do await new Promise(setImmediate);
   while (tips.length > 0 && clock.step());
@@ -63,7 +57,7 @@ it('retains no state for a wait that has timed out', async () => {
   setFlagsFromString('--expose-gc');
   const collectGarbage: () => void = runInNewContext('gc');
   const clock = new VirtualClock(0);
-  const view = new ChainView({ api: { call: async () => assert.fail() }, clock, log: pino({ level: 'silent' }) });
+  const view = new ChainView({ api: { call: async () => assert.fail() }, clock, log });
   const heapAfterWaits = async (count: number): Promise<number> => {
     for (let i = 0; i < count; i++) {
       const waiting = view.reached(2n ** 62n, 1);

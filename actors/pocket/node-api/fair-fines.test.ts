@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import pino from 'pino';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { VirtualClock } from '../../../runtime/testing/virtual-clock.ts';
 import { RELAY_PARAMS } from '../chain/state/params.ts';
 import { BalanceMonitor } from './balance-monitor.ts';
@@ -27,14 +27,8 @@ test('a low balance is reported until the key is funded', async () => {
   const clock = new VirtualClock(0);
   let balance = 199_999;
   const api = { call: (async () => ({ balance: BigInt(balance) })) as never };
-  const monitor = new BalanceMonitor({
-    kind: 'claim',
-    addresses: ['aa'],
-    api,
-    chain: { params: RELAY_PARAMS },
-    clock,
-    log,
-  });
+  const chain = { params: RELAY_PARAMS };
+  const monitor = new BalanceMonitor({ kind: 'claim', addresses: ['aa'], api, chain, clock, log });
   await monitor.start();
   assert.deepEqual([...monitor.lowKeys], ['aa']);
   balance++;
@@ -43,9 +37,8 @@ test('a low balance is reported until the key is funded', async () => {
   assert.deepEqual([...monitor.lowKeys], []);
 });
 
-test('the files of another network are set aside, and return with it', (t) => {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-networks-'));
-  t.after(() => rmSync(directory, { recursive: true }));
+test('the files of another network are set aside, and return with it', () => {
+  const directory = temporaryDirectory();
   const logFile = join(directory, 'one.relays');
   const moveTo = (networkId: string): void => {
     assert.throws(() => new NetworkDirectory(directory).require(networkId), { code: 'NETWORK_CHANGED' });
@@ -62,9 +55,8 @@ test('the files of another network are set aside, and return with it', (t) => {
   assert.equal(readFileSync(logFile, 'utf8'), 'new');
 });
 
-test('after a recorded change, the next start sets the old files aside before it has asked the node', (t) => {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-networks-'));
-  t.after(() => rmSync(directory, { recursive: true }));
+test('after a recorded change, the next start sets the old files aside before it has asked the node', () => {
+  const directory = temporaryDirectory();
   writeFileSync(join(directory, 'one.relays'), 'old');
   const running = new NetworkDirectory(directory);
   running.require('old');

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { after, before, type TestContext, test } from 'node:test';
+import { after, before, test } from 'node:test';
 import { systemClock } from '../../../runtime/clock.ts';
 import { broadcastTxSync, broadcastTxsSync } from '../api/routes/broadcast.ts';
 import { HEIGHT_HEADER } from '../api/routes/route.ts';
@@ -23,12 +23,13 @@ import {
   testServer,
 } from '../persistence/testing/harness.ts';
 import { submitReply, submitted } from '../utility/testing/submit.ts';
-import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
+import { healthyPeers, nodesOfEachTest, type TestNode } from './testing/node.ts';
 
 const GENESIS = testGenesis({ window: 2 });
 const genesis = parseGenesis(GENESIS);
 const UNKNOWN = 'ab'.repeat(32);
 
+const startTestNode = nodesOfEachTest();
 let server: TestServer;
 let persistence: TestActor;
 /** The hash of the one transfer in each block, from height 1 on. It is known before the block is committed. */
@@ -52,18 +53,16 @@ async function grow(blocks: number): Promise<void> {
 }
 
 /** A node whose mempool refuses everything as expired. It takes the bytes of a transaction for its hash. */
-async function start(t: TestContext, database?: { url: string; schema?: string }): Promise<TestNode> {
+function start(database?: { url: string; schema?: string }): Promise<TestNode> {
   const peers = healthyPeers();
   if (database?.schema === undefined) peers.sharedTip = persistence.sharedTip;
   peers.utility.submit = async (body) =>
     submitReply(submitted(body).map((bytes) => ({ code: RESULT_EXPIRED, hash: toHex(bytes), message: 'Expired.' })));
-  const node = await startNode(peers, {}, database);
-  t.after(() => node.behaviour.stop());
-  return node;
+  return startTestNode(peers, {}, database);
 }
 
-test('an expired transaction is reported as committed, or with the blocks that lack it', async (t) => {
-  const node = await start(t, { url: server.url });
+test('an expired transaction is reported as committed, or with the blocks that lack it', async () => {
+  const node = await start({ url: server.url });
   const absent = { code: RESULT_EXPIRED, hash: UNKNOWN, message: 'Expired.', searched: { from: 1, to: 30 } };
   assert.deepEqual((await node.post(broadcastTxSync.path, { raw_hex_bytes: UNKNOWN })).body, absent);
   const { results } = (await node.post(broadcastTxsSync.path, { raw_hex_bytes: [hashes[4], UNKNOWN] })).body;
@@ -72,26 +71,26 @@ test('an expired transaction is reported as committed, or with the blocks that l
   assert.deepEqual([status, body.code, body.searched], [404, 'TX_NOT_FOUND', absent.searched]);
 });
 
-test('a node without its database claims no search', async (t) => {
-  const { body } = await (await start(t)).post(broadcastTxSync.path, { raw_hex_bytes: hashes[4] });
+test('a node without its database claims no search', async () => {
+  const { body } = await (await start()).post(broadcastTxSync.path, { raw_hex_bytes: hashes[4] });
   assert.deepEqual(body, { code: RESULT_EXPIRED, hash: hashes[4], message: 'Expired.' });
 });
 
-test('a node that joined from a snapshot has searched only the blocks after it', async (t) => {
+test('a node that joined from a snapshot has searched only the blocks after it', async () => {
   const directory = join(server.home, 'snapshot');
   const snapshot = await withDatabase(server.url, 'potoroo', (one) =>
     createSnapshot(one, directory, { height: 20n, genesis }),
   );
   await (await startActor(server.url, { genesis: GENESIS, schema: 'joined' })).stop();
   await withDatabase(server.url, 'joined', (one) => restoreFrom(one, snapshot, { genesis, relays: null }));
-  const node = await start(t, { url: server.url, schema: 'joined' });
+  const node = await start({ url: server.url, schema: 'joined' });
   const lookup = await node.post(getTx.path, { hash: hashes[19] });
   const refusal = await node.post(broadcastTxSync.path, { raw_hex_bytes: hashes[19] });
   for (const { body } of [lookup, refusal]) assert.deepEqual(body.searched, { from: 21, to: 20 });
 });
 
 test('the searched heights never include the block of a transaction, while blocks are committed and pruned', async (t) => {
-  const node = await start(t, { url: server.url });
+  const node = await start({ url: server.url });
   const settings = databaseConfigSchema.parse({ url: server.url, proof_heights: 1 });
   const target = { settings, genesis, snapshots: join(server.home, 'none'), isEmbedded: true };
   const options = { mode: 'once', clock: systemClock, log: silent, signal: t.signal, onProgress: () => {} } as const;

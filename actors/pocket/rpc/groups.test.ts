@@ -1,18 +1,15 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { after, before, test } from 'node:test';
-import { checkAndRollBack, pruneAll, RealLedger } from '../../../test/support/real-ledger.ts';
+import { after, test } from 'node:test';
+import { pruneAll, type RealLedger } from '../../../test/support/real-ledger.ts';
 import { toBech32 } from '../chain/encoding/address-text.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { parseStateProof } from '../chain/state/proofs/parse-state-proof.ts';
 import { type Message, signerOf } from '../chain/transactions/messages.ts';
-import { signTransaction } from '../chain/transactions/transaction.ts';
-import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
-import { genesisText, NETWORK, SHORT_SESSIONS, type TestKey, testKey } from '../utility/testing/fixtures.ts';
+import { connect } from '../persistence/testing/harness.ts';
+import { genesisText, SHORT_SESSIONS, type TestKey, testKey } from '../utility/testing/fixtures.ts';
 import { approve, execute, policyOf, propose, revoke, TestGroup } from '../utility/testing/groups.ts';
-import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
+import { signedBy, startLedgerApi, tipHashOf } from './testing/ledger-api.ts';
+import { refused } from './testing/node.ts';
 
 const KEYS = [1, 2, 3, 4].map(testKey);
 const [VALIDATOR, ALICE, BOB, CAROL] = KEYS as [TestKey, TestKey, TestKey, TestKey];
@@ -40,64 +37,30 @@ const BLOCKS: Readonly<Record<number, Message[]>> = {
   15: [propose(ALICE, PAYMENT)],
 };
 
-let server: TestServer;
-let directory: string;
-let ledger: RealLedger;
-let joined: RealLedger | undefined;
-let node: TestNode;
-
-function start(schema: string): Promise<RealLedger> {
-  return RealLedger.start(server.url, { schema, genesis: GENESIS, snapshots: join(directory, schema), interval: 6 });
-}
-
-before(async () => {
-  server = await testServer();
-  directory = mkdtempSync(join(tmpdir(), 'potoroo-groups-'));
-  ledger = await start('potoroo');
-  const peers = healthyPeers();
-  const prove = (body: never) => ledger.persistence.ask.prove(body);
-  node = await startNode({ ...peers, persistence: { ...peers.persistence, prove } } as typeof peers, {}, server.url);
-});
-after(async () => {
-  await node.behaviour.stop();
-  await joined?.stop();
-  await ledger.stop();
-  await server.stop();
-  rmSync(directory, { recursive: true, force: true });
-});
-
-async function post(path: string, body: object) {
-  const answer = await node.post(`/v1/${path}`, body);
-  assert.equal(answer.status, 200, `${path}: ${answer.text}`);
-  return answer.body;
-}
+const api = await startLedgerApi(GENESIS);
+const { node, post } = api;
+after(() => api.stop());
 
 function signed(message: Message, index: number, height: number): Uint8Array {
-  const { seed } = KEYS.find(({ hex }) => hex === toHex(signerOf(message)!))!;
-  return signTransaction({ message, nonce: String(index), networkId: NETWORK, validUntilHeight: BigInt(height) }, seed)
-    .bytes;
+  const key = KEYS.find(({ hex }) => hex === toHex(signerOf(message)!))!;
+  return signedBy(key, message, height, String(index));
 }
 
 test('groups and proposals reach the API and SQL, and survive a restart, a snapshot, a rollback and pruning', async () => {
   const blocks: Uint8Array[] = [];
+  let joined: RealLedger | undefined;
   for (let height = 1; height <= 15; height++) {
-    blocks.push(await ledger.advance((BLOCKS[height] ?? []).map((message, index) => signed(message, index, height))));
+    blocks.push(await api.ledger.advance(BLOCKS[height]?.map((message, index) => signed(message, index, height))));
     if (height !== 7) continue;
-    joined = await start('joined');
-    await joined.restoreFrom(ledger, 6n);
-    await ledger.stop();
-    ledger = await start('potoroo');
+    joined = await api.startLedger('joined');
+    await joined.restoreFrom(api.ledger, 6n);
+    await api.restart();
   }
 
   const open = async (group: TestGroup, height: number) =>
     (await post('query/proposals', { group: group.hex, height })).proposals.map(({ id }: { id: number }) => id);
-  assert.deepEqual(await Promise.all([1, 6, 12, 13, 15].map((height) => open(WALLET, height))), [
-    [],
-    [2, 3],
-    [3],
-    [],
-    [4],
-  ]);
+  const ofWallet = await Promise.all([1, 6, 12, 13, 15].map((height) => open(WALLET, height)));
+  assert.deepEqual(ofWallet, [[], [2, 3], [3], [], [4]]);
   assert.deepEqual([await open(COUNCIL, 7), await open(COUNCIL, 8)], [[1, 2], []]);
   const { approvals, executable_height, last_height, message } = await post('query/proposal', {
     group: COUNCIL.hex,
@@ -112,7 +75,7 @@ test('groups and proposals reach the API and SQL, and survive a restart, a snaps
     ['proposal', { group: WALLET.hex, id: 2 }, 'PROPOSAL_UNKNOWN'],
     ['proposal', { group: WALLET.hex, id: 0 }, 'INVALID_REQUEST'],
   ] as const) {
-    assert.equal((await node.post(`/v1/query/${path}`, body)).body.code, code);
+    assert.equal((await node.query(path, body)).code, code);
   }
   assert.deepEqual(
     (await post('proof/group', { address: WALLET.hex })).decoded,
@@ -127,7 +90,7 @@ test('groups and proposals reach the API and SQL, and survive a restart, a snaps
     [others, paid.signer_addr, paid.recipient_addr, paid.created, paid.tx.txMsg.message.message.amount],
     [[], BOB.hex, WALLET.hex, ['approval-2', 'execution-2', `payee-${PAYEE.hex}`], '700'],
   );
-  const sql = connect(server.url, 'potoroo');
+  const sql = connect(api.databaseUrl, 'potoroo');
   const [views] = await sql`
     select (select string_agg(event || proposal, ' ') from proposal_events(${WALLET.hex})) as events,
       (select sum(cardinality(members))::int from v_groups) as members, (select string_agg(message_type, ' ') from v_proposals) as open`;
@@ -135,26 +98,20 @@ test('groups and proposals reach the API and SQL, and survive a restart, a snaps
   const events = 'proposal1 revocation1 cancellation1 proposal2 proposal3 approval2 execution2 proposal4 expiry3';
   assert.deepEqual({ ...views }, { events, members: 4, open: 'utility.MessageSend' });
 
-  const hashOf = async (one: RealLedger) => toHex((await one.persistence.ask.tip({})).blockHash);
-  const expected = await hashOf(ledger);
+  const expected = await tipHashOf(api.ledger);
   // The node that joined reads groups and proposals from staged blocks.
   let staged = '';
   for (const block of blocks.slice(6)) staged = toHex((await joined!.execute(block)).blockHash);
   assert.equal(staged, expected);
-  await ledger.stop();
-  await checkAndRollBack(server.url, 'potoroo', GENESIS, 11n);
-  ledger = await start('potoroo');
-  for (const block of blocks.slice(-11)) await ledger.follow(block);
-  assert.equal(await hashOf(ledger), expected);
+  await api.restart(11n);
+  for (const block of blocks.slice(-11)) await api.ledger.follow(block);
+  assert.equal(await tipHashOf(api.ledger), expected);
 
   // Proposal 4 is older than the first block that is left, and expires after the rollback.
-  while (blocks.length < 36) blocks.push(await ledger.advance());
-  await ledger.stop();
-  assert.ok((await pruneAll(server.url, 'potoroo', GENESIS)) > 16n);
-  await checkAndRollBack(server.url, 'potoroo', GENESIS, 14n);
-  ledger = await start('potoroo');
+  while (blocks.length < 36) blocks.push(await api.ledger.advance());
+  await api.restart(14n, async () => assert.ok((await pruneAll(api.databaseUrl, 'potoroo', GENESIS)) > 16n));
   assert.deepEqual(await open(WALLET, 22), [4]);
-  for (const block of blocks.slice(-14)) await ledger.follow(block);
+  for (const block of blocks.slice(-14)) await api.ledger.follow(block);
   assert.deepEqual([await open(WALLET, 36), (await post('query/groups', {})).total_groups], [[], 2]);
 });
 
@@ -169,13 +126,9 @@ test("every address field takes Bech32 with the network's prefix, and responses 
   ] as const) {
     const ask = (text: string) =>
       node.post(`/v1/query/${path}`, { [field]: field === 'servicers' ? [BOB.hex, text] : text });
-    const [given, expected, foreign] = [
-      await ask(bech32),
-      await ask(ALICE.hex),
-      await ask(toBech32(ALICE.hex, 'poto')),
-    ];
+    const [given, expected] = [await ask(bech32), await ask(ALICE.hex)];
     assert.deepEqual([given.status, given.body], [200, expected.body]);
-    assert.deepEqual([foreign.status, foreign.body.code], [400, 'ADDRESS_INVALID']);
+    refused(await ask(toBech32(ALICE.hex, 'poto')), 400, 'ADDRESS_INVALID');
   }
   const { body } = await node.get(`/v1/subscribe?sender=${bech32}&recipient=${bech32.slice(0, -1)}`);
   assert.match(body.message, /^recipient: the address has 42 characters/);

@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { connect, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, afterEach, before, test } from 'node:test';
+import { text as readText } from 'node:stream/consumers';
+import { after, before, test } from 'node:test';
 import { EventSource } from 'undici';
 import { WebSocket } from 'ws';
 import type { ActorEvent } from '../../../runtime/actor/main-protocol.ts';
 import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { until } from '../../../test/support/command.ts';
 import { getNodeHistory } from '../api/routes/diagnostics.ts';
 import { toHex } from '../chain/encoding/hex.ts';
@@ -26,12 +27,12 @@ import {
   VALIDATOR,
 } from '../persistence/testing/harness.ts';
 import type { RpcConfig } from './config.ts';
-import { type Answer, call, healthyPeers, startNode, type TestNode } from './testing/node.ts';
+import { type Answer, call, healthyPeers, nodesOfEachTest, refused, startNode, type TestNode } from './testing/node.ts';
 
-// biome-ignore lint/suspicious/noExplicitAny: tests look into events of any shape
+// biome-ignore lint/suspicious/noExplicitAny: tests read events of any shape
 type Event = any;
 
-const running: TestNode[] = [];
+const startTestNode = nodesOfEachTest();
 let server: TestServer;
 let persistence: TestActor;
 let tip: Tip;
@@ -45,9 +46,6 @@ after(async () => {
   await persistence.stop();
   await server.stop();
 });
-afterEach(async () => {
-  for (const node of running.splice(0)) await node.behaviour.stop();
-});
 
 /** A block with payments to accounts 2 and 3, of which the second fails. */
 async function commit(change: Parameters<typeof advance>[1] = {}): Promise<bigint> {
@@ -59,49 +57,35 @@ async function commit(change: Parameters<typeof advance>[1] = {}): Promise<bigin
   return tip.height;
 }
 
-async function start(config: Partial<RpcConfig> = {}, peers = healthyPeers(), crashes = ''): Promise<TestNode> {
-  const node = await startNode(peers, config, server.url, crashes);
-  running.push(node);
-  return node;
+function start(config: Partial<RpcConfig> = {}, peers = healthyPeers(), crashes = ''): Promise<TestNode> {
+  return startTestNode(peers, config, server.url, crashes);
 }
 
 /** Delivers the events of other actors. */
 function listenersOf(node: TestNode) {
-  const {
-    consensus,
-    main,
-    persistence: store,
-  } = node.behaviour.on as unknown as Record<string, Record<string, (body: object) => void>>;
+  const on = node.behaviour.on as unknown as Record<string, Record<string, (body: object) => void>>;
   return {
-    committed: (height: bigint) => store!.committed!({ ...persistence.lastEvent(), height }),
-    step: (step: number) => consensus!.step!({ height: 9n, round: 0, step, leader: 'ab'.repeat(500) }),
-    actor: (actorEvent: ActorEvent) => main!.actor!(actorEvent),
+    committed: (height: bigint) => on.persistence!.committed!({ ...persistence.lastEvent(), height }),
+    step: (step: number) => on.consensus!.step!({ height: 9n, round: 0, step, leader: 'ab'.repeat(500) }),
+    actor: (actorEvent: ActorEvent) => on.main!.actor!(actorEvent),
   };
 }
 
-/** A client that keeps what it was sent. */
+/** A WebSocket client that records its events. */
 class Client {
   readonly events: Event[] = [];
   readonly socket: WebSocket;
   readonly closed: Promise<{ code: number; reason: string }>;
-  #wake = (): void => undefined;
 
   constructor(node: TestNode, query: string, headers: Record<string, string> = {}) {
     this.socket = new WebSocket(`${node.url.replace('http', 'ws')}/v1/subscribe?${query}`, { headers });
-    this.socket.on('message', (data) => {
-      this.events.push(JSON.parse(String(data)));
-      this.#wake();
-    });
+    this.socket.on('message', (data) => this.events.push(JSON.parse(String(data))));
     this.closed = once(this.socket, 'close').then(([code, reason]) => ({ code, reason: String(reason) }));
   }
 
-  /** Resolves once it has so many events. */
+  /** Resolves once it has this many events. */
   async has(count: number): Promise<Event[]> {
-    while (this.events.length < count) {
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-      });
-    }
+    while (this.events.length < count) await once(this.socket, 'message');
     return this.events;
   }
 
@@ -118,7 +102,7 @@ class Client {
   }
 }
 
-/** Reads server-sent events until there are so many lines that match. */
+/** Reads server-sent events until it has this many lines of fields. */
 async function stream(url: string, lines: number, headers: Record<string, string> = {}): Promise<string[]> {
   const response = await fetch(url, { headers });
   assert.equal(response.headers.get('content-type'), 'text/event-stream; charset=utf-8');
@@ -157,7 +141,7 @@ test('a client receives the events that it subscribed to for each committed bloc
   assert.deepEqual((await ofParties.has(1))[0], events[1]);
   assert.equal(events[1].timestamp_ms, events[2].timestamp_ms);
   assert.deepEqual([events[1].sender, events[1].amount], [toHex(address(1)), '7']);
-  // Told twice, as after a round that failed, a height comes once.
+  // A height that is announced twice, as after a failed round, is sent once.
   listenersOf(node).committed(height);
   listenersOf(node).committed(await commit());
   assert.equal((await blocks.has(2))[1].height, Number(height) + 1);
@@ -172,7 +156,7 @@ test('server-sent events carry the same data, and resume after the last event se
   assert.equal(first[2], `data: ${JSON.stringify((await block.has(1))[0])}`);
   const next = await stream(`${path}?from=1`, 2, { 'last-event-id': '2' });
   assert.deepEqual(next.slice(0, 2), ['id: 3', 'event: block']);
-  // Without blocks, too, an event source learns how far it is.
+  // An EventSource gets its position even without block events.
   const transactions = await stream(`${path}?from=2&events=transaction`, 5);
   assert.deepEqual([transactions[0], transactions[4]], ['event: transaction', 'id: 2']);
 });
@@ -235,17 +219,17 @@ test('a client that does not read is disconnected with a code, and delays no oth
   const slow = await new Client(node, 'events=consensus').opened();
   const quick = await new Client(node, 'events=consensus').opened();
   await Promise.all([slow.has(1), quick.has(1)]);
-  const { _socket: line } = slow.socket as unknown as { _socket: Socket };
-  line.pause();
+  const { _socket: socket } = slow.socket as unknown as { _socket: Socket };
+  socket.pause();
   const ended = node.metrics.getSingleMetric('potoroo_rpc_subscribers_ended_total')!;
   let announced = 1;
-  // What the system takes for the slow one is some megabytes at most.
+  // The kernel buffers a few megabytes at most for the slow client.
   while ((await ended.get()).values.length === 0 && announced < 50_000) {
     for (let times = 0; times < 100; times++, announced++) listenersOf(node).step(2);
     await quick.has(announced);
   }
   assert.equal((await ended.get()).values[0]?.labels.code, 'SUBSCRIBER_TOO_SLOW');
-  line.resume();
+  socket.resume();
   assert.deepEqual(await slow.closed, { code: 4008, reason: 'SUBSCRIBER_TOO_SLOW' });
   assert.equal(slow.events.at(-1).code, 'SUBSCRIBER_TOO_SLOW');
   assert.ok(slow.events.length - 1 < announced, 'besides the reason, at least one event less than there were');
@@ -256,35 +240,29 @@ test('a client that does not read is disconnected with a code, and delays no oth
 test('pages from untrusted origins cannot subscribe or see node internals', async () => {
   const node = await start({ cors_origins: ['https://explorer.example'] });
   const { host } = new URL(node.url);
-  const refused = (query: string, headers: Record<string, string>) => new Client(node, query, headers).refusal();
-  assert.equal(await refused('', { origin: 'https://evil.example' }), 403);
-  assert.equal(await refused('', { origin: 'null' }), 403);
-  // A name of theirs that was pointed at this machine.
-  assert.equal(await refused('', { origin: 'http://evil.example', host: 'evil.example' }), 403);
-  assert.equal(await refused('events=node', { host: 'evil.example' }), 403);
+  const statusOf = (query: string, headers: Record<string, string>) => new Client(node, query, headers).refusal();
+  assert.equal(await statusOf('', { origin: 'https://evil.example' }), 403);
+  assert.equal(await statusOf('', { origin: 'null' }), 403);
+  // DNS rebinding: the page's own host name resolves to this machine.
+  assert.equal(await statusOf('', { origin: 'http://evil.example', host: 'evil.example' }), 403);
+  assert.equal(await statusOf('events=node', { host: 'evil.example' }), 403);
   await new Client(node, 'events=node', { origin: `http://${host}` }).opened();
   await new Client(node, '', { origin: 'https://explorer.example' }).opened();
   await new Client(node, '', { host: 'rpc.example' }).opened();
-  const { status, body } = await call(`${node.url}/v1/node/actors`, { headers: { origin: 'https://evil.example' } });
-  assert.deepEqual([status, body.code], [403, 'ORIGIN_FORBIDDEN']);
+  const headers = { origin: 'https://evil.example' };
+  refused(await call(`${node.url}/v1/node/actors`, { headers }), 403, 'ORIGIN_FORBIDDEN');
 });
 
 test('invalid subscriptions, excess clients and unavailable heights are rejected before streaming starts', async () => {
   const node = await start({ max_subscribers: 1, page: false });
-  const answer = async (query: string) => {
-    const { status, body } = await node.get(`/v1/subscribe?${query}`);
-    return [status, body.code];
-  };
-  assert.deepEqual(await answer('events=block,lunch'), [400, 'INVALID_REQUEST']);
-  assert.deepEqual(await answer('events=block&sender=00'), [400, 'HEX_INVALID']);
-  assert.deepEqual(await answer(`events=block&type=MessageSend`), [400, 'INVALID_REQUEST']);
-  assert.deepEqual(await answer('events=node'), [400, 'INVALID_REQUEST']);
-  assert.deepEqual(await answer('from=-1'), [400, 'INVALID_REQUEST']);
+  for (const query of ['events=block,lunch', 'events=block&type=MessageSend', 'events=node', 'from=-1'])
+    refused(await node.get(`/v1/subscribe?${query}`), 400, 'INVALID_REQUEST');
+  refused(await node.get('/v1/subscribe?events=block&sender=00'), 400, 'HEX_INVALID');
   assert.equal((await node.get('/v1/node/actors')).status, 404);
   assert.equal(await new Client(node, 'events=lunch').refusal(), 400);
   const first = await new Client(node, '').opened();
   assert.equal(await new Client(node, '').refusal(), 503);
-  assert.deepEqual(await answer(''), [503, 'RPC_BUSY']);
+  refused(await node.get('/v1/subscribe'), 503, 'RPC_BUSY');
   first.socket.close();
   await first.closed;
   await new Client(node, 'from=1000000').opened();
@@ -302,8 +280,7 @@ test('a request that offers an upgrade to another protocol is served normally', 
     post.write('{"hei');
     setImmediate(() => post.end('ght":1}'));
     const [response] = await once(post, 'response');
-    let text = '';
-    for await (const chunk of response) text += chunk;
+    const text = await readText(response);
     assert.equal(response.statusCode, 200, text);
     assert.equal(JSON.parse(text).block.block_header.height, 1);
   }
@@ -318,29 +295,25 @@ test('a WebSocket handshake pipelined behind another request closes only its con
   assert.equal((await node.get('/v1/query/height')).status, 200);
 });
 
-test('an EventSource that is refused for a transient reason reconnects and misses no block', async () => {
+test('an EventSource that is refused for a transient reason reconnects and misses no block', async (t) => {
   const node = await start({ max_subscribers: 1 });
   const first = await new Client(node, '').opened();
   const source = new EventSource(`${node.url}/v1/subscribe?from=2`);
-  try {
-    const [end] = await once(source, 'end');
-    assert.equal(JSON.parse(end.data).code, 'RPC_BUSY');
-    first.socket.close();
-    const [block] = await once(source, 'block');
-    assert.equal(JSON.parse(block.data).height, 2);
-  } finally {
-    source.close();
-  }
+  t.after(() => source.close());
+  const [end] = await once(source, 'end');
+  assert.equal(JSON.parse(end.data).code, 'RPC_BUSY');
+  first.socket.close();
+  const [block] = await once(source, 'block');
+  assert.equal(JSON.parse(block.data).height, 2);
 });
 
 test('without a database, an EventSource keeps its position and a known tip admits subscribers', async () => {
   const page = 'https://explorer.example';
-  const node = await startNode(healthyPeers(), { cors_origins: [page] });
-  running.push(node);
+  const node = await startTestNode(healthyPeers(), { cors_origins: [page] });
   const headers = { accept: 'text/event-stream', 'last-event-id': '7', origin: page };
-  const refused = await call(`${node.url}/v1/subscribe`, { headers });
-  assert.deepEqual([refused.status, refused.headers.get('access-control-allow-origin')], [200, page]);
-  assert.match(refused.text, /^retry: 1000\nid: 7\nevent: end\ndata: .*"DATABASE_UNAVAILABLE".*"from":8}\n\n$/);
+  const deferred = await call(`${node.url}/v1/subscribe`, { headers });
+  assert.deepEqual([deferred.status, deferred.headers.get('access-control-allow-origin')], [200, page]);
+  assert.match(deferred.text, /^retry: 1000\nid: 7\nevent: end\ndata: .*"DATABASE_UNAVAILABLE".*"from":8}\n\n$/);
   assert.equal((await node.get('/v1/subscribe')).status, 503, 'other clients get the status');
   assert.equal((await call(`${node.url}/v1/subscribe?events=lunch`, { headers })).status, 400);
   listenersOf(node).committed(7n);
@@ -367,62 +340,81 @@ test('recent statistics are recorded while there are no subscribers', async () =
 });
 
 test('a stopping node closes client connections gracefully', async () => {
-  const node = await start();
+  const node = await startNode(healthyPeers(), {}, server.url);
   const client = await new Client(node, '').opened();
   const height = tip.height;
-  running.splice(0);
   await node.behaviour.stop();
   assert.deepEqual(await client.closed, { code: 1001, reason: 'SERVER_STOPPING' });
   assert.equal(client.events[0].from, Number(height) + 1);
 });
 
 test('an operator sees the actors of the node and their crash reasons, but no secrets', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'rpc-crashes-'));
+  const directory = temporaryDirectory();
   const secret = 'hunter2hunter2';
   const key = 'ab'.repeat(32);
   const status: ActorStatus = {
-    ...{ name: 'p2p', group: 'chain', dependents: [], phase: 'running', up: true, incarnation: 2, restarts: 1 },
-    ...{ uptime_ms: 10_000, recovery_ms: 300.4, silent_ms: 1, cpu_s: 5, heap_bytes: 100, external_bytes: 20 },
-    ...{ delay_ms: 4.4, waiting: 3 },
+    name: 'p2p',
+    group: 'chain',
+    dependents: [],
+    phase: 'running',
+    up: true,
+    incarnation: 2,
+    restarts: 1,
+    uptime_ms: 10_000,
+    recovery_ms: 300.4,
+    silent_ms: 1,
+    cpu_s: 5,
+    heap_bytes: 100,
+    external_bytes: 20,
+    delay_ms: 4.4,
+    waiting: 3,
     lastDeath: {
-      ...{ at_ms: 1_700_000_000_000, code: 'OOPS', selfInflicted: true, report: 'a.json' },
+      at_ms: 1_700_000_000_000,
+      code: 'OOPS',
+      selfInflicted: true,
+      report: 'a.json',
       message: `cannot open postgresql://me:${secret}@db/x`,
     },
   };
-  try {
-    mkdirSync(join(directory, 'crashes'));
-    const report = {
-      ...{ version: 1, time: '2026-01-01T00:00:00.000Z', software: 'x', actor: 'p2p', incarnation: 1, stack: key },
-      reason: { code: 'OOPS', message: `password=${secret}`, data: { token: secret, url: `http://u:${secret}@h/` } },
-      ...{ lived_ms: 1, silent_ms: 1, cpu_s: 1, blamed: null, messages: [], decision: 'it is started again' },
-      memory: { heap_bytes: 1, heap_limit_bytes: 1, external_bytes: 1, process_rss_bytes: 1 },
-    };
-    writeFileSync(join(directory, 'crashes', 'a.json'), JSON.stringify(report));
-    const peers = healthyPeers();
-    peers.main.actors = async () => ({ actors: [status] });
-    const node = await start({}, peers, join(directory, 'crashes'));
-    const { body, text } = await node.get('/v1/node/actors');
-    const { mailbox, delay_ms, cpu, memory_bytes, last_death } = body.actors[0];
-    assert.deepEqual([mailbox, delay_ms, cpu, memory_bytes, last_death.report], [3, 4, 0.5, 120, 'a']);
-    const list = await node.get('/v1/node/crashes');
-    assert.deepEqual([list.body.crashes[0].name, list.body.crashes[0].code], ['a', 'OOPS']);
-    const one = await node.get('/v1/node/crashes/a');
-    assert.equal(one.body.reason.code, 'OOPS');
-    for (const answer of [text, list.text, one.text]) {
-      assert.ok(!answer.includes(secret) && !answer.includes(key), answer);
-    }
-    for (const name of ['b', '..%2Fa', '%00']) assert.equal((await node.get(`/v1/node/crashes/${name}`)).status, 404);
-    const client = new Client(node, 'events=node,actor');
-    const seen = await client.has(2);
-    const event = seen.find(({ event }) => event === 'node');
-    assert.deepEqual([event.mempool.transactions, event.health.height], [3, Number(tip.height)]);
-    assert.deepEqual([event.actors[0].name, event.consensus.step], ['p2p', 2]);
-    listenersOf(node).actor({ name: 'p2p', group: 'chain', phase: 'down', reason: 'OOPS', restarts: 2 });
-    await client.has(3);
-    assert.ok(client.events.some(({ event, phase }) => event === 'actor' && phase === 'down'));
-  } finally {
-    rmSync(directory, { recursive: true });
+  const report = {
+    version: 1,
+    time: '2026-01-01T00:00:00.000Z',
+    software: 'x',
+    actor: 'p2p',
+    incarnation: 1,
+    stack: key,
+    reason: { code: 'OOPS', message: `password=${secret}`, data: { token: secret, url: `http://u:${secret}@h/` } },
+    lived_ms: 1,
+    silent_ms: 1,
+    cpu_s: 1,
+    blamed: null,
+    messages: [],
+    decision: 'it is started again',
+    memory: { heap_bytes: 1, heap_limit_bytes: 1, external_bytes: 1, process_rss_bytes: 1 },
+  };
+  writeFileSync(join(directory, 'a.json'), JSON.stringify(report));
+  const peers = healthyPeers();
+  peers.main.actors = async () => ({ actors: [status] });
+  const node = await start({}, peers, directory);
+  const { body, text } = await node.get('/v1/node/actors');
+  const { mailbox, delay_ms, cpu, memory_bytes, last_death } = body.actors[0];
+  assert.deepEqual([mailbox, delay_ms, cpu, memory_bytes, last_death.report], [3, 4, 0.5, 120, 'a']);
+  const list = await node.get('/v1/node/crashes');
+  assert.deepEqual([list.body.crashes[0].name, list.body.crashes[0].code], ['a', 'OOPS']);
+  const one = await node.get('/v1/node/crashes/a');
+  assert.equal(one.body.reason.code, 'OOPS');
+  for (const answer of [text, list.text, one.text]) {
+    assert.ok(!answer.includes(secret) && !answer.includes(key), answer);
   }
+  for (const name of ['b', '..%2Fa', '%00']) assert.equal((await node.get(`/v1/node/crashes/${name}`)).status, 404);
+  const client = new Client(node, 'events=node,actor');
+  const seen = await client.has(2);
+  const event = seen.find(({ event }) => event === 'node');
+  assert.deepEqual([event.mempool.transactions, event.health.height], [3, Number(tip.height)]);
+  assert.deepEqual([event.actors[0].name, event.consensus.step], ['p2p', 2]);
+  listenersOf(node).actor({ name: 'p2p', group: 'chain', phase: 'down', reason: 'OOPS', restarts: 2 });
+  await client.has(3);
+  assert.ok(client.events.some(({ event, phase }) => event === 'actor' && phase === 'down'));
 });
 
 test('queries return the latest block in the database, even before consensus announces it', async () => {

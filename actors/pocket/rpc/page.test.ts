@@ -1,40 +1,24 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http';
-import { afterEach, test } from 'node:test';
+import { type IncomingMessage, request } from 'node:http';
+import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import type { RpcConfig } from './config.ts';
-import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
+import { healthyPeers, nodesOfEachTest, refused } from './testing/node.ts';
 
 /** The web page that the build made, as browsers get it. */
 
-const running: TestNode[] = [];
-afterEach(async () => {
-  for (const node of running.splice(0)) await node.behaviour.stop();
-});
-
-async function start(config: Partial<RpcConfig> = {}): Promise<TestNode> {
-  const node = await startNode(healthyPeers(), config);
-  running.push(node);
-  return node;
-}
-
-interface PlainAnswer {
-  readonly status: number | undefined;
-  readonly headers: IncomingHttpHeaders;
-  readonly body: Buffer;
-}
+const start = nodesOfEachTest();
 
 /** The bytes as they are sent, and a path as it is written: fetch would change both. */
-async function plainGet(url: string, path: string, encoding: string): Promise<PlainAnswer> {
+async function plainGet(url: string, path: string, encoding: string) {
   const { hostname, port } = new URL(url);
-  const asked = request({ hostname, port, path, headers: { 'accept-encoding': encoding } }).end();
-  const [response] = (await once(asked, 'response')) as [IncomingMessage];
+  const sent = request({ hostname, port, path, headers: { 'accept-encoding': encoding } }).end();
+  const [response] = (await once(sent, 'response')) as [IncomingMessage];
   return { status: response.statusCode, headers: response.headers, body: Buffer.concat(await response.toArray()) };
 }
 
 test('the page and all its assets are served, and total less than 150 KB', async () => {
-  const node = await start();
+  const node = await start(healthyPeers());
   const page = await node.get('/');
   assert.equal(page.status, 200);
   assert.match(page.headers.get('content-type') ?? '', /^text\/html/);
@@ -57,7 +41,7 @@ test('the page and all its assets are served, and total less than 150 KB', async
 });
 
 test('no other file can be requested', async () => {
-  const node = await start();
+  const node = await start(healthyPeers());
   for (const name of [
     '..%2f..%2fpackage.json',
     '%2e%2e%2fthreads%2frpc.js',
@@ -74,8 +58,7 @@ test('no other file can be requested', async () => {
 });
 
 test('a node can run without the page', async () => {
-  const node = await start({ page: false });
-  const { status, body } = await node.get('/');
-  assert.deepEqual([status, body.code], [404, 'ROUTE_NOT_FOUND']);
+  const node = await start(healthyPeers(), { page: false });
+  refused(await node.get('/'), 404, 'ROUTE_NOT_FOUND');
   assert.equal((await node.get('/v1/version')).status, 200);
 });

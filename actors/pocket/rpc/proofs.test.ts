@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { after, afterEach, before, test } from 'node:test';
+import { after, before, test } from 'node:test';
 import { create } from '@bufbuild/protobuf';
 import { CodedError } from '../../../runtime/errors.ts';
 import { getIbcSummary, listRateLimits } from '../api/routes/ibc.ts';
@@ -41,7 +41,7 @@ import {
   verifyIbcProof,
 } from '../persistence/testing/ibc-history.ts';
 import type { RpcConfig } from './config.ts';
-import { type Answer, healthyPeers, startNode, type TestNode } from './testing/node.ts';
+import { type Answer, healthyPeers, nodesOfEachTest, refused, type TestNode } from './testing/node.ts';
 
 /** Blocks of the chain; the state of the last three can be proven. */
 const HEIGHT = 7n;
@@ -50,7 +50,7 @@ const KEPT = 3;
 const genesis = testGenesis({ accounts: 20 });
 const trust = trustGenesis(parseGenesis(genesis));
 const someone = toHex(address(1));
-const running: TestNode[] = [];
+const startTestNode = nodesOfEachTest();
 let server: TestServer;
 let persistence: TestActor;
 
@@ -66,18 +66,12 @@ after(async () => {
   await persistence.stop();
   await server.stop();
 });
-afterEach(async () => {
-  for (const node of running.splice(0)) await node.behaviour.stop();
-});
 
 /** The HTTP API in front of a real persistence. */
-async function start(prove = persistence.ask.prove, config: Partial<RpcConfig> = {}): Promise<TestNode> {
-  const well = healthyPeers();
-  const asked = { ...persistence.packed, prove } as typeof well.persistence;
-  const peers = { ...well, persistence: asked };
-  const node = await startNode(peers, config, server.url);
-  running.push(node);
-  return node;
+function start(prove = persistence.ask.prove, config: Partial<RpcConfig> = {}): Promise<TestNode> {
+  const peers = healthyPeers();
+  peers.persistence = { ...persistence.packed, prove } as typeof peers.persistence;
+  return startTestNode(peers, config, server.url);
 }
 
 function verified({ status, text }: Answer): Proven {
@@ -125,10 +119,9 @@ test('a pruned height returns 410 with the oldest retained height; a future heig
   const node = await start();
   const ask = (height: number) => node.post('/v1/proof/account', { address: someone, height });
   const gone = await ask(4);
-  assert.deepEqual([gone.status, gone.body.code], [410, 'PROOF_PRUNED']);
+  refused(gone, 410, 'PROOF_PRUNED');
   assert.match(gone.body.message, /oldest height that this node can prove is 5/);
-  const early = await ask(8);
-  assert.deepEqual([early.status, early.body.code], [404, 'BLOCK_NOT_FOUND']);
+  refused(await ask(8), 404, 'BLOCK_NOT_FOUND');
 });
 
 test('invalid requests return 400', async () => {
@@ -143,34 +136,30 @@ test('invalid requests return 400', async () => {
     ['param', { param_name: 'Fee; drop' }, 'INVALID_REQUEST'],
     ['param', { param_name: 'a'.repeat(129) }, 'INVALID_REQUEST'],
   ] as const) {
-    const answer = await node.post(`/v1/proof/${route}`, body);
-    assert.deepEqual([answer.status, answer.body.code], [400, code], JSON.stringify(body));
+    refused(await node.post(`/v1/proof/${route}`, body), 400, code);
   }
 });
 
 test('proof requests return 503 over the limit or while an actor restarts', async () => {
   let release = (): void => undefined;
-  const held = new Promise<void>((resolve) => {
-    release = resolve;
-  });
+  const held = new Promise<void>((resolve) => (release = resolve));
   const slow: typeof persistence.ask.prove = async (body) => {
     await held;
     return persistence.ask.prove(body);
   };
   const node = await start(slow, { max_concurrent_proofs: 2 });
-  const asked = Array.from({ length: 5 }, () => node.post('/v1/proof/account', { address: someone }));
-  // Those that got in are held until the others were refused: whoever comes late must not find a free place.
+  const pending = Array.from({ length: 5 }, () => node.post('/v1/proof/account', { address: someone }));
+  // The admitted requests are held until the others are refused, so that a late one finds no free slot.
   let refusals = 0;
-  for (const answer of asked) {
+  for (const answer of pending) {
     void answer.then(({ body }) => {
       if (body.code === 'RPC_BUSY' && ++refusals === 3) release();
     });
   }
-  const statuses = (await Promise.all(asked)).map(({ status }) => status);
+  const statuses = (await Promise.all(pending)).map(({ status }) => status);
   assert.deepEqual(statuses.sort(), [200, 200, 503, 503, 503]);
   const dying = await start(() => Promise.reject(new CodedError('ACTOR_RESTARTED', 'it is restarting')));
-  const answer = await dying.post('/v1/proof/param', { param_name: 'acl_owner' });
-  assert.deepEqual([answer.status, answer.body.code], [503, 'ACTOR_RESTARTED']);
+  refused(await dying.post('/v1/proof/param', { param_name: 'acl_owner' }), 503, 'ACTOR_RESTARTED');
 });
 
 test('IBC keys are proven present or absent at every retained height, as ICS-23 verifies it', async () => {
@@ -180,7 +169,7 @@ test('IBC keys are proven present or absent at every retained height, as ICS-23 
     [5, [3n]],
     [7, [3n, 10n]],
   ] as const) {
-    const { state_hash } = (await node.post('/v1/query/block', { height })).body.block.block_header;
+    const { state_hash } = (await node.query('block', { height })).block.block_header;
     const { body } = await node.post('/v1/ibc/proofs', { keys, height });
     const proofs: { key: string; value: string | null; proof: string }[] = body.proofs;
     for (const { key, value, proof } of proofs) {
@@ -225,8 +214,7 @@ test('the IBC state is listed by prefix or by keys, page by page', async () => {
 
 test('token balances list uPOKT and the vouchers that an account held at a height', async () => {
   const node = await start();
-  const ask = async (request: object) =>
-    (await node.post('/v1/query/token_balances', { address: HOLDER, ...request })).body;
+  const ask = (request: object) => node.query('token_balances', { address: HOLDER, ...request });
   const upokt = { denom: 'upokt', path: 'upokt', amount: '1000000' };
   const atom = { denom: ATOM, path: ATOM_PATH, amount: String(2n ** 127n) };
   const [first, second] = [atom, { denom: OSMO, path: OSMO_PATH, amount: '8' }].sort((a, b) =>
@@ -280,9 +268,13 @@ test('rate limits are listed by channel and token, without the flow that has lef
   const post = (request: object) => node.post('/v1/ibc/rate_limits', request);
   const ask = async (request: object) => listRateLimits.response.parse((await post(request)).body);
   const pathsOf = async (request: object) => (await ask(request)).rate_limits.map(({ path }) => path);
-  assert.deepEqual((await post({ channel_id: 'channel-1', denom: ATOM })).body.rate_limits, [
+  const token = { channel_id: 'channel-1', denom: ATOM };
+  assert.deepEqual((await post(token)).body.rate_limits, [
     {
-      ...{ channel_id: 'channel-1', denom: ATOM, path: ATOM_PATH, window_ms: 60_000, pending: '1' },
+      ...token,
+      path: ATOM_PATH,
+      window_ms: 60_000,
+      pending: '1',
       inflow: { max: '10', used: '3', available: '7', releases: [{ time_ms: 1.8e12 + 60_000, amount: '3' }] },
       outflow: { max: null, used: '1', available: null, releases: [] },
     },
@@ -368,12 +360,12 @@ test('transactions of up to 262,144 bytes survive a restart while staged, and ar
     ['', 'no client', '', '', ''],
   );
   const node = await start();
-  const { txs } = (await node.post('/v1/query/txs', { per_page: 5 })).body;
+  const { txs } = await node.query('txs', { per_page: 5 });
   assert.deepEqual(txs.map(({ created }: { created?: string[] }) => created).reverse(), [
     ['07-tendermint-0', 'connection-0'],
     ...Array(4).fill(undefined),
   ]);
-  const { body } = await node.post('/v1/query/tx', { hash: toHex(indexEntry(large[1]!).hash) });
+  const body = await node.query('tx', { hash: toHex(indexEntry(large[1]!).hash) });
   assert.deepEqual([body.index, body.result_code, body.signer_addr], [1, 261, someone]);
   assert.ok(toHex(large[1]!).includes(body.tx.txMsg.message.messages[0].value));
 });
@@ -383,9 +375,8 @@ test('a page with more than 8 MB of IBC transactions is refused, and one of the 
   const { blockHash } = await stageWith(large);
   await persistence.ask.commit({ blockHash, commitQc: qcOf(blockHash, HEIGHT + 2n) });
   const node = await start();
-  const { status, body } = await node.post('/v1/query/txs', { per_page: 1_000 });
-  assert.deepEqual([status, body.code], [400, 'PAGE_TOO_LARGE']);
+  refused(await node.post('/v1/query/txs', { per_page: 1_000 }), 400, 'PAGE_TOO_LARGE');
   // The item after this page is the first one beyond the limit.
-  assert.equal((await node.post('/v1/query/txs', { per_page: 34 })).body.txs.length, 34);
-  assert.equal((await node.post('/v1/query/txs', { per_page: 35 })).body.code, 'PAGE_TOO_LARGE');
+  assert.equal((await node.query('txs', { per_page: 34 })).txs.length, 34);
+  assert.equal((await node.query('txs', { per_page: 35 })).code, 'PAGE_TOO_LARGE');
 });

@@ -1,23 +1,25 @@
 import assert from 'node:assert/strict';
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { after, afterEach, before, test } from 'node:test';
-import { pino } from 'pino';
+import { after, before, test } from 'node:test';
 import postgres from 'postgres';
+import { Registry } from 'prom-client';
+import { systemClock } from '../../../runtime/clock.ts';
 import { type EmbeddedDatabase, startEmbedded } from '../../../runtime/postgres/embedded/embedded.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { potoroo } from '../../../test/support/command.ts';
-import { listAccountTxs } from '../api/routes/transactions.ts';
+import { type CommittedTx, listAccountTxs } from '../api/routes/transactions.ts';
 import { blockHash, bodyRoot, encodeHeader, type Header } from '../chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../chain/consensus/consensus.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { replayKey, signTransaction } from '../chain/transactions/transaction.ts';
 import { migrateSchema, ROW_VERSION } from '../persistence/testing/earlier-rows.ts';
+import { connect, silent } from '../persistence/testing/harness.ts';
 import type { RpcConfig } from './config.ts';
-import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
+import { Database } from './io/database.ts';
+import { rpcMetrics } from './metrics.ts';
+import { HEALTH, healthyPeers, nodesOfEachTest, refused, type TestNode } from './testing/node.ts';
 
-const SILENT = pino({ level: 'silent' });
 const SEED = new Uint8Array(32).fill(7);
 const ALICE = fromHex('da034209758b78eaea06dd99c07909ab54c99b45');
 const BOB = fromHex('bb034209758b78eaea06dd99c07909ab54c99b45');
@@ -26,17 +28,16 @@ const RICH = 90_071_992_547_409_931_234n;
 const BLOCKS = 5;
 const TXS = 7;
 
-let home = '';
+const home = temporaryDirectory();
 let server: EmbeddedDatabase;
 let writer: postgres.Sql;
 const hashes: string[][] = [];
-const running: TestNode[] = [];
+const startTestNode = nodesOfEachTest();
 
 before(async () => {
-  home = mkdtempSync(join(tmpdir(), 'rpc-queries-'));
   chmodSync(home, 0o755);
-  server = await startEmbedded({ home, log: SILENT });
-  writer = connect();
+  server = await startEmbedded({ home, log: silent });
+  writer = connect(server.url);
   await migrateSchema(server.url, 'potoroo', ROW_VERSION);
   await fill();
   await migrateSchema(server.url, 'potoroo');
@@ -44,25 +45,10 @@ before(async () => {
 after(async () => {
   await writer.end();
   await server.stop();
-  rmSync(home, { recursive: true, force: true });
-});
-afterEach(async () => {
-  for (const node of running.splice(0)) await node.behaviour.stop();
 });
 
-function connect(): postgres.Sql {
-  return postgres(server.url, {
-    host: server.socketDirectory,
-    max: 1,
-    onnotice: () => {},
-    connection: { search_path: 'potoroo' },
-  });
-}
-
-async function start(config: Partial<RpcConfig> = {}, database = server.url): Promise<TestNode> {
-  const node = await startNode(healthyPeers(), config, database);
-  running.push(node);
-  return node;
+function start(config: Partial<RpcConfig> = {}, database = server.url): Promise<TestNode> {
+  return startTestNode(healthyPeers(), config, database);
 }
 
 /** Genesis and five blocks of seven transactions, as the rows of an earlier release. */
@@ -159,14 +145,11 @@ test('a missing resource returns 404 with a code, at any height', async () => {
   const node = await start();
   for (const height of [BLOCKS + 1, Number.MAX_SAFE_INTEGER]) {
     for (const route of ['block', 'block_txs', 'supply']) {
-      const answer = await node.post(`/v1/query/${route}`, { height });
-      assert.deepEqual([answer.status, answer.body.code], [404, 'BLOCK_NOT_FOUND']);
+      refused(await node.post(`/v1/query/${route}`, { height }), 404, 'BLOCK_NOT_FOUND');
     }
-    const answer = await node.post('/v1/query/balance', { height, address: toHex(ALICE) });
-    assert.deepEqual([answer.status, answer.body.code], [404, 'BLOCK_NOT_FOUND']);
+    refused(await node.post('/v1/query/balance', { height, address: toHex(ALICE) }), 404, 'BLOCK_NOT_FOUND');
   }
-  const tx = await node.post('/v1/query/tx', { hash: '00'.repeat(32) });
-  assert.deepEqual([tx.status, tx.body.code], [404, 'TX_NOT_FOUND']);
+  refused(await node.post('/v1/query/tx', { hash: '00'.repeat(32) }), 404, 'TX_NOT_FOUND');
 });
 
 test('a node started from a snapshot answers for earlier heights as a pruned node does', async () => {
@@ -175,17 +158,17 @@ test('a node started from a snapshot answers for earlier heights as a pruned nod
   await writer`update block set transactions = null, size_bytes = null where height = 3`;
   try {
     const node = await start();
-    const asked = async (route: string, height: number) => {
+    const outcomeOf = async (route: string, height: number) => {
       const key = route === 'balance' ? { address: toHex(ALICE) } : {};
       const { status, body } = await node.post(`/v1/query/${route}`, { height, ...key });
       return status === 200 ? 200 : `${status} ${body.code} ${/from height (\d+) on/.exec(body.message)?.[1]}`;
     };
-    for (const height of [1, 2]) assert.equal(await asked('balance', height), '410 HEIGHT_PRUNED 3');
-    for (const height of [0, 3, 4]) assert.equal(await asked('balance', height), 200);
+    for (const height of [1, 2]) assert.equal(await outcomeOf('balance', height), '410 HEIGHT_PRUNED 3');
+    for (const height of [0, 3, 4]) assert.equal(await outcomeOf('balance', height), 200);
     for (const route of ['block', 'block_txs']) {
-      assert.equal(await asked(route, 1), '410 HEIGHT_PRUNED 4');
-      assert.equal(await asked(route, 3), '410 HEIGHT_PRUNED 4');
-      assert.equal(await asked(route, 4), 200);
+      assert.equal(await outcomeOf(route, 1), '410 HEIGHT_PRUNED 4');
+      assert.equal(await outcomeOf(route, 3), '410 HEIGHT_PRUNED 4');
+      assert.equal(await outcomeOf(route, 4), 200);
     }
     for (const path of ['query/tx_hashes?from=3&to=5', 'subscribe?events=block&from=3']) {
       assert.equal((await node.get(`/v1/${path}`)).body.code, 'HEIGHT_PRUNED', path);
@@ -193,9 +176,9 @@ test('a node started from a snapshot answers for earlier heights as a pruned nod
     const { latest, ...retention } = (await node.get('/v1/query/retention')).body;
     assert.deepEqual(retention, { pruned: true, from_snapshot: true, state_from: 3, blocks_from: 4 });
     for (const [route, body] of Object.entries({ blocks: {}, account_txs: { address: toHex(ALICE) } })) {
-      assert.equal((await node.post(`/v1/query/${route}`, { ...body, per_page: 1 })).body.pruned_below, 4, route);
+      assert.equal((await node.query(route, { ...body, per_page: 1 })).pruned_below, 4, route);
     }
-    assert.match((await node.post('/v1/query/tx', { hash: '00'.repeat(32) })).body.message, /from height 4 on/);
+    assert.match((await node.query('tx', { hash: '00'.repeat(32) })).message, /from height 4 on/);
   } finally {
     await writer`delete from beginning`;
     await writer`update block set transactions = ${TXS}, size_bytes = 1000 where height = 3`;
@@ -214,15 +197,13 @@ test('the transactions of a block are paginated in either order', async () => {
   assert.deepEqual(found(second), hashes[4]!.slice(3, 6));
   assert.equal(second.body.total_pages, 3);
   assert.deepEqual(found(await page({ page: 3, per_page: 3, sort: 'asc' })), hashes[4]!.slice(6));
-  const beyond = await page({ page: 4, per_page: 3 });
-  assert.deepEqual([beyond.status, beyond.body.code], [404, 'PAGE_NOT_FOUND']);
-  const huge = await page({ page: Number.MAX_SAFE_INTEGER, per_page: 1000 });
-  assert.deepEqual([huge.status, huge.body.code], [404, 'PAGE_NOT_FOUND']);
+  refused(await page({ page: 4, per_page: 3 }), 404, 'PAGE_NOT_FOUND');
+  refused(await page({ page: Number.MAX_SAFE_INTEGER, per_page: 1000 }), 404, 'PAGE_NOT_FOUND');
 });
 
 test('blocks are paginated, each with the validators that decided it', async () => {
   const node = await start();
-  const page = async (part: object) => (await node.post('/v1/query/blocks', part)).body;
+  const page = (part: object) => node.query('blocks', part);
   const all = await page({});
   const heights = ({ blocks }: { blocks: { height: number }[] }) => blocks.map(({ height }) => height);
   assert.deepEqual([heights(all), all.total_blocks, all.total_pages], [[5, 4, 3, 2, 1, 0], BLOCKS + 1, 1]);
@@ -238,8 +219,7 @@ test('blocks are paginated, each with the validators that decided it', async () 
   assert.equal(found.body.block.block_header.height, 4);
   const genesis = await node.post('/v1/query/block', { hash: all.blocks[5].hash });
   assert.equal(genesis.body.block.block_header.height, 0, 'which height 0 does not mean');
-  const unknown = await node.post('/v1/query/block', { hash: '00'.repeat(32) });
-  assert.deepEqual([unknown.status, unknown.body.code], [404, 'BLOCK_NOT_FOUND']);
+  refused(await node.post('/v1/query/block', { hash: '00'.repeat(32) }), 404, 'BLOCK_NOT_FOUND');
 });
 
 test('the signers of a block come from the next header, and only members of its validator set can miss it', async () => {
@@ -255,7 +235,7 @@ test('the signers of a block come from the next header, and only members of its 
   ];
   for (const [height, line] of expected.entries()) {
     // One block per page: the next header is never on the same page.
-    const { body } = await node.post('/v1/query/blocks', { per_page: 1, page: height + 1, sort: 'asc' });
+    const body = await node.query('blocks', { per_page: 1, page: height + 1, sort: 'asc' });
     assert.deepEqual([body.blocks[0].signers.sort(), body.blocks[0].missed], line, `height ${height}`);
   }
 });
@@ -267,19 +247,15 @@ test('account history lists transactions and balances, newest first', async () =
   // All of them go from Alice to Bob.
   for (const who of [{ address: toHex(ALICE) }, { address: toHex(BOB).toUpperCase() }, null]) {
     const route = who === null ? 'txs' : 'account_txs';
-    const { body } = await node.post(`/v1/query/${route}`, { ...who, page: 2, per_page: 10 });
+    const body = await node.query(route, { ...who, page: 2, per_page: 10 });
     assert.deepEqual([found(body), body.total_txs, body.total_pages], [latest.slice(10, 20), BLOCKS * TXS, 4]);
-    const fees = new Set(
-      body.txs.map((one: { height: number; tx: { txMsg: { fee: { amount: string } } } }) =>
-        [one.height, one.tx.txMsg.fee.amount].join(),
-      ),
-    );
+    const fees = new Set(body.txs.map(({ height, tx }: CommittedTx) => `${height},${tx.txMsg.fee.amount}`));
     assert.deepEqual([...fees], ['4,20000', '3,10000'], 'the change in block 3 applies from block 4');
   }
   const nobody = await node.post('/v1/query/account_txs', { address: '00'.repeat(20) });
   assert.deepEqual(nobody.body, { txs: [], total_txs: 0, page: 1, total_pages: 1 });
 
-  const { body } = await node.post('/v1/query/balances', { address: toHex(ALICE) });
+  const body = await node.query('balances', { address: toHex(ALICE) });
   const balances = [
     { height: 3, amount: '5' },
     { height: 0, amount: String(RICH) },
@@ -293,9 +269,9 @@ test('cursors walk the whole history of an account, across and within blocks', a
   const node = await start();
   const address = toHex(ALICE);
   const walk = async (route: string, per_page: number) => {
-    const pages = [(await node.post(`/v1/query/${route}`, { address, per_page })).body];
+    const pages = [await node.query(route, { address, per_page })];
     for (let cursor = pages[0].next_cursor; cursor !== undefined; cursor = pages.at(-1).next_cursor) {
-      pages.push((await node.post(`/v1/query/${route}`, { address, per_page, cursor })).body);
+      pages.push(await node.query(route, { address, per_page, cursor }));
     }
     return pages;
   };
@@ -326,7 +302,7 @@ test('cursors walk the whole history of an account, across and within blocks', a
 
 test('validators are listed as of a given height, with pagination', async () => {
   const node = await start();
-  const at = async (height: number, rest = {}) => (await node.post('/v1/query/validators', { height, ...rest })).body;
+  const at = (height: number, rest = {}) => node.query('validators', { height, ...rest });
   const early = await at(2, { sort: 'asc' });
   const shown = ({ validators }: { validators: { address: string; staked_amount: string; paused_height: number }[] }) =>
     validators.map((one) => [one.address, one.staked_amount, one.paused_height]);
@@ -337,7 +313,7 @@ test('validators are listed as of a given height, with pagination', async () => 
   assert.deepEqual([early.total_validators, early.page, early.total_pages], [2, 1, 1]);
   const second = await at(2, { per_page: 1, page: 2 });
   assert.deepEqual([shown(second), second.total_pages], [[[toHex(BOB), String(RICH), -1]], 2], 'descending by default');
-  assert.deepEqual(shown(await at(0)), [[toHex(BOB), String(RICH), -1]], 'who left is gone');
+  assert.deepEqual(shown(await at(0)), [[toHex(BOB), String(RICH), -1]], 'a validator that has unstaked is not listed');
 
   const one = await node.post('/v1/query/validator', { address: toHex(ALICE).toUpperCase(), height: 3 });
   assert.deepEqual(one.body, {
@@ -353,13 +329,12 @@ test('validators are listed as of a given height, with pagination', async () => 
     missed_blocks: 1,
     punished_height: 0,
   });
-  const gone = await node.post('/v1/query/validator', { address: toHex(ALICE) });
-  assert.deepEqual([gone.status, gone.body.code], [404, 'ACTOR_NOT_FOUND']);
+  refused(await node.post('/v1/query/validator', { address: toHex(ALICE) }), 404, 'ACTOR_NOT_FOUND');
 });
 
 test('a transaction is found by its case-insensitive hash, with its result and fee', async () => {
   const node = await start();
-  const { body } = await node.post('/v1/query/tx', { hash: `0X${hashes[4]![3]!.toUpperCase()}` });
+  const body = await node.query('tx', { hash: `0X${hashes[4]![3]!.toUpperCase()}` });
   assert.deepEqual([body.height, body.index, body.result_code, body.error], [4, 3, 41, 'insufficient amount']);
   assert.equal(body.timestamp_ms, 1_700_000_002_000);
   assert.deepEqual(body.tx.txMsg.fee, { amount: '20000', denom: 'upokt' });
@@ -384,17 +359,11 @@ test('balances are exact integers, at any height', async () => {
 
 test('supply and parameters', async () => {
   const node = await start();
-  const now = await node.post('/v1/query/supply', {});
-  assert.deepEqual(
-    now.body.pools.map((pool: { name: string; amount: string }) => [pool.name, pool.amount]),
-    [
-      ['DAO', '30'],
-      ['FeeCollector', '0'],
-    ],
-  );
-  assert.deepEqual([now.body.total.amount, now.body.accounts.amount], ['30', '75']);
-  const early = await node.post('/v1/query/supply', { height: 1 });
-  assert.deepEqual([early.body.total.amount, early.body.accounts.amount], ['10', String(RICH)]);
+  const { pools, total, accounts } = await node.query('supply');
+  const amounts = pools.map(({ name, amount }: { name: string; amount: string }) => `${name} ${amount}`);
+  assert.deepEqual([amounts, total.amount, accounts.amount], [['DAO 30', 'FeeCollector 0'], '30', '75']);
+  const early = await node.query('supply', { height: 1 });
+  assert.deepEqual([early.total.amount, early.accounts.amount], ['10', String(RICH)]);
   const params = await node.get('/v1/query/all_chain_params');
   assert.deepEqual(params.body, [{ parameter_name: 'message_send_fee', parameter_value: '20000' }]);
 });
@@ -414,46 +383,24 @@ test('mempool transactions are decoded and paginated', async () => {
   const peers = healthyPeers();
   const one = transfer(9, 1);
   peers.utility.pending = async () => ({ transactions: [{ hash: toHex(one.hash), bytes: one.bytes }], total: 41 });
-  const node = await startNode(peers, {}, server.url);
-  running.push(node);
-  const { body } = await node.post('/v1/query/unconfirmed_txs', { page: 2, per_page: 40 });
+  const node = await startTestNode(peers, {}, server.url);
+  const body = await node.query('unconfirmed_txs', { page: 2, per_page: 40 });
   assert.deepEqual([body.total_txs, body.page, body.total_pages], [41, 2, 2]);
   assert.equal(body.transactions[0].hash, toHex(one.hash));
   assert.equal(body.transactions[0].txMsg.fee.amount, '20000');
 });
 
 test('health is ready while all actors respond and the node is not syncing', async () => {
-  const peers = healthyPeers();
-  const node = await startNode(peers, {}, server.url);
-  running.push(node);
-  const ready = await node.get('/v1/health/ready');
-  assert.deepEqual(
-    [ready.status, ready.body],
-    [
-      200,
-      {
-        live: true,
-        ready: true,
-        degraded: false,
-        reasons: [],
-        height: BLOCKS,
-        block_time: '2023-11-14T22:13:22.500Z',
-        peers: 1,
-        syncing: false,
-        sync_state: 'pacemaker',
-        network_id: 'test',
-        address_prefix: 'test',
-      },
-    ],
-  );
+  const { status, body } = await (await start()).get('/v1/health/ready');
+  const tip = { height: BLOCKS, block_time: '2023-11-14T22:13:22.500Z' };
+  assert.deepEqual([status, body], [200, { ...HEALTH, ...tip, ready: true, degraded: false, reasons: [] }]);
 });
 
 test('a node without telemetry is degraded, but still serves requests', async () => {
   const peers = healthyPeers();
   const resting = { name: 'telemetry', phase: 'resting', reason: 'PORT_BUSY', restarts: 10 };
   peers.main.status = async () => ({ actors: [resting] });
-  const node = await startNode(peers, {}, server.url);
-  running.push(node);
+  const node = await startTestNode(peers, {}, server.url);
   const { status, body } = await node.get('/v1/health/ready');
   const expected = [200, true, true, ['telemetry: RESTING PORT_BUSY']];
   assert.deepEqual([status, body.ready, body.degraded, body.reasons], expected);
@@ -478,10 +425,6 @@ test('session defaults of the database role do not affect responses', async () =
 });
 
 test('the connection pool is read-only', async () => {
-  const { Database } = await import('./io/database.ts');
-  const { rpcMetrics } = await import('./metrics.ts');
-  const { Registry } = await import('prom-client');
-  const { systemClock } = await import('../../../runtime/clock.ts');
   const database = new Database({
     url: server.url,
     schema: 'potoroo',
@@ -504,7 +447,7 @@ test('a slow query is cancelled, and the next one is served', async () => {
   await writer`begin`;
   await writer`lock table block in access exclusive mode`;
   const slow = await node.get('/v1/query/height');
-  assert.deepEqual([slow.status, slow.body.code], [504, 'QUERY_TIMEOUT']);
+  refused(slow, 504, 'QUERY_TIMEOUT');
   assert.equal(slow.headers.get('retry-after'), '1');
   await writer`rollback`;
   assert.equal((await node.get('/v1/query/height')).status, 200);
@@ -516,8 +459,7 @@ test('queries beyond the limit are refused, not queued', async () => {
   await writer`lock table block in access exclusive mode`;
   const waiting = [1, 2, 3].map(() => node.get('/v1/query/height'));
   while ((await writer`select from pg_locks where not granted`).length < waiting.length);
-  const refused = await node.get('/v1/query/height');
-  assert.deepEqual([refused.status, refused.body.code], [503, 'RPC_BUSY']);
+  refused(await node.get('/v1/query/height'), 503, 'RPC_BUSY');
   await writer`rollback`;
   for (const answer of await Promise.all(waiting)) assert.equal(answer.status, 200);
 });
@@ -528,8 +470,7 @@ test('a database that accepts connections but never responds times out', async (
   await new Promise<void>((resolve) => mute.listen(0, '127.0.0.1', resolve));
   const { port } = mute.address() as { port: number };
   const node = await start({ statement_timeout_ms: 100 }, `postgresql://a@127.0.0.1:${port}/b`);
-  const answer = await node.get('/v1/query/height');
-  assert.deepEqual([answer.status, answer.body.code], [503, 'DATABASE_UNAVAILABLE']);
+  refused(await node.get('/v1/query/height'), 503, 'DATABASE_UNAVAILABLE');
   // A probe is answered before a query of the longest allowed time would be.
   const probed = await start({ statement_timeout_ms: 60_000 }, `postgresql://a@127.0.0.1:${port}/b`);
   const { body } = await probed.get('/v1/health');
@@ -543,9 +484,8 @@ test('the API recovers automatically when the database returns', async () => {
   assert.equal((await node.get('/v1/query/height')).status, 200);
   await writer.end();
   await server.stop();
-  const down = await node.get('/v1/query/height');
-  assert.deepEqual([down.status, down.body.code], [503, 'DATABASE_UNAVAILABLE']);
-  server = await startEmbedded({ home, log: SILENT });
-  writer = connect();
+  refused(await node.get('/v1/query/height'), 503, 'DATABASE_UNAVAILABLE');
+  server = await startEmbedded({ home, log: silent });
+  writer = connect(server.url);
   assert.equal((await node.get('/v1/query/height')).status, 200);
 });

@@ -220,7 +220,7 @@ test('the IBC routes skip closed packets, old consensus states and entries outsi
 test('a cursor reaches past the 10,000 items of numbered pages at the same cost', async () => {
   const address = addressOf(BUSY);
   const [newest, oldest] = [`${BLOCKS}-0`, '100-0'];
-  const { body } = await node.post('/v1/query/account_txs', { address, cursor: oldest, per_page: 1_000 });
+  const body = await node.query('account_txs', { address, cursor: oldest, per_page: 1_000 });
   assert.deepEqual(
     [body.total_txs, body.txs.length, body.txs.at(-1).height, body.next_cursor],
     [10_000, 198, 1, undefined],
@@ -238,18 +238,18 @@ test('the queries of docs/operate/sql.md use the indexes through the reader sche
   const reader = connect(server.url, 'potoroo_reader');
   t.after(() => reader.end());
   const variables = { address: addressOf(7), servicer: addressOf(1_002), hash: hashOf(5_000), height: 5_000 };
-  for (const [question, query] of documentedQueries({ ...variables, time: '1970-01-01 00:00:00.05Z' })) {
+  for (const [title, query] of documentedQueries({ ...variables, time: '1970-01-01 00:00:00.05Z' })) {
     // This one returns all 19,000 servicers.
-    if (question.startsWith('Who serves')) continue;
+    if (title.startsWith('Who serves')) continue;
     await reader.unsafe(query);
     const pages = await pagesTouchedBy(() => reader.unsafe(query));
-    assert.ok(pages <= 10 * LOOKUP, `${question}: ${pages} pages`);
+    assert.ok(pages <= 10 * LOOKUP, `${title}: ${pages} pages`);
   }
 });
 
 test('the indexed lookups return the same results as the released views', async () => {
   assert.deepEqual(await claimsDigest(), releasedClaims);
-  const claims = async (filter: object) => (await node.post('/v1/query/claims', filter)).body;
+  const claims = (filter: object) => node.query('claims', filter);
   assert.equal((await claims({})).total_claims, CLAIMS);
   assert.equal((await claims({ height: 49 })).total_claims, CLAIMS + 6_000);
   const servicers = [addressOf(1_001), addressOf(1_002), `0x${addressOf(1_002).toUpperCase()}`];
@@ -265,7 +265,7 @@ test('the indexed lookups return the same results as the released views', async 
     const rows = await sql`select address from actors_at(${height}) where actor_type = 'application' order by address`;
     const expected = rows.map(({ address }) => address);
     for (const sort of ['asc', 'desc']) {
-      const { apps, total_apps } = (await node.post('/v1/query/apps', { height, sort, page: 2, per_page: 100 })).body;
+      const { apps, total_apps } = await node.query('apps', { height, sort, page: 2, per_page: 100 });
       const ordered = sort === 'asc' ? expected : expected.toReversed();
       assert.deepEqual(
         [total_apps, apps.map(({ address }: { address: string }) => address)],

@@ -1,56 +1,58 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { buildCommit } from '../../../runtime/build-commit.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { closeHttp, listenHttp } from '../../../runtime/http/listen.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { HEIGHT_HEADER, NETWORK_HEADER } from '../api/routes/route.ts';
 import { SharedTip } from '../persistence/shared-tip.ts';
 import { submitReply, submitted } from '../utility/testing/submit.ts';
 import { type RpcConfig, rpcConfigSchema } from './config.ts';
+import { getHttpStatus, RPC_ERRORS } from './errors.ts';
 import { ALL_ROUTES } from './testing/check-response.ts';
-import { call, GENESIS, healthyPeers, type Peers, startNode, type TestNode } from './testing/node.ts';
+import {
+  call,
+  GENESIS,
+  HEALTH,
+  healthyPeers,
+  nodesOfEachTest,
+  type Peers,
+  refused,
+  startNode,
+  type TestNode,
+} from './testing/node.ts';
 
 const ADDRESS = 'da034209758b78eaea06dd99c07909ab54c99b45';
 const BATCH = '/v1/client/broadcast_txs_sync';
 const SINGLE = '/v1/client/broadcast_tx_sync';
 
-const running: TestNode[] = [];
-let directory = '';
-beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'rpc-'));
-});
-afterEach(async () => {
-  for (const node of running.splice(0)) await node.behaviour.stop();
-  rmSync(directory, { recursive: true });
-});
+const startTestNode = nodesOfEachTest();
+const start = (peers = healthyPeers(), config: Partial<RpcConfig> = {}) => startTestNode(peers, config);
+const submit = (node: TestNode) => node.post(SINGLE, { raw_hex_bytes: 'ab' });
+const failWith = (code: string, message: string) => () => Promise.reject(new CodedError(code, message));
 
-async function start(peers: Peers = healthyPeers(), config: Partial<RpcConfig> = {}): Promise<TestNode> {
-  const node = await startNode(peers, config);
-  running.push(node);
-  return node;
+/** The URL of a port that another program listens on. */
+async function takenUrl(t: TestContext): Promise<string> {
+  const other = createServer();
+  t.after(() => closeHttp(other));
+  return listenHttp(other, { host: '127.0.0.1', port: 0, section: '', address_file: '' });
 }
 
-function refused(answer: { status: number; body: { code?: string; message?: string } }, status: number, code: string) {
-  assert.deepEqual([answer.status, answer.body.code], [status, code], JSON.stringify(answer.body));
-  assert.ok((answer.body.message ?? '').length > 0);
-  assert.deepEqual(Object.keys(answer.body).sort(), ['code', 'message']);
-}
-
-/** Keeps submissions in work until `release`. */
+/** Holds submissions until `release`. */
 function holdSubmits(peers: Peers): { inWork(count: number): Promise<void>; release(): void } {
-  const { submit } = peers.utility;
+  const original = peers.utility.submit;
   const arrivals = new EventEmitter();
   let arrived = 0;
   peers.utility.submit = async (body) => {
     arrivals.emit('arrived', ++arrived);
     await released;
-    return submit(body);
+    return original(body);
   };
   const released = once(arrivals, 'release');
   return {
@@ -61,7 +63,7 @@ function holdSubmits(peers: Peers): { inWork(count: number): Promise<void>; rele
   };
 }
 
-/** A place that was given back is free as soon as the node has heard of it. */
+/** Waits until the node has noticed that a request or a connection has ended. */
 async function untilServed(node: TestNode): Promise<void> {
   while ((await node.get('/v1/version').catch(() => undefined))?.status !== 200);
 }
@@ -172,15 +174,10 @@ test('transactions reach the mempool in order, and their results are returned', 
   };
   const node = await start(peers);
   const single = await node.post(SINGLE, { address: ADDRESS, raw_hex_bytes: 'ABcd' });
-  assert.deepEqual([single.status, single.body], [200, { code: 0, hash: '171'.padStart(64, '0'), message: '' }]);
+  const resultOf = (code: number, byte: string) => ({ code, hash: byte.padStart(64, '0'), message: '' });
+  assert.deepEqual([single.status, single.body], [200, resultOf(0, '171')]);
   const batch = await node.post(BATCH, { raw_hex_bytes: ['01', '02'] });
-  assert.deepEqual(
-    batch.body.results.map((one: { code: number; hash: string }) => [one.code, one.hash]),
-    [
-      [0, '1'.padStart(64, '0')],
-      [35, '2'.padStart(64, '0')],
-    ],
-  );
+  assert.deepEqual(batch.body.results, [resultOf(0, '1'), resultOf(35, '2')]);
   assert.deepEqual(seen, ['abcd', '01', '02']);
   assert.match(await node.metrics.metrics(), /potoroo_rpc_transactions_total\{code="35"\} 1/);
 });
@@ -192,49 +189,38 @@ test('a large batch is accepted', async () => {
   assert.equal(answer.body.results.length, 1000);
 });
 
-test('a crash of another actor returns 503 with a retry delay', async () => {
+test('the failure of another actor gets a status and a code, and a retry delay if it is transient', async () => {
   const peers = healthyPeers();
   const node = await start(peers);
-  peers.utility.submit = async () => {
-    throw new CodedError('ACTOR_RESTARTED', 'utility is restarting');
-  };
-  const answer = await node.post(SINGLE, { raw_hex_bytes: 'ab' });
-  refused(answer, 503, 'ACTOR_RESTARTED');
-  assert.equal(answer.headers.get('retry-after'), '1');
-  peers.utility.submit = async () => {
-    throw new CodedError('DEADLINE_EXCEEDED', 'late');
-  };
-  refused(await node.post(SINGLE, { raw_hex_bytes: 'ab' }), 504, 'DEADLINE_EXCEEDED');
+  for (const [theirs, status, ours] of [
+    ['ACTOR_RESTARTED', 503, 'ACTOR_RESTARTED'],
+    ['DEADLINE_EXCEEDED', 504, 'DEADLINE_EXCEEDED'],
+    ['INTAKE_FULL', 503, 'BACKPRESSURE'],
+    ['JOURNAL_FULL', 503, 'BACKPRESSURE'],
+    ['JOURNAL_IO', 503, 'STORAGE_UNAVAILABLE'],
+    ['DATABASE_UNREACHABLE', 503, 'DATABASE_UNAVAILABLE'],
+    ['DEAD_LETTER', 422, 'DEAD_LETTER'],
+  ] as const) {
+    peers.utility.submit = failWith(theirs, 'not now');
+    const answer = await submit(node);
+    refused(answer, status, ours);
+    assert.equal(answer.headers.get('retry-after'), status === 422 ? null : '1');
+  }
   peers.utility.ready = false;
-  refused(await node.post(SINGLE, { raw_hex_bytes: 'ab' }), 503, 'BACKPRESSURE');
+  refused(await submit(node), 503, 'BACKPRESSURE');
+  peers.persistence.prove = failWith('DATABASE_UNREACHABLE', 'not now');
+  refused(await node.post('/v1/proof/account', { address: ADDRESS }), 503, 'DATABASE_UNAVAILABLE');
 });
 
-test('an actor that is overloaded or has no database returns 503, not an internal error', async () => {
-  const peers = healthyPeers();
-  const node = await start(peers);
-  for (const [theirs, ours] of [
-    ['INTAKE_FULL', 'BACKPRESSURE'],
-    ['JOURNAL_FULL', 'BACKPRESSURE'],
-    ['JOURNAL_IO', 'STORAGE_UNAVAILABLE'],
-    ['DATABASE_UNREACHABLE', 'DATABASE_UNAVAILABLE'],
-  ] as const) {
-    peers.utility.submit = async () => {
-      throw new CodedError(theirs, 'not now');
-    };
-    refused(await node.post(SINGLE, { raw_hex_bytes: 'ab' }), 503, ours);
-  }
-  peers.persistence.prove = async () => {
-    throw new CodedError('DATABASE_UNREACHABLE', 'not now');
-  };
-  refused(await node.post('/v1/proof/account', { address: ADDRESS }), 503, 'DATABASE_UNAVAILABLE');
+test('every code that a response can have names its status', () => {
+  const serverFaults = Object.keys(RPC_ERRORS).filter((code) => getHttpStatus(code) === 500);
+  assert.deepEqual(serverFaults, ['REPORT_UNREADABLE', 'SUBSCRIBER_TOO_SLOW', 'SERVER_STOPPING', 'INTERNAL_ERROR']);
 });
 
 test('consensus waiting for its signer returns 503 with that reason, and health reports it too', async () => {
   const peers = healthyPeers();
   const reason = 'Consensus waits for its signer: SIGNER_UNREACHABLE: away';
-  peers.consensus.state = async () => {
-    throw new CodedError('CONSENSUS_STARTING', reason);
-  };
+  peers.consensus.state = failWith('CONSENSUS_STARTING', reason);
   const node = await start(peers);
   const answer = await node.get('/v1/consensus/state');
   refused(answer, 503, 'CONSENSUS_STARTING');
@@ -257,29 +243,22 @@ test('health warns about an open network with one vote per validator, and gives 
 
 test('an internal error returns 500 without details', async () => {
   const peers = healthyPeers();
-  peers.utility.submit = async () => {
-    throw new TypeError('secret detail');
-  };
-  const node = await start(peers);
-  const answer = await node.post(SINGLE, { raw_hex_bytes: 'ab' });
+  peers.utility.submit = () => Promise.reject(new TypeError('secret detail'));
+  const answer = await submit(await start(peers));
   refused(answer, 500, 'INTERNAL_ERROR');
   assert.doesNotMatch(answer.text, /secret/);
-  peers.utility.submit = async () => {
-    throw new CodedError('DEAD_LETTER', 'it killed utility twice');
-  };
-  refused(await node.post(SINGLE, { raw_hex_bytes: 'ab' }), 422, 'DEAD_LETTER');
 });
 
 test('submissions over the limit are rejected immediately', async () => {
   const peers = healthyPeers();
   const submits = holdSubmits(peers);
   const node = await start(peers, { max_concurrent_submits: 2 });
-  const first = [1, 2].map(() => node.post(SINGLE, { raw_hex_bytes: 'ab' }));
+  const first = [1, 2].map(() => submit(node));
   await submits.inWork(2);
-  refused(await node.post(SINGLE, { raw_hex_bytes: 'ab' }), 503, 'RPC_BUSY');
+  refused(await submit(node), 503, 'RPC_BUSY');
   submits.release();
   for (const answer of await Promise.all(first)) assert.equal(answer.status, 200);
-  assert.equal((await node.post(SINGLE, { raw_hex_bytes: 'ab' })).status, 200);
+  assert.equal((await submit(node)).status, 200);
 });
 
 test('the request limit is enforced, and aborted requests release their slot', async () => {
@@ -322,25 +301,8 @@ test('without a database, queries report the outage and everything else works', 
   refused(await node.get('/v1/query/height'), 503, 'DATABASE_UNAVAILABLE');
   refused(await node.post('/v1/query/block', { height: 1 }), 503, 'DATABASE_UNAVAILABLE');
   const health = await node.get('/v1/health');
-  assert.deepEqual(
-    [health.status, health.body],
-    [
-      200,
-      {
-        live: true,
-        ready: false,
-        degraded: true,
-        reasons: ['database: DATABASE_UNAVAILABLE'],
-        height: -1,
-        block_time: '',
-        peers: 1,
-        syncing: false,
-        sync_state: 'pacemaker',
-        network_id: 'test',
-        address_prefix: 'test',
-      },
-    ],
-  );
+  const outage = { ready: false, degraded: true, reasons: ['database: DATABASE_UNAVAILABLE'], block_time: '' };
+  assert.deepEqual([health.status, health.body], [200, { ...HEALTH, ...outage, height: -1 }]);
   assert.equal((await node.get('/v1/health/ready')).status, 503);
   assert.deepEqual((await node.get('/v1/consensus/state')).body, {
     height: 8,
@@ -429,37 +391,22 @@ test('the OpenAPI document describes every route', async () => {
   const { schema } = body.paths['/v1/query/block_txs'].post.requestBody.content['application/json'];
   assert.deepEqual(schema.properties.per_page.maximum, 1000);
   assert.equal(schema.additionalProperties, false);
-  const hashes = body.paths['/v1/query/tx_hashes'].get.parameters;
-  assert.deepEqual(
-    hashes.map((one: { name: string; required: boolean }) => [one.name, one.required]),
-    [
-      ['from', true],
-      ['to', true],
-    ],
-  );
+  const hashes: { name: string; required: boolean }[] = body.paths['/v1/query/tx_hashes'].get.parameters;
+  assert.deepEqual(Object.fromEntries(hashes.map(({ name, required }) => [name, required])), { from: true, to: true });
   const balance = body.paths['/v1/query/balance'].post.responses['200'].content['application/json'].schema;
   assert.equal(balance.properties.balance.type, 'integer');
 });
 
-test('the error for a busy port names the port and the configuration key', async () => {
-  const other = createServer();
-  await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
-  const { port } = other.address() as { port: number };
-  await assert.rejects(start(healthyPeers(), { port }), (error: CodedError) => {
-    assert.equal(error.code, 'PORT_BUSY');
-    assert.match(error.message, new RegExp(`127\\.0\\.0\\.1:${port}.*rpc\\.port`));
-    return true;
-  });
-  await new Promise((resolve) => other.close(resolve));
-  await assert.rejects(start(healthyPeers(), { host: '192.0.2.1' }), (error: CodedError) => {
-    assert.equal(error.code, 'HOST_UNKNOWN');
-    assert.match(error.message, /change rpc\.host$/);
-    return true;
-  });
+test('the error for a busy port names the port and the configuration key', async (t) => {
+  const { port } = new URL(await takenUrl(t));
+  const message = new RegExp(`127\\.0\\.0\\.1:${port}.*rpc\\.port`);
+  await assert.rejects(start(healthyPeers(), { port: Number(port) }), { code: 'PORT_BUSY', message });
+  const foreign = start(healthyPeers(), { host: '192.0.2.1' });
+  await assert.rejects(foreign, { code: 'HOST_UNKNOWN', message: /change rpc\.host$/ });
 });
 
 test('the address is published, and the same port is reused after a restart', async () => {
-  const addressFile = join(directory, 'rpc.url');
+  const addressFile = join(temporaryDirectory(), 'rpc.url');
   const first = await startNode(healthyPeers(), { address_file: addressFile });
   const { url } = first;
   assert.equal(readFileSync(addressFile, 'utf8'), `${url}\n`);
@@ -468,17 +415,14 @@ test('the address is published, and the same port is reused after a restart', as
   assert.equal(second.url, url);
 });
 
-test('a published port that another process has taken is replaced by a free one', async () => {
-  const other = createServer();
-  await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
-  const taken = `http://127.0.0.1:${(other.address() as { port: number }).port}`;
-  const addressFile = join(directory, 'rpc.url');
+test('a published port that another process has taken is replaced by a free one', async (t) => {
+  const taken = await takenUrl(t);
+  const addressFile = join(temporaryDirectory(), 'rpc.url');
   writeFileSync(addressFile, `${taken}\n`);
   const node = await start(healthyPeers(), { address_file: addressFile });
   assert.notEqual(node.url, taken);
   assert.equal((await node.get('/v1/version')).status, 200);
   assert.equal(readFileSync(addressFile, 'utf8'), `${node.url}\n`);
-  await new Promise((resolve) => other.close(resolve));
 });
 
 test('connections over the limit are refused and counted, but can check the health', async () => {
@@ -494,7 +438,8 @@ test('connections over the limit are refused and counted, but can check the heal
   await untilServed(node);
 });
 
-test('shutdown waits for in-flight requests, up to a timeout', async () => {
+// The test's timeout is below those of the drain and of an idle connection, neither of which may hold up a stop.
+test('shutdown waits for in-flight requests, up to a timeout', { timeout: 50_000 }, async () => {
   // A stop that went by the default would cut this request.
   const workMs = rpcConfigSchema.parse({}).drain_timeout_ms + 300;
   const peers = healthyPeers();
@@ -506,12 +451,10 @@ test('shutdown waits for in-flight requests, up to a timeout', async () => {
   };
   const node = await startNode(peers, { drain_timeout_ms: 60_000 });
   const first = inWork();
-  const asked = node.get('/v1/consensus/state');
+  const pending = node.get('/v1/consensus/state');
   await first;
-  const begun = Date.now();
   await node.behaviour.stop();
-  assert.equal((await asked).status, 200);
-  assert.ok(Date.now() - begun < 30_000, 'a kept connection must not hold up the stop');
+  assert.equal((await pending).status, 200);
 
   peers.consensus.state = () => {
     reached();
@@ -521,9 +464,7 @@ test('shutdown waits for in-flight requests, up to a timeout', async () => {
   const second = inWork();
   const cut = stuck.get('/v1/consensus/state').catch(() => 'cut');
   await second;
-  const before = Date.now();
   await stuck.behaviour.stop();
-  assert.ok(Date.now() - before < 30_000, 'the stop cuts the connection, not its idle timeout');
   assert.equal(await cut, 'cut');
 });
 

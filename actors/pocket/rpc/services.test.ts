@@ -1,20 +1,18 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, test } from 'node:test';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { potoroo } from '../../../test/support/command.ts';
 import { shellBlocks } from '../../../test/support/pages.ts';
-import { checkAndRollBack, RealLedger } from '../../../test/support/real-ledger.ts';
+import { checkAndRollBack, type RealLedger } from '../../../test/support/real-ledger.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { buildReportProof } from '../chain/relays/report-proof.ts';
 import { ACTOR_SERVICER } from '../chain/state/actor.ts';
 import { parseStateProof } from '../chain/state/proofs/parse-state-proof.ts';
 import type { Message } from '../chain/transactions/messages.ts';
-import { signTransaction, transactionHash } from '../chain/transactions/transaction.ts';
 import { createKey } from '../keys/keystore.ts';
-import { connect, type TestServer, testServer } from '../persistence/testing/harness.ts';
-import { NETWORK, stakedEntry, type TestKey } from '../utility/testing/fixtures.ts';
+import { connect } from '../persistence/testing/harness.ts';
+import { stakedEntry, type TestKey } from '../utility/testing/fixtures.ts';
 import { claimOf, serve } from '../utility/testing/relays.ts';
 import {
   APP,
@@ -27,8 +25,7 @@ import {
   serviceGenesis,
   serviceOf,
 } from '../utility/testing/service-network.ts';
-import { submitReply, submitted } from '../utility/testing/submit.ts';
-import { healthyPeers, startNode, type TestNode } from './testing/node.ts';
+import { signedBy, startLedgerApi, tipHashOf } from './testing/ledger-api.ts';
 
 const [SERVICER, , LEAVER] = SERVICERS;
 const TARGET = `80${'00'.repeat(31)}`;
@@ -44,59 +41,9 @@ const GENESIS = serviceGenesis(
   },
 );
 
-let server: TestServer;
-let directory: string;
-/** The chain that the API reads. */
-let ledger: RealLedger;
-let node: TestNode;
-const running = new Set<RealLedger>();
-
-async function start(schema: string, genesis = GENESIS): Promise<RealLedger> {
-  const started = await RealLedger.start(server.url, {
-    schema,
-    genesis,
-    snapshots: join(directory, schema),
-    interval: 6,
-  });
-  running.add(started);
-  return started;
-}
-
-async function stop(one: RealLedger): Promise<void> {
-  running.delete(one);
-  await one.stop();
-}
-
-before(async () => {
-  server = await testServer();
-  directory = mkdtempSync(join(tmpdir(), 'potoroo-services-'));
-  ledger = await start('potoroo');
-  const peers = healthyPeers();
-  const forwarded = (['session', 'fishermanSessions', 'prove'] as const).map((name) => [
-    name,
-    (body: never) => ledger.persistence.ask[name](body),
-  ]);
-  // Each submission gets a block of its own.
-  const submit = async (body: unknown) => {
-    const transactions = submitted(body);
-    await ledger.advance(transactions);
-    return submitReply(transactions.map((bytes) => ({ code: 0, hash: toHex(transactionHash(bytes)), message: '' })));
-  };
-  const persistence = { ...peers.persistence, ...Object.fromEntries(forwarded) };
-  node = await startNode({ ...peers, persistence, utility: { ...peers.utility, submit } }, {}, server.url, '', NETWORK);
-});
-after(async () => {
-  await node.behaviour.stop();
-  for (const one of running) await stop(one);
-  await server.stop();
-  rmSync(directory, { recursive: true, force: true });
-});
-
-async function post(path: string, body: object) {
-  const answer = await node.post(`/v1/${path}`, body);
-  assert.equal(answer.status, 200, `${path}: ${answer.text}`);
-  return answer.body;
-}
+const api = await startLedgerApi(GENESIS);
+const { node, post } = api;
+after(() => api.stop());
 
 test('services, reports and cards reach the API, and survive a restart, a snapshot in mid-session and a rollback', async () => {
   const session = await post('client/get_session', { app_address: APP.hex, chain: '0001' });
@@ -106,18 +53,9 @@ test('services, reports and cards reach the API, and survive a restart, a snapsh
   );
   const assigned = await post('client/get_fisherman_sessions', { address: FISHERMAN.hex });
   assert.deepEqual(assigned.sessions, [{ application: APP.hex, service: '0001' }]);
-  const reportId = {
-    application: APP.address,
-    service: '0001',
-    sessionHeight: 0n,
-    sessionId: fromHex(session.session_id),
-  };
-  const served = serve({ ...reportId, target: fromHex(TARGET) }, { servicer: SERVICER, gateway: APP }, [
-    100n,
-    100n,
-    100n,
-    200n,
-  ]);
+  const sessionId = fromHex(session.session_id);
+  const claimId = { application: APP.address, service: '0001', sessionHeight: 0n, sessionId, target: fromHex(TARGET) };
+  const served = serve(claimId, { servicer: SERVICER, gateway: APP }, [100n, 100n, 100n, 200n]);
   const report = reportOn(served, 3);
   const shares = [{ address: OWNER.address, basisPoints: 1_000 }];
   let seed: Uint8Array;
@@ -142,13 +80,8 @@ test('services, reports and cards reach the API, and survive a restart, a snapsh
   const blocks: Uint8Array[] = [];
   const restored = new Map<number, RealLedger>();
   for (let height = 1; height <= 31; height++) {
-    const terms = { nonce: '1', networkId: NETWORK, validUntilHeight: BigInt(height) };
-    blocks.push(
-      await ledger.advance(
-        (messages[height]?.() ?? []).map(([message, by]) => signTransaction({ message, ...terms }, by.seed).bytes),
-      ),
-    );
-    if (height === 16) seed = Uint8Array.from((await ledger.persistence.ask.tip({})).beacon!);
+    blocks.push(await api.ledger.advance(messages[height]?.().map(([message, by]) => signedBy(by, message, height))));
+    if (height === 16) seed = Uint8Array.from((await api.ledger.persistence.ask.tip({})).beacon!);
     if (height === 18) {
       const proof = await post('proof/report', {
         fisherman: FISHERMAN.hex,
@@ -160,10 +93,9 @@ test('services, reports and cards reach the API, and survive a restart, a snapsh
       assert.equal(proof.decoded.proved, true);
     }
     if (height !== 13 && height !== 25) continue;
-    restored.set(height - 1, await start(`from_${height}`));
-    await restored.get(height - 1)!.restoreFrom(ledger, BigInt(height - 1));
-    await stop(ledger);
-    ledger = await start('potoroo');
+    restored.set(height - 1, await api.startLedger(`from_${height}`));
+    await restored.get(height - 1)!.restoreFrom(api.ledger, BigInt(height - 1));
+    await api.restart();
   }
 
   const { name, owner, methods, paid } = await post('query/service', { id: '0001', height: 21 });
@@ -195,7 +127,7 @@ test('services, reports and cards reach the API, and survive a restart, a snapsh
     ['service', { id: "1' or" }, 'INVALID_REQUEST'],
     ['reports', { page: 2 ** 52, per_page: 1_000 }, 'PAGE_NOT_FOUND'],
   ] as const) {
-    assert.equal((await node.post(`/v1/query/${path}`, body)).body.code, code);
+    assert.equal((await node.query(path, body)).code, code);
   }
   const proofs = [
     await post('proof/service', { id: '0001' }),
@@ -206,7 +138,7 @@ test('services, reports and cards reach the API, and survive a restart, a snapsh
     proofs.map((proof) => parseStateProof(proof).value === null),
     [false, false, true],
   );
-  const sql = connect(server.url, 'potoroo');
+  const sql = connect(api.databaseUrl, 'potoroo');
   const [views] = await sql`
     select (select string_agg(id, ',') from v_services) as services, (select sum(score_ppm)::int from v_report_cards) as score,
       (select count(*)::int from v_reports) as reports, (select max(geo_zone) from v_actors) as zone,
@@ -214,55 +146,49 @@ test('services, reports and cards reach the API, and survive a restart, a snapsh
   await sql.end();
   assert.deepEqual({ ...views }, { services: '0001', score: 750_000, reports: 0, zone: 'eu', gateway: GOVERNOR.hex });
 
-  const hashOf = async (one: RealLedger) => toHex((await one.persistence.ask.tip({})).blockHash);
-  const expected = await hashOf(ledger);
+  const expected = await tipHashOf(api.ledger);
   // One executes its blocks as a staged branch, and the other commits each.
   let staged = '';
   for (const block of blocks.slice(12, 28)) staged = toHex((await restored.get(12)!.execute(block)).blockHash);
   assert.equal(staged, (await post('query/block', { height: 28 })).block.block_header.block_hash);
   for (const block of blocks.slice(24)) await restored.get(24)!.follow(block);
-  assert.equal(await hashOf(restored.get(24)!), expected);
-  await stop(ledger);
-  await checkAndRollBack(server.url, 'potoroo', GENESIS, 12n);
-  ledger = await start('potoroo');
-  for (const block of blocks.slice(-12)) await ledger.follow(block);
-  assert.equal(await hashOf(ledger), expected);
+  assert.equal(await tipHashOf(restored.get(24)!), expected);
+  await api.restart(12n);
+  for (const block of blocks.slice(-12)) await api.ledger.follow(block);
+  assert.equal(await tipHashOf(api.ledger), expected);
 });
 
 test('the dated cards of version 4 are in snapshots and rollbacks, and SQL shows only the published ones', async () => {
   const cards = [{ service: '0001', reports: [{ samples: 20, correct: 15 }] }];
   const genesis = serviceGenesis({}, { protocol_version: 4, report_cards: [{ servicer: SERVICER.hex, cards }] });
-  const first = await start('dated', genesis);
+  const first = await api.startLedger('dated', genesis);
   const { id } = await first.persistence.ask.session({ application: APP.address, service: '0001', height: 0n });
   const reportId = { application: APP.address, service: '0001', sessionHeight: 0n, sessionId: id };
   const served = serve(reportId, { servicer: SERVICER, gateway: APP }, [100n]);
   const blocks: Uint8Array[] = [];
-  for (let height = 1n; height <= 25n; height++) {
+  for (let height = 1; height <= 25; height++) {
     const { beacon } = await first.persistence.ask.tip({});
     const messages =
-      height === 11n ? [claimOf(served, SERVICER)] : height === 17n ? [served.prove(beacon!, SERVICER)] : [];
-    const terms = { nonce: '1', networkId: NETWORK, validUntilHeight: height };
-    blocks.push(
-      await first.advance(messages.map((message) => signTransaction({ message, ...terms }, SERVICER.seed).bytes)),
-    );
+      height === 11 ? [claimOf(served, SERVICER)] : height === 17 ? [served.prove(beacon!, SERVICER)] : [];
+    blocks.push(await first.advance(messages.map((message) => signedBy(SERVICER, message, height))));
   }
-  const joined = await start('dated_joined', genesis);
+  const joined = await api.startLedger('dated_joined', genesis);
   await joined.restoreFrom(first, 24n);
   await joined.follow(blocks.at(-1)!);
-  const sql = connect(server.url, 'dated_joined');
+  const sql = connect(api.databaseUrl, 'dated_joined');
   const [counts] = await sql`
     select (select count(*)::int from state_value where tree = 'card') as stored, (select count(*)::int from v_report_cards) as shown`;
   await sql.end();
   assert.deepEqual({ ...counts }, { stored: 2, shown: 1 });
 
-  await stop(first);
-  await checkAndRollBack(server.url, 'dated', genesis, 6n);
-  const again = await start('dated', genesis);
+  await api.stopLedger(first);
+  await checkAndRollBack(api.databaseUrl, 'dated', genesis, 6n);
+  const again = await api.startLedger('dated', genesis);
   for (const block of blocks.slice(-6)) await again.follow(block);
 });
 
 test('the commands of docs/relays/services.md do what the page says', async () => {
-  const { path } = await createKey(join(directory, 'keys'), { unencrypted: true, seed: OWNER.seed });
+  const { path } = await createKey(join(temporaryDirectory(), 'keys'), { unencrypted: true, seed: OWNER.seed });
   const run = (line: string) =>
     potoroo(...line.split(' ').map((word) => (word === 'alice' ? path : word)), '--node', node.url);
   const outputs = new Map<string, string>();

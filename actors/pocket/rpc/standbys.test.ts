@@ -50,8 +50,14 @@ async function pauseReplay(t: TestContext): Promise<void> {
 async function open(t: TestContext, { url = pair.standbyUrl, waitMs = 30_000, state = 'serving' } = {}) {
   const metrics = rpcMetrics(new Registry());
   const database = new Database({
-    ...{ url: pair.primaryUrl, schema: 'potoroo', connections: 1, statementTimeoutMs: 30_000, maxQueries: 8 },
-    ...{ standbys: { url, waitMs, tip: new SharedTip(chain.sharedTip), log: silent }, clock: systemClock, metrics },
+    url: pair.primaryUrl,
+    schema: 'potoroo',
+    connections: 1,
+    statementTimeoutMs: 30_000,
+    maxQueries: 8,
+    standbys: { url, waitMs, tip: new SharedTip(chain.sharedTip), log: silent },
+    clock: systemClock,
+    metrics,
   });
   t.after(() => database.stop());
   await until(state, () => database.standbys[0]?.state === state);
@@ -179,13 +185,7 @@ test('standbys that are down are skipped, and a query survives the loss of the l
   const { database, read, fallbacks } = await open(t, { url, state: 'unreachable' });
   await until('the second serves', () => database.standbys[1]?.state === 'serving');
   const height = await tipHeight();
-  assert.deepEqual(
-    [await read(), await read()],
-    [
-      [height, 'standby'],
-      [height, 'standby'],
-    ],
-  );
+  for (const _ of database.standbys) assert.deepEqual(await read(), [height, 'standby']);
   assert.equal(database.standbys[0]?.error, 'ECONNREFUSED');
   assert.deepEqual([await read(() => pair.stopStandby()), await fallbacks()], [[height, 'primary'], ['error']]);
 });

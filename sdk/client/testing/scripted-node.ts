@@ -4,6 +4,14 @@ import {
   scriptedTransport,
 } from '../../../actors/pocket/api/client/testing/scripted-transport.ts';
 import { Client } from '../client.ts';
+import { signerFromKey } from '../signer.ts';
+import { send } from '../transactions/messages.ts';
+import { signTransaction } from '../transactions/sign.ts';
+
+export const signer = signerFromKey('01'.repeat(32));
+export const message = send({ from: signer.address, to: '02'.repeat(20), amount: 1n });
+export const signUntil = (validUntilHeight: bigint) =>
+  signTransaction({ message, nonce: 'n', networkId: 'test', validUntilHeight }, signer);
 
 /** A JSON response, or an error if it has a string `code`. `tip` is the node's height in the headers. Undefined drops the connection. */
 export type ScriptedJson = object | undefined;

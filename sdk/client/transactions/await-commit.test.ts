@@ -1,12 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { signerFromKey } from '../signer.ts';
-import { healthJson, notFoundJson, scriptedNode, transactionJson } from '../testing/scripted-node.ts';
-import * as messages from './messages.ts';
-import { signTransaction } from './sign.ts';
+import {
+  healthJson,
+  message,
+  notFoundJson,
+  scriptedNode,
+  signer,
+  signUntil,
+  transactionJson,
+} from '../testing/scripted-node.ts';
 
-const signer = signerFromKey('01'.repeat(32));
-const message = messages.send({ from: signer.address, to: '02'.repeat(20), amount: 1n });
 const PENDING = { hash: 'ab', firstHeight: 10n, lastHeight: 300n };
 /** One poll. */
 const BRIEFLY = { stallMs: 1 };
@@ -56,7 +59,7 @@ describe('a missing transaction', { concurrency: true }, () => {
   });
 
   it('has not expired if a lagging node accepted it again, and a pruned node lacks its block', async () => {
-    const signed = await signTransaction({ message, nonce: 'n', networkId: 'test', validUntilHeight: 100n }, signer);
+    const signed = await signUntil(100n);
     const client = scriptedNode((path) => {
       if (path === '/v1/query/height') return { height: 90 };
       return path === '/v1/query/tx' ? notFoundJson(50, 200) : { code: 0, hash: '', message: '', tip: 20 };

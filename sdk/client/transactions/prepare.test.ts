@@ -1,14 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '../client.ts';
-import { signerFromKey } from '../signer.ts';
-import { healthJson, notFoundJson, scriptedNode } from '../testing/scripted-node.ts';
-import * as messages from './messages.ts';
+import { healthJson, message, notFoundJson, scriptedNode, signer } from '../testing/scripted-node.ts';
 import type { PrepareOptions } from './prepare.ts';
 import { parseTransactionFile, toTransactionFile } from './transaction-file.ts';
-
-const signer = signerFromKey('01'.repeat(32));
-const message = messages.send({ from: signer.address, to: '02'.repeat(20), amount: 1n });
 
 /** A node that commits three blocks between requests for its height. It has protocol version 4 if it has a price of growth. */
 function nodeWith(fee: number, bytePrice: number | null, submissions: object[] = []): Client {

@@ -3,24 +3,22 @@ import { type TestContext, test } from 'node:test';
 import { healthyPeers, startNode } from '../../../actors/pocket/rpc/testing/node.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { Client } from '../client.ts';
-import { signerFromKey } from '../signer.ts';
 import {
   healthJson,
+  message,
   notFoundJson,
   type ScriptedJson,
   scriptedNode,
+  signer,
+  signUntil,
   transactionJson,
 } from '../testing/scripted-node.ts';
-import * as messages from './messages.ts';
-import { signTransaction } from './sign.ts';
 
 const NO_WAIT = { syncingMs: 0, retries: 0 };
-const signer = signerFromKey('01'.repeat(32));
-const message = messages.send({ from: signer.address, to: '02'.repeat(20), amount: 1n });
 const NOT_FOUND = notFoundJson(1, 7);
 
 /** A client of the real HTTP API, whose consensus responds as given. */
-async function nodeWith(context: TestContext, state: (well: { sync: object }) => object): Promise<Client> {
+async function nodeWith(context: TestContext, state: (healthy: { sync: object }) => object): Promise<Client> {
   const peers = healthyPeers();
   const original = peers.consensus.state;
   peers.consensus.state = async (body) => state((await original(body)) as { sync: object });
@@ -42,10 +40,10 @@ function acceptingNode(submissions: ScriptedJson[], transaction: ScriptedJson, s
 }
 
 test('a node that is syncing is refused, with its progress', async (context) => {
-  const client = await nodeWith(context, (well) => ({
-    ...well,
+  const client = await nodeWith(context, (healthy) => ({
+    ...healthy,
     syncing: true,
-    sync: { ...well.sync, state: 'sync_mode', target: 340n },
+    sync: { ...healthy.sync, state: 'sync_mode', target: 340n },
   }));
   await assert.rejects(client.waitUntilReady(NO_WAIT), { code: 'NODE_SYNCING', message: /of 340\. .*another node/ });
   assert.equal((await fetch(`${client.url}/v1/version`)).headers.get('potoroo-syncing'), 'true');
@@ -103,7 +101,7 @@ test('every failure after signing names the transaction', async () => {
 
 test('an expired transaction is called safe to repeat only if it cannot have been sent before', async () => {
   const expired = { code: 202, message: 'Expired.' };
-  const signed = await signTransaction({ message, nonce: 'n', networkId: 'test', validUntilHeight: 3n }, signer);
+  const signed = await signUntil(3n);
   const fresh = acceptingNode([expired], NOT_FOUND).send(signer, message, { networkId: 'test' });
   await assert.rejects(fresh, { message: /safe to send again/ });
   await assert.rejects(acceptingNode([expired], NOT_FOUND).broadcast(signed), { message: 'code 202, Expired.' });
@@ -123,14 +121,9 @@ test('a rejection does not settle the outcome of an attempt whose response was l
 });
 
 test('a transaction that the node has under another signature is not reported as expired', async () => {
-  const signed = await signTransaction({ message, nonce: 'n', networkId: 'test', validUntilHeight: 7n }, signer);
-  const client = acceptingNode(
-    [
-      { code: 35, message: '', hash: 'ef' },
-      { code: 95, message: '' },
-    ],
-    NOT_FOUND,
-  );
+  const signed = await signUntil(7n);
+  const duplicate = { code: 35, message: '', hash: 'ef' };
+  const client = acceptingNode([duplicate, { code: 95, message: '' }], NOT_FOUND);
   assert.equal((await client.broadcast(signed)).hash, 'ef');
   await assert.rejects(client.waitForCommit(await client.broadcast(signed)), { code: 'TX_NOT_COMMITTED' });
 });

@@ -39,10 +39,7 @@ function forged(votes: readonly CheckpointVote[], member = offender): ClientUpda
 }
 
 /** The votes that a node takes from a report. */
-function accused({
-  signedHeader,
-  validatorSet,
-}: Pick<ClientUpdate, 'signedHeader' | 'validatorSet'>): CheckpointVote[] {
+function accused({ signedHeader, validatorSet }: Partial<ClientUpdate>): CheckpointVote[] {
   const request = {
     signed_header: toHex(toBinary(SignedHeaderSchema, signedHeader!)),
     validator_set: validatorSet && toHex(toBinary(ValidatorSetSchema, validatorSet)),

@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { create, toBinary } from '@bufbuild/protobuf';
 import { QueryAccountInfoResponse } from 'cosmjs-types/cosmos/auth/v1beta1/query';
 import { SimulateRequest, SimulateResponse } from 'cosmjs-types/cosmos/tx/v1beta1/service';
 import { Tx } from 'cosmjs-types/cosmos/tx/v1beta1/tx';
+import { listenHttp } from '../../../../runtime/http/listen.ts';
 import { QueryConsensusStatesResponseSchema } from '../../chain/gen/cosmos/sdk_pb.ts';
 import { MsgUpdateClientSchema } from '../../chain/gen/ibc/client_pb.ts';
 import { type CosmosChainConfig, ibcRelayerConfigSchema } from '../config.ts';
@@ -32,19 +31,13 @@ async function serve(context: TestContext, handle: Handler): Promise<string> {
   const server = createServer(async (request, response) => {
     await handle((await json(request).catch(() => ({}))) as Call, response);
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
   context.after(() => server.close().closeAllConnections());
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return listenHttp(server, { host: '127.0.0.1', port: 0, section: '', address_file: '' });
 }
 
 async function cosmosAt(context: TestContext, handle: Handler, settings = {}): Promise<CosmosChain> {
-  const hub = {
-    type: 'cosmos',
-    url: await serve(context, handle),
-    key_file: 'key',
-    gas_price: '0.1uatom',
-    ...settings,
-  };
+  const url = await serve(context, handle);
+  const hub = { type: 'cosmos', url, key_file: 'key', gas_price: '0.1uatom', ...settings };
   const config = ibcRelayerConfigSchema.parse({ chains: { hub } }).chains.hub as CosmosChainConfig;
   const chain = new CosmosChain('hub', config, KEY);
   context.after(() => chain.close());
@@ -58,6 +51,9 @@ const answering =
     const result = results(call) ?? COMET_RESULTS[call.method as 'status'];
     return typeof result === 'number' ? response.writeHead(result).end() : response.end(JSON.stringify({ result }));
   };
+
+const cosmosAnswering = (context: TestContext, results: (call: Call) => unknown, settings = {}) =>
+  cosmosAt(context, answering(results), settings);
 
 test('a broken response is a coded error, and the next request works', async (context) => {
   const faults: [string, Handler][] = [
@@ -88,10 +84,7 @@ test('closing a chain ends a request that gets no response', async (context) => 
 
 test('an endless list of validators is cut off', async (context) => {
   const endless = { ...(COMET_RESULTS.validators as object), total: '1000000' };
-  const chain = await cosmosAt(
-    context,
-    answering(() => endless),
-  );
+  const chain = await cosmosAnswering(context, () => endless);
   await assert.rejects(chain.validators(5n), { code: 'IBC_ENDPOINT_INVALID' });
 });
 
@@ -101,10 +94,7 @@ test('the states that a recovered client keeps of the old chain are not taken fo
   }));
   const schema = QueryConsensusStatesResponseSchema;
   const value = Buffer.from(toBinary(schema, create(schema, { consensusStates }))).toString('base64');
-  const chain = await cosmosAt(
-    context,
-    answering(() => ({ response: { code: 0, value, height: '1' } })),
-  );
+  const chain = await cosmosAnswering(context, () => ({ response: { code: 0, value, height: '1' } }));
   const { items } = await chain.consensusStates('07-tendermint-0', 2n, null, 10);
   assert.deepEqual(
     items.map(({ height }) => height),
@@ -115,9 +105,8 @@ test('the states that a recovered client keeps of the old chain are not taken fo
 test('a real proof is accepted, but not for another key or value', async (context) => {
   const { response } = COMET_RESULTS.abci_query as { response: object };
   let lie = {};
-  const chain = await cosmosAt(
-    context,
-    answering(({ method }) => (method === 'abci_query' ? { response: { ...response, ...lie } } : undefined)),
+  const chain = await cosmosAnswering(context, ({ method }) =>
+    method === 'abci_query' ? { response: { ...response, ...lie } } : undefined,
   );
   const client = new LightClient(chain, chain, '07-tendermint-0');
   assert.equal((await client.prove([COMMITMENT])).values[0]!.value!.length, 32);
@@ -152,7 +141,7 @@ async function busyNode(
       return { response: { code: 6, log: `account sequence mismatch, expected 5, got ${sequence}` } };
     return value(SimulateResponse.encode(SimulateResponse.fromPartial({ gasInfo: { gasUsed } })).finish());
   };
-  return { sent, chain: await cosmosAt(context, answering(results), settings) };
+  return { sent, chain: await cosmosAnswering(context, results, settings) };
 }
 
 test('a transaction takes the sequence that the node expects, and pays for the simulated gas', async (context) => {
@@ -230,9 +219,8 @@ test('status 429 from either kind of node pauses its requests', async (context) 
 
 test('the proofs that were fetched before a failure are kept', async (context) => {
   const refused = Buffer.from('refused').toString('hex');
-  const chain = await cosmosAt(
-    context,
-    answering(({ params }) => (params.data === refused ? { response: { code: 6 } } : undefined)),
+  const chain = await cosmosAnswering(context, ({ params }) =>
+    params.data === refused ? { response: { code: 6 } } : undefined,
   );
   const client = new LightClient(chain, chain, '07-tendermint-0');
   assert.equal((await client.prove([...Array(5).fill(COMMITMENT), 'refused', COMMITMENT])).values.length, 5);

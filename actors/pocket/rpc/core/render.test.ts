@@ -60,15 +60,16 @@ test('validator messages are rendered with the field names of the original Pocke
 });
 
 test('evidence is rendered with the double-signer and its messages, and has no fee', () => {
-  const statement = (block: number) => ({
-    ...{ type: MESSAGE_PROPOSE, height: 5n, round: 1, step: STEP_PREPARE },
-    ...{ blockHash: bytesOf(32, block), justifyHash: new Uint8Array(), signature: bytesOf(64, block) },
-  });
+  const proposal = { type: MESSAGE_PROPOSE, height: 5n, round: 1, step: STEP_PREPARE, justifyHash: new Uint8Array() };
+  const statement = (block: number) => ({ ...proposal, blockHash: bytesOf(32, block), signature: bytesOf(64, block) });
   const evidence = { first: statement(1), second: statement(2), address: bytesOf(20, 0x44) };
   const { message, fee, signature } = rendered(evidenceTransaction(evidence, 'testnet', 8n));
   assert.deepEqual(message, {
     address: hex(20, '44'),
-    ...{ type: 'PROPOSE', height: 5n, round: 1, step: 'HOTSTUFF_STEP_PREPARE' },
+    type: 'PROPOSE',
+    height: 5n,
+    round: 1,
+    step: 'HOTSTUFF_STEP_PREPARE',
     first: { block: hex(32, '01'), justify_hash: '', signature: hex(64, '01') },
     second: { block: hex(32, '02'), justify_hash: '', signature: hex(64, '02') },
   });
@@ -110,6 +111,9 @@ test('a rate limit is rendered with null for a direction without a limit', () =>
   const terms = { maxInflow: 0n, maxOutflow: null, windowMs: 60_000n, signer: common.signer };
   assert.deepEqual(rendered(signed({ type: 'utility.MessageRateLimit', ...token, ...terms })).message, {
     ...token,
-    ...{ max_inflow: '0', max_outflow: null, window_ms: 60_000, signer: hex(20, '33') },
+    max_inflow: '0',
+    max_outflow: null,
+    window_ms: 60_000,
+    signer: hex(20, '33'),
   });
 });

@@ -1,11 +1,12 @@
+import assert from 'node:assert/strict';
+import { afterEach } from 'node:test';
 import { pino } from 'pino';
-import { Registry } from 'prom-client';
+import type { Registry } from 'prom-client';
 import type { Behaviour, Context, Peer } from '../../../../runtime/actor/actor.ts';
 import type { MainProtocol } from '../../../../runtime/actor/main-protocol.ts';
-import { systemClock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { Protocol } from '../../../../runtime/messaging/protocol.ts';
-import { systemRandom } from '../../../../runtime/random.ts';
+import { testContext } from '../../../../runtime/testing/context.ts';
 import { keptText } from '../../../../runtime/testing/kept-text.ts';
 import { refusingPort } from '../../../../runtime/testing/refusing-port.ts';
 import type { ConsensusProtocol } from '../../consensus/protocol.ts';
@@ -41,12 +42,24 @@ const NO_DATABASE = `postgresql://nobody@127.0.0.1:${await refusingPort()}/none`
 /** Served unchanged, whatever its content. */
 export const GENESIS = '{\n  "chain_id": "tést"\n}\n';
 
+/** The fields of `/v1/health` that follow from `healthyPeers`. */
+export const HEALTH = {
+  live: true,
+  peers: 1,
+  syncing: false,
+  sync_state: 'pacemaker',
+  network_id: 'test',
+  address_prefix: 'test',
+};
+
 export interface TestNode {
   readonly url: string;
   readonly metrics: Registry;
   readonly behaviour: Behaviour<RpcProtocol>;
   get(path: string): Promise<Answer>;
   post(path: string, body: unknown): Promise<Answer>;
+  /** The body of the response to a POST to `/v1/query/route`, whatever its status. */
+  query(route: string, body?: object): Promise<Answer['body']>;
 }
 
 export interface Answer {
@@ -54,7 +67,7 @@ export interface Answer {
   readonly headers: Headers;
   /** The body as sent, for exact integers. */
   readonly text: string;
-  // biome-ignore lint/suspicious/noExplicitAny: tests look into answers of any shape
+  // biome-ignore lint/suspicious/noExplicitAny: tests read responses of any shape
   readonly body: any;
 }
 
@@ -100,7 +113,7 @@ export function healthyPeers(): Peers {
       health: async () => ({ fault: '' }),
       sessions: async () => ({ height: 7n, sessions: [] }),
       prove: async () => {
-        throw new CodedError('BLOCK_NOT_FOUND', 'a well node without a chain');
+        throw new CodedError('BLOCK_NOT_FOUND', 'a healthy node without a chain');
       },
     },
     main: { status: async () => ({ actors: [] }), actors: async () => ({ actors: [] }) },
@@ -116,19 +129,9 @@ export async function startNode(
   networkId = 'test',
 ): Promise<TestNode> {
   let url = '';
-  const metrics = new Registry();
-  const log = pino(
-    { level: 'info' },
-    {
-      write(line) {
-        url = JSON.parse(line).url ?? url;
-      },
-    },
-  );
+  const log = pino({}, { write: (line) => (url = JSON.parse(line).url ?? url) });
   const context: Context<RpcProtocol, RpcStart> = {
-    name: 'rpc',
-    incarnation: 1,
-    config: {
+    ...testContext('rpc', {
       rpc: { ...rpcConfigSchema.parse({ port: 0 }), ...config },
       database: databaseConfigSchema.parse(typeof database === 'string' ? { url: database } : database),
       sharedTip: peers.sharedTip,
@@ -140,18 +143,10 @@ export async function startNode(
       validatorLimit: 100,
       crashes,
       home: crashes,
-    },
-    clock: systemClock,
-    random: systemRandom,
+    }),
     log,
-    metrics,
     peer: <Q extends Protocol>(protocol: Q) =>
       fakePeer(peers[protocol.name as Exclude<keyof Peers, 'sharedTip'>]) as Peer<Q>,
-    emit: () => {},
-    observe: async () => [],
-    fail: (error) => {
-      throw error;
-    },
   };
   const behaviour = await definition.start(context);
   try {
@@ -160,20 +155,39 @@ export async function startNode(
     await behaviour.stop();
     throw error;
   }
+  const post = (path: string, body: unknown): Promise<Answer> =>
+    call(`${url}${path}`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: typeof body === 'string' ? body : JSON.stringify(body),
+    });
   return {
-    get url() {
-      return url;
-    },
-    metrics,
+    url,
+    metrics: context.metrics,
     behaviour,
     get: (path) => call(`${url}${path}`, {}),
-    post: (path, body) =>
-      call(`${url}${path}`, {
-        method: 'POST',
-        headers: { 'content-type': 'application/json' },
-        body: typeof body === 'string' ? body : JSON.stringify(body),
-      }),
+    post,
+    query: async (route, body = {}) => (await post(`/v1/query/${route}`, body)).body,
   };
+}
+
+/** Returns a `startNode` whose nodes are stopped after each test of the file. */
+export function nodesOfEachTest(): typeof startNode {
+  const running: TestNode[] = [];
+  afterEach(async () => {
+    for (const node of running.splice(0)) await node.behaviour.stop();
+  });
+  return async (...options) => {
+    running.push(await startNode(...options));
+    return running.at(-1)!;
+  };
+}
+
+/** Fails unless the response is this error, with a message. */
+export function refused({ status, body, text }: Answer, expectedStatus: number, code: string): void {
+  const { message, searched: _, ...rest } = body;
+  assert.deepEqual([status, rest], [expectedStatus, { code }], text);
+  assert.ok(message.length > 0);
 }
 
 /** Sends a request, reads the whole response, and compares it with the route table. */

@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
+import { checkAndRollBack, RealLedger } from '../../../../test/support/real-ledger.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
+import type { Message } from '../../chain/transactions/messages.ts';
+import { signTransaction, transactionHash } from '../../chain/transactions/transaction.ts';
+import { testServer } from '../../persistence/testing/harness.ts';
+import { NETWORK, type TestKey } from '../../utility/testing/fixtures.ts';
+import { submitReply, submitted } from '../../utility/testing/submit.ts';
+import { healthyPeers, startNode } from './node.ts';
+
+/** The API in front of a real ledger, which writes a snapshot every six blocks. Each submission gets its own block. */
+export async function startLedgerApi(genesis: string) {
+  const server = await testServer();
+  const running = new Set<RealLedger>();
+  const snapshots = temporaryDirectory();
+  const startLedger = async (schema: string, ofGenesis = genesis): Promise<RealLedger> => {
+    const options = { schema, genesis: ofGenesis, snapshots: join(snapshots, schema), interval: 6 };
+    const started = await RealLedger.start(server.url, options);
+    running.add(started);
+    return started;
+  };
+  const stopLedger = async (one: RealLedger): Promise<void> => {
+    running.delete(one);
+    await one.stop();
+  };
+  let ledger = await startLedger('potoroo');
+
+  const peers = healthyPeers();
+  for (const name of ['session', 'fishermanSessions', 'prove'] as const)
+    Object.assign(peers.persistence, { [name]: (body: never) => ledger.persistence.ask[name](body) });
+  peers.utility.submit = async (body) => {
+    const transactions = submitted(body);
+    await ledger.advance(transactions);
+    return submitReply(transactions.map((bytes) => ({ code: 0, hash: toHex(transactionHash(bytes)), message: '' })));
+  };
+  const node = await startNode(peers, {}, server.url, '', NETWORK);
+
+  return {
+    node,
+    databaseUrl: server.url,
+    startLedger,
+    stopLedger,
+    /** The chain that the API reads. */
+    get ledger() {
+      return ledger;
+    },
+    /** Restarts that chain, and rolls blocks back while it is stopped. @param first runs before the rollback */
+    async restart(rollBackBlocks = 0n, first?: () => Promise<void>) {
+      await stopLedger(ledger);
+      await first?.();
+      if (rollBackBlocks > 0n) await checkAndRollBack(server.url, 'potoroo', genesis, rollBackBlocks);
+      ledger = await startLedger('potoroo');
+    },
+    /** The body of a successful response from `/v1/path`. */
+    async post(path: string, body: object) {
+      const answer = await node.post(`/v1/${path}`, body);
+      assert.equal(answer.status, 200, `${path}: ${answer.text}`);
+      return answer.body;
+    },
+    async stop() {
+      await node.behaviour.stop();
+      for (const one of running) await stopLedger(one);
+      await server.stop();
+    },
+  };
+}
+
+export function signedBy({ seed }: TestKey, message: Message, height: number, nonce = '1'): Uint8Array {
+  return signTransaction({ message, nonce, networkId: NETWORK, validUntilHeight: BigInt(height) }, seed).bytes;
+}
+
+export async function tipHashOf({ persistence }: RealLedger): Promise<string> {
+  return toHex((await persistence.ask.tip({})).blockHash);
+}
