@@ -52,8 +52,10 @@ export class Client extends QueryClient {
   }
 
   /**
-   * Signs a message, submits it and waits until it has succeeded. If it throws after signing, `data.hash` names the transaction.
-   * @throws TX_REFUSED if it was rejected or failed; TX_EXPIRED; TX_NOT_COMMITTED; the errors of `prepare` and `signTransaction`
+   * Signs a message, submits it and waits until it has succeeded. If it throws after signing, `data.hash` names the
+   * transaction.
+   * @throws TX_REFUSED if it was rejected or failed; TX_EXPIRED; TX_NOT_COMMITTED; the errors of `prepare` and
+   * `signTransaction`
    */
   async send(signer: Signer, message: Message, options: SendOptions = {}): Promise<CommittedTransaction> {
     return (await loadTransactions()).sendTransaction(this, await this.prepare(message, options), signer, options);
@@ -65,14 +67,18 @@ export class Client extends QueryClient {
   }
 
   /**
-   * Submits a result of `sign` until a block has it. Check `resultCode`: it may have failed there. It is safe to repeat at any time.
+   * Submits a result of `sign` until a block has it. Check `resultCode`: it may have failed there. It is safe to repeat
+   * at any time.
    * @throws TX_EXPIRED, the only error after which the message may be signed again; TX_NOT_COMMITTED
    */
   async submit(stored: StoredTransaction, options?: CommitOptions): Promise<CommittedTransaction> {
     return (await loadTransactions()).submitStored(this, stored, options);
   }
 
-  /** Makes the transaction for a message, ready to be signed here or elsewhere. @throws NODE_SYNCING, NETWORK_UNKNOWN, TX_UNKNOWN_MESSAGE */
+  /**
+   * Makes the transaction for a message, ready to be signed here or elsewhere.
+   * @throws NODE_SYNCING, NETWORK_UNKNOWN, TX_UNKNOWN_MESSAGE
+   */
   async prepare(message: Message, options: PrepareOptions = {}): Promise<UnsignedTransaction> {
     const { checkPrefixes, prepareTransaction } = await loadTransactions();
     await this.waitUntilReady(options);
@@ -108,14 +114,15 @@ export class Client extends QueryClient {
   }
 
   /**
-   * The balance in uPOKT, proven against a root of trust. It follows every change of the validator set since then. The node is not trusted.
+   * The balance in uPOKT, proven against a root of trust. It follows every change of the validator set since then. The
+   * node is not trusted.
    * @throws PROOF_*, LIGHT_*, QC_*
    */
   async verifiedBalance(address: Hex, trust: Trust, options: VerifyOptions = {}): Promise<VerifiedBalance> {
     return (await loadProofs()).fetchVerifiedBalance(this, await this.resolveAddress(address, options), trust, options);
   }
 
-  /** Sends one relay to a servicer of the current session, and verifies the response. @throws RELAY_REFUSED, SESSION_* */
+  /** Sends one relay to a servicer of the session, and verifies the response. @throws RELAY_REFUSED, SESSION_* */
   async relay(signer: Signer, request: RelayRequest, options?: RelayOptions): Promise<RelayResponse> {
     return (await loadRelays()).sendRelay(this, signer, request, options);
   }

@@ -19,8 +19,8 @@ type Page = ResponseOf<typeof listValidatorChanges>;
 const MAX_SKIPPED_CHANGES = 100_000;
 
 /**
- * Verifies a proof. If the validator set has changed since the root of trust, it first fetches and verifies each header that
- * changed it. Nothing from the node is trusted.
+ * Verifies a proof. If the validator set has changed since the root of trust, it first fetches and verifies each header
+ * that changed it. Nothing from the node is trusted.
  * @throws PROOF_*, LIGHT_*, QC_*, and the errors of Connection
  */
 export async function followAndVerify(
@@ -58,7 +58,7 @@ function trustedHeightOf(trust: Trust): bigint {
   return trust.kind === 'header' ? trust.trusted.header.height : 0n;
 }
 
-/** Yields the changes that a node reports, each with the set that is said to have signed it. Earlier releases report none. */
+/** Yields the changes that a node reports, each with the set that it names as signers. Earlier releases have none. */
 async function* changesBelow(node: Connection, first: bigint, end: bigint, options: RequestOptions | undefined) {
   for (let from: bigint | number | null = first; from !== null && from < end; ) {
     const page: Page | null = await orNull(fetchPage(node, from, options), 'ROUTE_NOT_FOUND');

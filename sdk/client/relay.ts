@@ -57,7 +57,7 @@ export interface RelayOptions extends Abortable {
   readonly session?: Session | undefined;
   /** The time for the servicer's response. Default: 30 s. */
   readonly timeoutMs?: number | undefined;
-  /** The most that the request may cost. A service's owner sets its prices, and the node reports them. Default: 10,000. */
+  /** The most that the request may cost, at the owner's prices as the node reports them. Default: 10,000. */
   readonly maxComputeUnits?: bigint | number | undefined;
   /** Allows a servicer at a private IP address or `localhost`. Default: only if the node has such an address. */
   readonly allowPrivate?: boolean | undefined;
@@ -78,8 +78,10 @@ export interface RelayResponse {
 }
 
 /**
- * Sends one relay to a servicer and verifies its signature. It never retries, because the backend may have executed the request.
- * @throws RELAY_REFUSED, whose `data.reason` is the code of the cause; RELAY_SERVICER_UNKNOWN; RELAY_PRICE_TOO_HIGH; the errors of `session`
+ * Sends one relay to a servicer and verifies its signature. It never retries, because the backend may have executed the
+ * request.
+ * @throws RELAY_REFUSED, whose `data.reason` is the code of the cause; RELAY_SERVICER_UNKNOWN; RELAY_PRICE_TOO_HIGH;
+ * the errors of `session`
  */
 export async function sendRelay(
   node: QueryClient,

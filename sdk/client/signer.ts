@@ -9,7 +9,7 @@ import { type Hex, toBytes } from './arguments.ts';
 
 const KEY_BYTES = 32;
 
-/** What a signature is for. A wallet that does not trust its caller decodes the bytes itself, with `decodeSignBytes`. */
+/** What a signature is for. A wallet that does not trust its caller decodes the bytes with `decodeSignBytes`. */
 export type SignRequest =
   | { readonly kind: 'transaction'; readonly transaction: UnsignedTransaction }
   | { readonly kind: 'relay'; readonly service: string; readonly request: HttpRequest; readonly computeUnits: bigint };
@@ -36,7 +36,8 @@ export function addressOfKey(publicKey: Hex): string {
 }
 
 /**
- * @param privateKey a 32-byte Ed25519 seed, or the seed followed by its public key, as `potoroo keys export --format raw` writes it
+ * @param privateKey a 32-byte Ed25519 seed, or the seed followed by its public key, as `potoroo keys export --format
+ * raw` writes it
  * @throws ARGUMENT_INVALID
  */
 export function signerFromKey(privateKey: Hex): LocalSigner {

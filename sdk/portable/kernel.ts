@@ -2,8 +2,8 @@ import { instantiateSync } from '@assemblyscript/loader';
 import type { Build, KernelExports, KernelName } from '../../wasm/kernel.ts';
 
 /**
- * Replaces wasm/kernel.ts in the bundle of `potoroo/client`. The kernels are part of the script, so that a bundler has no file to
- * find and a page none to fetch. A client verifies little, so it needs only the builds that run everywhere.
+ * Replaces wasm/kernel.ts in the bundle of `potoroo/client`. The kernels are part of the script, so that a bundler has
+ * no file to find and a page none to fetch. A client verifies little, so it needs only the builds that run everywhere.
  */
 
 /** The plain builds in base64, by name. */

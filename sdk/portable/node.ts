@@ -3,8 +3,9 @@ import { sha3_256 } from '@noble/hashes/sha3.js';
 import { Buffer } from 'buffer/';
 
 /**
- * Replacements for the Node modules that chain code uses, in the page's light client and in `potoroo/client`. The build substitutes
- * this file for all of them. Signatures and tries are verified by the same kernels as in a node; the hashes here are for single messages.
+ * Replacements for the Node modules that chain code uses, in the page's light client and in `potoroo/client`. The build
+ * substitutes this file for all of them. Signatures and tries are verified by the same kernels as in a node; the hashes
+ * here are for single messages.
  */
 
 export { Buffer };

@@ -2,7 +2,7 @@ import type { BlockSummary } from '../../actors/pocket/api/routes/blocks.ts';
 
 /** Number of recent blocks that the page keeps. */
 export const KEPT_BLOCKS = 60;
-/** Extra blocks per request: the known tip, whose signers were provisional, and blocks committed while the request travels. */
+/** Extra blocks per request: the known tip, whose signers were provisional, and blocks committed in the meantime. */
 const OVERLAP = 3;
 
 /**
@@ -33,7 +33,7 @@ export function getParticipation(address: string, { proposer, signers, missed }:
   return signers.includes(address) ? 'signed' : 'none';
 }
 
-/** The share of blocks that a validator signed, of those with final signers that it had to sign; null if there are none. */
+/** The share that a validator signed of the blocks with final signers that it had to sign; null if there are none. */
 export function getSignedShare(address: string, blocks: readonly BlockSummary[]): number | null {
   const signed = blocks.filter(({ signers, missed }) => missed !== null && signers.includes(address)).length;
   const due = signed + blocks.filter(({ missed }) => missed?.includes(address)).length;

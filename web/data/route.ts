@@ -2,8 +2,8 @@ import { HEX_ADDRESS, looksLikeBech32 } from '../../actors/pocket/chain/encoding
 import { normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
 
 /**
- * Routes have the form `#/VIEW/ID?page=N`. They use the URL fragment, so the page works under any path prefix of a proxy
- * and never collides with an API route.
+ * Routes have the form `#/VIEW/ID?page=N`. They use the URL fragment, so the page works under any path prefix of a
+ * proxy and never collides with an API route.
  */
 export interface Route {
   readonly view: string;

@@ -10,7 +10,7 @@ export interface Outage {
   readonly reason: string;
 }
 
-/** An actor's recent outages, oldest first. The supervisor dates each crash, so one between two events is not missed. */
+/** An actor's recent outages, oldest first. The supervisor dates each crash, so none is missed between two events. */
 export function updateOutages(known: readonly Outage[], nowMs: number, actor: ActorStats): readonly Outage[] {
   const { phase, last_death, recovery_ms } = actor;
   if (last_death === null) return [];

@@ -9,7 +9,7 @@ export interface PositionedNode extends TreeNode {
   readonly row: number;
 }
 
-/** Lays a tree out from left to right. Each leaf has a row, and a parent is centred on its children. The root comes first. */
+/** Lays a tree out from left to right, root first. Each leaf has a row, and a parent is centred on its children. */
 export function layOutTree(nodes: readonly TreeNode[]): PositionedNode[] {
   let leaves = 0;
   const layOut = (node: TreeNode, column: number): PositionedNode[] => {

@@ -22,7 +22,7 @@ const PER_PAGE = 25;
 export function Block({ id, page }: Route) {
   const requested = Number(id);
   const isFirst = requested === 0;
-  // The API reads height 0 as the latest block. The first block, genesis unless the node started from a snapshot, is found by hash.
+  // The API reads height 0 as the latest block, so the node's first block, usually genesis, is found by hash.
   const first = useQuery(listBlocks, { per_page: 1, sort: 'asc' });
   // Reloads until the next block, which makes the signers final, is committed.
   const progress = Math.min(blocks.value[0]?.height ?? 0, requested + 1);

@@ -12,7 +12,7 @@ import type { Route } from '../data/route.ts';
 
 /** The number of applications whose sessions are shown. */
 const SESSIONS = 6;
-/** Each refresh makes the node collect its metrics. It follows the clock, because backends also fail while no blocks arrive. */
+/** Each refresh makes the node collect its metrics. It is timed, because backends also fail while no blocks arrive. */
 const REFRESH_MS = 3_000;
 
 /** This node's servicer and gateway, and the network's claims and sessions. */

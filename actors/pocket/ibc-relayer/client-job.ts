@@ -47,8 +47,8 @@ export class ClientJob implements Job {
   /** True once a pass over the stored states has ended. */
   #hasSeenAll = false;
   /**
-   * By height: `true` if the state matches the true header, else the number of failed lookups. A state that was added after the
-   * first pass and has no header is a `suspect`: a forger can choose a height whose header is no longer kept.
+   * By height: `true` if the state matches the true header, else the number of failed lookups. A state that was added
+   * after the first pass and has no header is a `suspect`: a forger can choose a height whose header is no longer kept.
    */
   readonly #compared = new BoundedMap<bigint, true | 'suspect' | number>(MAX_REMEMBERED);
   /** Spaces out the repeats of each report, and of `freeze`. */
@@ -174,8 +174,8 @@ export class ClientJob implements Job {
   }
 
   /**
-   * Finds the transaction that carried a false header, and submits the header to the chain that it imitates. It repeats that with
-   * backoff, because the host may not have indexed the transaction yet, and a mempool can lose evidence.
+   * Finds the transaction that carried a false header, and submits the header to the chain that it imitates. It repeats
+   * that with backoff, because the host may not have indexed the transaction yet, and a mempool can lose evidence.
    */
   async #reportEvidence(view: ClientView, at: bigint | 'frozen'): Promise<void> {
     const { host, source } = this.#client;

@@ -92,7 +92,8 @@ export class LightClient {
 
   /**
    * The messages after which the client has this header.
-   * @param view must be read before the header. Then the header is not older, even if another relayer updates the client.
+   * @param view must be read before the header. Then the header is not older, even if another relayer updates the
+   * client.
    */
   async updatesTo(view: ClientView, target: CommittedHeader): Promise<IbcMessage[]> {
     const { header } = target;

@@ -28,12 +28,12 @@ export interface LinkOptions {
   readonly trustingPeriodNs?: bigint | undefined;
   /** For a chain that does not tell its own. */
   readonly unbondingPeriodNs?: bigint | undefined;
-  /** Called for each new ID, and for the transaction that will create it, so that an interrupted handshake can be resumed. */
+  /** Called for each new ID, and for the transaction that will create it, so that a handshake can be resumed. */
   save(link: Link): void;
   report(progress: string): void;
 }
 
-/** Opens whatever the link still lacks: clients, connection, channel. Each step follows from the state of both chains. */
+/** Opens whatever the link lacks: clients, connection, channel. Each step follows from the state of both chains. */
 export async function completeLink(start: Link, chains: ChainSource, options: LinkOptions): Promise<Link> {
   const link = structuredClone(start);
   const hosts = { a: chains.get(link.a.chain), b: chains.get(link.b.chain) };
@@ -124,7 +124,7 @@ export async function createSubstitute(old: LightClient, trustingPeriodNs?: bigi
   return createClient(host, source, await periodsFor(source, trustingPeriodNs, given), { like: state });
 }
 
-/** Creates a client of `source` on `host`, and returns its ID. It trusts the header that the source's endpoint serves. */
+/** Creates a client of `source` on `host`, and returns its ID. It trusts the header from the source's endpoint. */
 export async function createClient(
   host: Chain,
   source: Chain,

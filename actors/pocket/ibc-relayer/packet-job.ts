@@ -15,7 +15,7 @@ import { type Job, type JobOptions, type Outcome, reportFailure } from './job.ts
 import type { LightClient } from './light-client.ts';
 import { type Item, sendBatch } from './send-batch.ts';
 
-/** The open packets that one round looks at: two full batches. The next round takes the next page, so none is starved. */
+/** The open packets of one round: two full batches. The next round takes the next page, so none is starved. */
 const PAGE = 126;
 /** On a Cosmos chain each lookup is a search. Beyond this, the oldest packet is forgotten and looked up again. */
 const MAX_CACHED_PACKETS = 1_000;
@@ -149,7 +149,7 @@ export class PacketJob implements Job {
   #postponeLookups(commitments: readonly Commitment[], nowMs: number): void {
     const sequences = commitments.map(({ sequence }) => sequence);
     for (const sequence of sequences) this.#failures.record([lookupKey(sequence)], nowMs);
-    // A first miss is normal: a node indexes a block after it commits it, and another relayer may have finished the packet.
+    // A first miss is normal: a node indexes a block after the commit, or another relayer has finished the packet.
     const missing = sequences.filter((sequence) => this.#failures.isStuck(lookupKey(sequence)));
     if (missing.length === 0) return;
     const error = new CodedError('IBC_PACKET_UNAVAILABLE', `The node of ${this.subject.chain} lacks these packets.`);
@@ -229,7 +229,7 @@ export class PacketJob implements Job {
   }
 
   #finish(tasks: readonly Task[]): void {
-    // If an endpoint keeps showing these tasks as undone, each repeat costs a fee. So a repeat backs off like a failure.
+    // If an endpoint keeps showing these tasks as undone, each repeat costs a fee, so it backs off like a failure.
     for (const task of tasks) this.#failures.record([taskKey(task)], this.#options.clock.monotonicMs());
     for (const { action } of tasks) this.#options.metrics.packets.inc({ ...this.#labels, action });
     this.#options.log.info({ ...this.#labels, ...toLogFields(tasks.map(taskKey)) }, 'relayed');

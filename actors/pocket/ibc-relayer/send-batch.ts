@@ -16,8 +16,8 @@ export interface BatchListener {
 }
 
 /**
- * Sends client updates and the packets that were proven at the last one. Proofs cost a request each, so they are used again after a
- * refusal: in a transaction of half the size, or without the packets that have timed out.
+ * Sends client updates and the packets that were proven at the last one. Proofs cost a request each, so they are used
+ * again after a refusal: in a transaction of half the size, or without the packets that have timed out.
  */
 export async function sendBatch(host: Chain, items: readonly Item[], listener: BatchListener): Promise<void> {
   let rest = items;
@@ -64,7 +64,7 @@ export async function sendBatch(host: Chain, items: readonly Item[], listener: B
   }
 }
 
-/** Sends messages in as few transactions as it takes. Returns what the last one created. @param onSent is called for the last one */
+/** Sends messages in as few transactions as possible. `onSent` and the result concern the last one. */
 export async function sendMessages(
   host: Chain,
   messages: readonly IbcMessage[],

@@ -22,7 +22,7 @@ export interface BalanceMonitorOptions {
   readonly log: Logger;
 }
 
-/** Finds the keys that will soon be unable to pay their fees. The pay goes to the output address, so they only ever lose funds. */
+/** Finds the keys that will soon be unable to pay their fees. Rewards go to the output address, never to them. */
 export class BalanceMonitor {
   readonly #options: BalanceMonitorOptions;
   readonly #low = new Set<string>();

@@ -130,7 +130,7 @@ export class ChainView {
 
   /** False if the node's network is no longer the one that this view has followed. */
   #follows(networkId: string, height: bigint): boolean {
-    // A node of an earlier release names no network. After its upgrade, only a lower height shows that the chain is new.
+    // A node of an earlier release names no network. After its upgrade, only a lower height shows a new chain.
     const isRestarted = this.#networkId === undefined && height >= 0n && height < this.#height;
     if (isRestarted || (this.#networkId ?? networkId) !== networkId) {
       this.stop();

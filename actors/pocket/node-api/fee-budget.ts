@@ -13,8 +13,8 @@ export async function fetchBalance(api: Caller, address: string, height = 0n): P
 }
 
 /**
- * Divides the balances of a process's keys among the claims or reports of one height. A missing proof is fined, so the proofs
- * of what is already under way come first, and something new is submitted only if its own proof is covered too.
+ * Divides the balances of a process's keys among the claims or reports of one height. A missing proof is fined, so the
+ * proofs of what is already under way come first, and something new is submitted only if its own proof is covered too.
  */
 export class FeeBudget {
   readonly #fees: { submission: bigint; proof: bigint };

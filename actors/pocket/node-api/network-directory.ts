@@ -21,8 +21,9 @@ export function networkChangedError(from: string, to: string): CodedError {
 }
 
 /**
- * A directory whose files belong to one network. Heights repeat on a chain that was restarted from an export, and a claim or
- * report of the old chain would be fined on the new one. The files of other networks are kept, and return with their network.
+ * A directory whose files belong to one network. Heights repeat on a chain that was restarted from an export, and a
+ * claim or report of the old chain would be fined on the new one. The files of other networks are kept, and return with
+ * their network.
  */
 export class NetworkDirectory {
   readonly #directory: string;
@@ -57,7 +58,8 @@ export class NetworkDirectory {
   }
 
   /**
-   * Records the network that a NETWORK_CHANGED error names, so that the next start exchanges the files before it opens any.
+   * Records the network that a NETWORK_CHANGED error names, so that the next start exchanges the files before it opens
+   * any.
    * @returns the error that the actor must fail with: the given one, or that of writing the marker
    */
   recordChange(error: CodedError): unknown {

@@ -12,7 +12,7 @@ const TIMEOUT_MS = 10_000;
 /** They take 0.6 s together. Every role also repeats its work at the next block. */
 const RETRIES = 3;
 
-/** For a query that names a committed height. A node that lacks the block is behind, which says nothing about the state. */
+/** For a query at a committed height. A node that lacks the block is behind, which says nothing about the state. */
 export const PINNED: PageOptions = { isBehind: (result) => hasCode(result, 'BLOCK_NOT_FOUND'), maxPages: 1_000 };
 
 export type Caller = Pick<Connection, 'call'>;
@@ -64,7 +64,7 @@ export class NodeApi extends Connection {
   }
 }
 
-/** Converts a response. The route's schema checks only the types, and the node may be someone else's. @throws NODE_ANSWER */
+/** Converts a response. The route's schema checks only types, and the node may be untrusted. @throws NODE_ANSWER */
 export function convertAnswer<T>(what: string, convert: () => T): T {
   try {
     return convert();

@@ -10,8 +10,8 @@ import { parsePricesJson } from '../chain/state/record-json.ts';
 import { type Caller, convertAnswer, PINNED } from './node-api.ts';
 
 /**
- * A session as the node reports it. The actors, `prices` and `target` are those from when it began. `target` is null if every
- * relay counts.
+ * A session as the node reports it. The actors, `prices` and `target` are those from when it began. `target` is null if
+ * every relay counts.
  */
 export type Session = ReturnType<typeof toSession>;
 export type SessionServicer = Session['servicers'][number];

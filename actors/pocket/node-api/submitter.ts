@@ -51,8 +51,8 @@ export class Submitter {
   }
 
   /**
-   * True if a record names another session than the chain has at its height. It was then served on another network, or on a
-   * branch that was rolled back, and could not be proved.
+   * True if a record names another session than the chain has at its height. It was then served on another network, or
+   * on a branch that was rolled back, and could not be proved.
    */
   async isForeign(sessionId: Uint8Array, application: string, service: string, height: bigint): Promise<boolean> {
     // Height 0 would select the next session.
@@ -69,8 +69,8 @@ export class Submitter {
   }
 
   /**
-   * The height of the block that contains a transaction. Null only if one response shows, for each block from `first` to `last`, that
-   * the transaction is not in it or that the block is pruned.
+   * The height of the block that contains a transaction. Null only if one response shows, for each block from `first`
+   * to `last`, that the transaction is not in it or that the block is pruned.
    * @param last a committed height
    */
   async heightOf(hash: Uint8Array, first: bigint, last: bigint): Promise<bigint | null> {

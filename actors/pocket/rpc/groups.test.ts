@@ -25,7 +25,7 @@ const GENESIS = genesisText(
 const PAYMENT = WALLET.send(PAYEE.address, 700n);
 const CHANGE = COUNCIL.change('message_send_fee', '7');
 const UPDATE = COUNCIL.update(policyOf([ALICE, BOB], 2));
-/** The messages of each height. Proposal 1 of the wallet never reaches the state, and its proposal 3 expires after height 13. */
+/** The messages by height. The wallet's proposal 1 never reaches the state, and its third expires after height 13. */
 const BLOCKS: Readonly<Record<number, Message[]>> = {
   1: [WALLET.creation, { type: 'utility.MessageSend', from: BOB.address, to: WALLET.address, amount: 1_000n }],
   2: [propose(ALICE, PAYMENT), revoke(ALICE, 1n, PAYMENT), propose(ALICE, PAYMENT)],

@@ -6,7 +6,7 @@ export interface HistoryItem {
   readonly index?: number;
 }
 
-/** The position of an item in an account's history, as text that can be stored. It is valid on every node of the network. */
+/** The position of an item in an account's history, as text to store. It is valid on every node of the network. */
 export function historyCursor({ height, index = 0 }: HistoryItem): string {
   return `${height}-${index}`;
 }

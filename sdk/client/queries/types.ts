@@ -1,8 +1,8 @@
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 
 /**
- * The results of queries. They have the fields of the HTTP API in camel case. Amounts and heights are bigint, and addresses, hashes
- * and keys are lower-case hex.
+ * The results of queries. They have the fields of the HTTP API in camel case. Amounts and heights are bigint, and
+ * addresses, hashes and keys are lower-case hex.
  */
 
 export type ActorType = 'application' | 'servicer' | 'fisherman' | 'validator' | 'gateway';
@@ -70,7 +70,7 @@ export interface CommittedTransaction {
     readonly [field: string]: unknown;
   };
   readonly nonce: string;
-  /** The IBC IDs that it created, or `channel-0/7` for the packet that it sent. A group message lists events, such as `proposal-3`. */
+  /** The IBC IDs that it created, `channel-0/7` for the packet that it sent, or group events such as `proposal-3`. */
   readonly created: readonly string[];
 }
 

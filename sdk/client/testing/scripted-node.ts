@@ -13,7 +13,7 @@ export const message = send({ from: signer.address, to: '02'.repeat(20), amount:
 export const signUntil = (validUntilHeight: bigint) =>
   signTransaction({ message, nonce: 'n', networkId: 'test', validUntilHeight }, signer);
 
-/** A JSON response, or an error if it has a string `code`. `tip` is the node's height in the headers. Undefined drops the connection. */
+/** JSON, or an error if it has a string `code`. `tip` is the height in the headers. Undefined drops the connection. */
 export type ScriptedJson = object | undefined;
 
 /** A client whose transport gives scripted responses. */

@@ -14,15 +14,16 @@ import { awaitCommit, unknownOutcome } from './await-commit.ts';
 import type { PendingTransaction } from './pending.ts';
 import type { SignedTransaction } from './sign.ts';
 
-/** The largest `tx_window_blocks` of a genesis file. No block contains a transaction that expires later than this after it. */
+/** The largest `tx_window_blocks` of a genesis file: the most blocks between a transaction's block and its expiry. */
 const MAX_WINDOW_BLOCKS = 100_000;
-/** A node's mempool learns of a commit a moment after its API, and may still hold a transaction of the latest blocks. */
+/** A node's mempool learns of a commit just after its API, and may still hold a transaction of the latest blocks. */
 const MEMPOOL_LAG_BLOCKS = 8;
 
 /**
  * Resolves once the node has stored the transaction. Sending one again is harmless, also after it was committed.
  * @param isNew true if nobody can have sent it before
- * @throws TX_REFUSED, TX_NOT_COMMITTED, and the errors of Connection. After all but the first, a node may have the transaction.
+ * @throws TX_REFUSED, TX_NOT_COMMITTED, and the errors of Connection. After all but the first, a node may have the
+ * transaction.
  */
 export async function broadcastTransaction(
   node: Connection,

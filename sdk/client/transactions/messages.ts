@@ -18,8 +18,8 @@ import type { ActorType } from '../queries/types.ts';
 import { build, buildSigned, type Prefixed, type ReadAddress, type Signed } from './build.ts';
 
 /**
- * Builders of messages. They take addresses as bytes, hex or Bech32, and amounts as bigint in uPOKT. They run the checks that need no state,
- * and throw ARGUMENT_INVALID, ADDRESS_INVALID or the TX_* code that a node would return.
+ * Builders of messages. They take addresses as bytes, hex or Bech32, and amounts as bigint in uPOKT. They run the
+ * checks that need no state, and throw ARGUMENT_INVALID, ADDRESS_INVALID or the TX_* code that a node would return.
  */
 
 interface Stake extends Signed {
@@ -79,7 +79,7 @@ interface OnProposal extends Signed {
   readonly proposal: { readonly id: bigint; readonly message: Message };
 }
 
-/** Transfers funds between two accounts. `denom` is `upokt`, the default, or the name of an IBC voucher, which makes it a MessageVoucherSend. */
+/** Transfers funds. `denom` is `upokt`, the default, or an IBC voucher's name, which makes it a MessageVoucherSend. */
 export function send(fields: Prefixed & { from: Hex; to: Hex; amount: bigint; denom?: string }): Message {
   const denom = denomOf(fields);
   return build(fields, (address) => {
@@ -118,14 +118,14 @@ export function ibcTransfer(
   }));
 }
 
-/** Carries ibc-go's client, connection and channel messages, each as a protobuf Any with an empty `signer`. Relayers send these. */
+/** For relayers: ibc-go's client, connection and channel messages, each as a protobuf Any with an empty `signer`. */
 export function ibc(fields: Signed & { messages: readonly { typeUrl: string; value: Hex }[] }): Message {
   const { messages } = fields;
   const inner = messages.map(({ typeUrl, value }) => unpackIbcMessage({ typeUrl, value: toBytes('value', value) }));
   return buildSigned(fields, () => ({ type: 'utility.MessageIbc', messages: inner }));
 }
 
-/** Stakes the actor that has this public key. `output` receives the stake after unstaking, and defaults to the signer. */
+/** Stakes the actor with this public key. `output` receives the stake after unstaking, and defaults to the signer. */
 export function stake(fields: Stake & { publicKey: Hex; output?: Hex }): Message {
   return build(fields, (address) => ({
     type: 'utility.MessageStake',
@@ -293,7 +293,7 @@ export function daoBurn(fields: Signed & { amount: bigint }): Message {
   }));
 }
 
-/** Limits the net flow of a token through an IBC channel. It replaces both maximums, and an absent one means no limit. */
+/** Limits the net flow of a token through an IBC channel. It replaces both maximums. An absent one means no limit. */
 export function setRateLimit(
   fields: OnToken & {
     maxInflow?: bigint | undefined;

@@ -24,8 +24,12 @@ export interface StoredTransaction {
 }
 
 export interface CommitOptions extends RequestOptions {
-  /** The wait ends when the node commits no block, or does not respond, for this long. For a hash alone, it is the whole wait. Default: 60 s. */
+  /**
+   * The wait ends when the node commits no block, or does not respond, for this long. For a hash alone, it is the whole
+   * wait.
+   * Default: 60 s.
+   */
   readonly stallMs?: number | undefined;
-  /** Called with the node's reason when the cost has risen above the maximum fee. The wait goes on, because it may fall again. */
+  /** Called with the node's reason when the cost exceeds the maximum fee. The wait goes on, as it may fall again. */
   readonly onMaxFeeExceeded?: ((reason: string) => void) | undefined;
 }

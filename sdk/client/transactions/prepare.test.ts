@@ -5,7 +5,7 @@ import { healthJson, message, notFoundJson, scriptedNode, signer } from '../test
 import type { PrepareOptions } from './prepare.ts';
 import { parseTransactionFile, toTransactionFile } from './transaction-file.ts';
 
-/** A node that commits three blocks between requests for its height. It has protocol version 4 if it has a price of growth. */
+/** A node that commits three blocks between requests for its height. A price of growth means protocol version 4. */
 function nodeWith(fee: number, bytePrice: number | null, submissions: object[] = []): Client {
   const size = bytePrice === null ? {} : { state_size: { bytes: 1, max_bytes: 2, byte_price: String(bytePrice) } };
   let height = 0;

@@ -23,9 +23,12 @@ export interface PrepareOptions extends RequestOptions {
   readonly validForBlocks?: number | undefined;
   /** The network to sign for. Default: that of the client, else that of the node. */
   readonly networkId?: string | undefined;
-  /** Public text for the recipient: at most 256 bytes of UTF-8, without control characters. It needs protocol version 4. */
+  /** Public text for the recipient: at most 256 bytes of UTF-8, no control characters. It needs protocol version 4. */
   readonly memo?: string | undefined;
-  /** The most uPOKT to pay in fees, state growth included, or null for no limit. Default: twice the current cost, from protocol version 4 on. */
+  /**
+   * The most uPOKT to pay in fees, state growth included, or null for no limit.
+   * Default: twice the current cost, from protocol version 4 on.
+   */
   readonly maxFee?: bigint | null | undefined;
 }
 
@@ -93,7 +96,7 @@ export async function fetchNetworkId(node: QueryClient, { signal, timeoutMs }: R
   throw errorWithFix('NETWORK_UNKNOWN', problem, 'Set the option networkId.');
 }
 
-/** The fee in uPOKT, without the price of state growth. The chain charges by the parameters at the transaction's height. */
+/** The fee in uPOKT, without the price of state growth. The chain charges by the parameters at the commit. */
 export function feeOf(transaction: UnsignedTransaction, params: ReadonlyMap<string, string>): bigint {
   const blank = { publicKey: new Uint8Array(PUBLIC_KEY_BYTES), signature: new Uint8Array(SIGNATURE_BYTES) };
   const { length } = encodeTransaction({ ...transaction, ...blank });

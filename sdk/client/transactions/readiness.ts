@@ -17,13 +17,13 @@ export interface ReadinessOptions extends RequestOptions {
   readonly syncingMs?: number | undefined;
   /** If true, that time restarts with every new block, so a sync of any length is waited for. */
   readonly followsSync?: boolean | undefined;
-  /** Called twice a second while waiting, with the node's health, or null if it does not respond, and a sentence about it. */
+  /** Called twice a second while waiting, with the node's health (null without a response) and a sentence about it. */
   readonly onWait?: ((health: Health | null, progress: string) => void) | undefined;
 }
 
 /**
- * Waits until the node reports that it is ready. A transaction that is signed at the height of a node that is behind may
- * already have expired.
+ * Waits until the node reports that it is ready. A transaction that is signed at the height of a node that is behind
+ * may already have expired.
  * @throws NODE_SYNCING, and the errors of Connection
  */
 export async function waitUntilReady(node: QueryClient, options: ReadinessOptions = {}): Promise<void> {

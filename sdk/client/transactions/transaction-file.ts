@@ -15,7 +15,7 @@ const FORMAT = 'potoroo/transaction/1';
 
 export type Json = string | number | boolean | null | readonly Json[] | { readonly [key: string]: Json };
 
-/** A transaction on its way to or from an offline signer. `bytes` is the transaction. The other fields repeat it for people. */
+/** A transaction for or from an offline signer. `bytes` is the transaction. The other fields repeat it for people. */
 export interface TransactionFile {
   readonly format: string;
   readonly signed: boolean;

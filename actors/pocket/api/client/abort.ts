@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 
-/** The platform's AbortSignal. It is looked up by name, so that the types also compile without those of the DOM and Node.js. */
+/** The platform's AbortSignal, looked up by name so that the types compile without those of the DOM and Node.js. */
 export type Signal = typeof globalThis extends { AbortSignal: { prototype: infer Platform } } ? Platform : never;
 
 export interface Abortable {

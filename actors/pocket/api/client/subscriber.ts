@@ -12,8 +12,8 @@ const MAX_QUEUED_EVENTS = 10_000;
 export type Event = Exclude<LiveEvent, { event: 'end' }>;
 
 /**
- * One subscription's share of a connection: its position in the chain, and the events that it has not read. A node sends
- * an interrupted height again from its first event.
+ * One subscription's share of a connection: its position in the chain, and the events that it has not read. A node
+ * sends an interrupted height again from its first event.
  */
 export class Subscriber {
   readonly events: readonly EventName[];

@@ -183,8 +183,8 @@ const tokens = z.object({ amount: z.string().optional(), denom: z.string().optio
 const movedTokens = tokens.extend({ voucher: tokens.optional() });
 
 /**
- * OpenAPI lists every form, but a client checks only the tokens that a message moves, and keeps all its fields. A message
- * of a later type, or with a number that JavaScript rounds, must not make a whole history unreadable.
+ * OpenAPI lists every form, but a client checks only the tokens that a message moves, and keeps all its fields. A
+ * message of a later type, or with a number that JavaScript rounds, must not make a whole history unreadable.
  */
 export const txMessage = z
   .custom<TxMessage>((value) => movedTokens.safeParse(value).success)

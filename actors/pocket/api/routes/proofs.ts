@@ -7,7 +7,7 @@ import { proposalRequest } from './groups.ts';
 import { defineRoute } from './route.ts';
 import { serviceRequest } from './services.ts';
 
-/** A proof is a document with a version of its own, so its schema is strict: a field that nobody verifies must not pass. */
+/** A proof is a document with its own version, so its schema is strict: a field that nobody verifies must not pass. */
 function defineProof<Request extends z.ZodType>(name: string, summary: string, request: Request) {
   return defineRoute({
     method: 'POST',

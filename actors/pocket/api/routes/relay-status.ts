@@ -43,7 +43,7 @@ export const gatewayReadinessSchema = z.object({
 });
 export type GatewayReadiness = z.infer<typeof gatewayReadinessSchema>;
 
-/** The part of earnings.json that is reported. A session's `reason` is left out, because it can quote error messages. */
+/** The reported part of earnings.json. A session's `reason` is left out, because it can quote error messages. */
 export const earningsSummarySchema = z.object({
   settled: z.object({ relays: z.number(), claimed: amount, paid: amount, lost: z.number().describe('Relays.') }),
   sessions: z

@@ -7,7 +7,7 @@ import { describeFinding, type Finding, problemsOf } from './finding.ts';
 /** A check takes about twenty requests to each endpoint. */
 const LONGEST_PAUSE_MS = 60_000;
 
-/** Holds back the packets of the links that did not pass their checks at the start, and checks them again until they do. */
+/** Holds back the packets of links that failed their checks at the start, and checks them again until they pass. */
 export class CheckJob implements Job {
   readonly subject = { chain: '', id: 'check' };
   readonly #held: Set<CompleteLink>;

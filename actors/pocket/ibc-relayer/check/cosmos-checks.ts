@@ -126,8 +126,8 @@ async function checkGasPrice(chain: CosmosChain): Promise<CheckResult> {
 }
 
 /**
- * Simulates the second step of a handshake, for a client that does not exist. If only the message fails, the chain accepts the
- * account's address and key, and its ibc-go accepts Potoroo's handshake.
+ * Simulates the second step of a handshake, for a client that does not exist. If only the message fails, the chain
+ * accepts the account's address and key, and its ibc-go accepts Potoroo's handshake.
  */
 async function checkAccount(chain: CosmosChain, purpose: Purpose): Promise<CheckResult> {
   const query = chain.query('cosmos.auth.v1beta1.Query/Bech32Prefix', sdk.Bech32PrefixResponseSchema);

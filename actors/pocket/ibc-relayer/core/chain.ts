@@ -67,8 +67,8 @@ export interface TransactionLimits {
 }
 
 /**
- * A chain as the relayer sees it. Its endpoint may lie, so the relayer verifies headers and proofs before it pays for them.
- * All channels are on the port `transfer`.
+ * A chain as the relayer sees it. Its endpoint may lie, so the relayer verifies headers and proofs before it pays for
+ * them. All channels are on the port `transfer`.
  */
 export interface Chain {
   /** Its name in ibc.json. */
@@ -98,13 +98,13 @@ export interface Chain {
   consensusStates(clientId: string, revision: bigint, cursor: string | null, limit: number): Promise<Page<StoredState>>;
   /** The packets that were sent on the channel, and neither acknowledged nor timed out. */
   commitments(channel: string, cursor: string | null, limit: number): Promise<Page<Commitment>>;
-  /** Adds the sent packets that can be found to `found`, and returns it. If a request fails, the caller still has the earlier ones. */
+  /** Adds the sent packets that it finds to `found`, and returns it. If a request fails, the caller keeps those. */
   packets(channel: string, sequences: readonly bigint[], found?: Packet[]): Promise<Packet[]>;
   /** The sequences, among these, for which the channel has a receipt. */
   received(channel: string, sequences: readonly bigint[]): Promise<Set<bigint>>;
   /** Texts among which a received packet's acknowledgement can be found by its hash. */
   acknowledgements(channel: string, sequence: bigint): Promise<readonly Uint8Array[]>;
-  /** The client's updates that may hold a false header: those for this height, or without a height, those that froze it. */
+  /** The client's updates that may hold a false header: those for this height, or else those that froze it. */
   suspectUpdates(clientId: string, height?: IbcHeight): Promise<ClientUpdate[]>;
 
   /**
@@ -117,7 +117,7 @@ export interface Chain {
   funds(): Promise<Funds>;
   /** Turns to the next endpoint, because the current one has returned false data. */
   failOver(): void;
-  /** Reports a false header of this chain, and returns how many of its signers will be slashed. Only Potoroo takes it. */
+  /** Reports a false header of this chain. Returns how many of its signers will be slashed. Only Potoroo takes it. */
   submitEvidence?(update: ClientUpdate): Promise<number>;
   /** Aborts requests and waits in progress. */
   close(): Promise<void>;

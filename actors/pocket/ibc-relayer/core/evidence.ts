@@ -1,4 +1,4 @@
-/** Turns a forged client update into a report. The forger chose its bytes, and may have arranged them to hide the signers. */
+/** Turns a forged client update into a report. The forger may have arranged its bytes to hide the signers. */
 import { create } from '@bufbuild/protobuf';
 import { MAX_VALIDATORS } from '../../chain/consensus/validators.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
@@ -17,8 +17,8 @@ import { ZERO_TIME } from '../../chain/ibc/checkpoint.ts';
 import { findVoteProblem, verifyCheckpointVote, votesOfCommit } from '../../chain/ibc/checkpoint-vote.ts';
 
 /**
- * Keeps only the chain ID and the valid signatures, each under its signer's real address, so padding cannot make the report too
- * large. Trusted validators come first. Returns null if no signature is valid.
+ * Keeps only the chain ID and the valid signatures, each under its signer's real address, so padding cannot make the
+ * report too large. Trusted validators come first. Returns null if no signature is valid.
  */
 export function reduceToEvidence({ signedHeader, validatorSet, trustedValidators }: ClientUpdate): SignedHeader | null {
   const { header, commit } = signedHeader ?? {};

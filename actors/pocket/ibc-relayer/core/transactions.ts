@@ -40,8 +40,8 @@ export class TransactionSizer {
   }
 
   /**
-   * Returns true if another attempt may pass. A refusal halves the size. A mempool can lose any transaction, and smaller ones would
-   * give it more to lose, so only the second loss in a row does.
+   * Returns true if another attempt may pass. A refusal halves the size. A mempool can lose any transaction, and
+   * smaller ones would give it more to lose, so only the second loss in a row does.
    */
   recordFailure(error: unknown, count: number): boolean {
     if (!mayBeTooLarge(error)) return false;

@@ -51,7 +51,7 @@ export function decodeStored<Schema extends DescMessage>(schema: Schema, bytes: 
   return decodeResponse(schema, decodeResponse(AnySchema, bytes).value);
 }
 
-/** The headers with which these messages update the client. A block can also have failed updates with malformed headers. */
+/** The headers with which these messages update the client. A block can have failed updates with malformed headers. */
 export function updatesIn(messages: readonly Packed[], clientId: string): Header[] {
   const hasType = (packed: Packed | undefined, { typeName }: DescMessage): packed is Packed =>
     packed?.typeUrl === `/${typeName}`;

@@ -32,7 +32,7 @@ const envelope = z.object({
 
 type Conditions = Readonly<Record<string, string | bigint>>;
 
-/** A client of CometBFT's JSON-RPC. All methods throw IBC_ENDPOINT_ERROR, IBC_ENDPOINT_INVALID, IBC_ENDPOINT_LIMITED and HTTP_*. */
+/** A client of CometBFT's JSON-RPC. All methods throw IBC_ENDPOINT_* and HTTP_*. */
 export class CometRpc {
   readonly endpoints: Endpoints<HttpClient>;
 
@@ -72,7 +72,7 @@ export class CometRpc {
     });
   }
 
-  /** The oldest transactions that meet all conditions, from the first endpoint that has any. The values must contain no quotes. */
+  /** The oldest transactions that meet all conditions, from the first endpoint with any. No value may have a quote. */
   async search(conditions: Conditions): Promise<IndexedTransaction[]> {
     const searching = this.endpoints.call(async (http) => {
       const found = await exchange(http, 'tx_search', searchParams(conditions), txSearchResult);

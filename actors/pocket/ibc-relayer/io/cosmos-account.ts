@@ -32,14 +32,14 @@ import { poll } from './poll.ts';
 const VALID_BLOCKS = 20n;
 /** The wait on a chain that has halted, or is very slow. */
 const COMMIT_TIMEOUT_MS = 180_000;
-/** A transaction that is still missing after this many blocks is sent again. A node indexes a block within the same time. */
+/** A transaction still missing after this many blocks is sent again. A node indexes a block within that time. */
 const RESEND_BLOCKS = 2n;
 /** A node that takes the same transaction as new this often keeps losing it. */
 const MAX_READMISSIONS = 3;
 const STATUS_INTERVAL_MS = 1_000;
 /** Each corrects the sequence, the gas price or the timeout height. */
 const MAX_ATTEMPTS = 8;
-/** A raised gas price is offered for this long. The configured one is then tried again, which is free if it is refused. */
+/** A raised gas price is offered for this long. The configured one is then tried again, as a refusal is free. */
 const RAISED_PRICE_MS = 60_000;
 
 type Draft = Omit<CosmosTransaction, 'gasLimit' | 'timeoutHeight'>;
@@ -159,7 +159,7 @@ export class CosmosAccount {
   }
 
   #simulate(draft: Draft): Promise<AbciResponse> {
-    // With a gas limit of 1 the simulation includes the cost of paying a fee, and the transaction is useless to the endpoint.
+    // With a gas limit of 1 the simulation includes the cost of paying a fee, and the endpoint cannot use the bytes.
     const txBytes = signCosmosTransaction({ ...draft, gasLimit: 1n }, this.#secretKey);
     const request = toBinary(SimulateRequestSchema, create(SimulateRequestSchema, { txBytes }));
     return this.#rpc.query('/cosmos.tx.v1beta1.Service/Simulate', request);
@@ -202,8 +202,8 @@ export class CosmosAccount {
   }
 
   /**
-   * Waits for the block. A mempool drops a transaction silently, so it is sent again, and the answer shows whether it can still be
-   * committed. Null if another relayer has done its work. @throws IBC_TX_UNCONFIRMED
+   * Waits for the block. A mempool drops a transaction silently, so it is sent again, and the answer shows whether it
+   * can still be committed. Null if another relayer has done its work. @throws IBC_TX_UNCONFIRMED
    */
   async #confirm(sent: Sent): Promise<IndexedTransaction | null> {
     const { transaction, hash } = sent;

@@ -72,7 +72,7 @@ export class Endpoints<Client extends { close(): Promise<void> }> {
     return this.#closing.signal;
   }
 
-  /** @param request may be repeated, also on another endpoint @throws IBC_ENDPOINT_LIMITED, and the errors of the request */
+  /** @param request may be repeated, also on another endpoint @throws its errors, and IBC_ENDPOINT_LIMITED */
   async call<T>(request: (client: Client) => Promise<T>): Promise<T> {
     if (this.#inFlight < MAX_IN_FLIGHT) this.#inFlight++;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 1_000;
 
-/** Repeats `check` until it returns a value. Returns undefined after the timeout, and rejects when the signal aborts. */
+/** Repeats `check` until it returns a value. Returns undefined after the timeout, and rejects if the signal aborts. */
 export async function poll<T>(
   check: () => Promise<T | undefined>,
   timeoutMs: number,

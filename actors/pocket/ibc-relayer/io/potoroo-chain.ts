@@ -99,8 +99,8 @@ export class PotorooChain implements Chain {
   readonly #seed: () => Promise<Uint8Array>;
   readonly #minBalance: PotorooChainConfig['min_balance'];
   /**
-   * The newest state that was read or written. An older one would show paid work as undone, or a client without its latest
-   * consensus state, so it is refused.
+   * The newest state that was read or written. An older one would show paid work as undone, or a client without its
+   * latest consensus state, so it is refused.
    */
   #seen = { height: 0, atMs: 0 };
 

@@ -12,7 +12,7 @@ import type { Chain, CommittedHeader, CreatedIds, Head } from '../core/chain.ts'
 import { lastNumber } from '../core/potoroo-responses.ts';
 import { updatesIn } from '../core/untrusted.ts';
 
-/** The real ledger in memory, behind the relayer's interface. It commits a block whenever its latest header is asked for. */
+/** The real ledger in memory, behind the relayer's interface. Each request for the latest header commits a block. */
 export class LedgerChain implements Chain {
   readonly name: string;
   readonly proofSpecs = PROOF_SPECS.potoroo;

@@ -4,7 +4,8 @@ import { NOT_AN_ADDRESS } from '../../api/routes/fields.ts';
 import { convertIfBech32 } from '../../chain/encoding/address-text.ts';
 
 /**
- * Validates a body or a query string. Schemas are the same on every network, so Bech32 is converted here, in `value` itself.
+ * Validates a body or a query string. Schemas are the same on every network, so Bech32 is converted here, in `value`
+ * itself.
  * @param prefix the network's address prefix
  * @throws ADDRESS_INVALID, HEX_INVALID, INVALID_REQUEST
  */

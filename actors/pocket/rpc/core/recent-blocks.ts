@@ -25,7 +25,7 @@ export class RecentBlocks {
   }
 
   add(block: Committed): void {
-    // A restored snapshot is announced with all parameters and without its transactions, so such events are left to SQL.
+    // A restored snapshot is announced with all parameters and without its transactions, so it is left to SQL.
     if (block.params !== null) return;
     this.#blocks.set(block.height, block);
   }

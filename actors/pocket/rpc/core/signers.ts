@@ -6,8 +6,9 @@ import { toHex } from '../../chain/encoding/hex.ts';
 import type { Serializable } from './json.ts';
 
 /**
- * Who signed a block, and who missed it. A node commits with the first quorum that it sees, so its own certificate omits late
- * votes. The chain counts missed blocks by the fuller certificate and the late votes in the next header, which is the same on every node.
+ * Who signed a block, and who missed it. A node commits with the first quorum that it sees, so its own certificate
+ * omits late votes. The chain counts missed blocks by the fuller certificate and the late votes in the next header,
+ * which is the same on every node.
  * @param commitQc this node's certificate; null for genesis, which nobody signs
  * @param next header of the next block; undefined until that block is committed
  * @param validators hex addresses of the validator set at the block's height

@@ -19,7 +19,7 @@ export interface ValidatorLimits {
 
 export const VALIDATOR_STATUSES = ['not_staked', 'active', 'paused', 'unstaking'] as const;
 
-/** A commit needs only two thirds of the votes, so a healthy validator is absent from a few blocks in a row now and then. */
+/** A commit needs only two thirds of the votes, so even a healthy validator can miss a few blocks in a row. */
 const TOLERATED_MISSED_BLOCKS = 20n;
 
 /** @param validator null if the node's key is not staked */

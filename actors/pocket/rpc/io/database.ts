@@ -35,8 +35,9 @@ const TIP_TIMEOUT_MS = 2_000;
 const CLOSE_TIMEOUT_S = 0.3;
 
 /**
- * The read-only pools of the primary and its standbys. Each query counts against a concurrency limit and has a timeout on the server and one here. If
- * the server exceeds both, its connections are dropped. After an outage, the next query reconnects.
+ * The read-only pools of the primary and its standbys. Each query counts against a concurrency limit and has a timeout
+ * on the server and one here. If the server exceeds both, its connections are dropped. After an outage, the next query
+ * reconnects.
  */
 export class Database {
   readonly #pool: ReadPool;
@@ -93,7 +94,7 @@ export class Database {
     return this.#measure(name, () => this.#atMost(TIP_TIMEOUT_MS, query()));
   }
 
-  /** Like `queryTip`, but outside the concurrency limit, so that clients cannot make the node unready. One runs at a time. */
+  /** Like `queryTip`, but outside the concurrency limit, so clients cannot make the node unready. One at a time. */
   queryHealth<T>(name: string, run: (sql: Sql) => Promise<T>): Promise<T> {
     return this.#measure(name, () => this.#atMost(TIP_TIMEOUT_MS, this.#onPrimary(run)));
   }

@@ -20,9 +20,9 @@ interface FastPathOptions extends ApiOptions {
 }
 
 /**
- * Serves the most frequent requests, block polls and small submissions, without Fastify, which would nearly double their
- * CPU time. It takes a request only in its plainest valid form. Any other reaches Fastify untouched, so validation and its
- * errors exist once.
+ * Serves the most frequent requests, block polls and small submissions, without Fastify, which would nearly double
+ * their CPU time. It takes a request only in its plainest valid form. Any other reaches Fastify untouched, so
+ * validation and its errors exist once.
  */
 export class FastPath {
   readonly #options: FastPathOptions;

@@ -72,7 +72,8 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
     },
 
     /**
-     * A page of the latest transactions: those that an address sent or received, or all. It stops reading at the limit of bytes.
+     * A page of the latest transactions: those that an address sent or received, or all. It stops reading at the limit
+     * of bytes.
      * @param page its last item only shows that more follow, and does not count towards that limit
      * @throws PAGE_TOO_LARGE
      */

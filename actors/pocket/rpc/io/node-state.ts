@@ -60,7 +60,7 @@ async function askWarnings({ persistence }: ApiContext): Promise<string[]> {
   return warning === null ? [] : [warning];
 }
 
-/** Reads the node's own validator. If the read fails or is slow, the last result stands, so that a problem does not flicker. */
+/** Reads the node's own validator. If that fails or is slow, the last result stands, so a problem does not flicker. */
 function latestValidator({ clock, queries }: ApiContext): ValidatorReader {
   const read = createValidatorReader(clock, queries);
   let latest: OwnValidator | null = null;

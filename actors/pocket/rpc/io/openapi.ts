@@ -25,7 +25,7 @@ function convertSchemas(value: unknown, io: 'input' | 'output'): unknown {
   );
 }
 
-/** Clients accept more than this version sends. The document describes what it sends: see `recentField` and `txMessage`. */
+/** The document describes what this version sends. Clients accept more: see `recentField` and `txMessage`. */
 function jsonSchema(schema: z.core.$ZodType, io: 'input' | 'output'): object {
   const metaOf = (inner: z.core.$ZodType) => z.globalRegistry.get(inner) ?? {};
   const { $schema: _, ...converted } = z.toJSONSchema(schema, {

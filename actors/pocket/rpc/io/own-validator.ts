@@ -18,7 +18,7 @@ const SCRAPE_TIMEOUT_MS = 250;
 /** Parameters are fixed by the genesis file. */
 const LIMITS_CACHE_MS = 3_600_000;
 
-/** Reads the validator with this hex address from the latest state; null if it is not staked. @throws database errors */
+/** Reads the validator at this hex address from the latest state; null if it is not staked. @throws database errors */
 export type ValidatorReader = (address: string) => Promise<OwnValidator | null>;
 
 export function createValidatorReader(clock: Clock, queries: Queries): ValidatorReader {

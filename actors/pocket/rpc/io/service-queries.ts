@@ -10,7 +10,7 @@ interface Parties {
   readonly fisherman?: string;
 }
 
-/** The SQL for services, reports and report cards. Like queries.ts, it uses only the stable functions of persistence. */
+/** The SQL for services, reports and report cards. It uses only the stable functions of persistence. */
 export function serviceQueries(database: Database) {
   return {
     /** @throws SERVICE_UNKNOWN */

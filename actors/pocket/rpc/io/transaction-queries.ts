@@ -36,7 +36,7 @@ interface HashesRow {
   hashes: string;
 }
 
-/** The stored blocks. They are read in the statement that searches them, so no commit and no pruning can come between. */
+/** The stored blocks. The statement that searches them reads them, so no commit or pruning can come between. */
 interface SearchRow {
   blocks_from: bigint;
   /** Null before genesis is stored. */

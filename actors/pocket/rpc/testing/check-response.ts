@@ -17,7 +17,7 @@ export const ALL_ROUTES: ReadonlyMap<string, Route> = new Map(
     .map((route) => [route.path, route]),
 );
 
-/** Fails unless the table declares every field of a JSON response, and no other. The compiler cannot see surplus fields. */
+/** Fails unless the table declares exactly the fields of a JSON response. The compiler cannot see surplus fields. */
 export function checkResponse(path: string, status: number, body: unknown): void {
   const route = ALL_ROUTES.get(path);
   if (route === undefined) return;

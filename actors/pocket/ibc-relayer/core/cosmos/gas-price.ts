@@ -32,8 +32,8 @@ export function feeFor(gas: bigint, price: string): bigint {
 }
 
 /**
- * The price to offer after a refusal for a low fee: a tenth above what the node requires, because a fee market keeps rising.
- * If the node does not name the fee, the price doubles. Null if the maximum is too low.
+ * The price to offer after a refusal for a low fee: a tenth above what the node requires, because a fee market keeps
+ * rising. If the node does not name the fee, the price doubles. Null if the maximum is too low.
  */
 export function raiseGasPrice(offered: string, maximum: string, gasLimit: bigint, log: string): string | null {
   const { scaled, denom } = parseGasPrice(offered);

@@ -43,7 +43,7 @@ export function validatorsJson(height: bigint, set: Uint8Array): Reply<typeof ge
   return { height, hash: toHex(hash), validator_set: toHex(set), validators };
 }
 
-/** The well-formed votes of a submitted header, at least one. The ledger decides whether they are false. @throws INVALID_REQUEST */
+/** The well-formed votes of a header, at least one. The ledger decides if they are false. @throws INVALID_REQUEST */
 export function accusedVotes(request: ParsedRequestOf<typeof submitEvidence>, networkId: string): CheckpointVote[] {
   const { header, commit } = parse('signed_header', () =>
     fromBinary(SignedHeaderSchema, fromHex(request.signed_header)),

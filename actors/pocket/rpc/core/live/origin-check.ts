@@ -32,7 +32,7 @@ export function checkHost({ host }: RequestOrigin, allowed: readonly string[]): 
   );
 }
 
-/** True for an IP address, a name without a dot (which cannot be registered publicly), or the host of an allowed origin. */
+/** True for an IP address, a name without a dot (which nobody can register), or the host of an allowed origin. */
 function isKnown(host: string | undefined, allowed: readonly string[]): boolean {
   const url = hostOf(host);
   if (url === null) return false;

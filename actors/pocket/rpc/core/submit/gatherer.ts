@@ -25,11 +25,12 @@ interface Waiting {
 }
 
 /**
- * Merges a trickle of small submissions into one request per interval. Each request costs wake-ups in three threads and a
- * disk flush, whatever its size.
+ * Merges a trickle of small submissions into one request per interval. Each request costs wake-ups in three threads and
+ * a disk flush, whatever its size.
  *
- * Waiting must not slow down a client that sends its next transaction when it has the last response. Nothing waits after a
- * quiet interval, during a request or just after one. After a wait that nobody joined, gathering backs off exponentially.
+ * Waiting must not slow down a client that sends its next transaction when it has the last response. Nothing waits
+ * after a quiet interval, during a request or just after one. After a wait that nobody joined, gathering backs off
+ * exponentially.
  */
 export class Gatherer {
   readonly #clock: Clock;

@@ -13,7 +13,7 @@ const byId = (column: string): string => `length(${column}), ${column} collate "
 
 const OLDEST_PACKETS = `order by height, ${byId('channel_id')}, p.sequence`;
 
-/** The query for each list of the summary. PostgreSQL builds the JSON, so the columns have the types that the API declares. */
+/** The query for each list of the summary. PostgreSQL builds the JSON, so the columns have the API's types. */
 const SUMMARY_LISTS = {
   clients: `select client_id, chain_id, status, substitute, latest_revision::text, latest_height::text, trusting_period_ms,
     expires_at_ms from v_ibc_clients order by ${byId('client_id')}`,

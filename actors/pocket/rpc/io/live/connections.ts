@@ -7,13 +7,13 @@ import type { Connection } from './subscriber.ts';
 const CLOSE_CODES: Readonly<Record<string, number>> = { SUBSCRIBER_TOO_SLOW: 4008, SERVER_STOPPING: 1001 };
 const CLOSE_OTHER = 1011;
 
-/** Pings are ignored above this many unsent bytes. Otherwise a client that never reads could fill the buffer with pongs. */
+/** Pings are ignored above this many unsent bytes, or a client that never reads could fill the buffer with pongs. */
 const MAX_WAITING_BYTES = 128 * 1024;
 
 /** A comment line, which an EventSource ignores. */
 const HEARTBEAT = Buffer.from(':\n\n');
 
-/** Writes frames directly to the socket, because the library would encode them again for each client. They are never fragmented or compressed. */
+/** Writes frames to the socket, as the library would encode them for each client. None is fragmented or compressed. */
 export function createWebSocketConnection(client: WebSocket, socket: Socket): Connection {
   let isAlive = true;
   client.on('pong', () => {

@@ -38,8 +38,8 @@ export function startEventStream(reply: FastifyReply, resumeAfter: bigint | null
 }
 
 /**
- * Reports a transient error to an EventSource as a stream that ends at once. The client reconnects after such a stream, whereas
- * any status other than 200 closes it permanently (HTML standard, 9.2.3).
+ * Reports a transient error to an EventSource as a stream that ends at once. The client reconnects after such a stream,
+ * whereas any status other than 200 closes it permanently (HTML standard, 9.2.3).
  */
 export function sendRetryLater(reply: FastifyReply, error: { code: string; message: string }): FastifyReply {
   const last = lastEventHeight(reply.request.raw);

@@ -10,8 +10,8 @@ import { type NodeStats, nullOnError } from './node-stats.ts';
 /** Threads report their CPU time at this interval. */
 const SAMPLE_INTERVAL_MS = 2_000;
 /**
- * Asking the other actors wakes each of them. While nobody reads the history, one answer serves for this many samples. CPU usage
- * is an average over that time anyway.
+ * Asking the other actors wakes each of them. While nobody reads the history, one answer serves for this many samples.
+ * CPU usage is an average over that time anyway.
  */
 const SAMPLES_PER_READING = 5;
 /** Two minutes: the width of the page's charts. */
@@ -30,8 +30,8 @@ interface Sample extends Omit<Reading, 'consensus'>, Pick<HistorySample, 'time_m
 }
 
 /**
- * Keeps the node's recent figures, so that the page opens with full charts. Sampling never queries the database: figures that
- * follow from blocks are computed when the history is requested.
+ * Keeps the node's recent figures, so that the page opens with full charts. Sampling never queries the database:
+ * figures that follow from blocks are computed when the history is requested.
  */
 export class Recorder {
   /** Oldest first. */

@@ -37,8 +37,8 @@ interface SubscriberOptions {
 }
 
 /**
- * One client. A height is loaded only after the previous one is flushed, so a slow client uses no extra memory. Transient
- * events are sent immediately, and a client that does not read them in time is disconnected.
+ * One client. A height is loaded only after the previous one is flushed, so a slow client uses no extra memory.
+ * Transient events are sent immediately, and a client that does not read them in time is disconnected.
  */
 export class Subscriber {
   readonly subscription: Subscription;

@@ -15,7 +15,7 @@ import { renderValidatorChange, renderValidatorSet } from '../../core/validator-
 import type { ApiContext } from '../context.ts';
 import { register } from '../register.ts';
 
-/** Routes that prove a value of the state, or its absence, at one of the latest heights, and the changes of the validator set. */
+/** Routes that prove a value of the state or its absence at a recent height, and the changes of the validator set. */
 export function registerProofRoutes(app: FastifyInstance, { persistence }: ApiContext, gate: Limiter): void {
   const prove = (request: ProofRequest): Promise<StateProofJson> =>
     gate.run(async () => {

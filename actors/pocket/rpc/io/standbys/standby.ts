@@ -81,8 +81,8 @@ export class Standby {
   }
 
   /**
-   * Runs a query. Its result counts only if the standby had the primary's latest block before the query, and no block that
-   * the primary lacks after it. A synchronous standby shows a block before the primary does.
+   * Runs a query. Its result counts only if the standby had the primary's latest block before the query, and no block
+   * that the primary lacks after it. A synchronous standby shows a block before the primary does.
    * @throws the primary's errors, and the statement timeout: a query that is too slow here is not tried there
    */
   async query<T>(run: (sql: Sql) => Promise<T>): Promise<{ result: T } | { fallback: FallbackReason }> {
