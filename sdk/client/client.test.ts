@@ -211,7 +211,7 @@ describe('a relay', () => {
     }) as unknown as sdk.Session;
   const responseOf = (text: string) => relay.encodeHttpResponse({ status: 200, headers: [], body: Buffer.from(text) });
 
-  /** Sends a relay, without a socket, to a servicer that signs the response "true" with this code but returns `sent`. */
+  /** Sends a relay to a fake servicer that signs the response "true" with this code but returns `sent`. */
   function relayTo(serviceUrl: string, sent: string, code = 0): Promise<sdk.RelayResponse> {
     const session = sessionAt(serviceUrl);
     const transport: sdk.Transport = async ({ body }) => {

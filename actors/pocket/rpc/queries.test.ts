@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { chmodSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { after, before, test } from 'node:test';
-import postgres from 'postgres';
+import type postgres from 'postgres';
 import { Registry } from 'prom-client';
 import { systemClock } from '../../../runtime/clock.ts';
 import { type EmbeddedDatabase, startEmbedded } from '../../../runtime/postgres/embedded/embedded.ts';
