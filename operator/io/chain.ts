@@ -1,5 +1,5 @@
 import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
-import { searchedHeights } from '../../actors/pocket/api/routes/fields.ts';
+import { searchedIn } from '../../actors/pocket/api/client/transaction-search.ts';
 import { getGenesis } from '../../actors/pocket/api/routes/node.ts';
 import { getTx } from '../../actors/pocket/api/routes/transactions.ts';
 import { voteWeightInForce } from '../../actors/pocket/chain/governance/voting-rules.ts';
@@ -124,7 +124,7 @@ async function findReceipt(client: Client, hash: string, height: bigint): Promis
   } catch (error) {
     if (!hasCode(error, 'TX_NOT_FOUND')) throw error;
     // Released nodes do not say what they searched. The height was read from the same pod, and earlier.
-    const searched = searchedHeights.safeParse((error as CodedError).data.searched).data;
+    const searched = searchedIn(error);
     if (searched !== undefined && searched.to < height) throw error;
     return undefined;
   }
