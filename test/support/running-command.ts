@@ -1,7 +1,16 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, openSync } from 'node:fs';
+import { closeSync, openSync, readFileSync } from 'node:fs';
 import { BIN, until } from './command.ts';
+
+const LOG_TAIL_BYTES = 2_000;
+
+interface ProcessOptions extends SpawnOptions {
+  /** A file that gets the output instead of `output`. */
+  readonly log?: string | undefined;
+  /** Gives it a standard input and an IPC channel, which close when this process ends. */
+  readonly isTethered?: boolean;
+}
 
 /** A child process and its output. */
 export class RunningProcess {
@@ -11,14 +20,13 @@ export class RunningProcess {
   /** Standard output and standard error, interleaved. */
   output = '';
   stdout = '';
+  readonly #log: string | undefined;
 
-  /** @param log a file that gets the output instead of `output` */
-  constructor(
-    [program, ...parameters]: readonly string[],
-    { log, ...options }: SpawnOptions & { log?: string | undefined } = {},
-  ) {
+  constructor([program, ...parameters]: readonly string[], { log, isTethered, ...options }: ProcessOptions = {}) {
     const sink = log === undefined ? 'pipe' : openSync(log, 'a');
-    this.child = spawn(program!, parameters, { stdio: ['ignore', sink, sink], ...options });
+    const stdio: SpawnOptions['stdio'] = isTethered ? ['pipe', sink, sink, 'ipc'] : ['ignore', sink, sink];
+    this.child = spawn(program!, parameters, { stdio, ...options });
+    this.#log = log;
     if (sink !== 'pipe') closeSync(sink);
     this.exit = once(this.child, 'close').then(([code]) => code as number | null);
     this.child.stdout?.on('data', (chunk) => (this.stdout += chunk));
@@ -34,8 +42,10 @@ export class RunningProcess {
   }
 
   assertRunning(): void {
+    if (!this.hasExited) return;
     const { spawnargs, exitCode, signalCode } = this.child;
-    if (this.hasExited) throw new Error(`${spawnargs.join(' ')} exited (${exitCode ?? signalCode}):\n${this.output}`);
+    const output = this.#log === undefined ? this.output : readFileSync(this.#log).subarray(-LOG_TAIL_BYTES);
+    throw new Error(`${spawnargs.join(' ')} exited (${exitCode ?? signalCode}):\n${output}`);
   }
 
   /** @throws if the process exits first */
