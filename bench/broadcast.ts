@@ -1,10 +1,12 @@
 /** Measures what a broadcast costs: on real sockets for small networks, and in the simulators for all sizes. */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { parseArgs, promisify } from 'node:util';
+import { promisify } from 'node:util';
 import { DEFAULT_LINKS, type Method, simulate } from '../test/raintree/simulate.ts';
 import { SocketMesh, type SocketOutcome } from '../test/raintree/sockets.ts';
-import { describeMachine, machine, RESULTS, ROOT, today, writeResult } from './support/measure.ts';
+import { describeMachine, ROOT, today, writeResult } from './support/measure.ts';
+import { parseOptions } from './support/options.ts';
+import { table, whole } from './support/table.ts';
 
 const SIZES = [4, 16, 100, 1_000];
 /** More hosts do not fit one process, and the consensus simulator takes at most 100 validators. */
@@ -24,7 +26,7 @@ const FAULTS = [
 ];
 const CONSENSUS_OPTIONS = ['--faults', 'none', '--election', 'round_robin', '--time', '8000', '--json'];
 
-const { values: flags } = parseArgs({ options: { out: { type: 'string', default: RESULTS } } });
+const flags = parseOptions({});
 
 function simulateRow(nodes: number, [method, name]: (typeof METHODS)[number], faults = { dead: 0, silent: 0 }) {
   const seeds = nodes > 100 ? 3 : 20;
@@ -53,11 +55,6 @@ async function simulateBlockBytes(nodes: number, ...options: string[]): Promise<
 }
 
 const megabytes = (bytes: number): string => (bytes / 1e6).toFixed(2);
-const count = (value: number): string => value.toLocaleString('en-US');
-
-function table(head: readonly string[], rows: readonly (readonly (string | number)[])[]): string {
-  return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
-}
 
 const sockets = [];
 for (const nodes of SOCKET_SIZES)
@@ -77,15 +74,14 @@ const faulty = [100, 1_000].flatMap((nodes) =>
   FAULTS.flatMap((one) => METHODS.slice(0, 2).map((method) => ({ ...simulateRow(nodes, method, one), ...one }))),
 );
 const blocks = await pendingBlocks;
-const result = { date: today(), machine: machine(), healthy, faulty, sockets, blocks };
 
 writeResult(
   flags.out,
   'broadcast',
-  result,
-  `# Broadcast, ${result.date}
+  { healthy, faulty, sockets, blocks },
+  `# Broadcast, ${today()}
 
-\`npm run bench -- broadcast\` on ${describeMachine(result.machine)}.
+\`npm run bench -- broadcast\` on ${describeMachine()}.
 
 The leader sends one block of 500 KB (2,000 transfers). Copies per node are those that an honest validator receives. With the default
 \`p2p.tree\`, this block takes the tree from 10 validators on, and is sent directly in smaller networks.
@@ -99,7 +95,7 @@ the median until the last honest validator has the block.
 ${table(
   ['validators', 'method', 'leader sends, MB', 'mean sent per node, MB', 'copies per node', 'most hops', 'seconds'],
   healthy.map((row) => [
-    count(row.nodes),
+    whole(row.nodes),
     row.name,
     megabytes(row.leader_bytes),
     megabytes(row.bytes_per_node),
@@ -108,7 +104,6 @@ ${table(
     row.seconds_median.toFixed(2),
   ]),
 )}
-
 ## Simulated, with faults
 
 Dead validators answer nothing. Silent ones claim to have the block and never send it. Coverage is that of the worst seed.
@@ -116,7 +111,7 @@ Dead validators answer nothing. Silent ones claim to have the block and never se
 ${table(
   ['validators', 'faults', 'method', 'coverage', 'copies per node', 'seconds', 'worst seed, seconds'],
   faulty.map((row) => [
-    count(row.nodes),
+    whole(row.nodes),
     row.faults,
     row.name,
     `${Number((100 * row.coverage_min).toFixed(2))} %`,
@@ -125,7 +120,6 @@ ${table(
     row.seconds_max.toFixed(2),
   ]),
 )}
-
 ## Measured on real sockets
 
 Real p2p hosts with libp2p, Noise and yamux over loopback. Each row is the median run of ${SOCKET_RUNS}. All hosts share one thread and no link
@@ -135,7 +129,6 @@ ${table(
   ['validators', 'method', 'leader sends, MB', 'copies per node', 'CPU time of all hosts, ms'],
   sockets.map((row) => [row.nodes, row.name, megabytes(row.leader_bytes), row.copies_per_node.toFixed(2), row.cpu_ms]),
 )}
-
 ## Simulated consensus traffic
 
 Bytes sent per validator and nearly empty block, from \`npm run sim -- --nodes N ${CONSENSUS_OPTIONS.join(' ')}\`.
@@ -143,7 +136,6 @@ The last column adds \`--broadcast\`, and is what releases before 0.4.0 send. Ne
 
 ${table(
   ['validators', 'NEWROUND to the leader', 'NEWROUND to all'],
-  blocks.map((row) => [row.nodes, count(row.to_leader), count(row.to_all)]),
-)}
-`,
+  blocks.map((row) => [row.nodes, whole(row.to_leader), whole(row.to_all)]),
+)}`,
 );

@@ -3,35 +3,34 @@
  * same files. The two alternate, so that background load affects both equally.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
 import { decodeBlock } from '../actors/byron/chain/block.ts';
 import { splitBlocks } from '../actors/byron/chain/block-stream.ts';
 import { readGenesis } from '../actors/byron/chain/genesis.ts';
 import { Ledger } from '../actors/byron/ledger/core/ledger.ts';
 import { replay } from '../actors/byron/ledger/core/replay.ts';
+import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
 import { startPeer } from './byron/gouroboros.ts';
 import { ACCOUNTS, type ChainFiles, makeChain } from './byron/synthetic-chain.ts';
 import { goProgram } from './support/go-program.ts';
-import { describeMachine, machine, RESULTS, today, writeResult } from './support/measure.ts';
+import { describeMachine, today, writeResult } from './support/measure.ts';
+import { parseOptions } from './support/options.ts';
+import { ownCpuUs } from './support/processes.ts';
+import { table } from './support/table.ts';
 
 /** The number of main blocks in mainnet's first epoch. */
 const EPOCH_BLOCKS = 21_591;
 const PAYING_BLOCKS = 100;
 const PAYMENTS = 50;
 
-const { values: flags } = parseArgs({
-  options: {
-    /** Stored blocks of a public network, starting with its first block. */
-    blocks: { type: 'string' },
-    genesis: { type: 'string' },
-    /** The fastest pass counts. */
-    passes: { type: 'string', default: '9' },
-    out: { type: 'string', default: RESULTS },
-  },
+const flags = parseOptions({
+  /** Stored blocks of a public network, starting with its first block. */
+  blocks: undefined,
+  genesis: undefined,
+  /** The fastest pass counts. */
+  passes: 9,
 });
 if ((flags.blocks === undefined) !== (flags.genesis === undefined))
   throw new Error('usage: npm run bench -- byron [--blocks FILE --genesis FILE]');
@@ -47,9 +46,8 @@ interface Row {
   readonly gouroboros_us: number | undefined;
 }
 
-const began = machine();
 const peer = goProgram('gouroboros', 'gouroboros');
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-bench-'));
+const directory = temporaryDirectory();
 
 function files(name: string, { genesis, blocks }: ChainFiles): [genesis: string, blocks: string] {
   const paths: [string, string] = [join(directory, `${name}.json`), join(directory, `${name}.chunk`)];
@@ -65,10 +63,9 @@ async function measure(name: string | undefined, genesisFile: string, blocksFile
   const own = (apply: (ledger: Ledger) => void) => async (): Promise<number> => {
     const ledger = new Ledger(genesis);
     replay(ledger, [first as Uint8Array]);
-    const start = process.cpuUsage();
+    const start = ownCpuUs();
     apply(ledger);
-    const { user, system } = process.cpuUsage(start);
-    return user + system;
+    return ownCpuUs() - start;
   };
   const other = peer === null ? undefined : startPeer(peer, genesisFile, blocksFile);
   const candidates = [
@@ -79,7 +76,7 @@ async function measure(name: string | undefined, genesisFile: string, blocksFile
     ...(other ? [other.pass] : []),
   ];
   const least = candidates.map(() => Number.POSITIVE_INFINITY);
-  for (let pass = 0; pass < Number(flags.passes); pass++)
+  for (let pass = 0; pass < flags.passes; pass++)
     for (const [i, candidate] of candidates.entries()) least[i] = Math.min(least[i] as number, await candidate());
   other?.end();
   const transactions = blocks.map(decodeBlock).flatMap((one) => (one.kind === 'main' ? one.transactions : [])).length;
@@ -104,31 +101,25 @@ function tableOf(rows: readonly Row[]): string {
     beside(row, row.in_bulk_us),
     beside(row, row.one_by_one_us),
   ]);
-  const titles = ['CPU time each, µs', '', 'gouroboros', 'Potoroo, in bulk', 'Potoroo, block by block'];
-  return [titles, titles.map(() => '---'), ...lines].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
+  return table(['CPU time each, µs', '', 'gouroboros', 'Potoroo, in bulk', 'Potoroo, block by block'], lines);
 }
 
-try {
-  const epoch = files('epoch', makeChain(EPOCH_BLOCKS, 0));
-  const memoryScript = fileURLToPath(new URL('./byron/memory.js', import.meta.url));
-  const { objects, memory_mb } = JSON.parse(
-    execFileSync(process.execPath, [memoryScript, ...epoch], { encoding: 'utf8' }),
-  );
-  const rows: Row[] = [];
-  if (flags.blocks && flags.genesis) rows.push(await measure(undefined, flags.genesis, flags.blocks));
-  rows.push(await measure('an epoch of empty blocks', ...epoch));
-  rows.push(await measure('payments', ...files('payments', makeChain(PAYING_BLOCKS, PAYMENTS))));
-  const legend = 'The figures in brackets are the speedup over gouroboros.\n\n';
-  const text = `# Byron
+const epoch = files('epoch', makeChain(EPOCH_BLOCKS, 0));
+const memoryScript = fileURLToPath(new URL('./byron/memory.js', import.meta.url));
+const { objects, memory_mb } = JSON.parse(
+  execFileSync(process.execPath, [memoryScript, ...epoch], { encoding: 'utf8' }),
+);
+const rows: Row[] = [];
+if (flags.blocks && flags.genesis) rows.push(await measure(undefined, flags.genesis, flags.blocks));
+rows.push(await measure('an epoch of empty blocks', ...epoch));
+rows.push(await measure('payments', ...files('payments', makeChain(PAYING_BLOCKS, PAYMENTS))));
+const legend = 'The figures in brackets are the speedup over gouroboros.\n\n';
+const text = `# Byron
 
-\`npm run bench -- byron\` on ${describeMachine(began)}; ${today()}.
+\`npm run bench -- byron\` on ${describeMachine()}; ${today()}.
 
 ${tableOf(rows)}
 ${peer === null ? '' : legend}After validating ${objects} objects of a network with ${ACCOUNTS} accounts, the process uses ${memory_mb} MB of memory.
 `;
-  if (peer !== null && flags.blocks)
-    writeResult(flags.out, 'byron', { machine: began, rows, objects, memory_mb }, text);
-  else process.stdout.write(text);
-} finally {
-  rmSync(directory, { recursive: true, force: true });
-}
+if (peer !== null && flags.blocks) writeResult(flags.out, 'byron', { rows, objects, memory_mb }, text);
+else process.stdout.write(text);

@@ -1,32 +1,18 @@
-/** Measures the CPU time that IBC checkpoints add to a block on four real validators, beside that of a full block. */
-import { parseArgs } from 'node:util';
 import { VALIDATORS, withNetwork } from './cluster/network.ts';
 import { findBuild } from './cluster/systems.ts';
 import { type LoadMetrics, measureUnderLoad } from './cluster/under-load.ts';
 import { potoroo } from './cluster/validator.ts';
-import { prepareWorkload } from './cluster/workload.ts';
-import { describeMachine, machine, RESULTS, ROOT, today, writeResult } from './support/measure.ts';
-import { wholeNumber } from './support/options.ts';
+import { prepareWorkload, SATURATION_OPTIONS, WORKLOAD_OPTIONS } from './cluster/workload.ts';
+import { describeMachine, ROOT, today, writeResult } from './support/measure.ts';
+import { parseOptions } from './support/options.ts';
+import { table } from './support/table.ts';
 
 const LIMIT_PERCENT = 5;
 /** Empty blocks come as often as blocks under load. */
 const INTERVALS = { block_interval_ms: 500, empty_block_interval_ms: 500 };
 
-const { values: flags } = parseArgs({
-  options: {
-    seconds: { type: 'string', default: '60' },
-    'warm-up': { type: 'string', default: '60' },
-    accounts: { type: 'string', default: '100000' },
-    pending: { type: 'string', default: '8000' },
-    most: { type: 'string', default: '7000' },
-    cache: { type: 'string' },
-    out: { type: 'string', default: RESULTS },
-  },
-});
-
-function count(name: 'seconds' | 'warm-up' | 'accounts' | 'pending' | 'most'): number {
-  return wholeNumber(name, flags[name]);
-}
+const flags = parseOptions({ ...WORKLOAD_OPTIONS, ...SATURATION_OPTIONS, seconds: 60, 'warm-up': 60 });
+const { seconds, 'warm-up': warmUp, pending } = flags;
 
 interface Row extends LoadMetrics {
   readonly blocks: 'empty' | 'full';
@@ -45,7 +31,7 @@ async function measure(blocks: Row['blocks'], ibc: Row['ibc']): Promise<Row> {
   return withNetwork({ system, workload, entries }, async (network) => {
     const load = { rate: blocks === 'full' ? 'max' : 0, others: 0 } as const;
     const windows = [{ from: warmUp, to: warmUp + seconds }];
-    const metrics = (await measureUnderLoad(network, load, { workload, pending: count('pending'), windows }))[0]!;
+    const metrics = (await measureUnderLoad(network, load, { workload, pending, windows }))[0]!;
     const lag = await readLag(network.validators[0]!.url);
     if ((lag === null) !== (ibc === 'off')) throw new Error(`with ibc ${ibc}, the checkpoint lag is ${lag}`);
     return { blocks, ibc, ...metrics, cpu_ms_per_block: perBlockMs(metrics.cores, metrics), lag };
@@ -64,16 +50,14 @@ function perBlockMs(cores: number, { blocks_per_s }: LoadMetrics): number {
   return (1_000 * cores) / blocks_per_s / VALIDATORS;
 }
 
-function formatRow(row: Row): string {
+function formatRow(row: Row): (string | number)[] {
   const { blocks, ibc, blocks_per_s, payments_per_s = 0, cpu_ms_per_block, threads, lag } = row;
   const own = threads.checkpointer === undefined ? 'no thread' : perBlockMs(threads.checkpointer, row).toFixed(1);
   const rates = [blocks_per_s.toFixed(2), (payments_per_s / blocks_per_s).toFixed(0), payments_per_s.toFixed(0)];
-  return `| ${[blocks, ibc, ...rates, cpu_ms_per_block.toFixed(1), own, lag ?? ''].join(' | ')} |`;
+  return [blocks, ibc, ...rates, cpu_ms_per_block.toFixed(1), own, lag ?? ''];
 }
 
-const [seconds, warmUp] = [count('seconds'), count('warm-up')];
-const workload = await prepareWorkload(count('accounts'), count('most') * (warmUp + seconds), flags.cache);
-const began = machine();
+const workload = await prepareWorkload(flags, flags.most * (warmUp + seconds));
 const rows = [
   await measure('empty', 'off'),
   await measure('empty', 'on'),
@@ -85,15 +69,24 @@ const fullMs = rows[2].cpu_ms_per_block;
 const percent = (100 * addedMs) / fullMs;
 const text = `# Checkpoints
 
-\`npm run bench -- checkpoints\`: four validators on one machine: ${describeMachine(began)}; ${today()}. Each measurement lasts ${seconds} s, after ${warmUp} s of warm-up.
+\`npm run bench -- checkpoints\`: four validators on one machine: ${describeMachine()}; ${today()}. Each measurement lasts ${seconds} s, after ${warmUp} s of warm-up.
 
 Checkpoints add **${addedMs.toFixed(1)} ms** of CPU time per block and validator. That is **${percent.toFixed(1)} %** of the ${fullMs.toFixed(0)} ms of a full block (limit: ${LIMIT_PERCENT} %).
 
-| Blocks | \`ibc\` | Blocks/s | Transfers/block | Transfers/s | CPU ms/block | Of that in the checkpointer | Checkpoint lag |
-| --- | --- | --: | --: | --: | --: | --: | --: |
-${rows.map(formatRow).join('\n')}
-
+${table(
+  [
+    'Blocks',
+    '`ibc`',
+    'Blocks/s',
+    'Transfers/block',
+    'Transfers/s',
+    'CPU ms/block',
+    'Of that in the checkpointer',
+    'Checkpoint lag',
+  ],
+  rows.map(formatRow),
+)}
 CPU time is that of one validator and its database. The added time is the difference between the two rows of empty blocks. A full block is one of the saturated network with \`ibc\` off.
 `;
-writeResult(flags.out, 'checkpoints', { date: today(), machine: began, added_ms: addedMs, percent, rows }, text);
+writeResult(flags.out, 'checkpoints', { added_ms: addedMs, percent, rows }, text);
 if (percent > LIMIT_PERCENT) process.exitCode = 1;

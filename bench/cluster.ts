@@ -1,12 +1,6 @@
-/**
- * Compares four Potoroo validators with four CometBFT validators on the same transfers: throughput, latency, resource
- * usage, and behaviour on a busy machine. The two alternate, each time with a new chain.
- */
-import { parseArgs } from 'node:util';
-import { CATCH_UP, compareCatchUp, formatCatchUp } from './cluster/catch-up.ts';
 import { medianRows } from './cluster/median.ts';
 import { type Network, withNetwork } from './cluster/network.ts';
-import { BASELINE, chooseSystems, SYSTEM_OPTIONS } from './cluster/systems.ts';
+import { BASELINE, chooseSystems, planRuns, SYSTEM_OPTIONS } from './cluster/systems.ts';
 import {
   computeCpuShares,
   formatProfile,
@@ -17,9 +11,9 @@ import {
   type Row,
 } from './cluster/table.ts';
 import { type Load, measureUnderLoad } from './cluster/under-load.ts';
-import { prepareWorkload } from './cluster/workload.ts';
-import { describeMachine, machine, RESULTS, today, writeResult } from './support/measure.ts';
-import { choices, wholeNumber } from './support/options.ts';
+import { prepareWorkload, SATURATION_OPTIONS, WORKLOAD_OPTIONS } from './cluster/workload.ts';
+import { describeMachine, today, writeResult } from './support/measure.ts';
+import { choices, parseOptions } from './support/options.ts';
 
 const LOADS: Readonly<Record<string, Load>> = {
   idle: { rate: 0, others: 0 },
@@ -39,45 +33,25 @@ const HEADLINES: readonly Headline<Row>[] = [
 const FIRST_MINUTE_SECONDS = 60;
 const EVERYTHING = Object.keys(LOADS);
 
-const { values: flags } = parseArgs({
-  options: {
-    /** Comma-separated workloads. */
-    only: { type: 'string', default: EVERYTHING.join() },
-    ...SYSTEM_OPTIONS,
-    /** How often `light` and `saturated` are measured: 3 in a complete run, otherwise 1. */
-    runs: { type: 'string' },
-    /** Length of each measurement window. */
-    seconds: { type: 'string', default: '30' },
-    /** Time for caches to fill and for V8 to optimize hot code. */
-    'warm-up': { type: 'string', default: '60' },
-    /** The accounts that send and receive the transfers. */
-    accounts: { type: 'string', default: '100000' },
-    /** The uncommitted transfers that an unthrottled load maintains. */
-    pending: { type: 'string', default: '8000' },
-    /** Transfers per second to presign for an unthrottled load. It must be more than either system commits. */
-    most: { type: 'string', default: '7000' },
-    /** A path prefix under which the signed transfers are kept for the next run. */
-    cache: { type: 'string' },
-    /** For `--only catch-up`, which runs the benchmark of that name. */
-    blocks: { type: 'string', default: '4000' },
-    /** Also show the CPU time of each thread. */
-    profile: { type: 'boolean', default: false },
-    out: { type: 'string', default: RESULTS },
-  },
+const flags = parseOptions({
+  /** Comma-separated workloads. */
+  only: EVERYTHING.join(),
+  ...SYSTEM_OPTIONS,
+  ...WORKLOAD_OPTIONS,
+  ...SATURATION_OPTIONS,
+  /** How often `light` and `saturated` are measured. */
+  runs: undefined,
+  /** Length of each measurement window. */
+  seconds: 30,
+  /** Time for caches to fill and for V8 to optimize hot code. */
+  'warm-up': 60,
+  /** Also show the CPU time of each thread. */
+  profile: false,
 });
-const seconds = count('seconds');
-const warmUp = count('warm-up');
-const chosen = choices('only', flags.only, [...EVERYTHING, CATCH_UP]);
-const wanted = chosen.filter((name) => name !== CATCH_UP);
+const { seconds, 'warm-up': warmUp, pending } = flags;
+const wanted = choices('only', flags.only, EVERYTHING);
 const systems = chooseSystems(flags);
-// Only a complete run writes a result. Partial runs are for development.
-const isComplete =
-  wanted.length === EVERYTHING.length && systems.has(BASELINE) && systems.size > 1 && flags.builds === undefined;
-const runCount = wholeNumber('runs', flags.runs ?? (isComplete ? '3' : '1'));
-
-function count(name: 'seconds' | 'warm-up' | 'accounts' | 'pending' | 'most' | 'blocks'): number {
-  return wholeNumber(name, flags[name]);
-}
+const { isComplete, runCount } = planRuns(flags, systems, wanted.length === EVERYTHING.length);
 
 /** Runs one workload on one system. `saturated` also measures the start of its warm-up. */
 async function run(measurement: string, network: Network): Promise<Omit<Row, 'system'>[]> {
@@ -85,7 +59,7 @@ async function run(measurement: string, network: Network): Promise<Omit<Row, 'sy
   const steady = { measurement, from: warmUp, to: warmUp + seconds };
   const first = { measurement: 'first minute', from: 0, to: FIRST_MINUTE_SECONDS };
   const windows = measurement === 'saturated' && warmUp >= first.to ? [first, steady] : [steady];
-  const results = await measureUnderLoad(network, load, { workload, pending: count('pending'), windows });
+  const results = await measureUnderLoad(network, load, { workload, pending, windows });
   return results.map((result, index) => ({ measurement: windows[index]!.measurement, ...result }));
 }
 
@@ -101,13 +75,12 @@ async function measure(measurement: string): Promise<void> {
 
 /** The transfers per second to presign for a workload. */
 function presignedRate(measurement: string): number {
-  const rate = LOADS[measurement]?.rate ?? 0;
-  return rate === 'max' ? count('most') : 2 * rate;
+  const rate = LOADS[measurement]!.rate;
+  return rate === 'max' ? flags.most : 2 * rate;
 }
 
-const transfers = Math.max(0, ...wanted.map(presignedRate)) * (warmUp + seconds);
-const workload = await prepareWorkload(count('accounts'), transfers, flags.cache);
-const began = machine();
+const transfers = Math.max(...wanted.map(presignedRate)) * (warmUp + seconds);
+const workload = await prepareWorkload(flags, transfers);
 const runs: Row[] = [];
 for (const measurement of wanted) {
   for (let left = REPEATED.includes(measurement) ? runCount : 1; left > 0; left--) await measure(measurement);
@@ -128,12 +101,8 @@ const builds = profiled.map(
 );
 const text = `# Cluster
 
-Four validators and ${workload.accounts.toLocaleString('en')} accounts on one machine: ${describeMachine(began)}; ${today()}. Each measurement lasts ${seconds} s, after ${warmUp} s of warm-up; \`first minute\` is the start of \`saturated\`.
+Four validators and ${workload.accounts.toLocaleString('en')} accounts on one machine: ${describeMachine()}; ${today()}. Each measurement lasts ${seconds} s, after ${warmUp} s of warm-up; \`first minute\` is the start of \`saturated\`.
 
 ${formatTable(rows)}${formatRatios(rows, HEADLINES)}${runCount > 1 ? medians : ''}${flags.builds === undefined ? shares : builds.join('')}`;
-if (isComplete) writeResult(flags.out, 'cluster', { date: today(), machine: began, rows, runs }, text);
-else if (wanted.length > 0) process.stdout.write(text);
-if (chosen.includes(CATCH_UP)) {
-  const plan = { workload, blocks: count('blocks'), load: undefined, snapshots: 0, runs: runCount };
-  process.stdout.write(formatCatchUp(await compareCatchUp(systems, plan)));
-}
+if (isComplete) writeResult(flags.out, 'cluster', { rows, runs }, text);
+else process.stdout.write(text);

@@ -1,10 +1,11 @@
 /** Measures the time from a block's commit until each of a node's distant followers has it. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { encodeSyncRequest } from '../actors/pocket/chain/blocks/sync.ts';
 import { type Follower, SERVER, startFollowers } from '../actors/pocket/p2p/testing/followers.ts';
 import { percentile } from '../local-network/report.ts';
-import { describeMachine, machine, RESULTS, today, writeResult } from './support/measure.ts';
+import { describeMachine, today, writeResult } from './support/measure.ts';
+import { parseOptions } from './support/options.ts';
+import { table } from './support/table.ts';
 
 /** An empty block of four validators, one with 200 transfers, and one with 4,000. */
 const SIZES = { empty: 1_000, small: 50_000, large: 1_000_000 };
@@ -13,14 +14,7 @@ const PAUSE_MS = 500;
 const WARM_UP_MS = 3_000;
 const WAIT_LIMIT_MS = 10_000;
 
-const { values: flags } = parseArgs({
-  options: {
-    followers: { type: 'string', default: '32' },
-    rtt: { type: 'string', default: '300' },
-    blocks: { type: 'string', default: '10' },
-    out: { type: 'string', default: RESULTS },
-  },
-});
+const flags = parseOptions({ followers: 32, rtt: 300, blocks: 10 }, ['rtt']);
 
 type Delivery = 'pushed' | 'fetched';
 
@@ -35,7 +29,7 @@ interface Row {
   readonly reads_per_block: number;
 }
 
-const { server, followers, stop } = await startFollowers(Number(flags.followers), Number(flags.rtt));
+const { server, followers, stop } = await startFollowers(flags.followers, flags.rtt);
 
 /** Resolves to the time at which the follower has the next block. */
 function receiveBlock(follower: Follower, delivery: Delivery): Promise<number> {
@@ -56,7 +50,7 @@ async function measure(block: string, bytes: number, delivery: Delivery): Promis
   await Promise.all(followers.map((follower) => follower.subscribe(delivery === 'pushed' ? 'blocks' : 'tips')));
   server.reads = 0;
   const timesMs: number[][] = [];
-  while (timesMs.length < Number(flags.blocks)) {
+  while (timesMs.length < flags.blocks) {
     await sleep(PAUSE_MS);
     const arrivals = followers.map((follower) => receiveBlock(follower, delivery));
     const committedMs = performance.now();
@@ -76,25 +70,14 @@ for (const delivery of ['pushed', 'fetched'] as const) {
 const refused = await server.node.metric('potoroo_p2p_sync_requests_total', { side: 'served', outcome: 'busy' });
 await stop();
 
-const result = {
-  date: today(),
-  machine: machine(),
-  followers: followers.length,
-  rtt_ms: Number(flags.rtt),
-  rows,
-  refused,
-};
-const lines = rows.map(
-  (row) =>
-    `| ${row.block} | ${row.bytes / 1_000} | ${row.delivery} | ${row.first_ms} | ${row.p50_ms} | ${row.max_ms} | ${row.reads_per_block} |`,
-);
+const result = { followers: followers.length, rtt_ms: flags.rtt, rows, refused };
 writeResult(
   flags.out,
   'followers',
   result,
-  `# Followers, ${result.date}
+  `# Followers, ${today()}
 
-\`npm run bench -- followers\` on ${describeMachine(result.machine)}.
+\`npm run bench -- followers\` on ${describeMachine()}.
 One node has ${result.followers} followers behind a proxy that adds a round trip of ${result.rtt_ms} ms and does not limit the bandwidth. All are real p2p hosts
 on one thread, and the node's chain is in memory. The table shows the time in ms from the commit until a follower has the block and its
 commit QC, without the database read, verification and execution. Each row is ${flags.blocks} blocks on new subscriptions: \`first\` is the
@@ -102,10 +85,18 @@ slowest follower for the first block, and \`p50\` and \`max\` cover all follower
 
 A block is pushed to the followers whose source the node is. Any other follower that needs it fetches it after the announcement.
 
-| block | KB | delivery | first | p50 | max | reads per block |
-| --- | --- | --- | --- | --- | --- | --- |
-${lines.join('\n')}
-
+${table(
+  ['block', 'KB', 'delivery', 'first', 'p50', 'max', 'reads per block'],
+  rows.map((row) => [
+    row.block,
+    row.bytes / 1_000,
+    row.delivery,
+    row.first_ms,
+    row.p50_ms,
+    row.max_ms,
+    row.reads_per_block,
+  ]),
+)}
 Refused requests: ${refused}.
 `,
 );

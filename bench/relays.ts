@@ -1,9 +1,6 @@
-/** Measures and profiles the CPU time per relay on each transport, against a plain HTTP proxy to the same backend. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { percentile } from '../local-network/report.ts';
+import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
 import { type Deployment, withDeployment } from './relays/deployment.ts';
 import { nowUs, type Period, type ProfileRow, summarizeProfiles } from './relays/profile.ts';
 import {
@@ -11,26 +8,28 @@ import {
   CACHED,
   COMPARISONS,
   CONCURRENT,
-  type Comparison,
   LOGS,
   SEQUENTIAL,
   SERVICER_WORKLOADS,
   type Workload,
 } from './relays/workloads.ts';
-import { describeMachine, machine, RESULTS, writeResult } from './support/measure.ts';
+import { describeMachine, writeResult } from './support/measure.ts';
+import { parseOptions } from './support/options.ts';
 import { ProcessTable } from './support/processes.ts';
+import { table } from './support/table.ts';
 
-const { values: flags } = parseArgs({
-  options: {
-    /** Calls per measurement. */
-    count: { type: 'string', default: '15000' },
-    /** Calls before measuring, so that the code is optimized as in a long-running process. */
-    'warm-up': { type: 'string', default: '20000' },
-    rounds: { type: 'string', default: '3' },
-    out: { type: 'string', default: RESULTS },
-  },
+const {
+  count,
+  'warm-up': warmUp,
+  rounds,
+  out,
+} = parseOptions({
+  /** Calls per measurement. */
+  count: 15_000,
+  /** Calls before measuring, so that the code is optimized as in a long-running process. */
+  'warm-up': 20_000,
+  rounds: 3,
 });
-const [count, warmUp, rounds] = [Number(flags.count), Number(flags['warm-up']), Number(flags.rounds)];
 
 const WORKLOADS = [
   ...COMPARISONS.flatMap(({ backend, proxy, gateway }) => [backend, proxy, gateway]),
@@ -58,7 +57,7 @@ async function measure(
   deployment: Deployment,
   { name, roles, prepare }: Workload,
   calls = count,
-): Promise<Figures & Period> {
+): Promise<{ figures: Figures; period: Period }> {
   const { relays, run } = prepare(deployment, calls);
   const before = new ProcessTable();
   const startUs = nowUs();
@@ -69,7 +68,7 @@ async function measure(
     (role) => ((after.cpuOf(deployment[role].pid) - before.cpuOf(deployment[role].pid)) * 1e6) / relays,
   );
   const totalUs = cpuUs.reduce((sum, one) => sum + one);
-  return {
+  const figures = {
     name,
     cpu_us: round(totalUs, 1),
     cpu_us_by_process: Object.fromEntries(roles.map((role, i) => [role, round(cpuUs[i]!, 1)])),
@@ -77,9 +76,8 @@ async function measure(
     per_second: Math.round((relays * 1e6) / (endUs - startUs)),
     p50_ms: round(percentile(latenciesMs, 50), 2),
     p99_ms: round(percentile(latenciesMs, 99), 2),
-    startUs,
-    endUs,
   };
+  return { figures, period: { startUs, endUs } };
 }
 
 /** The workloads take turns, so a change in the machine's speed affects them all. Round 0 only warms up the code. */
@@ -88,11 +86,7 @@ async function measureAll(deployment: Deployment): Promise<Figures[]> {
   for (let turn = 0; turn <= rounds; turn++) {
     process.stderr.write(turn === 0 ? 'warming up\n' : `round ${turn} of ${rounds}\n`);
     for (const [i, workload] of WORKLOADS.entries()) {
-      const {
-        startUs: _start,
-        endUs: _end,
-        ...figures
-      } = await measure(deployment, workload, turn === 0 ? warmUp : count);
+      const { figures } = await measure(deployment, workload, turn === 0 ? warmUp : count);
       if (turn > 0) runs[i]!.push(figures);
     }
   }
@@ -102,49 +96,32 @@ async function measureAll(deployment: Deployment): Promise<Figures[]> {
 /** The profiler slows a process down, so it runs in a deployment of its own. */
 async function profileAll(): Promise<{ name: string; rows: ProfileRow[] }[]> {
   process.stderr.write('profiling\n');
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-profiles-'));
+  const directory = temporaryDirectory();
   const periods: Period[] = [];
-  try {
-    await withDeployment(async (deployment) => {
-      for (const workload of PROFILED) {
-        await measure(deployment, workload, warmUp);
-        periods.push(await measure(deployment, workload));
-      }
-    }, directory);
-    return PROFILED.flatMap(({ name, roles }, i) =>
-      roles.map((role) => ({
-        name: `The ${role}: ${name}`,
-        rows: summarizeProfiles(join(directory, role), periods[i]!).slice(0, PROFILE_ROWS),
-      })),
-    );
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  await withDeployment(async (deployment) => {
+    for (const workload of PROFILED) {
+      await measure(deployment, workload, warmUp);
+      periods.push((await measure(deployment, workload)).period);
+    }
+  }, directory);
+  return PROFILED.flatMap(({ name, roles }, i) =>
+    roles.map((role) => ({
+      name: `The ${role}: ${name}`,
+      rows: summarizeProfiles(join(directory, role), periods[i]!).slice(0, PROFILE_ROWS),
+    })),
+  );
 }
 
-function formatRow(one: Figures, baseline: Figures): string {
-  const cells = [
-    one.name,
-    one.cpu_us,
-    (one.cpu_us / baseline.cpu_us).toFixed(2),
-    one.per_core,
-    one.per_second,
-    one.p50_ms,
-    one.p99_ms,
-  ];
-  return `| ${cells.join(' | ')} |`;
+function formatRow(one: Figures): (string | number)[] {
+  const ratio = one.cpu_us / figuresOf(CONCURRENT.proxy).cpu_us;
+  return [one.name, one.cpu_us, ratio.toFixed(2), one.per_core, one.per_second, one.p50_ms, one.p99_ms];
 }
 
-function formatComparison(comparison: Comparison): string {
-  const [backend, proxy, gateway] = [
-    figuresOf(comparison.backend),
-    figuresOf(comparison.proxy),
-    figuresOf(comparison.gateway),
-  ];
+function formatComparison({ name, backend, proxy, gateway }: (typeof comparisons)[number]): (string | number)[] {
   const shares = Object.entries(gateway.cpu_us_by_process).map((share) => share.join(' '));
   const addedMs = ({ p50_ms }: Figures): number => round(p50_ms - backend.p50_ms, 2);
-  const cells = [
-    comparison.name,
+  return [
+    name,
     `${gateway.cpu_us} (${shares.join(', ')})`,
     proxy.cpu_us,
     (gateway.cpu_us / proxy.cpu_us).toFixed(2),
@@ -152,41 +129,51 @@ function formatComparison(comparison: Comparison): string {
     addedMs(gateway),
     addedMs(proxy),
   ];
-  return `| ${cells.join(' | ')} |`;
 }
 
 function formatProfile({ name, rows }: { name: string; rows: readonly ProfileRow[] }): string {
-  const rest = { place: 'everything else', percent: rows.reduce((left, { percent }) => left - percent, 100) };
-  const lines = [...rows, rest].map(
-    ({ place, percent }) => `| ${place.replaceAll('|', '\\|')} | ${percent.toFixed(1)} |`,
-  );
-  return `### ${name}\n\n| Place | % |\n| --- | --- |\n${lines.join('\n')}\n`;
+  const rest = { source: 'everything else', percent: rows.reduce((left, { percent }) => left - percent, 100) };
+  const lines = [...rows, rest].map(({ source, percent }) => [source.replaceAll('|', '\\|'), percent.toFixed(1)]);
+  return `### ${name}\n\n${table(['Source', '%'], lines)}`;
 }
 
 const measured = await withDeployment(measureAll);
 const figuresOf = (workload: Workload): Figures => measured[WORKLOADS.indexOf(workload)]!;
 const profiles = await profileAll();
-const on = machine();
+const comparisons = COMPARISONS.map(({ name, backend, proxy, gateway }) => ({
+  name,
+  backend: figuresOf(backend),
+  proxy: figuresOf(proxy),
+  gateway: figuresOf(gateway),
+}));
 const text = `# Relays
 
-\`npm run bench -- relays\` on ${describeMachine(on)}
+\`npm run bench -- relays\` on ${describeMachine()}
 
 ## Client to gateway to servicer
 
-| | CPU time per call, µs | plain proxy, µs | × plain proxy | calls/s measured | added latency, ms | plain proxy, ms |
-| --- | --- | --- | --- | --- | --- | --- |
-${COMPARISONS.map(formatComparison).join('\n')}
-
+${table(
+  [
+    '',
+    'CPU time per call, µs',
+    'plain proxy, µs',
+    '× plain proxy',
+    'calls/s measured',
+    'added latency, ms',
+    'plain proxy, ms',
+  ],
+  comparisons.map(formatComparison),
+)}
 Added latency is the median latency less that of the same calls sent straight to the backend. With several calls at a time, it is mostly
 the wait for a core. The small calls are \`eth_getBalance\`. In the first three rows no two calls are equal, so each is a relay of its own.
 The cached calls repeat 20 reads. With one servicer, no second owner confirms an answer, so about one call in 150 is still relayed.
 
 ## The servicer alone
 
-| | CPU time per request, µs | × plain proxy | requests/s per core | requests/s measured | p50, ms | p99, ms |
-| --- | --- | --- | --- | --- | --- | --- |
-${SERVICER_WORKLOADS.map((one) => formatRow(figuresOf(one), figuresOf(CONCURRENT.proxy))).join('\n')}
-
+${table(
+  ['', 'CPU time per request, µs', '× plain proxy', 'requests/s per core', 'requests/s measured', 'p50, ms', 'p99, ms'],
+  SERVICER_WORKLOADS.map(figuresOf).map(formatRow),
+)}
 Each row is the median of ${rounds} rounds. ${AT_ONCE} requests or batches are in flight at a time, and a batch takes as long as its slowest relay. All
 processes share the machine, so the rate per core is calculated from CPU time. The WebSocket and POST rows count all threads of the servicer's
 process. The servicer joins concurrent calls of \`eth_getBalance\` into one backend request, and forwards each \`eth_call\` alone.
@@ -196,15 +183,4 @@ process. The servicer joins concurrent calls of \`eth_getBalance\` into one back
 Shares of the samples in which a thread of the process was not idle, by source file, package or native function, without callees.
 
 ${profiles.map(formatProfile).join('\n')}`;
-const comparisons = COMPARISONS.map(({ name, backend, proxy, gateway }) => ({
-  name,
-  backend: figuresOf(backend),
-  proxy: figuresOf(proxy),
-  gateway: figuresOf(gateway),
-}));
-writeResult(
-  flags.out,
-  'relays',
-  { machine: on, comparisons, results: SERVICER_WORKLOADS.map(figuresOf), profiles },
-  text,
-);
+writeResult(out, 'relays', { comparisons, results: SERVICER_WORKLOADS.map(figuresOf), profiles }, text);

@@ -2,15 +2,15 @@
  * Measures the recovery time of every actor in a running network, from its crash until it is ready again, as timed by
  * the supervisor.
  */
-
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
-import { AdminClient, findActor } from '../actors/nodes/admin.ts';
-import { waitUntilRunning } from '../cli/commands/actor/wait.ts';
+import { AdminClient } from '../actors/nodes/admin.ts';
+import { findActor, waitUntilRunning } from '../cli/commands/actor/wait.ts';
 import { percentile } from '../local-network/report.ts';
 import { FAULTS, type Fault } from '../runtime/supervision/child-spec.ts';
 import type { LocalNetwork } from '../test/support/local-network.ts';
-import { describeMachine, type Machine, machine, RESULTS, today, withNetwork, writeResult } from './support/measure.ts';
+import { describeMachine, today, withLocalnet, writeResult } from './support/measure.ts';
+import { parseOptions } from './support/options.ts';
+import { table } from './support/table.ts';
 
 /** Time for the code to be optimized and the mesh to connect. */
 const WARM_UP_MS = 10_000;
@@ -19,19 +19,16 @@ const LIMIT_MS = 120_000;
 /** Time for the other actors to notice the restart. */
 const PAUSE_MS = 1_000;
 
-const { values: flags } = parseArgs({
-  options: {
-    /** Crashes per actor. */
-    count: { type: 'string', default: '20' },
-    load: { type: 'string', default: '20' },
-    validators: { type: 'string', default: '4' },
-    /** Comma-separated faults, used in turn. */
-    by: { type: 'string', default: 'throw' },
-    out: { type: 'string', default: RESULTS },
-  },
+const flags = parseOptions({
+  /** Crashes per actor. */
+  count: 20,
+  load: '20',
+  validators: '4',
+  /** Comma-separated faults, used in turn. */
+  by: 'throw',
 });
 
-interface Death {
+interface Crash {
   readonly actor: string;
   readonly node: number;
   readonly by: Fault;
@@ -46,7 +43,7 @@ const faults = flags.by.split(',').filter(isFault);
 if (faults.length < flags.by.split(',').length) throw new Error(`--by takes ${FAULTS.join(', ')}; not ${flags.by}`);
 
 /** Crashes one actor of one node, and resolves when the whole node has recovered. */
-async function die(network: LocalNetwork, actor: string, node: number, by: Fault): Promise<Death> {
+async function crashActor(network: LocalNetwork, actor: string, node: number, by: Fault): Promise<Crash> {
   const admin = new AdminClient(network.node(node).home);
   const { incarnation: after } = findActor(await admin.status(), actor);
   await admin.kill(actor, by);
@@ -57,76 +54,48 @@ async function die(network: LocalNetwork, actor: string, node: number, by: Fault
   return { actor, node, by, recovery_ms };
 }
 
-async function measure(network: LocalNetwork): Promise<Death[]> {
-  const nodes = await network.allRunning();
+async function measure(network: LocalNetwork): Promise<Crash[]> {
   await sleep(WARM_UP_MS);
   // Not every node serves relays.
   const homes = new Map<string, number[]>();
-  for (const { number, home } of nodes) {
+  for (const { number, home } of network.nodes) {
     for (const { name } of await new AdminClient(home).status()) homes.set(name, [...(homes.get(name) ?? []), number]);
   }
-  const deaths: Death[] = [];
+  const crashes: Crash[] = [];
   // Rotate over actors and nodes, so that no actor crashes again while its supervisor still counts the last crash.
-  for (let round = 0; round < Number(flags.count); round++) {
+  for (let round = 0; round < flags.count; round++) {
     for (const [index, [actor, numbers]] of [...homes].entries()) {
       const number = numbers[(round + index) % numbers.length]!;
-      const death = await die(network, actor, number, faults[round % faults.length]!);
-      deaths.push(death);
-      process.stderr.write(`${actor} of node ${number} by ${death.by}: ${Math.round(death.recovery_ms)} ms\n`);
+      const crash = await crashActor(network, actor, number, faults[round % faults.length]!);
+      crashes.push(crash);
+      process.stderr.write(`${actor} of node ${number} by ${crash.by}: ${Math.round(crash.recovery_ms)} ms\n`);
     }
   }
-  return deaths;
+  return crashes;
 }
 
-interface Row {
-  readonly actor: string;
-  readonly n: number;
-  readonly p50_ms: number;
-  readonly p99_ms: number;
-  readonly max_ms: number;
-}
-
-function rowsOf(deaths: readonly Death[]): Row[] {
-  return [...new Set(deaths.map(({ actor }) => actor))].map((actor) => {
-    const times = deaths.filter((death) => death.actor === actor).map((death) => Math.round(death.recovery_ms));
+function rowsOf(crashes: readonly Crash[]) {
+  return [...new Set(crashes.map(({ actor }) => actor))].map((actor) => {
+    const times = crashes.filter((crash) => crash.actor === actor).map((crash) => Math.round(crash.recovery_ms));
     const [p50Ms, p99Ms] = [percentile(times, 50), percentile(times, 99)];
     return { actor, n: times.length, p50_ms: p50Ms, p99_ms: p99Ms, max_ms: Math.max(...times) };
   });
 }
 
-interface Result {
-  readonly date: string;
-  readonly machine: Machine;
-  readonly command: string;
-  readonly height: number;
-  readonly actors: readonly Row[];
-  readonly deaths: readonly Death[];
-}
+const parameters = ['--validators', flags.validators, '--load', flags.load];
+await withLocalnet(parameters, async (network) => {
+  const crashes = await measure(network);
+  const height = await network.height(1);
+  const command = `potoroo localnet ${parameters.join(' ')}`;
+  const actors = rowsOf(crashes);
+  const text = `# Restarts, ${today()}
 
-function markdown({ date, machine, command, height, actors, deaths }: Result): string {
-  const faults = [...new Set(deaths.map(({ by }) => by))].join(', ');
-  const rows = actors.map(
-    ({ actor, n, p50_ms, p99_ms, max_ms }) => `| ${actor} | ${n} | ${p50_ms} | ${p99_ms} | ${max_ms} |`,
-  );
-  return `# Restarts, ${date}
+\`${command}\` on ${describeMachine()}. All nodes, their databases and the load driver share this machine.
 
-\`${command}\` on ${describeMachine(machine)}. All nodes, their databases and the load driver share this machine.
-
-The table shows the time from an actor's crash until it is ready again, as measured by its supervisor. Injected faults: ${faults}.
+The table shows the time from an actor's crash until it is ready again, as measured by its supervisor. Injected faults: ${[...new Set(crashes.map(({ by }) => by))].join(', ')}.
 One actor crashes at a time, on each node in turn. The chain ended at height ${height}. Restarting persistence also restarts utility,
 which depends on it. Percentiles use the nearest rank, so p99 equals the maximum below 100 crashes.
 
-| actor | crashes | p50 ms | p99 ms | max ms |
-| --- | --- | --- | --- | --- |
-${rows.join('\n')}
-`;
-}
-
-const parameters = ['--validators', flags.validators, '--load', flags.load];
-await withNetwork(parameters, async (network) => {
-  const deaths = await measure(network);
-  const height = await network.height(1);
-  const command = `potoroo localnet ${parameters.join(' ')}`;
-  const result = { date: today(), machine: machine(), command, height, actors: rowsOf(deaths), deaths };
-  writeResult(flags.out, 'restarts', result, markdown(result));
+${table(['actor', 'crashes', 'p50 ms', 'p99 ms', 'max ms'], actors.map(Object.values))}`;
+  writeResult(flags.out, 'restarts', { command, height, actors, crashes }, text);
 });

@@ -5,38 +5,40 @@
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { seedsIn } from '../test/support/account-seeds.ts';
 import type { LocalNetwork } from '../test/support/local-network.ts';
 import { DoubleSpender } from './siege/double-spender.ts';
 import { Flood } from './siege/flood.ts';
 import { IdleConnections } from './siege/idle-connections.ts';
 import { pssMb } from './soak/resource-usage.ts';
-import { formatIntervalCells, measureBlockIntervals } from './support/intervals.ts';
-import { describeMachine, machine, RESULTS, today, withNetwork, writeResult } from './support/measure.ts';
+import { formatIntervals, measureBlockIntervals } from './support/intervals.ts';
+import { describeMachine, today, withLocalnet, writeResult } from './support/measure.ts';
+import { parseOptions } from './support/options.ts';
+import { table } from './support/table.ts';
 
 const WARM_UP_MS = 20_000;
 /** Memory samples during the flood. Growth with its duration shows between samples. */
 const PROBES = 4;
 
-const { values: flags } = parseArgs({
-  options: {
-    silent: { type: 'string', default: '1000' },
+const flags = parseOptions(
+  {
+    /** Idle connections. */
+    silent: 1_000,
     /** Invalid messages per second. */
-    messages: { type: 'string', default: '10000' },
+    messages: 10_000,
     /** Length of each measurement window. */
-    seconds: { type: 'string', default: '120' },
+    seconds: 120,
     /** Valid transfers per second. */
-    load: { type: 'string', default: '50' },
-    out: { type: 'string', default: RESULTS },
+    load: '50',
   },
-});
-const seconds = Number(flags.seconds);
+  ['silent', 'messages'],
+);
+const { seconds } = flags;
 
 /** Memory of the flooded node, and of another one for comparison, because new nodes also grow. */
-function memory(network: LocalNetwork): { besieged: number; other: number } {
+function memory(network: LocalNetwork): { flooded: number; other: number } {
   const mb = (number: number): number => Math.round(pssMb(network.node(number).pid!));
-  return { besieged: mb(1), other: mb(3) };
+  return { flooded: mb(1), other: mb(3) };
 }
 
 async function underFlood(network: LocalNetwork) {
@@ -45,46 +47,46 @@ async function underFlood(network: LocalNetwork) {
   const node = network.node(1);
   const { network_id: networkId } = network.status;
   const [one, other] = seedsIn(join(network.directory, 'accounts'));
-  const silence = new IdleConnections(Number(flags.silent), [node.ports.p2p, node.ports.rpc]);
-  const flood = new Flood({ address: node.p2p_address, networkId, rate: Number(flags.messages) });
+  const idle = new IdleConnections(flags.silent, [node.ports.p2p, node.ports.rpc]);
+  const flood = new Flood({ address: node.p2p_address, networkId, rate: flags.messages });
   const urls = [node.rpc_url, network.node(2).rpc_url] as const;
-  const spender = new DoubleSpender({ networkId, urls, besieged: node.address, seeds: [one!, other!] });
+  const spender = new DoubleSpender({ networkId, urls, target: node.address, seeds: [one!, other!] });
   const probes = Array.from({ length: PROBES }, (_, n) =>
     sleep((seconds * 1_000 * (n + 1)) / PROBES).then(() => memory(network)),
   );
   const intervals = await measureBlockIntervals(network, seconds);
   const memoryMb = await Promise.all(probes);
-  silence.end();
+  idle.end();
   await Promise.all([flood.end(), spender.end()]);
-  const { sent, lives } = flood;
-  return { intervals, memory_mb: memoryMb, closed: silence.closed, sent, lives, accepted: spender.accepted };
+  const { sent, identities } = flood;
+  return { intervals, memory_mb: memoryMb, closed: idle.closed, sent, identities, accepted: spender.accepted };
 }
 
-await withNetwork(['--load', flags.load], async (network) => {
-  await network.allRunning();
+await withLocalnet(['--load', flags.load], async (network) => {
   await sleep(WARM_UP_MS);
   const before = await measureBlockIntervals(network, seconds);
   const beforeMb = memory(network);
   const siege = await underFlood(network);
   const memories = [beforeMb, ...siege.memory_mb];
-  const result = { date: today(), machine: machine(), before, before_mb: beforeMb, siege };
-  const text = `# Siege, ${result.date}
+  const result = { before, before_mb: beforeMb, siege };
+  const text = `# Siege, ${today()}
 
-\`potoroo localnet --load ${flags.load}\` on ${describeMachine(result.machine)}. The nodes, the load generator and the flood share this machine.
+\`potoroo localnet --load ${flags.load}\` on ${describeMachine()}. The nodes, the load generator and the flood share this machine.
 One validator receives ${flags.silent} idle connections, ${flags.messages} invalid messages per second from a peer that reconnects when it is
 disconnected, and transfers from a double-spending client. The table shows block intervals in ms, over windows of ${seconds} s.
 
-|  | blocks | transactions | p50 | p99 | max |
-| --- | --- | --- | --- | --- | --- |
-| before | ${formatIntervalCells(before)} |
-| besieged | ${formatIntervalCells(siege.intervals)} |
-
-| memory, MB | before | ${siege.memory_mb.map((_, n) => `after ${(seconds * (n + 1)) / PROBES} s`).join(' | ')} |
-| --- | --- |${' --- |'.repeat(PROBES)}
-| the flooded node | ${memories.map(({ besieged: flood }) => flood).join(' | ')} |
-| another node | ${memories.map(({ other }) => other).join(' | ')} |
-
-The node closed ${siege.closed} idle connections and disconnected the peer ${siege.lives - 1} times. The peer sent ${siege.sent} invalid messages. The node
+${formatIntervals('', [
+  ['before', before],
+  ['flooded', siege.intervals],
+])}
+${table(
+  ['memory, MB', 'before', ...siege.memory_mb.map((_, n) => `after ${(seconds * (n + 1)) / PROBES} s`)],
+  [
+    ['the flooded node', ...memories.map(({ flooded }) => flooded)],
+    ['another node', ...memories.map(({ other }) => other)],
+  ],
+)}
+The node closed ${siege.closed} idle connections and disconnected the peer ${siege.identities - 1} times. The peer sent ${siege.sent} invalid messages. The node
 admitted ${siege.accepted} transfers from the double-spending client.
 `;
   writeResult(flags.out, 'siege', result, text);

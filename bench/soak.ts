@@ -5,41 +5,44 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import type { LocalNetwork } from '../test/support/local-network.ts';
 import { memoryChart } from './soak/chart.ts';
 import { formatSoakReport, type SoakResult } from './soak/markdown.ts';
 import { type Sample, takeSample } from './soak/sample.ts';
 import { summarize } from './soak/summary.ts';
-import { machine, RESULTS, readLocalnetReport, today, withNetwork, writeResult } from './support/measure.ts';
+import { withLocalnet, writeResult } from './support/measure.ts';
+import { parseOptions } from './support/options.ts';
 
-const { values: flags } = parseArgs({
-  options: {
-    seconds: { type: 'string', default: '3600' },
-    load: { type: 'string', default: '100' },
-    validators: { type: 'string', default: '4' },
-    /** `off` injects no faults. */
-    chaos: { type: 'string', default: 'all' },
-    seed: { type: 'string' },
-    /** Seconds between samples. */
-    every: { type: 'string', default: '10' },
-    /** Chaos kills about one target every two seconds. A sustained rate of one per second has another cause. */
-    storm: { type: 'string', default: '60' },
-    out: { type: 'string', default: RESULTS },
-    /** Build the report from an existing sample file instead of running a network. */
-    from: { type: 'string' },
-  },
+const flags = parseOptions({
+  seconds: '3600',
+  load: '100',
+  validators: '4',
+  /** `off` injects no faults. */
+  chaos: 'all',
+  seed: undefined,
+  /** Seconds between samples. */
+  every: 10,
+  /** Chaos kills about one target every two seconds. A sustained rate of one per second has another cause. */
+  storm: 60,
+  /** Build the report from an existing sample file instead of running a network. */
+  from: undefined,
 });
 
-const everySeconds = Number(flags.every);
-const stormPerMinute = Number(flags.storm);
 const chaos = flags.chaos === 'off' ? [] : ['--chaos', flags.chaos];
 const seed = flags.seed === undefined ? [] : ['--seed', flags.seed];
-const parameters = ['--validators', flags.validators, '--seconds', flags.seconds, '--load', flags.load];
-const command = ['potoroo', 'localnet', ...parameters, ...chaos, ...seed].join(' ');
+const parameters = [
+  '--validators',
+  flags.validators,
+  '--seconds',
+  flags.seconds,
+  '--load',
+  flags.load,
+  ...chaos,
+  ...seed,
+];
+const command = `potoroo localnet ${parameters.join(' ')}`;
 
 async function watch(network: LocalNetwork, file: string): Promise<void> {
-  await network.allRunning();
   const beganMs = performance.now();
   const over = network.exit.then(() => 'over' as const);
   for (let count = 1; ; count++) {
@@ -48,7 +51,7 @@ async function watch(network: LocalNetwork, file: string): Promise<void> {
       process.stderr.write(`no sample at ${atSeconds} s: ${error}\n`);
     });
     if (sample !== undefined) appendFileSync(file, `${JSON.stringify(sample)}\n`);
-    const waitMs = Math.max(0, beganMs + count * everySeconds * 1_000 - performance.now());
+    const waitMs = Math.max(0, beganMs + count * flags.every * 1_000 - performance.now());
     if ((await Promise.race([over, sleep(waitMs)])) === 'over') return;
   }
 }
@@ -56,20 +59,10 @@ async function watch(network: LocalNetwork, file: string): Promise<void> {
 function conclude(file: string, report: SoakResult['report']): void {
   const lines = readFileSync(file, 'utf8').trim().split('\n');
   const samples = lines.map((line) => JSON.parse(line) as Sample);
-  const summary = summarize(samples, stormPerMinute);
-  const result = {
-    date: today(),
-    machine: machine(),
-    command,
-    every_s: everySeconds,
-    storm_per_minute: stormPerMinute,
-    report,
-    summary,
-  };
-  const name = 'soak';
-  mkdirSync(flags.out, { recursive: true });
-  writeFileSync(join(flags.out, `${name}.svg`), memoryChart(samples));
-  writeResult(flags.out, name, result, formatSoakReport(result, `${name}.svg`));
+  const summary = summarize(samples, flags.storm);
+  const result = { command, every_s: flags.every, storm_per_minute: flags.storm, report, summary };
+  writeResult(flags.out, 'soak', result, formatSoakReport(result, 'soak.svg'));
+  writeFileSync(join(flags.out, 'soak.svg'), memoryChart(samples));
 }
 
 /** The network's final report for the run that produced these samples, or null if it was interrupted. */
@@ -83,16 +76,16 @@ async function soak(): Promise<number> {
   mkdirSync(dirname(file), { recursive: true });
   rmSync(file, { force: true });
   process.stderr.write(`${command}\nsamples: ${file}\n`);
-  return withNetwork([...parameters, ...chaos, ...seed, '--json'], async (network) => {
+  return withLocalnet([...parameters, '--json'], async (network) => {
     // An interrupted run still writes its report.
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => network.end());
     await watch(network, file);
-    const outcome = await readLocalnetReport(network).catch((error) => {
-      process.stderr.write(`${error}\n`);
-      return { code: 1, report: null };
-    });
-    conclude(file, outcome.report);
-    return outcome.code;
+    const code = (await network.exit) ?? 1;
+    const report = network.stdout.trim().split('\n').at(-1);
+    if (!report)
+      process.stderr.write(`the local network ended with ${code} and without a report:\n${network.output}\n`);
+    conclude(file, report ? JSON.parse(report) : null);
+    return report ? code : 1;
   });
 }
 

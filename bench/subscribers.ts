@@ -5,11 +5,11 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { WebSocket } from 'ws';
-import { sumMetric } from '../local-network/node-observer.ts';
-import { formatIntervalCells, measureBlockIntervals } from './support/intervals.ts';
-import { describeMachine, machine, RESULTS, today, withNetwork, writeResult } from './support/measure.ts';
+import { scrape } from './support/exposition.ts';
+import { formatIntervals, measureBlockIntervals } from './support/intervals.ts';
+import { describeMachine, today, withLocalnet, writeResult } from './support/measure.ts';
+import { parseOptions } from './support/options.ts';
 
 const WARM_UP_MS = 15_000;
 /** All event types. */
@@ -17,22 +17,22 @@ const EVENTS = 'block,transaction,validators,consensus,actor,node';
 /** Bytes per second that a slow client reads. */
 const SLOW_BYTES = 1_024;
 
-const { values: flags } = parseArgs({
-  options: {
-    clients: { type: 'string', default: '200' },
-    slow: { type: 'string', default: '20' },
+const flags = parseOptions(
+  {
+    clients: 200,
+    slow: 20,
     /** Length of each measurement window. */
-    seconds: { type: 'string', default: '120' },
-    load: { type: 'string', default: '200' },
-    validators: { type: 'string', default: '4' },
-    out: { type: 'string', default: RESULTS },
+    seconds: 120,
+    load: '200',
+    validators: '4',
   },
-});
+  ['slow'],
+);
 
 /** Subscribers of one node, which count the events that they receive. */
 class Subscribers {
   readonly #clients: WebSocket[] = [];
-  readonly #pulses: NodeJS.Timeout[] = [];
+  readonly #timers: NodeJS.Timeout[] = [];
   events = 0;
   lost = 0;
 
@@ -47,47 +47,44 @@ class Subscribers {
   }
 
   disconnect(): void {
-    for (const pulse of this.#pulses) clearInterval(pulse);
+    for (const timer of this.#timers) clearInterval(timer);
     for (const client of this.#clients) client.removeAllListeners('close').terminate();
   }
 
   #slowDown(client: WebSocket): void {
-    const { _socket: line } = client as unknown as { _socket: Socket };
-    line.pause();
-    this.#pulses.push(setInterval(() => line.read(SLOW_BYTES), 1_000));
+    const { _socket: socket } = client as unknown as { _socket: Socket };
+    socket.pause();
+    this.#timers.push(setInterval(() => socket.read(SLOW_BYTES), 1_000));
   }
 }
 
-await withNetwork(['--validators', flags.validators, '--load', flags.load], async (network) => {
-  await network.allRunning();
+await withLocalnet(['--validators', flags.validators, '--load', flags.load], async (network) => {
   await sleep(WARM_UP_MS);
-  const without = await measureBlockIntervals(network, Number(flags.seconds));
-  const crowd = new Subscribers();
-  const [clients, slow] = [Number(flags.clients), Number(flags.slow)];
+  const without = await measureBlockIntervals(network, flags.seconds);
+  const subscribers = new Subscribers();
+  const { clients, slow } = flags;
   const node = network.node(1);
-  for (let number = 0; number < clients; number++) await crowd.join(node.rpc_url, number < slow);
-  const among = await measureBlockIntervals(network, Number(flags.seconds));
-  const metrics = await (await fetch(`${node.metrics_url}/metrics`)).text();
-  const ended = metrics.split('\n').filter((line) => /subscribers_ended_total.*TOO_SLOW/.test(line));
-  const cut = sumMetric(ended.join('\n'), 'potoroo_rpc_subscribers_ended_total');
-  crowd.disconnect();
-  const result = { date: today(), machine: machine(), without, among, clients, slow, cut, lost: crowd.lost };
+  for (let number = 0; number < clients; number++) await subscribers.join(node.rpc_url, number < slow);
+  const among = await measureBlockIntervals(network, flags.seconds);
+  const ended = await scrape(node.metrics_url, 'potoroo_rpc_subscribers_ended_total');
+  const cut = ended.find(({ labels }) => Object.values(labels).includes('SUBSCRIBER_TOO_SLOW'))?.value ?? 0;
+  subscribers.disconnect();
+  const result = { without, among, clients, slow, cut, lost: subscribers.lost };
   writeResult(
     flags.out,
     'subscribers',
     result,
-    `# Subscribers, ${result.date}
+    `# Subscribers, ${today()}
 
-\`potoroo localnet --validators ${flags.validators} --load ${flags.load}\` on ${describeMachine(result.machine)}. The nodes, the load generator and the clients share this machine.
+\`potoroo localnet --validators ${flags.validators} --load ${flags.load}\` on ${describeMachine()}. The nodes, the load generator and the clients share this machine.
 ${clients} clients subscribe to all events of one validator over WebSocket, and ${slow} of them read only ${SLOW_BYTES} bytes per second. The
 table shows block intervals in ms, over windows of ${flags.seconds} s.
 
-| subscribers | blocks | transactions | p50 | p99 | max |
-| --- | --- | --- | --- | --- | --- |
-| none | ${formatIntervalCells(without)} |
-| ${clients} | ${formatIntervalCells(among)} |
-
-Disconnected with \`SUBSCRIBER_TOO_SLOW\`: ${cut}. Other disconnects: ${crowd.lost}. Events delivered: ${crowd.events}.
+${formatIntervals('subscribers', [
+  ['none', without],
+  [`${clients}`, among],
+])}
+Disconnected with \`SUBSCRIBER_TOO_SLOW\`: ${cut}. Other disconnects: ${subscribers.lost}. Events delivered: ${subscribers.events}.
 `,
   );
 });

@@ -1,15 +1,15 @@
 /** Compares four Potoroo validators with four CometBFT validators on links with delay and limited bandwidth. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { medianRows } from './cluster/median.ts';
 import { type Network, withNetwork } from './cluster/network.ts';
-import { BASELINE, chooseSystems, SYSTEM_OPTIONS } from './cluster/systems.ts';
-import { formatRatios, type Headline, markdown } from './cluster/table.ts';
+import { BASELINE, chooseSystems, planRuns, SYSTEM_OPTIONS } from './cluster/systems.ts';
+import { formatRatios, type Headline } from './cluster/table.ts';
 import { measureUnderLoad } from './cluster/under-load.ts';
-import { prepareWorkload, type Workload } from './cluster/workload.ts';
-import { describeMachine, machine, RESULTS, today, writeResult } from './support/measure.ts';
-import { choices, wholeNumber } from './support/options.ts';
+import { prepareWorkload, WORKLOAD_OPTIONS, type Workload } from './cluster/workload.ts';
+import { describeMachine, today, writeResult } from './support/measure.ts';
+import { choices, parseOptions } from './support/options.ts';
+import { table } from './support/table.ts';
 import { type Backlog, commitBacklog } from './wan/backlog.ts';
 import { type Hosts, type Links, withHosts } from './wan/hosts.ts';
 import { findMissing, runIsolated } from './wan/isolation.ts';
@@ -44,28 +44,20 @@ interface Row extends Figures {
   readonly system: string;
 }
 
-const { values: flags } = parseArgs({
-  options: {
-    only: { type: 'string', default: Object.keys(LINKS).join() },
-    ...SYSTEM_OPTIONS,
-    /** 3 in a complete run, otherwise 1. */
-    runs: { type: 'string' },
-    seconds: { type: 'string', default: '30' },
-    'warm-up': { type: 'string', default: '20' },
-    /** The size of the backlog. */
-    transfers: { type: 'string', default: '4000' },
-    accounts: { type: 'string', default: '100000' },
-    cache: { type: 'string' },
-    /** A directory for the logs and the final metrics of the nodes. */
-    logs: { type: 'string' },
-    out: { type: 'string', default: RESULTS },
-  },
+const flags = parseOptions({
+  only: Object.keys(LINKS).join(),
+  ...SYSTEM_OPTIONS,
+  ...WORKLOAD_OPTIONS,
+  runs: undefined,
+  seconds: 30,
+  'warm-up': 20,
+  /** The size of the backlog. */
+  transfers: 4_000,
+  /** A directory for the logs and the final metrics of the nodes. */
+  logs: undefined,
 });
 const wanted = choices('only', flags.only, Object.keys(LINKS));
-const seconds = wholeNumber('seconds', flags.seconds);
-const warmUp = wholeNumber('warm-up', flags['warm-up']);
-const backlog = wholeNumber('transfers', flags.transfers);
-const accounts = wholeNumber('accounts', flags.accounts);
+const { seconds, 'warm-up': warmUp, transfers: backlog, accounts } = flags;
 const lightTransfers = LIGHT.rate * (warmUp + seconds + SPARE_SECONDS);
 
 async function measureLight(network: Network, { sentBytes }: Hosts, workload: Workload): Promise<Figures> {
@@ -121,17 +113,12 @@ function formatTable(rows: readonly Row[]): string {
     row.backlog_s?.toFixed(2) ?? '',
     ...[row.sent_bytes_per_s / 1_000, row.sent_bytes_per_transfer].map((sent) => sent.toFixed(0)),
   ]);
-  return markdown(['', ...titles], body);
+  return table(['', ...titles], body);
 }
 
 async function compare(systems: ReturnType<typeof chooseSystems>): Promise<void> {
-  const isComplete =
-    wanted.length === Object.keys(LINKS).length &&
-    systems.has(BASELINE) &&
-    systems.size > 1 &&
-    flags.builds === undefined;
-  const runCount = wholeNumber('runs', flags.runs ?? (isComplete ? '3' : '1'));
-  const workload = await prepareWorkload(accounts, lightTransfers + backlog, flags.cache);
+  const { isComplete, runCount } = planRuns(flags, systems, wanted.length === Object.keys(LINKS).length);
+  const workload = await prepareWorkload(flags, lightTransfers + backlog);
   const runs: Row[] = [];
   for (const measurement of wanted.flatMap((name) => Array<string>(runCount).fill(name))) {
     for (const [name, system] of systems) {
@@ -151,10 +138,10 @@ async function compare(systems: ReturnType<typeof chooseSystems>): Promise<void>
   const medians = `\nEach figure is the median of ${runCount} alternating runs:\n\n${formatTable(runs)}`;
   const text = `# Wide-area network
 
-Four validators and ${accounts.toLocaleString('en')} accounts in network namespaces on one machine: ${describeMachine(machine())}; ${today()}. After ${warmUp} s of warm-up, the \`rtt\` rows measure ${LIGHT.rate} transfers/s for ${seconds} s, with that round trip in ms. \`backlog\` is ${backlog.toLocaleString('en')} transfers at once, on links of 20 Mbit/s with a round trip of 300 ms. Bytes are the total of all validators.
+Four validators and ${accounts.toLocaleString('en')} accounts in network namespaces on one machine: ${describeMachine()}; ${today()}. After ${warmUp} s of warm-up, the \`rtt\` rows measure ${LIGHT.rate} transfers/s for ${seconds} s, with that round trip in ms. \`backlog\` is ${backlog.toLocaleString('en')} transfers at once, on links of 20 Mbit/s with a round trip of 300 ms. Bytes are the total of all validators.
 
 ${formatTable(rows)}${formatRatios(rows, HEADLINES)}${runCount > 1 ? medians : ''}`;
-  if (isComplete) writeResult(flags.out, 'wan', { date: today(), machine: machine(), rows, runs }, text);
+  if (isComplete) writeResult(flags.out, 'wan', { rows, runs }, text);
   else process.stdout.write(text);
 }
 

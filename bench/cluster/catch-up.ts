@@ -4,16 +4,18 @@ import { TransactionSource } from '../../local-network/load/transactions.ts';
 import { latestHeight } from '../../sdk/node/block-hashes.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { until } from '../../test/support/command.ts';
-import { parseExposition } from '../support/exposition.ts';
+import { scrape } from '../support/exposition.ts';
+import { table } from '../support/table.ts';
 import { medianOf } from './median.ts';
 import { type Network, reachHeight, withNetwork } from './network.ts';
+import { stopTethered } from './process.ts';
 import { submit } from './submit.ts';
 import { BASELINE } from './systems.ts';
-import { formatRatios, markdown } from './table.ts';
+import { formatRatios } from './table.ts';
 import type { System } from './validator.ts';
 import type { Workload } from './workload.ts';
 
-export const CATCH_UP = 'catch-up';
+const CATCH_UP = 'catch-up';
 /** As in a chain with the default block interval at 50 transfers per second. */
 export const TRANSFERS_PER_BLOCK = 25;
 /** Produce blocks as fast as consensus allows. */
@@ -116,7 +118,7 @@ async function buildChain({ validators, signer }: Network, { blocks, load }: Cat
 async function restartPeers({ validators, processes }: Network, height: number): Promise<void> {
   // A block is verified with the signatures in the next one.
   await Promise.all(validators.map(({ url }) => reachHeight(url, height + 2, processes, STALL_MS)));
-  await Promise.all(processes.map((one) => one.stop()));
+  await Promise.all(processes.map(stopTethered));
   const peers = validators.slice(0, PEERS);
   const started = peers.map((peer) => peer.start());
   // The last validator keeps its entry.
@@ -130,7 +132,7 @@ async function syncLast(
   hasSnapshots: boolean,
 ): Promise<Omit<Sync, 'served'>> {
   const late = validators.at(-1)!;
-  await processes.at(-1)!.stop();
+  await stopTethered(processes.at(-1)!);
   late.wipe();
   const startMs = performance.now();
   processes[processes.length - 1] = late.start();
@@ -155,8 +157,7 @@ function awaitSnapshot(url: string): Promise<number | null> {
 }
 
 async function readServed({ sites }: Network): Promise<number[]> {
-  const samples = parseExposition(await (await fetch(`http://${sites.at(-1)!.metrics}/metrics`)).text());
-  const served = samples.filter(({ name }) => name === 'potoroo_consensus_sync_blocks_fetched_total');
+  const served = await scrape(`http://${sites.at(-1)!.metrics}`, 'potoroo_consensus_sync_blocks_fetched_total');
   return served.map(({ value }) => value).sort((a, b) => b - a);
 }
 
@@ -170,5 +171,5 @@ export function formatCatchUp(rows: readonly CatchUpRow[]): string {
     blocks_per_second.toFixed(1),
     served.join(', '),
   ]);
-  return markdown(titles, body) + formatRatios(rows, [['blocks/s', CATCH_UP, (row) => row.blocks_per_second]]);
+  return table(titles, body) + formatRatios(rows, [['blocks/s', CATCH_UP, (row) => row.blocks_per_second]]);
 }

@@ -12,7 +12,8 @@ import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { latestHeight } from '../../sdk/node/block-hashes.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { until } from '../../test/support/command.ts';
-import type { BackgroundProcess } from './process.ts';
+import type { RunningProcess } from '../../test/support/running-command.ts';
+import { stopTethered } from './process.ts';
 import type { Host, Site, System, Validator } from './validator.ts';
 import { NETWORK_ID, type Workload } from './workload.ts';
 
@@ -43,7 +44,7 @@ export interface Network {
   readonly validators: readonly Validator[];
   readonly sites: readonly Site[];
   /** The processes of the validators, in order. Whoever stops or restarts one updates this list. */
-  readonly processes: BackgroundProcess[];
+  readonly processes: RunningProcess[];
   /** What the load generator needs to sign transfers itself. */
   readonly signer: Pick<LoadOptions, 'seed' | 'networkId' | 'txWindowBlocks'>;
 }
@@ -53,9 +54,9 @@ export async function withNetwork<T>(plan: NetworkPlan, use: (network: Network) 
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-bench-'));
   // Under root the databases run as another user. If that user cannot enter the directory, they are stored outside it.
   chmodSync(directory, 0o711);
-  const processes: BackgroundProcess[] = [];
+  const processes: RunningProcess[] = [];
   const remove = async (): Promise<void> => {
-    await Promise.all(processes.map((one) => one.stop()));
+    await Promise.all(processes.map(stopTethered));
     rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
   };
   const interrupt = (): void => void remove().finally(() => process.exit(1));
@@ -78,7 +79,7 @@ export async function withNetwork<T>(plan: NetworkPlan, use: (network: Network) 
 export function reachHeight(
   url: string,
   least: number,
-  processes: readonly BackgroundProcess[],
+  processes: readonly RunningProcess[],
   limitMs: number,
 ): Promise<number> {
   const client = new NodeClient(url);

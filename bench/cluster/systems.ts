@@ -3,21 +3,21 @@ import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { goProgram } from '../support/go-program.ts';
 import { ROOT } from '../support/measure.ts';
-import { choices } from '../support/options.ts';
+import { choices, wholeNumber } from '../support/options.ts';
 import { VALIDATORS } from './network.ts';
 import { type Build, cometBft, potoroo, type System } from './validator.ts';
 
 export const BASELINE = 'CometBFT';
 
 /** The options that choose what a benchmark compares. bench/README.md describes them. */
-export const SYSTEM_OPTIONS = {
-  systems: { type: 'string', default: 'potoroo,cometbft' },
-  node: { type: 'string', default: process.execPath },
-  builds: { type: 'string' },
-} as const;
+export const SYSTEM_OPTIONS = { systems: 'potoroo,cometbft', node: process.execPath, builds: undefined };
 
 /** Potoroo on each runtime, and then CometBFT if it is available, by name. */
-export function chooseSystems(flags: { systems: string; node: string; builds?: string }): Map<string, System> {
+export function chooseSystems(flags: {
+  systems: string;
+  node: string;
+  builds: string | undefined;
+}): Map<string, System> {
   const wanted = choices('systems', flags.systems, ['potoroo', 'cometbft']);
   const systems = new Map<string, System>();
   for (const node of wanted.includes('potoroo') ? flags.node.split(',') : []) {
@@ -28,6 +28,16 @@ export function chooseSystems(flags: { systems: string; node: string; builds?: s
   const program = wanted.includes('cometbft') ? goProgram('cometbft', BASELINE) : null;
   if (program !== null) systems.set(BASELINE, cometBft(program));
   return systems;
+}
+
+/** Only a complete run writes a result, and it measures three times by default. Partial runs are for development. */
+export function planRuns(
+  flags: { runs: string | undefined; builds: string | undefined },
+  systems: ReadonlyMap<string, System>,
+  hasAllWorkloads: boolean,
+): { isComplete: boolean; runCount: number } {
+  const isComplete = hasAllWorkloads && systems.has(BASELINE) && systems.size > 1 && flags.builds === undefined;
+  return { isComplete, runCount: wholeNumber('runs', flags.runs ?? (isComplete ? '3' : '1')) };
 }
 
 function parseBuilds(list: string, defaultNode: string): Build[] {

@@ -1,3 +1,4 @@
+import { table } from '../support/table.ts';
 import { BASELINE } from './systems.ts';
 import type { LoadMetrics, ValidatorUsage } from './under-load.ts';
 
@@ -25,7 +26,7 @@ export function formatTable(rows: readonly Row[]): string {
     const cells = Object.values(COLUMNS).map((text) => text(row)?.replace('Infinity', '–') ?? '');
     return [`${row.measurement}, ${row.system}`, ...cells];
   });
-  return markdown(titles, body);
+  return table(titles, body);
 }
 
 /** A figure to compare between systems, from the rows of one measurement. */
@@ -48,9 +49,7 @@ export function formatRatios<R extends Pick<Row, 'measurement' | 'system'>>(
       value(rows.find((row) => row.measurement === measurement && row.system === system)!) ?? Number.NaN;
     return [title, ...pairs.map(([one, other]) => (figureOf(one) / figureOf(other)).toFixed(2))];
   });
-  return pairs.length === 0 || body.length === 0
-    ? ''
-    : `\n${markdown(['', ...pairs.map(([, , title]) => title)], body)}`;
+  return pairs.length === 0 || body.length === 0 ? '' : `\n${table(['', ...pairs.map(([, , title]) => title)], body)}`;
 }
 
 /** The resources of each validator, and how the mean of each build differs from that of the first build. */
@@ -67,7 +66,7 @@ export function formatValidators(validators: readonly ValidatorUsage[]): string 
     );
     return [title, ...validators.map((validator) => value(validator).toFixed(1)), ...texts];
   };
-  return markdown(
+  return table(
     ['', ...validators.map(({ name }, index) => `${index + 1}: ${name}`), ...others.map((build) => `${build}, change`)],
     [
       line('CPU time, ms/s', ({ cores }) => 1_000 * cores),
@@ -85,7 +84,7 @@ export function computeCpuShares(rows: readonly Row[]): string {
     `${row.measurement}, ${row.system}`,
     ...parts.map((part) => ((100 * coresOf(row, part)) / (row.cores ?? 0)).toFixed(0)),
   ]);
-  return markdown(['', ...parts], body);
+  return table(['', ...parts], body);
 }
 
 /** Helper threads form one group, whether or not the runtime names them, and PostgreSQL processes another. */
@@ -99,10 +98,6 @@ function partsOf(profiles: readonly Pick<Row, 'threads'>[]): string[] {
 
 function coresOf({ threads = {} }: Pick<Row, 'threads'>, part: string): number {
   return Object.entries(threads).reduce((sum, [thread, used]) => sum + (partOf(thread) === part ? used : 0), 0);
-}
-
-export function markdown(titles: readonly string[], body: readonly string[][]): string {
-  return [titles, titles.map(() => '---'), ...body].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 }
 
 /** Cores by thread, summed over all nodes. Nearly idle threads are omitted. */

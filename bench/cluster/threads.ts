@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { ProcessTable } from '../support/processes.ts';
+import { readdirSync } from 'node:fs';
+import { ProcessTable, readProc, unlessGone } from '../support/processes.ts';
 
 interface Thread {
   readonly id: number;
@@ -17,7 +17,7 @@ export interface CpuTimes {
 export function readCpuTimes(nodes: readonly number[]): CpuTimes[] {
   const table = new ProcessTable();
   return nodes.map((node) => ({
-    totalSeconds: table.cpuOf(node) + table.cpuOfDescendants(node),
+    totalSeconds: table.cpuOfTree(node),
     threads: [node, ...table.descendants(node)].flatMap(threadsOf),
   }));
 }
@@ -39,9 +39,8 @@ export function sumByName(entries: readonly (readonly [string, number])[]): Reco
 
 /** Actors name their threads. In Node.js 20, V8 and libuv helpers have the process name, so are numbered by age. */
 function threadsOf(pid: number): Thread[] {
-  const ids = unlessExited(() => readdirSync(`/proc/${pid}/task`).map(Number), []).sort((a, b) => a - b);
-  const read = (id: number, file: string): string =>
-    unlessExited(() => readFileSync(`/proc/${pid}/task/${id}/${file}`, 'utf8').trim(), '');
+  const ids = unlessGone(() => readdirSync(`/proc/${pid}/task`).map(Number), []).sort((a, b) => a - b);
+  const read = (id: number, file: string): string => readProc(`${pid}/task/${id}/${file}`).trim();
   const main = read(pid, 'comm');
   let helpers = 0;
   const nameOf = (id: number): string => {
@@ -61,12 +60,4 @@ function threadsOf(pid: number): Thread[] {
 function titleOf(commandLine: string): string {
   const [, title = 'server'] = /^postgres: (.*?)[\s\0]*$/.exec(commandLine) ?? [];
   return `postgres ${title.includes('[local]') ? 'backend' : title}`;
-}
-
-function unlessExited<T>(read: () => T, otherwise: T): T {
-  try {
-    return read();
-  } catch {
-    return otherwise;
-  }
 }

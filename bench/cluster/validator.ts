@@ -4,9 +4,10 @@ import type { NodeStatus } from '../../local-network/files.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { findDataDirectory } from '../../runtime/postgres/embedded/location.ts';
 import { wipeHome } from '../../test/support/in-process-network.ts';
-import { parseExposition } from '../support/exposition.ts';
+import type { RunningProcess } from '../../test/support/running-command.ts';
+import { scrape } from '../support/exposition.ts';
 import { diskBytes } from './disk.ts';
-import { BackgroundProcess } from './process.ts';
+import { startTethered } from './process.ts';
 
 /** The machine, or the network namespace, of one validator. */
 export interface Host {
@@ -34,7 +35,7 @@ export interface Validator {
    * Starts the process, without waiting for the node.
    * @param isHurried trades its normal settings for quick blocks, to build a chain that is measured later
    */
-  start(isHurried?: boolean): BackgroundProcess;
+  start(isHurried?: boolean): RunningProcess;
   /** Deletes the data of a stopped validator, so that it next starts from genesis. */
   wipe(): void;
   /** The size of its chain data on disk, without the write-ahead log, which does not grow with the chain. */
@@ -62,12 +63,12 @@ export function potoroo(builds: readonly Build[]): System {
     return {
       name: `${basename(checkout)} on ${version}`,
       url: `http://${rpc}`,
-      start: () => new BackgroundProcess(command, log, { PATH: `${dirname(node)}${delimiter}${process.env.PATH}` }),
+      start: () => startTethered(command, log, { PATH: `${dirname(node)}${delimiter}${process.env.PATH}` }),
       wipe: () => wipeHome(home),
       diskBytes: () => diskBytes(findDataDirectory(home)!, 'pg_wal'),
       async unindexed() {
-        const samples = parseExposition(await (await fetch(`http://${metrics}/metrics`)).text());
-        return samples.find(({ name }) => name === 'potoroo_persistence_unindexed_transactions')?.value ?? 0;
+        const [sample] = await scrape(`http://${metrics}`, 'potoroo_persistence_unindexed_transactions');
+        return sample?.value ?? 0;
       },
     };
   };
@@ -83,7 +84,7 @@ export function cometBft(program: string): System {
     return {
       name: 'CometBFT',
       url: `http://${rpc}`,
-      start: (isHurried) => new BackgroundProcess(isHurried ? [...command, '-hurry'] : command, log),
+      start: (isHurried) => startTethered(isHurried ? [...command, '-hurry'] : command, log),
       wipe: () => rmSync(own, { recursive: true }),
       diskBytes: () => diskBytes(join(own, 'data'), 'cs.wal'),
       // Its indexer is at most one block behind, because it blocks the event bus.

@@ -15,6 +15,21 @@ const HASH_BYTES = 32;
 /** As long as the nonces of `potoroo localnet --load`. */
 const NONCE_DIGITS = 19;
 
+export const WORKLOAD_OPTIONS = {
+  /** The accounts that send and receive the transfers. */
+  accounts: 100_000,
+  /** A path prefix under which the signed transfers are kept for the next run. */
+  cache: undefined,
+};
+
+/** The options of an unthrottled load. */
+export const SATURATION_OPTIONS = {
+  /** The uncommitted transfers that it maintains. */
+  pending: 8_000,
+  /** Transfers per second to presign. It must be more than either system commits. */
+  most: 7_000,
+};
+
 /** The work of one thread. */
 export interface SigningTask {
   readonly task: 'addresses' | 'transfers';
@@ -89,11 +104,11 @@ export class Workload {
 const SOME_ADDRESS = new Uint8Array(ADDRESS_BYTES);
 const RECORD_BYTES = HASH_BYTES + signTransfer(0, 0, SOME_ADDRESS, SOME_ADDRESS).bytes.length;
 
-/**
- * Signs at least `count` transfers on all cores.
- * @param cache a path prefix under which the result is kept for later runs
- */
-export async function prepareWorkload(accounts: number, count: number, cache: string | undefined): Promise<Workload> {
+/** Signs at least `count` transfers on all cores. */
+export async function prepareWorkload(
+  { accounts, cache }: { accounts: number; cache?: string | undefined },
+  count: number,
+): Promise<Workload> {
   const file = cache && `${cache}-${accounts}`;
   if (file && existsSync(file)) {
     const kept = new Workload(new Uint8Array(readFileSync(file)).buffer, accounts);
@@ -107,9 +122,9 @@ export async function prepareWorkload(accounts: number, count: number, cache: st
   return new Workload(memory, accounts);
 }
 
-async function runOnAllCores(order: Omit<SigningTask, 'thread' | 'threads'>): Promise<void> {
+async function runOnAllCores(task: Omit<SigningTask, 'thread' | 'threads'>): Promise<void> {
   const threads = availableParallelism();
   const script = new URL('./sign.js', import.meta.url);
-  const run = (thread: number) => once(new Worker(script, { workerData: { ...order, thread, threads } }), 'exit');
+  const run = (thread: number) => once(new Worker(script, { workerData: { ...task, thread, threads } }), 'exit');
   await Promise.all(Array.from({ length: threads }, (_, thread) => run(thread)));
 }

@@ -53,3 +53,19 @@ function timing(name: string, eachNs: readonly number[]): Timing {
   const sorted = [...eachNs].sort((a, b) => a - b);
   return { name, median_ns: sorted[Math.floor(sorted.length / 2)]!, best_ns: sorted[0]! };
 }
+
+/** A candidate that does `work` for each item. */
+export function forEachOf<T>(name: string, items: readonly T[], work: (item: T) => unknown): Candidate {
+  return {
+    name,
+    operations: items.length,
+    work: () => {
+      for (const item of items) work(item);
+    },
+  };
+}
+
+/** A candidate that gives a wrong result must not be timed. */
+export function assertValid(isValid: boolean): void {
+  if (!isValid) throw new Error('a candidate gives a wrong result');
+}

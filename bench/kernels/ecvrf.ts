@@ -3,7 +3,7 @@ import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 import { Ed25519Kernel } from '../../wasm/ed25519/kernel.ts';
 import type { VrfKernel } from '../../wasm/ed25519/vrf-kernel.ts';
 import * as noble from '../../wasm/testing/plain-ecvrf.ts';
-import { type Candidate, compare } from './compare.ts';
+import { assertValid, compare, forEachOf } from './compare.ts';
 import { builds } from './ed25519.ts';
 import { type Row, type RowPlan, rowOf } from './row.ts';
 
@@ -32,14 +32,8 @@ export async function ecvrfRows(wanted: (id: string) => boolean): Promise<Row[]>
   const rows: Row[] = [];
   const row = async (plan: RowPlan, isCorrect: (vrf: Vrf, item: (typeof items)[number]) => boolean): Promise<void> => {
     if (!wanted(plan.id)) return;
-    const candidates = implementations.map(
-      ([name, vrf]): Candidate => ({
-        name,
-        operations: PROOFS,
-        work: () => {
-          if (!items.every((item) => isCorrect(vrf, item))) throw new Error(`${name} gives a wrong result`);
-        },
-      }),
+    const candidates = implementations.map(([name, vrf]) =>
+      forEachOf(name, items, (item) => assertValid(isCorrect(vrf, item))),
     );
     rows.push(rowOf(plan, await compare(candidates), BASELINE));
   };

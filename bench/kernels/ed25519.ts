@@ -3,7 +3,7 @@ import { publicKeyOf, sign } from '../../wasm/ed25519/ed25519.ts';
 import { Ed25519Kernel } from '../../wasm/ed25519/kernel.ts';
 import type { SignedMessage } from '../../wasm/ed25519/verify-format.ts';
 import { type Build, bestBuild } from '../../wasm/kernel.ts';
-import { type Candidate, compare } from './compare.ts';
+import { assertValid, type Candidate, compare, forEachOf } from './compare.ts';
 import { libsodiumWrappers, nobleCurves, sodiumNative } from './peers.ts';
 import { type Row, rowOf } from './row.ts';
 
@@ -44,10 +44,6 @@ function signed(count: number, signers = count): Signed[] {
   });
 }
 
-function assertValid(valid: boolean): void {
-  if (!valid) throw new Error('a valid signature is refused');
-}
-
 /** Each call verifies the next `count` items, wrapping around at the end. */
 function batch(name: string, build: Build, items: readonly Signed[], count: number): Candidate {
   const kernel = new Ed25519Kernel(build);
@@ -63,13 +59,7 @@ function batch(name: string, build: Build, items: readonly Signed[], count: numb
 }
 
 function oneByOne(name: string, items: readonly Signed[], valid: (item: Signed) => boolean): Candidate {
-  return {
-    name,
-    operations: items.length,
-    work: () => {
-      for (const item of items) assertValid(valid(item));
-    },
-  };
+  return forEachOf(name, items, (item) => assertValid(valid(item)));
 }
 
 /** The kernel's builds, best first. */
@@ -114,7 +104,7 @@ export async function ed25519Rows(wanted: (id: string) => boolean): Promise<Row[
     if (wanted(id)) rows.push(rowOf({ id, work, at_least: atLeast }, await compare([...ours(), ...peers]), against));
   };
   const uncached = signed(UNCACHED_KEYS);
-  const friends = signed(4 * 1_024, KNOWN_SIGNERS);
+  const cached = signed(4 * 1_024, KNOWN_SIGNERS);
   const batches = (items: readonly Signed[], count: number): Candidate[] =>
     builds().map(([name, build]) => batch(name, build, items, count));
   for (const [count, atLeast] of SIZES) {
@@ -122,7 +112,7 @@ export async function ed25519Rows(wanted: (id: string) => boolean): Promise<Row[
     await row(batchId(count), atLeast, work, () => batches(uncached, count));
   }
   await row('ed25519-cached-1024', 11, `1,024 signatures of ${KNOWN_SIGNERS} known signers`, () =>
-    batches(friends, 1_024),
+    batches(cached, 1_024),
   );
   await row('ed25519-single', 1.4, 'one signature of an unknown key', () =>
     builds().map(([name, build]) => {

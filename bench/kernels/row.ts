@@ -1,26 +1,23 @@
 import type { Timing } from './compare.ts';
 
-/** A table row that compares a kernel with its alternatives. */
-export interface Row {
+/** The definition of a row, before it is measured. */
+export interface RowPlan {
   readonly id: string;
   /** A description of the workload. */
   readonly work: string;
+  /** The target ratio. */
+  readonly at_least: number;
+}
+
+/** A table row that compares a kernel with its alternatives. */
+export interface Row extends RowPlan {
   readonly ops_per_s: number;
   /** The baseline of the ratio. */
   readonly against: string;
   /** Higher is better. */
   readonly ratio: number;
-  /** The target ratio. */
-  readonly at_least: number;
   /** All measured candidates, the kernel first. Empty if the baseline is a published figure. */
   readonly candidates: readonly Timing[];
-}
-
-/** The definition of a row, before it is measured. */
-export interface RowPlan {
-  readonly id: string;
-  readonly work: string;
-  readonly at_least: number;
 }
 
 /** Builds a row from the timings. The kernel comes first, and the ratio is relative to `against`. */

@@ -1,6 +1,6 @@
 import { createHash, hash, randomBytes } from 'node:crypto';
 import { HashKernel } from '../../wasm/hash/kernel.ts';
-import { type Candidate, compare } from './compare.ts';
+import { type Candidate, compare, forEachOf } from './compare.ts';
 import { asSha256, nobleHashes, sodiumNative } from './peers.ts';
 import { type Row, rowOf } from './row.ts';
 
@@ -31,7 +31,7 @@ function kernelBatch(build: 'plain' | 'simd', length: number): Candidate {
 
 async function candidates(length: number): Promise<Candidate[]> {
   const messages = randomMessages(length);
-  const each = (name: string, one: (message: Uint8Array) => unknown): Candidate => eachOf(messages, name, one);
+  const each = (name: string, one: (message: Uint8Array) => unknown): Candidate => forEachOf(name, messages, one);
   const [noble, assembly, { default: sodium }] = await Promise.all([nobleHashes(), asSha256(), sodiumNative()]);
   const digest = Buffer.alloc(32);
   return [
@@ -54,7 +54,7 @@ async function asSha256Batch(): Promise<Candidate> {
 
 /** createHash of 65-byte messages. It calibrates this run against the machine of the published figures. */
 export function createHash65(): Candidate {
-  return eachOf(randomMessages(65), 'createHash', byCreateHash);
+  return forEachOf('createHash', randomMessages(65), byCreateHash);
 }
 
 function randomMessages(length: number): Uint8Array[] {
@@ -63,14 +63,4 @@ function randomMessages(length: number): Uint8Array[] {
 
 function byCreateHash(message: Uint8Array): Uint8Array {
   return createHash('sha256').update(message).digest();
-}
-
-function eachOf(messages: readonly Uint8Array[], name: string, one: (message: Uint8Array) => unknown): Candidate {
-  return {
-    name,
-    operations: messages.length,
-    work: () => {
-      for (const message of messages) one(message);
-    },
-  };
 }

@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { type PackedEntries, SparseMerkleTrie, TrieKernel, type TrieOptions } from '../../wasm/trie/trie.ts';
-import { type Candidate, compare, type Timing, timeRuns } from './compare.ts';
+import { assertValid, type Candidate, compare, forEachOf, type Timing, timeRuns } from './compare.ts';
 import { zkKitTrie } from './peers.ts';
 import type { Row, RowPlan } from './row.ts';
 import { createHash65 } from './sha256.ts';
@@ -91,10 +91,7 @@ class TrieSuite {
       const { trie, entries } = this.#atMillion();
       const plan = { id, work: 'proof of a key among a million', at_least: 1 };
       const some = unpacked(entries, PROOFS);
-      const prove = (): void => {
-        for (const { key } of some) trie.prove(key);
-      };
-      return this.#row(plan, 5.4, await compare([ours(PROOFS, prove)]));
+      return this.#row(plan, 5.4, await compare([forEachOf('potoroo', some, ({ key }) => trie.prove(key))]));
     },
     'trie-verify': async (id) => {
       const { trie, entries } = this.#atMillion();
@@ -114,11 +111,8 @@ class TrieSuite {
     'sumtrie-closest': async (id) => {
       const trie = SparseMerkleTrie.empty(SUM).advancePacked(packed(MILLION, true));
       const paths = Array.from({ length: PROOFS }, () => new Uint8Array(randomBytes(32)));
-      const prove = (): void => {
-        for (const path of paths) trie.proveClosest(path);
-      };
       const plan = { id, work: 'closest proof in a sum trie of a million', at_least: 1 };
-      return this.#row(plan, 5.3, await compare([ours(PROOFS, prove)]));
+      return this.#row(plan, 5.3, await compare([forEachOf('potoroo', paths, (path) => trie.proveClosest(path))]));
     },
   };
 
@@ -167,8 +161,4 @@ async function zkKit(): Promise<Timing[]> {
 
 function ours(operations: number, work: () => unknown): Candidate {
   return { name: 'potoroo', operations, work };
-}
-
-function assertValid(valid: boolean): void {
-  if (!valid) throw new Error('a proof of the trie is refused');
 }

@@ -1,7 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { MALLOC_SETTINGS } from '../../actors/nodes/malloc.ts';
@@ -9,8 +6,10 @@ import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { BASE_TARGET, encodeTarget } from '../../actors/pocket/chain/relays/relay-mining.ts';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { BIN, until } from '../../test/support/command.ts';
 import { StandInNode, testKey } from '../../test/support/relays/relay-node.ts';
+import { RunningProcess } from '../../test/support/running-command.ts';
 
 export type Role = 'backend' | 'proxy' | 'servicer' | 'gateway';
 
@@ -36,24 +35,22 @@ const PLAIN = fileURLToPath(new URL('./plain.js', import.meta.url));
  * they exit
  */
 export async function withDeployment<T>(use: (deployment: Deployment) => Promise<T>, profiles?: string): Promise<T> {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-bench-'));
-  const children: ChildProcess[] = [];
+  const directory = temporaryDirectory();
+  const children: RunningProcess[] = [];
   const node = await StandInNode.start();
   // Keep the node's only block from becoming stale.
   node.ageMs = -3_600_000;
   node.services.set(MINED_SERVICE, { compute_units: 1, methods: [], target: toHex(encodeTarget(BASE_TARGET / 10n)) });
-  const run = (...parameters: string[]): ChildProcess => {
+  const run = (...parameters: string[]): RunningProcess => {
+    const env = { ...MALLOC_SETTINGS, ...process.env };
     children.unshift(
-      spawn(process.execPath, parameters, {
-        env: { ...MALLOC_SETTINGS, ...process.env },
-        stdio: ['ignore', 'pipe', 'inherit'],
-      }),
+      new RunningProcess([process.execPath, ...parameters], { env, stdio: ['ignore', 'pipe', 'inherit'] }),
     );
     return children[0]!;
   };
   const startPlain = async (...parameters: string[]): Promise<Server> => {
-    const { stdout, pid } = run(PLAIN, ...parameters);
-    return { url: String((await once(stdout!, 'data'))[0]).trim(), pid: pid! };
+    const server = run(PLAIN, ...parameters);
+    return { url: (await server.waitForOutput(/^(\S+)\n/))[1]!, pid: server.pid };
   };
   const start = async (role: 'servicer' | 'gateway', seed: Uint8Array, section: object): Promise<Server> => {
     const layout = homeLayout(join(directory, role));
@@ -68,7 +65,7 @@ export async function withDeployment<T>(use: (deployment: Deployment) => Promise
     const profiling = profiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${join(profiles, role)}`];
     const { pid } = run(...profiling, BIN, role, 'start', '--home', layout.home);
     const url = await until(addressFile, () => existsSync(addressFile) && readFileSync(addressFile, 'utf8').trim());
-    return { url, pid: pid! };
+    return { url, pid };
   };
   try {
     const backend = await startPlain();
@@ -83,8 +80,7 @@ export async function withDeployment<T>(use: (deployment: Deployment) => Promise
     });
     return await use({ node, backend, proxy, servicer, gateway });
   } finally {
-    for (const child of children) if (child.kill()) await once(child, 'exit');
+    for (const child of children) await child.end();
     await node.stop();
-    rmSync(directory, { recursive: true, force: true });
   }
 }

@@ -12,7 +12,7 @@ export interface Period {
 
 export interface ProfileRow {
   /** A source file, a package or a function of the runtime. */
-  readonly place: string;
+  readonly source: string;
   readonly percent: number;
 }
 
@@ -37,15 +37,15 @@ export function summarizeProfiles(directory: string, { startUs, endUs }: Period)
     let timeUs = startTime;
     for (const [i, id] of samples.entries()) {
       timeUs += timeDeltas[i]!;
-      const place = functionNames.get(id)!;
-      if (timeUs < startUs || timeUs > endUs || place === '(idle)') continue;
-      counts.set(place, (counts.get(place) ?? 0) + 1);
+      const source = functionNames.get(id)!;
+      if (timeUs < startUs || timeUs > endUs || source === '(idle)') continue;
+      counts.set(source, (counts.get(source) ?? 0) + 1);
       total++;
     }
   }
   return [...counts]
     .sort((a, b) => b[1] - a[1])
-    .map(([place, count]) => ({ place, percent: Math.round((count / total) * 1_000) / 10 }));
+    .map(([source, count]) => ({ source, percent: Math.round((count / total) * 1_000) / 10 }));
 }
 
 function functionNameOf({ url, functionName, lineNumber, columnNumber }: Runtime.CallFrame): string {

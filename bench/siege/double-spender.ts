@@ -34,16 +34,16 @@ export class DoubleSpender {
   #running: Promise<void>;
   accepted = 0;
 
-  constructor(parts: {
+  constructor(options: {
     networkId: string;
     urls: readonly [string, string];
-    besieged: string;
+    target: string;
     seeds: readonly [Uint8Array, Uint8Array];
   }) {
-    this.#networkId = parts.networkId;
-    this.#nodes = [new NodeClient(parts.urls[0]), new NodeClient(parts.urls[1])];
-    this.#target = parts.besieged;
-    this.#seeds = parts.seeds;
+    this.#networkId = options.networkId;
+    this.#nodes = [new NodeClient(options.urls[0]), new NodeClient(options.urls[1])];
+    this.#target = options.target;
+    this.#seeds = options.seeds;
     this.#running = this.#run();
   }
 
@@ -73,13 +73,13 @@ export class DoubleSpender {
     const { blocks } = await one.requestJson('/v1/query/blocks', { per_page: 1, sort: 'desc' }, latestSchema);
     const { height, proposer } = blocks[0];
     if (proposer !== this.#target) return;
-    const pay = (amount: bigint) => this.#payment(amount, height + WINDOW_BLOCKS);
+    const pay = (amount: bigint) => this.#transfer(amount, height + WINDOW_BLOCKS);
     const many = Array.from({ length: BATCH }, () => pay(share));
     const [taken, all] = await Promise.all([this.#submit(one, many), this.#submit(other, [pay(balance - FEE_UPOKT)])]);
     this.accepted += taken + all;
   }
 
-  #payment(amount: bigint, validUntilHeight: bigint): string {
+  #transfer(amount: bigint, validUntilHeight: bigint): string {
     const [from, to] = this.#seeds.map((seed) => addressOf(publicKeyOf(seed))) as [Uint8Array, Uint8Array];
     const { bytes } = signTransaction(
       {

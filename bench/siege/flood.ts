@@ -18,8 +18,7 @@ export class Flood {
   #isOver = false;
   #running: Promise<void>;
   sent = 0;
-  /** The number of identities used. */
-  lives = 0;
+  identities = 0;
 
   constructor({ address, networkId, rate }: { address: string; networkId: string; rate: number }) {
     this.#address = address;
@@ -35,13 +34,13 @@ export class Flood {
 
   async #run(): Promise<void> {
     while (!this.#isOver) {
-      this.lives++;
-      await this.#live();
+      this.identities++;
+      await this.#connectAndPublish();
       await sleep(RETRY_MS);
     }
   }
 
-  async #live(): Promise<void> {
+  async #connectAndPublish(): Promise<void> {
     const peer = await startUnknownPeer();
     try {
       // The node may refuse the connection, or close it at any time.

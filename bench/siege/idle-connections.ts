@@ -6,7 +6,7 @@ const RETRY_MS = 10_000;
 
 /** Idle connections. Each is reopened shortly after it is closed. */
 export class IdleConnections {
-  readonly #lines = new Set<Socket>();
+  readonly #sockets = new Set<Socket>();
   readonly #pending = new Set<NodeJS.Timeout>();
   /** How many were closed by the node. */
   closed = 0;
@@ -18,17 +18,17 @@ export class IdleConnections {
 
   end(): void {
     for (const timer of this.#pending) clearTimeout(timer);
-    for (const line of this.#lines) line.removeAllListeners('close').destroy();
+    for (const socket of this.#sockets) socket.removeAllListeners('close').destroy();
   }
 
   #open(port: number): void {
-    const line = connect({ port, host: '127.0.0.1', localAddress: HOST });
-    this.#lines.add(line);
-    line.on('error', () => undefined);
-    line.resume();
-    line.on('close', () => {
+    const socket = connect({ port, host: '127.0.0.1', localAddress: HOST });
+    this.#sockets.add(socket);
+    socket.on('error', () => undefined);
+    socket.resume();
+    socket.on('close', () => {
       this.closed++;
-      this.#lines.delete(line);
+      this.#sockets.delete(socket);
       const timer = setTimeout(() => {
         this.#pending.delete(timer);
         this.#open(port);

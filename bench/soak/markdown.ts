@@ -1,10 +1,10 @@
-import { describeMachine, type Machine } from '../support/measure.ts';
+import { describeMachine, today } from '../support/measure.ts';
 import type { Slope } from '../support/slope.ts';
-import type { Change, CountName, ProcessSummary, Summary } from './summary.ts';
+import { table } from '../support/table.ts';
+import type { Change, ProcessSummary, Summary } from './summary.ts';
+import { COUNTS, NODE_COUNTS } from './summary.ts';
 
 export interface SoakResult {
-  readonly date: string;
-  readonly machine: Machine;
   readonly command: string;
   readonly every_s: number;
   readonly storm_per_minute: number;
@@ -13,19 +13,16 @@ export interface SoakResult {
   readonly summary: Summary;
 }
 
-const COUNTS: readonly CountName[] = ['threads', 'sockets', 'files', 'pipes', 'others', 'ports', 'processes'];
-
 export function formatSoakReport(result: SoakResult, chart: string): string {
-  const { date, command, every_s, report, summary, storm_per_minute } = result;
+  const { command, every_s, report, summary, storm_per_minute } = result;
   const { restarts, processes, nodes } = summary;
   const minutes = (summary.length_s / 60).toFixed(0);
-  return `# Soak, ${date}
+  return `# Soak, ${today()}
 
-\`${command}\` for ${minutes} minutes on ${describeMachine(result.machine)}. All processes share this machine. An external process took ${summary.samples}
+\`${command}\` for ${minutes} minutes on ${describeMachine()}. All processes share this machine. An external process took ${summary.samples}
 samples, one every ${every_s} s.
 
-${report === null ? 'The command was stopped before it wrote its report.' : reportTable(report)}
-
+${report === null ? 'The command was stopped before it wrote its report.\n' : reportTable(report)}
 ## Memory
 
 ![memory of every process over time](${chart})
@@ -34,18 +31,15 @@ Memory is the resident set size for nodes and the load driver. For a database it
 backends. Start and end are the medians of the first and the last tenth of the run. The slope says how much more memory a process of
 the same age uses an hour later, ± one standard error. The \`soak\` section of bench/README.md describes how it is fitted.
 
-| process | starts | longest uptime | start | end | max | slope |
-| --- | --- | --- | --- | --- | --- | --- |
-${processes.map(memoryRow).join('\n')}
-
+${table(['process', 'starts', 'longest uptime', 'start', 'end', 'max', 'slope'], processes.map(memoryRow))}
 ## Threads, descriptors, ports
 
 Each cell shows start → end (maximum). Ports are listening TCP ports. Others are event loops, timers and similar descriptors.
 
-| process | ${COUNTS.join(' | ')} |
-| --- |${' --- |'.repeat(COUNTS.length)}
-${processes.map((one) => `| ${one.name} | ${COUNTS.map((key) => change(one.counts[key])).join(' | ')} |`).join('\n')}
-
+${table(
+  ['process', ...COUNTS],
+  processes.map(({ name, counts }) => [name, ...COUNTS.map((key) => change(counts[key]))]),
+)}
 Descendant processes: ${change(summary.descendants)}. Stray database servers:
 ${change(summary.stray_servers)}.
 
@@ -56,26 +50,22 @@ minute on average, and at most ${restarts.most_in_a_minute} in one minute. Minut
 
 ## Files
 
-| node | height | crash reports | dead letters | logs MB | database MB |
-| --- | --- | --- | --- | --- | --- |
-${nodes
-  .map((one) => {
-    const cells = [one.height, one.crash_reports, one.dead_letters, one.logs_mb, one.database_mb].map(change);
-    return `| ${one.node} | ${cells.join(' | ')} |`;
-  })
-  .join('\n')}
-`;
+${table(
+  ['node', 'height', 'crash reports', 'dead letters', 'logs MB', 'database MB'],
+  nodes.map((one) => [one.node, ...NODE_COUNTS.map((key) => change(one[key]))]),
+)}`;
 }
 
 function reportTable(report: Readonly<Record<string, unknown>>): string {
-  const rows = Object.entries(report).map(([key, value]) => `| ${key} | ${JSON.stringify(value)} |`);
-  return ['| localnet report | |', '| --- | --- |', ...rows].join('\n');
+  return table(
+    ['localnet report', ''],
+    Object.entries(report).map(([key, value]) => [key, JSON.stringify(value)]),
+  );
 }
 
-function memoryRow({ name, lives, longest_life_s, memory_mb, slope }: ProcessSummary): string {
-  const { begin, end, most } = memory_mb;
-  const lifetime = `${(longest_life_s / 60).toFixed(1)} min`;
-  return `| ${name} | ${lives} | ${lifetime} | ${begin} MB | ${end} MB | ${most} MB | ${slopeText(slope)} |`;
+function memoryRow({ name, lives, longest_life_s, memory_mb, slope }: ProcessSummary): (string | number)[] {
+  const memory = [memory_mb.begin, memory_mb.end, memory_mb.most].map((mb) => `${mb} MB`);
+  return [name, lives, `${(longest_life_s / 60).toFixed(1)} min`, ...memory, slopeText(slope)];
 }
 
 function slopeText(slope: Slope | null): string {

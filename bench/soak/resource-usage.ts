@@ -1,4 +1,5 @@
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { readdirSync, readlinkSync } from 'node:fs';
+import { readProc, unlessGone } from '../support/processes.ts';
 
 /** The system resources used by a process or a group of processes. */
 export interface ResourceUsage {
@@ -32,8 +33,8 @@ export type Listeners = ReadonlyMap<string, number>;
 
 export function listeners(): Listeners {
   const found = new Map<string, number>();
-  for (const table of ['/proc/net/tcp', '/proc/net/tcp6']) {
-    for (const line of textOf(table).split('\n').slice(1)) {
+  for (const table of ['net/tcp', 'net/tcp6']) {
+    for (const line of readProc(table).split('\n').slice(1)) {
       // Number, local address:port, remote, state, …; inode as the 10th. State 0A listens.
       const fields = line.trim().split(/\s+/);
       if (fields[3] === '0A') found.set(fields[9]!, Number.parseInt(fields[1]!.split(':')[1]!, 16));
@@ -44,7 +45,7 @@ export function listeners(): Listeners {
 
 /** The usage of one process, or undefined if it has exited. */
 export function readResourceUsage(pid: number, listening: Listeners): ResourceUsage | undefined {
-  const status = textOf(`/proc/${pid}/status`);
+  const status = readProc(`${pid}/status`);
   // A zombie process has no memory.
   if (!status.includes('VmRSS')) return undefined;
   const targets = descriptorsOf(pid);
@@ -64,7 +65,7 @@ export function readResourceUsage(pid: number, listening: Listeners): ResourceUs
 
 /** The `pss_mb` of a process, or 0 if it has exited. */
 export function pssMb(pid: number): number {
-  return kilobytes(textOf(`/proc/${pid}/smaps_rollup`), 'Pss');
+  return kilobytes(readProc(`${pid}/smaps_rollup`), 'Pss');
 }
 
 export function sumUsage(all: readonly ResourceUsage[]): ResourceUsage {
@@ -94,24 +95,6 @@ function tenths(value: number): number {
 
 function descriptorsOf(pid: number): string[] {
   const directory = `/proc/${pid}/fd`;
-  try {
-    return readdirSync(directory).map((name) => {
-      try {
-        return readlinkSync(`${directory}/${name}`);
-      } catch {
-        // The descriptor was closed during the scan.
-        return '';
-      }
-    });
-  } catch {
-    return [];
-  }
-}
-
-function textOf(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
+  const names = unlessGone(() => readdirSync(directory), []);
+  return names.map((name) => unlessGone(() => readlinkSync(`${directory}/${name}`), ''));
 }

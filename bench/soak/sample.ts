@@ -1,10 +1,11 @@
-import { lstatSync, readdirSync, readFileSync } from 'node:fs';
+import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeStatus } from '../../local-network/files.ts';
 import { sumMetric } from '../../local-network/node-observer.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { findDataDirectory } from '../../runtime/postgres/embedded/location.ts';
 import type { LocalNetwork } from '../../test/support/local-network.ts';
-import { ProcessTable } from '../support/processes.ts';
+import { ProcessTable, unlessGone } from '../support/processes.ts';
 import { type Listeners, listeners, type ResourceUsage, readResourceUsage, sumUsage } from './resource-usage.ts';
 
 /** A node that is being killed does not respond. The next sample will include it. */
@@ -90,11 +91,7 @@ function rootsOf(pids: readonly number[], table: ProcessTable): number[] {
 }
 
 function dataOf({ home }: NodeStatus): string {
-  try {
-    return (JSON.parse(readFileSync(join(home, 'database', 'place.json'), 'utf8')) as { data: string }).data;
-  } catch {
-    return join(home, 'database');
-  }
+  return findDataDirectory(home) ?? join(home, 'database');
 }
 
 async function nodeSample(node: NodeStatus): Promise<NodeSample> {
@@ -126,11 +123,7 @@ async function textFrom(url: string): Promise<string | null> {
 }
 
 function namesIn(directory: string): string[] {
-  try {
-    return readdirSync(directory);
-  } catch {
-    return [];
-  }
+  return unlessGone(() => readdirSync(directory), []);
 }
 
 function megabytesIn(directory: string): number {

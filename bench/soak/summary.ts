@@ -1,3 +1,4 @@
+import { percentile } from '../../local-network/report.ts';
 import { fitCommonSlope, fitSlope, type Point, type Slope } from '../support/slope.ts';
 import type { NodeSample, ProcessSample, Sample } from './sample.ts';
 
@@ -34,10 +35,10 @@ export interface ProcessSummary {
   readonly counts: Readonly<Record<CountName, Change>>;
 }
 
-const COUNTS = ['processes', 'threads', 'sockets', 'files', 'pipes', 'others', 'ports'] as const;
-export type CountName = (typeof COUNTS)[number];
+export const COUNTS = ['threads', 'sockets', 'files', 'pipes', 'others', 'ports', 'processes'] as const;
+type CountName = (typeof COUNTS)[number];
 
-const NODE_COUNTS = ['height', 'crash_reports', 'dead_letters', 'logs_mb', 'database_mb'] as const;
+export const NODE_COUNTS = ['height', 'crash_reports', 'dead_letters', 'logs_mb', 'database_mb'] as const;
 type NodeCountName = (typeof NODE_COUNTS)[number];
 
 interface RestartSummary {
@@ -60,7 +61,7 @@ export interface Summary {
   readonly stray_servers: Change;
 }
 
-/** @param storm_per_minute the actor restarts per minute, across all nodes, above which a minute counts as a storm */
+/** @param stormPerMinute the actor restarts per minute, across all nodes, above which a minute counts as a storm */
 export function summarize(samples: readonly Sample[], stormPerMinute: number): Summary {
   const names = [...new Set(samples.flatMap(({ processes }) => processes.map(({ name }) => name)))];
   const numbers = [...new Set(samples.flatMap(({ nodes }) => nodes.map(({ node }) => node)))];
@@ -155,8 +156,7 @@ function changeOf(points: readonly Point[]): Change {
 }
 
 function median(values: readonly number[]): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  return sorted[Math.floor((sorted.length - 1) / 2)]!;
+  return percentile(values, 50);
 }
 
 /** A new process counts from 0. Whatever the old one counted after its last sample is missed. */

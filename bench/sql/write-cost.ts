@@ -4,11 +4,9 @@ import { withNetwork } from '../cluster/network.ts';
 import { findBuild } from '../cluster/systems.ts';
 import { type Load, measureUnderLoad, type ValidatorUsage } from '../cluster/under-load.ts';
 import { potoroo, type System } from '../cluster/validator.ts';
-import { prepareWorkload, type Workload } from '../cluster/workload.ts';
+import { prepareWorkload, SATURATION_OPTIONS, type Workload } from '../cluster/workload.ts';
 import { ROOT } from '../support/measure.ts';
 
-/** As in the benchmark `cluster`. */
-const [PENDING, PRESIGNED_PER_SECOND] = [8_000, 7_000];
 /** The first is about the highest rate at which the rows of the accounts are kept too. */
 const RATES = [400, 'max'] as const;
 
@@ -26,13 +24,13 @@ export interface WriteCost {
 }
 
 export async function measureWriteCosts(accounts: number, seconds: number): Promise<WriteCost[]> {
-  const workload = await prepareWorkload(accounts, PRESIGNED_PER_SECOND * 2 * seconds, undefined);
+  const workload = await prepareWorkload({ accounts }, SATURATION_OPTIONS.most * 2 * seconds);
   const costs: WriteCost[] = [];
   for (const rate of RATES) costs.push(await measureWriteCost(workload, { rate, others: 0 }, seconds));
   return costs;
 }
 
-/** Loads one network in which every second validator has `database.sql_rows`, so that other activity affects both kinds alike. */
+/** Every second validator of one network has `database.sql_rows`, so other activity affects both kinds alike. */
 async function measureWriteCost(workload: Workload, load: Load, seconds: number): Promise<WriteCost> {
   const plain = potoroo([findBuild(ROOT, process.execPath)]);
   const system: System = (site, all) => {
@@ -40,7 +38,7 @@ async function measureWriteCost(workload: Workload, load: Load, seconds: number)
     editConfig(homeLayout(site.home), (config) => ({ ...config, database: { ...config.database, sql_rows } }));
     return plain(site, all);
   };
-  const run = { workload, pending: PENDING, windows: [{ from: seconds, to: 2 * seconds }] };
+  const run = { workload, pending: SATURATION_OPTIONS.pending, windows: [{ from: seconds, to: 2 * seconds }] };
   const [metrics] = await withNetwork({ system, workload }, (network) => measureUnderLoad(network, load, run));
   const { validators, payments_per_s: rate = Number.NaN } = metrics!;
   const costOf = (first: number): NodeCost => {

@@ -1,8 +1,7 @@
 /** Real nodes on a state that has reached its limit: one starts and writes a snapshot, and another joins from that. */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
@@ -11,10 +10,12 @@ import { seedOf, testGenesis, VALIDATOR } from '../../actors/pocket/persistence/
 import { createHome } from '../../config/home.ts';
 import { choosePorts, type NodePorts } from '../../local-network/ports.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { potoroo, potorooOrThrow } from '../../test/support/command.ts';
 import { RunningCommand } from '../../test/support/running-command.ts';
-import { parseExposition } from '../support/exposition.ts';
+import { scrape } from '../support/exposition.ts';
 import { ProcessTable } from '../support/processes.ts';
+import { table } from '../support/table.ts';
 
 const FILL_BLOCKS = 20;
 /** The first snapshot follows the start closely, and the second comes after the measurement. */
@@ -50,14 +51,14 @@ class BenchNode {
   async measure(step: string, metric: string, value: number): Promise<FullStep> {
     const beganMs = performance.now();
     while ((await this.#read(metric)) < value) {
-      if (performance.now() - beganMs > STEP_LIMIT_MS || new ProcessTable().parentOf(this.#process.pid) === undefined) {
+      if (performance.now() - beganMs > STEP_LIMIT_MS || this.#process.hasExited) {
         throw new Error(`${step} did not finish:\n${this.#process.output}`);
       }
       await sleep(POLL_MS);
     }
     const wall_s = (performance.now() - beganMs) / 1_000;
-    const [{ pid }, table, before] = [this.#process, new ProcessTable(), this.#cpuSeconds];
-    this.#cpuSeconds = table.cpuOf(pid) + table.cpuOfDescendants(pid);
+    const [{ pid }, before] = [this.#process, this.#cpuSeconds];
+    this.#cpuSeconds = new ProcessTable().cpuOfTree(pid);
     const status = readFileSync(`/proc/${pid}/status`, 'utf8');
     const megabytes = (field: string): number => Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)![1]) / 1_024;
     const { restarts } = JSON.parse((await potoroo('status', '--json', '--home', this.#home)).stdout);
@@ -73,11 +74,8 @@ class BenchNode {
 
   /** 0 while the node does not respond. */
   async #read(metric: string): Promise<number> {
-    const text = await fetch(`http://127.0.0.1:${this.#ports.metrics}/metrics`).then(
-      (response) => response.text(),
-      () => '',
-    );
-    return parseExposition(text).find(({ name }) => name === metric)?.value ?? 0;
+    const [sample] = await scrape(`http://127.0.0.1:${this.#ports.metrics}`, metric).catch(() => []);
+    return sample?.value ?? 0;
   }
 }
 
@@ -105,11 +103,11 @@ async function acceptStagedVotes(home: string): Promise<void> {
 }
 
 export async function measureFullState(maxBytes: number): Promise<FullStep[]> {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-bench-'));
+  const directory = temporaryDirectory();
   const [first, second] = [join(directory, 'first'), join(directory, 'second')];
   const ports = (await choosePorts(2, [])) as [NodePorts, NodePorts];
   const genesis = JSON.stringify({
-    ...JSON.parse(testGenesis()),
+    ...JSON.parse(testGenesis().replace('localhost:1', `127.0.0.1:${ports[0].p2p}`)),
     protocol_version: LATEST_VERSION,
     empty_block_interval_ms: EMPTY_BLOCK_MS,
     params: { max_state_bytes: String(maxBytes) },
@@ -133,6 +131,12 @@ export async function measureFullState(maxBytes: number): Promise<FullStep[]> {
     return [start, snapshot, await nodes[1]!.measure('join from the snapshot', height, SNAPSHOT_HEIGHT + 1)];
   } finally {
     await Promise.all(nodes.map((node) => node.stop()));
-    rmSync(directory, { recursive: true, force: true });
   }
+}
+
+export function stepTable(steps: readonly FullStep[]): string {
+  return table(
+    ['step', 'wall time, s', 'CPU time, s', 'resident memory after it, MB', 'peak so far, MB', 'actor restarts'],
+    steps.map(({ step, ...figures }) => [step, ...Object.values(figures).map((value) => value.toFixed(0))]),
+  );
 }

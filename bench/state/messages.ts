@@ -19,6 +19,8 @@ import { claimOf } from '../../actors/pocket/utility/testing/relays.ts';
 import { ServiceChain } from '../../actors/pocket/utility/testing/service-chain.ts';
 import { APP, SERVICERS, STAKE, serviceOf } from '../../actors/pocket/utility/testing/service-network.ts';
 import { verifyAll } from '../../wasm/ed25519/ed25519.ts';
+import { ownCpuUs } from '../support/processes.ts';
+import { table, whole } from '../support/table.ts';
 
 /** The CPU time of one sample. */
 const SAMPLE_US = 30_000;
@@ -35,11 +37,11 @@ export interface MessageCost {
 
 function cpuUs(work: () => unknown): number {
   const sample = (): number => {
-    const before = process.cpuUsage();
+    const before = ownCpuUs();
     for (let runs = 1; ; runs++) {
       work();
-      const { user, system } = process.cpuUsage(before);
-      if (user + system >= SAMPLE_US) return (user + system) / runs;
+      const usedUs = ownCpuUs() - before;
+      if (usedUs >= SAMPLE_US) return usedUs / runs;
     }
   };
   // The process's time includes the compiler's threads, so the fastest sample is the closest.
@@ -104,12 +106,19 @@ export function measureMessages(): MessageCost[] {
 }
 
 export function messageTable(costs: readonly MessageCost[]): string {
-  const rows = costs.map(({ message, fee, bytes, state_bytes, cpu_us }) => {
-    const cells = [fee, cpu_us, bytes, state_bytes, Math.round(fee / cpu_us), Math.round(fee / bytes)];
-    return `| ${message} | ${cells.map((value) => value.toLocaleString('en')).join(' | ')} |`;
-  });
-  return `| message | fee, uPOKT | CPU time, µs | bytes in the block | bytes of state | uPOKT per µs | uPOKT per block byte |
-| --- | --- | --- | --- | --- | --- | --- |
-${rows.join('\n')}
-`;
+  return table(
+    [
+      'message',
+      'fee, uPOKT',
+      'CPU time, µs',
+      'bytes in the block',
+      'bytes of state',
+      'uPOKT per µs',
+      'uPOKT per block byte',
+    ],
+    costs.map(({ message, fee, bytes, state_bytes, cpu_us }) => [
+      message,
+      ...[fee, cpu_us, bytes, state_bytes, fee / cpu_us, fee / bytes].map(whole),
+    ]),
+  );
 }

@@ -5,7 +5,7 @@ import { splitByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
 import type { PinnedText } from '../../runtime/files/pinned-text.ts';
 import { RealLedger } from '../../test/support/real-ledger.ts';
 import { toArrays } from '../../wasm/slices.ts';
-import { ProcessTable } from '../support/processes.ts';
+import { ownCpuUs, ProcessTable } from '../support/processes.ts';
 import { BARE_GENESIS } from './workload.ts';
 
 export interface NodeTask {
@@ -32,16 +32,12 @@ export interface NodeReport {
 }
 
 function nodeCpuMs(): number {
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1_000;
+  return ownCpuUs() / 1_000;
 }
 
 /** Returns a function that gives the CPU time since this call. Scanning the processes is not counted. */
 function startCpuTimer(serverPid: number): () => CpuTime {
-  const databaseCpuMs = (): number => {
-    const table = new ProcessTable();
-    return 1_000 * (table.cpuOf(serverPid) + table.cpuOfDescendants(serverPid));
-  };
+  const databaseCpuMs = (): number => 1_000 * new ProcessTable().cpuOfTree(serverPid);
   const [database, node] = [databaseCpuMs(), nodeCpuMs()];
   return () => ({ node_ms: nodeCpuMs() - node, database_ms: databaseCpuMs() - database });
 }

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { percentile } from '../../local-network/report.ts';
 import type { LocalNetwork } from '../../test/support/local-network.ts';
+import { table } from './table.ts';
 
 /** Maximum heights per tx_hashes request. */
 const MAX_HEIGHTS = 200;
@@ -35,7 +36,10 @@ export async function measureBlockIntervals(network: LocalNetwork, seconds: numb
   };
 }
 
-/** Cells of a table: blocks, transactions, p50, p99, max. */
-export function formatIntervalCells({ blocks, transactions, p50_ms, p99_ms, max_ms }: Intervals): string {
-  return [blocks, transactions, p50_ms, p99_ms, max_ms].join(' | ');
+/** A table of windows, each with its name. */
+export function formatIntervals(title: string, windows: readonly (readonly [string, Intervals])[]): string {
+  return table(
+    [title, 'blocks', 'transactions', 'p50', 'p99', 'max'],
+    windows.map(([name, one]) => [name, one.blocks, one.transactions, one.p50_ms, one.p99_ms, one.max_ms]),
+  );
 }

@@ -3,6 +3,12 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 /** Linux counts CPU time in ticks of a hundredth of a second. */
 const TICKS_PER_SECOND = 100;
 
+/** CPU time of this process so far, which excludes other load on the machine. */
+export function ownCpuUs(): number {
+  const { user, system } = process.cpuUsage();
+  return user + system;
+}
+
 interface ProcessStat {
   readonly parent: number;
   readonly cpuSeconds: number;
@@ -18,7 +24,7 @@ export class ProcessTable {
   constructor() {
     for (const name of readdirSync('/proc')) {
       if (!/^\d+$/.test(name)) continue;
-      const stat = statOf(name);
+      const stat = unlessGone(() => statOf(name), null);
       if (stat !== null) this.#stats.set(Number(name), stat);
     }
   }
@@ -35,6 +41,11 @@ export class ProcessTable {
       if (parent === pid) sum += cpuSeconds + this.cpuOfDescendants(child);
     }
     return sum;
+  }
+
+  /** CPU time of the process and its descendants. */
+  cpuOfTree(pid: number): number {
+    return this.cpuOf(pid) + this.cpuOfDescendants(pid);
   }
 
   /** The process's children, recursively. */
@@ -55,32 +66,35 @@ export class ProcessTable {
 
   /** The processes with this working directory: a database server and its backends. */
   workingIn(directory: string): number[] {
-    return [...this.#stats.keys()].filter((pid) => workingDirectory(pid) === directory);
+    return [...this.#stats.keys()].filter(
+      (pid) => unlessGone(() => readlinkSync(`/proc/${pid}/cwd`), '') === directory,
+    );
   }
 }
 
-function workingDirectory(pid: number): string {
+/** Reads something that may disappear meanwhile, such as a process or its descriptor. */
+export function unlessGone<T>(read: () => T, otherwise: T): T {
   try {
-    return readlinkSync(`/proc/${pid}/cwd`);
+    return read();
   } catch {
-    return '';
+    return otherwise;
   }
 }
 
-function statOf(pid: string): ProcessStat | null {
-  try {
-    const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The fields after the parenthesized name are state, parent and so on. From the 12th: user time, system time, and
-    // the same for children. The 20th is the start time.
-    const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-    const ticks = fields.slice(11, 15).reduce((sum, field) => sum + Number(field), 0);
-    return {
-      parent: Number(fields[1]),
-      cpuSeconds: ticks / TICKS_PER_SECOND,
-      startedSeconds: Number(fields[19]) / TICKS_PER_SECOND,
-    };
-  } catch {
-    // The process exited during the scan.
-    return null;
-  }
+/** A file of /proc; empty if its process has exited. */
+export function readProc(path: string): string {
+  return unlessGone(() => readFileSync(`/proc/${path}`, 'utf8'), '');
+}
+
+function statOf(pid: string): ProcessStat {
+  const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
+  // The fields after the parenthesized name are state, parent and so on. From the 12th: user time, system time, and
+  // the same for children. The 20th is the start time.
+  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
+  const ticks = fields.slice(11, 15).reduce((sum, field) => sum + Number(field), 0);
+  return {
+    parent: Number(fields[1]),
+    cpuSeconds: ticks / TICKS_PER_SECOND,
+    startedSeconds: Number(fields[19]) / TICKS_PER_SECOND,
+  };
 }

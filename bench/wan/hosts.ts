@@ -1,10 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { until } from '../../test/support/command.ts';
+import type { RunningProcess } from '../../test/support/running-command.ts';
 import { VALIDATORS } from '../cluster/network.ts';
-import { BackgroundProcess } from '../cluster/process.ts';
+import { startTethered, stopTethered } from '../cluster/process.ts';
 import type { Host } from '../cluster/validator.ts';
 
 /** A full link queues packets for this long, and drops further ones. */
@@ -31,27 +32,23 @@ export interface Hosts {
  * with their processes. The benchmark reaches each host over a second link, without delay.
  */
 export async function withHosts<T>(links: Links, use: (hosts: Hosts) => Promise<T>): Promise<T> {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-wan-'));
-  const removeDirectory = (): void => rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
-  process.on('exit', removeDirectory);
+  const directory = temporaryDirectory();
   const sockets = join(directory, 'switch');
-  const hub = new BackgroundProcess(['vde_switch', '--sock', sockets], join(directory, 'switch.log'));
-  const filters: BackgroundProcess[] = [];
+  const hub = startTethered(['vde_switch', '--sock', sockets], join(directory, 'switch.log'));
+  const filters: RunningProcess[] = [];
   try {
     await whileRunning(hub, 'the switch', () => existsSync(join(sockets, 'ctl')));
     const command = ['unshare', '--net', 'wirefilter', '-v', `${sockets}:tap://${DEVICE}`, ...filterOptions(links)];
     const hosts: Host[] = [];
     for (let number = 1; number <= VALIDATORS; number++) {
-      const filter = new BackgroundProcess(command, join(directory, `link-${number}.log`));
+      const filter = startTethered(command, join(directory, `link-${number}.log`));
       filters.push(filter);
       await whileRunning(filter, `the link of host ${number}`, () => sentBy(filter) >= 0);
       hosts.push(configure(number, filter.pid));
     }
     return await use({ hosts, sentBytes: () => filters.reduce((sum, filter) => sum + sentBy(filter), 0) });
   } finally {
-    await Promise.all([hub, ...filters].map((one) => one.stop()));
-    process.off('exit', removeDirectory);
-    removeDirectory();
+    await Promise.all([hub, ...filters].map(stopTethered));
   }
 }
 
@@ -90,12 +87,12 @@ function configure(number: number, pid: number): Host {
 }
 
 /** NaN if the host has no such device yet. The ninth counter is the bytes sent. */
-function sentBy({ pid }: BackgroundProcess): number {
+function sentBy({ pid }: RunningProcess): number {
   const [, counters = ''] = readFileSync(`/proc/${pid}/net/dev`, 'utf8').split(` ${DEVICE}:`);
   return Number(counters.trim().split(/\s+/)[8]);
 }
 
-function whileRunning(program: BackgroundProcess, what: string, isReady: () => boolean): Promise<true> {
+function whileRunning(program: RunningProcess, what: string, isReady: () => boolean): Promise<true> {
   const poll = (): boolean => {
     program.assertRunning();
     return isReady();
