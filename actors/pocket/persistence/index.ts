@@ -1,12 +1,12 @@
 import { defineActor } from '../../../runtime/actor/actor.ts';
+import { SerialQueue } from '../../../runtime/serial-queue.ts';
 import type { PersistenceStart } from './config.ts';
 import { checkpointHandlers } from './handlers/checkpoints.ts';
-import { Committer } from './handlers/commit.ts';
-import { getBlock, getBlocks, getHeaders } from './handlers/history.ts';
+import { commitBranch } from './handlers/commit.ts';
 import { prove } from './handlers/prove.ts';
 import { proveIbc } from './handlers/prove-ibc.ts';
 import { finishRestore, listSnapshots } from './handlers/snapshots.ts';
-import { stageBlock } from './handlers/stage.ts';
+import { getBlock, stageBlock } from './handlers/stage.ts';
 import {
   getFishermanSessions,
   getParams,
@@ -16,8 +16,10 @@ import {
   listSessions,
   readState,
 } from './handlers/state.ts';
-import { fillChangeGap, getChangeGap, getValidatorSetChanges } from './handlers/validator-changes.ts';
+import { fillChangeGap, getValidatorSetChanges } from './handlers/validator-changes.ts';
 import { deleteFromJournal, readJournal } from './io/journal.ts';
+import { readBlocks, readHeaders } from './io/read-chain.ts';
+import { findGap } from './io/validator-changes/gaps.ts';
 import { persistenceProtocol } from './protocol.ts';
 import { closeStore, openStore, type Store } from './store.ts';
 
@@ -30,7 +32,7 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
   listens: [],
   start(context) {
     let store!: Store;
-    const committer = new Committer();
+    const commits = new SerialQueue();
     return {
       parallel: PARALLEL,
       tell: {},
@@ -48,16 +50,16 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
         fishermanSessions: (body) => getFishermanSessions(store, body),
         read: (body) => readState(store, body),
         stage: (body, envelope) => stageBlock(store, body, envelope),
-        commit: (body, envelope) => committer.commit(store, body, envelope),
+        commit: (body, envelope) => commits.run(() => commitBranch(store, body, envelope)),
         block: (body, envelope) => getBlock(store, body, envelope),
-        blocks: (body, envelope) => getBlocks(store, body, envelope),
-        prove: (body, { deadlineMs }) =>
-          prove({ chain: store.chain.state, database: store.database }, body, deadlineMs),
-        proveIbc: (body, { deadlineMs }) =>
-          proveIbc({ chain: store.chain.state, database: store.database }, body, deadlineMs),
-        headers: (body, envelope) => getHeaders(store, body, envelope),
+        blocks: (range, { deadlineMs }) =>
+          store.database.run(deadlineMs, async (sql) => ({ blocks: await readBlocks(sql, range) })),
+        headers: (range, { deadlineMs }) =>
+          store.database.run(deadlineMs, async (sql) => ({ headers: await readHeaders(sql, range) })),
+        prove: (body, envelope) => prove(store, body, envelope),
+        proveIbc: (body, envelope) => proveIbc(store, body, envelope),
         changes: (body, envelope) => getValidatorSetChanges(store, body, envelope),
-        changeGap: (_, envelope) => getChangeGap(store, envelope),
+        changeGap: async (_, { deadlineMs }) => ({ gap: await store.database.run(deadlineMs, (sql) => findGap(sql)) }),
         fillChangeGap: (body, envelope) => fillChangeGap(store, body, envelope),
         historyPolicy: (_, { deadlineMs }) => store.snapshots.policy(deadlineMs),
         snapshots: (_, envelope) => listSnapshots(store, envelope),

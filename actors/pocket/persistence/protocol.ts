@@ -194,6 +194,19 @@ export interface Tip {
   missedBlocks?: number[] | undefined;
 }
 
+const TIP_FIELDS = [
+  'height',
+  'blockHash',
+  'stateHash',
+  'timestamp_ms',
+  'commitQc',
+  'voters',
+  'validators',
+  'beacon',
+  'hasIbc',
+  'missedBlocks',
+] as const;
+
 /** What consensus learns about the next height from a commit. */
 export type NextHeight = Pick<Tip, 'validators' | 'hasIbc' | 'missedBlocks'>;
 
@@ -237,23 +250,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
   ask: {
     /** Why the database cannot be written to, as `CODE: advice`; empty if it is healthy. */
     health: request<object, { fault: string }>('control', 1_000, [], ['fault']),
-    tip: request<object, Tip>(
-      'control',
-      10_000,
-      [],
-      [
-        'height',
-        'blockHash',
-        'stateHash',
-        'timestamp_ms',
-        'commitQc',
-        'voters',
-        'validators',
-        'beacon',
-        'hasIbc',
-        'missedBlocks',
-      ],
-    ),
+    tip: request<object, Tip>('control', 10_000, [], TIP_FIELDS),
     /**
      * The state at the tip (`at` is null) or a staged block: balances, pools, and which replay keys are in the window.
      * `accounts` holds concatenated addresses, which may repeat.
@@ -431,8 +428,10 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['from', 'count'],
       ['headers'],
     ),
-    /** The headers that change the validator set, in order and with the new sets. `next` is the height to
-     * continue from, or null. `setBefore` is the encoded set that decided the first of them. */
+    /**
+     * The headers that change the validator set, in order and with the new sets. `next` is the height to continue
+     * from, or null. `setBefore` is the encoded set that decided the first of them.
+     */
     changes: request<{ from: bigint }, { headers: StoredHeader[]; next: bigint | null; setBefore: Uint8Array }>(
       'sync',
       10_000,
@@ -501,18 +500,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       // A million accounts take a minute. Only the caller waits for it.
       3_600_000,
       [],
-      [
-        'height',
-        'blockHash',
-        'stateHash',
-        'timestamp_ms',
-        'commitQc',
-        'voters',
-        'validators',
-        'beacon',
-        'hasIbc',
-        'missedBlocks',
-      ],
+      TIP_FIELDS,
     ),
     /**
      * A page of the transactions that a rollback or an earlier release left for utility's journal, oldest first. Pass

@@ -83,8 +83,8 @@ export async function openStore(context: Store['context']): Promise<Store> {
       config,
     );
     const { height } = chain.tip;
-    const facts = { height, staged: chain.state.stagedBlocks };
-    log.info({ database: database.address, ...facts, took_ms: clock.monotonicMs() - startedMs }, 'chain opened');
+    const fields = { height, staged: chain.state.stagedBlocks };
+    log.info({ database: database.address, ...fields, took_ms: clock.monotonicMs() - startedMs }, 'chain opened');
     const snapshots = new Snapshots({
       genesis,
       relays,
@@ -94,7 +94,6 @@ export async function openStore(context: Store['context']): Promise<Store> {
       log,
       metrics,
       directory: config.snapshots,
-      interval: settings.snapshot_interval_blocks,
       openDatabase: () => connect(SNAPSHOT_CONNECTIONS),
     });
     await snapshots.open(height, deadlineMs);
@@ -156,24 +155,15 @@ export async function openStore(context: Store['context']): Promise<Store> {
   }
 }
 
-export async function closeStore({
-  monitor,
-  indexer,
-  sqlIndexer,
-  snapshots,
-  disk,
-  diskGuard,
-  pruner,
-  database,
-}: Store): Promise<void> {
-  disk.stop();
-  await diskGuard.stop();
-  await pruner.stop();
-  monitor.stop();
-  indexer.stop();
-  sqlIndexer.stop();
-  await snapshots.stop();
-  await database.close();
+export async function closeStore(store: Store): Promise<void> {
+  store.disk.stop();
+  await store.diskGuard.stop();
+  await store.pruner.stop();
+  store.monitor.stop();
+  store.indexer.stop();
+  store.sqlIndexer.stop();
+  await store.snapshots.stop();
+  await store.database.close();
 }
 
 /** Reports the tip to the metrics and to the supervisor. */

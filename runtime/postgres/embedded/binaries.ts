@@ -28,7 +28,7 @@ export interface Binaries {
   /** The directory with bin/, lib/ and share/. */
   readonly directory: string;
   /** The directory for the template cluster that new homes copy. Absent for programs supplied by the operator. */
-  readonly kept?: string;
+  readonly template?: string;
 }
 
 const INSTALL_HINT = 'Set database.url to an external PostgreSQL server, or install the package';
@@ -66,10 +66,10 @@ function makeLinks(name: string, root: string): void {
   for (const { source, target } of links) {
     const link = join(root, target);
     try {
-      if (!isThere(link)) symlinkSync(relative(dirname(target), source), link);
+      if (!linkExists(link)) symlinkSync(relative(dirname(target), source), link);
     } catch (cause) {
       // Another node created it first.
-      if (isThere(link)) continue;
+      if (linkExists(link)) continue;
       throw new CodedError(
         'EMBEDDED_INCOMPLETE',
         `${name} was installed with scripts ignored, and its library links cannot be created (${(cause as Error).message}). ` +
@@ -81,7 +81,7 @@ function makeLinks(name: string, root: string): void {
   }
 }
 
-function isThere(link: string): boolean {
+function linkExists(link: string): boolean {
   return lstatSync(link, { throwIfNoEntry: false }) !== undefined;
 }
 
@@ -122,14 +122,14 @@ export function findConfiguredBinaries(programs: string, identity: Identity | un
 export function findBinaries(identity: Identity | undefined, stateDirectory: string, log: Logger): Binaries {
   const { directory, version } = packagedDirectory();
   // Root must not write into the packages, because their owner could not delete the files.
-  const kept = identity === undefined ? join(directory, 'cluster') : join(stateDirectory, `cluster-${version}`);
+  const template = identity === undefined ? join(directory, 'cluster') : join(stateDirectory, `cluster-${version}`);
   const packaged = probe(directory, join(directory, 'bin'), identity);
-  if (packaged !== undefined) return { ...packaged, kept };
+  if (packaged !== undefined) return { ...packaged, template };
   if (identity === undefined) throw unusable(directory);
   const source = createHash('sha256').update(directory).digest('hex').slice(0, 8);
   const target = join(stateDirectory, `postgres-${version}-${source}`);
   const earlier = probe(target, join(target, 'bin'), identity);
-  if (earlier !== undefined) return { ...earlier, kept };
+  if (earlier !== undefined) return { ...earlier, template };
   log.info(
     { from: directory, to: target },
     'copying the PostgreSQL binaries to a directory that the server user can access',
@@ -137,7 +137,7 @@ export function findBinaries(identity: Identity | undefined, stateDirectory: str
   copyDirectory(directory, target);
   const copy = probe(target, join(target, 'bin'), identity);
   if (copy === undefined) throw unusable(target);
-  return { ...copy, kept };
+  return { ...copy, template };
 }
 
 function unusable(directory: string): CodedError {

@@ -26,12 +26,12 @@ export async function makeCluster(context: ServerContext): Promise<void> {
   const { data } = context.location;
   if (existsSync(data)) return;
   context.log.info({ data }, 'creating the database (first start only)');
-  const own = (): Promise<void> => makeWhole(data, (partial) => initialise(context, partial));
-  const { kept } = context.binaries;
-  if (kept === undefined) return own();
+  const own = (): Promise<void> => makeAtomically(data, (partial) => initialise(context, partial));
+  const { template } = context.binaries;
+  if (template === undefined) return own();
   try {
-    const from = await keptCluster(context, kept);
-    await makeWhole(data, (partial) => copy(context, from, partial));
+    const from = await templateCluster(context, template);
+    await makeAtomically(data, (partial) => copy(context, from, partial));
   } catch (error) {
     // For example, when the packages belong to another user.
     context.log.debug({ error: toErrorRecord(error) }, 'no template cluster available: running initdb for this home');
@@ -46,22 +46,22 @@ const making = new Map<string, Promise<void>>();
  * The template cluster, created on first use.
  * @throws EMBEDDED_*, or a file system error if it cannot be stored
  */
-async function keptCluster(context: ServerContext, directory: string): Promise<string> {
+async function templateCluster(context: ServerContext, directory: string): Promise<string> {
   const data = join(directory, 'data');
   if (existsSync(data)) return data;
-  const made = making.get(directory) ?? makeKept(context, directory, data).finally(() => making.delete(directory));
+  const made = making.get(directory) ?? makeTemplate(context, directory, data).finally(() => making.delete(directory));
   making.set(directory, made);
   await made;
   return data;
 }
 
-async function makeKept(context: ServerContext, directory: string, data: string): Promise<void> {
+async function makeTemplate(context: ServerContext, directory: string, data: string): Promise<void> {
   const { identity } = context;
   if (identity !== undefined) prepareStateDirectory(dirname(directory));
-  const release = await whenFree(`${directory}.lock`);
+  const release = await waitForLock(`${directory}.lock`);
   try {
     ensurePrivateDirectory(directory, identity);
-    if (!existsSync(data)) await makeWhole(data, (partial) => initialise(context, partial));
+    if (!existsSync(data)) await makeAtomically(data, (partial) => initialise(context, partial));
   } finally {
     release();
   }
@@ -71,7 +71,7 @@ async function makeKept(context: ServerContext, directory: string, data: string)
  * Waits for a lock that others may hold for a few seconds.
  * @returns a function that releases it
  */
-async function whenFree(path: string): Promise<() => void> {
+async function waitForLock(path: string): Promise<() => void> {
   for (let waitedMs = 0; waitedMs < WAIT_LIMIT_MS; waitedMs += POLL_MS) {
     const attempt = takeFileLock(path);
     if (attempt.taken) return attempt.release;
@@ -80,7 +80,7 @@ async function whenFree(path: string): Promise<() => void> {
   throw new CodedError('EMBEDDED_BUSY', `${path} is held for ${WAIT_LIMIT_MS / 1_000} s`);
 }
 
-async function makeWhole(data: string, make: (partial: string) => Promise<void>): Promise<void> {
+async function makeAtomically(data: string, make: (partial: string) => Promise<void>): Promise<void> {
   const partial = `${data}.new`;
   if (lstatSync(partial, { throwIfNoEntry: false })) removeDirectories(partial);
   await make(partial);

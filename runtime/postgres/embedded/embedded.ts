@@ -34,8 +34,6 @@ export interface EmbeddedDatabase {
   readonly url: string;
   /** Directory of the unix socket, 0700. */
   readonly socketDirectory: string;
-  readonly user: string;
-  readonly database: string;
   /** The process ID of the current server. It changes after a restart. */
   readonly pid: number;
   /** Stops the server with a fast shutdown, and forces it after a few seconds. */
@@ -79,8 +77,6 @@ export async function startEmbedded(options: {
     return {
       url: urlOf(location),
       socketDirectory: location.socket,
-      user: DATABASE_USER,
-      database: DATABASE_NAME,
       get pid() {
         return server.pid;
       },

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import type { Logger } from 'pino';
-import { CodedError } from '../../errors.ts';
+import { CodedError, hasCode } from '../../errors.ts';
 import { writeFileAtomically } from '../../files/atomic-write.ts';
 import { countAnchorLinks, createAnchor, isAnchored, ORPHANED_LINK_COUNT } from './anchor.ts';
 import type { Identity } from './program.ts';
@@ -223,7 +223,7 @@ export function ensurePrivateDirectory(directory: string, identity: Identity | u
         withHandle(directory, REAL_DIRECTORY, (handle) => fchownSync(handle, identity.uid, identity.gid));
       }
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+      if (!hasCode(error, 'EEXIST')) throw error;
     }
   } catch (cause) {
     throw new CodedError(

@@ -3,7 +3,7 @@ import { constants, existsSync, fstatSync, lstatSync, renameSync, rmSync, statSy
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { CodedError } from '../../errors.ts';
+import { CodedError, hasCode } from '../../errors.ts';
 import type { Binaries } from './binaries.ts';
 import type { ServerLocation } from './location.ts';
 import { type ProgramContext, readLastError, spawnProgram, waitForExit } from './program.ts';
@@ -38,18 +38,15 @@ export interface ServerContext extends ProgramContext {
 export async function launch(context: ServerContext): Promise<ChildProcess> {
   rotateLog(context.logFile);
   const started = performance.now();
-  let announced = false;
   for (;;) {
     const child = spawnServer(context);
-    const outcome = await untilReady(context, child, started + START_TIMEOUT_MS);
-    if (outcome === 'ready') return child;
+    if (await becomesReady(context, child, started + START_TIMEOUT_MS)) return child;
     // Backends of a server that was killed hold its shared memory for a moment.
     if (performance.now() - started < FAST_STOP_MS && readLastError(context.logFile).includes('shared memory')) {
       await sleep(100);
       continue;
     }
-    if (!announced) context.log.error({ log: context.logFile }, 'the embedded PostgreSQL failed to start');
-    announced = true;
+    context.log.error({ log: context.logFile }, 'the embedded PostgreSQL failed to start');
     throw new CodedError(
       'EMBEDDED_START',
       `The embedded PostgreSQL failed to start: ${readLastError(context.logFile)}. See ${context.logFile}.`,
@@ -87,21 +84,22 @@ function diesWithParent(): string[] {
   return deathSignal;
 }
 
-async function untilReady(context: ServerContext, child: ChildProcess, until: number): Promise<'ready' | 'ended'> {
+/** False if the server exits, or is killed at the deadline. */
+async function becomesReady(context: ServerContext, child: ChildProcess, deadlineMs: number): Promise<boolean> {
   let waitedMs = 0;
   while (child.exitCode === null && child.signalCode === null && child.pid !== undefined) {
     const state = readPidFile(context.location.data);
-    if (state?.pid === child.pid && ['ready', 'standby'].includes(state.status)) return 'ready';
-    if (performance.now() > until) {
+    if (state?.pid === child.pid && ['ready', 'standby'].includes(state.status)) return true;
+    if (performance.now() > deadlineMs) {
       child.kill('SIGKILL');
       await waitForExit(child);
-      return 'ended';
+      return false;
     }
     await sleep(POLL_MS);
     waitedMs += POLL_MS;
     if (waitedMs === 1_000) context.log.info('waiting for PostgreSQL to start or finish crash recovery');
   }
-  return 'ended';
+  return false;
 }
 
 /** Stops a server that is a child of this process. */
@@ -111,9 +109,9 @@ export async function shutDown(child: ChildProcess): Promise<void> {
   for (const [signal, limitMs] of STOP_STEPS) {
     child.kill(signal);
     const timer = new AbortController();
-    const outcome = await Promise.race([ended, sleep(limitMs, 'patience', { signal: timer.signal })]);
+    const outcome = await Promise.race([ended, sleep(limitMs, 'timeout', { signal: timer.signal })]);
     timer.abort();
-    if (outcome !== 'patience') return;
+    if (outcome !== 'timeout') return;
   }
   await ended;
 }
@@ -134,10 +132,10 @@ export async function stopOrphanedServer({ data, socket }: ServerLocation, log: 
     log.info({ server_pid: state.pid }, 'stopping a PostgreSQL server left by a killed node');
     for (const [signal, limitMs] of STOP_STEPS) {
       signalProcess(state.pid, signal);
-      if (await gone(state.pid, data, limitMs)) return;
+      if (await exitsWithin(state.pid, data, limitMs)) return;
     }
   }
-  await unserved(socket);
+  await waitUntilUnserved(socket);
   // PostgreSQL takes any process with the ID in its lock files for a running server, and containers reuse IDs.
   if (lstatSync(socket, { throwIfNoEntry: false })?.isDirectory())
     rmSync(join(socket, SOCKET_LOCK_FILE), { force: true });
@@ -167,7 +165,7 @@ function removeEmptyPidFile(data: string): void {
  * Waits for a server in another container to exit. It was signalled when its node died.
  * @throws EMBEDDED_BUSY
  */
-async function unserved(socket: string): Promise<void> {
+async function waitUntilUnserved(socket: string): Promise<void> {
   for (let waitedMs = 0; await isSocketListening(socket); waitedMs += UNSEEN_POLL_MS) {
     if (waitedMs >= FAST_STOP_MS) {
       throw new CodedError(
@@ -184,11 +182,11 @@ function signalProcess(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
+    if (!hasCode(error, 'ESRCH')) throw error;
   }
 }
 
-async function gone(pid: number, data: string, limitMs: number): Promise<boolean> {
+async function exitsWithin(pid: number, data: string, limitMs: number): Promise<boolean> {
   for (let waitedMs = 0; waitedMs < limitMs; waitedMs += POLL_MS) {
     if (!isServerOn(pid, data)) return true;
     await sleep(POLL_MS);

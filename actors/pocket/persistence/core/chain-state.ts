@@ -1,8 +1,7 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { blockHash, type Header } from '../../chain/blocks/block.ts';
+import { blockHash } from '../../chain/blocks/block.ts';
 import { splitBody } from '../../chain/blocks/body.ts';
 import { verifyLateVotes } from '../../chain/blocks/late-votes.ts';
-import type { ValidatorSet } from '../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { paramsAfter } from '../../chain/governance/activation.ts';
 import { type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
@@ -40,15 +39,7 @@ export interface TipState extends CommittedState {
 }
 
 /** A state that can be read or built on. */
-export interface StateView {
-  readonly header: Header;
-  readonly hash: Uint8Array;
-  readonly tries: StateTries;
-  readonly validators: Validators;
-  readonly voters: ValidatorSet;
-  readonly params: Params;
-  readonly stateBytes: number;
-}
+export type StateView = Omit<TipState, 'commitQc'>;
 
 /** The relay configuration of a chain. */
 export interface ChainRelays {

@@ -1,7 +1,7 @@
 import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import type { TrieEntry } from '../../../../wasm/trie/trie.ts';
 import { type IbcChange, ibcTrieKey } from '../../chain/ibc/entries.ts';
-import { type Actor, encodeActor } from '../../chain/state/actor.ts';
+import { encodeActor } from '../../chain/state/actor.ts';
 import { packBalances } from '../../chain/state/balance-list.ts';
 import { encodeParam } from '../../chain/state/params.ts';
 import { ACTOR_KINDS } from '../../chain/state/state-values.ts';
@@ -23,22 +23,12 @@ export function accountEntries(rows: readonly AccountRow[]): BalanceEntries {
   return new BalanceEntries(packBalances(rows));
 }
 
-function actorEntry(actor: Actor): TrieEntry {
-  return { key: actor.address, value: encodeActor(actor) };
-}
-
 /** The changes to the actor tries. */
-export function actorEntries(changes: Pick<ChangeSet, 'actors' | 'removedActors'>): TreeEntries {
-  const entries: TreeEntries = {};
-  const add = (type: number, entry: TrieEntry) => {
-    const tree = actorTree(type);
-    const list = entries[tree] ?? [];
-    list.push(entry);
-    entries[tree] = list;
-  };
-  for (const actor of changes.actors) add(actor.type, actorEntry(actor));
-  for (const { type, address } of changes.removedActors) add(type, { key: address, value: null });
-  return entries;
+export function actorEntries({ actors, removedActors }: Pick<ChangeSet, 'actors' | 'removedActors'>): TreeEntries {
+  return valueEntries([
+    ...actors.map((actor) => ({ tree: actorTree(actor.type), key: actor.address, value: encodeActor(actor) })),
+    ...removedActors.map(({ type, address }) => ({ tree: actorTree(type), key: address, value: null })),
+  ]);
 }
 
 export function actorTree(type: number): TreeName {

@@ -3,17 +3,10 @@ import { continuesBeacon, hasValidBeaconProof } from '../../chain/blocks/beacon.
 import type { Header } from '../../chain/blocks/block.ts';
 import type { ValidatorSet } from '../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import type { TreeHash } from '../../chain/state/state-root.ts';
 
 /** The expected header fields, derived from the block's parent and execution. */
-export interface HeaderFields {
-  readonly height: bigint;
-  readonly networkId: string;
-  readonly prevStateHash: Uint8Array;
-  readonly stateHash: Uint8Array;
-  readonly stateTreeHashes: readonly { name: string; root: Uint8Array }[];
-  readonly valSetHash: Uint8Array;
-  readonly nextValSetHash: Uint8Array;
-}
+type HeaderFields = Pick<Header, 'height' | 'networkId' | 'stateHash' | 'stateTreeHashes' | (typeof FILLED_IN)[number]>;
 
 const FILLED_IN = ['prevStateHash', 'valSetHash', 'nextValSetHash'] as const;
 
@@ -21,20 +14,20 @@ const FILLED_IN = ['prevStateHash', 'valSetHash', 'nextValSetHash'] as const;
  * Fills in a draft (a header without state hash), or checks a complete header.
  * @throws HEADER_INVALID, STATE_HASH_MISMATCH
  */
-export function completeHeader(header: Header, facts: HeaderFields): Header {
-  if (header.height !== facts.height) throw invalid('height', String(facts.height), String(header.height));
-  if (header.networkId !== facts.networkId) throw invalid('network_id', facts.networkId, header.networkId);
+export function completeHeader(header: Header, expected: HeaderFields): Header {
+  if (header.height !== expected.height) throw invalid('height', String(expected.height), String(header.height));
+  if (header.networkId !== expected.networkId) throw invalid('network_id', expected.networkId, header.networkId);
   const isDraft = header.stateHash.length === 0;
   const complete: Header = { ...header };
   for (const field of FILLED_IN) {
-    if (isDraft && header[field].length === 0) complete[field] = facts[field];
-    else if (!equalBytes(header[field], facts[field])) {
-      throw invalid(field, toHex(facts[field]), toHex(header[field]));
+    if (isDraft && header[field].length === 0) complete[field] = expected[field];
+    else if (!equalBytes(header[field], expected[field])) {
+      throw invalid(field, toHex(expected[field]), toHex(header[field]));
     }
   }
-  if (!isDraft) requireState(header, facts);
-  complete.stateHash = facts.stateHash;
-  complete.stateTreeHashes = facts.stateTreeHashes.map(({ name, root }) => ({ name, root }));
+  if (!isDraft) requireState(header, expected);
+  complete.stateHash = expected.stateHash;
+  complete.stateTreeHashes = expected.stateTreeHashes.map(({ name, root }) => ({ name, root }));
   return complete;
 }
 
@@ -45,21 +38,18 @@ export function requireBeacon(header: Header, parent: Header, validators: Valida
   if (!hasValidBeaconProof(header, validators)) throw invalid('beacon_proof', "the proposer's VRF proof", toHex(proof));
 }
 
-function requireState(header: Header, facts: HeaderFields): void {
-  const differing = findDifferingTrees(facts.stateTreeHashes, header.stateTreeHashes);
-  if (equalBytes(header.stateHash, facts.stateHash) && differing.length === 0) return;
+function requireState(header: Header, expected: HeaderFields): void {
+  const differing = findDifferingTrees(expected.stateTreeHashes, header.stateTreeHashes);
+  if (equalBytes(header.stateHash, expected.stateHash) && differing.length === 0) return;
   throw new CodedError(
     'STATE_HASH_MISMATCH',
-    `block ${header.height} leads to state ${toHex(facts.stateHash)}, its header claims ${toHex(header.stateHash)}`,
-    { height: header.height, computed: toHex(facts.stateHash), claimed: toHex(header.stateHash), trees: differing },
+    `block ${header.height} leads to state ${toHex(expected.stateHash)}, its header claims ${toHex(header.stateHash)}`,
+    { height: header.height, computed: toHex(expected.stateHash), claimed: toHex(header.stateHash), trees: differing },
   );
 }
 
 /** The names of the trees whose roots differ. */
-export function findDifferingTrees(
-  ours: readonly { name: string; root: Uint8Array }[],
-  theirs: readonly { name: string; root: Uint8Array }[],
-): string[] {
+export function findDifferingTrees(ours: readonly TreeHash[], theirs: readonly TreeHash[]): string[] {
   const a = new Map(ours.map(({ name, root }) => [name, toHex(root)]));
   const b = new Map(theirs.map(({ name, root }) => [name, toHex(root)]));
   return [...new Set([...a.keys(), ...b.keys()])].filter((name) => a.get(name) !== b.get(name));

@@ -1,3 +1,5 @@
+import { max, min } from '../../chain/encoding/bigint.ts';
+
 /** At startup the signer checks this many certificates for its own votes. Clients also lag by a few blocks. */
 export const MIN_KEEP_BLOCKS = 16n;
 /** A pass has a fixed cost, so an archive-sized retention still prunes about hourly. */
@@ -42,7 +44,7 @@ export function planRetention(inputs: RetentionInputs, newestSnapshot: bigint | 
     ['sessions', oldestSession],
     ['snapshot', newestSnapshot],
   ];
-  const first = stored > 1n ? stored : 1n;
+  const first = max(stored, 1n);
   const wanted = latest - keep + 1n;
   let [from, heldBy]: [bigint, Hold | null] = [wanted, null];
   for (const [hold, limit] of limits) if (limit !== null && limit < from) [from, heldBy] = [limit, hold];
@@ -52,6 +54,5 @@ export function planRetention(inputs: RetentionInputs, newestSnapshot: bigint | 
 
 /** The number of blocks between two passes of automatic pruning. */
 export function pruningStep(keep: bigint): bigint {
-  const step = keep / STEPS_PER_RETENTION;
-  return step < MIN_KEEP_BLOCKS ? MIN_KEEP_BLOCKS : step > MAX_STEP_BLOCKS ? MAX_STEP_BLOCKS : step;
+  return min(max(keep / STEPS_PER_RETENTION, MIN_KEEP_BLOCKS), MAX_STEP_BLOCKS);
 }

@@ -8,6 +8,7 @@ import { decodeAccount } from '../../chain/state/account.ts';
 import { type Actor, decodeActor } from '../../chain/state/actor.ts';
 import { decodeParam } from '../../chain/state/params.ts';
 import type { RecordTree } from '../../chain/state/records.ts';
+import { isRecordTree } from '../../chain/state/records.ts';
 import {
   decodeSnapshotChunk,
   type SnapshotChunk,
@@ -65,8 +66,8 @@ export class SnapshotReader {
   *read(info: SnapshotChunkInfo, bytes: Uint8Array): Generator<SnapshotRows> {
     try {
       const { tree, values } = decodeSnapshotChunk(bytes);
-      require(tree === info.tree &&
-        values.length === info.rows, 'the tree or row count of a chunk does not match the manifest');
+      const isListed = tree === info.tree && values.length === info.rows;
+      check(isListed, 'the tree or row count of a chunk does not match the manifest');
       for (let at = 0; at < values.length; at += SLICE_ROWS) {
         yield this.#rows({ tree, values: values.slice(at, at + SLICE_ROWS) });
       }
@@ -83,30 +84,18 @@ export class SnapshotReader {
         this.#follow(tree, keyOf(row));
         return row;
       });
+    if (tree === 'session' || isRecordTree(tree)) {
+      const relays = this.#relays;
+      check(relays !== null, 'it contains sessions, but relays are not enabled on this node: set relays_from_height');
+      const read = (value: Uint8Array) => readValue(tree, value, relays);
+      return { table: 'state_value', rows: each(read, ({ key }) => key) };
+    }
     switch (tree) {
       case 'account':
       case 'pool':
         return { table: tree, rows: each(decodeAccount, ({ address }) => address) };
       case 'params':
         return { table: 'param', rows: each(readParam, ({ name }) => new TextEncoder().encode(name)) };
-      case 'card':
-      case 'claim':
-      case 'group':
-      case 'proposal':
-      case 'report':
-      case 'service':
-      case 'session': {
-        const relays = this.#relays;
-        require(relays !==
-          null, 'it contains sessions, but relays are not enabled on this node: set relays_from_height');
-        return {
-          table: 'state_value',
-          rows: each(
-            (value) => readValue(tree, value, relays),
-            ({ key }) => key,
-          ),
-        };
-      }
       case 'ibc':
       case 'token': {
         const read = (bytes: Uint8Array) => decodeSnapshotEntry(tree, bytes);
@@ -120,14 +109,10 @@ export class SnapshotReader {
         const read = (bytes: Uint8Array) => readRemembered(bytes, this.#height);
         return { table: 'remembered', rows: each(read, (row) => row.replayKey) };
       }
-      default:
-        return {
-          table: 'actor',
-          rows: each(
-            (value) => readActor(tree, value),
-            ({ address }) => address,
-          ),
-        };
+      default: {
+        const read = (value: Uint8Array) => readActor(tree, value);
+        return { table: 'actor', rows: each(read, ({ address }) => address) };
+      }
     }
   }
 
@@ -135,7 +120,7 @@ export class SnapshotReader {
   #follow(tree: string, key: Uint8Array): void {
     const last = this.#last;
     const follows = last === null || last.tree !== tree || compareBytes(last.key, key) < 0;
-    require(follows, `the values of tree ${tree} are not sorted by key`);
+    check(follows, `the values of tree ${tree} are not sorted by key`);
     this.#last = { tree, key };
   }
 }
@@ -149,14 +134,14 @@ function readValue(tree: 'session' | RecordTree, value: Uint8Array, relays: Rela
 function readParam(value: Uint8Array): ParamRow {
   const param = decodeParam(value);
   requireHeights(param.height);
-  require(param.name.length <= MAX_PARAM_NAME_CHARACTERS, 'a parameter name is too long');
+  check(param.name.length <= MAX_PARAM_NAME_CHARACTERS, 'a parameter name is too long');
   requireText(param.name, param.value);
   return param;
 }
 
 function readActor(tree: string, value: Uint8Array): Actor {
   const actor = decodeActor(value);
-  require(actorTree(actor.type) === tree, `an actor of type ${actor.type} is in tree ${tree}`);
+  check(actorTree(actor.type) === tree, `an actor of type ${actor.type} is in tree ${tree}`);
   requireHeights(actor.missedBlocks, actor.punishedHeight);
   requireText(actor.serviceUrl, ...actor.chains, ...actor.terms.flatMap(({ chains }) => chains));
   return actor;
@@ -164,7 +149,7 @@ function readActor(tree: string, value: Uint8Array): Actor {
 
 function readReplayGroup(value: Uint8Array, height: bigint): ValueRow {
   const row = replayRow(value);
-  require(row.goneHeight > height, 'the replay window contains an expired transaction');
+  check(row.goneHeight > height, 'the replay window contains an expired transaction');
   return row;
 }
 
@@ -172,27 +157,26 @@ function readRemembered(bytes: Uint8Array, height: bigint): ReplayWindowRow {
   const { hash, replayKey, validUntilHeight } = indexEntry(bytes);
   requireHeights(validUntilHeight);
   const row = { hash, replayKey, validUntilHeight, bytes };
-  require(isInWindow(row, height), 'the replay window contains an expired transaction');
+  check(isInWindow(row, height), 'the replay window contains an expired transaction');
   return row;
 }
 
 function requireHeights(...heights: bigint[]): void {
-  require(heights.every((height) => height <= MAX_INT8), 'a height is above 2^63 - 1');
+  check(
+    heights.every((height) => height <= MAX_INT8),
+    'a height is above 2^63 - 1',
+  );
 }
 
 function requireText(...texts: string[]): void {
-  require(texts.every(isStorableText), 'a string contains a NUL character');
+  check(texts.every(isStorableText), 'a string contains a NUL character');
 }
 
-function require(ok: boolean, reason: string): asserts ok {
+function check(ok: boolean, reason: string): asserts ok {
   if (!ok) throw invalid(reason);
 }
 
 function invalid(reason: string, cause?: unknown): CodedError {
-  return new CodedError(
-    'SNAPSHOT_INVALID',
-    `The snapshot is invalid: ${reason}. Fetch it from another peer.`,
-    { reason },
-    cause === undefined ? {} : { cause },
-  );
+  const message = `The snapshot is invalid: ${reason}. Fetch it from another peer.`;
+  return new CodedError('SNAPSHOT_INVALID', message, { reason }, cause === undefined ? {} : { cause });
 }

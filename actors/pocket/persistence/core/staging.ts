@@ -48,20 +48,12 @@ export interface StagedBlock extends ExecutedBlock {
   readonly replayGroups: readonly KeyGroup[];
 }
 
-/** A staged block with its place in the tree. */
-class Entry {
+interface Entry {
   readonly block: StagedBlock;
   /** Hex hash. */
   readonly parent: string;
-  readonly bytes: number;
   /** Order of last use. */
-  used = 0;
-
-  constructor(block: StagedBlock) {
-    this.block = block;
-    this.parent = toHex(block.header.parentHash);
-    this.bytes = block.body.length;
-  }
+  used: number;
 }
 
 /** The tree of blocks above the tip, linked by parent hash. The caller tracks the hash of the tip. */
@@ -87,7 +79,13 @@ export class StagingTree {
 
   /** The block and its staged ancestors, newest first. */
   branch(hash: Uint8Array): StagedBlock[] {
-    return this.#branch(hash).map(({ block }) => block);
+    const branch: StagedBlock[] = [];
+    let entry = this.#entries.get(toHex(hash));
+    while (entry !== undefined) {
+      branch.push(entry.block);
+      entry = this.#entries.get(entry.parent);
+    }
+    return branch;
   }
 
   /** @throws STAGING_FULL if this height is too far above the tip */
@@ -101,10 +99,9 @@ export class StagingTree {
 
   /** Adds a block and returns the evicted blocks. */
   add(block: StagedBlock): StagedBlock[] {
-    const entry = new Entry(block);
-    entry.used = ++this.#uses;
+    const entry = { block, parent: toHex(block.header.parentHash), used: ++this.#uses };
     this.#entries.set(toHex(block.hash), entry);
-    this.#bytes += entry.bytes;
+    this.#bytes += block.body.length;
     const evicted: StagedBlock[] = [];
     while (this.#entries.size > MAX_BLOCKS || this.#bytes > MAX_BYTES) {
       const victim = this.#leastUsedLeaf(entry);
@@ -117,27 +114,17 @@ export class StagingTree {
 
   /** Drops the committed block `hash` and every block that does not descend from it. Returns the dropped blocks. */
   settle(hash: Uint8Array): StagedBlock[] {
-    const standing = new Set([toHex(hash)]);
+    const kept = new Set([toHex(hash)]);
     const dropped: Entry[] = [];
     const parentsFirst = [...this.#entries].sort(([, a], [, b]) =>
       Number(a.block.header.height - b.block.header.height),
     );
     for (const [key, entry] of parentsFirst) {
-      if (standing.has(entry.parent)) standing.add(key);
+      if (kept.has(entry.parent)) kept.add(key);
       else dropped.push(entry);
     }
     for (const entry of dropped) this.#remove(entry);
     return dropped.map(({ block }) => block);
-  }
-
-  #branch(hash: Uint8Array): Entry[] {
-    const branch: Entry[] = [];
-    let entry = this.#entries.get(toHex(hash));
-    while (entry !== undefined) {
-      branch.push(entry);
-      entry = this.#entries.get(entry.parent);
-    }
-    return branch;
   }
 
   /** The block to evict: never the new block, and never one that has a staged child. */
@@ -153,6 +140,6 @@ export class StagingTree {
 
   #remove(entry: Entry): void {
     this.#entries.delete(toHex(entry.block.hash));
-    this.#bytes -= entry.bytes;
+    this.#bytes -= entry.block.body.length;
   }
 }

@@ -1,8 +1,8 @@
-import { CodedError } from '../../../../runtime/errors.ts';
 import { beaconOf, continuesBeacon } from '../../chain/blocks/beacon.ts';
 import { blockHash, bodyRoot, decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { decodeQc, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
+import { nullIfInvalid } from '../../chain/encoding/invalid-data.ts';
 import type { ReceiptRow } from '../../chain/transactions/receipts.ts';
 import { indexEntry } from './index-entry.ts';
 
@@ -64,7 +64,7 @@ export function* findBlockFaults(row: BlockRow, body: StoredBody, parent: Stored
 
 /** Decodes and hashes the header of a row. Returns null if it is malformed. */
 export function tryDecode({ header: bytes }: BlockRow): StoredHeader | null {
-  return orNull(() => {
+  return nullIfInvalid(() => {
     const header = decodeHeader(bytes);
     return { header, hash: blockHash(header) };
   });
@@ -72,7 +72,7 @@ export function tryDecode({ header: bytes }: BlockRow): StoredHeader | null {
 
 /** False if the index would miss the transaction or list it under the wrong address. */
 export function isIndexed(row: StoredBody[number]): boolean {
-  const entry = orNull(() => indexEntry(row.bytes));
+  const entry = nullIfInvalid(() => indexEntry(row.bytes));
   return (
     entry !== null &&
     equalBytes(entry.hash, row.hash) &&
@@ -94,21 +94,11 @@ function follows(header: Header, parent: StoredHeader): boolean {
 
 function isBeaconCopied(header: Header, column: Uint8Array | null): boolean {
   if (header.beacon === undefined) return column === null;
-  const beacon = orNull(() => beaconOf(header));
+  const beacon = nullIfInvalid(() => beaconOf(header));
   return beacon !== null && column !== null && equalBytes(beacon, column);
 }
 
 function isDecided({ height, hash, commit_qc }: BlockRow): boolean {
-  const qc = commit_qc === null ? null : orNull(() => decodeQc(commit_qc));
+  const qc = commit_qc === null ? null : nullIfInvalid(() => decodeQc(commit_qc));
   return qc !== null && qc.step === STEP_COMMIT && qc.height === height && equalBytes(qc.blockHash, hash);
-}
-
-/** Returns null on a decoding error. Any other error is a bug and is rethrown. */
-function orNull<T>(read: () => T): T | null {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof CodedError) return null;
-    throw error;
-  }
 }

@@ -1,6 +1,5 @@
 import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import { traceOf } from '../../../../runtime/tracing/span.ts';
 import { beaconOf } from '../../chain/blocks/beacon.ts';
 import { hexHashes } from '../../chain/encoding/hash-list.ts';
@@ -12,16 +11,8 @@ import { commitBlocks, type DecidedBlock } from '../io/commit-blocks.ts';
 import { type Reply, type Request, type Store, updateGauges } from '../store.ts';
 import { emitDecided } from './checkpoints.ts';
 
-/** Commits decided blocks, one request at a time. The database is written first; memory follows. */
-export class Committer {
-  readonly #queue = new SerialQueue();
-
-  commit(store: Store, request: Request<'commit'>, envelope: Envelope): Promise<Reply<'commit'>> {
-    return this.#queue.run(() => commitBranch(store, request, envelope));
-  }
-}
-
-async function commitBranch(
+/** Commits decided blocks. The database is written first; memory follows. Calls must not overlap. */
+export async function commitBranch(
   store: Store,
   { blockHash, commitQc }: Request<'commit'>,
   envelope: Envelope,
@@ -30,14 +21,9 @@ async function commitBranch(
   const path = chain.state.pathTo(blockHash);
   // The tip itself is accepted: the reply to an earlier request was lost.
   if (path.length === 0 && !equalBytes(blockHash, chain.state.tip.hash)) {
-    throw new CodedError(
-      'BLOCK_NOT_STAGED',
-      `Block ${toHex(blockHash)} is not staged. Execute it before committing it.`,
-      {
-        block: toHex(blockHash),
-        tip: chain.state.tip.header.height,
-      },
-    );
+    const block = toHex(blockHash);
+    const message = `Block ${block} is not staged. Execute it before committing it.`;
+    throw new CodedError('BLOCK_NOT_STAGED', message, { block, tip: chain.state.tip.header.height });
   }
   // A block above the halt height may have been staged before the node was restarted with it.
   const last = path.at(-1);
@@ -60,7 +46,7 @@ async function write(store: Store, decided: readonly DecidedBlock[], { deadlineM
   store.sharedTip.hide();
   const sinceNs = context.clock.monotonicNs();
   const done = metrics.commitSeconds.startTimer();
-  const rows = await commitBlocks(database, decided, deadlineMs).catch((error: unknown) => {
+  const { rows, hasAddresses } = await commitBlocks(database, decided, deadlineMs).catch((error: unknown) => {
     monitor.onError(error, chain.state);
     throw error;
   });
@@ -70,7 +56,10 @@ async function write(store: Store, decided: readonly DecidedBlock[], { deadlineM
   for (const block of decided) applyCommitted(store, block, sinceNs, trace);
   emitDecided(store);
   indexer.committed(decided.map(({ block }) => ({ ...block, height: block.header.height })));
-  store.sqlIndexer.committed(decided.map(({ block }) => block));
+  store.sqlIndexer.committed(
+    decided.map(({ block }) => block),
+    hasAddresses,
+  );
   metrics.rows.inc(rows);
   updateGauges(store);
 }
@@ -86,7 +75,7 @@ function applyCommitted(
   const previous = chain.state.tip;
   chain.state.commit(block, commitQc);
   snapshots.committed(header.height);
-  const facts = {
+  const fields = {
     height: header.height,
     txs: receiptCount(receipts),
     block: toHex(hash),
@@ -95,7 +84,7 @@ function applyCommitted(
     age_ms: context.clock.now() - Number(header.timestamp_ms),
     trace: traceOf(trace),
   };
-  context.log.info(facts, 'block committed');
+  context.log.info(fields, 'block committed');
   const about = { height: Number(header.height), in: trace };
   if (context.tracer) {
     for (const hash of hexHashes(receipts.hashes)) {

@@ -1,23 +1,22 @@
+import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { ibcTrieKey } from '../../chain/ibc/entries.ts';
 import { type Entry, encodeProof, tracedKeyHashes } from '../../chain/ibc/ics23/prove.ts';
-import type { ChainState } from '../core/chain-state.ts';
-import type { Database } from '../io/database.ts';
 import { readIbcEntriesByHash } from '../io/ibc/ibc-rows.ts';
-import type { Reply, Request } from '../store.ts';
+import type { Reply, Request, Store } from '../store.ts';
 
 /**
  * ICS-23 proofs of the presence or absence of keys in the trie `ibc` of a recent committed state.
  * @throws PROOF_PRUNED, BLOCK_NOT_FOUND, IBC_STATE_EMPTY, STATE_CORRUPT
  */
 export async function proveIbc(
-  { chain, database }: { chain: ChainState; database: Database },
+  { chain, database }: Store,
   request: Request<'proveIbc'>,
-  deadlineMs: number,
+  { deadlineMs }: Envelope,
 ): Promise<Reply<'proveIbc'>> {
-  const { header, tries } = chain.provable(request.height);
+  const { header, tries } = chain.state.provable(request.height);
   const { height, stateTreeHashes } = header;
   if (tries.size('ibc') === 0) {
     const message = `There is no IBC state at height ${height}, and ICS-23 cannot prove absence from an empty trie.`;

@@ -1,9 +1,10 @@
 import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { blockHash, decodeHeader, encodeHeader } from '../../chain/blocks/block.ts';
+import { joinBlock } from '../../chain/blocks/body.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import type { StagedBlock } from '../core/staging.ts';
 import { deleteProposals, insertProposal } from '../io/proposals.ts';
-import { readHashAt } from '../io/read-chain.ts';
+import { readBlock, readHashAt } from '../io/read-chain.ts';
 import type { Reply, Request, Store } from '../store.ts';
 
 /** Computes the state of an executed block and keeps it until it is committed or dropped. */
@@ -37,6 +38,17 @@ export async function stageBlock(
   metrics.staged.set(chain.state.stagedBlocks);
   done();
   return { header: encodeHeader(block.header), blockHash: block.hash };
+}
+
+/** A staged or committed block. */
+export async function getBlock(
+  { chain, database }: Store,
+  { blockHash }: Request<'block'>,
+  { deadlineMs }: Envelope,
+): Promise<Reply<'block'>> {
+  const staged = chain.state.staged(blockHash);
+  if (staged === undefined) return { block: await database.run(deadlineMs, (sql) => readBlock(sql, blockHash)) };
+  return { block: joinBlock(encodeHeader(staged.header), staged.body) };
 }
 
 async function isCommitted(

@@ -17,10 +17,6 @@ export function getValidatorSetChanges(
   }));
 }
 
-export async function getChangeGap({ database }: Store, { deadlineMs }: Envelope): Promise<Reply<'changeGap'>> {
-  return { gap: await database.run(deadlineMs, (sql) => findGap(sql)) };
-}
-
 export function fillChangeGap(
   { database, context }: Store,
   { gap, changes }: Request<'fillChangeGap'>,

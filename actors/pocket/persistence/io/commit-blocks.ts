@@ -3,6 +3,7 @@ import { errorCode } from '../../../../runtime/postgres/errors.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { StagedBlock } from '../core/staging.ts';
 import type { Database, Transaction } from './database.ts';
+import { queuesAddresses } from './history/account-history.ts';
 import { addBlockPages, addSegment, contentOf } from './history/write-pages.ts';
 import type { Sql } from './pool.ts';
 import { readHashAt } from './read-chain.ts';
@@ -27,14 +28,14 @@ export interface DecidedBlock {
 /**
  * Commits consecutive blocks with all their changes, and deletes the proposals that they settle. This is usually one
  * statement. A transaction handles the rest: a repeated commit, a database that is not as expected, removed actors.
- * @returns the number of rows written, not counting pages
+ * @returns the number of rows written, not counting pages, and whether the blocks queue addresses
  * @throws COMMIT_CONFLICT, DATABASE_DIVERGED, CHAIN_MISSING
  */
 export async function commitBlocks(
   database: Database,
   decided: readonly DecidedBlock[],
   deadlineMs: number,
-): Promise<number> {
+): Promise<{ rows: number; hasAddresses: boolean }> {
   const tables = tablesOf(decided);
   const rows = countRows(tables);
   const bytes = decided.reduce((sum, { block, isSaved }) => sum + (isSaved ? 0 : block.body.length), 0);
@@ -42,8 +43,9 @@ export async function commitBlocks(
     rows <= STATEMENT.rows &&
     bytes <= STATEMENT.bodyBytes &&
     decided.every(({ block }) => block.changes.removedActors.length === 0);
-  if (isSimple && (await database.write(deadlineMs, (sql) => commitAtOnce(sql, decided, tables)))) return rows;
-  return database.transaction(deadlineMs, (tx) => commitInSteps(tx, decided));
+  const isDone = isSimple && (await database.write(deadlineMs, (sql) => commitAtOnce(sql, decided, tables)));
+  const written = isDone ? rows : await database.transaction(deadlineMs, (tx) => commitInSteps(tx, decided));
+  return { rows: written, hasAddresses: queuesAddresses(tables) };
 }
 
 /** Writes nothing and returns false unless the parent is the stored tip and the saved proposals are still there. */

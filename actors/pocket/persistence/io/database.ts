@@ -73,7 +73,7 @@ export class Database {
    * @throws DATABASE_UNREACHABLE, DATABASE_REFUSED
    */
   run<T>(deadlineMs: number, work: (sql: Sql) => Promise<T>): Promise<T> {
-    const attempt = () => this.#noticing(() => this.#readers.use(ATTEMPT_TIMEOUT_MS, work));
+    const attempt = () => this.#watchSilence(() => this.#readers.use(ATTEMPT_TIMEOUT_MS, work));
     return this.#repeat(deadlineMs, attempt);
   }
 
@@ -97,7 +97,12 @@ export class Database {
     const once = () =>
       this.#writer.use(attemptMs, (sql, isUsable) => inTransaction({ sql, isUsable, schema }, withIdleTimeout));
     // A long operation is expected to be silent for a long time.
-    return this.#queueWrite(deadlineMs, isLong ? once : () => this.#noticing(once));
+    return this.#queueWrite(deadlineMs, isLong ? once : () => this.#watchSilence(once));
+  }
+
+  /** A transaction that may take an hour, and that no request waits for. */
+  longTransaction<T>(work: (tx: Transaction) => Promise<T>): Promise<T> {
+    return this.transaction(Number.POSITIVE_INFINITY, work, LONG_ATTEMPT_MS);
   }
 
   /**
@@ -105,7 +110,7 @@ export class Database {
    * @throws DATABASE_UNREACHABLE, DATABASE_REFUSED
    */
   write<T>(deadlineMs: number, work: (sql: Sql) => Promise<T>): Promise<T> {
-    return this.#queueWrite(deadlineMs, () => this.#noticing(() => this.#writer.use(ATTEMPT_TIMEOUT_MS, work)));
+    return this.#queueWrite(deadlineMs, () => this.#watchSilence(() => this.#writer.use(ATTEMPT_TIMEOUT_MS, work)));
   }
 
   /**
@@ -159,7 +164,7 @@ export class Database {
   }
 
   /** Runs an operation, and logs a warning if the server stops responding meanwhile. */
-  async #noticing<T>(work: () => Promise<T>): Promise<T> {
+  async #watchSilence<T>(work: () => Promise<T>): Promise<T> {
     const { clock } = this.#options;
     const beganMs = clock.monotonicMs();
     const cancel = afterAwake(clock, SILENCE_MS, () => {

@@ -3,6 +3,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { decodeValidatorSet, type ValidatorSet } from '../../chain/consensus/validators.ts';
 import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
+import type { Genesis } from '../../chain/genesis/genesis.ts';
 import { storedRelaysStart } from '../../chain/governance/activation.ts';
 import { VOTE_WEIGHT_IN_FORCE } from '../../chain/governance/voting-rules.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
@@ -20,7 +21,7 @@ import { groupOfRow, packWindowEntries, transactionChanges } from '../core/repla
 import { StateIndex } from '../core/state-index.ts';
 import { sizeOfActors, sizeOfIbc, sizeOfRecords } from '../core/state-size.ts';
 import { StateTries } from '../core/tries.ts';
-import { type ValidatorRules, Validators } from '../core/validators.ts';
+import { type ValidatorRules, Validators, validatorRules } from '../core/validators.ts';
 import type { AccountRow, ValueChange } from '../protocol.ts';
 import type { Transaction } from './database.ts';
 import { committedInWindow, findCheckpoint, readBalances } from './history/read-pages.ts';
@@ -51,7 +52,13 @@ export interface ActorRow {
   gateways: string;
   geo_zone: string;
   revenue_shares: string;
+  removed: boolean;
 }
+
+/** The select list of an `ActorRow`. */
+export const ACTOR_COLUMNS = `actor_type, address, public_key, to_json(chains)::text as chains, service_url, staked_amount,
+  paused_height, unstaking_height, output_address, missed_blocks, punished_height, terms,
+  to_json(gateways)::text as gateways, geo_zone, revenue_shares, removed`;
 
 /** The state from which a chain resumes. */
 export interface LoadedState {
@@ -70,11 +77,10 @@ export async function readGenesisHash(tx: Transaction): Promise<Uint8Array | nul
 
 /**
  * Reads the last block and rebuilds its state from the latest rows.
- * @param rules select the active validator set
- * @param windowBlocks how far ahead a transaction's last valid height can be
  * @throws STATE_CORRUPT
  */
-export async function loadState(tx: Transaction, windowBlocks: number, rules: ValidatorRules): Promise<LoadedState> {
+export async function loadState(tx: Transaction, genesis: Genesis): Promise<LoadedState> {
+  const rules = validatorRules(genesis);
   const [block] = await tx()<BlockRow[]>`select hash, header, commit_qc from block order by height desc limit 1`;
   if (block === undefined) throw new CodedError('STATE_CORRUPT', 'the database has a genesis but no block');
   const header = decodeHeader(block.header);
@@ -83,8 +89,9 @@ export async function loadState(tx: Transaction, windowBlocks: number, rules: Va
   for (const tree of ['session', ...RECORD_TREES] as const) {
     values = values.concat(await readValuesAt(tx(), tree, header.height));
   }
-  const params = await latestParams(tx);
-  const { tries, index, bytes } = await rebuild(tx, header, windowBlocks, { actors, values, params });
+  const params = await tx()<ParamRow[]>`
+    select distinct on (name) name, value, height from param order by name desc, height desc`;
+  const { tries, index, bytes } = await rebuild(tx, header, genesis.txWindowBlocks, { actors, values, params });
   try {
     requireEqual(header, tries);
     const voters = await readVoters(tx(), header, rules);
@@ -196,11 +203,9 @@ export function readActorRowsAt(sql: Sql, height: bigint, type: number | null) {
       ? sql`actor_key`
       : sql`(select ${type}::smallint as actor_type, address from actor_addresses(${type}::smallint, false))`;
   return sql<ActorRow[]>`
-    select l.actor_type, l.address, l.public_key, to_json(l.chains)::text as chains, l.service_url, l.staked_amount,
-      l.paused_height, l.unstaking_height, l.output_address, l.missed_blocks, l.punished_height, l.terms,
-      to_json(l.gateways)::text as gateways, l.geo_zone, l.revenue_shares
-    from ${keys} k cross join lateral (
-      select * from actor a where a.actor_type = k.actor_type and a.address = k.address and a.height <= ${height}
+    select l.* from ${keys} k cross join lateral (
+      select ${sql.unsafe(ACTOR_COLUMNS)} from actor a
+      where a.actor_type = k.actor_type and a.address = k.address and a.height <= ${height}
       order by a.height desc limit 1) l
     where not l.removed
     order by k.actor_type, k.address`;
@@ -231,9 +236,4 @@ export function readValuesAt(sql: Sql, tree: 'session' | RecordTree, height: big
   const source = expires ? sql`values_at(${tree}, ${height})` : sql`lasting_values_at(${tree}, ${height})`;
   return sql<{ tree: typeof tree; key: Uint8Array; value: Uint8Array }[]>`
     select ${tree}::text as tree, key, value from ${source} order by key`;
-}
-
-async function latestParams(tx: Transaction): Promise<ParamRow[]> {
-  return tx()<ParamRow[]>`
-    select distinct on (name) name, value, height from param order by name desc, height desc`;
 }

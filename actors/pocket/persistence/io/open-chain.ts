@@ -12,7 +12,6 @@ import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { ChainState } from '../core/chain-state.ts';
 import { genesisHash } from '../core/genesis/genesis-block.ts';
 import type { ProofLimits } from '../core/recent-states.ts';
-import { validatorRules } from '../core/validators.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from './database.ts';
 import { writeGenesis } from './genesis/write-genesis.ts';
 import { type LoadedState, loadState, readGenesisHash } from './load-state.ts';
@@ -43,7 +42,7 @@ export async function openChain(
       await tx()`set transaction isolation level repeatable read`;
       await tx()`set local statement_timeout = 0`;
       await requireGenesis(tx, options.genesisSource, log);
-      const state = await loadState(tx, genesis.txWindowBlocks, validatorRules(genesis));
+      const state = await loadState(tx, genesis);
       await recordStateSize(tx, state.tip);
       return state;
     },
@@ -54,7 +53,7 @@ export async function openChain(
   const lost: Uint8Array[] = [];
   for (const row of proposals) {
     const pages = await database.run(deadlineMs, (sql) => readProposalPages(sql, row));
-    if (!takeUp(chain, row, pages, log)) lost.push(row.hash);
+    if (!restage(chain, row, pages, log)) lost.push(row.hash);
   }
   await database.run(deadlineMs, (sql) => deleteProposals(sql, lost));
   return chain;
@@ -134,7 +133,7 @@ function requireSameGenesis(stored: Uint8Array, genesis: FullGenesis): void {
 /**
  * Restages a stored proposal. Returns false if its height is decided, its parent is missing, or its format is unknown.
  */
-function takeUp(
+function restage(
   chain: ChainState,
   row: ProposalRow,
   pages: Parameters<typeof decodeProposal>[1],

@@ -1,6 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { encodeBody, joinBlock } from '../../chain/blocks/body.ts';
 import { CHANGES_OFFSET } from '../../chain/blocks/validator-changes.ts';
+import { max } from '../../chain/encoding/bigint.ts';
 import type { StoredTransaction } from '../core/history/transaction-pages.ts';
 import type { StoredBlock, StoredHeader } from '../protocol.ts';
 import { readTransactions } from './history/read-pages.ts';
@@ -40,7 +41,7 @@ export async function readBlocks(
   sql: Sql,
   range: { from: bigint; count: number; maxBytes: number },
 ): Promise<StoredBlock[]> {
-  const first = range.from > 1n ? range.from : 1n;
+  const first = max(range.from, 1n);
   const count = Math.min(range.count, MAX_BLOCKS);
   const maxBytes = Math.min(range.maxBytes, MAX_ANSWER_BYTES);
   if (count < 1 || first > MAX_FIRST) return [];
@@ -69,7 +70,7 @@ export async function readBlocks(
  * next header that it has. A height above CHANGES_OFFSET selects only the changes.
  */
 export async function readHeaders(sql: Sql, range: { from: bigint; count: number }): Promise<StoredHeader[]> {
-  const first = range.from > 1n ? range.from : 1n;
+  const first = max(range.from, 1n);
   const count = Math.min(range.count, MAX_BLOCKS);
   if (count < 1) return [];
   if (first > CHANGES_OFFSET) return readChanges(sql, first - CHANGES_OFFSET, count);

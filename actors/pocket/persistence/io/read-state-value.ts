@@ -4,7 +4,7 @@ import { encodeActor } from '../../chain/state/actor.ts';
 import { encodeParam } from '../../chain/state/params.ts';
 import { isRecordTree } from '../../chain/state/records.ts';
 import { ACTOR_KINDS, type ProvableTree } from '../../chain/state/state-values.ts';
-import { type ActorRow, decodeActorRow } from './load-state.ts';
+import { ACTOR_COLUMNS, type ActorRow, decodeActorRow } from './load-state.ts';
 import type { Sql } from './pool.ts';
 
 /**
@@ -24,10 +24,8 @@ export async function readStateValue(
   if (tree === 'params') return readParam(sql, height, new TextDecoder().decode(key));
   if (tree === 'session' || isRecordTree(tree)) return readValue(sql, height, tree, key);
   const { type } = ACTOR_KINDS.find((kind) => kind.tree === tree)!;
-  const [row] = await sql<(ActorRow & { removed: boolean })[]>`
-    select actor_type, address, public_key, to_json(chains)::text as chains, service_url, staked_amount, paused_height,
-      unstaking_height, output_address, missed_blocks, punished_height, terms, to_json(gateways)::text as gateways,
-      geo_zone, revenue_shares, removed
+  const [row] = await sql<ActorRow[]>`
+    select ${sql.unsafe(ACTOR_COLUMNS)}
     from actor where actor_type = ${type} and address = ${key} and height <= ${height}
     order by height desc limit 1`;
   return row === undefined || row.removed ? null : encodeActor(decodeActorRow(row));

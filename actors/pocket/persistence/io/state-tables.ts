@@ -9,7 +9,7 @@ import {
 } from '../core/entries.ts';
 import type { TreeChanges } from '../core/tries.ts';
 import type { AccountRow, ValueChange } from '../protocol.ts';
-import { type ActorRow, decodeActorRow } from './load-state.ts';
+import { ACTOR_COLUMNS, type ActorRow, decodeActorRow } from './load-state.ts';
 
 /** A table of the state, whose rows are versioned by height. */
 export interface StateTable {
@@ -29,10 +29,8 @@ export const STATE_TABLES: readonly StateTable[] = [
   },
   {
     name: 'actor',
-    changes: `select height, actor_type, address, public_key, to_json(chains)::text as chains, service_url, staked_amount,
-      paused_height, unstaking_height, output_address, missed_blocks, punished_height, terms,
-      to_json(gateways)::text as gateways, geo_zone, revenue_shares, removed from actor`,
-    changesOf: (rows: readonly (ActorRow & { removed: boolean })[]) =>
+    changes: `select height, ${ACTOR_COLUMNS} from actor`,
+    changesOf: (rows: readonly ActorRow[]) =>
       actorEntries({
         actors: rows.filter(({ removed }) => !removed).map(decodeActorRow),
         removedActors: rows

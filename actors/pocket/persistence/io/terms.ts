@@ -11,26 +11,24 @@ interface TermText extends ActorOptionsJson {
 
 /** Encodes an actor's terms as the JSON stored in its row. */
 export function encodeTermsJson(terms: readonly Term[]): string {
-  const texts = terms.map(({ until, chains, stake, gateways, ...options }): TermText => {
-    return {
+  const texts = terms.map(
+    ({ until, chains, stake, gateways, ...options }): TermText => ({
       until: String(until),
       chains,
       stake: String(stake),
       gateways: gateways.map(toHex),
       ...actorOptionsJson(options),
-    };
-  });
+    }),
+  );
   return JSON.stringify(texts);
 }
 
 export function decodeTermsJson(text: string): Term[] {
-  return (JSON.parse(text) as TermText[]).map(({ until, chains, stake, gateways, ...options }) => {
-    return {
-      until: BigInt(until),
-      chains,
-      stake: BigInt(stake),
-      gateways: gateways.map(fromHex),
-      ...parseActorOptionsJson(options),
-    };
-  });
+  return (JSON.parse(text) as TermText[]).map(({ until, chains, stake, gateways, ...options }) => ({
+    until: BigInt(until),
+    chains,
+    stake: BigInt(stake),
+    gateways: gateways.map(fromHex),
+    ...parseActorOptionsJson(options),
+  }));
 }

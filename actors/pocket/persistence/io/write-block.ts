@@ -194,9 +194,7 @@ function blockRow({ header, hash, commitQc, body, size: stateBytes = null }: Blo
 }
 
 function balanceRows(height: bigint, rows: readonly AccountRow[]): ColumnValue[][] {
-  const values: ColumnValue[][] = [];
-  for (const { address, amount } of rows) values.push([address, height, amount]);
-  return values;
+  return rows.map(({ address, amount }) => [address, height, amount]);
 }
 
 function valueRows(height: bigint, rows: readonly ValueRow[]): ColumnValue[][] {

@@ -10,9 +10,8 @@ import type { StoredReceipts } from './transaction-pages.ts';
  * Concatenated index entries. An entry is a key, padded with zeros to 24 bytes, and a position (8).
  *
  * - A key is the byte 0 and the first 6 bytes of a transaction hash, or the byte 1 and an address.
- * - A position is a big-endian integer: a zero bit, a bit that is set for a balance, the height (38 bits), and the slot
- * (24
- *   bits), which is the index of the transaction or balance in its block.
+ * - A position is a big-endian integer: a zero bit, a bit that is set for a balance, the height (38 bits), and the
+ *   slot (24 bits), which is the index of the transaction or balance in its block.
  *
  * A page stores sorted entries with each key once: the key width (1) and key count (2); each key, followed by the
  * number of positions up to and including its own (2); then the positions. The SQL functions read these layouts too

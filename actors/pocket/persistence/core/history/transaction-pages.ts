@@ -18,11 +18,10 @@ import { signedPart } from '../../../chain/transactions/transaction.ts';
  * - One record per transaction: hash (32), last valid height (8), offset of its content in the page (4), length of the
  *   transaction (2). The top bit of the length is set if the content is detailed.
  *   A length that does not fit is written as 32,767, and stands in the 4 bytes before the content.
- * - Plain content, for a successful transfer: its bytes without the type URL. The signer and recipient are read from
- * them.
- * - Detailed content: its bytes; code (4); the lengths of the error (4), signer (1), recipient (1) and message type
- * (1);
- *   then the signer, recipient, message type and error.
+ * - Plain content, for a successful transfer: its bytes without the type URL. The signer and recipient are read
+ *   from them.
+ * - Detailed content: its bytes; code (4); the lengths of the error (4), signer (1), recipient (1) and message
+ *   type (1); then the signer, recipient, message type and error.
  */
 const PAGE_TRANSACTIONS = 128;
 

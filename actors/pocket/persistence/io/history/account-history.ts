@@ -35,6 +35,11 @@ export function accountHistoryRows(blocks: readonly ExecutedBlock[]): TableRows[
   ];
 }
 
+/** True if these rows add addresses to the queue. */
+export function queuesAddresses(tables: readonly TableRows[]): boolean {
+  return tables.some(({ target, rows }) => target === ADDRESS_QUEUE && rows.length > 0);
+}
+
 function balanceChangeRows({ header, changes }: ExecutedBlock): ColumnValue[][] {
   return (changes.history?.balanceChanges ?? []).map((one, ordinal) => {
     const { index, address, reason, amount, counterparty, detail, burned } = one;
@@ -43,7 +48,7 @@ function balanceChangeRows({ header, changes }: ExecutedBlock): ColumnValue[][] 
 }
 
 /** The addresses that may have had no history before this block. Some, like voucher recipients, get no account. */
-export function addressesToQueue({ receipts, balances, changes: { history } }: ExecutedBlock): Uint8Array[] {
+function addressesToQueue({ receipts, balances, changes: { history } }: ExecutedBlock): Uint8Array[] {
   if (history === undefined) return [receipts.parties, ...unpackBalances(balances).map(({ address }) => address)];
   // An idle block reads only its proposer, which may have no account.
   if (receipts.hashes.length === 0 && history.balanceChanges.length === 0) return [];

@@ -124,10 +124,10 @@ async function writeStep(sql: Sql, target: Segment, pages: readonly SortedPage[]
 async function deleteDropped(sql: Sql): Promise<number> {
   const [row] = await sql<{ pages: number }[]>`
     with found as (
-      select p.ctid as place from index_segment s cross join lateral (
+      select p.ctid as tid from index_segment s cross join lateral (
         select ctid from index_page where segment = s.id order by first limit ${DELETED_PAGES}) p
       where s.state = 'dropped' limit ${DELETED_PAGES}),
-    pages as (delete from index_page where ctid = any(array(select place from found)) returning 1),
+    pages as (delete from index_page where ctid = any(array(select tid from found)) returning 1),
     segments as (delete from index_segment where state = 'dropped' and (select count(*) from found) < ${DELETED_PAGES})
     select (select count(*) from pages)::integer as pages, set_config('synchronous_commit', 'off', true)`;
   return row!.pages;

@@ -1,3 +1,4 @@
+import { max } from '../../../chain/encoding/bigint.ts';
 import { type DatedBalances, decodeBalancePages, withHeight } from '../../core/history/balance-pages.ts';
 import type { SortedPage } from '../../core/history/index-pages.ts';
 import {
@@ -100,7 +101,7 @@ export async function* windowInPages(sql: Sql, range: WindowRange): AsyncGenerat
   const to = below !== null && below <= height ? below - 1n : height;
   const [base] = await sql<{ height: bigint }[]>`select height from beginning`;
   const first = (base?.height ?? 0n) + 1n;
-  const from = height - BigInt(windowBlocks) > first ? height - BigInt(windowBlocks) : first;
+  const from = max(height - BigInt(windowBlocks), first);
   const entriesIn = (pages: readonly Page[]): WindowEntry[] =>
     pages
       .flatMap(decodeTransactionPage)

@@ -14,9 +14,9 @@ const firstAddress = (down: string, up: string) => `case when descending
       else (select a.address from actor a where a.actor_type = wanted ${up} order by a.address limit 1) end`;
 
 /**
- * The claims that are open at a height. Unlike `distinct on`, the test for a later row lets the planner push filters and sort orders
- * down to an index. The upper bound on `gone_height` excludes nothing: it makes the planner expect a narrow range whatever the
- * statistics say, and they are always out of date at this end of the table.
+ * The claims that are open at a height. Unlike `distinct on`, the test for a later row lets the planner push filters
+ * and sort orders down to an index. The upper bound on `gone_height` excludes nothing: it makes the planner expect a
+ * narrow range whatever the statistics say, and they are always out of date at this end of the table.
  */
 const openClaims = (at: string) => `
   select s.facts->>'servicer' as servicer, s.facts->>'application' as application, s.facts->>'service' as service,
@@ -27,7 +27,7 @@ const openClaims = (at: string) => `
     and (select true from state_value n
       where n.tree = 'claim' and n.key = s.key and n.height > s.height and n.height <= ${at} limit 1) is null`;
 
-/** Looks up one actor, the actors of one type, and the claims of one servicer or application without reading all the others. */
+/** Looks up one actor, the actors of one type, and the claims of one servicer or application by key. */
 export const keyedLookups: Migration = {
   version: 11,
   name: 'keyed-lookups',

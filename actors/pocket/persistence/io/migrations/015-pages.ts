@@ -1,8 +1,8 @@
 import type { Migration } from './migration.ts';
 
 /**
- * Adds the tables that store transactions and balances in packed pages, and the functions that read them. The layouts are
- * described in `core/history`. The views keep reading the old tables until migration 16.
+ * Adds the tables that store transactions and balances in packed pages, and the functions that read them. The layouts
+ * are described in `core/history`. The views keep reading the old tables until migration 16.
  */
 export const pages: Migration = {
   version: 15,

@@ -6,7 +6,7 @@ const HEIGHT_FUNCTIONS = `'account_at', 'accounts_at', 'pools_at', 'actors_at', 
   'reports_at', 'report_cards_at', 'report_cards_of', 'latest_balances_of',
   'transaction_at'`;
 
-/** Lets a chain begin at a height because the history before it was pruned, and makes SQL refuse the heights that are gone. */
+/** Lets a chain begin at a height after pruning, and makes SQL refuse the heights that are gone. */
 export const pruning: Migration = {
   version: 17,
   name: 'pruning',

@@ -1,6 +1,6 @@
 import type { Migration } from './migration.ts';
 
-/** The IBC checkpoints that this node has collected. They are not state, and outlive the blocks that pruning deletes. */
+/** The IBC checkpoints that this node has collected. They are not state, and outlive pruned blocks. */
 export const checkpoints: Migration = {
   version: 19,
   name: 'checkpoints',

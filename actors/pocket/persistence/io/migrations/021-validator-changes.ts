@@ -1,7 +1,7 @@
 import type { Migration } from './migration.ts';
 import { recordValidatorChanges } from './record-changes.ts';
 
-/** Makes `validator_change` the record of all changes of the validator set, and treats heights before a snapshot as pruned. */
+/** Makes `validator_change` record all validator set changes, and treats heights before a snapshot as pruned. */
 export const validatorChanges: Migration = {
   version: 21,
   name: 'validator-changes',

@@ -1,8 +1,9 @@
 import type { Migration } from './migration.ts';
 
 /**
- * The protobuf types of all messages, with `number:name:kind` for each field. A new type or field needs a migration that replaces
- * `message_json`. Only `Packed` content is decoded, because the chain has validated it. An `Any` may hold anything.
+ * The protobuf types of all messages, with `number:name:kind` for each field. A new type or field needs a migration
+ * that replaces `message_json`. Only `Packed` content is decoded, because the chain has validated it. An `Any` may hold
+ * anything.
  */
 const FORMATS = `
 utility.MessageChangeParameter 1:signer:bytes 3:name:string 5:value:string
@@ -97,7 +98,7 @@ function formatsJson(): string {
   return JSON.stringify(Object.fromEntries(formats));
 }
 
-/** Decodes messages when a query asks for them. Nothing is stored, so it covers all earlier blocks and costs a commit nothing. */
+/** Decodes messages at query time. Nothing is stored, so it covers all earlier blocks and costs a commit nothing. */
 export const messages: Migration = {
   version: 25,
   name: 'messages',

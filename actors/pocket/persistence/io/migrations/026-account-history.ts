@@ -24,8 +24,9 @@ const messageIn = (bytes: string) => field(field(bytes, 1), 2);
 const byteAt = (offset: string) => `get_byte(t.bytes, least(${offset}, length(t.bytes) - 1))`;
 
 /**
- * Where the nonce (tag 18) and the network ID (tag 34) are if all lengths have one byte. The signature between them has 102 bytes.
- * If only the last valid height follows, the transaction has no memo or maximum fee. That is ten times faster than parsing it.
+ * Where the nonce (tag 18) and the network ID (tag 34) are if all lengths have one byte. The signature between them has
+ * 102 bytes. If only the last valid height follows, the transaction has no memo or maximum fee. That is ten times
+ * faster than parsing it.
  */
 const NONCE_AT = `2 + ${byteAt('1')}`;
 const NETWORK_AT = `${NONCE_AT} + 104 + ${byteAt(`${NONCE_AT} + 1`)}`;

@@ -28,10 +28,11 @@ const values = (rows: readonly (readonly string[])[]) =>
   `(values ${rows.map((row) => `(${row.join(', ')})`).join(', ')})`;
 
 /**
- * Adds the empty tables of `database.sql_rows`, and views that join their rows with the pages above them. The public views are
- * switched to those once the tables are filled (`io/sql-rows/`).
+ * Adds the empty tables of `database.sql_rows`, and views that join their rows with the pages above them. The public
+ * views are switched to those once the tables are filled (`io/sql-rows/`).
  *
- * A branch of a union is read in the order of an index only if it has no condition. So the conditions stand outside, on `is_listed`.
+ * A branch of a union is read in the order of an index only if it has no condition. So the conditions stand outside, on
+ * `is_listed`.
  */
 export const sqlRows: Migration = {
   version: 27,

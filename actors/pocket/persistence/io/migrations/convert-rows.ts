@@ -18,8 +18,8 @@ const PROGRESS_MS = 5_000;
 const NO_DEADLINE = Number.POSITIVE_INFINITY;
 
 /**
- * Copies the tables `tx` and `account` into pages. Each batch is one transaction, and its index segment records how far the
- * copy has come, so an interrupted conversion continues there.
+ * Copies the tables `tx` and `account` into pages. Each batch is one transaction, and its index segment records how far
+ * the copy has come, so an interrupted conversion continues there.
  */
 export async function convertRows(database: Database, log: Logger): Promise<void> {
   let reportedMs = performance.now();

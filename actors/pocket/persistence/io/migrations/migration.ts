@@ -7,8 +7,8 @@ export interface Migration {
   readonly version: number;
   readonly name: string;
   /**
-   * Statements, run once in one transaction with the schema first in the search path. Readers wait while they run, so they must not
-   * read or index stored rows. That belongs in `prepare`, or in the background after the start.
+   * Statements, run once in one transaction with the schema first in the search path. Readers wait while they run, so
+   * they must not read or index stored rows. That belongs in `prepare`, or in the background after the start.
    */
   readonly sql: string;
   /** Converts stored rows before `sql` runs, in transactions of its own. It continues where an earlier run stopped. */

@@ -19,8 +19,8 @@ const NO_DEADLINE = Number.POSITIVE_INFINITY;
 type Progress = (message: string, done: number, total: number) => void;
 
 /**
- * Adds the validator set changes of the stored blocks to `validator_change`. It reads the rows of the validators once, and only
- * the blocks at which a stake or a status changed. An interrupted run skips the changes that it has recorded.
+ * Adds the validator set changes of the stored blocks to `validator_change`. It reads the rows of the validators once,
+ * and only the blocks at which a stake or a status changed. An interrupted run skips the changes that it has recorded.
  */
 export async function recordValidatorChanges(database: Database, log: Logger): Promise<void> {
   let reportedMs = performance.now();
@@ -42,7 +42,7 @@ export async function recordValidatorChanges(database: Database, log: Logger): P
   }
 }
 
-/** The heights at which the set may have changed, in ascending order. Most rows of a validator only count a missed block. */
+/** The ascending heights at which the set may have changed. Most rows of a validator only count a missed block. */
 async function findCandidates(database: Database, progress: Progress): Promise<bigint[]> {
   const validators = await database.run(
     NO_DEADLINE,
@@ -61,7 +61,10 @@ async function findCandidates(database: Database, progress: Progress): Promise<b
   return [...heights].sort((a, b) => (a < b ? -1 : 1));
 }
 
-/** Of one batch of a validator's rows, those that differ from the previous one in what selects the set, and the last of a full batch. */
+/**
+ * Of one batch of a validator's rows, those that differ from the previous one in what selects the set, and the last of
+ * a full batch.
+ */
 function readStatusChanges(sql: Sql, address: Uint8Array, from: bigint) {
   return sql<{ height: bigint; isFull: boolean }[]>`
     select height, position = ${BATCH.rows} as "isFull" from (

@@ -116,7 +116,7 @@ async function slideRows(maintenance: Maintenance, table: string, { fileBytes, l
 
 /** The lock excludes writers, which would otherwise miss a row that they update or delete while it moves. */
 async function moveBatch(
-  { sql, transaction, pause }: Maintenance,
+  { sql, database, pause }: Maintenance,
   table: string,
   { from, to, before }: { from: number; to: number; before: string },
 ): Promise<number> {
@@ -134,7 +134,7 @@ async function moveBatch(
   };
   for (let attempt = 1; ; attempt++) {
     try {
-      return await transaction(move);
+      return await database.longTransaction(move);
     } catch (error) {
       if (!isLockTimeout(error) || attempt === MAX_LOCK_ATTEMPTS) throw error;
       await (attempt % ATTEMPTS_PER_VACUUM === 0 ? vacuum(sql, table) : pause(LOCK_RETRY_MS));

@@ -1,6 +1,7 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { decodeHeader } from '../../../chain/blocks/block.ts';
 import { encodeValidatorSet } from '../../../chain/consensus/validators.ts';
+import { min } from '../../../chain/encoding/bigint.ts';
 import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import { type ValidatorRules, validatorRules } from '../../core/validators.ts';
 import type { Transaction } from '../database.ts';
@@ -27,12 +28,12 @@ export async function deleteHistory(
   goal: bigint,
   onProgress: (text: string) => void,
 ): Promise<void> {
-  const { sql, database, transaction } = maintenance;
+  const { sql, database } = maintenance;
   for (let from = (await readExtent(sql)).stateFrom; from < goal; from = (await readExtent(sql)).stateFrom) {
     const height = await chooseStep(sql, from, goal);
     onProgress(`deleting blocks ${from + 1n} to ${height}${height < goal ? ` of ${goal}` : ''}`);
     await writeCheckpoint(database, height);
-    await transaction(async (tx) => {
+    await database.longTransaction(async (tx) => {
       await tx()`set local statement_timeout = 0`;
       await tx()`set local idle_in_transaction_session_timeout = 0`;
       await tx()`set local enable_seqscan = on`;
@@ -54,7 +55,7 @@ export async function deleteHistory(
 }
 
 async function chooseStep(sql: Sql, from: bigint, goal: bigint): Promise<bigint> {
-  const last = from + STEP.blocks < goal ? from + STEP.blocks : goal;
+  const last = min(from + STEP.blocks, goal);
   const [row] = await sql<{ height: bigint | null }[]>`
     select min(height) as height from (
       select height, sum(size_bytes) over (order by height) as total from block where height > ${from} and height <= ${last}) b

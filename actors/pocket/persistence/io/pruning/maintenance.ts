@@ -2,7 +2,7 @@ import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { PERSISTENCE_ERRORS } from '../../errors.ts';
-import { Database, LONG_ATTEMPT_MS, type Transaction } from '../database.ts';
+import { Database } from '../database.ts';
 import { toDatabaseError } from '../database-errors.ts';
 import { createPool, type Sql } from '../pool.ts';
 
@@ -23,7 +23,6 @@ export interface Maintenance {
   /** For long statements that cannot run in a transaction. */
   readonly sql: Sql;
   readonly database: Database;
-  transaction<T>(work: (tx: Transaction) => Promise<T>): Promise<T>;
   pause(ms: number): Promise<void>;
 }
 
@@ -48,8 +47,6 @@ export async function withMaintenance<T>(
   const database = new Database({ ...settings, poolSize: CONNECTIONS, clock, log, onRetry: () => undefined });
   const close = () => Promise.all([pool.close(0), database.close()]);
   const pause = (ms: number) => new Promise<void>((resolve) => clock.after(ms, resolve));
-  const transaction: Maintenance['transaction'] = (step) =>
-    database.transaction(Number.POSITIVE_INFINITY, step, LONG_ATTEMPT_MS);
   signal.addEventListener('abort', close);
   try {
     return await pool.use(RUN_LIMIT_MS, async (sql) => {
@@ -59,7 +56,7 @@ export async function withMaintenance<T>(
         if (clock.monotonicMs() > deadlineMs) throw new CodedError('PRUNE_BUSY', PERSISTENCE_ERRORS.PRUNE_BUSY);
         await pause(BUSY_RETRY_MS);
       }
-      return work({ sql, database, transaction, pause });
+      return work({ sql, database, pause });
     });
   } catch (error) {
     throw toDatabaseError(error, database.address);

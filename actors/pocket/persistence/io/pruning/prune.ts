@@ -5,7 +5,6 @@ import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import { ACTOR_SERVICER } from '../../../chain/state/actor.ts';
 import type { DatabaseConfig } from '../../config.ts';
 import { planRetention, type RetentionInputs, type RetentionPlan } from '../../core/retention.ts';
-import { validatorRules } from '../../core/validators.ts';
 import { isLockTimeout } from '../database-errors.ts';
 import { compactIndex } from '../history/merge.ts';
 import { HISTORY_TABLES } from '../history/trim.ts';
@@ -102,12 +101,8 @@ function pruneAlone(target: PruneTarget, options: PruneOptions): Promise<PruneRe
     await requireChangeRecord(maintenance.sql);
     const inputs = await readInputs(maintenance.sql, target, options);
     const store = new SnapshotStore(target.snapshots);
-    const { plan, snapshot } = await planWithSnapshot(maintenance, store, { target, facts: inputs, options });
-    const { transactions: removedTransactions } = await countBlocks(
-      maintenance.sql,
-      inputs.blocksFrom,
-      plan.blocksFrom,
-    );
+    const { plan, snapshot } = await planWithSnapshot(maintenance, store, { target, inputs, options });
+    const removed = await countBlocks(maintenance.sql, inputs.blocksFrom, plan.blocksFrom);
     if (plan.removedBlocks > 0n) {
       await deleteHistory(maintenance, target.genesis, plan.blocksFrom - 1n, options.onProgress);
       // A peer cannot go on from a snapshot whose next block is gone.
@@ -115,7 +110,7 @@ function pruneAlone(target: PruneTarget, options: PruneOptions): Promise<PruneRe
     }
     const isIdle = plan.removedBlocks === 0n && options.mode === 'periodic';
     const isCompacted = isIdle || (await returnSpace(maintenance, target, options));
-    return { ...plan, latest: inputs.latest, removedTransactions, snapshot, isCompacted };
+    return { ...plan, latest: inputs.latest, removedTransactions: removed.transactions, snapshot, isCompacted };
   });
 }
 
@@ -142,9 +137,9 @@ async function readInputs(
 
 /** Joining nodes need a snapshot among the kept blocks. If none can be made (a full disk), the newest is the limit. */
 async function planWithSnapshot(
-  { transaction }: Maintenance,
+  { database }: Maintenance,
   store: SnapshotStore,
-  { target, facts: inputs, options }: { target: PruneTarget; facts: RetentionInputs; options: PruneOptions },
+  { target, inputs, options }: { target: PruneTarget; inputs: RetentionInputs; options: PruneOptions },
 ): Promise<{ plan: RetentionPlan; snapshot: bigint | null }> {
   const { settings, genesis } = target;
   const { clock, log, signal } = options;
@@ -158,9 +153,8 @@ async function planWithSnapshot(
   const height = inputs.latest - (isScheduled ? 2n : 1n);
   options.onProgress(`creating a snapshot of height ${height} for joining nodes`);
   const pause = options.mode === 'periodic' ? createPacer(clock, () => signal.aborted) : async () => undefined;
-  const request = { height, rules: validatorRules(genesis), windowBlocks: genesis.txWindowBlocks, pause };
   try {
-    await transaction((tx) => writeSnapshot(tx, store, request));
+    await database.longTransaction((tx) => writeSnapshot(tx, store, { height, genesis, pause }));
     return { plan, snapshot: height };
   } catch (error) {
     signal.throwIfAborted();

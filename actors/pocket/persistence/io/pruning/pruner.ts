@@ -74,8 +74,8 @@ export class Pruner {
       this.#nextHeight = tip + pruningStep(keep);
       if (isUrgent) this.#fullHeight = tip;
       metrics.earliestHeight.set(Number(blocksFrom));
-      const inputs = { blocks_from: blocksFrom, removed: removedBlocks, held_by: heldBy, took_ms: tookMs };
-      if (removedBlocks > 0n) log.info(inputs, 'history pruned');
+      const fields = { blocks_from: blocksFrom, removed: removedBlocks, held_by: heldBy, took_ms: tookMs };
+      if (removedBlocks > 0n) log.info(fields, 'history pruned');
       if (!isCompacted) log.info('a long transaction in the database keeps pruned rows on disk');
       return Math.min(MAX_IDLE_MS, IDLE_FACTOR * tookMs);
     } catch (error) {

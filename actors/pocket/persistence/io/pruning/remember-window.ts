@@ -1,3 +1,4 @@
+import { max } from '../../../chain/encoding/bigint.ts';
 import type { WindowEntry } from '../../core/replay-window.ts';
 import type { Transaction } from '../database.ts';
 import { windowInPages } from '../history/read-pages.ts';
@@ -23,14 +24,10 @@ export async function rememberWindow(
   await tx()`delete from remembered_page where lasts_until < ${range.height}`;
   for await (const entries of windowInPages(reader, { ...range, below: await firstCompactHeight(reader) })) {
     // Unbound transactions never expire, so they get rows of their own.
-    await insertPages(
-      tx,
-      entries.filter(({ validUntilHeight }) => validUntilHeight === 0n),
-    );
-    await insertPages(
-      tx,
-      entries.filter(({ validUntilHeight }) => validUntilHeight !== 0n),
-    );
+    const unbound = entries.filter(({ validUntilHeight }) => validUntilHeight === 0n);
+    const bound = entries.filter(({ validUntilHeight }) => validUntilHeight !== 0n);
+    await insertPages(tx, unbound);
+    await insertPages(tx, bound);
   }
 }
 
@@ -38,7 +35,7 @@ async function insertPages(tx: Transaction, entries: readonly WindowEntry[]): Pr
   for (let start = 0; start < entries.length; start += PAGE_TRANSACTIONS) {
     const page = entries.slice(start, start + PAGE_TRANSACTIONS);
     const heights = page.map(({ validUntilHeight }) => validUntilHeight);
-    const lastsUntil = heights.reduce((a, b) => (a > b ? a : b)) || FOREVER;
+    const lastsUntil = heights.reduce(max) || FOREVER;
     await tx()`
       insert into remembered_page values (${lastsUntil}, ${`{${heights.join()}}`}::text::bigint[],
         ${byteaArray(page.map(({ bytes }) => bytes))}::text::bytea[])`;

@@ -1,7 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { DatabaseConfig } from '../../config.ts';
-import { type Database, LONG_ATTEMPT_MS } from '../database.ts';
+import type { Database } from '../database.ts';
 import type { Sql } from '../pool.ts';
 import { readTableSizes, readVolume, readWalBytes, sumSizes, type TableSize } from './disk-usage.ts';
 
@@ -103,14 +103,10 @@ export async function countBlocks(
 
 /** Counting the blocks of a long chain takes longer than a statement normally may. */
 function readLong<T>(database: Database, work: (sql: Sql) => Promise<T>): Promise<T> {
-  return database.transaction(
-    Number.POSITIVE_INFINITY,
-    async (tx) => {
-      await tx()`set local statement_timeout = 0`;
-      return work(tx());
-    },
-    LONG_ATTEMPT_MS,
-  );
+  return database.longTransaction(async (tx) => {
+    await tx()`set local statement_timeout = 0`;
+    return work(tx());
+  });
 }
 
 function sumByKind(tables: readonly TableSize[]): Record<Kind, number> {

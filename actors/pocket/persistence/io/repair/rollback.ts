@@ -4,7 +4,7 @@ import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import type { TipState } from '../../core/chain-state.ts';
 import { validatorRules } from '../../core/validators.ts';
 import { MAX_JOURNAL } from '../../protocol.ts';
-import { type Database, LONG_ATTEMPT_MS, type Transaction } from '../database.ts';
+import type { Database, Transaction } from '../database.ts';
 import { dropHistoryAbove } from '../history/trim.ts';
 import { rebuildIbcKeys } from '../ibc/ibc-rows.ts';
 import { loadState, readValidators } from '../load-state.ts';
@@ -38,29 +38,25 @@ export async function rollBack(
   requireState(height, { latest, stateFrom });
   // An attempt whose reply was lost may have succeeded. The retry then finds nothing above this height.
   let returned = { journaled: 0, dropped: 0 };
-  const tip = await database.transaction(
-    Number.POSITIVE_INFINITY,
-    async (tx) => {
-      await tx()`set local statement_timeout = 0`;
-      await lockSchema(tx);
-      // Pruning may have held the lock.
-      requireState(height, { latest, stateFrom: (await readExtent(tx())).stateFrom });
-      const again = await journalAgain(tx, height);
-      if (again.journaled + again.dropped > 0) returned = again;
-      for (const table of [...STATE_TABLES.map(({ name }) => name), 'ibc_checkpoint', 'validator_change', 'block']) {
-        await tx()`delete from ${tx()(table)} where height > ${height}`;
-      }
-      await rebuildIbcKeys(tx);
-      await dropHistoryAbove(tx, height);
-      await tx()`delete from proposal`;
-      // A node that had caught up does not become a new one again.
-      await tx()`delete from joining where until_height <= ${latest}`;
-      const { tip } = await loadState(tx, genesis.txWindowBlocks, validatorRules(genesis));
-      tip.tries.release();
-      return tip;
-    },
-    LONG_ATTEMPT_MS,
-  );
+  const tip = await database.longTransaction(async (tx) => {
+    await tx()`set local statement_timeout = 0`;
+    await lockSchema(tx);
+    // Pruning may have held the lock.
+    requireState(height, { latest, stateFrom: (await readExtent(tx())).stateFrom });
+    const again = await journalAgain(tx, height);
+    if (again.journaled + again.dropped > 0) returned = again;
+    for (const table of [...STATE_TABLES.map(({ name }) => name), 'ibc_checkpoint', 'validator_change', 'block']) {
+      await tx()`delete from ${tx()(table)} where height > ${height}`;
+    }
+    await rebuildIbcKeys(tx);
+    await dropHistoryAbove(tx, height);
+    await tx()`delete from proposal`;
+    // A node that had caught up does not become a new one again.
+    await tx()`delete from joining where until_height <= ${latest}`;
+    const { tip } = await loadState(tx, genesis);
+    tip.tries.release();
+    return tip;
+  });
   return { header: tip.header, hash: tip.hash, removedBlocks: blocks, ...returned };
 }
 

@@ -3,7 +3,7 @@ import { type HistoryPolicy, snapshotUse } from '../../../chain/state/snapshots/
 import type { DatabaseConfig } from '../../config.ts';
 import type { Sql } from '../pool.ts';
 
-export type HistorySettings = Pick<DatabaseConfig, 'retention' | 'start_from'>;
+type HistorySettings = Pick<DatabaseConfig, 'retention' | 'start_from'>;
 
 export async function readHistoryPolicy(sql: Sql, { retention, start_from }: HistorySettings): Promise<HistoryPolicy> {
   const [row] = await sql<Pick<HistoryPolicy, 'stateFrom' | 'joiningUntil'>[]>`

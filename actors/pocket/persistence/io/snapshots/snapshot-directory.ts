@@ -4,6 +4,7 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import { syncDirectory } from '../../../../../runtime/files/atomic-write.ts';
 import { decodeHeader } from '../../../chain/blocks/block.ts';
 import { decodeSyncResponse, encodeSyncResponse } from '../../../chain/blocks/sync.ts';
+import { max } from '../../../chain/encoding/bigint.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
@@ -16,14 +17,12 @@ import {
 } from '../../../chain/state/snapshots/snapshot.ts';
 import { snapshotTrieEntry } from '../../core/snapshot-keys.ts';
 import { StateTries } from '../../core/tries.ts';
-import { validatorRules } from '../../core/validators.ts';
 import type { StoredHeader } from '../../protocol.ts';
-import { type Database, LONG_ATTEMPT_MS } from '../database.ts';
+import type { Database } from '../database.ts';
 import { readExtent, requireUnpruned } from '../read-chain.ts';
 import { extendChanges, findGap } from '../validator-changes/gaps.ts';
 import { heightAfter, readChanges } from '../validator-changes/read.ts';
-import { writeDurable } from './durable-file.ts';
-import { chunkFile, manifestFile, readIfExists, type SnapshotSource } from './snapshot-files.ts';
+import { chunkFile, manifestFile, readIfExists, type SnapshotSource, writeDurable } from './snapshot-files.ts';
 import { restoreSnapshot } from './snapshot-restore.ts';
 import { UnfinishedSnapshot } from './snapshot-store.ts';
 import { writeSnapshot } from './snapshot-write.ts';
@@ -45,13 +44,8 @@ export class SnapshotDirectory implements SnapshotSource {
   static async open(directory: string): Promise<SnapshotDirectory> {
     const bytes = await readIfExists(manifestFile(directory));
     if (bytes !== null) return new SnapshotDirectory(directory, decodeSnapshotManifest(bytes));
-    throw new CodedError(
-      'SNAPSHOT_MISSING',
-      `${directory} contains no snapshot. Specify a directory with a "manifest" file.`,
-      {
-        directory,
-      },
-    );
+    const message = `${directory} contains no snapshot. Specify a directory with a "manifest" file.`;
+    throw new CodedError('SNAPSHOT_MISSING', message, { directory });
   }
 
   /** @throws SNAPSHOT_INCOMPLETE */
@@ -90,7 +84,7 @@ export async function createSnapshot(
 ): Promise<SnapshotDirectory> {
   const { stateFrom, latest } = await database.run(Number.POSITIVE_INFINITY, readExtent);
   const last = latest - 1n;
-  const first = stateFrom > 1n ? stateFrom : 1n;
+  const first = max(stateFrom, 1n);
   const chosen = height === 0n ? last : height;
   if (height > 0n) requireUnpruned(height, stateFrom);
   if (chosen < first || chosen > last) throw noHeight(first, last);
@@ -102,14 +96,9 @@ export async function createSnapshot(
       await rename(unfinished, directory);
       await syncDirectory(dirname(directory));
     };
-    const request = {
-      height: chosen,
-      rules: validatorRules(genesis),
-      windowBlocks: genesis.txWindowBlocks,
-      pause: async () => undefined,
-    };
+    const request = { height: chosen, genesis, pause: async () => undefined };
     const target = { begin: async () => new UnfinishedSnapshot(unfinished, finish) };
-    await database.transaction(Number.POSITIVE_INFINITY, (tx) => writeSnapshot(tx, target, request), LONG_ATTEMPT_MS);
+    await database.longTransaction((tx) => writeSnapshot(tx, target, request));
     return await SnapshotDirectory.open(directory);
   } finally {
     await rm(unfinished, { recursive: true, force: true });
@@ -148,19 +137,14 @@ export async function restoreFrom(
   snapshot: SnapshotDirectory,
   { genesis, relays }: { genesis: Genesis; relays: RelayRules | null },
 ): Promise<void> {
-  const options = { windowBlocks: genesis.txWindowBlocks, rules: validatorRules(genesis), relays };
-  await database.transaction(
-    Number.POSITIVE_INFINITY,
-    async (tx) => {
-      (await restoreSnapshot(tx, snapshot, options)).tip.tries.release();
-      // Even without a gap, a set may be missing that was replaced by its predecessor. The signer may still be at it.
-      let after = (await findGap(tx()))?.after ?? 0n;
-      const before = snapshot.manifest.header.height;
-      for await (const changes of snapshot.changes())
-        after = await extendChanges(tx, genesis, { after, before }, changes);
-    },
-    LONG_ATTEMPT_MS,
-  );
+  await database.longTransaction(async (tx) => {
+    (await restoreSnapshot(tx, snapshot, { genesis, relays })).tip.tries.release();
+    // Even without a gap, a set may be missing that was replaced by its predecessor. The signer may still be at it.
+    let after = (await findGap(tx()))?.after ?? 0n;
+    const before = snapshot.manifest.header.height;
+    for await (const changes of snapshot.changes())
+      after = await extendChanges(tx, genesis, { after, before }, changes);
+  });
 }
 
 /**

@@ -1,5 +1,6 @@
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { orNull } from '../../../../../runtime/errors.ts';
 import type { SnapshotChunkInfo, SnapshotManifest } from '../../../chain/state/snapshots/snapshot.ts';
 
 /** The layout of a snapshot directory, which is the same for created and downloaded snapshots. */
@@ -23,11 +24,11 @@ export interface SnapshotSource {
 }
 
 /** The contents of a file, or null if it does not exist. */
-export async function readIfExists(path: string): Promise<Uint8Array | null> {
-  try {
-    return await readFile(path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
-    throw error;
-  }
+export function readIfExists(path: string): Promise<Uint8Array | null> {
+  return orNull(readFile(path), 'ENOENT');
+}
+
+/** Writes and syncs a file. Its name is durable only after its directory is synced. */
+export function writeDurable(path: string, bytes: Uint8Array): Promise<void> {
+  return writeFile(path, bytes, { flush: true });
 }

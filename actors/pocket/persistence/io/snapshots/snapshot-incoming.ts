@@ -2,14 +2,14 @@ import { mkdir, rename, rm } from 'node:fs/promises';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { syncDirectory } from '../../../../../runtime/files/atomic-write.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
+import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import {
   decodeSnapshotManifest,
   isSnapshotChunk,
   type SnapshotChunkInfo,
   type SnapshotManifest,
 } from '../../../chain/state/snapshots/snapshot.ts';
-import { writeDurable } from './durable-file.ts';
-import { chunkFile, manifestFile, readIfExists } from './snapshot-files.ts';
+import { chunkFile, manifestFile, readIfExists, writeDurable } from './snapshot-files.ts';
 
 /**
  * The snapshot that is being downloaded. Chunks are stored durably, so after a restart the same manifest resumes the
@@ -100,8 +100,8 @@ export class IncomingSnapshot {
   /** Discards a partial snapshot that the chain has passed, or that cannot be read. */
   async discardUnlessAbove(height: bigint): Promise<void> {
     const stored = await readIfExists(manifestFile(this.#directory));
-    if (stored !== null && isAbove(stored, height)) return;
-    await this.discard();
+    const manifest = stored && nullIfInvalid(() => decodeSnapshotManifest(stored));
+    if (manifest === null || manifest.header.height <= height) await this.discard();
   }
 
   get #required() {
@@ -126,19 +126,7 @@ export class IncomingSnapshot {
   }
 }
 
-function isAbove(manifest: Uint8Array, height: bigint): boolean {
-  try {
-    return decodeSnapshotManifest(manifest).header.height > height;
-  } catch (error) {
-    if (error instanceof CodedError) return false;
-    throw error;
-  }
-}
-
 function mismatch(index: number, bytes: number, chunks: number): CodedError {
-  return new CodedError(
-    'SNAPSHOT_CHUNK_MISMATCH',
-    `Chunk ${index} does not match the manifest. Fetch it from another peer.`,
-    { index, bytes, chunks },
-  );
+  const message = `Chunk ${index} does not match the manifest. Fetch it from another peer.`;
+  return new CodedError('SNAPSHOT_CHUNK_MISMATCH', message, { index, bytes, chunks });
 }

@@ -3,12 +3,13 @@ import { blockHash, encodeHeader } from '../../../chain/blocks/block.ts';
 import { changesValidators } from '../../../chain/blocks/validator-changes.ts';
 import { encodeValidatorSet } from '../../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
 import { packBalances } from '../../../chain/state/balance-list.ts';
 import type { SnapshotManifest } from '../../../chain/state/snapshots/snapshot.ts';
 import { LatestBalances, withHeight } from '../../core/history/balance-pages.ts';
 import { SnapshotReader } from '../../core/snapshot-rows.ts';
-import type { ValidatorRules, Validators } from '../../core/validators.ts';
+import type { Validators } from '../../core/validators.ts';
 import type { Transaction } from '../database.ts';
 import { queueAllAddresses } from '../history/account-history.ts';
 import { writeBaseCheckpoint } from '../history/checkpoints.ts';
@@ -35,8 +36,7 @@ const EMPTIED = [
 ];
 
 interface RestoreOptions {
-  readonly windowBlocks: number;
-  readonly rules: ValidatorRules;
+  readonly genesis: Genesis;
   readonly relays: RelayRules | null;
   /** Runs before anything is deleted, with the height of the tip. It may refuse the restore. */
   beforeReplace?(tip: bigint): Promise<void>;
@@ -65,7 +65,7 @@ export async function restoreSnapshot(
     await replaceChain(tx, incoming, options.relays);
   }
   try {
-    const state = await loadState(tx, options.windowBlocks, options.rules);
+    const state = await loadState(tx, options.genesis);
     await adoptValidators(tx, manifest, state.tip.validators).catch((error: unknown) => {
       state.tip.tries.release();
       throw error;

@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';
-import type { ValidatorRules } from '../../core/validators.ts';
+import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import type { PersistenceMetrics } from '../../metrics.ts';
-import { type Database, LONG_ATTEMPT_MS } from '../database.ts';
+import type { Database } from '../database.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
 import { writeSnapshot } from './snapshot-write.ts';
 
@@ -12,8 +12,7 @@ const MIN_PAUSE_MS = 2;
 export interface SchedulerOptions {
   /** Blocks between snapshots. 0 disables them. */
   readonly interval: number;
-  readonly rules: ValidatorRules;
-  readonly windowBlocks: number;
+  readonly genesis: Genesis;
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: PersistenceMetrics;
@@ -91,11 +90,7 @@ export class SnapshotScheduler {
     this.#database = database;
     try {
       const request = { ...this.#options, height, pause: createPacer(clock, () => this.#stopped) };
-      const bytes = await database.transaction(
-        Number.POSITIVE_INFINITY,
-        (tx) => writeSnapshot(tx, this.#store, request),
-        LONG_ATTEMPT_MS,
-      );
+      const bytes = await database.longTransaction((tx) => writeSnapshot(tx, this.#store, request));
       const tookMs = clock.monotonicMs() - beganMs;
       metrics.snapshotHeight.set(Number(height));
       metrics.snapshotBytes.set(bytes);

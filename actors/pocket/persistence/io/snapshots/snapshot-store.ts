@@ -1,7 +1,7 @@
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { CodedError } from '../../../../../runtime/errors.ts';
 import { syncDirectory } from '../../../../../runtime/files/atomic-write.ts';
+import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import {
   decodeSnapshotManifest,
   encodeSnapshotManifest,
@@ -10,8 +10,7 @@ import {
   type SnapshotManifest,
 } from '../../../chain/state/snapshots/snapshot.ts';
 import type { CutChunk } from '../../core/snapshot-chunks.ts';
-import { writeDurable } from './durable-file.ts';
-import { chunkFile, manifestFile, readIfExists } from './snapshot-files.ts';
+import { chunkFile, manifestFile, readIfExists, writeDurable } from './snapshot-files.ts';
 
 /** The newest, and the one before it, which a peer may be halfway through. */
 const KEPT = 2;
@@ -64,12 +63,7 @@ export class SnapshotStore {
   /** Reads a manifest. Returns null if it is damaged or has another version. */
   async read(height: bigint): Promise<SnapshotManifest | null> {
     const bytes = await this.manifest(height);
-    try {
-      return bytes === null ? null : decodeSnapshotManifest(bytes);
-    } catch (error) {
-      if (error instanceof CodedError) return null;
-      throw error;
-    }
+    return bytes && nullIfInvalid(() => decodeSnapshotManifest(bytes));
   }
 
   /** Starts a new snapshot. */

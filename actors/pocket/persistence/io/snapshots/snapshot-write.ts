@@ -1,6 +1,7 @@
 import { decodeHeader } from '../../../chain/blocks/block.ts';
 import { encodeValidatorSet } from '../../../chain/consensus/validators.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
+import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import { encodeSnapshotEntry, isIbcTree } from '../../../chain/ibc/entries.ts';
 import { encodeAccount } from '../../../chain/state/account.ts';
 import { encodeActor } from '../../../chain/state/actor.ts';
@@ -10,7 +11,7 @@ import { SNAPSHOT_TREES, type SnapshotTree } from '../../../chain/state/snapshot
 import { ACTOR_KINDS } from '../../../chain/state/state-values.ts';
 import type { ParamRow } from '../../core/entries.ts';
 import { ChunkCutter } from '../../core/snapshot-chunks.ts';
-import type { ValidatorRules } from '../../core/validators.ts';
+import { validatorRules } from '../../core/validators.ts';
 import type { AccountRow } from '../../protocol.ts';
 import type { Transaction } from '../database.ts';
 import { committedInWindow } from '../history/read-pages.ts';
@@ -28,9 +29,7 @@ const KEY_PREFIXES = 2 ** 16;
 
 export interface SnapshotRequest {
   readonly height: bigint;
-  readonly rules: ValidatorRules;
-  /** How far ahead a transaction's last height may lie. */
-  readonly windowBlocks: number;
+  readonly genesis: Genesis;
   /** Pauses between slices of work. Rejects to abort the snapshot. */
   pause(): Promise<void>;
 }
@@ -55,14 +54,14 @@ export async function writeSnapshot(
   return snapshot.bytes;
 }
 
-async function readParts(sql: Sql, { height, rules }: SnapshotRequest) {
+async function readParts(sql: Sql, { height, genesis }: SnapshotRequest) {
   const rows = await sql<{ header: Uint8Array }[]>`
     select header from block where height between ${height} and ${height + 1n} order by height`;
   const [header, child] = rows.map((row) => decodeHeader(row.header));
   if (rows[0] === undefined || header === undefined || child === undefined) {
     throw new Error(`block ${height} and the one after it are not both in the database`);
   }
-  const voters = encodeValidatorSet(await readVoters(sql, header, rules));
+  const voters = encodeValidatorSet(await readVoters(sql, header, validatorRules(genesis)));
   // Nodes may have committed a block with different QCs. The one in its child is the same for all.
   return { header: rows[0].header, commitQc: child.quorumCertificate, voters };
 }
@@ -125,8 +124,8 @@ export function paramsAt(sql: Sql, height: bigint): Promise<ParamRow[]> {
  * The transactions in the trie `transactions` at a height, ordered by replay key, in slices. A large window is read
  * several times, each time for a range of the key's first two bytes that fits in memory.
  */
-async function* windowAt(sql: Sql, request: SnapshotRequest): AsyncGenerator<Uint8Array[]> {
-  const range = { ...request, below: await firstCompactHeight(sql) };
+async function* windowAt(sql: Sql, { height, genesis, pause }: SnapshotRequest): AsyncGenerator<Uint8Array[]> {
+  const range = { height, windowBlocks: genesis.txWindowBlocks, below: await firstCompactHeight(sql) };
   for (let low = 0, width = KEY_PREFIXES; low < KEY_PREFIXES; low += width) {
     let kept: { prefix: number; key: string; bytes: Uint8Array }[] = [];
     for await (const entries of committedInWindow(sql, range)) {
@@ -140,7 +139,7 @@ async function* windowAt(sql: Sql, request: SnapshotRequest): AsyncGenerator<Uin
         width /= 2;
         kept = kept.filter(({ prefix }) => prefix < low + width);
       }
-      await request.pause();
+      await pause();
     }
     kept.sort((a, b) => (a.key < b.key ? -1 : 1));
     for (let at = 0; at < kept.length; at += SLICE_ROWS)

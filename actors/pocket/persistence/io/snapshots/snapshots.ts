@@ -1,50 +1,39 @@
 import { join } from 'node:path';
-import type { Logger } from 'pino';
-import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
 import { SerialQueue } from '../../../../../runtime/serial-queue.ts';
 import { blockHash } from '../../../chain/blocks/block.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
-import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
 import { decodeSnapshotManifest } from '../../../chain/state/snapshots/snapshot.ts';
 import type { HistoryPolicy } from '../../../chain/state/snapshots/snapshot-policy.ts';
-import { type ValidatorRules, validatorRules } from '../../core/validators.ts';
-import type { PersistenceMetrics } from '../../metrics.ts';
+import type { DatabaseConfig } from '../../config.ts';
 import type { StoredHeader } from '../../protocol.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from '../database.ts';
 import type { loadState } from '../load-state.ts';
 import { readExtent, readHashAt } from '../read-chain.ts';
 import { adoptStagedChanges, stageChanges } from '../validator-changes/write.ts';
-import { type HistorySettings, markJoining, readHistoryPolicy, requireReplaceable } from './history-policy.ts';
+import { markJoining, readHistoryPolicy, requireReplaceable } from './history-policy.ts';
 import { IncomingSnapshot } from './snapshot-incoming.ts';
 import { requireBelow, restoreSnapshot } from './snapshot-restore.ts';
-import { SnapshotScheduler } from './snapshot-scheduler.ts';
+import { type SchedulerOptions, SnapshotScheduler } from './snapshot-scheduler.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 
 /** A downloaded snapshot that fails with one of these errors is discarded. */
 const PERMANENT_CODES = ['SNAPSHOT_INVALID', 'STATE_HASH_MISMATCH', 'SNAPSHOT_NOT_NEEDED', 'SNAPSHOT_FORBIDDEN'];
 
-export interface SnapshotsOptions {
+interface SnapshotsOptions extends Omit<SchedulerOptions, 'interval'> {
   /** `<home>/snapshots`. */
   readonly directory: string;
-  readonly interval: number;
-  readonly settings: HistorySettings;
-  readonly genesis: Genesis;
+  readonly settings: DatabaseConfig;
   readonly relays: RelayRules | null;
   readonly database: Database;
-  readonly openDatabase: () => Database;
-  readonly clock: Clock;
-  readonly log: Logger;
-  readonly metrics: PersistenceMetrics;
 }
 
 /** A node's snapshots: those that it creates and serves, and the one that it is restoring. */
 export class Snapshots {
   readonly #options: SnapshotsOptions;
-  readonly #rules: ValidatorRules;
   readonly #store: SnapshotStore;
-  readonly #maker: SnapshotScheduler;
+  readonly #scheduler: SnapshotScheduler;
   readonly #incoming: IncomingSnapshot;
   /** Serializes operations on the incoming snapshot. */
   readonly #queue = new SerialQueue();
@@ -53,13 +42,11 @@ export class Snapshots {
   #lacksSnapshotFrom: bigint | null = null;
 
   constructor(options: SnapshotsOptions) {
-    const { directory, genesis } = options;
+    const { directory, settings } = options;
     this.#options = options;
-    this.#rules = validatorRules(genesis);
     this.#store = new SnapshotStore(directory);
     this.#incoming = new IncomingSnapshot(join(directory, 'incoming'));
-    const windowBlocks = genesis.txWindowBlocks;
-    this.#maker = new SnapshotScheduler(this.#store, { ...options, rules: this.#rules, windowBlocks });
+    this.#scheduler = new SnapshotScheduler(this.#store, { ...options, interval: settings.snapshot_interval_blocks });
   }
 
   /** Lists the snapshots on disk, and removes those that do not belong to this chain. */
@@ -72,7 +59,7 @@ export class Snapshots {
       await this.#store.remove(height);
     }
     const { stateFrom, blocksFrom } = await database.run(deadlineMs, readExtent);
-    this.#maker.catchUp(tip, stateFrom);
+    this.#scheduler.catchUp(tip, stateFrom);
     if (blocksFrom > 0n && !this.#store.heights.some((height) => height >= blocksFrom))
       this.#lacksSnapshotFrom = blocksFrom;
     this.#makeJoinable(tip);
@@ -85,7 +72,7 @@ export class Snapshots {
   #makeJoinable(tip: bigint): void {
     if (this.#lacksSnapshotFrom === null || tip <= this.#lacksSnapshotFrom) return;
     this.#lacksSnapshotFrom = null;
-    this.#maker.request(tip - 1n);
+    this.#scheduler.request(tip - 1n);
   }
 
   /** Blocks matter more than snapshots, so the node keeps running if this directory is unusable. */
@@ -104,7 +91,7 @@ export class Snapshots {
   }
 
   committed(tip: bigint): void {
-    this.#maker.committed(tip);
+    this.#scheduler.committed(tip);
     this.#makeJoinable(tip);
   }
 
@@ -167,12 +154,12 @@ export class Snapshots {
       const { database, genesis, relays, settings, clock, log, metrics } = this.#options;
       this.#incoming.requireComplete();
       const beganMs = clock.monotonicMs();
-      const options = { windowBlocks: genesis.txWindowBlocks, rules: this.#rules, relays };
       try {
         const { height } = this.#incoming.manifest.header;
         const work = (tx: Transaction) =>
           restoreSnapshot(tx, this.#incoming, {
-            ...options,
+            genesis,
+            relays,
             async beforeReplace(tip) {
               requireReplaceable(await readHistoryPolicy(tx(), settings), tip, height);
               await adoptStagedChanges(tx, tip, height);
@@ -196,7 +183,7 @@ export class Snapshots {
   }
 
   stop(): Promise<void> {
-    return this.#maker.stop();
+    return this.#scheduler.stop();
   }
 
   /** A restored snapshot is identical to one that this node would create, so it is served to peers too. */
@@ -219,13 +206,7 @@ export class Snapshots {
   #requireNetwork(networkId: string): void {
     const ours = this.#options.genesis.networkId;
     if (networkId === ours) return;
-    throw new CodedError(
-      'SNAPSHOT_WRONG_NETWORK',
-      `The snapshot belongs to network ${networkId}, but this node is on ${ours}.`,
-      {
-        network: networkId,
-        ours,
-      },
-    );
+    const message = `The snapshot belongs to network ${networkId}, but this node is on ${ours}.`;
+    throw new CodedError('SNAPSHOT_WRONG_NETWORK', message, { network: networkId, ours });
   }
 }

@@ -5,8 +5,9 @@ import type { Sql } from '../pool.ts';
 import { Statement } from '../sql/statement.ts';
 
 /**
- * The tables of `database.sql_rows`. Whoever changes them locks the one row of table `sql_rows` first, and moves its heights in the
- * same transaction. The views read the pages above those heights, so their answers never depend on the progress.
+ * The tables of `database.sql_rows`. Whoever changes them locks the one row of table `sql_rows` first, and moves its
+ * heights in the same transaction. The views read the pages above those heights, so their answers never depend on the
+ * progress.
  */
 const ROW_TABLES = ['tx_row', 'account_row'] as const;
 
@@ -64,7 +65,8 @@ export async function beginFilling(sql: Sql): Promise<void> {
 }
 
 /**
- * Adds the next blocks to one of the tables. It does nothing while pruning or a restore holds the lock, or has moved the height.
+ * Adds the next blocks to one of the tables. It does nothing while pruning or a restore holds the lock, or has moved
+ * the height.
  * @returns the height that the table has reached, or null if it did nothing
  */
 export async function fillStep(sql: Sql, column: keyof typeof FILLS, from: bigint): Promise<bigint | null> {
@@ -110,7 +112,7 @@ export function useRows(sql: Sql): Promise<boolean> {
   return switchViews(sql, 'rows', `update sql_rows set state = 'ready'`);
 }
 
-/** Lets the public views read only pages again, and frees the space of the rows. @returns false if a query is in the way */
+/** Lets the public views read only pages again, and deletes the rows. @returns false if a query is in the way */
 export function dropRows(sql: Sql): Promise<boolean> {
   const reset = `update sql_rows set state = 'off', transactions_height = 0, accounts_height = null`;
   return switchViews(sql, 'pages', `${reset}; truncate ${ROW_TABLES.join(', ')}`);
@@ -138,7 +140,7 @@ export async function dropRowsAbove(sql: Sql, height: bigint): Promise<void> {
   await sql`delete from tx_row where height > ${height}`;
 }
 
-/** Follows pruning or a restore, after which the history begins with the state of a height. Call it in that transaction. */
+/** Call it in the transaction of pruning or a restore, after which the history begins with the state of a height. */
 export async function dropRowsUpTo(sql: Sql, height: bigint): Promise<void> {
   await sql`
     update sql_rows set transactions_height = greatest(transactions_height, ${height}),
@@ -146,7 +148,7 @@ export async function dropRowsUpTo(sql: Sql, height: bigint): Promise<void> {
   await sql`delete from tx_row where height <= ${height}`;
 }
 
-/** The heights at which the rows differ from the pages, the first `most` of them. It compares a checksum of each block. */
+/** The first `most` heights at which the rows differ from the pages. It compares a checksum of each block. */
 export async function findRowFaults(sql: Sql, most: number): Promise<bigint[]> {
   const sums = (rows: string) => `(select height, sum(hashtextextended(r::text, 0)) from (${rows}) r group by height)`;
   const rows = await sql.unsafe<{ height: bigint }[]>(`

@@ -6,12 +6,7 @@ import { AccountRowPolicy } from '../../core/history/account-row-policy.ts';
 import type { ExecutedBlock } from '../../core/staging.ts';
 import type { PersistenceMetrics } from '../../metrics.ts';
 import type { Database } from '../database.ts';
-import {
-  addressesToQueue,
-  hasQueuedAllAddresses,
-  indexAllAddresses,
-  indexQueuedAddresses,
-} from '../history/account-history.ts';
+import { hasQueuedAllAddresses, indexAllAddresses, indexQueuedAddresses } from '../history/account-history.ts';
 import type { DiskGuard } from '../pruning/disk-guard.ts';
 import { type Maintenance, withMaintenance } from '../pruning/maintenance.ts';
 import type { Runner } from '../sql/statement.ts';
@@ -43,8 +38,8 @@ export interface SqlIndexerOptions {
 }
 
 /**
- * Maintains in the background what only the SQL views read: the table of addresses, the indexes of blocks, and the rows of
- * `database.sql_rows`. No commit waits for it. All its progress is in the database, so any step may be interrupted.
+ * Maintains in the background what only the SQL views read: the table of addresses, the indexes of blocks, and the rows
+ * of `database.sql_rows`. No commit waits for it. All its progress is in the database, so any step may be interrupted.
  */
 export class SqlIndexer {
   readonly #options: SqlIndexerOptions;
@@ -75,8 +70,8 @@ export class SqlIndexer {
     this.#cancelTimer?.();
   }
 
-  committed(blocks: readonly ExecutedBlock[]): void {
-    this.#hasAddresses ||= blocks.flatMap(addressesToQueue).some(({ length }) => length > 0);
+  committed(blocks: readonly ExecutedBlock[], hasAddresses: boolean): void {
+    this.#hasAddresses ||= hasAddresses;
     const { clock, settings } = this.#options;
     for (const { balances } of blocks) this.#accounts.onChanges(balances.length / BALANCE_BYTES, clock.monotonicMs());
     if (settings.sql_rows && !this.#isFailing) void this.#work();
@@ -130,12 +125,12 @@ export class SqlIndexer {
     if (settings.sql_rows) await this.#run(beginFilling);
     if (await this.#run(hasQueuedAllAddresses)) {
       log.info('indexing all addresses for the SQL views');
-      await this.#atLength(({ sql }) => indexAllAddresses(sql));
+      await this.#runLong(({ sql }) => indexAllAddresses(sql));
     }
     const missing = await this.#run(findMissingBlockIndexes);
     if (missing.length === 0) return;
     log.info({ indexes: missing }, 'indexing the blocks for the SQL views');
-    await this.#atLength(({ sql }) => buildBlockIndexes(sql));
+    await this.#runLong(({ sql }) => buildBlockIndexes(sql));
     log.info({ indexes: missing }, 'the blocks are indexed');
   }
 
@@ -157,7 +152,7 @@ export class SqlIndexer {
       return true;
     }
     if (state === 'ready') return this.#fillAccounts(progress);
-    await this.#atLength(({ sql }) => analyzeRows(sql));
+    await this.#runLong(({ sql }) => analyzeRows(sql));
     if (!(await this.#run(useRows))) return this.#retryLater();
     log.info({ height }, 'the SQL views now use the rows of database.sql_rows');
     return true;
@@ -173,9 +168,9 @@ export class SqlIndexer {
       this.#workAfter(RETRY_MS);
       return false;
     }
-    await this.#atLength(async ({ transaction }) => {
+    await this.#runLong(async ({ database }) => {
       const beganMs = clock.monotonicMs();
-      await transaction(rebuildAccounts);
+      await database.longTransaction(rebuildAccounts);
       this.#accounts.onRebuilt(beganMs, clock.monotonicMs());
     });
     return true;
@@ -199,15 +194,15 @@ export class SqlIndexer {
     return false;
   }
 
-  #report(facts: object, message: string): void {
+  #report(fields: object, message: string): void {
     const { clock, log } = this.#options;
     if (clock.monotonicMs() - this.#reportedMs < PROGRESS_MS) return;
     this.#reportedMs = clock.monotonicMs();
-    log.info(facts, message);
+    log.info(fields, message);
   }
 
   /** Runs statements that may take minutes, on connections of their own, and never beside pruning. */
-  #atLength(work: (maintenance: Maintenance) => Promise<void>): Promise<void> {
+  #runLong(work: (maintenance: Maintenance) => Promise<void>): Promise<void> {
     const { signal } = this.#abort;
     signal.throwIfAborted();
     return withMaintenance({ ...this.#options, signal }, work);
