@@ -3,7 +3,7 @@ import { connect, startActor, type TestActor, testServer } from '../../actors/po
 import { hasCode } from '../../runtime/errors.ts';
 import { SQL_ROWS_SETTINGS } from '../../runtime/postgres/embedded/settings.ts';
 import { QUERY_CANCELED } from '../../runtime/postgres/errors.ts';
-import { measureQuery, obviousQuestions, type QueryCost } from '../../test/sql/questions.ts';
+import { measureQuery, obviousQueries, type QueryCost } from '../../test/sql/queries.ts';
 import { SyntheticChain } from '../../test/sql/synthetic-chain.ts';
 import { untilRowsFilled } from '../../test/sql/views.ts';
 import { until } from '../../test/support/command.ts';
@@ -16,7 +16,7 @@ const RUNS = 5;
 /** A query that takes longer is cancelled. */
 export const TIMEOUT_MS = 3_000;
 
-/** Questions that read all accounts or all transactions. */
+/** Queries that read all accounts or all transactions. */
 export const SCANS: ReadonlyMap<string, string> = new Map([
   ['top holders', 'select * from v_accounts order by amount desc limit 10'],
   [
@@ -45,7 +45,7 @@ interface Plan {
 /** The server is the only child of this process. */
 const databaseUs = (): number => 1e6 * new ProcessTable().cpuOfDescendants(process.pid);
 
-/** Writes synthetic blocks through the persistence actor, and asks the questions with `database.sql_rows` on and off. */
+/** Writes synthetic blocks through the persistence actor, and runs the queries with `database.sql_rows` on and off. */
 export async function measureLongChain(plan: Plan): Promise<LongChain> {
   const server = await testServer(SQL_ROWS_SETTINGS);
   const sql = connect(server.url);
@@ -64,11 +64,11 @@ export async function measureLongChain(plan: Plan): Promise<LongChain> {
         (sum(bytes) filter (where not is_row) / ${transactions})::float8 as other
       from (select pg_total_relation_size(oid) as bytes, relname in ('tx_row', 'account_row') as is_row from pg_class
         where relnamespace = current_schema()::regnamespace and relkind = 'r') t`;
-    const questions = new Map([...(await obviousQuestions(sql, chain)), ...SCANS]);
-    const on = await ask(sql, questions);
+    const queries = new Map([...(await obviousQueries(sql, chain)), ...SCANS]);
+    const on = await measureQueries(sql, queries);
     const isOff = async () => (await sql`select from v_sql_rows where state = 'off'`).length > 0;
     await withActor(false, () => until('the end of the rows', isOff));
-    const off = await ask(sql, questions);
+    const off = await measureQueries(sql, queries);
     const offUs = await withActor(false, async (actor) => {
       const before = databaseUs();
       await chain.extend(actor, 5 * STEP_BLOCKS, BLOCK_TRANSACTIONS);
@@ -79,7 +79,7 @@ export async function measureLongChain(plan: Plan): Promise<LongChain> {
       write_s: written.seconds,
       database_us: { first: written.first, last: written.last, off: offUs },
       disk_bytes: size!,
-      queries: [...questions.keys()].map((name, index) => ({ name, on: on[index]!, off: off[index]! })),
+      queries: [...queries.keys()].map((name, index) => ({ name, on: on[index]!, off: off[index]! })),
     };
   } finally {
     await sql.end();
@@ -104,10 +104,10 @@ async function write(actor: TestActor, sql: postgres.Sql, chain: SyntheticChain,
 }
 
 /** The median run of each query, or its only one if it is slow. */
-async function ask(sql: postgres.Sql, questions: ReadonlyMap<string, string>): Promise<(QueryCost | null)[]> {
+async function measureQueries(sql: postgres.Sql, queries: ReadonlyMap<string, string>): Promise<(QueryCost | null)[]> {
   await sql.unsafe(`set statement_timeout = ${TIMEOUT_MS}`);
   const costs: (QueryCost | null)[] = [];
-  for (const query of questions.values()) {
+  for (const query of queries.values()) {
     const runs: QueryCost[] = [];
     try {
       do runs.push(await measureQuery(sql, query));

@@ -57,7 +57,7 @@ export const SLOW_FILES: readonly string[] = [
   'test/simulation/lives.test.ts',
   'test/simulation/report.test.ts',
   'test/sql/history.test.ts',
-  'test/sql/questions.test.ts',
+  'test/sql/queries.test.ts',
   'test/upgrade/older-chain.test.ts',
   'wasm/ed25519/kernel.test.ts',
 ];

@@ -47,13 +47,8 @@ function fill(leftMib: number): void {
 }
 
 async function db(home: string, ...parameters: string[]) {
-  const { code, stdout, stderr } = await potorooWithin(COMMAND_LIMIT_MS, [
-    'db',
-    ...parameters,
-    '--home',
-    home,
-    '--json',
-  ]);
+  const command = ['db', ...parameters, '--home', home, '--json'];
+  const { code, stdout, stderr } = await potorooWithin(COMMAND_LIMIT_MS, command);
   assert.equal(code, 0, stdout + stderr);
   return JSON.parse(stdout);
 }

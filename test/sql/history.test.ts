@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import type postgres from 'postgres';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { denomOf, encodeAck, pathPrefix } from '../../actors/pocket/chain/ibc/packet.ts';
 import { ACTOR_APP, ACTOR_SERVICER } from '../../actors/pocket/chain/state/actor.ts';
@@ -11,9 +10,9 @@ import { signTransaction } from '../../actors/pocket/chain/transactions/transact
 import { createBackup } from '../../actors/pocket/persistence/io/backup/create-backup.ts';
 import { readManifest } from '../../actors/pocket/persistence/io/backup/manifest.ts';
 import { restoreBackup } from '../../actors/pocket/persistence/io/backup/restore-backup.ts';
-import { checkChain } from '../../actors/pocket/persistence/io/repair/check-chain.ts';
 import { withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
-import { connect, silent, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
+import { silent } from '../../actors/pocket/persistence/testing/harness.ts';
+import { suiteServer } from '../../actors/pocket/persistence/testing/suite.ts';
 import { SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { policyOf, propose, TestGroup } from '../../actors/pocket/utility/testing/groups.ts';
 import { withChannel, withClients, withConnection } from '../../actors/pocket/utility/testing/ibc/endpoint.ts';
@@ -54,9 +53,11 @@ const GENESIS = ibcGenesis('a-1', {
   },
 });
 
-let server: TestServer;
 let ledger: RealLedger;
-let sql: postgres.Sql;
+// Before the server's own hook, so that the ledger stops first.
+after(() => ledger.stop());
+const server = await suiteServer();
+const sql = server.connect();
 const start = (sqlRows: boolean, schema = 'potoroo') =>
   RealLedger.start(server.url, { genesis: GENESIS, schema, sqlRows, interval: Number(SNAPSHOT), retention: 1_000 });
 const rowsOf = async (query: string): Promise<string[]> =>
@@ -79,10 +80,7 @@ async function restart(sqlRows: boolean): Promise<void> {
 }
 
 async function faultsOf(schema: string): Promise<string[]> {
-  const { faults } = await withDatabase(server.url, schema, (database) =>
-    database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined)),
-  );
-  return faults.map((fault) => Object.values(fault).join(' '));
+  return (await server.check(schema)).faults.map((fault) => Object.values(fault).join(' '));
 }
 
 async function advanceTo(height: bigint): Promise<void> {
@@ -159,8 +157,6 @@ async function claim(sessionHeight: bigint, units: bigint): Promise<void> {
 }
 
 before(async () => {
-  server = await testServer();
-  sql = connect(server.url);
   ledger = await start(false);
   await useIbc();
   await transferAndStake();
@@ -168,11 +164,6 @@ before(async () => {
   await claim(50n, 10n * UNITS);
   await advanceTo(72n);
   await commit([OWNER, { type: 'utility.MessageSend', from: OWNER.address, to: PAYEE.address, amount: 3n }]);
-});
-after(async () => {
-  await sql.end();
-  await ledger.stop();
-  await server.stop();
 });
 
 test('the history of every account adds up to its balance, with relays, staking and IBC', async () => {
@@ -252,9 +243,9 @@ test('database.sql_rows gives the same answers through a backup, a snapshot, a r
   );
   const backup = { directory, manifest: readManifest(directory), genesis: keptText(GENESIS), log: silent, onBytes };
   await withDatabase(server.url, 'restored', (database) => restoreBackup(database, { ...backup, schema: 'restored' }));
-  const [restored, joined] = [connect(server.url, 'restored'), connect(server.url, 'joined')];
+  const [restored, joined] = [server.connect('restored'), server.connect('joined')];
   const others = [await start(true, 'restored'), await start(true, 'joined')] as const;
-  t.after(() => Promise.all([restored.end(), joined.end(), ...others.map((one) => one.stop())]));
+  t.after(() => Promise.all(others.map((one) => one.stop())));
   await until('views on rows', async () => {
     const [row] = await restored`select pg_get_viewdef('v_transactions') as definition`;
     return row!.definition.includes('transaction_rows');

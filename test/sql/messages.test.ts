@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import { create, type DescField, type DescMessage, ScalarType, toBinary } from '@bufbuild/protobuf';
 import { migrateSchema } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
-import { connect, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
+import { suiteServer } from '../../actors/pocket/persistence/testing/suite.ts';
 
 const GENERATED = new URL('../../actors/pocket/chain/gen/', import.meta.url);
 /** `test/sql/history.test.ts` covers the fields that hold another message in encoded form. */
@@ -24,12 +24,8 @@ function sampleOf({ fields }: DescMessage): readonly [Record<string, unknown>, o
     const isList = field.fieldKind === 'list';
     if (field.message && PACKED.includes(field.message.typeName)) return isList ? [[], []] : [undefined, null];
     const [value, json] = field.message ? sampleOf(field.message) : scalarOf(field);
-    return isList
-      ? [
-          [value, value],
-          [json, json],
-        ]
-      : [value, json];
+    const twice = (item: unknown) => [item, item];
+    return isList ? [twice(value), twice(json)] : [value, json];
   });
   return [
     Object.fromEntries(fields.map(({ localName }, index) => [localName, samples[index]![0]])),
@@ -47,10 +43,10 @@ function scalarOf({ name, number, scalar }: DescField): Sample {
   return [number, number];
 }
 
-test('SQL decodes every field of every message type', async (t) => {
-  const server = await testServer();
-  const sql = connect(server.url);
-  t.after(() => sql.end().finally(server.stop));
+const server = await suiteServer();
+
+test('SQL decodes every field of every message type', async () => {
+  const sql = server.connect();
   await migrateSchema(server.url, 'potoroo');
   const schemas = await messageSchemas();
   assert.ok(schemas.length >= 44);

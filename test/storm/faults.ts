@@ -1,22 +1,15 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { TestServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import type { Localnet } from '../../local-network/localnet.ts';
 import { BIN, potoroo, until } from '../support/command.ts';
+import { databaseProcesses } from '../support/database-processes.ts';
 import { KEPT_BLOCKS, type PlannedFault } from './plan.ts';
 
 /** New blocks are committed while the heights are being read. */
 export const MAX_LAG_BLOCKS = 2;
 const PRUNE_LIMIT_MS = 60_000;
-
-/** The process ID of a home's embedded server. */
-function readServerPid(home: string): number {
-  const { data } = JSON.parse(readFileSync(join(home, 'database', 'place.json'), 'utf8')) as { data: string };
-  return Number.parseInt(readFileSync(join(data, 'postmaster.pid'), 'utf8'), 10);
-}
 
 /** False if the server has not restarted since the previous fault. */
 function killServer(pidOf: () => number): boolean {
@@ -31,7 +24,7 @@ export async function injectFault(network: Localnet, own: TestServer | null, fau
   const { node } = network.member(fault.node);
   const { home } = node.status;
   if (fault.kind === 'server') {
-    await until('a server to kill', () => killServer(() => own?.embedded.pid ?? readServerPid(home)));
+    await until('a server to kill', () => killServer(() => own?.embedded.pid ?? databaseProcesses(home)[0]!));
   } else if (fault.kind === 'node') {
     await node.kill();
     await node.start();

@@ -149,8 +149,8 @@ async function runCrashTest(directory: string, own: TestServer | null): Promise<
 report(`seed ${flags.seed}`);
 const directory = mkdtempSync(join(tmpdir(), 'potoroo-storm-'));
 const own = flags.own ? await testServer(HOSTILE_SETTINGS) : null;
-const broken = await runCrashTest(directory, own).finally(() => own?.stop());
-for (const what of broken) report(what);
-report(broken.length === 0 ? 'passed: no transaction was lost and all chains agree' : `see ${directory}`);
-if (broken.length === 0) rmSync(directory, { recursive: true, force: true });
-process.exit(broken.length === 0 ? 0 : 1);
+const violations = await runCrashTest(directory, own).finally(() => own?.stop());
+for (const what of violations) report(what);
+report(violations.length === 0 ? 'passed: no transaction was lost and all chains agree' : `see ${directory}`);
+if (violations.length === 0) rmSync(directory, { recursive: true, force: true });
+process.exit(violations.length === 0 ? 0 : 1);

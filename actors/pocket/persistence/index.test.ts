@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { after, before, describe, it } from 'node:test';
+import { describe, it } from 'node:test';
 import { hasCode } from '../../../runtime/errors.ts';
 import { until } from '../../../test/support/command.ts';
 import { sha3_256 } from '../../../wasm/hash/hash.ts';
@@ -7,71 +7,27 @@ import { blockHash, decodeBlock, decodeHeader, encodeHeader } from '../chain/blo
 import { toHex } from '../chain/encoding/hex.ts';
 import { POOL_DAO } from '../chain/state/pools.ts';
 import { damageBalance } from './testing/damage.ts';
-import {
-  address,
-  advance,
-  connect,
-  draft,
-  type Payment,
-  qcOf,
-  startActor,
-  type TestActor,
-  type TestServer,
-  testGenesis,
-  testServer,
-} from './testing/harness.ts';
+import { commit, comparable, pay } from './testing/fixtures.ts';
+import { address, advance, draft, qcOf, testGenesis } from './testing/harness.ts';
+import { suiteServer } from './testing/suite.ts';
 
-const coded = (code: string) => (error: unknown) => hasCode(error, code);
-/** A Buffer from the database and a Uint8Array can hold the same bytes, but assert treats them as different. */
-const plain = (value: object) =>
-  JSON.parse(
-    JSON.stringify(value, (key, inner: unknown) => {
-      const held = inner as { type?: string; data?: number[] } | null;
-      if (held?.type === 'Buffer') return toHex(Uint8Array.from(held.data ?? []));
-      if (inner instanceof Uint8Array) return toHex(inner);
-      return typeof inner === 'bigint' ? `${key} ${inner}` : inner;
-    }),
-  ) as object;
-const pay = (index: number, balance: bigint, validUntil = 1_000n): Payment => ({
-  to: address(index),
-  balance,
-  validUntil,
-});
+const server = await suiteServer();
 
 describe('persistence', () => {
-  let server: TestServer;
   let schemas = 0;
-  const actors: TestActor[] = [];
-  const start = async (options: Parameters<typeof startActor>[1] = {}): Promise<TestActor> => {
-    const actor = await startActor(server.url, { schema: `test_${schemas}`, ...options });
-    actors.push(actor);
-    return actor;
-  };
-  const startFresh = (options: Parameters<typeof startActor>[1] = {}): Promise<TestActor> => {
+  const start: typeof server.startActor = (options) => server.startActor({ schema: `test_${schemas}`, ...options });
+  const startFresh: typeof start = (options) => {
     schemas += 1;
     return start(options);
   };
-
-  before(async () => {
-    server = await testServer();
-  });
-  after(async () => {
-    for (const actor of actors) await actor.stop();
-    await server.stop();
-  });
 
   it('starts with the genesis state as block 0', async () => {
     const actor = await startFresh();
     const tip = await actor.ask.tip({});
     assert.equal(tip.height, 0n);
     assert.equal(tip.commitQc, null);
-    const read = await actor.ask.read({
-      at: null,
-      accounts: [address(1), address(77)],
-      pools: [POOL_DAO],
-      replayKeys: new Uint8Array(),
-    });
-    assert.deepEqual(plain(read.accounts), plain([{ address: address(1), amount: 1_000_000n }]));
+    const read = await actor.ask.read({ accounts: [address(1), address(77)], pools: [POOL_DAO] });
+    assert.deepEqual(comparable(read.accounts), comparable([{ address: address(1), amount: 1_000_000n }]));
     assert.equal(read.pools[0]?.amount, 0n);
     assert.deepEqual((await actor.ask.blocks({ from: 0n, count: 10, maxBytes: 1_000 })).blocks, []);
     const { block } = await actor.ask.block({ blockHash: tip.blockHash });
@@ -96,11 +52,11 @@ describe('persistence', () => {
     assert.deepEqual(blockHash(complete), hash);
     assert.deepEqual((await actor.ask.stage({ ...proposed, header })).blockHash, hash);
     const wrong = encodeHeader({ ...complete, stateHash: sha3_256(hash) });
-    await assert.rejects(actor.ask.stage({ ...proposed, header: wrong }), coded('STATE_HASH_MISMATCH'));
+    await assert.rejects(actor.ask.stage({ ...proposed, header: wrong }), { code: 'STATE_HASH_MISMATCH' });
     const other = encodeHeader({ ...complete, prevStateHash: sha3_256(hash) });
-    await assert.rejects(actor.ask.stage({ ...proposed, header: other }), coded('HEADER_INVALID'));
+    await assert.rejects(actor.ask.stage({ ...proposed, header: other }), { code: 'HEADER_INVALID' });
     const orphan = encodeHeader({ ...complete, parentHash: sha3_256(hash), stateHash: new Uint8Array() });
-    await assert.rejects(actor.ask.stage({ ...proposed, header: orphan }), coded('PARENT_UNKNOWN'));
+    await assert.rejects(actor.ask.stage({ ...proposed, header: orphan }), { code: 'PARENT_UNKNOWN' });
     assert.equal((await actor.ask.tip({})).height, 0n);
   });
 
@@ -110,8 +66,7 @@ describe('persistence', () => {
     const a = await actor.ask.stage(draft(genesis, { payments: [pay(2, 7n)], tag: 'a' }));
     const b = await actor.ask.stage(draft(genesis, { payments: [pay(2, 9n)], tag: 'b', time: 1_900_000_000_000n }));
     const child = await actor.ask.stage(draft({ height: 1n, blockHash: a.blockHash }, { payments: [pay(3, 1n)] }));
-    const at = (hash: Uint8Array | null) =>
-      actor.ask.read({ at: hash, accounts: [address(2), address(3)], pools: [], replayKeys: new Uint8Array() });
+    const at = (hash: Uint8Array | null) => actor.ask.read({ at: hash, accounts: [address(2), address(3)] });
     const amounts = async (hash: Uint8Array | null) =>
       new Map((await at(hash)).accounts.map((row) => [toHex(row.address), row.amount])).get(toHex(address(2)));
     assert.equal(await amounts(a.blockHash), 7n);
@@ -119,20 +74,17 @@ describe('persistence', () => {
     assert.equal(await amounts(b.blockHash), 9n);
     assert.equal(await amounts(null), 1_000_000n);
     assert.equal((await at(child.blockHash)).height, 2n);
-    await actor.ask.commit({ blockHash: a.blockHash, commitQc: qcOf(a.blockHash) });
+    await commit(actor, a);
     assert.equal(await amounts(null), 7n);
-    await assert.rejects(at(b.blockHash), coded('PARENT_UNKNOWN'));
-    await assert.rejects(
-      actor.ask.commit({ blockHash: b.blockHash, commitQc: qcOf(b.blockHash) }),
-      coded('BLOCK_NOT_STAGED'),
-    );
-    await actor.ask.commit({ blockHash: child.blockHash, commitQc: qcOf(child.blockHash) });
+    await assert.rejects(at(b.blockHash), { code: 'PARENT_UNKNOWN' });
+    await assert.rejects(commit(actor, b), { code: 'BLOCK_NOT_STAGED' });
+    await commit(actor, child);
     assert.deepEqual(actor.committed, [1n, 2n]);
-    const again = await actor.ask.commit({ blockHash: child.blockHash, commitQc: qcOf(child.blockHash) });
+    const again = await commit(actor, child);
     assert.equal(again.height, 2n);
     // The validator set that follows an older block is not retained, because no commit arrives that late.
-    const late = actor.ask.commit({ blockHash: a.blockHash, commitQc: qcOf(a.blockHash) });
-    await assert.rejects(late, coded('BLOCK_NOT_STAGED'));
+    const late = commit(actor, a);
+    await assert.rejects(late, { code: 'BLOCK_NOT_STAGED' });
     assert.deepEqual(actor.committed, [1n, 2n]);
   });
 
@@ -140,7 +92,7 @@ describe('persistence', () => {
     const actor = await startFresh();
     const one = await actor.ask.stage(draft(await actor.ask.tip({})));
     const two = await actor.ask.stage(draft({ height: 1n, blockHash: one.blockHash }, { payments: [pay(1, 3n)] }));
-    await actor.ask.commit({ blockHash: two.blockHash, commitQc: qcOf(two.blockHash) });
+    await commit(actor, two);
     const { blocks } = await actor.ask.blocks({ from: 1n, count: 10, maxBytes: 1_000_000 });
     assert.deepEqual(
       blocks.map(({ commitQc }) => toHex(commitQc)),
@@ -159,17 +111,16 @@ describe('persistence', () => {
     const accounts = [1, 2, 3, 77].map((index) => address(index));
     const amounts = new Map(accounts.slice(0, 3).map((one) => [toHex(one), 1_000_000n]));
     const commits: Promise<unknown>[] = [];
-    const commit = (hash: Uint8Array) => actor.ask.commit({ blockHash: hash, commitQc: qcOf(hash) });
     let parent: { height: bigint; blockHash: Uint8Array } = await actor.ask.tip({});
     for (let height = 1n; height <= 30n; height++) {
       const index = 1 + Number(height % 3n);
       amounts.set(toHex(address(index)), height);
       const body = draft(parent, { payments: [pay(index, height, height + 2n)] });
       const { blockHash: hash } = await actor.ask.stage({ ...body, isDecided: true });
-      commits.push(commit(hash));
+      commits.push(commit(actor, { blockHash: hash }));
       // Sixteen may be staged.
       if (height % 15n === 0n) await Promise.all(commits);
-      const read = await actor.ask.read({ at: hash, accounts, pools: [], replayKeys: new Uint8Array() });
+      const read = await actor.ask.read({ at: hash, accounts });
       assert.deepEqual(new Map(read.accounts.map((row) => [toHex(row.address), row.amount])), amounts);
       parent = { height, blockHash: hash };
     }
@@ -182,9 +133,8 @@ describe('persistence', () => {
     const voted = await actor.ask.stage(draft(parent, { payments: [pay(1, 2n, 31n)] }));
     await actor.stop();
     const restarted = await start();
-    const lost = { blockHash: decided.blockHash, commitQc: qcOf(decided.blockHash) };
-    await assert.rejects(restarted.ask.commit(lost), coded('BLOCK_NOT_STAGED'));
-    await restarted.ask.commit({ blockHash: voted.blockHash, commitQc: qcOf(voted.blockHash) });
+    await assert.rejects(commit(restarted, decided), { code: 'BLOCK_NOT_STAGED' });
+    await commit(restarted, voted);
   });
 
   it('rebuilds the same state after a restart, staged blocks included', async () => {
@@ -203,17 +153,12 @@ describe('persistence', () => {
     const child = await actor.ask.stage(draft({ height: 13n, blockHash: staged.blockHash }));
     await actor.stop();
     const restarted = await start({ genesis });
-    assert.deepEqual(plain(await restarted.ask.tip({})), plain(tip));
-    const read = await restarted.ask.read({
-      at: child.blockHash,
-      accounts: [address(2)],
-      pools: [],
-      replayKeys: new Uint8Array(),
-    });
+    assert.deepEqual(comparable(await restarted.ask.tip({})), comparable(tip));
+    const read = await restarted.ask.read({ at: child.blockHash, accounts: [address(2)] });
     assert.equal(read.accounts[0]?.amount, 2n ** 127n);
-    await restarted.ask.commit({ blockHash: staged.blockHash, commitQc: qcOf(staged.blockHash) });
+    await commit(restarted, staged);
     // The child was staged before the restart, and must give the same result after it.
-    await restarted.ask.commit({ blockHash: child.blockHash, commitQc: qcOf(child.blockHash) });
+    await commit(restarted, child);
     assert.equal((await restarted.ask.tip({})).height, 14n);
   });
 
@@ -237,7 +182,7 @@ describe('persistence', () => {
     const body = draft(tip, { payments: [pay(1, 1n, 1n), pay(2, 2n, 3n), pay(3, 3n, 0n)] });
     const keys = body.receipts.map(({ replayKey }) => replayKey);
     const remembered = async (at: Uint8Array | null) => {
-      const { replayed } = await actor.ask.read({ at, accounts: [], pools: [], replayKeys: Buffer.concat(keys) });
+      const { replayed } = await actor.ask.read({ at, replayKeys: Buffer.concat(keys) });
       return keys.map((key) => replayed.some((found) => toHex(found) === toHex(key)));
     };
     const { blockHash: hash } = await actor.ask.stage(body);
@@ -253,12 +198,7 @@ describe('persistence', () => {
     assert.deepEqual(await remembered(null), [false, false, true]);
     await actor.stop();
     const restarted = await start();
-    const { replayed } = await restarted.ask.read({
-      at: null,
-      accounts: [],
-      pools: [],
-      replayKeys: Buffer.concat(keys),
-    });
+    const { replayed } = await restarted.ask.read({ replayKeys: Buffer.concat(keys) });
     assert.deepEqual(replayed.map(toHex), [toHex(keys[2] as Uint8Array)]);
   });
 
@@ -266,10 +206,8 @@ describe('persistence', () => {
     const actor = await startFresh();
     await advance(actor, { payments: [pay(2, 4n)] });
     await actor.stop();
-    await assert.rejects(start({ genesis: testGenesis({ window: 11 }) }), coded('GENESIS_MISMATCH'));
-    const sql = connect(server.url, `test_${schemas}`);
-    await damageBalance(sql, 1);
-    await sql.end();
+    await assert.rejects(start({ genesis: testGenesis({ window: 11 }) }), { code: 'GENESIS_MISMATCH' });
+    await damageBalance(server.connect(`test_${schemas}`), 1);
     await assert.rejects(start(), (error: Error & { data?: { trees?: string[] } }) => {
       assert.deepEqual(error.data?.trees, ['account']);
       return hasCode(error, 'STATE_CORRUPT');
@@ -280,7 +218,7 @@ describe('persistence', () => {
     const actor = await startFresh();
     const at1 = await advance(actor, { payments: [pay(2, 11n)] });
     await advance(actor, { payments: [{ ...pay(2, 22n), code: 41 }] });
-    const sql = connect(server.url, 'public');
+    const sql = server.connect('public');
     const schema = sql(`test_${schemas}`);
     const account = toHex(address(2));
     const rows = await sql`
@@ -300,7 +238,6 @@ describe('persistence', () => {
     assert.equal(found[0]?.height, '2');
     assert.equal((await sql`select * from ${schema}.v_actors`).length, 2);
     assert.equal((await sql`select value from ${schema}.v_params where name = 'message_send_fee'`)[0]?.value, '10000');
-    await sql.end();
   });
 
   it('evicts the least used block when too many are staged, and rejects a branch that is too deep', async () => {
@@ -310,21 +247,19 @@ describe('persistence', () => {
     for (let index = 0; index < 257; index++) {
       // The first stays in use.
       if (index > 0) await actor.ask.block({ blockHash: hashes[0] as Uint8Array });
-      hashes.push(
-        (await actor.ask.stage({ ...draft(tip, { time: 2_000_000_000_000n + BigInt(index) }), isDecided: index > 2 }))
-          .blockHash,
-      );
+      const block = draft(tip, { time: 2_000_000_000_000n + BigInt(index) });
+      hashes.push((await actor.ask.stage({ ...block, isDecided: index > 2 })).blockHash);
     }
     const block = async (index: number) => (await actor.ask.block({ blockHash: hashes[index] as Uint8Array })).block;
     assert.notEqual(await block(0), null);
     assert.equal(await block(1), null);
     assert.notEqual(await block(2), null);
     let parent = { height: 1n, blockHash: hashes[0] as Uint8Array };
-    for (; parent.height < 128n; ) {
+    while (parent.height < 128n) {
       const { blockHash } = await actor.ask.stage({ ...draft(parent), isDecided: true });
       parent = { height: parent.height + 1n, blockHash };
     }
-    await assert.rejects(actor.ask.stage(draft(parent)), coded('STAGING_FULL'));
+    await assert.rejects(actor.ask.stage(draft(parent)), { code: 'STAGING_FULL' });
   });
 
   it('completes a requested commit even if the server is killed during it', async () => {
@@ -332,17 +267,17 @@ describe('persistence', () => {
     await advance(actor, { payments: [pay(1, 1n)] });
     for (let round = 0; round < 3; round++) {
       const staged = await actor.ask.stage(draft(await actor.ask.tip({}), { payments: [pay(2, BigInt(round))] }));
-      const commit = actor.ask.commit({ blockHash: staged.blockHash, commitQc: qcOf(staged.blockHash) });
+      const committing = commit(actor, staged);
       if (round > 0) await new Promise((resolve) => setTimeout(resolve, round * 2));
       const { pid } = server.embedded;
       process.kill(pid, 'SIGKILL');
-      assert.equal((await commit).height, BigInt(round + 2));
+      assert.equal((await committing).height, BigInt(round + 2));
       // The commit may have finished before the server died.
       await until('a new server', async () => server.embedded.pid !== pid);
     }
     const tip = await actor.ask.tip({});
     await actor.stop();
     const restarted = await start();
-    assert.deepEqual(plain(await restarted.ask.tip({})), plain(tip));
+    assert.deepEqual(comparable(await restarted.ask.tip({})), comparable(tip));
   });
 });

@@ -14,7 +14,6 @@ import {
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { pino } from 'pino';
-import { hasCode } from '../../errors.ts';
 import { temporaryDirectory } from '../../testing/temporary-directory.ts';
 import { findOrphanedLocations, prepareLocation, recordLocation, removeLocation } from './location.ts';
 import { stopOrphanedServer } from './server.ts';
@@ -41,7 +40,7 @@ describe('a corrupted database location record', () => {
   it('is rejected if the database cannot be found, because an empty database would look like data loss', () => {
     rmSync(prepare().data, { recursive: true });
     damage();
-    assert.throws(prepare, (error) => hasCode(error, 'EMBEDDED_PLACE') && /place\.json is damaged/.test(String(error)));
+    assert.throws(prepare, { code: 'EMBEDDED_PLACE', message: /place\.json is damaged/ });
   });
 });
 
@@ -68,10 +67,7 @@ describe('a path planted by another user where the server can write', () => {
     const { socket } = prepareLocation(home, undefined, state, log);
     rmSync(socket, { recursive: true });
     symlinkSync(kept, socket);
-    assert.throws(
-      () => prepareLocation(home, undefined, state, log),
-      (error) => hasCode(error, 'EMBEDDED_PLACE'),
-    );
+    assert.throws(() => prepareLocation(home, undefined, state, log), { code: 'EMBEDDED_PLACE' });
     assert.equal(statSync(kept).mode & 0o777, 0o755);
   });
 

@@ -4,7 +4,7 @@ import type { ByronLocalnet } from '../../../local-network/byron/network.ts';
 import { seededRandom } from '../../../runtime/random.ts';
 import { filesByKind, truncateFile } from './files.ts';
 import { type Reporter, runNetwork } from './network.ts';
-import type { RandomSource } from './sync.ts';
+import type { FaultPlan } from './sync.ts';
 
 const NODES = 5;
 const SLOT_MS = 500;
@@ -17,11 +17,7 @@ const DATA = ['db', 'forge'];
  * Kills and restarts the nodes in turn, each time cutting ten bytes off another kind of file. The others must continue,
  * and finally all must have the same chain with every transfer.
  */
-export async function runCrashTest(
-  directory: string,
-  { blows: count, seed }: RandomSource,
-  say: Reporter,
-): Promise<string[]> {
+export async function runCrashTest(directory: string, { count, seed }: FaultPlan, report: Reporter): Promise<string[]> {
   const random = seededRandom(BigInt(seed));
   let fault = 0;
   const injectFault = async (network: ByronLocalnet): Promise<void> => {
@@ -34,13 +30,13 @@ export async function runCrashTest(
     );
     const torn = files[fault % files.length];
     if (torn !== undefined) truncateFile(join(home, torn));
-    say(`blow ${fault}: node ${node.number}, torn: ${torn ?? 'nothing'}`);
+    report(`fault ${fault}: node ${node.number}, torn: ${torn ?? 'nothing'}`);
     await node.start();
   };
   const plan = { nodes: NODES, k: 20, slotMs: SLOT_MS, isLine: false, slots: (count + 5) * PAUSE_SLOTS };
-  const { chain, broken } = await runNetwork(directory, plan, say, (network, slot) =>
+  const { chain, violations } = await runNetwork(directory, plan, report, (network, slot) =>
     slot % PAUSE_SLOTS === 0 && fault < count && slot > 0 ? injectFault(network) : undefined,
   );
-  say(`${fault} blows, ${chain.length} blocks up to slot ${chain.at(-1)?.slot}`);
-  return broken;
+  report(`${fault} faults, ${chain.length} blocks up to slot ${chain.at(-1)?.slot}`);
+  return violations;
 }

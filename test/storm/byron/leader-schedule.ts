@@ -22,15 +22,15 @@ export interface LeaderScheduleOptions {
 export async function runLeaderScheduleTest(
   directory: string,
   { nodes, slots, isLine }: LeaderScheduleOptions,
-  say: Reporter,
+  report: Reporter,
 ): Promise<string[]> {
   const down: number[] = [];
   const plan = { nodes, k: EPOCH_SLOTS / 10, slotMs: 1_000, slots, isLine };
-  const { chain, broken, makers } = await runNetwork(directory, plan, say, (network, slot) => {
+  const { chain, violations, makers } = await runNetwork(directory, plan, report, (network, slot) => {
     const { node } = network.member(nodes);
     if (slot !== KILLED_AT && slot !== BACK_AT) return undefined;
     down.push(Number(network.slot));
-    say(`slot ${network.slot}: node ${nodes} ${slot === KILLED_AT ? 'is killed' : 'comes back'}`);
+    report(`slot ${network.slot}: node ${nodes} ${slot === KILLED_AT ? 'is killed' : 'comes back'}`);
     return slot === KILLED_AT ? node.kill() : node.start();
   });
   const names = [...makers.keys()].sort();
@@ -48,18 +48,18 @@ export async function runLeaderScheduleTest(
     const node = makers.get(genesisKey) as number;
     paid.set(node, (paid.get(node) ?? 0) + transactions.length);
   }
-  say(
+  report(
     `slots ${first} to ${last}: ${chain.length} blocks; ${empty.length - missed.length} slots of the dead node empty`,
   );
-  say(
+  report(
     `missed by it when it was back: ${missed.length - missedByOthers.length}, by others: ${missedByOthers.join() || 0}`,
   );
-  say(`payments by the node that made their block: ${[...paid].map((pair) => pair.join(': ')).join(', ')}`);
+  report(`transfers by the node that made their block: ${[...paid].map((pair) => pair.join(': ')).join(', ')}`);
   return [
-    ...broken,
+    ...violations,
     ...all.filter((slot) => isDown(slot) && full.has(slot)).map((slot) => `slot ${slot} of the dead node has a block`),
     ...(missedByOthers.length > MISSED_SHARE * all.length ? ['nodes that ran missed their slots'] : []),
     ...(missed.length - missedByOthers.length > MISSED_BACK ? ['the node that came back did not take its turns'] : []),
-    ...[...paid].filter(([, count]) => count === 0).map(([node]) => `node ${node} was never told of a payment`),
+    ...[...paid].filter(([, count]) => count === 0).map(([node]) => `node ${node} never included a transfer`),
   ];
 }

@@ -28,24 +28,24 @@ const { values: flags, positionals } = parseArgs({
     line: { type: 'boolean', default: false },
   },
 });
-const say: Reporter = (text) => void process.stderr.write(`${text}\n`);
+const report: Reporter = (text) => void process.stderr.write(`${text}\n`);
 const [nodes, slots] = [Number(flags.nodes), Number(flags.slots)];
-const faults = { blows: Number(flags.blows), seed: Number(flags.seed) };
+const faults = { count: Number(flags.blows), seed: Number(flags.seed) };
 
 /** Each returns the violated guarantees. */
 const SCENARIOS: Readonly<Record<string, (directory: string) => Promise<string[]>>> = {
-  turns: (directory) => runLeaderScheduleTest(directory, { nodes, slots, isLine: flags.line }, say),
-  blows: (directory) => runCrashTest(directory, faults, say),
-  sync: (directory) => runSyncTest(directory, faults, say),
+  turns: (directory) => runLeaderScheduleTest(directory, { nodes, slots, isLine: flags.line }, report),
+  blows: (directory) => runCrashTest(directory, faults, report),
+  sync: (directory) => runSyncTest(directory, faults, report),
 };
 
 const [name = ''] = positionals;
 const scenario = Object.hasOwn(SCENARIOS, name) ? SCENARIOS[name] : undefined;
-if (scenario === undefined) throw new Error(`name one of these trials: ${Object.keys(SCENARIOS).join(', ')}`);
-say(`seed ${flags.seed}`);
+if (scenario === undefined) throw new Error(`name one of these scenarios: ${Object.keys(SCENARIOS).join(', ')}`);
+report(`seed ${flags.seed}`);
 const directory = mkdtempSync(join(tmpdir(), 'potoroo-byron-'));
-const broken = await scenario(directory);
-for (const what of broken) say(what);
-say(broken.length === 0 ? 'all held' : `see ${directory}`);
-if (broken.length === 0) rmSync(directory, { recursive: true, force: true });
-process.exit(broken.length === 0 ? 0 : 1);
+const violations = await scenario(directory);
+for (const what of violations) report(what);
+report(violations.length === 0 ? 'passed' : `see ${directory}`);
+if (violations.length === 0) rmSync(directory, { recursive: true, force: true });
+process.exit(violations.length === 0 ? 0 : 1);

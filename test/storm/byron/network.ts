@@ -24,7 +24,7 @@ export interface StoppedNetwork {
   /** The common chain, up to the slot in which the nodes were seen to agree. */
   readonly chain: readonly BlockSummary[];
   /** The violated guarantees. */
-  readonly broken: string[];
+  readonly violations: string[];
   /** The node number of each genesis key hash. */
   readonly makers: ReadonlyMap<string, number>;
 }
@@ -36,11 +36,11 @@ export interface StoppedNetwork {
 export async function runNetwork(
   directory: string,
   plan: NetworkPlan & { readonly slots: number },
-  say: Reporter,
+  report: Reporter,
   act: (network: ByronLocalnet, slot: number) => Promise<void> | undefined,
 ): Promise<StoppedNetwork> {
   const layout = localnetLayout(directory);
-  const network = new ByronLocalnet(layout, await prepareNetwork(layout, plan), BIN, say);
+  const network = new ByronLocalnet(layout, await prepareNetwork(layout, plan), BIN, report);
   const lastResort = (): void => network.killNow();
   process.once('exit', lastResort);
   try {
@@ -48,7 +48,7 @@ export async function runNetwork(
     const first = Math.max(0, Number(network.slot));
     for (let slot = first; slot < first + plan.slots; slot++) {
       await untilMiddle(network, slot);
-      await pay(network, slot, say);
+      await pay(network, slot, report);
       await act(network, slot - first);
     }
     const settled = async (): Promise<boolean> => {
@@ -69,14 +69,14 @@ async function untilMiddle({ genesis }: ByronLocalnet, slot: number): Promise<vo
   await sleep(Math.max(0, middleMs - Date.now()));
 }
 
-async function pay(network: ByronLocalnet, slot: number, say: Reporter): Promise<void> {
+async function pay(network: ByronLocalnet, slot: number, report: Reporter): Promise<void> {
   const { payments, current } = network;
   const [member] = current;
   if (member === undefined) return;
   const from = (slot % payments.accounts) + 1;
   const transfer = { from, to: (from % payments.accounts) + 1, lovelace: AMOUNT };
   await network.repeat(member).catch(() => undefined);
-  await network.pay(transfer, member).catch((error: Error) => say(`slot ${slot}: no payment: ${error.message}`));
+  await network.pay(transfer, member).catch((error: Error) => report(`slot ${slot}: no payment: ${error.message}`));
 }
 
 /** Reads the nodes' chains from disk. */
@@ -94,7 +94,7 @@ async function examine({ members, genesis }: ByronLocalnet): Promise<StoppedNetw
   return {
     chain,
     makers,
-    broken: [
+    violations: [
       ...(different < 0 ? [] : [`nodes 1 and ${different + 2} have different chains`]),
       ...outOfTurn.map(({ slot }) => `the block of slot ${slot} is by a node whose turn it was not`),
       ...members.flatMap(({ node }) => signedTwice(node.status.log).map((slot) => `node ${node.number}: ${slot}`)),
@@ -109,16 +109,7 @@ function genesisKeyOf({ node }: LocalnetNode, magic: number): string {
 
 /** The slots for which a node's log shows more than one forged block. */
 function signedTwice(log: string): string[] {
-  const made = new Set<number>();
-  return readFileSync(log, 'utf8')
-    .split('\n')
-    .filter((line) => line.includes('"forged a block'))
-    .flatMap((line) => {
-      const { slot } = JSON.parse(line) as { slot: number };
-      if (!made.has(slot)) {
-        made.add(slot);
-        return [];
-      }
-      return [`slot ${slot} was signed for twice`];
-    });
+  const lines = readFileSync(log, 'utf8').split('\n');
+  const slots = lines.filter((line) => line.includes('"forged a block')).map((line) => JSON.parse(line).slot as number);
+  return slots.filter((slot, index) => slots.indexOf(slot) < index).map((slot) => `slot ${slot} was signed for twice`);
 }

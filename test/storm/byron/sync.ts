@@ -17,9 +17,9 @@ const CHAIN_BLOCKS = 60_000;
 /** Counted from the end of the node's start. */
 const MAX_UPTIME_MS = 1_000;
 
-/** Decides when each fault occurs. The same seed gives the same faults. */
-export interface RandomSource {
-  readonly blows: number;
+/** The same seed gives the same faults. */
+export interface FaultPlan {
+  readonly count: number;
   readonly seed: number;
 }
 
@@ -27,24 +27,20 @@ export interface RandomSource {
  * A node is killed repeatedly while it fetches a long chain. Then each kind of database file loses its last ten bytes.
  * It must always restart with all that it had, log what it repaired, and fetch again only what was truncated.
  */
-export async function runSyncTest(
-  directory: string,
-  { blows: faultCount, seed }: RandomSource,
-  say: Reporter,
-): Promise<string[]> {
+export async function runSyncTest(directory: string, { count, seed }: FaultPlan, report: Reporter): Promise<string[]> {
   const server = await startNode({ blocks: bytesOf([FIRST, ...grow(FIRST, CHAIN_BLOCKS)]) });
-  const follower = new Follower(join(directory, 'node'), server.port, say);
+  const follower = new Follower(join(directory, 'node'), server.port, report);
   const random = seededRandom(BigInt(seed));
-  const broken: string[] = [];
+  const violations: string[] = [];
   let had = 0;
   const begin = async (what: string): Promise<Startup> => {
     const startup = await follower.start();
-    say(`${what}: it had ${had} blocks, opened with ${startup.blocks}. ${startup.repaired.join('; ')}`);
+    report(`${what}: it had ${had} blocks, opened with ${startup.blocks}. ${startup.repaired.join('; ')}`);
     return startup;
   };
-  for (let fault = 1; fault <= faultCount && had < CHAIN_BLOCKS; fault++) {
+  for (let fault = 1; fault <= count && had < CHAIN_BLOCKS; fault++) {
     const { blocks } = await begin(`kill ${fault}`);
-    if (blocks < had) broken.push(`kill ${fault}: ${had - blocks} blocks were lost`);
+    if (blocks < had) violations.push(`kill ${fault}: ${had - blocks} blocks were lost`);
     await sleep(random.fraction() * MAX_UPTIME_MS);
     had = (await follower.readProgress()).blocks;
     await follower.kill();
@@ -61,13 +57,13 @@ export async function runSyncTest(
     truncateFile(join(follower.database, name));
     const { repaired } = await begin(`torn ${name}`);
     const fetched = await until('the whole chain', complete);
-    if (fetched > 1) broken.push(`${name} was torn, and ${fetched} blocks were fetched`);
+    if (fetched > 1) violations.push(`${name} was torn, and ${fetched} blocks were fetched`);
     // The lock file only names its holder.
-    if (repaired.length === 0 && name !== 'lock') broken.push(`${name} was torn, and the log does not say so`);
+    if (repaired.length === 0 && name !== 'lock') violations.push(`${name} was torn, and the log does not say so`);
   }
   await follower.kill();
   await server.stop();
-  return broken;
+  return violations;
 }
 
 interface Startup {
@@ -84,7 +80,7 @@ class Follower {
   readonly #log: string;
   readonly #node: LocalNode;
 
-  constructor(home: string, port: number, say: Reporter) {
+  constructor(home: string, port: number, report: Reporter) {
     this.#home = home;
     this.database = join(home, 'db');
     this.#log = join(home, 'node.log');
@@ -97,7 +93,7 @@ class Follower {
     };
     for (const [name, text] of Object.entries(files)) writeFileSync(join(home, name), text);
     const status: ManagedNode = { number: 1, home, log: this.#log, state: 'stopped', pid: null };
-    this.#node = new LocalNode({ script: BIN, command: ['byron'], status, changed: () => undefined, note: say });
+    this.#node = new LocalNode({ script: BIN, command: ['byron'], status, changed: () => undefined, note: report });
   }
 
   async start(): Promise<Startup> {

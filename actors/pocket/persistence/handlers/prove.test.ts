@@ -1,31 +1,19 @@
 import assert from 'node:assert/strict';
-import { after, before, describe, it } from 'node:test';
-import { hasCode } from '../../../../runtime/errors.ts';
+import { describe, it } from 'node:test';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
-import { ACTOR_SERVICER, type Actor, NO_HEIGHT } from '../../chain/state/actor.ts';
+import { ACTOR_SERVICER, type Actor } from '../../chain/state/actor.ts';
 import { parseStateProof } from '../../chain/state/proofs/parse-state-proof.ts';
 import { type Proven, trustGenesis, verifyStateProof } from '../../chain/state/proofs/state-proof.ts';
 import { stateProofJson } from '../../chain/state/proofs/state-proof-json.ts';
 import type { ProvableTree, StateValue } from '../../chain/state/state-values.ts';
 import type { ProofParts } from '../protocol.ts';
 import { damageBalance } from '../testing/damage.ts';
-import {
-  address,
-  connect,
-  decide,
-  startActor,
-  type TestActor,
-  type TestServer,
-  testGenesis,
-  testServer,
-  VALIDATOR,
-} from '../testing/harness.ts';
+import { staked } from '../testing/fixtures.ts';
+import { address, decide, type TestActor, testGenesis, VALIDATOR } from '../testing/harness.ts';
+import { suiteServer } from '../testing/suite.ts';
 
-const coded = (code: string, data?: object) => (error: Error & { data?: object }) => {
-  if (data !== undefined) assert.deepEqual(error.data, data);
-  return hasCode(error, code);
-};
+const server = await suiteServer();
 const genesis = testGenesis({ accounts: 200 });
 const trust = trustGenesis(parseGenesis(genesis));
 
@@ -37,33 +25,14 @@ const pay = (height: bigint) => ({
   ],
 });
 
-function servicer(stake: bigint): Actor {
-  return {
-    type: ACTOR_SERVICER,
-    address: address(7),
-    publicKey: new Uint8Array(32).fill(7),
-    chains: ['0001', '0021'],
-    serviceUrl: 'https://servicer.example:443',
-    stakedAmount: stake,
-    pausedHeight: NO_HEIGHT,
-    unstakingHeight: 2n ** 40n,
-    output: address(8),
-    missedBlocks: 0n,
-    punishedHeight: 0n,
-    terms: [],
-    gateways: [],
-  };
+function servicer(stakedAmount: bigint): Actor {
+  const chains = ['0001', '0021'];
+  return staked(7, { type: ACTOR_SERVICER, chains, stakedAmount, unstakingHeight: 2n ** 40n, output: address(8) });
 }
 
 describe('a state proof', () => {
-  let server: TestServer;
   let schemas = 0;
-  const actors: TestActor[] = [];
-  const start = async (proofHeights = 100): Promise<TestActor> => {
-    const actor = await startActor(server.url, { schema: `proof_${schemas}`, genesis, proofHeights });
-    actors.push(actor);
-    return actor;
-  };
+  const start = (proofHeights = 100) => server.startActor({ schema: `proof_${schemas}`, genesis, proofHeights });
   const startFresh = (proofHeights?: number): Promise<TestActor> => {
     schemas += 1;
     return start(proofHeights);
@@ -76,14 +45,6 @@ describe('a state proof', () => {
   const amountOf = (value: StateValue | null) => (value !== null && 'account' in value ? value.account.amount : value);
   const stakeOf = (value: StateValue | null) => (value !== null && 'actor' in value ? value.actor.stakedAmount : value);
   const name = (text: string) => new TextEncoder().encode(text);
-
-  before(async () => {
-    server = await testServer();
-  });
-  after(async () => {
-    for (const actor of actors) await actor.stop();
-    await server.stop();
-  });
 
   it('proves accounts as of each height, and the absence of an account not yet created', async () => {
     const actor = await startFresh();
@@ -127,8 +88,8 @@ describe('a state proof', () => {
     const actor = await startFresh(4);
     for (let height = 1n; height <= 9n; height++) await decide(actor, pay(height));
     const ask = (height: bigint) => actor.ask.prove({ height, tree: 'account', key: address(1) });
-    await assert.rejects(ask(5n), coded('PROOF_PRUNED', { height: 5n, oldest: 6n }));
-    await assert.rejects(ask(10n), coded('BLOCK_NOT_FOUND', { height: 10n, latest: 9n }));
+    await assert.rejects(ask(5n), { code: 'PROOF_PRUNED', data: { height: 5n, oldest: 6n } });
+    await assert.rejects(ask(10n), { code: 'BLOCK_NOT_FOUND', data: { height: 10n, latest: 9n } });
     for (let height = 6n; height <= 9n; height++) {
       assert.equal(amountOf((await prove(actor, 'account', address(1), height)).value), height);
     }
@@ -141,10 +102,10 @@ describe('a state proof', () => {
     await actor.stop();
     const restarted = await start();
     assert.equal(amountOf((await prove(restarted, 'account', address(1), 3n)).value), 3n);
-    await assert.rejects(
-      restarted.ask.prove({ height: 2n, tree: 'account', key: address(1) }),
-      coded('PROOF_PRUNED', { height: 2n, oldest: 3n }),
-    );
+    await assert.rejects(restarted.ask.prove({ height: 2n, tree: 'account', key: address(1) }), {
+      code: 'PROOF_PRUNED',
+      data: { height: 2n, oldest: 3n },
+    });
     await decide(restarted, pay(4n));
     for (const height of [3n, 4n]) {
       assert.equal(amountOf((await prove(restarted, 'account', address(1), height)).value), height);
@@ -169,13 +130,11 @@ describe('a state proof', () => {
   it('is not built from rows that were modified outside the node', async () => {
     const actor = await startFresh();
     await decide(actor, pay(1n));
-    const sql = connect(server.url, `proof_${schemas}`);
-    await damageBalance(sql, 1);
-    await sql.end();
-    await assert.rejects(
-      actor.ask.prove({ height: 0n, tree: 'account', key: address(1) }),
-      coded('STATE_CORRUPT', { height: 1n, tree: 'account', key: toHex(address(1)) }),
-    );
+    await damageBalance(server.connect(`proof_${schemas}`), 1);
+    await assert.rejects(actor.ask.prove({ height: 0n, tree: 'account', key: address(1) }), {
+      code: 'STATE_CORRUPT',
+      data: { height: 1n, tree: 'account', key: toHex(address(1)) },
+    });
     assert.equal(amountOf((await prove(actor, 'account', address(2))).value), 1_000_000n);
   });
 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { after, before, type TestContext, test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
@@ -7,25 +7,13 @@ import { until } from '../../../../test/support/command.ts';
 import { POOL_DAO } from '../../chain/state/pools.ts';
 import type { ChainState } from '../core/chain-state.ts';
 import { SharedTip } from '../shared-tip.ts';
-import {
-  advance,
-  draft,
-  qcOf,
-  silent,
-  startActor,
-  type TestActor,
-  type TestServer,
-  testServer,
-} from '../testing/harness.ts';
+import { advance, draft, qcOf, silent, startActor, type TestActor } from '../testing/harness.ts';
 import { queryValue, startReplicaPair } from '../testing/replica.ts';
+import { suiteServer } from '../testing/suite.ts';
 import type { Database } from './database.ts';
 import { DatabaseMonitor } from './database-monitor.ts';
 
-let server: TestServer;
-before(async () => {
-  server = await testServer();
-});
-after(() => server.stop());
+const server = await suiteServer();
 
 const isDiverged = (error: unknown): boolean => hasCode(error, 'DATABASE_DIVERGED');
 
@@ -49,8 +37,7 @@ test('a database that is behind changes no balance, and is noticed without a com
   const actor = await start(t, 'stale');
   await queryValue(server.url, 'delete from stale.block where height = 1');
   await queryValue(server.url, 'delete from stale.pool where height = 1');
-  const request = { at: null, accounts: [], pools: [POOL_DAO], replayKeys: new Uint8Array() };
-  assert.equal((await actor.ask.read(request)).pools[0]?.amount, 10n);
+  assert.equal((await actor.ask.read({ pools: [POOL_DAO] })).pools[0]?.amount, 10n);
   await until('the actor reloads', () => actor.failures.some(isDiverged));
 });
 
@@ -105,5 +92,5 @@ test('a chain that an earlier version left in schema public is not ignored', asy
   const url = server.url.replace(/potoroo$/, 'stray');
   await start(t, 'public', url);
   await queryValue(url, 'create schema potoroo');
-  await assert.rejects(startActor(url), (error) => hasCode(error, 'DATABASE_SCHEMA_MISPLACED'));
+  await assert.rejects(startActor(url), { code: 'DATABASE_SCHEMA_MISPLACED' });
 });

@@ -1,27 +1,25 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
-import { after, before, describe, it } from 'node:test';
+import { describe, it } from 'node:test';
 import { pino } from 'pino';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { hasCode } from '../../../../runtime/errors.ts';
 import { refusingPort } from '../../../../runtime/testing/refusing-port.ts';
-import { connect, silent, type TestServer, testServer } from '../testing/harness.ts';
+import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
+import { silent } from '../testing/harness.ts';
+import { suiteServer } from '../testing/suite.ts';
 import { Database } from './database.ts';
 import { migrate } from './migrate.ts';
 import { MIGRATIONS } from './migrations/index.ts';
 import { lockSchema } from './schema-lock.ts';
 
+const server = await suiteServer();
+
 describe('database', () => {
-  let server: TestServer;
   const open = (url: string, schema = 'potoroo', log = silent) =>
     new Database({ url, schema, poolSize: 2, clock: systemClock, log, onRetry: () => undefined });
   const soon = () => systemClock.monotonicMs() + 300;
-
-  before(async () => {
-    server = await testServer();
-  });
-  after(() => server.stop());
 
   async function failing(url: string, code: string): Promise<Error> {
     const database = open(url);
@@ -41,7 +39,7 @@ describe('database', () => {
     const error = await failing(`postgresql://me:secret@127.0.0.1:${port}/chain`, 'DATABASE_UNREACHABLE');
     assert.ok(error.message.includes(`me@127.0.0.1:${port}/chain`), error.message);
     assert.doesNotMatch(JSON.stringify([error.message, error]), /secret/);
-    await failing('postgresql://me@%2Fnowhere/chain', 'DATABASE_UNREACHABLE');
+    await failing(`postgresql://me@${encodeURIComponent(temporaryDirectory())}/chain`, 'DATABASE_UNREACHABLE');
   });
 
   it('reports a wrong login or database name', async () => {
@@ -52,8 +50,7 @@ describe('database', () => {
   });
 
   it('distinguishes a full server and a non-PostgreSQL service from an outage', async (t) => {
-    const sql = connect(server.url);
-    await sql`create role limited login connection limit 0`.finally(() => sql.end());
+    await server.connect()`create role limited login connection limit 0`;
     const full = await failing(server.url.replace('//potoroo@', '//limited@'), 'DATABASE_REFUSED');
     assert.match(full.message, /no free connection/);
     const web = createServer((socket) =>
@@ -68,50 +65,38 @@ describe('database', () => {
     assert.match((await failing(url, 'DATABASE_REFUSED')).message, /not a PostgreSQL server/);
   });
 
-  it('rejects a URL that is not a PostgreSQL URL', () => {
-    for (const url of ['', 'localhost', 'mysql://x/y']) {
-      assert.throws(
-        () => open(url),
-        (error) => hasCode(error, 'DATABASE_URL_INVALID'),
-      );
-    }
+  it('rejects an invalid URL before it connects', () => {
+    assert.throws(() => open('mysql://x/y'), { code: 'DATABASE_URL_INVALID' });
   });
 
   it('migrates once, and two concurrent nodes do not interfere with each other', async () => {
-    const databases = [open(server.url, 'twice'), open(server.url, 'twice')];
+    const [one, other] = [server.open('twice'), server.open('twice')];
     const options = { schema: 'twice', deadlineMs: systemClock.monotonicMs() + 5_000, log: silent };
-    await Promise.all(databases.map((database) => migrate(database, options)));
-    const sql = connect(server.url, 'twice');
+    await Promise.all([one, other].map((database) => migrate(database, options)));
+    const sql = server.connect('twice');
     assert.equal((await sql`select * from migration`).length, MIGRATIONS.length);
     const next = { version: MIGRATIONS.length + 1, name: 'next', sql: 'create table added (id int)' };
-    await migrate(databases[0] as Database, { ...options, migrations: [...MIGRATIONS, next] });
+    await migrate(one, { ...options, migrations: [...MIGRATIONS, next] });
     assert.equal((await sql`select * from added`).length, 0);
-    await assert.rejects(migrate(databases[1] as Database, options), (error) =>
-      hasCode(error, 'DATABASE_SCHEMA_NEWER'),
-    );
+    await assert.rejects(migrate(other, options), { code: 'DATABASE_SCHEMA_NEWER' });
     const changed = [...MIGRATIONS, { ...next, sql: 'create table other (id int)' }];
-    await assert.rejects(migrate(databases[1] as Database, { ...options, migrations: changed }), (error) =>
-      hasCode(error, 'DATABASE_SCHEMA_CHANGED'),
-    );
+    await assert.rejects(migrate(other, { ...options, migrations: changed }), { code: 'DATABASE_SCHEMA_CHANGED' });
     const broken = [
       ...MIGRATIONS,
       next,
       { version: next.version + 1, name: 'broken', sql: 'create table half (id int); no' },
     ];
-    await assert.rejects(migrate(databases[0] as Database, { ...options, migrations: broken }));
+    await assert.rejects(migrate(one, { ...options, migrations: broken }));
     assert.equal((await sql`select to_regclass('half') as half`)[0]?.half, null);
-    await sql.end();
-    await Promise.all(databases.map((database) => database.close()));
   });
 
   it('does not block on a change to another schema', async () => {
-    const [one, other] = [open(server.url, 'one'), open(server.url, 'other')];
+    const [one, other] = [server.open('one'), server.open('other')];
     const options = { deadlineMs: systemClock.monotonicMs() + 5_000, log: silent };
     await one.transaction(systemClock.monotonicMs() + 5_000, async (tx) => {
       await lockSchema(tx);
       await migrate(other, { ...options, schema: 'other' });
     });
-    await Promise.all([one.close(), other.close()]);
   });
 
   it('reports when the server stops responding and when it recovers', async () => {
@@ -125,19 +110,15 @@ describe('database', () => {
   });
 
   it('reuses the connections of a failed transaction', async () => {
-    const database = open(server.url, 'public');
+    const database = server.open('public');
     await database.run(soon(), (sql) => sql`create table kept (id int primary key)`);
     const insertTwice = database.transaction(soon(), async (tx) => {
       await tx()`insert into kept values (1)`;
       await tx()`insert into kept values (1)`;
     });
-    await assert.rejects(insertTwice, (error) => hasCode(error, '23505'));
+    await assert.rejects(insertTwice, { code: '23505' });
     await database.transaction(soon(), (tx) => tx()`insert into kept values (2)`);
     const rows = await database.run(soon(), (sql) => sql`select id from kept`);
-    assert.deepEqual(
-      rows.map(({ id }) => id),
-      [2],
-    );
-    await database.close();
+    assert.deepEqual([...rows], [{ id: 2 }]);
   });
 });

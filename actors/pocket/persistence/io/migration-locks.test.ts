@@ -1,20 +1,17 @@
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { test } from 'node:test';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { until } from '../../../../test/support/command.ts';
 import { recordLog } from '../../../../test/support/recorded-log.ts';
-import { connect, silent, type TestServer, testServer } from '../testing/harness.ts';
+import { silent } from '../testing/harness.ts';
+import { suiteServer } from '../testing/suite.ts';
 import { Database } from './database.ts';
 import { migrate } from './migrate.ts';
 import type { Migration } from './migrations/migration.ts';
 
 const FIRST = 'create table kept (id int); create table other (id int)';
 
-let server: TestServer;
-before(async () => {
-  server = await testServer();
-});
-after(() => server.stop());
+const server = await suiteServer();
 
 async function run(schema: string, statements: readonly string[], log = silent): Promise<void> {
   const migrations = statements.map((sql, index): Migration => ({ version: index + 1, name: 'test', sql }));
@@ -22,10 +19,9 @@ async function run(schema: string, statements: readonly string[], log = silent):
   await migrate(database, { schema, deadlineMs: Infinity, log, migrations }).finally(() => database.close());
 }
 
-test('a migration names the session that it waits for, lets other readers pass, and finishes when that session does', async (t) => {
+test('a migration names the session that it waits for, lets other readers pass, and finishes when that session does', async () => {
   await run('waits', [FIRST]);
-  const [analyst, reader] = [connect(server.url, 'waits'), connect(server.url, 'waits')];
-  t.after(() => Promise.all([analyst.end(), reader.end()]));
+  const [analyst, reader] = [server.connect('waits'), server.connect('waits')];
   await analyst.unsafe("set application_name = 'report'; begin; select from kept");
   const [session] = await analyst`select pg_backend_pid() as pid`;
   const { log, lines } = recordLog();
@@ -39,20 +35,18 @@ test('a migration names the session that it waits for, lets other readers pass, 
   assert.equal((await reader`select a from kept`).length, 0);
 });
 
-test('a slow migration does not run under the locks of the others', async (t) => {
+test('a slow migration does not run under the locks of the others', async () => {
   await run('slow', [FIRST]);
-  const sql = connect(server.url, 'slow');
-  t.after(() => sql.end());
+  const sql = server.connect('slow');
   const alter = (column: string): string => `alter table kept add ${column} int`;
   await run('slow', [FIRST, alter('a'), 'select pg_sleep(1.1)', alter('b')]);
   const [row] = await sql`select count(distinct xmin::text)::int as transactions from migration`;
   assert.equal(row!.transactions, 4);
 });
 
-test('quick migrations fail together, so that the earlier release can still open the schema', async (t) => {
+test('quick migrations fail together, so that the earlier release can still open the schema', async () => {
   await run('fails', [FIRST]);
-  const sql = connect(server.url, 'fails');
-  t.after(() => sql.end());
+  const sql = server.connect('fails');
   await sql`create view mine as select * from other`;
   await assert.rejects(run('fails', [FIRST, 'drop table kept', 'drop table other']), {
     code: 'DATABASE_SCHEMA_IN_USE',

@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { chmodSync, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { hasCode } from '../../../../runtime/errors.ts';
 import { findFreePort } from '../../../../runtime/testing/free-port.ts';
 import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { until } from '../../../../test/support/command.ts';
+import { RunningProcess } from '../../../../test/support/running-command.ts';
 import { advance, startActor, type TestServer, testServer } from '../testing/harness.ts';
 import { queryValue } from '../testing/replica.ts';
 
@@ -16,11 +14,11 @@ const PGBOUNCER = ['/usr/sbin/pgbouncer', '/usr/bin/pgbouncer'].find(existsSync)
 describe('behind PgBouncer', { skip: PGBOUNCER === undefined && 'needs the package pgbouncer' }, () => {
   let server: TestServer;
   let port: number;
-  let stopPooler: () => Promise<unknown>;
+  let pooler: RunningProcess;
   const urlOf = (database: string, password = 'word'): string =>
     `postgresql://potoroo:${password}@127.0.0.1:${port}/${database}`;
-  const refuses = (url: string, code: string, reason: RegExp): Promise<void> =>
-    assert.rejects(startActor(url), (error: Error) => hasCode(error, code) && reason.test(error.message));
+  const refuses = (url: string, code: string, message: RegExp): Promise<void> =>
+    assert.rejects(startActor(url), { code, message });
 
   before(async () => {
     [server, port] = [await testServer(), await findFreePort()];
@@ -35,14 +33,10 @@ describe('behind PgBouncer', { skip: PGBOUNCER === undefined && 'needs the packa
     writeFileSync(config, ['[databases]', ...databases, '[pgbouncer]', ...settings, ...login, ''].join('\n'));
     for (const path of [directory, users, config]) chmodSync(path, 0o755);
     const identity = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
-    const pooler = spawn(PGBOUNCER!, [config], { ...identity, cwd: '/', stdio: 'ignore' });
-    stopPooler = () => {
-      pooler.kill('SIGKILL');
-      return once(pooler, 'exit');
-    };
+    pooler = new RunningProcess([PGBOUNCER!, config], { ...identity, cwd: '/' });
     await until('PgBouncer listens', () => queryValue(urlOf('session'), 'select true').catch(() => false));
   });
-  after(() => stopPooler().finally(() => server.stop()));
+  after(() => pooler.end('SIGKILL').finally(() => server.stop()));
 
   it('writes into its own schema in session mode, also after a reconnect', async (t) => {
     const actor = await startActor(`${urlOf('session')}?require_auth=scram-sha-256`);

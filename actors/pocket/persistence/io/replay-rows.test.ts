@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { until } from '../../../../test/support/command.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { encodeHeader } from '../../chain/blocks/block.ts';
 import { encodeValidatorSet } from '../../chain/consensus/validators.ts';
@@ -11,7 +10,9 @@ import {
   encodeSnapshotChunk,
   encodeSnapshotManifest,
 } from '../../chain/state/snapshots/snapshot.ts';
-import { address, advance, draft, startActor, type TestActor, testGenesis, testServer } from '../testing/harness.ts';
+import { untilSnapshot } from '../testing/fixtures.ts';
+import { address, advance, draft, type TestActor, testGenesis } from '../testing/harness.ts';
+import { suiteServer } from '../testing/suite.ts';
 
 const HEIGHT = 4n;
 /** The last valid heights of each block's transfers. 0 never expires. */
@@ -25,33 +26,24 @@ const RECEIPTS = BLOCKS.map(
 /** Requires exactly the unexpired transfers to be in the window. */
 async function checkWindow({ ask }: TestActor): Promise<void> {
   const replayKeys = Buffer.concat(RECEIPTS.flat().map(({ replayKey }) => replayKey));
-  const { height, replayed } = await ask.read({ at: null, accounts: [], pools: [], replayKeys });
+  const { height, replayed } = await ask.read({ replayKeys });
   const expected = RECEIPTS.slice(0, Number(height))
     .flat()
     .filter(({ validUntilHeight }) => validUntilHeight === 0n || validUntilHeight >= height);
   assert.deepEqual(Buffer.concat(replayed), Buffer.concat(expected.map(({ replayKey }) => replayKey)));
 }
 
-test('a replay window of version 3 survives a restart and a snapshot, and a changed one is refused', async (t) => {
-  const server = await testServer();
-  const actors: TestActor[] = [];
-  t.after(async () => {
-    for (const actor of actors) await actor.stop();
-    await server.stop();
-  });
+const server = await suiteServer();
+
+test('a replay window of version 3 survives a restart and a snapshot, and a changed one is refused', async () => {
   const genesis = JSON.stringify({ ...JSON.parse(testGenesis()), protocol_version: 3 });
-  const start = async (schema: string): Promise<TestActor> => {
-    actors.push(await startActor(server.url, { schema, genesis, interval: Number(HEIGHT), timeoutMs: 60_000 }));
-    return actors.at(-1)!;
-  };
+  const start = (schema: string) => server.startActor({ schema, genesis, interval: Number(HEIGHT), timeoutMs: 60_000 });
   const origin = await start('origin');
   for (const block of BLOCKS) {
     await advance(origin, block);
     await checkWindow(origin);
   }
-  const manifest = decodeSnapshotManifest(
-    await until('the snapshot', async () => (await origin.ask.manifest({ height: HEIGHT })).manifest ?? false),
-  );
+  const manifest = decodeSnapshotManifest(await untilSnapshot(origin, HEIGHT));
   assert.deepEqual(
     manifest.chunks.flatMap(({ tree, rows }) =>
       tree === 'replay' || tree === 'transactions' ? `${tree} ${rows}` : [],
@@ -75,36 +67,25 @@ test('a replay window of version 3 survives a restart and a snapshot, and a chan
     for (const [index, chunk] of chunks.entries()) await copy.ask.restoreChunk({ index, chunk });
     return copy.ask.restoreEnd({});
   };
-  const changeLast = (change: (last: ReplayGroup) => Partial<ReplayGroup>) =>
-    restore((groups) => [...groups.slice(0, -1), { ...groups.at(-1)!, ...change(groups.at(-1)!) }]);
-  const mismatch = { code: 'STATE_HASH_MISMATCH' };
-  const invalid = { code: 'SNAPSHOT_INVALID' };
-  await assert.rejects(
-    restore((groups) => groups.slice(1)),
-    mismatch,
-  );
-  await assert.rejects(
-    changeLast(({ keys }) => ({ keys: keys.subarray(32) })),
-    mismatch,
-  );
-  await assert.rejects(
-    changeLast(() => ({ lastHeight: 2n ** 64n - 1n })),
-    mismatch,
-  );
-  await assert.rejects(
-    changeLast(({ keys }) => ({ keys: keys.subarray(1) })),
-    invalid,
-  );
-  // The state hash would not reveal an expired leaf, because it is not loaded.
-  await assert.rejects(
-    restore((groups) => groups.toSpliced(2, 0, { ...groups[0]!, lastHeight: 3n })),
-    invalid,
-  );
+  type Change = Parameters<typeof restore>[0];
+  const changeLast =
+    (change: (last: ReplayGroup) => Partial<ReplayGroup>): Change =>
+    (groups) =>
+      groups.with(-1, { ...groups.at(-1)!, ...change(groups.at(-1)!) });
+  const changes: [code: string, Change][] = [
+    ['STATE_HASH_MISMATCH', (groups) => groups.slice(1)],
+    ['STATE_HASH_MISMATCH', changeLast(({ keys }) => ({ keys: keys.subarray(32) }))],
+    ['STATE_HASH_MISMATCH', changeLast(() => ({ lastHeight: 2n ** 64n - 1n }))],
+    ['SNAPSHOT_INVALID', changeLast(({ keys }) => ({ keys: keys.subarray(1) }))],
+    // The state hash would not reveal an expired leaf, because it is not loaded.
+    ['SNAPSHOT_INVALID', (groups) => groups.toSpliced(2, 0, { ...groups[0]!, lastHeight: 3n })],
+  ];
+  for (const [code, change] of changes) await assert.rejects(restore(change), { code });
 
   await restore((groups) => groups);
   await checkWindow(copy);
   for (const block of BLOCKS.slice(Number(HEIGHT))) await advance(copy, block);
-  await actors.pop()!.stop();
+  await copy.stop();
   const restarted = await start('copy');
   await checkWindow(restarted);
   assert.deepEqual((await restarted.ask.tip({})).stateHash, (await origin.ask.tip({})).stateHash);

@@ -1,14 +1,12 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { chownSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '../../../../runtime/clock.ts';
-import { hasCode } from '../../../../runtime/errors.ts';
+import { findFreePort } from '../../../../runtime/testing/free-port.ts';
 import { refusingPort } from '../../../../runtime/testing/refusing-port.ts';
 import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
+import { until } from '../../../../test/support/command.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { openDatabase } from '../testing/earlier-rows.ts';
 import { address, advance, connect, startActor, type TestServer, testServer } from '../testing/harness.ts';
@@ -68,21 +66,12 @@ describe('a server with custom settings', () => {
     });
   });
 
-  it('stores a chain', async () => {
-    const actor = await startActor(server.url);
-    const tip = await advance(actor, { payments: [{ to: address(2), balance: 5n, validUntil: 9n }] });
-    await actor.stop();
-    const next = await startActor(server.url);
-    assert.equal(toHex((await next.ask.tip({})).blockHash), toHex(tip.blockHash));
-    await next.stop();
-  });
-
-  it('loses no acknowledged write when it crashes', async () => {
+  it('stores a chain, and loses no acknowledged write when it crashes', async () => {
     const actor = await startActor(server.url);
     const tip = await advance(actor, { payments: [{ to: address(2), balance: 6n, validUntil: 9n }] });
     const { pid } = server.embedded;
     process.kill(pid, 'SIGQUIT');
-    while (server.embedded.pid === pid) await sleep(10);
+    await until('a new server', () => server.embedded.pid !== pid);
     await actor.stop();
     const next = await startActor(server.url);
     assert.equal(toHex((await next.ask.tip({})).blockHash), toHex(tip.blockHash));
@@ -92,8 +81,9 @@ describe('a server with custom settings', () => {
   it('is rejected if its database encoding cannot store all text', async () => {
     await asOwner("create database narrow encoding 'SQL_ASCII' template template0");
     const refused = startActor(server.url.replace(/\/potoroo$/, '/narrow'));
-    await assert.rejects(refused, (error: Error) => {
-      return hasCode(error, 'DATABASE_SETTING') && /server_encoding = SQL_ASCII.*create database/.test(error.message);
+    await assert.rejects(refused, {
+      code: 'DATABASE_SETTING',
+      message: /server_encoding = SQL_ASCII.*create database/,
     });
   });
 });
@@ -129,10 +119,7 @@ describe('a server over TCP that does not sync', () => {
   const directory = temporaryDirectory();
   const [keyFile, certificateFile] = [join(directory, 'key.pem'), join(directory, 'certificate.pem')];
   before(async () => {
-    const probe = createServer().listen(0, '127.0.0.1');
-    await once(probe, 'listening');
-    port = (probe.address() as AddressInfo).port;
-    probe.close();
+    port = await findFreePort();
     writeFileSync(certificateFile, CERTIFICATE);
     writeFileSync(keyFile, KEY, { mode: 0o600 });
     if (process.getuid?.() === 0) for (const path of [directory, keyFile]) chownSync(path, UNPRIVILEGED, UNPRIVILEGED);
@@ -151,8 +138,9 @@ describe('a server over TCP that does not sync', () => {
   };
 
   it('is rejected with the setting to change', async () => {
-    await assert.rejects(startActor(`${server.url}?port=${port}`), (error: Error) => {
-      return hasCode(error, 'DATABASE_SETTING') && /fsync = off.*alter system set fsync = on/.test(error.message);
+    await assert.rejects(startActor(`${server.url}?port=${port}`), {
+      code: 'DATABASE_SETTING',
+      message: /fsync = off.*alter system set fsync = on/,
     });
   });
 
@@ -185,8 +173,6 @@ describe('a server over TCP that does not sync', () => {
     for (const mode of ['prefer', 'require', `require${root}`, `verify-ca${root}`, `verify-full${root}`]) {
       assert.equal(await reach(url + mode), true, mode);
     }
-    await assert.rejects(reach(`${url}verify-full`), (error: Error) => {
-      return hasCode(error, 'DATABASE_CERTIFICATE') && /sslrootcert/.test(error.message);
-    });
+    await assert.rejects(reach(`${url}verify-full`), { code: 'DATABASE_CERTIFICATE', message: /sslrootcert/ });
   });
 });

@@ -17,7 +17,6 @@ import {
   type BeaconProof,
   BLOCK_VERSION,
   bodyRoot,
-  decodeHeader,
   encodeHeader,
   type Header,
 } from '../../chain/blocks/block.ts';
@@ -111,7 +110,7 @@ export function testGenesis(options: { accounts?: number; window?: number; chain
       {
         address: validator,
         public_key: toHex(key),
-        chains: ['0001', 'a"b,'.replace(/[^a-z]/g, 'x')],
+        chains: ['0001', 'axbx'],
         staked_amount: '5',
         output: validator,
       },
@@ -319,25 +318,20 @@ export function qcOf(blockHash: Uint8Array, height = 1n, round = 0): Uint8Array 
 
 /** Stages and commits one block on the tip. */
 export async function advance(actor: TestActor, options: Parameters<typeof draft>[1] = {}): Promise<Tip> {
-  const tip = await actor.ask.tip({});
-  const { blockHash } = await actor.ask.stage(draft(tip, options));
-  await actor.ask.commit({ blockHash, commitQc: qcOf(blockHash, tip.height + 1n) });
+  await decide(actor, {}, options);
   return actor.ask.tip({});
 }
 
-/** Stages and commits one block on the tip, with a certificate that the validator of `testGenesis` signed. */
+/** Like `advance`, with other changes than those of the draft. */
 export async function decide(
   actor: TestActor,
   changes: Partial<ChangeSet>,
   options?: Parameters<typeof draft>[1],
   onDraft?: (block: ReturnType<typeof draft>) => void,
 ): Promise<void> {
-  const block = draft(await actor.ask.tip({}), options);
+  const tip = await actor.ask.tip({});
+  const block = draft(tip, options);
   onDraft?.(block);
-  const { header, blockHash } = await actor.ask.stage({ ...block, changes: { ...block.changes, ...changes } });
-  const { height, networkId } = decodeHeader(header);
-  const vote = { height, round: 0, step: STEP_COMMIT, blockHash };
-  const signature = sign(new Uint8Array(32).fill(VALIDATOR), voteSignBytes({ networkId, ...vote }));
-  const commitQc = encodeQc({ ...vote, signatures: [{ address: address(VALIDATOR), signature }] });
-  await actor.ask.commit({ blockHash, commitQc });
+  const { blockHash } = await actor.ask.stage({ ...block, changes: { ...block.changes, ...changes } });
+  await actor.ask.commit({ blockHash, commitQc: qcOf(blockHash, tip.height + 1n) });
 }

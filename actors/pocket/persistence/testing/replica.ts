@@ -1,10 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startEmbedded } from '../../../../runtime/postgres/embedded/embedded.ts';
+import { findDataDirectory } from '../../../../runtime/postgres/embedded/location.ts';
 import { findFreePort } from '../../../../runtime/testing/free-port.ts';
-import { connect, silent, type TestServer, testServer } from './harness.ts';
+import { connect, silent, testServer } from './harness.ts';
 
 /** A primary and a streaming standby on 127.0.0.1. */
 export interface ReplicaPair {
@@ -28,9 +29,9 @@ export async function startReplicaPair(): Promise<ReplicaPair> {
   const [first, second] = [await testServer(settings(primaryPort)), await testServer()];
   await Promise.all([first.embedded.stop(), second.embedded.stop()]);
   // The package has no pg_basebackup. A copy of a stopped server is a base backup too.
-  const data = dataOf(second);
+  const data = findDataDirectory(second.home)!;
   execFileSync('rm', ['-r', data]);
-  execFileSync('cp', ['-a', dataOf(first), data]);
+  execFileSync('cp', ['-a', findDataDirectory(first.home)!, data]);
   writeFileSync(join(data, 'standby.signal'), '');
   writeFileSync(
     join(data, 'postgresql.auto.conf'),
@@ -72,8 +73,4 @@ export async function queryValue(url: string, statement: string): Promise<unknow
   } finally {
     await sql.end();
   }
-}
-
-function dataOf({ home }: TestServer): string {
-  return (JSON.parse(readFileSync(join(home, 'database', 'place.json'), 'utf8')) as { data: string }).data;
 }

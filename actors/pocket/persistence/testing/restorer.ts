@@ -6,18 +6,13 @@ import { readFileSync } from 'node:fs';
 import { SnapshotStore } from '../io/snapshots/snapshot-store.ts';
 import { startActor } from './harness.ts';
 
-const [url, schema, snapshots, source, height, genesisFile] = process.argv.slice(2);
-if (url === undefined || source === undefined || height === undefined || genesisFile === undefined) {
-  throw new Error('restorer.js URL SCHEMA SNAPSHOTS SOURCE HEIGHT GENESIS');
-}
+type Arguments = [string, string, string, string, string, string];
+
+const [url, schema, snapshots, source, height, genesisFile] = process.argv.slice(2) as Arguments;
 const store = new SnapshotStore(source);
 await store.open();
-const actor = await startActor(url, {
-  ...(schema === undefined ? {} : { schema }),
-  ...(snapshots === undefined ? {} : { snapshots }),
-  genesis: readFileSync(genesisFile, 'utf8'),
-  timeoutMs: 60_000,
-});
+const genesis = readFileSync(genesisFile, 'utf8');
+const actor = await startActor(url, { schema, snapshots, genesis, timeoutMs: 60_000 });
 const manifest = await store.manifest(BigInt(height));
 if (manifest === null) throw new Error(`no snapshot of height ${height}`);
 const { missing } = await actor.ask.restoreBegin({ manifest });

@@ -21,20 +21,21 @@ export function packStage({ transactions, changes: all, receipts, ...rest }: Sta
   return { ...rest, body, receipts: packReceipts(receipts), balances: packBalances(accounts), changes };
 }
 
-export type ReadRows = Omit<Request<'read'>, 'accounts'> & { accounts: Uint8Array[] };
+/** By default it reads nothing, at the tip. */
+export type ReadRows = Partial<Omit<Request<'read'>, 'accounts'> & { accounts: Uint8Array[] }>;
 /** Accounts without funds are omitted. */
 export type RowsRead = Omit<Reply<'read'>, 'amounts' | 'replayed'> & { accounts: AccountRow[]; replayed: Uint8Array[] };
 
 /** The request `read` with an object for each address and key. */
 export async function readRows(
   read: (request: Request<'read'>) => Promise<Reply<'read'>>,
-  request: ReadRows,
+  { at = null, accounts = [], pools = [], replayKeys = new Uint8Array() }: ReadRows,
 ): Promise<RowsRead> {
-  const { amounts, replayed, ...rest } = await read({ ...request, accounts: Buffer.concat(request.accounts) });
-  const rows = request.accounts.map((address, i) => ({ address, amount: amountAt(viewOf(amounts), i * AMOUNT_BYTES) }));
+  const { amounts, replayed, ...rest } = await read({ at, pools, replayKeys, accounts: Buffer.concat(accounts) });
+  const rows = accounts.map((address, i) => ({ address, amount: amountAt(viewOf(amounts), i * AMOUNT_BYTES) }));
   return {
     ...rest,
     accounts: rows.filter(({ amount }) => amount > 0n),
-    replayed: replayed.map((index) => hashAt(request.replayKeys, index)),
+    replayed: replayed.map((index) => hashAt(replayKeys, index)),
   };
 }

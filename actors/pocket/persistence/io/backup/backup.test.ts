@@ -1,31 +1,22 @@
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
+import { before, describe, it } from 'node:test';
 import { keptText } from '../../../../../runtime/testing/kept-text.ts';
 import { until } from '../../../../../test/support/command.ts';
 import { withDatabase } from '../../testing/earlier-rows.ts';
-import {
-  address,
-  advance,
-  connect,
-  silent,
-  startActor,
-  type TestActor,
-  type TestServer,
-  testGenesis,
-  testServer,
-} from '../../testing/harness.ts';
-import { checkChain } from '../repair/check-chain.ts';
+import { address, advance, silent, startActor, type TestActor, testGenesis } from '../../testing/harness.ts';
+import { suiteServer } from '../../testing/suite.ts';
 import { createBackup } from './create-backup.ts';
 import { MANIFEST_FILE, type OnBytes, readManifest, tablePath } from './manifest.ts';
 import { restoreBackup } from './restore-backup.ts';
 
+const server = await suiteServer();
+const sql = server.connect();
+const first = join(server.home, 'first');
+
 describe('backups', () => {
-  let server: TestServer;
   let actor: TestActor;
-  let sql: ReturnType<typeof connect>;
-  let first: string;
 
   const backUp = (directory: string, onBytes: OnBytes = () => undefined, schema = 'potoroo') =>
     withDatabase(server.url, schema, (database) => createBackup(database, directory, { networkId: 'test', onBytes }));
@@ -34,29 +25,18 @@ describe('backups', () => {
       const options = { directory, manifest: readManifest(directory), schema, genesis: keptText(genesis) };
       return restoreBackup(database, { ...options, log: silent, onBytes: () => undefined });
     });
-  const check = (schema: string) =>
-    withDatabase(server.url, schema, (database) =>
-      database.transaction(Infinity, (tx) => checkChain(tx, () => undefined)),
-    );
   const pay = async (to: TestActor) => {
     const { height } = await to.ask.tip({});
     return advance(to, { payments: [{ to: address(2), balance: height + 1n, validUntil: height + 3n }] });
   };
 
   before(async () => {
-    server = await testServer();
-    actor = await startActor(server.url);
-    sql = connect(server.url);
+    actor = await server.startActor();
     for (let block = 0; block < 5; block++) await pay(actor);
     // Larger than the buffers between the server and the file.
     await sql`insert into journal (hash, bytes)
       select sha256(n::text::bytea), repeat(md5(n::text), 2000)::bytea from generate_series(1, 100) n`;
-    first = join(server.home, 'first');
     await backUp(first);
-  });
-  after(async () => {
-    await Promise.all([actor.stop(), sql.end()]);
-    await server.stop();
   });
 
   it("restore every row of the node's tables, and name the operator's that they leave out", async () => {
@@ -70,7 +50,7 @@ describe('backups', () => {
       const rows = (schema: string) => sql`select md5(t::text) from ${sql(schema)}.${sql(tablename)} t order by 1`;
       assert.deepEqual([...(await rows('equal'))], [...(await rows('potoroo'))], tablename);
     }
-    actor = await startActor(server.url);
+    actor = await server.startActor();
   });
 
   it('are complete after the connection was lost halfway', async () => {
@@ -83,7 +63,7 @@ describe('backups', () => {
     });
     assert.equal((await ending)?.length, 1);
     await restore(directory, 'interrupted');
-    assert.deepEqual((await check('interrupted')).faults, []);
+    assert.deepEqual((await server.check('interrupted')).faults, []);
   });
 
   it('show one height while blocks are committed, and restore to a chain that goes on', async () => {
@@ -98,7 +78,7 @@ describe('backups', () => {
     const restored = await startActor(server.url, { schema: 'busy' });
     await pay(restored).finally(() => restored.stop());
     await sql`insert into busy.journal (hash, bytes) values (sha256('new'), 'new')`;
-    const report = await check('busy');
+    const report = await server.check('busy');
     assert.deepEqual([report.faults, report.height], [[], BigInt(height + 1)]);
     assert.equal((await sql`select from pg_trigger where tgenabled <> 'O'`).length, 0);
   });
@@ -117,7 +97,7 @@ describe('backups', () => {
     await useRows('refilled');
     const plan = await sql`explain select hash from refilled.v_transactions`;
     assert.match(JSON.stringify(plan), /tx_row/);
-    assert.deepEqual((await check('refilled')).faults, []);
+    assert.deepEqual((await server.check('refilled')).faults, []);
   });
 
   it('never replace a chain or a directory', async () => {

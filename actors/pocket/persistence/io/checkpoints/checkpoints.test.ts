@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { after, before, describe, it } from 'node:test';
+import { test } from 'node:test';
 import { pruneAll, RealLedger } from '../../../../../test/support/real-ledger.ts';
 import { decodeHeader } from '../../../chain/blocks/block.ts';
 import { decodeValidatorSet } from '../../../chain/consensus/validators.ts';
@@ -16,10 +16,7 @@ import type { CheckpointVote } from '../../../chain/ibc/checkpoint-vote.ts';
 import { testVote } from '../../../chain/ibc/testing/checkpoints.ts';
 import { falseCheckpointTransaction } from '../../../chain/transactions/transaction.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from '../../../utility/testing/fixtures.ts';
-import { openDatabase } from '../../testing/earlier-rows.ts';
-import { type TestServer, testServer } from '../../testing/harness.ts';
-import type { Database } from '../database.ts';
-import { checkChain } from '../repair/check-chain.ts';
+import { suiteServer } from '../../testing/suite.ts';
 import { rollBack } from '../repair/rollback.ts';
 import { deleteIbcCheckpoints } from './write.ts';
 
@@ -30,15 +27,18 @@ const GENESIS = genesisText(KEYS, [], { protocol_version: 3, max_block_bytes: 2_
 const CHANGE = 6n;
 const TIP = 26n;
 
-describe('checkpoints on the real database', () => {
-  let server: TestServer;
-  let database: Database;
-  let ledger: RealLedger;
-  let restored: RealLedger;
+const server = await suiteServer();
+
+// Each step continues the chain of the one before it.
+test('checkpoints on the real database', async (t) => {
+  const database = server.open();
+  let ledger = await RealLedger.start(server.url, { genesis: GENESIS, interval: 4 });
+  const restored = await RealLedger.start(server.url, { schema: 'restored', genesis: GENESIS });
+  t.after(() => restored.stop());
   const checkpoints = new Map<bigint, Checkpoint>();
 
   const ask = () => ledger.persistence.ask;
-  const faults = async () => (await database.transaction(Infinity, (tx) => checkChain(tx, () => undefined))).faults;
+  const faults = async () => (await server.check()).faults;
   const stored = async () =>
     (await database.run(Infinity, (sql) => sql`select height from ibc_checkpoint order by 1`)).map(
       ({ height }) => height,
@@ -66,19 +66,7 @@ describe('checkpoints on the real database', () => {
     }
   }
 
-  before(async () => {
-    server = await testServer();
-    ledger = await RealLedger.start(server.url, { genesis: GENESIS, interval: 4 });
-    restored = await RealLedger.start(server.url, { schema: 'restored', genesis: GENESIS });
-    database = openDatabase(server.url);
-  });
-  after(async () => {
-    await database.close();
-    await restored.stop();
-    await server.stop();
-  });
-
-  it('a node that was restored from a snapshot decides evidence like the others', async () => {
+  await t.test('a node that was restored from a snapshot decides evidence like the others', async () => {
     for (let height = 1n; height < CHANGE - 1n; height++) await advance();
     const fifth = await advance();
     await restored.restoreFrom(ledger, 4n);
@@ -100,31 +88,37 @@ describe('checkpoints on the real database', () => {
     assert.ok(!(await restored.voters()).includes(bob.hex));
   });
 
-  it('a lagging node admits a true vote of a later height, but never proposes it once it has that block', async () => {
-    const block = await advance();
-    await restored.submit([evidence(testVote(alice, checkpoints.get(CHANGE + 1n)!.content, NETWORK))]);
-    await restored.follow(block);
-    await restored.advance();
-    assert.ok((await restored.voters()).includes(alice.hex));
-  });
+  await t.test(
+    'a lagging node admits a true vote of a later height, but never proposes it once it has that block',
+    async () => {
+      const block = await advance();
+      await restored.submit([evidence(testVote(alice, checkpoints.get(CHANGE + 1n)!.content, NETWORK))]);
+      await restored.follow(block);
+      await restored.advance();
+      assert.ok((await restored.voters()).includes(alice.hex));
+    },
+  );
 
-  it('stores only checkpoints of its own blocks, and finds the changes of the set that lack one', async () => {
-    while (!checkpoints.has(TIP)) await advance();
-    assert.deepEqual(await ask().checkpointRange({}), { first: 1n, tip: TIP });
-    assert.deepEqual(await ask().checkpoint({ height: 0n }), { height: 0n, signedHeader: null });
-    const foreign = checkpoints.get(3n)!;
-    const header = { ...foreign.header, dataHash: new Uint8Array(32) };
-    await ask().saveCheckpoint({ signedHeader: signedHeader({ ...foreign, header }), sets: [] });
-    await save(1n, 2n, 2n, 8n, TIP - 1n, TIP);
-    assert.deepEqual(await stored(), [1n, 2n, 8n, TIP - 1n, TIP]);
-    const newest = await ask().checkpoint({ height: 0n });
-    assert.equal(toHex(newest.signedHeader!), toHex(signedHeader(checkpoints.get(TIP)!)));
-    assert.deepEqual(await ask().missedChanges({ from: 1n }), { heights: [CHANGE], next: null });
-    await save(CHANGE);
-    assert.deepEqual(await ask().missedChanges({ from: 1n }), { heights: [], next: null });
-  });
+  await t.test(
+    'stores only checkpoints of its own blocks, and finds the changes of the set that lack one',
+    async () => {
+      while (!checkpoints.has(TIP)) await advance();
+      assert.deepEqual(await ask().checkpointRange({}), { first: 1n, tip: TIP });
+      assert.deepEqual(await ask().checkpoint({ height: 0n }), { height: 0n, signedHeader: null });
+      const foreign = checkpoints.get(3n)!;
+      const header = { ...foreign.header, dataHash: new Uint8Array(32) };
+      await ask().saveCheckpoint({ signedHeader: signedHeader({ ...foreign, header }), sets: [] });
+      await save(1n, 2n, 2n, 8n, TIP - 1n, TIP);
+      assert.deepEqual(await stored(), [1n, 2n, 8n, TIP - 1n, TIP]);
+      const newest = await ask().checkpoint({ height: 0n });
+      assert.equal(toHex(newest.signedHeader!), toHex(signedHeader(checkpoints.get(TIP)!)));
+      assert.deepEqual(await ask().missedChanges({ from: 1n }), { heights: [CHANGE], next: null });
+      await save(CHANGE);
+      assert.deepEqual(await ask().missedChanges({ from: 1n }), { heights: [], next: null });
+    },
+  );
 
-  it('db check finds a damaged checkpoint, and a rollback removes it', async () => {
+  await t.test('db check finds a damaged checkpoint, and a rollback removes it', async () => {
     await ledger.stop();
     assert.deepEqual(await faults(), []);
     const message = 'the IBC checkpoint does not match the block';
@@ -138,7 +132,7 @@ describe('checkpoints on the real database', () => {
     assert.deepEqual(await faults(), []);
   });
 
-  it('a client can still follow after old checkpoints and blocks are deleted', async (t) => {
+  await t.test('a client can still follow after old checkpoints and blocks are deleted', async (t) => {
     await database.run(Infinity, (sql) => deleteIbcCheckpoints(sql, 20n));
     const blocksFrom = await pruneAll(server.url, 'potoroo', GENESIS);
     assert.ok(blocksFrom > CHANGE + 2n);

@@ -3,16 +3,9 @@ import { test } from 'node:test';
 import { until } from '../../../../../test/support/command.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { withDatabase } from '../../testing/earlier-rows.ts';
-import {
-  advance,
-  connect,
-  draft,
-  qcOf,
-  startActor,
-  type TestActor,
-  testGenesis,
-  testServer,
-} from '../../testing/harness.ts';
+import { restore } from '../../testing/fixtures.ts';
+import { advance, decide, type TestActor, testGenesis } from '../../testing/harness.ts';
+import { suiteServer } from '../../testing/suite.ts';
 import { findCheckpointFaults } from '../repair/check-history.ts';
 import { rollBack } from '../repair/rollback.ts';
 
@@ -22,25 +15,21 @@ const MANY = 20_000;
 /** Commits a block that sets the balances of `count` accounts from number `first` on. */
 async function change(actor: TestActor, first: number, count: number): Promise<bigint> {
   const tip = await actor.ask.tip({});
-  const block = draft(tip);
   const accounts = Array.from({ length: count }, (_, index) => {
     const address = Buffer.alloc(20, 1);
     address.writeUInt32LE(first + index);
     return { address, amount: tip.height * BigInt(index) };
   });
-  const { blockHash } = await actor.ask.stage({ ...block, changes: { ...block.changes, accounts } });
-  return (await actor.ask.commit({ blockHash, commitQc: qcOf(blockHash, tip.height + 1n) })).height;
+  await decide(actor, { accounts });
+  return tip.height + 1n;
 }
 
-test('a checkpoint from memory equals the stored history after a restart, a rollback and a snapshot restore', async (t) => {
-  const server = await testServer();
-  const sql = connect(server.url, 'public');
-  let actor = await startActor(server.url, { schema: 'first' });
-  const joined = await startActor(server.url, { schema: 'joined' });
-  t.after(async () => {
-    await Promise.all([actor.stop(), joined.stop(), sql.end()]);
-    await server.stop();
-  });
+const server = await suiteServer();
+
+test('a checkpoint from memory equals the stored history after a restart, a rollback and a snapshot restore', async () => {
+  const sql = server.connect('public');
+  let actor = await server.startActor({ schema: 'first' });
+  const joined = await server.startActor({ schema: 'joined' });
   const verify = async (one: TestActor, schema: string): Promise<void> => {
     // Checkpoints are considered when the tail is merged, which 16 commits cause.
     const height = await change(one, 1_000, MANY);
@@ -56,19 +45,14 @@ test('a checkpoint from memory equals the stored history after a restart, a roll
     await actor.stop();
     const genesis = parseGenesis(testGenesis());
     if (blocks > 0n) await withDatabase(server.url, 'first', (database) => rollBack(database, { blocks, genesis }));
-    actor = await startActor(server.url, { schema: 'first', interval: blocks > 0n ? 0 : 4 });
+    actor = await server.startActor({ schema: 'first', interval: blocks > 0n ? 0 : 4 });
   };
 
   for (const first of [100, 150, 200]) await change(actor, first, 100);
   await restart(0n);
   // The snapshot of a block needs its child.
   for (let count = 0; count < 2; count++) await advance(actor);
-  await until('a snapshot', async () => (await actor.ask.snapshots({})).heights.includes(4n));
-  const { missing } = await joined.ask.restoreBegin({ manifest: (await actor.ask.manifest({ height: 4n })).manifest! });
-  for (const index of missing) {
-    await joined.ask.restoreChunk({ index, chunk: (await actor.ask.chunk({ height: 4n, index })).chunk! });
-  }
-  await joined.ask.restoreEnd({});
+  await restore(actor, joined, 4n);
   await verify(joined, 'joined');
   await verify(actor, 'first');
   await restart(19n);

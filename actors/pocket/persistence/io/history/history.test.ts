@@ -1,43 +1,22 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { once } from 'node:events';
-import { after, before, it } from 'node:test';
+import { it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import type postgres from 'postgres';
 import { until } from '../../../../../test/support/command.ts';
+import { RunningProcess } from '../../../../../test/support/running-command.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { migrateSchema, ROW_VERSION, withDatabase } from '../../testing/earlier-rows.ts';
-import {
-  address,
-  advance,
-  connect,
-  draft,
-  qcOf,
-  startActor,
-  type TestActor,
-  type TestServer,
-  testGenesis,
-  testServer,
-} from '../../testing/harness.ts';
+import { address, advance, draft, qcOf, testGenesis } from '../../testing/harness.ts';
+import { suiteServer } from '../../testing/suite.ts';
 import type { Sql } from '../pool.ts';
-import { checkChain } from '../repair/check-chain.ts';
 import { rollBack } from '../repair/rollback.ts';
 import { writeCheckpoint } from './checkpoints.ts';
 import { compactIndex } from './merge.ts';
 import { dropHistoryBelow } from './trim.ts';
 
-let server: TestServer;
-let sql: postgres.Sql;
-before(async () => {
-  server = await testServer({ jit: 'off' });
-  sql = connect(server.url, 'public');
-});
-after(async () => {
-  await sql.end();
-  await server.stop();
-});
+const server = await suiteServer({ jit: 'off' });
+const sql = server.connect('public');
 
 /** The released views and functions that read transactions and balances. `@` stands for the schema. */
 function queriesOf(sample: { addresses: string[]; hashes: string[]; heights: number[] }): string[] {
@@ -113,10 +92,9 @@ it('converts the rows of earlier releases, also when killed halfway, and returns
     create trigger hold before insert on paged.index_segment for each row when (new.first_height > 1) execute function hold();
     select pg_advisory_lock(1)`);
   const script = fileURLToPath(new URL('../../testing/migrator.js', import.meta.url));
-  const child = spawn(process.execPath, [script, server.url, 'paged'], { stdio: 'inherit' });
+  const child = new RunningProcess([process.execPath, script, server.url, 'paged'], { stdio: 'inherit' });
   await until('the second batch', async () => (await sql`select from pg_locks where not granted`).length > 0);
-  child.kill('SIGKILL');
-  await once(child, 'exit');
+  await child.end('SIGKILL');
   await sql`select pg_advisory_unlock(1)`;
   const [first] =
     await sql`select id, (select count(*)::int from paged.v_transactions) as visible from paged.index_segment`;
@@ -159,7 +137,7 @@ it('converts the rows of earlier releases, also when killed halfway, and returns
 it('returns the rows of each commit at once, while segments are merged and after a rollback', async () => {
   const genesis = testGenesis({ accounts: 100 });
   const accounts = Array.from({ length: 140 }, (_, index) => address(index + 1));
-  let actor: TestActor = await startActor(server.url, { schema: 'live', genesis });
+  let actor = await server.startActor({ schema: 'live', genesis });
   await migrateSchema(server.url, 'model', ROW_VERSION);
   await sql`insert into model.account select decode(address, 'hex'), height, amount from live.v_accounts`;
   const hashes: string[] = [];
@@ -206,7 +184,7 @@ it('returns the rows of each commit at once, while segments are merged and after
     rollBack(database, { blocks: 31n, genesis: parseGenesis(genesis) }),
   );
   await sql.unsafe('delete from model.tx where height > 8; delete from model.account where height > 8');
-  actor = await startActor(server.url, { schema: 'live', genesis });
+  actor = await server.startActor({ schema: 'live', genesis });
   await commit([2, 5], 'again');
   await compare();
 
@@ -214,22 +192,19 @@ it('returns the rows of each commit at once, while segments are merged and after
   for (let count = 0; count < 8; count++) {
     await commit([1], 'again');
     await actor.stop();
-    actor = await startActor(server.url, { schema: 'live', genesis });
+    actor = await server.startActor({ schema: 'live', genesis });
     await until('an empty tail', async () => (await gauge('indexed_height')) === 11 + count);
   }
   await until('a merge of merged segments', async () => (await gauge('index_segments'))! < 4);
   assert.equal(await gauge('unindexed_transactions'), 0);
   await compare();
   await actor.stop();
-  const report = await withDatabase(server.url, 'live', (database) =>
-    database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined)),
-  );
-  assert.deepEqual(report.faults, []);
+  assert.deepEqual((await server.check('live')).faults, []);
 });
 
 it('refuses commits while the tail is full, and stores a staged block again if the database has lost it', async (t) => {
-  const actor = await startActor(server.url, { schema: 'full' });
-  t.after(() => actor.stop());
+  const actor = await server.startActor({ schema: 'full' });
+  t.after(actor.stop);
   const payments = (balance: number) => [{ to: address(2), balance: BigInt(balance), validUntil: 0n }];
   await sql`alter table "full".index_segment add constraint no_merge check (level = 0)`;
   for (let height = 1; height <= 64; height++) await advance(actor, { payments: payments(height) });
@@ -248,10 +223,9 @@ it('refuses commits while the tail is full, and stores a staged block again if t
   assert.ok(row.segments <= 2);
 });
 
-it('merges and deletes segments correctly while another session prunes or deletes them', async (t) => {
+it('merges and deletes segments correctly while another session prunes or deletes them', async () => {
   await migrateSchema(server.url, 'raced');
-  const other = connect(server.url, 'raced');
-  t.after(() => other.end());
+  const other = server.connect('raced');
   /** Runs `compactIndex`, and commits `first` only once it has to wait. */
   const race = async (first: (sql: Sql) => Promise<unknown>): Promise<void> => {
     await other`begin`;

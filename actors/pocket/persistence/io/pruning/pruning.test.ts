@@ -2,38 +2,24 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
-import type postgres from 'postgres';
+import { test } from 'node:test';
 import { createHome } from '../../../../../config/home.ts';
 import { systemClock } from '../../../../../runtime/clock.ts';
 import { potoroo, until } from '../../../../../test/support/command.ts';
-import { publicKeyOf } from '../../../../../wasm/ed25519/ed25519.ts';
 import { decodeHeader } from '../../../chain/blocks/block.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
-import { ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
+import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
 import { healthyPeers, startNode } from '../../../rpc/testing/node.ts';
 import { databaseConfigSchema } from '../../config.ts';
 import { openDatabase } from '../../testing/earlier-rows.ts';
-import {
-  address,
-  advance,
-  connect,
-  draft,
-  seedOf,
-  silent,
-  startActor,
-  type TestActor,
-  type TestServer,
-  testGenesis,
-  testServer,
-} from '../../testing/harness.ts';
+import { restore, staked } from '../../testing/fixtures.ts';
+import { address, advance, connect, draft, silent, startActor, testGenesis } from '../../testing/harness.ts';
 import { HOLDER, IBC_HISTORY } from '../../testing/ibc-history.ts';
-import type { Database } from '../database.ts';
+import { checkDatabase, suiteServer } from '../../testing/suite.ts';
 import { exportChain } from '../genesis/export-chain.ts';
 import type { Sql } from '../pool.ts';
 import { readBlocks } from '../read-chain.ts';
-import { checkChain } from '../repair/check-chain.ts';
 import { rollBack } from '../repair/rollback.ts';
 import { createSnapshot } from '../snapshots/snapshot-directory.ts';
 import { type PruneOptions, prune } from './prune.ts';
@@ -42,21 +28,6 @@ const GENESIS = testGenesis({ window: 6 });
 const genesis = parseGenesis(GENESIS);
 const PAYEES = Array.from({ length: 30 }, (_, index) => address(index + 2));
 const PAYEE = toHex(PAYEES[0]!);
-const VALIDATOR_50: Actor = {
-  type: ACTOR_VALIDATOR,
-  address: address(50),
-  publicKey: publicKeyOf(seedOf(50)),
-  output: address(50),
-  chains: ['0001'],
-  serviceUrl: 'validator:1',
-  stakedAmount: 9n,
-  terms: [],
-  gateways: [],
-  pausedHeight: NO_HEIGHT,
-  unstakingHeight: NO_HEIGHT,
-  missedBlocks: 0n,
-  punishedHeight: 0n,
-};
 const OPTIONS = {
   mode: 'once',
   clock: systemClock,
@@ -65,19 +36,18 @@ const OPTIONS = {
   onProgress: () => {},
 } as const;
 
-/**
- * The tests share one chain. Its first 100 blocks have 3,000 transfers. A validator stakes at 10 and unstakes at 20,
- * and 76 to 82 use IBC.
- */
-describe('a pruned chain', () => {
-  let server: TestServer;
-  let sql: postgres.Sql;
-  let database: Database;
-  let actor: TestActor;
-  let home = '';
+const server = await suiteServer();
+const sql = server.connect();
+const home = join(server.home, 'node');
 
+/**
+ * Each step continues the chain of the one before it. The first 100 blocks have 3,000 transfers. A validator stakes at
+ * 10 and unstakes at 20, and 76 to 82 use IBC.
+ */
+test('a pruned chain', async (t) => {
+  const database = server.open();
   const start = (retention?: number) =>
-    startActor(server.url, {
+    server.startActor({
       genesis: GENESIS,
       snapshots: join(home, 'snapshots'),
       interval: 1_000,
@@ -95,7 +65,7 @@ describe('a pruned chain', () => {
         // Enough replaced rows that their table is compacted.
         ibc: height < 76n ? [{ tree: 'ibc', key: 'record', value: randomBytes(4_000) }] : undefined,
         ...IBC_HISTORY[Number(height) - 76],
-        actors: height === 10n ? [VALIDATOR_50] : [],
+        actors: height === 10n ? [staked(50)] : [],
         removedActors: height === 20n ? [{ type: ACTOR_VALIDATOR, address: address(50) }] : [],
       });
     }
@@ -105,30 +75,19 @@ describe('a pruned chain', () => {
     const target = { settings, genesis, snapshots: join(home, 'snapshots'), isEmbedded: true };
     return prune(target, { ...OPTIONS, keep, isRunning: true, ...options });
   };
-  const faults = async () => (await database.transaction(Infinity, (tx) => checkChain(tx, () => undefined))).faults;
+  const faults = async () => (await checkDatabase(database)).faults;
   const bytesOf = async (table: string) => Number((await sql`select pg_total_relation_size(${table}) as n`)[0]!.n);
   const walFiles = async () => (await sql`select from pg_ls_waldir()`).length;
-
-  before(async () => {
-    server = await testServer();
-    home = join(server.home, 'node');
-    createHome(home, { config: { database: { url: server.url } }, genesis: GENESIS });
-    sql = connect(server.url);
-    database = openDatabase(server.url);
-    actor = await start();
-    await grow(100);
-  });
-  after(async () => {
-    await Promise.all([actor.stop(), sql.end(), database.close()]);
-    await server.stop();
-  });
-
   const exportAt = (height: bigint) => {
     const options = { networkId: 'next-2', height, statePath: join(home, 'export.jsonl'), isSplit: false };
     return database.transaction(Infinity, (tx) => exportChain(tx, genesis, options));
   };
 
-  it('shrinks while blocks go on, and answers for the kept heights as before', async () => {
+  createHome(home, { config: { database: { url: server.url } }, genesis: GENESIS });
+  let actor = await start();
+  await grow(100);
+
+  await t.test('shrinks while blocks go on, and answers for the kept heights as before', async () => {
     const answers = async (directory: string) => {
       await createSnapshot(database, join(home, directory), { height: 80n, genesis });
       return {
@@ -173,26 +132,18 @@ describe('a pruned chain', () => {
     assert.deepEqual(await faults(), []);
   });
 
-  it('tells peers what it has, and lets a new node join', async () => {
+  await t.test('tells peers what it has, and lets a new node join', async () => {
     assert.deepEqual(await actor.ask.snapshots({}), { heights: [99n], earliest: 81n });
     assert.deepEqual(await actor.ask.blocks({ from: 80n, count: 5, maxBytes: 1e7 }), { blocks: [] });
     const heights = async (from: bigint, count: number) =>
       (await actor.ask.headers({ from, count })).headers.map(({ header }) => decodeHeader(header).height);
     assert.deepEqual(await heights(1n, 1), []);
     assert.deepEqual([await heights(1n, 2), await heights(11n, 2), await heights(21n, 2)], [[10n], [20n], [80n]]);
-    const joiner = await startActor(server.url, { schema: 'joiner', genesis: GENESIS });
-    try {
-      const { manifest } = await actor.ask.manifest({ height: 99n });
-      for (const index of (await joiner.ask.restoreBegin({ manifest: manifest! })).missing) {
-        await joiner.ask.restoreChunk({ index, chunk: (await actor.ask.chunk({ height: 99n, index })).chunk! });
-      }
-      assert.equal((await joiner.ask.restoreEnd({})).height, 99n);
-    } finally {
-      await joiner.stop();
-    }
+    const joiner = await server.startActor({ schema: 'joiner', genesis: GENESIS });
+    assert.equal((await restore(actor, joiner, 99n).finally(joiner.stop)).height, 99n);
   });
 
-  it('refuses a pruned height in every documented SQL function', async () => {
+  await t.test('refuses a pruned height in every documented SQL function', async () => {
     const reference = readFileSync('docs/reference/sql.md', 'utf8');
     const height = /^(at|up_to|wanted|\w+_height) bigint$/;
     const signatures = [...reference.matchAll(/^\| `(\w+)\((.*?)\)`/gm)].map(([, name, list]) => [
@@ -221,7 +172,7 @@ describe('a pruned chain', () => {
     }
   });
 
-  it('refuses a pruned height in every query route, and marks lists as incomplete', async () => {
+  await t.test('refuses a pruned height in every query route, and marks lists as incomplete', async () => {
     const node = await startNode(healthyPeers(), {}, server.url);
     try {
       const { paths } = (await node.get('/v1/openapi.json')).body;
@@ -262,7 +213,7 @@ describe('a pruned chain', () => {
     }
   });
 
-  it('rolls back to its first state, and no further', async () => {
+  await t.test('rolls back to its first state, and no further', async () => {
     const latest = await tip();
     await actor.stop();
     await assert.rejects(rollBack(database, { blocks: latest - 79n, genesis }), { code: 'ROLLBACK_BEFORE_STATE' });
@@ -273,7 +224,7 @@ describe('a pruned chain', () => {
     assert.deepEqual(await faults(), []);
   });
 
-  it('stays valid when pruning is cut off at any step', async () => {
+  await t.test('stays valid when pruning is cut off at any step', async () => {
     for (let [steps, keep] = [1, 50n]; steps <= 3; steps++, keep -= 12n) {
       const stopping = new AbortController();
       let seen = 0;
@@ -287,7 +238,7 @@ describe('a pruned chain', () => {
     assert.deepEqual([...(await sql`select from pg_index where not indisvalid`)], []);
   });
 
-  it('commits blocks while a reader holds every table, and returns the space later', async () => {
+  await t.test('commits blocks while a reader holds every table, and returns the space later', async () => {
     await grow(40);
     const reader = connect(server.url);
     await reader.unsafe('begin isolation level repeatable read; select count(*) from v_transactions, v_extent');
@@ -302,7 +253,7 @@ describe('a pruned chain', () => {
     assert.ok((await bytesOf('block_page')) < 0.6 * bytes);
   });
 
-  it('follows database.retention by itself', async () => {
+  await t.test('follows database.retention by itself', async () => {
     await grow(10, []);
     await actor.stop();
     actor = await start(20);
@@ -312,7 +263,7 @@ describe('a pruned chain', () => {
     actor = await start();
   });
 
-  it('is pruned and measured from the command line', async () => {
+  await t.test('is pruned and measured from the command line', async () => {
     const json = async (...words: string[]) => {
       const { code, stdout, stderr } = await potoroo('db', ...words, '--home', home, '--json');
       assert.equal(code, 0, stderr);
@@ -322,11 +273,8 @@ describe('a pruned chain', () => {
     const planned = await json('prune', '--keep', '18', '--dry-run');
     const done = await json('prune', '--keep', '18');
     for (const report of [planned, done]) {
-      assert.deepEqual([report.blocks_from, report.removed_blocks, report.removed_transactions].map(Number), [
-        first,
-        2,
-        60,
-      ]);
+      const figures = [report.blocks_from, report.removed_blocks, report.removed_transactions];
+      assert.deepEqual(figures.map(Number), [first, 2, 60]);
     }
     const stats = await json('stats');
     assert.deepEqual(
@@ -335,59 +283,59 @@ describe('a pruned chain', () => {
     );
     assert.ok(stats.sizes.transactions > 150 * 200 && stats.sizes.transactions < stats.database_bytes);
   });
+});
 
-  it("prunes protocol version 3 as an ordinary role, and leaves the operator's tables alone", async (t) => {
-    await sql`create role plain login`;
-    await sql`create database plain owner plain`;
-    const url = Object.assign(new URL(server.url), { username: 'plain', pathname: '/plain' }).href;
-    const text = JSON.stringify({ ...JSON.parse(GENESIS), protocol_version: 3 });
-    const own = connect(url);
-    const other = openDatabase(url);
-    let node = await startActor(url, { genesis: text });
-    t.after(() => Promise.all([node.stop(), own.end(), other.close()]));
-    const keys: Uint8Array[] = [];
-    for (let height = 1n; height <= 24n; height++) {
-      const payments = [0n, height, height + 5n].map((validUntil, i) => ({
-        to: PAYEES[i]!,
-        balance: height,
-        validUntil,
-      }));
-      keys.push(...draft(await node.ask.tip({}), { payments }).receipts.map(({ replayKey }) => replayKey));
-      await advance(node, { payments });
-    }
-    const answers = async (directory: string) => {
-      await createSnapshot(other, join(home, directory), { height: 8n, genesis: parseGenesis(text) });
-      const { replayed } = await node.ask.read({ at: null, accounts: [], pools: [], replayKeys: Buffer.concat(keys) });
-      const notes = [...(await own`select ctid, * from note`)];
-      return { snapshot: readFileSync(join(home, directory, 'manifest')), replayed: replayed.map(toHex), notes };
-    };
-    await own.unsafe(`
+test("pruning works in protocol version 3 as an ordinary role, and leaves the operator's tables alone", async (t) => {
+  await sql`create role plain login`;
+  await sql`create database plain owner plain`;
+  const url = Object.assign(new URL(server.url), { username: 'plain', pathname: '/plain' }).href;
+  const text = JSON.stringify({ ...JSON.parse(GENESIS), protocol_version: 3 });
+  const own = connect(url);
+  const other = openDatabase(url);
+  let node = await startActor(url, { genesis: text });
+  t.after(() => Promise.all([node.stop(), own.end(), other.close()]));
+  const keys: Uint8Array[] = [];
+  for (let height = 1n; height <= 24n; height++) {
+    const payments = [0n, height, height + 5n].map((validUntil, i) => ({
+      to: PAYEES[i]!,
+      balance: height,
+      validUntil,
+    }));
+    keys.push(...draft(await node.ask.tip({}), { payments }).receipts.map(({ replayKey }) => replayKey));
+    await advance(node, { payments });
+  }
+  const answers = async (directory: string) => {
+    await createSnapshot(other, join(server.home, directory), { height: 8n, genesis: parseGenesis(text) });
+    const { replayed } = await node.ask.read({ replayKeys: Buffer.concat(keys) });
+    const notes = [...(await own`select ctid, * from note`)];
+    return { snapshot: readFileSync(join(server.home, directory, 'manifest')), replayed: replayed.map(toHex), notes };
+  };
+  await own.unsafe(`
       create table note as select n, repeat('x', 500) from generate_series(1, 1000) n; delete from note where n < 1000`);
-    const expected = await answers('v3-before');
-    const rowsBefore = (await own`select from state_value where tree = 'replay'`).length;
+  const expected = await answers('v3-before');
+  const rowsBefore = (await own`select from state_value where tree = 'replay'`).length;
 
-    // Pruning comes between the two queries of a read.
-    const settings = databaseConfigSchema.parse({ url, snapshot_interval_blocks: 0 });
-    const target = { settings, genesis: parseGenesis(text), snapshots: join(home, 'none'), isEmbedded: false };
-    const blocks = await other.run(Infinity, (reader) => {
-      const overtaken = async (...query: Parameters<Sql>) => {
-        const rows = await reader(...query);
-        await prune(target, { ...OPTIONS, keep: 16n, isRunning: false });
-        return rows;
-      };
-      return readBlocks(overtaken as unknown as Sql, { from: 7n, count: 4, maxBytes: 1e7 });
-    });
-    assert.deepEqual(blocks, []);
-
-    assert.ok((await own`select from state_value where tree = 'replay'`).length < rowsBefore);
-    await node.stop();
-    node = await startActor(url, { genesis: text });
-    assert.deepEqual(await answers('v3-after'), expected);
-    assert.deepEqual((await other.transaction(Infinity, (tx) => checkChain(tx, () => undefined))).faults, []);
-
-    // A commit of several statements does not wait for a transaction that deletes blocks.
-    await own.unsafe('begin; lock table block in row exclusive mode');
-    await advance(node, { actors: [VALIDATOR_50] });
-    await advance(node, { removedActors: [{ type: ACTOR_VALIDATOR, address: address(50) }] });
+  // Pruning comes between the two queries of a read.
+  const settings = databaseConfigSchema.parse({ url, snapshot_interval_blocks: 0 });
+  const target = { settings, genesis: parseGenesis(text), snapshots: join(server.home, 'none'), isEmbedded: false };
+  const blocks = await other.run(Infinity, (reader) => {
+    const overtaken = async (...query: Parameters<Sql>) => {
+      const rows = await reader(...query);
+      await prune(target, { ...OPTIONS, keep: 16n, isRunning: false });
+      return rows;
+    };
+    return readBlocks(overtaken as unknown as Sql, { from: 7n, count: 4, maxBytes: 1e7 });
   });
+  assert.deepEqual(blocks, []);
+
+  assert.ok((await own`select from state_value where tree = 'replay'`).length < rowsBefore);
+  await node.stop();
+  node = await startActor(url, { genesis: text });
+  assert.deepEqual(await answers('v3-after'), expected);
+  assert.deepEqual((await checkDatabase(other)).faults, []);
+
+  // A commit of several statements does not wait for a transaction that deletes blocks.
+  await own.unsafe('begin; lock table block in row exclusive mode');
+  await advance(node, { actors: [staked(50)] });
+  await advance(node, { removedActors: [{ type: ACTOR_VALIDATOR, address: address(50) }] });
 });

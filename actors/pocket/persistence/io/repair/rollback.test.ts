@@ -1,56 +1,21 @@
 import assert from 'node:assert/strict';
-import { after, before, describe, it } from 'node:test';
+import { describe, it } from 'node:test';
 import type postgres from 'postgres';
-import { hasCode } from '../../../../../runtime/errors.ts';
-import { publicKeyOf } from '../../../../../wasm/ed25519/ed25519.ts';
 import { proveBeacon } from '../../../chain/blocks/beacon.ts';
 import { decodeHeader, encodeHeader } from '../../../chain/blocks/block.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
-import { ACTOR_APP, ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
+import { ACTOR_APP, ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
 import { damageBalance } from '../../testing/damage.ts';
 import { withDatabase } from '../../testing/earlier-rows.ts';
-import {
-  address,
-  advance,
-  connect,
-  type draft,
-  type Payment,
-  seedOf,
-  startActor,
-  type TestServer,
-  testGenesis,
-  testServer,
-  VALIDATOR,
-} from '../../testing/harness.ts';
+import { comparable, pay, staked } from '../../testing/fixtures.ts';
+import { address, advance, type draft, seedOf, testGenesis, VALIDATOR } from '../../testing/harness.ts';
 import { ATOM, IBC_HISTORY } from '../../testing/ibc-history.ts';
+import { suiteServer } from '../../testing/suite.ts';
 import { STATE_TABLES } from '../state-tables.ts';
-import { type ChainReport, checkChain } from './check-chain.ts';
 import { type RollbackResult, rollBack } from './rollback.ts';
 
 const GENESIS = testGenesis({ window: 6 });
-
-const coded = (code: string) => (error: unknown) => hasCode(error, code);
-const pay = (index: number, balance: bigint, validUntil: bigint): Payment => ({
-  to: address(index),
-  balance,
-  validUntil,
-});
-const staked = (number: number): Actor => ({
-  type: ACTOR_VALIDATOR,
-  address: address(number),
-  publicKey: publicKeyOf(seedOf(number)),
-  chains: ['0001'],
-  serviceUrl: `validator${number}:1`,
-  stakedAmount: 9n,
-  pausedHeight: NO_HEIGHT,
-  unstakingHeight: NO_HEIGHT,
-  output: address(number),
-  missedBlocks: 0n,
-  punishedHeight: 0n,
-  terms: [],
-  gateways: [],
-});
 
 /** The contents of each height: transfers with every kind of validity, and actors that stake and unstake. */
 const BLOCKS: Parameters<typeof draft>[1][] = [
@@ -64,40 +29,34 @@ const BLOCKS: Parameters<typeof draft>[1][] = [
 ];
 const LAST = BigInt(BLOCKS.length);
 
+const server = await suiteServer();
+
 describe('a stopped chain', () => {
-  let server: TestServer;
   let sql: postgres.Sql;
   let schema = '';
   let chains = 0;
 
   /** A separate chain, stopped at a height. */
   const chainOf = async (height: bigint): Promise<string[]> => {
-    if (chains > 0) await sql.end();
     chains += 1;
     schema = `chain_${chains}`;
-    sql = connect(server.url, schema);
-    return goOn(height);
+    sql = server.connect(schema);
+    return growTo(height);
   };
   /** Commits blocks up to a height and returns the state hash of each. */
-  const goOn = async (height: bigint): Promise<string[]> => {
-    const actor = await startActor(server.url, { schema, genesis: GENESIS });
-    try {
-      const hashes: string[] = [];
-      for (let tip = await actor.ask.tip({}); tip.height < height; ) {
-        tip = await advance(actor, { ...BLOCKS[Number(tip.height)], ...IBC_HISTORY[Number(tip.height)] });
-        hashes.push(toHex(tip.stateHash));
-      }
-      return hashes;
-    } finally {
-      await actor.stop();
+  const growTo = async (height: bigint): Promise<string[]> => {
+    const actor = await server.startActor({ schema, genesis: GENESIS });
+    const hashes: string[] = [];
+    for (let tip = await actor.ask.tip({}); tip.height < height; ) {
+      tip = await advance(actor, { ...BLOCKS[Number(tip.height)], ...IBC_HISTORY[Number(tip.height)] });
+      hashes.push(toHex(tip.stateHash));
     }
+    await actor.stop();
+    return hashes;
   };
   const back = (blocks: bigint): Promise<RollbackResult> =>
     withDatabase(server.url, schema, (database) => rollBack(database, { blocks, genesis: parseGenesis(GENESIS) }));
-  const check = (): Promise<ChainReport> =>
-    withDatabase(server.url, schema, (database) =>
-      database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined)),
-    );
+  const check = () => server.check(schema);
   /** All rows, except pending data, schema metadata, known addresses, and the index, which `check` compares. */
   const rows = async (): Promise<Record<string, string[]>> => {
     const tables = await sql<{ name: string }[]>`
@@ -112,26 +71,18 @@ describe('a stopped chain', () => {
   };
   const waiting = () => sql<{ hash: string }[]>`select encode(hash, 'hex') as hash from journal order by id`;
 
-  before(async () => {
-    server = await testServer();
-  });
-  after(async () => {
-    await sql.end();
-    await server.stop();
-  });
-
   for (const blocks of [1n, 4n, LAST]) {
     it(`returns to its earlier state after ${blocks} blocks are rolled back, and then reaches the same states again`, async () => {
       const height = LAST - blocks;
       const before = await chainOf(height);
       const then = await rows();
-      const taken = await goOn(LAST);
+      const taken = await growTo(LAST);
       const { header, removedBlocks } = await back(blocks);
       assert.equal(removedBlocks, blocks);
       assert.equal(header.height, height);
       assert.deepEqual(await rows(), then);
       assert.deepEqual((await check()).faults, []);
-      assert.deepEqual(await goOn(LAST), taken);
+      assert.deepEqual(await growTo(LAST), taken);
       assert.equal(before.length + taken.length, Number(LAST));
     });
   }
@@ -148,10 +99,10 @@ describe('a stopped chain', () => {
 
   it('is not rolled back past genesis, or to a state that its rows do not reproduce', async () => {
     await chainOf(4n);
-    await assert.rejects(back(5n), coded('ROLLBACK_BEYOND_GENESIS'));
+    await assert.rejects(back(5n), { code: 'ROLLBACK_BEYOND_GENESIS' });
     await damageBalance(sql, 3);
     const then = await rows();
-    await assert.rejects(back(1n), coded('STATE_CORRUPT'));
+    await assert.rejects(back(1n), { code: 'STATE_CORRUPT' });
     assert.deepEqual(await rows(), then);
     assert.equal((await back(3n)).header.height, 1n);
   });
@@ -180,100 +131,68 @@ describe('a stopped chain', () => {
     assert.deepEqual(found.map(({ name }) => name).sort(), known.sort());
   });
 
-  const damages: { what: string; damage: () => Promise<unknown>; part: string; from: bigint; to: bigint }[] = [
-    {
-      what: 'a balance',
-      damage: () => damageBalance(sql, 2),
-      part: 'state',
-      from: 2n,
-      // The next transfer to the account rewrites it.
-      to: 2n,
-    },
-    { what: 'an actor', damage: () => sql`delete from actor where height = 2`, part: 'state', from: 2n, to: 3n },
-    {
-      what: 'an IBC commitment',
-      damage: () =>
-        sql`update ibc_value set value = '\\x07' where tree = 'ibc' and key like 'commitments/%/1' and height = 2`,
-      part: 'state',
-      from: 2n,
-      to: 3n,
-    },
-    {
-      what: 'the list of IBC keys',
-      damage: () => sql`delete from ibc_key where key like 'receipts/%'`,
-      part: 'index',
-      from: LAST,
-      to: LAST,
-    },
-    {
-      what: 'a transaction hash',
-      damage: () =>
-        sql`update block_page set data = set_byte(data, 9, get_byte(data, 9) # 1) where height = 5 and kind = 0`,
-      part: 'index',
-      from: 5n,
-      to: 5n,
-    },
-    {
-      what: 'the index',
-      damage: () => sql`update index_segment set last_height = 6 where last_height = 7`,
-      part: 'index',
-      from: 7n,
-      to: 7n,
-    },
-    {
-      what: 'a body',
-      damage: () => sql`delete from block_page where height = 3 and kind = 0`,
-      part: 'blocks',
-      from: 3n,
-      to: 3n,
-    },
-    {
-      what: 'a header',
-      damage: () => sql`update block set header = (select header from block where height = 6) where height = 4`,
-      part: 'blocks',
-      from: 4n,
-      to: 4n,
-    },
-    { what: 'blocks', damage: () => sql`delete from block where height in (4, 5)`, part: 'blocks', from: 4n, to: 5n },
-    { what: 'the last block', damage: () => sql`delete from block where height = 7`, part: 'state', from: 7n, to: 7n },
-    {
-      what: 'a parameter',
-      damage: () => sql`update param set value = value || '1' where name = 'message_send_fee'`,
-      part: 'state',
-      from: 0n,
-      to: LAST,
-    },
+  /** Each with the fault that it causes. A damaged balance lasts until the next transfer to the account. */
+  const damages: [what: string, part: string, from: bigint, to: bigint, damage: () => Promise<unknown>][] = [
+    ['a balance', 'state', 2n, 2n, () => damageBalance(sql, 2)],
+    ['an actor', 'state', 2n, 3n, () => sql`delete from actor where height = 2`],
+    [
+      'an IBC commitment',
+      'state',
+      2n,
+      3n,
+      () => sql`update ibc_value set value = '\\x07' where tree = 'ibc' and key like 'commitments/%/1' and height = 2`,
+    ],
+    ['the list of IBC keys', 'index', LAST, LAST, () => sql`delete from ibc_key where key like 'receipts/%'`],
+    [
+      'a transaction hash',
+      'index',
+      5n,
+      5n,
+      () => sql`update block_page set data = set_byte(data, 9, get_byte(data, 9) # 1) where height = 5 and kind = 0`,
+    ],
+    ['the index', 'index', 7n, 7n, () => sql`update index_segment set last_height = 6 where last_height = 7`],
+    ['a body', 'blocks', 3n, 3n, () => sql`delete from block_page where height = 3 and kind = 0`],
+    [
+      'a header',
+      'blocks',
+      4n,
+      4n,
+      () => sql`update block set header = (select header from block where height = 6) where height = 4`,
+    ],
+    ['blocks', 'blocks', 4n, 5n, () => sql`delete from block where height in (4, 5)`],
+    ['the last block', 'state', 7n, 7n, () => sql`delete from block where height = 7`],
+    [
+      'a parameter',
+      'state',
+      0n,
+      LAST,
+      () => sql`update param set value = value || '1' where name = 'message_send_fee'`,
+    ],
   ];
   it('can be rolled back to the last height that passes the check, and continues from there', async () => {
     const hashes = await chainOf(LAST);
-    for (const { what, damage, part, from, to } of damages) {
+    for (const [what, part, from, to, damage] of damages) {
       assert.deepEqual((await check()).faults, [], `before ${what}`);
       await damage();
       const { faults, soundTo } = await check();
       const found = faults.some((fault) => fault.part === part && fault.from === from && fault.to === to);
-      assert.ok(
-        found,
-        `${what}: ${JSON.stringify(faults, (_key, value) => (typeof value === 'bigint' ? `${value}` : value))}`,
-      );
+      assert.ok(found, `${what}: ${comparable(faults)}`);
       assert.equal(soundTo, from === 0n ? null : from - 1n, what);
       if (soundTo === null) continue;
       const { latest } = (await sql<{ latest: string }[]>`select latest from v_extent`)[0]!;
       await back(BigInt(latest) > soundTo ? BigInt(latest) - soundTo : 1n);
-      const rest = await goOn(LAST);
+      const rest = await growTo(LAST);
       assert.deepEqual(rest, hashes.slice(-rest.length), what);
     }
   });
 
   it('is found unsound if IBC tokens lack their backing, even though every state hash matches', async () => {
     await chainOf(LAST);
-    const actor = await startActor(server.url, { schema, genesis: GENESIS });
-    try {
-      for (const key of [`balance/${toHex(address(3))}/${ATOM}`, 'escrow/channel-1/upokt']) {
-        await advance(actor, { ibc: [{ tree: 'token', key, value: Buffer.from('1') }] });
-      }
-    } finally {
-      await actor.stop();
+    const actor = await server.startActor({ schema, genesis: GENESIS });
+    for (const key of [`balance/${toHex(address(3))}/${ATOM}`, 'escrow/channel-1/upokt']) {
+      await advance(actor, { ibc: [{ tree: 'token', key, value: Buffer.from('1') }] });
     }
+    await actor.stop();
     assert.deepEqual(
       (await check()).faults.map(({ from, message }) => [from - LAST, message]),
       [
@@ -285,20 +204,17 @@ describe('a stopped chain', () => {
 
   it('with a beacon accepts only valid proofs, shows it in SQL, and is found damaged with a wrong proof', async () => {
     await chainOf(1n);
-    const actor = await startActor(server.url, { schema, genesis: GENESIS });
+    const actor = await server.startActor({ schema, genesis: GENESIS });
     const proved = (height: bigint, previous: Uint8Array, prover = VALIDATOR) => ({
       beacon: { previous, proof: proveBeacon(seedOf(prover), { networkId: 'test', height, previous }) },
     });
     let tip = await actor.ask.tip({});
-    try {
-      tip = await advance(actor, proved(2n, tip.blockHash));
-      for (const wrong of [{}, proved(3n, tip.blockHash), proved(4n, tip.beacon!), proved(3n, tip.beacon!, 1)]) {
-        await assert.rejects(advance(actor, wrong), { code: 'HEADER_INVALID', message: /beacon/ });
-      }
-      tip = await advance(actor, proved(3n, tip.beacon!));
-    } finally {
-      await actor.stop();
+    tip = await advance(actor, proved(2n, tip.blockHash));
+    for (const wrong of [{}, proved(3n, tip.blockHash), proved(4n, tip.beacon!), proved(3n, tip.beacon!, 1)]) {
+      await assert.rejects(advance(actor, wrong), { code: 'HEADER_INVALID', message: /beacon/ });
     }
+    tip = await advance(actor, proved(3n, tip.beacon!));
+    await actor.stop();
     const [last] = await sql`select header, beacon from block_by_hash(${toHex(tip.blockHash)})`;
     assert.equal(last!.beacon, toHex(tip.beacon!));
     assert.deepEqual((await check()).faults, []);

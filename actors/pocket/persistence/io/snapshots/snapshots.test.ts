@@ -1,14 +1,11 @@
 import assert from 'node:assert/strict';
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import { after, before, describe, it } from 'node:test';
+import { before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { hasCode } from '../../../../../runtime/errors.ts';
 import { temporaryDirectory } from '../../../../../runtime/testing/temporary-directory.ts';
-import { publicKeyOf } from '../../../../../wasm/ed25519/ed25519.ts';
+import { until } from '../../../../../test/support/command.ts';
+import { RunningProcess } from '../../../../../test/support/running-command.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import {
   blockHash,
@@ -30,7 +27,7 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { genesisValidators } from '../../../chain/genesis/genesis.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { encodeAccount } from '../../../chain/state/account.ts';
-import { ACTOR_APP, ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
+import { ACTOR_APP, ACTOR_VALIDATOR, type Actor } from '../../../chain/state/actor.ts';
 import { POOL_DAO } from '../../../chain/state/pools.ts';
 import {
   decodeSnapshotChunk,
@@ -44,23 +41,12 @@ import { evidenceOf } from '../../../chain/transactions/evidence.ts';
 import { evidenceTransaction } from '../../../chain/transactions/transaction.ts';
 import { indexEntry } from '../../core/index-entry.ts';
 import { StateTries } from '../../core/tries.ts';
-import type { Tip } from '../../protocol.ts';
-import {
-  address,
-  advance,
-  connect,
-  draft,
-  type Payment,
-  qcOf,
-  seedOf,
-  startActor,
-  type TestActor,
-  type TestServer,
-  testGenesis,
-  testServer,
-} from '../../testing/harness.ts';
+import { commit, comparable, download, pay, restore, staked, untilSnapshot } from '../../testing/fixtures.ts';
+import { address, advance, connect, draft, qcOf, type TestActor, testGenesis } from '../../testing/harness.ts';
 import { commitmentKey, IBC_HISTORY, RECEIPT_KEY, verifyIbcProof } from '../../testing/ibc-history.ts';
+import { suiteServer } from '../../testing/suite.ts';
 import { SnapshotDirectory, verifyState } from './snapshot-directory.ts';
+import { chunkFile } from './snapshot-files.ts';
 
 const RESTORER = fileURLToPath(new URL('../../testing/restorer.js', import.meta.url));
 /** Enough that a restore takes long enough for the process to be killed during it. */
@@ -69,27 +55,9 @@ const GENESIS = testGenesis({ accounts: ACCOUNTS, window: 4 });
 const INTERVAL = 4;
 const HEIGHT = 4n;
 
-const coded = (code: string) => (error: unknown) => hasCode(error, code);
-const pay = (index: number, balance: bigint, validUntil: bigint): Payment => ({
-  to: address(index),
-  balance,
-  validUntil,
-});
-const staked = (number: number, stakedAmount: bigint): Actor => ({
-  type: ACTOR_VALIDATOR,
-  address: address(number),
-  publicKey: publicKeyOf(seedOf(number)),
-  chains: [],
-  serviceUrl: `validator${number}:1`,
-  stakedAmount,
-  pausedHeight: NO_HEIGHT,
-  unstakingHeight: NO_HEIGHT,
-  output: address(number),
-  missedBlocks: 3n,
-  punishedHeight: 2n,
-  terms: [],
-  gateways: [],
-});
+/** Its counters must survive a snapshot. */
+const validator = (number: number, stakedAmount: bigint): Actor =>
+  staked(number, { stakedAmount, chains: [], missedBlocks: 3n, punishedHeight: 2n });
 
 /** A vote at height 1 for the block whose hash repeats this byte. Persistence does not check its signature. */
 const commitVote = (byte: number): ConsensusMessage => ({
@@ -113,10 +81,10 @@ const BLOCKS: Parameters<typeof draft>[1][] = [
     payments: [pay(2, 5n, 3n), pay(7, 0n, 5n), pay(3, 6n, 0n)],
     removedActors: [{ type: ACTOR_APP, address: address(99) }],
   },
-  { payments: [pay(2, 7n, 4n)], actors: [staked(50, 9n)] },
+  { payments: [pay(2, 7n, 4n)], actors: [validator(50, 9n)] },
   { payments: [pay(2, 8n, 7n), pay(7_001, 9n, 6n)] },
   { payments: [pay(3, 1n, 4n), pay(5, 2n, 8n)], removedActors: [{ type: ACTOR_VALIDATOR, address: address(50) }] },
-  { payments: [pay(2, 3n, 9n)], actors: [staked(51, 8n)] },
+  { payments: [pay(2, 3n, 9n)], actors: [validator(51, 8n)] },
   { payments: [pay(6, 4n, 9n), pay(7, 1n, 0n)] },
   {},
   { payments: [pay(6, 6n, 12n)] },
@@ -124,30 +92,26 @@ const BLOCKS: Parameters<typeof draft>[1][] = [
 ];
 
 /** The externally visible state of a node at its tip. */
-async function shown(actor: TestActor) {
+async function stateOf(actor: TestActor) {
   const { voters, commitQc: _, ...tip } = await actor.ask.tip({});
   const { actors } = await actor.ask.validators({ at: tip.blockHash });
   const keys = BLOCKS.flatMap((options, index) =>
     draft({ height: BigInt(index), blockHash: new Uint8Array(32) }, options).receipts.map(({ replayKey }) => replayKey),
   );
   const accounts = [1, 2, 3, 5, 6, 7, 7_001, 50, ACCOUNTS].map(address);
-  const read = await actor.ask.read({ at: null, accounts, pools: [POOL_DAO], replayKeys: Buffer.concat(keys) });
+  const read = await actor.ask.read({ accounts, pools: [POOL_DAO], replayKeys: Buffer.concat(keys) });
   // The voters' service URLs are not needed.
   const decided = voters.map(({ address: voter, power }) => `${toHex(voter)} ${power}`);
   const amounts = read.accounts.map((row) => `${toHex(row.address)} ${row.amount}`).sort();
   const replayed = read.replayed.map(toHex).sort();
-  return JSON.stringify({ tip, decided, actors, amounts, replayed, pools: read.pools }, (_key, value: unknown) => {
-    if (value instanceof Uint8Array || typeof value === 'bigint') return String(value);
-    const held = value as { type?: string; data?: number[] } | null;
-    return held?.type === 'Buffer' ? String(held.data) : value;
-  });
+  return comparable({ tip, decided, actors, amounts, replayed, pools: read.pools });
 }
 
+const server = await suiteServer({ max_connections: '80' });
+
 describe('snapshots', () => {
-  let server: TestServer;
   const directory = temporaryDirectory();
   let nodes = 0;
-  const actors: TestActor[] = [];
 
   interface Node {
     actor: TestActor;
@@ -157,8 +121,7 @@ describe('snapshots', () => {
   const start = async (storage?: { schema: string; snapshots: string }, interval = INTERVAL): Promise<Node> => {
     nodes += 1;
     const { schema, snapshots } = storage ?? { schema: `node_${nodes}`, snapshots: join(directory, `node-${nodes}`) };
-    const actor = await startActor(server.url, { schema, snapshots, interval, genesis: GENESIS, timeoutMs: 60_000 });
-    actors.push(actor);
+    const actor = await server.startActor({ schema, snapshots, interval, genesis: GENESIS, timeoutMs: 60_000 });
     return { actor, schema, snapshots };
   };
   const restart = async (node: Node): Promise<Node> => {
@@ -171,39 +134,21 @@ describe('snapshots', () => {
       tip = await advance(actor, BLOCKS[Number(tip.height)]);
     }
   };
-  const made = async (actor: TestActor, height: bigint): Promise<Uint8Array> => {
-    for (;;) {
-      if ((await actor.ask.snapshots({})).heights.includes(height)) break;
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
-    return (await actor.ask.manifest({ height })).manifest as Uint8Array;
-  };
   /** Waits for a metric, because a snapshot exists before it is counted. */
-  const shows = async (actor: TestActor, sample: RegExp): Promise<void> => {
-    while (!sample.test(await actor.metrics.metrics())) await new Promise((resolve) => setTimeout(resolve, 20));
-  };
-  const chunkOf = async (actor: TestActor, index: number, height = HEIGHT): Promise<Uint8Array> =>
-    (await actor.ask.chunk({ height, index })).chunk as Uint8Array;
-  const restore = async (from: TestActor, to: TestActor, manifest: Uint8Array, height = HEIGHT): Promise<Tip> => {
-    const { missing } = await to.ask.restoreBegin({ manifest });
-    for (const index of missing) await to.ask.restoreChunk({ index, chunk: await chunkOf(from, index, height) });
-    return to.ask.restoreEnd({});
-  };
+  const untilMetric = (actor: TestActor, sample: RegExp) =>
+    until(`${sample}`, async () => sample.test(await actor.metrics.metrics()));
+  const chunkOf = async (actor: TestActor, index: number): Promise<Uint8Array> =>
+    (await actor.ask.chunk({ height: HEIGHT, index })).chunk as Uint8Array;
 
   let origin: Node;
   let manifest: Uint8Array;
   let read: SnapshotManifest;
 
   before(async () => {
-    server = await testServer({ max_connections: '80' });
     origin = await start();
     await grow(origin.actor, HEIGHT + 1n);
-    manifest = await made(origin.actor, HEIGHT);
+    manifest = await untilSnapshot(origin.actor, HEIGHT);
     read = decodeSnapshotManifest(manifest);
-  });
-  after(async () => {
-    for (const actor of actors) await actor.stop();
-    await server.stop();
   });
 
   it('are identical on all nodes, regardless of the certificates that they hold', async () => {
@@ -213,7 +158,7 @@ describe('snapshots', () => {
       // Another round of the same decision.
       await other.actor.ask.commit({ blockHash: hash, commitQc: qcOf(hash, tip.height + 1n, 3) });
     }
-    assert.deepEqual(toHex(await made(other.actor, HEIGHT)), toHex(manifest));
+    assert.deepEqual(toHex(await untilSnapshot(other.actor, HEIGHT)), toHex(manifest));
     for (const index of read.chunks.keys()) {
       assert.ok(Buffer.from(await chunkOf(origin.actor, index)).equals(await chunkOf(other.actor, index)));
     }
@@ -227,36 +172,36 @@ describe('snapshots', () => {
     const twin = await start(undefined, 0);
     await grow(twin.actor, HEIGHT);
     let fresh = await start();
-    const tip = await restore(origin.actor, fresh.actor, manifest);
+    const tip = await restore(origin.actor, fresh.actor, HEIGHT);
     assert.equal(tip.height, HEIGHT);
     assert.equal(toHex(decodeQc(tip.commitQc as Uint8Array).blockHash), toHex(tip.blockHash));
     assert.deepEqual(fresh.actor.committed, [HEIGHT]);
-    assert.equal(await shown(fresh.actor), await shown(twin.actor));
+    assert.equal(await stateOf(fresh.actor), await stateOf(twin.actor));
     fresh = await restart(fresh);
-    assert.equal(await shown(fresh.actor), await shown(twin.actor));
+    assert.equal(await stateOf(fresh.actor), await stateOf(twin.actor));
     for (const to of [5n, 6n, 8n]) {
       for (const { actor } of [twin, fresh]) await grow(actor, to);
-      assert.equal(await shown(fresh.actor), await shown(twin.actor));
+      assert.equal(await stateOf(fresh.actor), await stateOf(twin.actor));
       fresh = await restart(fresh);
-      assert.equal(await shown(fresh.actor), await shown(twin.actor));
+      assert.equal(await stateOf(fresh.actor), await stateOf(twin.actor));
     }
     await grow(fresh.actor, 9n);
     await grow(origin.actor, 9n);
-    assert.deepEqual(toHex(await made(fresh.actor, 8n)), toHex(await made(origin.actor, 8n)));
+    assert.deepEqual(toHex(await untilSnapshot(fresh.actor, 8n)), toHex(await untilSnapshot(origin.actor, 8n)));
     // A third node restores the snapshot that the second node made from its own restored state.
     const third = await start();
-    await restore(fresh.actor, third.actor, await made(fresh.actor, 8n), 8n);
+    await restore(fresh.actor, third.actor, 8n);
     await grow(third.actor, 9n);
-    assert.equal(await shown(third.actor), await shown(origin.actor));
+    assert.equal(await stateOf(third.actor), await stateOf(origin.actor));
   });
 
   it('restore open IBC packets, whose proofs the node serves and which it can then close', async () => {
     const node = await start();
     for (const block of IBC_HISTORY.slice(0, 5)) await advance(node.actor, block);
-    const withIbc = await made(node.actor, HEIGHT);
+    await untilSnapshot(node.actor, HEIGHT);
     await verifyState(await SnapshotDirectory.open(join(node.snapshots, String(HEIGHT))));
     let fresh = await start();
-    const tip = await restore(node.actor, fresh.actor, withIbc);
+    const tip = await restore(node.actor, fresh.actor, HEIGHT);
     const keys = [commitmentKey(1n), commitmentKey(2n), commitmentKey(3n), RECEIPT_KEY];
     const { proofs } = await fresh.actor.ask.proveIbc({ height: 0n, keys });
     for (const [at, proof] of proofs.entries()) verifyIbcProof(tip.stateHash, keys[at]!, proof);
@@ -279,7 +224,7 @@ describe('snapshots', () => {
     assert.deepEqual([await present(null), await present(staged)], [keys.slice(1), keys.slice(2)]);
     await fresh.actor.ask.commit({ blockHash: staged, commitQc: qcOf(staged, HEIGHT + 1n) });
     assert.deepEqual(await present(null), keys.slice(2));
-    assert.equal(await shown(fresh.actor), await shown(node.actor));
+    assert.equal(await stateOf(fresh.actor), await stateOf(node.actor));
     for (const { actor } of [node, fresh]) await actor.stop();
   });
 
@@ -296,13 +241,13 @@ describe('snapshots', () => {
       changes: empty.changes,
       receipts: [{ ...receipt, messageType: 'utility.MessageDoubleSign' }],
     });
-    await node.actor.ask.commit({ blockHash: staged.blockHash, commitQc: qcOf(staged.blockHash) });
+    await commit(node.actor, staged);
     for (let height = 2; height <= 9; height++) await advance(node.actor);
     const fresh = await start();
-    await restore(node.actor, fresh.actor, await made(node.actor, 8n), 8n);
+    await restore(node.actor, fresh.actor, 8n);
     node = await restart(node);
     for (const { actor } of [node, fresh]) {
-      const { replayed } = await actor.ask.read({ at: null, accounts: [], pools: [], replayKeys: replayKey });
+      const { replayed } = await actor.ask.read({ replayKeys: replayKey });
       assert.deepEqual(replayed.map(toHex), [toHex(replayKey)]);
       await actor.stop();
     }
@@ -312,7 +257,7 @@ describe('snapshots', () => {
     const behind = await start(undefined, 0);
     await behind.actor.ask.restoreBegin({ manifest });
     await grow(behind.actor, 2n);
-    const tip = await restore(origin.actor, behind.actor, manifest);
+    const tip = await restore(origin.actor, behind.actor, HEIGHT);
     await grow(behind.actor, 6n);
     const { ask } = behind.actor;
     assert.deepEqual(await ask.snapshots({}), { heights: [HEIGHT], earliest: HEIGHT + 1n });
@@ -325,20 +270,18 @@ describe('snapshots', () => {
     const headers = async (from: bigint) =>
       (await ask.headers({ from, count: 9 })).headers.map(({ header }) => decodeHeader(header).height);
     assert.deepEqual([await headers(1n), await headers(3n), await headers(HEIGHT)], [[2n], [4n], [4n, 5n, 6n]]);
-    const sql = connect(server.url, behind.schema);
+    const sql = server.connect(behind.schema);
     assert.deepEqual(
       [...(await sql`select state_from, blocks_from, latest from v_extent`)],
       [{ state_from: '4', blocks_from: '5', latest: '6' }],
     );
     assert.deepEqual([...(await sql`select count(*)::int as n from block_page where height <= 4`)], [{ n: 0 }]);
-    await sql.end();
   });
 
   it('include headers that a light client can follow from genesis across validator set changes', async () => {
     const { headers } = await origin.actor.ask.headers({ from: 1n, count: 300 });
-    const sql = connect(server.url, origin.schema);
+    const sql = server.connect(origin.schema);
     const [genesis] = await sql<{ header: Uint8Array }[]>`select header from block where height = 0`;
-    await sql.end();
     let trusted = trustHeader(decodeHeader((genesis as { header: Uint8Array }).header));
     let validators = genesisValidators(parseGenesis(GENESIS));
     const changes: bigint[] = [];
@@ -369,13 +312,13 @@ describe('snapshots', () => {
   it('are rejected if a part does not match its hash, header or network', async () => {
     const { actor } = await start();
     const begin = (bytes: Uint8Array) => actor.ask.restoreBegin({ manifest: bytes });
-    await assert.rejects(actor.ask.restoreEnd({}), coded('SNAPSHOT_NOT_BEGUN'));
-    await assert.rejects(begin(manifest.subarray(1)), coded('SNAPSHOT_MALFORMED'));
-    await assert.rejects(begin(encoded(read, { networkId: 'other' })), coded('SNAPSHOT_WRONG_NETWORK'));
+    await assert.rejects(actor.ask.restoreEnd({}), { code: 'SNAPSHOT_NOT_BEGUN' });
+    await assert.rejects(begin(manifest.subarray(1)), { code: 'SNAPSHOT_MALFORMED' });
+    await assert.rejects(begin(encoded(read, { networkId: 'other' })), { code: 'SNAPSHOT_WRONG_NETWORK' });
     await begin(manifest);
-    await assert.rejects(actor.ask.restoreEnd({}), coded('SNAPSHOT_INCOMPLETE'));
+    await assert.rejects(actor.ask.restoreEnd({}), { code: 'SNAPSHOT_INCOMPLETE' });
     const first = await chunkOf(origin.actor, 0);
-    const flipped = Uint8Array.from(first, (byte, storage) => (storage === 100 ? byte ^ 1 : byte));
+    const flipped = Uint8Array.from(first, (byte, at) => (at === 100 ? byte ^ 1 : byte));
     for (const [index, chunk] of [
       [0, flipped],
       [1, first],
@@ -383,18 +326,18 @@ describe('snapshots', () => {
       [-1, first],
       [read.chunks.length, first],
     ] as const) {
-      await assert.rejects(actor.ask.restoreChunk({ index, chunk }), coded('SNAPSHOT_CHUNK_MISMATCH'));
+      await assert.rejects(actor.ask.restoreChunk({ index, chunk }), { code: 'SNAPSHOT_CHUNK_MISMATCH' });
     }
-    await restore(origin.actor, actor, manifest);
-    await assert.rejects(begin(manifest), coded('SNAPSHOT_NOT_NEEDED'));
+    await restore(origin.actor, actor, HEIGHT);
+    await assert.rejects(begin(manifest), { code: 'SNAPSHOT_NOT_NEEDED' });
     const near = await start();
     await grow(near.actor, HEIGHT - 1n);
-    await assert.rejects(near.actor.ask.restoreBegin({ manifest }), coded('SNAPSHOT_NOT_NEEDED'));
+    await assert.rejects(near.actor.ask.restoreBegin({ manifest }), { code: 'SNAPSHOT_NOT_NEEDED' });
   });
 
   it("change nothing and leave nothing behind if their rows do not match the header's state", async () => {
     const node = await start();
-    const untouched = await shown(node.actor);
+    const untouched = await stateOf(node.actor);
     const memory = StateTries.empty();
     const heldBytes = memory.othersBytes;
     const lies: [string, string, (chunk: SnapshotChunk) => void][] = [
@@ -417,18 +360,17 @@ describe('snapshots', () => {
       lie(chunk);
       chunks[index] = encodeSnapshotChunk(chunk);
       const info = { hash: sha256(chunks[index]), bytes: chunks[index].length, rows: chunk.values.length };
-      const listed = read.chunks.map((one, storage) => (storage === index ? { ...one, ...info } : one));
+      const listed = read.chunks.map((one, at) => (at === index ? { ...one, ...info } : one));
       await node.actor.ask.restoreBegin({ manifest: encoded({ ...read, chunks: listed }) });
-      for (const [storage, bytes] of chunks.entries())
-        await node.actor.ask.restoreChunk({ index: storage, chunk: bytes });
-      await assert.rejects(node.actor.ask.restoreEnd({}), coded(code));
-      assert.equal(await shown(node.actor), untouched);
+      for (const [at, bytes] of chunks.entries()) await node.actor.ask.restoreChunk({ index: at, chunk: bytes });
+      await assert.rejects(node.actor.ask.restoreEnd({}), { code });
+      assert.equal(await stateOf(node.actor), untouched);
       assert.deepEqual(readdirSync(node.snapshots), []);
     }
     // Each of the refused states has 1,500 accounts, of some 170 bytes.
     assert.ok(memory.othersBytes - heldBytes < 100_000, 'their tries are released');
     await advance(node.actor);
-    await restore(origin.actor, (await restart(node)).actor, manifest);
+    await restore(origin.actor, (await restart(node)).actor, HEIGHT);
   });
 
   it('resume downloading after a restart, unless the snapshot is a different one', async () => {
@@ -439,7 +381,7 @@ describe('snapshots', () => {
       await node.actor.ask.restoreChunk({ index, chunk: await chunkOf(origin.actor, index) });
     }
     node = await restart(node);
-    await assert.rejects(node.actor.ask.restoreEnd({}), coded('SNAPSHOT_NOT_BEGUN'));
+    await assert.rejects(node.actor.ask.restoreEnd({}), { code: 'SNAPSHOT_NOT_BEGUN' });
     const rest = all.filter((index) => index !== 1 && index !== 3);
     assert.deepEqual((await node.actor.ask.restoreBegin({ manifest })).missing, rest);
     // A chunk whose content was lost on disk.
@@ -449,30 +391,30 @@ describe('snapshots', () => {
     const other = encoded({ ...read, commitQc: qcOf(blockHash(read.header), HEIGHT, 9) });
     assert.deepEqual((await node.actor.ask.restoreBegin({ manifest: other })).missing, all);
     assert.deepEqual((await node.actor.ask.restoreBegin({ manifest })).missing, all);
-    await restore(origin.actor, node.actor, manifest);
+    await restore(origin.actor, node.actor, HEIGHT);
     // Nothing is left to do, and the snapshot serves others.
     assert.deepEqual(readdirSync(node.snapshots), ['4']);
-    assert.deepEqual(toHex(await made(node.actor, HEIGHT)), toHex(manifest));
+    assert.deepEqual(toHex(await untilSnapshot(node.actor, HEIGHT)), toHex(manifest));
   });
 
   it('are recreated if unfinished, retained two at a time, and removed if they belong to another chain', async () => {
     let node = await start(undefined, 2);
     await grow(node.actor, 4n);
-    await made(node.actor, 2n);
+    await untilSnapshot(node.actor, 2n);
     await node.actor.stop();
     rmSync(join(node.snapshots, '2'), { recursive: true });
     mkdirSync(join(node.snapshots, '2.new'));
     node = await start(node, 2);
-    await made(node.actor, 2n);
+    await untilSnapshot(node.actor, 2n);
     assert.deepEqual(readdirSync(node.snapshots), ['2']);
     await grow(node.actor, 5n);
-    await made(node.actor, 4n);
+    await untilSnapshot(node.actor, 4n);
     await grow(node.actor, 7n);
-    await made(node.actor, 6n);
+    await untilSnapshot(node.actor, 6n);
     assert.deepEqual((await node.actor.ask.snapshots({})).heights, [4n, 6n]);
-    await shows(node.actor, /potoroo_persistence_snapshot_height 6/);
+    await untilMetric(node.actor, /potoroo_persistence_snapshot_height 6/);
     await node.actor.stop();
-    const restarted = await start({ schema: `${node.schema}_anew`, snapshots: node.snapshots }, 0);
+    const restarted = await start({ schema: `${node.schema}_other`, snapshots: node.snapshots }, 0);
     assert.deepEqual((await restarted.actor.ask.snapshots({})).heights, []);
     assert.deepEqual(readdirSync(node.snapshots), []);
   });
@@ -480,32 +422,30 @@ describe('snapshots', () => {
   it('do not affect a node that has nowhere to store them', async () => {
     const snapshots = join(directory, 'a-file');
     writeFileSync(snapshots, '');
-    const { actor } = await start({ schema: 'placeless', snapshots });
+    const { actor } = await start({ schema: 'unwritable', snapshots });
     await grow(actor, HEIGHT + 2n);
     assert.deepEqual(await actor.ask.snapshots({}), { heights: [], earliest: 1n });
     // One failure for the directory itself, and one for the snapshot of height 4.
-    await shows(actor, /snapshot_failures_total 2/);
+    await untilMetric(actor, /snapshot_failures_total 2/);
     await grow(actor, 8n);
   });
 
   it('block no readers, and allow no concurrent commit', async () => {
     const { actor, schema } = await start();
-    const untouched = await shown(actor);
+    const untouched = await stateOf(actor);
     const block = draft(await actor.ask.tip({}), BLOCKS[0]);
     const { blockHash: hash } = await actor.ask.stage(block);
-    const { missing } = await actor.ask.restoreBegin({ manifest });
-    for (const index of missing) await actor.ask.restoreChunk({ index, chunk: await chunkOf(origin.actor, index) });
+    await download(origin.actor, actor, HEIGHT);
     const lock = await lockTable(schema, 'journal');
     const end = actor.ask.restoreEnd({});
     await lock.waitedFor();
-    assert.equal(await shown(actor), untouched);
-    await assert.rejects(actor.ask.stage(draft({ height: 1n, blockHash: hash })), coded('SNAPSHOT_RESTORING'));
-    const commit = actor.ask.commit({ blockHash: hash, commitQc: qcOf(hash) });
-    await assert.rejects(commit, coded('SNAPSHOT_RESTORING'));
-    await assert.rejects(actor.ask.restoreEnd({}), coded('SNAPSHOT_RESTORING'));
+    assert.equal(await stateOf(actor), untouched);
+    await assert.rejects(actor.ask.stage(draft({ height: 1n, blockHash: hash })), { code: 'SNAPSHOT_RESTORING' });
+    await assert.rejects(commit(actor, { blockHash: hash }), { code: 'SNAPSHOT_RESTORING' });
+    await assert.rejects(actor.ask.restoreEnd({}), { code: 'SNAPSHOT_RESTORING' });
     await lock.release();
     assert.equal((await end).height, HEIGHT);
-    await assert.rejects(actor.ask.stage(draft({ height: 1n, blockHash: hash })), coded('PARENT_UNKNOWN'));
+    await assert.rejects(actor.ask.stage(draft({ height: 1n, blockHash: hash })), { code: 'PARENT_UNKNOWN' });
     await grow(actor, 6n);
   });
 
@@ -524,12 +464,12 @@ describe('snapshots', () => {
         const lock = waits === undefined ? null : await lockTable(storage.schema, waits);
         const child = await restorer(storage, at);
         await lock?.waitedFor();
-        await kill(child);
+        await child.end('SIGKILL');
         const starting = start(storage);
         await lock?.release();
         const { actor } = await starting;
         assert.equal((await actor.ask.tip({})).height, restored ? HEIGHT : 0n);
-        if (!restored) await restore(origin.actor, actor, manifest);
+        if (!restored) await restore(origin.actor, actor, HEIGHT);
         await grow(actor, HEIGHT + 1n);
       });
     }
@@ -539,7 +479,7 @@ describe('snapshots', () => {
         const storage = await emptyNode();
         const child = await restorer(storage, 'ending');
         await new Promise((resolve) => setTimeout(resolve, delayMs));
-        await kill(child);
+        await child.end('SIGKILL');
         const { actor } = await start(storage);
         const { height } = await actor.ask.tip({});
         assert.ok(height === 0n || height === HEIGHT, `height ${height}`);
@@ -562,19 +502,16 @@ describe('snapshots', () => {
   }
 
   /** A process that restores a snapshot, run until it prints the given line. */
-  async function restorer(storage: { schema: string; snapshots: string }, until: string): Promise<ChildProcess> {
+  async function restorer(storage: { schema: string; snapshots: string }, line: string): Promise<RunningProcess> {
     const genesis = join(directory, 'genesis.json');
     writeFileSync(genesis, GENESIS);
     // The origin may be writing to its own directory, and opening a store removes unfinished snapshots.
     const source = join(directory, 'source');
     if (!readdirSync(directory).includes('source')) await copySnapshot(source);
-    const child = spawn(
-      process.execPath,
-      [RESTORER, server.url, storage.schema, storage.snapshots, source, String(HEIGHT), genesis],
-      { stdio: ['ignore', 'pipe', 'inherit'] },
-    );
-    for await (const line of createInterface({ input: child.stdout })) if (line === until) return child;
-    throw new Error(`the restorer ended before "${until}"`);
+    const parameters = [server.url, storage.schema, storage.snapshots, source, String(HEIGHT), genesis];
+    const child = new RunningProcess([process.execPath, RESTORER, ...parameters]);
+    await child.waitForOutput(new RegExp(`^${line}$`, 'm'));
+    return child;
   }
 
   async function copySnapshot(source: string): Promise<void> {
@@ -582,7 +519,7 @@ describe('snapshots', () => {
     mkdirSync(directory, { recursive: true });
     writeFileSync(join(directory, 'manifest'), manifest);
     for (const index of read.chunks.keys()) {
-      writeFileSync(join(directory, `chunk-${String(index).padStart(5, '0')}`), await chunkOf(origin.actor, index));
+      writeFileSync(chunkFile(directory, index), await chunkOf(origin.actor, index));
     }
   }
 
@@ -594,9 +531,7 @@ describe('snapshots', () => {
     const waiting = () =>
       watcher`select 1 from pg_locks where not granted and relation = ${`${schema}.${table}`}::regclass`;
     return {
-      async waitedFor(): Promise<void> {
-        while ((await waiting()).length === 0) await new Promise((resolve) => setTimeout(resolve, 10));
-      },
+      waitedFor: () => until('a waiting writer', async () => (await waiting()).length > 0),
       async release(): Promise<void> {
         await holder`rollback`;
         await Promise.all([holder.end(), watcher.end()]);
@@ -604,13 +539,6 @@ describe('snapshots', () => {
     };
   }
 });
-
-async function kill(child: ChildProcess): Promise<void> {
-  if (child.exitCode !== null || child.signalCode !== null) return;
-  const exited = once(child, 'exit');
-  child.kill('SIGKILL');
-  await exited;
-}
 
 /** A manifest with replaced parts. A replaced header gets a matching certificate. */
 function encoded(manifest: SnapshotManifest, change: Partial<Header> = {}): Uint8Array {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { connect, testServer } from '../../testing/harness.ts';
+import { suiteServer } from '../../testing/suite.ts';
 
-test('bytea values survive the binary format, which a prepared statement uses for its results', async (t) => {
-  const server = await testServer();
-  const sql = connect(server.url, 'public');
-  t.after(() => sql.end().then(() => server.stop()));
+const server = await suiteServer();
+
+test('bytea values survive the binary format, which a prepared statement uses for its results', async () => {
+  const sql = server.connect('public');
   const echo = async (value: Uint8Array | null) => {
     const [row] = await sql`select ${value}::bytea as value, ${'é'}::text as text, length(${value}::bytea) as length`;
     assert.deepEqual({ ...row }, { value: value && Buffer.from(value), text: 'é', length: value?.length ?? null });

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
-import { after, before, describe, it } from 'node:test';
+import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { openDatabase } from '../../testing/earlier-rows.ts';
-import { type TestServer, testServer } from '../../testing/harness.ts';
-import type { Database, Transaction } from '../database.ts';
+import { suiteServer } from '../../testing/suite.ts';
+import type { Transaction } from '../database.ts';
 import { type ColumnValue, type CopyTarget, copyRows } from './copy.ts';
 import { insertRows } from './insert.ts';
 
@@ -45,90 +44,67 @@ const METHODS: Record<string, Write> = {
     ),
 };
 
-describe('writing rows', () => {
-  let server: TestServer;
-  let database: Database;
-  before(async () => {
-    server = await testServer();
-    database = openDatabase(server.url, 'public');
-    await database.run(
-      Number.POSITIVE_INFINITY,
-      (sql) => sql`
-      create table sample (id int primary key, bytes bytea, words text, small int2, large int8,
-        amount numeric(39, 0), flag bool, list text[], facts json)`,
-    );
-  });
-  after(async () => {
-    await database.close();
-    await server.stop();
-  });
+const server = await suiteServer();
+const database = server.open('public');
+const query = (text: string) => database.run(Number.POSITIVE_INFINITY, (sql) => sql.unsafe(text));
+await query(`create table sample (id int primary key, bytes bytea, words text, small int2, large int8,
+  amount numeric(39, 0), flag bool, list text[], facts json)`);
 
-  const stored = () =>
-    database.run(
-      Number.POSITIVE_INFINITY,
-      (sql) => sql`
-      select bytes, words, small, large, amount, flag, to_json(list)::text as list, facts::text from sample order by id`,
-    );
+const stored = () =>
+  query(
+    'select bytes, words, small, large, amount, flag, to_json(list)::text as list, facts::text from sample order by id',
+  );
+const storedWords = async () => (await stored()).map(({ words }) => words);
 
-  for (const [method, write] of Object.entries(METHODS))
-    describe(`by ${method}`, () => {
-      const copy = (rows: ColumnValue[][]) =>
-        database.transaction(Number.POSITIVE_INFINITY, async (tx) => {
-          await tx()`truncate sample`;
-          await write(tx, rows);
-        });
-
-      it('replaces a lone surrogate', async () => {
-        await copy([[1, null, 'cut \ud83d', 0, 0n, 0n, false, ['\ud83d']]]);
-        const [found] = await stored();
-        assert.deepEqual([found?.words, found?.list], ['cut \ufffd', '["\ufffd"]']);
+for (const [method, write] of Object.entries(METHODS))
+  describe(`writing rows by ${method}`, () => {
+    const copy = (rows: ColumnValue[][]) =>
+      database.transaction(Number.POSITIVE_INFINITY, async (tx) => {
+        await tx()`truncate sample`;
+        await write(tx, rows);
       });
 
-      it('stores any value unchanged', async () => {
-        await fc.assert(
-          fc.asyncProperty(fc.array(row, { maxLength: 20 }), async (rows) => {
-            await copy(rows.map((values, index) => [index, ...values]));
-            assert.deepEqual(
-              (await stored()).map((found) => [
-                Buffer.from(found.bytes).toString('hex'),
-                found.words,
-                found.small,
-                found.large,
-                found.amount,
-                found.flag,
-                JSON.parse(found.list),
-                found.facts,
-              ]),
-              rows.map(([bytes, ...rest]) => [Buffer.from(bytes).toString('hex'), ...rest]),
-            );
-          }),
-          { numRuns: 40 },
-        );
-      });
-
-      it('sends more than one chunk', async () => {
-        const bytes = new Uint8Array(200_000).fill(7);
-        await copy(Array.from({ length: 20 }, (_, index) => [index, bytes, '', 0, 0n, null, false, []]));
-        const [sum] = await database.run(
-          Number.POSITIVE_INFINITY,
-          (sql) => sql`select sum(length(bytes))::int4 as n from sample`,
-        );
-        assert.equal(sum?.n, 4_000_000);
-      });
-
-      it('fails on a constraint violation and leaves the connection usable', async () => {
-        await copy([[1, null, 'kept', 0, 0n, 0n, false, []]]);
-        const twice: ColumnValue[] = [1, null, 'twice', 0, 0n, 0n, false, []];
-        await assert.rejects(copy([twice, twice]), /duplicate key value violates unique constraint "sample_pkey"/);
-        assert.deepEqual(
-          (await stored()).map(({ words }) => words),
-          ['kept'],
-        );
-        await copy([twice]);
-        assert.deepEqual(
-          (await stored()).map(({ words }) => words),
-          ['twice'],
-        );
-      });
+    it('replaces a lone surrogate', async () => {
+      await copy([[1, null, 'cut \ud83d', 0, 0n, 0n, false, ['\ud83d']]]);
+      const [found] = await stored();
+      assert.deepEqual([found?.words, found?.list], ['cut \ufffd', '["\ufffd"]']);
     });
-});
+
+    it('stores any value unchanged', async () => {
+      await fc.assert(
+        fc.asyncProperty(fc.array(row, { maxLength: 20 }), async (rows) => {
+          await copy(rows.map((values, index) => [index, ...values]));
+          assert.deepEqual(
+            (await stored()).map((found) => [
+              Buffer.from(found.bytes).toString('hex'),
+              found.words,
+              found.small,
+              found.large,
+              found.amount,
+              found.flag,
+              JSON.parse(found.list),
+              found.facts,
+            ]),
+            rows.map(([bytes, ...rest]) => [Buffer.from(bytes).toString('hex'), ...rest]),
+          );
+        }),
+        { numRuns: 40 },
+      );
+    });
+
+    it('sends more than one chunk', async () => {
+      const bytes = new Uint8Array(200_000).fill(7);
+      await copy(Array.from({ length: 20 }, (_, index) => [index, bytes, '', 0, 0n, null, false, []]));
+      const [sum] = await query('select sum(length(bytes))::int4 as n from sample');
+      assert.equal(sum?.n, 4_000_000);
+    });
+
+    it('fails on a constraint violation and leaves the connection usable', async () => {
+      await copy([[1, null, 'kept', 0, 0n, 0n, false, []]]);
+      const twice: ColumnValue[] = [1, null, 'twice', 0, 0n, 0n, false, []];
+      await assert.rejects(copy([twice, twice]), /duplicate key value violates unique constraint "sample_pkey"/);
+      assert.deepEqual(await storedWords(), ['kept']);
+      await copy([twice]);
+      assert.deepEqual(await storedWords(), ['twice']);
+    });
+  });

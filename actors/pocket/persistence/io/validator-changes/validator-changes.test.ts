@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
+import { before, describe, it } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { systemClock } from '../../../../../runtime/clock.ts';
 import { Client, trustGenesis } from '../../../../../sdk/client.ts';
 import { LightClient } from '../../../../../sdk/light-client.ts';
-import { potoroo, until } from '../../../../../test/support/command.ts';
+import { potoroo } from '../../../../../test/support/command.ts';
 import { fetchTransportWith } from '../../../api/client/testing/scripted-transport.ts';
 import { listValidatorChanges } from '../../../api/routes/proofs.ts';
 import type { ResponseOf } from '../../../api/routes/route.ts';
@@ -21,19 +21,10 @@ import { healthyPeers, startNode } from '../../../rpc/testing/node.ts';
 import { databaseConfigSchema } from '../../config.ts';
 import type { StoredHeader } from '../../protocol.ts';
 import { migrateSchema, withDatabase } from '../../testing/earlier-rows.ts';
-import {
-  advance,
-  connect,
-  qcOf,
-  silent,
-  startActor,
-  type TestActor,
-  type TestServer,
-  testGenesis,
-  testServer,
-} from '../../testing/harness.ts';
+import { download, restore, untilSnapshot } from '../../testing/fixtures.ts';
+import { advance, connect, qcOf, silent, type startActor, type TestActor, testGenesis } from '../../testing/harness.ts';
+import { suiteServer } from '../../testing/suite.ts';
 import { prune } from '../pruning/prune.ts';
-import { checkChain } from '../repair/check-chain.ts';
 import { rollBack } from '../repair/rollback.ts';
 import { createSnapshot, restoreFrom } from '../snapshots/snapshot-directory.ts';
 
@@ -58,33 +49,18 @@ const TIP = 26n;
 const RELEASED = 'actors/pocket/persistence/testing/chains-f55cd62b.json.gz';
 const RELEASED_VERSION = 20;
 
-let server: TestServer;
+const server = await suiteServer();
+const start = (schema: string, options?: Parameters<typeof startActor>[1]) =>
+  server.startActor({ schema, genesis: GENESIS, ...options });
 let origin: TestActor;
-const running = new Set<TestActor>();
 
 before(async () => {
-  server = await testServer();
   origin = await start('potoroo', { interval: Number(SNAPSHOT) });
   await grow(origin, SNAPSHOT + 1n);
-  await until('a snapshot', async () => (await origin.ask.snapshots({})).heights.length === 1);
+  await untilSnapshot(origin, SNAPSHOT);
   await grow(origin, TIP);
-  await until('both snapshots', async () => (await origin.ask.snapshots({})).heights.length === 2);
+  await untilSnapshot(origin, 2n * SNAPSHOT);
 });
-after(async () => {
-  for (const actor of running) await actor.stop();
-  await server.stop();
-});
-
-async function start(schema: string, options: Parameters<typeof startActor>[1] = {}): Promise<TestActor> {
-  const actor = await startActor(server.url, { schema, genesis: GENESIS, ...options });
-  running.add(actor);
-  return actor;
-}
-
-function stop(actor: TestActor): Promise<void> {
-  running.delete(actor);
-  return actor.stop();
-}
 
 /** Every second block changes the validator's row, but not the set. */
 async function grow(actor: TestActor, to: bigint): Promise<void> {
@@ -92,13 +68,6 @@ async function grow(actor: TestActor, to: bigint): Promise<void> {
     const stakedAmount = STAKES.findLast(([from]) => from <= height)?.[1] ?? validator.stakedAmount;
     const isTouched = CHANGES.includes(height) || height % 2n === 0n;
     await advance(actor, { actors: isTouched ? [{ ...validator, stakedAmount, missedBlocks: height }] : [] });
-  }
-}
-
-async function download(from: TestActor, to: TestActor, height = SNAPSHOT): Promise<void> {
-  const { manifest } = await from.ask.manifest({ height });
-  for (const index of (await to.ask.restoreBegin({ manifest: manifest! })).missing) {
-    await to.ask.restoreChunk({ index, chunk: (await from.ask.chunk({ height, index })).chunk! });
   }
 }
 
@@ -112,10 +81,7 @@ function heightsOf(headers: readonly StoredHeader[]): bigint[] {
 }
 
 async function faultsOf(schema: string): Promise<string[]> {
-  const check = withDatabase(server.url, schema, (one) =>
-    one.transaction(Infinity, (tx) => checkChain(tx, () => undefined)),
-  );
-  return (await check).faults.map(({ from, message }) => `${from}: ${message}`);
+  return (await server.check(schema)).faults.map(({ from, message }) => `${from}: ${message}`);
 }
 
 async function query(schema: string, statement: string): Promise<string[]> {
@@ -123,6 +89,8 @@ async function query(schema: string, statement: string): Promise<string[]> {
   const rows = await sql.unsafe(statement).finally(() => sql.end());
   return rows.map((row) => Object.values(row).join());
 }
+
+const recorded = (schema: string) => query(schema, 'select height from validator_change order by 1');
 
 async function loadReleased(schema: string, name = schema): Promise<void> {
   const chains: Record<string, Record<string, string[]>> = JSON.parse(gunzipSync(readFileSync(RELEASED)).toString());
@@ -140,9 +108,9 @@ describe('the record of validator set changes', () => {
   it('is written at commit, follows a rollback, and is checked', async () => {
     const actor = await start('checked');
     await grow(actor, 10n);
-    await stop(actor);
+    await actor.stop();
     await withDatabase(server.url, 'checked', (database) => rollBack(database, { blocks: 2n, genesis }));
-    assert.deepEqual(await query('checked', 'select height from validator_change order by 1'), ['3', '6']);
+    assert.deepEqual(await recorded('checked'), ['3', '6']);
     assert.deepEqual(await faultsOf('checked'), []);
     await query(
       'checked',
@@ -204,8 +172,7 @@ describe('the record of validator set changes', () => {
       await child.ask.restoreChanges({ after: 0n, changes });
       await child.ask.restoreChanges({ after: 0n, changes: changes.slice(0, 1) });
       await child.ask.restoreChanges({ after: 3n, changes: changes.slice(1, 3) });
-      await download(parent, child);
-      await child.ask.restoreEnd({});
+      await restore(parent, child, SNAPSHOT);
       assert.deepEqual(
         [heightsOf(await changesOf(child)), await child.ask.changeGap({})],
         [CHANGES.slice(0, 4), { gap: null }],
@@ -216,7 +183,7 @@ describe('the record of validator set changes', () => {
     // Release 0.5.0 asks for one kept header at a time, and needs a snapshot at or above the first block.
     assert.deepEqual(heightsOf((await parent.ask.headers({ from: 4n, count: 2 })).headers), [6n]);
     await grow(parent, SNAPSHOT + 2n);
-    await until('its own snapshot', async () => (await parent.ask.snapshots({})).heights.includes(SNAPSHOT + 1n));
+    await untilSnapshot(parent, SNAPSHOT + 1n);
   });
 
   it('travels with an exported snapshot, and is verified when that is restored', async () => {
@@ -226,16 +193,16 @@ describe('the record of validator set changes', () => {
     );
     const actor = await start('copied');
     await grow(actor, 4n);
-    await stop(actor);
-    const restore = () =>
+    await actor.stop();
+    const restoreCopy = () =>
       withDatabase(server.url, 'copied', (one) => restoreFrom(one, snapshot, { genesis, relays: null }));
     const file = join(directory, 'validator-changes-0');
     const intact = readFileSync(file);
     writeFileSync(file, encodeSyncResponse({ kind: 'headers', headers: forge(await changesOf(origin)) }));
-    await assert.rejects(restore(), { code: 'LIGHT_QC_FOREIGN' });
+    await assert.rejects(restoreCopy(), { code: 'LIGHT_QC_FOREIGN' });
     writeFileSync(file, intact);
-    await restore();
-    assert.deepEqual(await query('copied', 'select height from validator_change order by 1'), ['3', '6', '9', '12']);
+    await restoreCopy();
+    assert.deepEqual(await recorded('copied'), ['3', '6', '9', '12']);
   });
 
   it('keeps a set that was replaced by its predecessor when an exported snapshot is restored', async () => {
@@ -243,9 +210,9 @@ describe('the record of validator set changes', () => {
     const snapshot = await withDatabase(server.url, 'potoroo', (one) =>
       createSnapshot(one, directory, { height: 8n, genesis }),
     );
-    await stop(await start('early'));
+    await (await start('early')).stop();
     await withDatabase(server.url, 'early', (one) => restoreFrom(one, snapshot, { genesis, relays: null }));
-    assert.deepEqual(await query('early', 'select height from validator_change order by 1'), ['3', '6']);
+    assert.deepEqual(await recorded('early'), ['3', '6']);
   });
 
   it('is built by the migration from what release 0.5.0 stored', async () => {
@@ -273,7 +240,7 @@ describe('the record of validator set changes', () => {
       from actor, generate_series(25, 60000) h where height = 24`,
     );
     await migrateSchema(server.url, 'missed');
-    assert.deepEqual(await query('missed', 'select height from validator_change order by 1'), CHANGES.map(String));
+    assert.deepEqual(await recorded('missed'), CHANGES.map(String));
   });
 
   it('is not lost by pruning beside a released node', async () => {
@@ -288,8 +255,7 @@ describe('the record of validator set changes', () => {
 
   it('is completed from peers after a snapshot that skipped changes', async () => {
     const actor = await start('gapped');
-    await download(origin, actor);
-    await actor.ask.restoreEnd({});
+    await restore(origin, actor, SNAPSHOT);
     assert.deepEqual(await actor.ask.changeGap({}), { gap: { after: 0n, before: SNAPSHOT } });
     const all = await changesOf(origin);
     // A released peer, one with the same gap, a forger, and an honest one.
@@ -322,10 +288,9 @@ describe('sync', () => {
   it('cannot replace the blocks of an archive, even one that began at a snapshot', async () => {
     const actor = await start('kept');
     await grow(actor, 1n);
-    await assert.rejects(download(origin, actor), { code: 'SNAPSHOT_FORBIDDEN' });
+    await assert.rejects(download(origin, actor, SNAPSHOT), { code: 'SNAPSHOT_FORBIDDEN' });
     const joined = await start('kept_joined');
-    await download(origin, joined);
-    await joined.ask.restoreEnd({});
+    await restore(origin, joined, SNAPSHOT);
     await grow(joined, SNAPSHOT + 1n);
     await assert.rejects(download(origin, joined, 2n * SNAPSHOT), { code: 'SNAPSHOT_FORBIDDEN' });
   });
@@ -333,21 +298,21 @@ describe('sync', () => {
   it('replaces the blocks that a new archive fetched during its download, also after a restart', async () => {
     const snapshots = join(server.home, 'joining');
     let actor = await start('joining', { snapshots });
-    await download(origin, actor);
+    await download(origin, actor, SNAPSHOT);
     await grow(actor, 4n);
-    await stop(actor);
+    await actor.stop();
     actor = await start('joining', { snapshots, startFrom: 'genesis' });
-    await assert.rejects(download(origin, actor), { code: 'SNAPSHOT_FORBIDDEN' });
-    await stop(actor);
+    await assert.rejects(download(origin, actor, SNAPSHOT), { code: 'SNAPSHOT_FORBIDDEN' });
+    await actor.stop();
     actor = await start('joining', { snapshots });
-    await download(origin, actor);
+    await download(origin, actor, SNAPSHOT);
     assert.equal((await actor.ask.restoreEnd({})).height, SNAPSHOT);
     assert.deepEqual(heightsOf(await changesOf(actor)), [3n, SNAPSHOT]);
   });
 
   it('stops a restore if the archive has passed its first snapshot meanwhile', async () => {
     const actor = await start('passed');
-    await download(origin, actor);
+    await download(origin, actor, SNAPSHOT);
     await grow(actor, 1n);
     await download(origin, actor, 2n * SNAPSHOT);
     await grow(actor, SNAPSHOT);

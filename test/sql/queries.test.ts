@@ -2,21 +2,20 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { compactIndex } from '../../actors/pocket/persistence/io/history/merge.ts';
 import { withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
-import { connect, startActor, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
+import { suiteServer } from '../../actors/pocket/persistence/testing/suite.ts';
 import { until } from '../support/command.ts';
-import { measureQuery, obviousQuestions, type QueryCost } from './questions.ts';
+import { measureQuery, obviousQueries, type QueryCost } from './queries.ts';
 import { SyntheticChain } from './synthetic-chain.ts';
 import { untilRowsFilled } from './views.ts';
 
 const [BLOCKS, TRANSACTIONS] = [15, 100];
+const server = await suiteServer({ autovacuum: 'off' });
 
 test('no lookup reads twice as much on a chain that is ten times as long', async (t) => {
-  const server = await testServer({ autovacuum: 'off' });
   const chain = new SyntheticChain(150);
-  const sql = connect(server.url);
-  const start = () => startActor(server.url, { genesis: chain.genesis, sqlRows: true });
-  t.after(() => sql.end().finally(server.stop));
-  const extendAndAsk = async (blocks: number): Promise<Map<string, QueryCost>> => {
+  const sql = server.connect();
+  const start = () => server.startActor({ genesis: chain.genesis, sqlRows: true });
+  const extendAndMeasure = async (blocks: number): Promise<Map<string, QueryCost>> => {
     let actor = await start();
     await chain.extend(actor, blocks, TRANSACTIONS).finally(actor.stop);
     // The number of index segments rises with commits and falls with merges. A start merges those of the last commits.
@@ -27,11 +26,11 @@ test('no lookup reads twice as much on a chain that is ten times as long', async
     await withDatabase(server.url, 'potoroo', compactIndex);
     await sql`vacuum analyze`;
     const costs = new Map<string, QueryCost>();
-    for (const [name, query] of await obviousQuestions(sql, chain)) costs.set(name, await measureQuery(sql, query));
+    for (const [name, query] of await obviousQueries(sql, chain)) costs.set(name, await measureQuery(sql, query));
     return costs;
   };
-  const short = await extendAndAsk(BLOCKS);
-  const long = await extendAndAsk(9 * BLOCKS);
+  const short = await extendAndMeasure(BLOCKS);
+  const long = await extendAndMeasure(9 * BLOCKS);
   assert.equal(long.size, 20);
   for (const [name, { rows, buffers }] of long) {
     const before = short.get(name)!;

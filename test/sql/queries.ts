@@ -4,10 +4,7 @@ import { type SyntheticChain, timeOf } from './synthetic-chain.ts';
 const NOBODY = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
 
 /** Lookups as a user or a dashboard tool would write them. No result's size depends on the chain's length. */
-export async function obviousQuestions(
-  sql: postgres.Sql,
-  { busy, quiet }: SyntheticChain,
-): Promise<Map<string, string>> {
+export async function obviousQueries(sql: postgres.Sql, { busy, quiet }: SyntheticChain): Promise<Map<string, string>> {
   const [known] = await sql`
     select b.height::integer, b.hash as block, t.hash
     from v_blocks b, transaction_at(b.height, 7) t where b.height = (select latest / 2 from v_extent)`;
