@@ -7,10 +7,8 @@
  *
  * With `--own`, all nodes share one external server that has unfavourable default settings.
  */
+import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
@@ -27,6 +25,8 @@ import { loadOn } from '../support/checks/load.ts';
 import { SafetyWatch } from '../support/checks/safety-watch.ts';
 import { BIN, potoroo, until } from '../support/command.ts';
 import { editConfig } from '../support/edit-config.ts';
+import { fetchJson } from '../support/http.ts';
+import { runScenario } from '../support/scenario.ts';
 import { describeFault, injectFault, MAX_LAG_BLOCKS } from './faults.ts';
 import { ARCHIVE_NODES, KEPT_BLOCKS, planFaults } from './plan.ts';
 
@@ -83,11 +83,8 @@ async function auditChains(network: Localnet, urls: readonly string[], accepted:
 }
 
 async function areMempoolsEmpty(urls: readonly string[]): Promise<boolean> {
-  const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' };
-  const pages = await Promise.all(
-    urls.map(async (url) => (await fetch(`${url}/v1/query/unconfirmed_txs`, request)).json()),
-  );
-  return pages.every((page) => (page as { total_txs?: number }).total_txs === 0);
+  const read = (url: string) => fetchJson<{ total_txs?: number }>(`${url}/v1/query/unconfirmed_txs`, {});
+  return (await Promise.all(urls.map(read))).every(({ total_txs }) => total_txs === 0);
 }
 
 /** Waits until all nodes have caught up and the chain has advanced. */
@@ -147,10 +144,8 @@ async function runCrashTest(directory: string, own: TestServer | null): Promise<
 }
 
 report(`seed ${flags.seed}`);
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-storm-'));
-const own = flags.own ? await testServer(HOSTILE_SETTINGS) : null;
-const violations = await runCrashTest(directory, own).finally(() => own?.stop());
-for (const what of violations) report(what);
-report(violations.length === 0 ? 'passed: no transaction was lost and all chains agree' : `see ${directory}`);
-if (violations.length === 0) rmSync(directory, { recursive: true, force: true });
-process.exit(violations.length === 0 ? 0 : 1);
+await runScenario('storm', async ({ directory, defer }) => {
+  const own = flags.own ? await testServer(HOSTILE_SETTINGS) : null;
+  defer(() => own?.stop());
+  assert.deepEqual(await runCrashTest(directory, own), []);
+});

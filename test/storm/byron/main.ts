@@ -5,11 +5,10 @@
  *
  * Byron scenarios that are too slow for `npm test`. Each one's file says what it checks.
  */
+import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { runScenario } from '../../support/scenario.ts';
 import { runCrashTest } from './crashes.ts';
 import { runLeaderScheduleTest } from './leader-schedule.ts';
 import type { Reporter } from './network.ts';
@@ -43,9 +42,4 @@ const [name = ''] = positionals;
 const scenario = Object.hasOwn(SCENARIOS, name) ? SCENARIOS[name] : undefined;
 if (scenario === undefined) throw new Error(`name one of these scenarios: ${Object.keys(SCENARIOS).join(', ')}`);
 report(`seed ${flags.seed}`);
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-byron-'));
-const violations = await scenario(directory);
-for (const what of violations) report(what);
-report(violations.length === 0 ? 'passed' : `see ${directory}`);
-if (violations.length === 0) rmSync(directory, { recursive: true, force: true });
-process.exit(violations.length === 0 ? 0 : 1);
+await runScenario('byron', async ({ directory }) => assert.deepEqual(await scenario(directory), []));

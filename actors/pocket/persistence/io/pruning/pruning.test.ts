@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { createHome } from '../../../../../config/home.ts';
 import { systemClock } from '../../../../../runtime/clock.ts';
-import { potoroo, until } from '../../../../../test/support/command.ts';
+import { potorooJson, until } from '../../../../../test/support/command.ts';
 import { decodeHeader } from '../../../chain/blocks/block.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
@@ -264,11 +264,7 @@ test('a pruned chain', async (t) => {
   });
 
   await t.test('is pruned and measured from the command line', async () => {
-    const json = async (...words: string[]) => {
-      const { code, stdout, stderr } = await potoroo('db', ...words, '--home', home, '--json');
-      assert.equal(code, 0, stderr);
-      return JSON.parse(stdout);
-    };
+    const json = (...words: string[]) => potorooJson('db', ...words, '--home', home);
     const first = Number(await tip()) - 17;
     const planned = await json('prune', '--keep', '18', '--dry-run');
     const done = await json('prune', '--keep', '18');
