@@ -1,3 +1,4 @@
+import { postJson } from '../test/support/http.ts';
 import { VALIDATORS, withNetwork } from './cluster/network.ts';
 import { findBuild } from './cluster/systems.ts';
 import { type LoadMetrics, measureUnderLoad } from './cluster/under-load.ts';
@@ -39,8 +40,7 @@ async function measure(blocks: Row['blocks'], ibc: Row['ibc']): Promise<Row> {
 }
 
 async function readLag(url: string): Promise<number | null> {
-  const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' };
-  const checkpoint = await fetch(`${url}/v1/ibc/checkpoint`, request);
+  const checkpoint = await postJson(`${url}/v1/ibc/checkpoint`, {});
   if (checkpoint.status === 404) return null;
   const heightIn = async (response: Response) => ((await response.json()) as { height: number }).height;
   return (await heightIn(await fetch(`${url}/v1/query/height`))) - (await heightIn(checkpoint));

@@ -3,8 +3,8 @@
  * the supervisor.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { AdminClient } from '../actors/nodes/admin.ts';
-import { findActor, waitUntilRunning } from '../cli/commands/actor/wait.ts';
+import { AdminClient, findActor } from '../actors/nodes/admin.ts';
+import { waitUntilRunning } from '../cli/commands/actor/wait.ts';
 import { percentile } from '../local-network/report.ts';
 import { FAULTS, type Fault } from '../runtime/supervision/child-spec.ts';
 import type { LocalNetwork } from '../test/support/local-network.ts';

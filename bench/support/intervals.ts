@@ -23,8 +23,7 @@ export async function measureBlockIntervals(network: LocalNetwork, seconds: numb
   const blocks: { timestamp_ms: number; hashes: string[] }[] = [];
   for (let from = first; from <= last; from += MAX_HEIGHTS) {
     const to = Math.min(last, from + MAX_HEIGHTS - 1);
-    const answer = await fetch(`${network.node(1).rpc_url}/v1/query/tx_hashes?from=${from}&to=${to}`);
-    blocks.push(...((await answer.json()) as typeof blocks));
+    blocks.push(...(await network.query<typeof blocks>(1, `/v1/query/tx_hashes?from=${from}&to=${to}`)));
   }
   const intervals = blocks.slice(1).map((block, index) => block.timestamp_ms - blocks[index]!.timestamp_ms);
   return {
