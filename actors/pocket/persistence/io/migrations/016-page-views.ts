@@ -43,7 +43,7 @@ const AMOUNT = `(select amount_of(substr(p.data, l.slot % 1024 * (length(p.data)
 
 const BASE = '(select min(c.height) from checkpoint c where c.is_ready)';
 
-/** Replaces the tables `tx` and `account` with the pages of migration 15. The public views keep their rows. */
+/** Replaces tables `tx` and `account` with the pages of migration 15. Public views and functions keep their rows. */
 export const pageViews: Migration = {
   version: 16,
   name: 'page-views',
