@@ -1,5 +1,6 @@
-import { type Command, InvalidArgumentError } from 'commander';
+import { InvalidArgumentError } from 'commander';
 import { NATIVE_DENOM, normalizeDenom, VOUCHER_DENOM } from '../../actors/pocket/chain/ibc/packet.ts';
+import type { Command } from '../command.ts';
 
 /** Adds --denom, which accepts a token's name in any letter case. */
 export function withDenom(command: Command): Command {

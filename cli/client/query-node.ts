@@ -1,5 +1,5 @@
-import type { Command } from 'commander';
 import { type NodeClient, withClient } from '../../sdk/node/node-client.ts';
+import type { Command } from '../command.ts';
 import { parseHeightArgument, resolveNodeUrl, type TargetFlags, withHeight, withNode } from './resolve-node.ts';
 
 export interface QueryFlags extends TargetFlags {
@@ -9,7 +9,7 @@ export interface QueryFlags extends TargetFlags {
 
 /** Adds the options of a command that reads the state at a height. */
 export function withQuery(command: Command): Command {
-  return withHeight(withNode(command)).option('--json', 'print JSON', false);
+  return withHeight(withNode(command)).jsonOption();
 }
 
 /** @throws USAGE, and the node's errors */

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
-import { type Command, Option } from 'commander';
+import { Option } from 'commander';
 import {
   ADDRESS_PREFIX,
   ADDRESS_PREFIX_FIX,
@@ -18,6 +18,7 @@ import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts'
 import { httpUrl } from '../../runtime/http/listen.ts';
 import { HIDDEN } from '../../runtime/logging/secrets.ts';
 import { splitUrls } from '../../sdk/node/node-client.ts';
+import type { Command } from '../command.ts';
 import { type Unlocked, unlockWithPassword } from '../terminal/password.ts';
 import { usageError } from '../terminal/terminal.ts';
 

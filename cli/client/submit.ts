@@ -1,4 +1,4 @@
-import { type Command, Option } from 'commander';
+import { Option } from 'commander';
 import { ACTOR_VALIDATOR } from '../../actors/pocket/chain/state/actor.ts';
 import type { Message, MessageEditStake, MessageStake } from '../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
@@ -11,6 +11,7 @@ import { waitUntilReady } from '../../sdk/client/transactions/readiness.ts';
 import { type SignedTransaction, signTransaction } from '../../sdk/client/transactions/sign.ts';
 import { toTransactionFile } from '../../sdk/client/transactions/transaction-file.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
+import type { Command } from '../command.ts';
 import { slashWarning } from '../commands/staking/slash-warning.ts';
 import { note, print, printJson, usageError } from '../terminal/terminal.ts';
 import { nodeAddressPrefix, resolveAddress } from './address.ts';
@@ -51,7 +52,7 @@ export interface SubmitFlags extends BroadcastFlags, MemoAndFeeFlags {
 export function withBroadcast(command: Command): Command {
   return withNode(command)
     .option('--wait', 'wait until the node is ready, and until the transaction is committed or expires', false)
-    .option('--json', 'print JSON', false);
+    .jsonOption();
 }
 
 /** Adds the options of a command that sends a message, which a group may sign too. */

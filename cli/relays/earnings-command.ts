@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Command } from 'commander';
 import { type Earning, type Earnings, earningsSchema, NO_EARNINGS } from '../../actors/pocket/miner/core/earnings.ts';
 import { hasCode } from '../../runtime/errors.ts';
 import { resolveHome, type TargetFlags, withNode } from '../client/resolve-node.ts';
+import { Command } from '../command.ts';
 import { formatColumns } from '../terminal/columns.ts';
 import { print, printJson } from '../terminal/terminal.ts';
 
@@ -12,18 +12,12 @@ const HEADINGS = ['session', 'service', 'application', 'servicer', 'relays', 'co
 export function earningsCommand(): Command {
   return withNode(new Command('earnings'))
     .description('Show servicer earnings by session, and the reason for any loss')
-    .option('--json', 'print one line of JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption('print one line of JSON')
+    .notes(`
 A session is served, claimed, proved if required, and then paid or lost. The servicer does not have to be running.
 On a busy service only some relays count. "relays" are those, and "counting" is their expected share of all served relays.
-
-Examples:
-  $ potoroo servicer earnings
-  $ potoroo servicer earnings --node 1
-`,
-    )
+`)
+    .examples('potoroo servicer earnings', 'potoroo servicer earnings --node 1')
     .action((flags: TargetFlags & { json: boolean }) => {
       const earnings = readEarnings(resolveHome(flags).relays);
       if (flags.json) return printJson(earnings);

@@ -1,7 +1,7 @@
-import { Command } from 'commander';
 import { normalizeAddress, toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { ADDRESS_FORMS, nodeAddressPrefix } from '../../client/address.ts';
 import { addressPrefixOption, localAddressPrefix, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 
 export function addressCommand(): Command {
@@ -9,8 +9,8 @@ export function addressCommand(): Command {
     .description('Check an address, and show it in hex and in Bech32. It asks a node only with --node')
     .argument('<address>', ADDRESS_FORMS)
     .addOption(addressPrefixOption().conflicts('node'))
-    .option('--json', 'print JSON', false)
-    .addHelpText('after', '\nExample:\n  $ potoroo account address 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa\n')
+    .jsonOption()
+    .examples('potoroo account address 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa')
     .action(async (text: string, flags: TargetFlags & { json: boolean }) => {
       const prefix = await (flags.node === undefined ? localAddressPrefix(flags) : nodeAddressPrefix(flags));
       const address = normalizeAddress(text, prefix);

@@ -1,16 +1,16 @@
-import { Command } from 'commander';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { withDenom } from '../../client/denom.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
+import { Command } from '../../command.ts';
 import { addressCommand } from './address-command.ts';
 
 export function accountCommand(): Command {
   return new Command('account')
     .description('Transfer funds between accounts, and convert addresses')
-    .addHelpText('after', '\nExample:\n  $ potoroo account send alice 00c7… 1000 --wait\n')
+    .examples('potoroo account send alice 00c7… 1000 --wait')
     .addCommand(sendCommand())
     .addCommand(addressCommand());
 }
@@ -23,13 +23,9 @@ function sendCommand(): Command {
     .argument('<from>', 'key name, address, or path of a key file')
     .argument('<to>', `recipient address: ${ADDRESS_FORMS}`)
     .argument('<amount>', "amount in uPOKT, or in the voucher's smallest unit; a whole number")
-    .addHelpText(
-      'after',
-      `
-Examples:
-  $ potoroo account send alice 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa 1000 --wait
-  $ potoroo account send 0554f492a74730076d738a63bf7a4a8e581dbc15 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa 1 --dir ./localnet
-`,
+    .examples(
+      'potoroo account send alice 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa 1000 --wait',
+      'potoroo account send 0554f492a74730076d738a63bf7a4a8e581dbc15 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa 1 --dir ./localnet',
     )
     .action(send);
 }

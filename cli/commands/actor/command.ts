@@ -1,8 +1,9 @@
-import { Command, Option } from 'commander';
+import { Option } from 'commander';
 import { AdminClient, findActor } from '../../../actors/nodes/admin.ts';
 import { formatDuration } from '../../../runtime/logging/duration.ts';
 import { FAULTS, type Fault } from '../../../runtime/supervision/child-spec.ts';
 import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { formatActorList, formatActorTree, toActorJson } from './format-status.ts';
 import { deadLettersCommand, reportCommand } from './record-commands.ts';
@@ -22,7 +23,7 @@ interface KillFlags extends Flags {
 export function actorCommand(): Command {
   return new Command('actor')
     .description('Inspect, kill and restart the actors of a node, and read their crash reports')
-    .addHelpText('after', '\nExample:\n  $ potoroo actor list --node 1\n')
+    .examples('potoroo actor list --node 1')
     .addCommand(listCommand())
     .addCommand(treeCommand())
     .addCommand(killCommand())
@@ -34,8 +35,8 @@ export function actorCommand(): Command {
 function listCommand(): Command {
   return withNode(new Command('list'))
     .description('List the actors of a running node with their state, restarts, last crash and memory')
-    .option('--json', 'print JSON', false)
-    .addHelpText('after', '\nExamples:\n  $ potoroo actor list --node 1\n  $ potoroo actor list --home ./node --json\n')
+    .jsonOption()
+    .examples('potoroo actor list --node 1', 'potoroo actor list --home ./node --json')
     .action(async (flags: Flags) => {
       const actors = await client(flags).status();
       if (flags.json) printJson(actors.map(toActorJson));
@@ -46,8 +47,8 @@ function listCommand(): Command {
 function treeCommand(): Command {
   return withNode(new Command('tree'))
     .description('Show the supervision tree of a running node: groups, actors and their dependents')
-    .option('--json', 'print JSON', false)
-    .addHelpText('after', '\nExample:\n  $ potoroo actor tree --node 1\n')
+    .jsonOption()
+    .examples('potoroo actor tree --node 1')
     .action(async (flags: Flags) => {
       const actors = await client(flags).status();
       if (flags.json) printJson(actors.map(({ name, group, dependents }) => ({ name, group, dependents })));
@@ -65,14 +66,10 @@ function killCommand(): Command {
         .default('terminate'),
     )
     .option('--wait', 'wait until it is running again', false)
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
-Examples:
-  $ potoroo actor kill consensus --node 2 --wait
-  $ potoroo actor kill persistence --by loop --wait --home ./node
-`,
+    .jsonOption()
+    .examples(
+      'potoroo actor kill consensus --node 2 --wait',
+      'potoroo actor kill persistence --by loop --wait --home ./node',
     )
     .action(kill);
 }
@@ -110,8 +107,8 @@ function restartCommand(): Command {
   return withNode(new Command('restart'))
     .description('Restart an actor and its dependents gracefully, and wait until they are running')
     .argument('<actor>', 'name of the actor')
-    .option('--json', 'print JSON', false)
-    .addHelpText('after', '\nExample:\n  $ potoroo actor restart rpc --home ./node\n')
+    .jsonOption()
+    .examples('potoroo actor restart rpc --home ./node')
     .action(async (name: string, flags: Flags) => {
       const admin = client(flags);
       await admin.restart(name);

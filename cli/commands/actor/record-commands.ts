@@ -1,4 +1,3 @@
-import { Command } from 'commander';
 import { CodedError } from '../../../runtime/errors.ts';
 import {
   crashReportSchema,
@@ -8,6 +7,7 @@ import {
   type StoredEntry,
 } from '../../../runtime/supervision/records.ts';
 import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { formatCrashList, formatCrashReport, formatDeadLetter, formatDeadLetterList } from './format-records.ts';
 
@@ -23,14 +23,10 @@ export function reportCommand(): Command {
     .description("List crash reports, or show an actor's newest one. The node may be stopped")
     .argument('[actor]', 'show the newest report of this actor')
     .option('--id <file>', 'show the report with this id')
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
-Examples:
-  $ potoroo actor report --node 1                list all reports, newest first
-  $ potoroo actor report consensus --node 1      show the newest report of consensus
-`,
+    .jsonOption()
+    .examples(
+      'potoroo actor report --node 1                list all reports, newest first',
+      'potoroo actor report consensus --node 1      show the newest report of consensus',
     )
     .action(showReports);
 }
@@ -61,8 +57,8 @@ export function deadLettersCommand(): Command {
   return withNode(new Command('dead-letters'))
     .description('List requests that were quarantined for crashing an actor twice, or show one with its body')
     .argument('[id]', 'show the dead letter with this id')
-    .option('--json', 'print JSON', false)
-    .addHelpText('after', '\nExample:\n  $ potoroo actor dead-letters --node 1\n')
+    .jsonOption()
+    .examples('potoroo actor dead-letters --node 1')
     .action((id: string | undefined, flags: Flags) => {
       const { deadLetters } = resolveHome(flags);
       if (id !== undefined) {

@@ -1,4 +1,4 @@
-import { Command } from 'commander';
+import { Command } from '../../command.ts';
 import { followCommand } from './follow-command.ts';
 import { initCommand } from './init-command.ts';
 import { localnetCommand } from './localnet-command.ts';
@@ -9,7 +9,7 @@ import { validateCommand } from './validate-command.ts';
 export function byronCommand(): Command {
   return new Command('byron')
     .description('Run, follow and validate Byron-era Cardano networks')
-    .addHelpText('after', '\nExample:\n  $ potoroo byron localnet\n')
+    .examples('potoroo byron localnet')
     .addCommand(localnetCommand())
     .addCommand(initCommand())
     .addCommand(startCommand())

@@ -1,9 +1,10 @@
-import { Command, InvalidArgumentError } from 'commander';
+import { InvalidArgumentError } from 'commander';
 import { decodeBlock } from '../../../actors/byron/chain/block.ts';
 import { readGenesisFile } from '../../../actors/byron/genesis-file.ts';
 import { followChain } from '../../../actors/byron/network/client.ts';
 import type { Point } from '../../../actors/byron/storage/protocol.ts';
 import { toHex } from '../../../wasm/bytes.ts';
+import { Command } from '../../command.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 
 interface Flags {
@@ -20,16 +21,13 @@ export function followCommand(): Command {
     .requiredOption('--genesis <file>', "the network's genesis file, as published")
     .option('--from <point>', 'start after this block: SLOT.HASH or origin (default: the tip)', pointOf)
     .option('--count <n>', 'exit after this many blocks', countOf, Number.POSITIVE_INFINITY)
-    .option('--json', 'print one JSON line per event', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption('print one JSON line per event')
+    .notes(`
 Works with any Cardano node whose chain is in the Byron era. To write your own client, see docs/byron/follow.md.
-
-Examples:
-  $ potoroo byron follow node.socket --genesis genesis.json
-  $ potoroo byron follow node.socket --genesis genesis.json --from origin --count 100 --json
-`,
+`)
+    .examples(
+      'potoroo byron follow node.socket --genesis genesis.json',
+      'potoroo byron follow node.socket --genesis genesis.json --from origin --count 100 --json',
     )
     .action(follow);
 }

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Command, InvalidArgumentError } from 'commander';
+import { InvalidArgumentError } from 'commander';
 import { readGenesisFile } from '../../../actors/byron/genesis-file.ts';
 import { defaultThreshold } from '../../../config/byron/signature-threshold.ts';
 import { requireNoHome } from '../../../config/home.ts';
@@ -8,6 +8,7 @@ import { CodedError } from '../../../runtime/errors.ts';
 import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
 import { toHex } from '../../../wasm/bytes.ts';
+import { Command } from '../../command.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson, programName } from '../../terminal/terminal.ts';
 import { collectPeer, type HostAndPort } from './addresses.ts';
@@ -39,16 +40,11 @@ export function initCommand(): Command {
       "the network's PBftSignatureThreshold (default: 0.22, or as in a local network if the genesis keys are too few for that)",
       parseFraction,
     )
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
-An existing home is never overwritten.
-
-Examples:
-  $ potoroo byron init --home ./node --genesis mainnet-byron-genesis.json --peer 203.0.113.7:3001
-  $ potoroo byron init --home ./second --genesis genesis.json --peer 127.0.0.1:3001 --port 0 --metrics-port 0
-`,
+    .jsonOption()
+    .notes('An existing home is never overwritten.')
+    .examples(
+      'potoroo byron init --home ./node --genesis mainnet-byron-genesis.json --peer 203.0.113.7:3001',
+      'potoroo byron init --home ./second --genesis genesis.json --peer 127.0.0.1:3001 --port 0 --metrics-port 0',
     )
     .action(init);
 }

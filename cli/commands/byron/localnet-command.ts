@@ -1,6 +1,6 @@
-import { Command } from 'commander';
 import { sendCommand } from '../../../local-network/byron/control.ts';
 import { localnetLayout } from '../../../local-network/files.ts';
+import { Command } from '../../command.ts';
 import { SCRIPT } from '../../script.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
@@ -34,19 +34,16 @@ export function localnetCommand(): Command {
     .option('--payments <n>', 'transfers per slot', wholeNumber(0, MAX_PAYMENTS), 1)
     .option('--line', 'connect the nodes in a line, so that transactions and blocks pass through all of them', false)
     .option('--dir <directory>', 'network directory, created on first use', DIRECTORY)
-    .option('--json', 'print a JSON summary at the end and send all other output to standard error', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption('print a JSON summary at the end and send all other output to standard error')
+    .notes(`
 With --slots, the exit code is 0 only if all nodes have the same chain, each block was forged by its slot leader, and every transfer
 is in a block.
-
-Examples:
-  $ potoroo byron localnet
-  $ potoroo byron localnet --nodes 7 --slots 500 --json
-  $ potoroo byron localnet pay 1 2 5000000
-  $ potoroo byron localnet node kill 2
-`,
+`)
+    .examples(
+      'potoroo byron localnet',
+      'potoroo byron localnet --nodes 7 --slots 500 --json',
+      'potoroo byron localnet pay 1 2 5000000',
+      'potoroo byron localnet node kill 2',
     )
     .action(async ({ dir: directory, slotMs, line: isLine, nodes, k, slots, payments, json }: Flags) => {
       const { runByronLocalnet } = await import('./localnet/run.ts');
@@ -65,8 +62,8 @@ function payCommand(): Command {
     .argument('<lovelace>', 'amount', wholeNumber(1, 1e15))
     .option('--node <n>', 'node to submit the transaction to', wholeNumber(1, MAX_NODES), 1)
     .option('--dir <directory>', 'network directory', DIRECTORY)
-    .option('--json', 'print JSON', false)
-    .addHelpText('after', '\nExample:\n  $ potoroo byron localnet pay 1 2 5000000 --node 3\n')
+    .jsonOption()
+    .examples('potoroo byron localnet pay 1 2 5000000 --node 3')
     .action(async (from: number, to: number, lovelace: number, _flags: unknown, self: Command) => {
       const { node, dir, json } = self.optsWithGlobals() as { node: number; dir: string; json: boolean };
       const order = { action: 'pay' as const, node, from, to, lovelace: lovelace.toString() };
@@ -79,7 +76,7 @@ function payCommand(): Command {
 function nodeCommand(): Command {
   const command = new Command('node')
     .description('Stop, kill or start one node of the running network')
-    .addHelpText('after', '\nExample:\n  $ potoroo byron localnet node kill 2\n');
+    .examples('potoroo byron localnet node kill 2');
   const actions = [
     ['stop', 'Shut down a node gracefully and leave it stopped', 'stopped'],
     ['kill', 'Kill a node with SIGKILL and leave it stopped', 'killed'],
@@ -90,8 +87,8 @@ function nodeCommand(): Command {
       .description(description)
       .argument('<number>', 'node number, starting at 1', wholeNumber(1, MAX_NODES))
       .option('--dir <directory>', 'network directory', DIRECTORY)
-      .option('--json', 'print JSON', false)
-      .addHelpText('after', `\nExample:\n  $ potoroo byron localnet node ${action} 2\n`)
+      .jsonOption()
+      .examples(`potoroo byron localnet node ${action} 2`)
       .action(async (node: number, _flags: unknown, self: Command) => {
         // `localnet` has the same two options, and consumes those that precede the subcommand.
         const { dir, json } = self.optsWithGlobals() as { dir: string; json: boolean };

@@ -1,7 +1,8 @@
 import { dirname, resolve } from 'node:path';
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 import { type ByronConfig, type ByronOverrides, loadByronConfig } from '../../../config/byron.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
+import type { Command } from '../../command.ts';
 import { runNodeProcess } from '../../process/node-process.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { usageError } from '../../terminal/terminal.ts';

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { Command, InvalidArgumentError } from 'commander';
+import { InvalidArgumentError } from 'commander';
+import { Command } from '../../command.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { usageError } from '../../terminal/terminal.ts';
 import { collectPeer, type HostAndPort, parseListenAddress } from './addresses.ts';
@@ -27,15 +28,12 @@ export function proxyCommand(): Command {
       parseHash,
     )
     .option('--legacy-max-connections <n>', 'limit on inbound connections of old nodes', wholeNumber(1, 1_024), 64)
-    .addHelpText(
-      'after',
-      `
+    .notes(`
 At least one of --legacy-listen and --legacy-peer is required. Peers in the new network come from the topology file.
-
-Examples:
-  $ potoroo byron proxy --home ./proxy --legacy-listen 0.0.0.0:3000 --legacy-peer 203.0.113.7:3000
-  $ potoroo byron proxy --home ./proxy --legacy-peer 203.0.113.7:3000 --legacy-peer 203.0.113.8:3000
-`,
+`)
+    .examples(
+      'potoroo byron proxy --home ./proxy --legacy-listen 0.0.0.0:3000 --legacy-peer 203.0.113.7:3000',
+      'potoroo byron proxy --home ./proxy --legacy-peer 203.0.113.7:3000 --legacy-peer 203.0.113.8:3000',
     )
     .action((flags: ProxyFlags) => {
       const { legacyListen: listen, legacyPeer: peers = [] } = flags;

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 import { readBlockFile } from '../../../actors/byron/block-file.ts';
 import { readGenesisFile } from '../../../actors/byron/genesis-file.ts';
 import { Ledger } from '../../../actors/byron/ledger/core/ledger.ts';
@@ -11,6 +11,7 @@ import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 import { readParsed } from '../../../runtime/files/file.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { toHex } from '../../../wasm/bytes.ts';
+import { Command } from '../../command.ts';
 import { print, printJson, usageError } from '../../terminal/terminal.ts';
 
 /** About two million outputs. */
@@ -41,7 +42,7 @@ export function validateCommand(): Command {
     )
     .option('--from <state>', 'start from a ledger state written by --save instead of from genesis')
     .option('--save <state>', 'write the final ledger state to this file')
-    .option('--json', 'print JSON', false)
+    .jsonOption()
     .addHelpText(
       'after',
       `

@@ -1,4 +1,3 @@
-import { Command } from 'commander';
 import { environmentWarnings } from '../../../config/environment.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { type TracedConfig, traceConfig } from '../../../config/load.ts';
@@ -6,6 +5,7 @@ import { genesisStatePath } from '../../../runtime/files/home-layout.ts';
 import { checkProxySettings } from '../../../runtime/http/proxy/settings.ts';
 import { parseDatabaseUrl, parseReadUrl } from '../../../runtime/postgres/url.ts';
 import { resolveHome, withHome } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { checkFiles, requireFile } from './files.ts';
@@ -19,7 +19,7 @@ interface Flags {
 export function configCommand(): Command {
   return new Command('config')
     .description('Check and show the configuration of a home, including POTOROO_ variables')
-    .addHelpText('after', '\nExamples:\n  $ potoroo config check\n  $ potoroo config show --all\n')
+    .examples('potoroo config check', 'potoroo config show --all')
     .addCommand(checkCommand())
     .addCommand(showCommand());
 }
@@ -31,7 +31,7 @@ function checkCommand(): Command {
       '--no-genesis',
       'skip the genesis file and the validator key, for a home that runs only a servicer, gateway or fisherman',
     )
-    .option('--json', 'print JSON', false)
+    .jsonOption()
     .addHelpText(
       'after',
       `
@@ -60,15 +60,8 @@ function showCommand(): Command {
   return withHome(new Command('show'))
     .description('Show the effective settings and where each comes from; secrets are hidden')
     .option('--all', 'include the keys that have their default value', false)
-    .option('--json', 'print the whole configuration as JSON', false)
-    .addHelpText(
-      'after',
-      `
-Examples:
-  $ potoroo config show --home ./node
-  $ potoroo config show --field rpc.port
-`,
-    )
+    .jsonOption('print the whole configuration as JSON')
+    .examples('potoroo config show --home ./node', 'potoroo config show --field rpc.port')
     .action(({ home, all, json }: Flags & { all: boolean }) => {
       const traced = load(home);
       if (json) return printJson(redactedConfig(traced));

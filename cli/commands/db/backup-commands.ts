@@ -1,7 +1,7 @@
-import { Command } from 'commander';
 import type { BackupManifest, OnBytes } from '../../../actors/pocket/persistence/io/backup/manifest.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { formatBytes } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 
@@ -16,17 +16,12 @@ export function backupCommand(): Command {
   return withNode(new Command('backup'))
     .description('Write all blocks and states of a node to a directory; safe while the node runs')
     .requiredOption('--out <directory>', 'directory to create; must not exist')
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption()
+    .notes(`
 The backup is the database at one height, and can be restored into any supported version of PostgreSQL, embedded or external.
 It holds no keys, no configuration and no safety record. The command changes nothing, and does not migrate the database.
-
-Example:
-  $ potoroo db backup --home ./node --out /mnt/backups/monday
-`,
-    )
+`)
+    .examples('potoroo db backup --home ./node --out /mnt/backups/monday')
     .action(async ({ out, json, ...target }: Flags & { out: string }) => {
       const [{ withChain }, { createBackup }] = await Promise.all([
         import('../../chain/home-chain.ts'),
@@ -43,17 +38,12 @@ export function restoreCommand(): Command {
   return withNode(new Command('restore'))
     .description('Fill the empty database of a stopped node from a backup')
     .argument('<directory>', 'output of `potoroo db backup`')
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption()
+    .notes(`
 The restore is atomic: a damaged backup or an interruption leaves the database empty. The node then syncs the later blocks from
 its peers. The signer's safety record is not touched. A validator's home must have one, so that it cannot sign a height twice.
-
-Example:
-  $ potoroo db restore /mnt/backups/monday --home ./node
-`,
-    )
+`)
+    .examples('potoroo db restore /mnt/backups/monday --home ./node')
     .action(async (directory: string, { json, ...target }: Flags) => {
       const [{ withDatabase }, { readManifest }, { restoreBackup }, { checkSigner }, { signerHome }] =
         await Promise.all([

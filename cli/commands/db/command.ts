@@ -1,6 +1,6 @@
-import { Command } from 'commander';
 import type { ChainReport } from '../../../actors/pocket/persistence/io/repair/check-chain.ts';
 import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { displayPath, EXIT_FAILED, note, print, printJson, programName } from '../../terminal/terminal.ts';
 import { backupCommand, restoreCommand } from './backup-commands.ts';
 import { pruneCommand } from './prune-command.ts';
@@ -19,16 +19,12 @@ interface Flags extends TargetFlags {
 export function dbCommand(): Command {
   return new Command('db')
     .description("Check, back up, measure and prune a node's database, and create read-only roles")
-    .addHelpText(
-      'after',
-      `
-Examples:
-  $ potoroo db check --home ./node
-  $ potoroo db backup --home ./node --out ./backup
-  $ potoroo db stats --home ./node
-  $ potoroo db prune --home ./node --keep 100000
-  $ potoroo db reader --home ./node
-`,
+    .examples(
+      'potoroo db check --home ./node',
+      'potoroo db backup --home ./node --out ./backup',
+      'potoroo db stats --home ./node',
+      'potoroo db prune --home ./node --keep 100000',
+      'potoroo db reader --home ./node',
     )
     .addCommand(checkCommand())
     .addCommand(backupCommand())
@@ -41,7 +37,7 @@ Examples:
 function checkCommand(): Command {
   return withNode(new Command('check'))
     .description('Verify all stored blocks, the transaction index and the state; safe while the node runs')
-    .option('--json', 'print JSON', false)
+    .jsonOption()
     .addHelpText(
       'after',
       `

@@ -1,10 +1,10 @@
-import { Command } from 'commander';
 import { MAX_KEEP_BLOCKS } from '../../../actors/pocket/persistence/config.ts';
 import { type Hold, MIN_KEEP_BLOCKS } from '../../../actors/pocket/persistence/core/retention.ts';
 import type { PrunePlan, PruneResult } from '../../../actors/pocket/persistence/io/pruning/prune.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import type { HomeChain } from '../../chain/home-chain.ts';
 import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { formatBytes, wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 
@@ -32,19 +32,13 @@ export function pruneCommand(): Command {
     .description('Delete old blocks, transactions and states, and return their disk space; safe while the node runs')
     .requiredOption('--keep <n>', 'number of latest blocks to keep', wholeNumber(1, MAX_KEEP_BLOCKS))
     .option('--dry-run', 'show what would be deleted, and delete nothing', false)
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption()
+    .notes(`
 Pruning cannot be undone. The current state is always kept, and so are the blocks that proofs and open relay sessions need.
 An interrupted run leaves a valid chain: run the command again to finish it. To prune continuously, set database.retention.
 On a full disk, the command uses the space that the node has reserved for it.
-
-Examples:
-  $ potoroo db prune --home ./node --keep 100000 --dry-run
-  $ potoroo db prune --home ./node --keep 100000
-`,
-    )
+`)
+    .examples('potoroo db prune --home ./node --keep 100000 --dry-run', 'potoroo db prune --home ./node --keep 100000')
     .action(async ({ keep, dryRun, json, ...selection }: Flags) => {
       const { withChain } = await import('../../chain/home-chain.ts');
       const report = await withChain({ ...selection, mayRun: true, usesReserve: !dryRun }, (chain) =>

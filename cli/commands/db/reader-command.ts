@@ -1,5 +1,6 @@
-import { Command, Option } from 'commander';
+import { Option } from 'commander';
 import { withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import type { ReaderFlags } from './reader.ts';
 
@@ -23,19 +24,16 @@ export function readerCommand(): Command {
         .default(false)
         .conflicts([...SETTINGS, 'grantOnly']),
     )
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption()
+    .notes(`
 The role can use the stable views and functions, also those of later releases, but no tables. Its password is never printed: it is
 saved in readers/ROLE.pgpass in the home, which the URL names. Running the command again changes only what its options name.
 The embedded server uses no passwords, because only the node's system user can open its socket.
-
-Examples:
-  $ potoroo db reader --home ./node
-  $ potoroo db reader --home ./node --role explorer --statement-timeout 5 --connections 20
-  $ potoroo db reader --home ./node --role explorer --remove
-`,
+`)
+    .examples(
+      'potoroo db reader --home ./node',
+      'potoroo db reader --home ./node --role explorer --statement-timeout 5 --connections 20',
+      'potoroo db reader --home ./node --role explorer --remove',
     )
     .action(async (flags: ReaderFlags) => (await import('./reader.ts')).runReader(flags));
 }

@@ -1,6 +1,6 @@
-import { Command } from 'commander';
 import type { DatabaseStats } from '../../../actors/pocket/persistence/io/pruning/stats.ts';
 import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { formatBytes } from '../../terminal/numbers.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
@@ -12,17 +12,11 @@ interface Flags extends TargetFlags {
 export function statsCommand(): Command {
   return withNode(new Command('stats'))
     .description('Show the stored heights and the disk space by kind of data; safe while the node runs')
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption()
+    .notes(`
 Sizes are those of the files, with indexes and unused space. The averages divide the database's size, without the write-ahead log.
-
-Examples:
-  $ potoroo db stats --home ./node
-  $ potoroo db stats --home ./node --field database_bytes
-`,
-    )
+`)
+    .examples('potoroo db stats --home ./node', 'potoroo db stats --home ./node --field database_bytes')
     .action(async ({ json, ...target }: Flags) => {
       const [{ withChain }, { readStats }] = await Promise.all([
         import('../../chain/home-chain.ts'),

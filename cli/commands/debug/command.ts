@@ -1,9 +1,10 @@
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 import { MAX_VALIDATORS } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { localnetLayout, readStatus } from '../../../local-network/files.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { resolveNodeUrl, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { explainNone, fetchBroadcasts, formatBroadcasts } from './broadcasts.ts';
@@ -22,7 +23,7 @@ interface BroadcastFlags {
 export function debugCommand(): Command {
   return new Command('debug')
     .description('Inspect how large consensus messages travel down the broadcast tree')
-    .addHelpText('after', '\nExample:\n  $ potoroo debug tree --validators 27\n')
+    .examples('potoroo debug tree --validators 27')
     .addCommand(treeCommand())
     .addCommand(broadcastsCommand())
     .addCommand(broadcastCommand());
@@ -33,11 +34,8 @@ function treeCommand(): Command {
     .description('Print the broadcast tree for a number of validators. Needs no node')
     .requiredOption('--validators <n>', 'number of validators, including the author', wholeNumber(1, MAX_VALIDATORS))
     .option('--id <hex>', 'message id, which shuffles the validators; zeros are appended up to 64 digits', parseId)
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      '\nExamples:\n  $ potoroo debug tree --validators 27\n  $ potoroo debug tree --validators 100 --id 5eed --json\n',
-    )
+    .jsonOption()
+    .examples('potoroo debug tree --validators 27', 'potoroo debug tree --validators 100 --id 5eed --json')
     .action(({ validators, id = DEFAULT_ID, json }: { validators: number; id?: string; json: boolean }) => {
       const plan = planExample(validators, id.padEnd(DEFAULT_ID.length, '0'));
       if (json) printJson(plan);
@@ -48,11 +46,8 @@ function treeCommand(): Command {
 function broadcastsCommand(): Command {
   return withNode(new Command('broadcasts'))
     .description("List a node's last 64 tree broadcasts: who delivered each, when, and with how many copies")
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      '\nExamples:\n  $ potoroo debug broadcasts --node 2\n  $ potoroo debug broadcasts --home ./node --json\n',
-    )
+    .jsonOption()
+    .examples('potoroo debug broadcasts --node 2', 'potoroo debug broadcasts --home ./node --json')
     .action(async (flags: TargetFlags & { json: boolean }) => {
       const answer = await fetchBroadcasts(resolveNodeUrl(flags));
       if (flags.json) printJson(answer);
@@ -68,11 +63,8 @@ function broadcastCommand(): Command {
     .addOption(
       new Option('--id <hex>', 'draw the message whose id begins with this').argParser(parseId).conflicts('height'),
     )
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      '\nExamples:\n  $ potoroo debug broadcast\n  $ potoroo debug broadcast --dir ./tree --height 12 --json\n',
-    )
+    .jsonOption()
+    .examples('potoroo debug broadcast', 'potoroo debug broadcast --dir ./tree --height 12 --json')
     .action(drawBroadcast);
 }
 

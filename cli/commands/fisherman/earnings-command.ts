@@ -1,7 +1,7 @@
-import { Command } from 'commander';
 import type { ReportEntry } from '../../../actors/pocket/fisherman/core/history.ts';
 import { readHistory } from '../../../actors/pocket/fisherman/io/history-file.ts';
 import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 
@@ -21,17 +21,11 @@ const HEADINGS = [
 export function earningsCommand(): Command {
   return withNode(new Command('earnings'))
     .description("Show a fisherman's latest reports, their pay, and the reason for any loss")
-    .option('--json', 'print one line of JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption('print one line of JSON')
+    .notes(`
 A report is sampling, reported, proved if required, and then paid, missed or fined. The fisherman does not have to be running.
-
-Examples:
-  $ potoroo fisherman earnings --home ./fisherman
-  $ potoroo fisherman earnings --node 1
-`,
-    )
+`)
+    .examples('potoroo fisherman earnings --home ./fisherman', 'potoroo fisherman earnings --node 1')
     .action((flags: TargetFlags & { json: boolean }) => {
       const history = readHistory(resolveHome(flags).reports);
       if (flags.json) return printJson(history);

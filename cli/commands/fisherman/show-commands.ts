@@ -1,10 +1,10 @@
-import { Command } from 'commander';
 import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
 import { listFishermanSessions } from '../../../actors/pocket/api/routes/relays.ts';
 import { listReports } from '../../../actors/pocket/api/routes/services.ts';
 import type { ReportJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
+import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 
@@ -14,7 +14,7 @@ export function sessionsCommand(): Command {
   return withQuery(new Command('sessions'))
     .description('List the applications and services that a fisherman samples, now or at a given height')
     .argument('<address>', 'address of the fisherman')
-    .addHelpText('after', `\nExample:\n  $ potoroo fisherman sessions ${EXAMPLE}\n`)
+    .examples(`potoroo fisherman sessions ${EXAMPLE}`)
     .action(async (given: string, flags: QueryFlags) => {
       const address = await resolveAddress(given, flags);
       const sessions = await queryNode(flags, async (client, height) => {
@@ -39,7 +39,7 @@ export function reportsCommand(): Command {
     .description('List the reports that are not yet settled')
     .argument('[address]', 'address of one fisherman (default: all)')
     .option('--servicer <address>', 'only reports on this servicer')
-    .addHelpText('after', '\nExample:\n  $ potoroo fisherman reports\n')
+    .examples('potoroo fisherman reports')
     .action(async (given: string | undefined, flags: QueryFlags & { servicer?: string }) => {
       const fisherman = await resolveOptionalAddress(given, flags);
       const servicer = await resolveOptionalAddress(flags.servicer, flags);

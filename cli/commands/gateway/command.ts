@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import type { Command } from '../../command.ts';
 import { relayRoleStartCommand } from '../../relays/start-command.ts';
 import { GATEWAY } from '../staking/actor-types.ts';
 import { stakingCommand } from '../staking/command.ts';

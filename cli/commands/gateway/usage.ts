@@ -1,8 +1,9 @@
-import { Command, InvalidArgumentError } from 'commander';
+import { InvalidArgumentError } from 'commander';
 import { dayOf, periodOf, sumUsage, usageDaySchema } from '../../../actors/pocket/gateway/accounts/core/usage.ts';
 import { UsageFiles } from '../../../actors/pocket/gateway/accounts/io/usage-files.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 
@@ -13,17 +14,14 @@ export function usageCommand(): Command {
     .description('Show the calls and compute units of each API key')
     .option('--from <day>', 'first day in UTC (default: the start of the month of --to)', parseDay)
     .option('--to <day>', 'last day in UTC (default: today)', parseDay)
-    .option('--json', 'print one line of JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption('print one line of JSON')
+    .notes(`
 An account is the first 16 hex digits of its key's SHA-256. "anonymous" has the requests without a key, and "gateway" the relays that
 the gateway sends by itself. The gateway does not have to be running.
-
-Examples:
-  $ potoroo gateway usage --home ./gateway
-  $ potoroo gateway usage --from 2026-11-01 --to 2026-11-30 --json
-`,
+`)
+    .examples(
+      'potoroo gateway usage --home ./gateway',
+      'potoroo gateway usage --from 2026-11-01 --to 2026-11-30 --json',
     )
     .action((flags: TargetFlags & { from?: string; to?: string; json: boolean }) => {
       const { to = dayOf(Date.now()), from = `${periodOf(to, 'month')}-01` } = flags;

@@ -1,4 +1,4 @@
-import { Command, Option } from 'commander';
+import { Option } from 'commander';
 import type { VoteWeight } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { convertIfBech32, DEFAULT_ADDRESS_PREFIX } from '../../../actors/pocket/chain/encoding/address-text.ts';
@@ -9,6 +9,7 @@ import { genesisActor } from '../../../config/devnet.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
 import { networkParams, RECOMMENDED_STAKE } from '../../../config/network-params.ts';
 import { addressPrefixOption } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { ownerParams, protocolVersionOption } from '../init/network-params.ts';
 import { slashWarning } from '../staking/slash-warning.ts';
@@ -68,7 +69,7 @@ export function genesisCommand(): Command {
       `feature that is on from the start (${Object.keys(FEATURES).join(', ')}); repeatable`,
       collect,
     )
-    .option('--json', 'print JSON', false)
+    .jsonOption()
     .addHelpText(
       'after',
       `

@@ -1,5 +1,4 @@
 import { existsSync, renameSync, rmSync } from 'node:fs';
-import { Command } from 'commander';
 import { normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { hasHadIbc } from '../../../actors/pocket/chain/genesis/export-genesis.ts';
@@ -7,6 +6,7 @@ import { genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.
 import type { ExportedChain } from '../../../actors/pocket/persistence/io/genesis/export-chain.ts';
 import { genesisStatePath } from '../../../runtime/files/home-layout.ts';
 import { parseHeightArgument, type TargetFlags, withHeight, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { parseOwner } from '../init/network-params.ts';
 import { fileExistsError, writeGenesisFile } from './write-file.ts';
@@ -37,19 +37,16 @@ export function exportCommand(): Command {
       'comma-separated validators that stay active; all others are paused (default: no change)',
     )
     .option('--split', 'put the state into a second file even if it is small', false)
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption()
+    .notes(`
 The supply of uPOKT stays the same. Open claims return to their applications, and unstaking actors are paid out.
 Groups, IBC channels and vouchers are kept, and the command lists what it drops. A state above 16 MiB goes into a
 second file, NAME.state.jsonl, which must stay beside NAME.json. Every node writes the same files for the same
 height. See docs/operate/restart.md.
-
-Examples:
-  $ potoroo genesis export genesis-2.json --home ./node --height 1200000 --chain-id example-2
-  $ potoroo genesis export genesis-2.json --home ./node --chain-id example-2 --validators 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa
-`,
+`)
+    .examples(
+      'potoroo genesis export genesis-2.json --home ./node --height 1200000 --chain-id example-2',
+      'potoroo genesis export genesis-2.json --home ./node --chain-id example-2 --validators 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa',
     )
     .action((file: string, _flags: unknown, self: Command) =>
       // `genesis` has some of the same options, and consumes them.

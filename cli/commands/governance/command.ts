@@ -1,4 +1,4 @@
-import { Argument, Command } from 'commander';
+import { Argument } from 'commander';
 import { type Governance, getGovernance, listSessions } from '../../../actors/pocket/api/routes/governance.ts';
 import { convertIfBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
@@ -10,6 +10,7 @@ import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, prefixFor, resolveAddress } from '../../client/address.ts';
 import { type SubmitFlags, submitMessage } from '../../client/submit.ts';
+import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { removeRateLimitCommand, setRateLimitCommand } from './rate-limit-commands.ts';
 import { signedCommand } from './signed-command.ts';
@@ -25,7 +26,7 @@ type ActivationFlags = SubmitFlags & { unreleased: boolean };
 export function governanceCommand(): Command {
   return new Command('governance')
     .description('Change parameters, schedule upgrades and features, spend DAO funds, and limit IBC channels')
-    .addHelpText('after', '\nExample:\n  $ potoroo governance change-parameter owner message_send_fee 20000 --wait\n')
+    .examples('potoroo governance change-parameter owner message_send_fee 20000 --wait')
     .addCommand(changeParameterCommand())
     .addCommand(upgradeCommand())
     .addCommand(featureCommand())

@@ -1,9 +1,10 @@
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { denomOf, NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { parseDenom } from '../../client/denom.ts';
 import { type SubmitFlags, submitMessage } from '../../client/submit.ts';
+import type { Command } from '../../command.ts';
 import { usageError } from '../../terminal/terminal.ts';
 import { parseChannelId } from '../ibc/options.ts';
 import { parseDuration } from '../peer/duration.ts';

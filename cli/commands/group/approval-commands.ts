@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import { Command, Option } from 'commander';
+import { Option } from 'commander';
 import {
   DEFAULT_ADDRESS_PREFIX,
   looksLikeBech32,
@@ -24,6 +24,7 @@ import {
   submitMessage,
   withSigning,
 } from '../../client/submit.ts';
+import { Command } from '../../command.ts';
 import { confirm, note } from '../../terminal/terminal.ts';
 import { describeMessage, describeTransaction } from '../tx/describe.ts';
 import { MEMBER_KEY, parseProposalId, parseWhole } from './arguments.ts';
@@ -62,17 +63,12 @@ export function approveCommand(): Command {
     .addOption(offline.conflicts(['wait', 'generateOnly']).implies({ validFor: String(OFFLINE_VALID_BLOCKS) }))
     .addOption(addressPrefixOption(`with --offline, that of the home, else ${DEFAULT_ADDRESS_PREFIX}`))
     .option('--yes', 'do not ask for confirmation', false)
-    .addHelpText(
-      'after',
-      `
-The approval signs the message that is shown, so it cannot count for another one.
-
-Examples:
-  $ potoroo group approve bob GROUP 1 --wait
-  $ potoroo group show GROUP 1 --json > proposal.json
-  $ potoroo group approve bob GROUP 1 --offline proposal.json > signed.json        on the machine with the key
-  $ potoroo tx broadcast signed.json --wait
-`,
+    .notes('The approval signs the message that is shown, so it cannot count for another one.')
+    .examples(
+      'potoroo group approve bob GROUP 1 --wait',
+      'potoroo group show GROUP 1 --json > proposal.json',
+      'potoroo group approve bob GROUP 1 --offline proposal.json > signed.json        on the machine with the key',
+      'potoroo tx broadcast signed.json --wait',
     )
     .action((wanted: string, group: string, id: bigint, flags: ApproveFlags) => {
       if (flags.offline !== undefined) return approveOffline(wanted, { group, id }, flags.offline, flags);
@@ -89,7 +85,7 @@ Examples:
 
 export function revokeCommand(): Command {
   return proposalCommand('revoke', 'Withdraw an approval. If its proposer does so, a proposal is cancelled')
-    .addHelpText('after', '\nExample:\n  $ potoroo group revoke bob GROUP 1 --wait\n')
+    .examples('potoroo group revoke bob GROUP 1 --wait')
     .action((wanted: string, group: string, id: bigint, flags: SubmitFlags) =>
       submit(wanted, { group, id }, flags, (proposal, signer) => {
         if (!proposal.approvals.includes(signer))
@@ -101,10 +97,8 @@ export function revokeCommand(): Command {
 
 export function executeCommand(): Command {
   return proposalCommand('execute', "Execute a proposal that has held the threshold for the group's delay")
-    .addHelpText(
-      'after',
-      '\nWith --wait, it first waits for the end of the delay.\n\nExample:\n  $ potoroo group execute bob GROUP 1 --wait\n',
-    )
+    .notes('With --wait, it first waits for the end of the delay.')
+    .examples('potoroo group execute bob GROUP 1 --wait')
     .action((wanted: string, group: string, id: bigint, flags: SubmitFlags) =>
       submit(wanted, { group, id }, flags, async (proposal, signer, client) => {
         const { executableHeight: first, lastHeight } = proposal;

@@ -1,4 +1,3 @@
-import { Command } from 'commander';
 import { DEFAULT_VOTING_BLOCKS, MAX_GROUP_MEMBERS } from '../../../actors/pocket/chain/state/groups/group.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { CodedError } from '../../../runtime/errors.ts';
@@ -8,6 +7,7 @@ import { signerAddress } from '../../../sdk/client/transactions/sign.ts';
 import { resolveAddress, resolveAddresses } from '../../client/address.ts';
 import { groupMemoError, readGroup } from '../../client/propose.ts';
 import { type SubmitFlags, submitMessage, withSigning } from '../../client/submit.ts';
+import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { describeMessage } from '../tx/describe.ts';
 import { readTransaction } from '../tx/read-file.ts';
@@ -28,10 +28,7 @@ export function createCommand(): Command {
     .option('--delay <blocks>', `${DELAY}; with 0, the last approval executes it`, '0')
     .option('--voting-blocks <blocks>', VOTING_BLOCKS, String(DEFAULT_VOTING_BLOCKS))
     .option('--salt <number>', 'gives another address to a group with the same creator and rules', '0')
-    .addHelpText(
-      'after',
-      '\nExample:\n  $ potoroo group create alice 2 ADDRESS1 ADDRESS2 ADDRESS3 --delay 100 --wait\n',
-    )
+    .examples('potoroo group create alice 2 ADDRESS1 ADDRESS2 ADDRESS3 --delay 100 --wait')
     .action(async (wanted: string, threshold: string, members: string[], flags: CreateFlags) => {
       const terms = {
         members: await resolveAddresses(members, flags),
@@ -72,15 +69,10 @@ export function proposeCommand(): Command {
     .option('--threshold <number>', 'number of approvals that a proposal needs (default: unchanged)')
     .option('--delay <blocks>', `${DELAY} (default: unchanged)`)
     .option('--voting-blocks <blocks>', `${VOTING_BLOCKS} (default: unchanged)`)
-    .addHelpText(
-      'after',
-      `
-To propose another message, add --group to the command that sends it.
-
-Examples:
-  $ potoroo group propose alice GROUP --remove ADDRESS3 --add ADDRESS4 --wait
-  $ potoroo group propose alice GROUP unsigned.json --wait
-`,
+    .notes('To propose another message, add --group to the command that sends it.')
+    .examples(
+      'potoroo group propose alice GROUP --remove ADDRESS3 --add ADDRESS4 --wait',
+      'potoroo group propose alice GROUP unsigned.json --wait',
     )
     .action(async (wanted: string, given: string, file: string | undefined, flags: SubmitFlags & Change) => {
       const group = await resolveAddress(given, flags);

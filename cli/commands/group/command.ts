@@ -1,4 +1,4 @@
-import { Command } from 'commander';
+import { Command } from '../../command.ts';
 import { approveCommand, executeCommand, revokeCommand } from './approval-commands.ts';
 import { createCommand, proposeCommand } from './change-commands.ts';
 import { listCommand, showCommand } from './show-commands.ts';
@@ -6,17 +6,12 @@ import { listCommand, showCommand } from './show-commands.ts';
 export function groupCommand(): Command {
   return new Command('group')
     .description('Create and use accounts that M of N members control')
-    .addHelpText(
-      'after',
-      `
-Every command that sends a message takes --group, and then proposes the message.
-
-Examples:
-  $ potoroo group create alice 2 ADDRESS1 ADDRESS2 ADDRESS3 --delay 100 --wait
-  $ potoroo account send alice ADDRESS 1000 --group GROUP --wait
-  $ potoroo group approve bob GROUP 1 --wait
-  $ potoroo group execute bob GROUP 1 --wait
-`,
+    .notes('Every command that sends a message takes --group, and then proposes the message.')
+    .examples(
+      'potoroo group create alice 2 ADDRESS1 ADDRESS2 ADDRESS3 --delay 100 --wait',
+      'potoroo account send alice ADDRESS 1000 --group GROUP --wait',
+      'potoroo group approve bob GROUP 1 --wait',
+      'potoroo group execute bob GROUP 1 --wait',
     )
     .addCommand(createCommand())
     .addCommand(showCommand())

@@ -1,10 +1,10 @@
-import { Command } from 'commander';
 import type { Group, Proposal } from '../../../sdk/client/queries/types.ts';
 import { approve } from '../../../sdk/client/transactions/messages.ts';
 import { prepareTransaction } from '../../../sdk/client/transactions/prepare.ts';
 import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { readGroup } from '../../client/propose.ts';
 import { type QueryFlags, queryAtOneHeight, queryNode, withQuery } from '../../client/query-node.ts';
+import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { describeMessage } from '../tx/describe.ts';
@@ -15,7 +15,7 @@ export function listCommand(): Command {
   return withQuery(new Command('list'))
     .description('List the groups')
     .option('--member <address>', 'only the groups of this member')
-    .addHelpText('after', '\nExample:\n  $ potoroo group list --member ADDRESS\n')
+    .examples('potoroo group list --member ADDRESS')
     .action(async (flags: QueryFlags & { member?: string }) => {
       const member = await resolveOptionalAddress(flags.member, flags);
       const groups = await queryNode(flags, (client, height) => client.groups({ member, height }));
@@ -34,7 +34,7 @@ export function showCommand(): Command {
     .description('Show a group with its balance and open proposals, or one proposal with its message')
     .argument('<group>', 'address of the group')
     .argument('[id]', 'ID of a proposal', parseProposalId)
-    .addHelpText('after', '\nExamples:\n  $ potoroo group show GROUP\n  $ potoroo group show GROUP 1\n')
+    .examples('potoroo group show GROUP', 'potoroo group show GROUP 1')
     .action(async (given: string, id: bigint | undefined, flags: QueryFlags) => {
       const group = await resolveAddress(given, flags);
       await (id === undefined ? showGroup(group, flags) : showProposal(group, id, flags));

@@ -1,9 +1,9 @@
 import { dirname, isAbsolute, relative } from 'node:path';
-import { Command } from 'commander';
 import { CHAIN_NAME, GAS_PRICE } from '../../../actors/pocket/ibc-relayer/config.ts';
 import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { updateIbcConfig } from '../../../config/ibc.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { Command } from '../../command.ts';
 import { print, printJson, usageError } from '../../terminal/terminal.ts';
 import { type ConfigFlags, matching, parsePrefix, withConfig } from './options.ts';
 
@@ -32,13 +32,9 @@ export function addChainCommand(): Command {
     .option('--gas-price <price>', 'fee per unit of gas; marks the chain as a Cosmos chain', parseGasPrice)
     .option('--max-gas-price <price>', "follow the chain's minimum gas price up to this", parseGasPrice)
     .option('--address-prefix <prefix>', 'Bech32 prefix on a Cosmos chain (default: cosmos)', parsePrefix)
-    .addHelpText(
-      'after',
-      `
-Examples:
-  $ potoroo ibc add-chain pocket http://127.0.0.1:50832 --key-file relayer.json --password-file ./secret
-  $ potoroo ibc add-chain hub http://127.0.0.1:26657 --key-file hub.json --password-file ./secret --gas-price 0.025uatom
-`,
+    .examples(
+      'potoroo ibc add-chain pocket http://127.0.0.1:50832 --key-file relayer.json --password-file ./secret',
+      'potoroo ibc add-chain hub http://127.0.0.1:26657 --key-file hub.json --password-file ./secret --gas-price 0.025uatom',
     )
     .action(addChain);
 }

@@ -1,8 +1,8 @@
-import { Command } from 'commander';
 import { checkSetup } from '../../../actors/pocket/ibc-relayer/check/check.ts';
 import { isProblem } from '../../../actors/pocket/ibc-relayer/check/finding.ts';
 import { hasAllIds } from '../../../actors/pocket/ibc-relayer/config.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { withChains } from './link.ts';
@@ -12,16 +12,10 @@ export function checkCommand(): Command {
   return withConfig(new Command('check'))
     .description('Check the nodes, accounts and links of ibc.json, without sending a transaction')
     .argument('[chains...]', 'names of the chains to check (default: all)')
-    .addHelpText(
-      'after',
-      `
+    .notes(`
 The exit code is 1 if a check fails or a chain is unavailable. \`link\` and \`relay\` run the same checks first.
-
-Examples:
-  $ potoroo ibc check
-  $ potoroo ibc check hub --json
-`,
-    )
+`)
+    .examples('potoroo ibc check', 'potoroo ibc check hub --json')
     .action(async (chosen: string[], { config: file, json }: ConfigFlags) => {
       const findings = await withChains(file, async (chains, config) => {
         const names = chosen.length > 0 ? chosen : Object.keys(config.chains);

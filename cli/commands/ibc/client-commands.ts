@@ -1,9 +1,10 @@
-import { Command, Option } from 'commander';
+import { Option } from 'commander';
 import type { Chains } from '../../../actors/pocket/ibc-relayer/io/chains.ts';
 import { LightClient } from '../../../actors/pocket/ibc-relayer/light-client.ts';
 import { createClient, createSubstitute, periodsFor } from '../../../actors/pocket/ibc-relayer/linker.ts';
 import { type IbcConfig, updateIbcConfig } from '../../../config/ibc.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import { Command } from '../../command.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { withChains } from './link.ts';
 import { type ConfigFlags, type PeriodFlags, parseClientId, withConfig, withPeriods } from './options.ts';
@@ -18,16 +19,13 @@ export function createClientCommand(): Command {
     .argument('<host>', 'name of the chain that gets the client')
     .argument('<chain>', 'name of the chain that the client follows')
     .addOption(like.argParser(parseClientId).conflicts('unbondingPeriod'))
-    .addHelpText(
-      'after',
-      `
+    .notes(`
 A Cosmos chain accepts only a substitute with the parameters of the old client, so pass --like. The new client is added to
 \`substitutes\` in ibc.json, and a running relayer keeps it alive.
-
-Examples:
-  $ potoroo ibc create-client hub pocket --like 07-tendermint-12
-  $ potoroo ibc create-client pocket consumer --unbonding-period 20d
-`,
+`)
+    .examples(
+      'potoroo ibc create-client hub pocket --like 07-tendermint-12',
+      'potoroo ibc create-client pocket consumer --unbonding-period 20d',
     )
     .action(async (hostName: string, sourceName: string, flags: ConfigFlags & PeriodFlags & { like?: string }) => {
       if (hostName === sourceName) throw usageError('a client follows another chain than its host');
@@ -57,7 +55,7 @@ export function updateClientCommand(): Command {
     .description('Update one client to the latest header of the chain that it follows')
     .argument('<host>', 'name of the chain that has the client')
     .argument('<client>', 'ID of the client', parseClientId)
-    .addHelpText('after', '\nExample:\n  $ potoroo ibc update-client hub 07-tendermint-12\n')
+    .examples('potoroo ibc update-client hub 07-tendermint-12')
     .action(async (hostName: string, client: string, flags: ConfigFlags) => {
       const height = await withChains(flags.config, async (chains, config) => {
         const source = await findSource(chains, config, hostName, client);

@@ -1,4 +1,4 @@
-import { Command } from 'commander';
+import { Command } from '../../command.ts';
 import { addChainCommand } from './add-chain-command.ts';
 import { checkCommand } from './check-command.ts';
 import { createClientCommand, updateClientCommand } from './client-commands.ts';
@@ -13,14 +13,10 @@ import { recoverCommand, transferCommand } from './transaction-commands.ts';
 export function ibcCommand(): Command {
   return new Command('ibc')
     .description('Transfer tokens to other chains, open channels and run a relayer')
-    .addHelpText(
-      'after',
-      `
-Examples:
-  $ potoroo ibc transfer alice channel-0 cosmos1… 1000 --wait
-  $ potoroo ibc link pocket hub        open a channel between two chains of ibc.json
-  $ potoroo ibc relay                  deliver its packets
-`,
+    .examples(
+      'potoroo ibc transfer alice channel-0 cosmos1… 1000 --wait',
+      'potoroo ibc link pocket hub        open a channel between two chains of ibc.json',
+      'potoroo ibc relay                  deliver its packets',
     )
     .addCommand(transferCommand())
     .addCommand(statusCommand())

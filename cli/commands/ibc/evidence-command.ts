@@ -1,4 +1,3 @@
-import { Command } from 'commander';
 import * as z from 'zod';
 import { submitEvidence } from '../../../actors/pocket/api/routes/checkpoints.ts';
 import { CodedError } from '../../../runtime/errors.ts';
@@ -6,6 +5,7 @@ import { readText } from '../../../runtime/files/file.ts';
 import { parseJson } from '../../../runtime/files/text.ts';
 import { type QueryFlags, queryNode } from '../../client/query-node.ts';
 import { withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 
 /** A header and a set of a thousand validators in hex, even in UTF-16. */
@@ -17,17 +17,12 @@ export function evidenceCommand(): Command {
   return withNode(new Command('evidence'))
     .description('Report a false checkpoint, so that the validators who signed it are slashed')
     .argument('<file>', 'JSON with signed_header and optionally validator_set, both CometBFT protobuf in hex')
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption()
+    .notes(`
 Take the header from the client update that another chain received. Reporting needs no key and costs no fee. A running
 relayer reports the false headers that it finds by itself.
-
-Example:
-  $ potoroo ibc evidence forged-header.json
-`,
-    )
+`)
+    .examples('potoroo ibc evidence forged-header.json')
     .action(async (path: string, flags: QueryFlags) => {
       const request = readEvidence(path);
       const response = await queryNode(flags, (client) => client.call(submitEvidence, request));

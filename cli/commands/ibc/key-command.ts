@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { Command } from 'commander';
 import { cosmosAddress } from '../../../actors/pocket/ibc-relayer/core/cosmos/address.ts';
 import { cosmosKeyOfMnemonic } from '../../../actors/pocket/ibc-relayer/core/cosmos/mnemonic.ts';
 import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { type LoadedKey, loadKey, readKeyInfo, writeSecretFile } from '../../../actors/pocket/keys/keystore.ts';
+import { Command } from '../../command.ts';
 import { checkNewKeyFlags, chooseProtection, type PasswordFlags, unlockWithPassword } from '../../terminal/password.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { readMnemonic } from '../keys/mnemonic-commands.ts';
@@ -17,7 +17,7 @@ interface Flags extends PasswordFlags {
 export function keyCommand(): Command {
   return new Command('key')
     .description("Create the relayer's key for a Cosmos chain, and show its address")
-    .addHelpText('after', '\nExample:\n  $ potoroo ibc key create hub.json --password-file ./secret\n')
+    .examples('potoroo ibc key create hub.json --password-file ./secret')
     .addCommand(createCommand())
     .addCommand(showCommand());
 }
@@ -26,7 +26,7 @@ function withKeyOptions(command: Command): Command {
   return command
     .option('--prefix <prefix>', 'Bech32 prefix of the address to show', parsePrefix, 'cosmos')
     .option('--password-file <file>', 'file with the key password on its first line')
-    .option('--json', 'print JSON', false);
+    .jsonOption();
 }
 
 function createCommand(): Command {
@@ -35,13 +35,9 @@ function createCommand(): Command {
     .argument('<file>', 'key file to write')
     .option('--mnemonic-file <file>', "import the first account (m/44'/118'/0'/0/0) of a Cosmos wallet's mnemonic")
     .option('--unencrypted', 'store the key unencrypted (for test networks)', false)
-    .addHelpText(
-      'after',
-      `
-Examples:
-  $ potoroo ibc key create hub.json --password-file ./secret
-  $ potoroo ibc key create hub.json --mnemonic-file ./words.txt --password-file ./secret
-`,
+    .examples(
+      'potoroo ibc key create hub.json --password-file ./secret',
+      'potoroo ibc key create hub.json --mnemonic-file ./words.txt --password-file ./secret',
     )
     .action(async (path: string, flags: Flags & { mnemonicFile?: string }) => {
       checkNewKeyFlags(flags);
@@ -58,7 +54,7 @@ function showCommand(): Command {
   return withKeyOptions(new Command('show'))
     .description("Show a key's address on Potoroo and on a Cosmos chain")
     .argument('<file>', 'key file')
-    .addHelpText('after', '\nExample:\n  $ potoroo ibc key show hub.json --prefix osmo --password-file ./secret\n')
+    .examples('potoroo ibc key show hub.json --prefix osmo --password-file ./secret')
     .action(async (path: string, flags: Flags) => {
       show((await unlockWithPassword(flags, path, (...passwords) => loadKey(path, ...passwords))).value, flags);
     });

@@ -1,4 +1,3 @@
-import { Command } from 'commander';
 import { listRateLimits } from '../../../actors/pocket/api/routes/ibc.ts';
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import { CodedError } from '../../../runtime/errors.ts';
@@ -6,6 +5,7 @@ import { formatDuration } from '../../../runtime/logging/duration.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { type QueryFlags, queryNode } from '../../client/query-node.ts';
 import { withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { parseChannelId } from './options.ts';
@@ -17,17 +17,11 @@ export function limitsCommand(): Command {
   return withNode(new Command('limits'))
     .description('Show the rate limits of channels, and how much can still be transferred')
     .argument('[channel]', 'only this channel', parseChannelId)
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption()
+    .notes(`
 A transfer must also fit the inflow limit of the other chain. \`potoroo governance set-rate-limit\` sets a limit.
-
-Examples:
-  $ potoroo ibc limits
-  $ potoroo ibc limits channel-0 --json
-`,
-    )
+`)
+    .examples('potoroo ibc limits', 'potoroo ibc limits channel-0 --json')
     .action(async (channel: string | undefined, flags: QueryFlags) => {
       const page = await queryNode(flags, (client) =>
         client.call(listRateLimits, { channel_id: channel, limit: LIMIT }),

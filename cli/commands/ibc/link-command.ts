@@ -1,4 +1,4 @@
-import { Command } from 'commander';
+import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { linkChains } from './link.ts';
@@ -19,17 +19,11 @@ export function linkCommand(): Command {
     .argument('<b>', 'name of the other chain')
     .option('--new', 'open another link, even if these chains have one', false)
     .option('--no-check', 'skip the checks of `potoroo ibc check`')
-    .addHelpText(
-      'after',
-      `
+    .notes(`
 It first checks both chains and accounts. If it is interrupted, run it again: it continues where it stopped. Each new
 client trusts the header that the other chain's URL serves, so use nodes that you trust.
-
-Examples:
-  $ potoroo ibc link pocket hub
-  $ potoroo ibc link a b --trusting-period 10m --config ./test/ibc.json
-`,
-    )
+`)
+    .examples('potoroo ibc link pocket hub', 'potoroo ibc link a b --trusting-period 10m --config ./test/ibc.json')
     .action(async (a: string, b: string, flags: Flags) => {
       const options = {
         trustingPeriodNs: flags.trustingPeriod,

@@ -1,6 +1,7 @@
-import { type Command, InvalidArgumentError } from 'commander';
+import { InvalidArgumentError } from 'commander';
 import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
 import { ADDRESS_PREFIX, ID_FORMATS } from '../../../actors/pocket/ibc-relayer/config.ts';
+import type { Command } from '../../command.ts';
 import { parseDuration } from '../peer/duration.ts';
 
 export interface ConfigFlags {
@@ -10,9 +11,7 @@ export interface ConfigFlags {
 
 /** Adds the options of a command that works on the chains of ibc.json. */
 export function withConfig(command: Command): Command {
-  return command
-    .option('--config <file>', "the relayer's configuration", 'ibc.json')
-    .option('--json', 'print JSON', false);
+  return command.option('--config <file>', "the relayer's configuration", 'ibc.json').jsonOption();
 }
 
 /** In nanoseconds. */

@@ -1,4 +1,4 @@
-import { Command, Option } from 'commander';
+import { Option } from 'commander';
 import { getIbcSummary } from '../../../actors/pocket/api/routes/ibc.ts';
 import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
 import { clientStatus, expiryNs } from '../../../actors/pocket/ibc-relayer/core/client.ts';
@@ -7,6 +7,7 @@ import { completeLinks, sidesOf } from '../../../actors/pocket/ibc-relayer/relay
 import { formatDuration } from '../../../runtime/logging/duration.ts';
 import { type QueryFlags, queryNode } from '../../client/query-node.ts';
 import { withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { withChains } from './link.ts';
@@ -22,8 +23,8 @@ export function statusCommand(): Command {
   return withNode(new Command('status'))
     .description('Show channels, open packets, escrows, vouchers, and the time until each client expires')
     .addOption(config.conflicts(['node', 'home', 'dir']))
-    .option('--json', 'print JSON', false)
-    .addHelpText('after', '\nExamples:\n  $ potoroo ibc status\n  $ potoroo ibc status --config ibc.json\n')
+    .jsonOption()
+    .examples('potoroo ibc status', 'potoroo ibc status --config ibc.json')
     .action((flags: QueryFlags & { config?: string }) =>
       flags.config === undefined ? showNode(flags) : showLinks(flags.config, flags.json),
     );

@@ -1,5 +1,4 @@
 import { create } from '@bufbuild/protobuf';
-import { Command } from 'commander';
 import { getParam } from '../../../actors/pocket/api/routes/governance.ts';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -12,6 +11,7 @@ import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { withDenom } from '../../client/denom.ts';
 import { queryNode } from '../../client/query-node.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
+import { Command } from '../../command.ts';
 import { parseDuration } from '../peer/duration.ts';
 import { requireWithinLimit } from './limits-command.ts';
 import { parseChannelId, parseClientId } from './options.ts';
@@ -33,16 +33,13 @@ export function transferCommand(): Command {
       'refund the tokens unless they arrive within this time (default: 10m)',
       parseDuration,
     )
-    .addHelpText(
-      'after',
-      `
+    .notes(`
 --wait ends when this chain has committed the transfer. A relayer then delivers it. If the other chain refuses it, or it
 times out, a relayer brings the tokens back.
-
-Examples:
-  $ potoroo ibc transfer alice channel-0 cosmos1… 1000 --wait
-  $ potoroo ibc transfer alice channel-0 cosmos1… 5 --denom ibc/27394FB0… --timeout 1h
-`,
+`)
+    .examples(
+      'potoroo ibc transfer alice channel-0 cosmos1… 1000 --wait',
+      'potoroo ibc transfer alice channel-0 cosmos1… 5 --denom ibc/27394FB0… --timeout 1h',
     )
     .action(async (from: string, channel: string, receiver: string, amountText: string, flags: TransferFlags) => {
       const { denom = NATIVE_DENOM, timeout = DEFAULT_TRANSFER_TIMEOUT_MS, memo = '' } = flags;
@@ -65,15 +62,8 @@ export function recoverCommand(): Command {
     .argument('<client>', 'the expired or frozen client', parseClientId)
     .argument('<substitute>', 'an active client of the same chain, from `potoroo ibc create-client`', parseClientId)
     .option('--from <key>', 'key name, address, or path of a key file (default: the key of ibc_recovery_address)')
-    .addHelpText(
-      'after',
-      `
-The substitute decides what the client's channels accept from now on. Use one that you created yourself.
-
-Example:
-  $ potoroo ibc recover 07-tendermint-0 07-tendermint-1 --wait
-`,
-    )
+    .notes("The substitute decides what the client's channels accept from now on. Use one that you created yourself.")
+    .examples('potoroo ibc recover 07-tendermint-0 07-tendermint-1 --wait')
     .action(async (client: string, substitute: string, flags: SubmitFlags & { from?: string }) => {
       const recover = create(MsgRecoverClientSchema, { subjectClientId: client, substituteClientId: substitute });
       await submitMessage(flags.from ?? (await recoveryAddress(flags)), flags, ({ address }) => ({

@@ -1,10 +1,11 @@
-import { Command, Option } from 'commander';
+import { Option } from 'commander';
 import { requireNoHome } from '../../../config/home.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { httpUrl } from '../../../runtime/http/listen.ts';
 import { defaultHome, resolveNodeUrl, withHome } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { note, print, printJson, programName, usageError } from '../../terminal/terminal.ts';
 import { type ActivationHeights, fetchActivationHeights } from './activation-heights.ts';
 import { fetchGenesis, genesisClient, type LoadedGenesis, loadGenesisFile, requireHash } from './genesis.ts';
@@ -47,18 +48,15 @@ export function initCommand(): Command {
     )
     .option('--password-file <file>', 'file with the password of the validator key; the node reads it at each start')
     .option('--unencrypted', 'store the validator key unencrypted', false)
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption()
+    .notes(`
 An existing home is never overwritten. If keys/validator.json already exists, it becomes the validator key.
-
-Examples:
-  $ potoroo init --join https://rpc.example.org --announce node.example.org --password-file ./secret
-  $ potoroo init --genesis ./genesis.json --peer 203.0.113.7:42069 --home ./node --unencrypted
-  $ potoroo init --join https://rpc.example.org --start-from genesis --password-file ./secret
-  $ potoroo init --join 1 --unencrypted            join the local network in ./localnet
-`,
+`)
+    .examples(
+      'potoroo init --join https://rpc.example.org --announce node.example.org --password-file ./secret',
+      'potoroo init --genesis ./genesis.json --peer 203.0.113.7:42069 --home ./node --unencrypted',
+      'potoroo init --join https://rpc.example.org --start-from genesis --password-file ./secret',
+      'potoroo init --join 1 --unencrypted            join the local network in ./localnet',
     )
     .action(init);
 }

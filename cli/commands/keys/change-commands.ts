@@ -1,7 +1,7 @@
-import { Command } from 'commander';
 import { deleteKey, protectKey, renameKey } from '../../../actors/pocket/keys/keystore.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { findKey, type TargetFlags, unlockKey, withKeys } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { chooseProtection, type PasswordFlags } from '../../terminal/password.ts';
 import { confirm, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { showKey } from './show.ts';
@@ -22,16 +22,11 @@ export function passwdCommand(): Command {
     .option('--password-file <file>', 'file with the current password on its first line (default: prompt)')
     .option('--new-password-file <file>', 'file with the new password on its first line (default: prompt)')
     .option('--unencrypted', 'store the key unencrypted (for test networks)', false)
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
-Backups and other copies of the key file keep their old password.
-
-Examples:
-  $ potoroo keys passwd alice
-  $ potoroo keys passwd alice --password-file ./secret --new-password-file ./new-secret
-`,
+    .jsonOption()
+    .notes('Backups and other copies of the key file keep their old password.')
+    .examples(
+      'potoroo keys passwd alice',
+      'potoroo keys passwd alice --password-file ./secret --new-password-file ./new-secret',
     )
     .action(async (wanted: string, flags: Flags) => {
       const { value: key } = await unlockKey(wanted, flags);
@@ -50,8 +45,8 @@ export function renameCommand(): Command {
     .description('Rename a key')
     .argument('<key>', 'key name or address')
     .argument('<name>', 'new name')
-    .option('--json', 'print JSON', false)
-    .addHelpText('after', '\nExample:\n  $ potoroo keys rename alice treasury\n')
+    .jsonOption()
+    .examples('potoroo keys rename alice treasury')
     .action(async (wanted: string, name: string, flags: Flags) => {
       const key = await findKey(wanted, flags);
       const validator = await findValidatorHome(key);
@@ -69,17 +64,11 @@ export function deleteCommand(): Command {
     .argument('<key>', 'key name or address')
     .option('--yes', 'skip the confirmation', false)
     .option('--validator', 'allow deleting the validator key of a home', false)
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption()
+    .notes(`
 A validator key is deleted only with --validator, and never while a node or \`potoroo signer serve\` uses it.
-
-Examples:
-  $ potoroo keys delete alice
-  $ potoroo keys delete validator --keys-dir ./old-home/keys --validator --yes
-`,
-    )
+`)
+    .examples('potoroo keys delete alice', 'potoroo keys delete validator --keys-dir ./old-home/keys --validator --yes')
     .action(async (wanted: string, flags: DeleteFlags) => {
       const key = await findKey(wanted, flags);
       const validator = await findValidatorHome(key);

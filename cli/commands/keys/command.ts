@@ -1,6 +1,6 @@
-import { Command } from 'commander';
 import { createKey, listKeys } from '../../../actors/pocket/keys/keystore.ts';
 import { findKey, keysDirectory, localAddressPrefix, type TargetFlags, withKeys } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { checkNewKeyFlags, chooseProtection } from '../../terminal/password.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { deleteCommand, passwdCommand, renameCommand } from './change-commands.ts';
@@ -22,13 +22,9 @@ interface CreateFlags extends Flags, MnemonicFlags {
 export function keysCommand(): Command {
   return new Command('keys')
     .description('Create and manage keys')
-    .addHelpText(
-      'after',
-      `
-Examples:
-  $ potoroo keys create --name alice
-  $ potoroo keys import ./keyfile.json --name bob      from an earlier Pocket client
-`,
+    .examples(
+      'potoroo keys create --name alice',
+      'potoroo keys import ./keyfile.json --name bob      from an earlier Pocket client',
     )
     .addCommand(createCommand())
     .addCommand(recoverCommand())
@@ -50,15 +46,8 @@ function createCommand(): Command {
     .option('--unencrypted', 'store the key unencrypted (for test networks)', false)
     .option('--mnemonic', 'derive the key from a new BIP-39 mnemonic, and show its 24 words on the terminal')
     .option('--mnemonic-out <file>', 'like --mnemonic, but write the words to this new file (mode 0600)')
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
-Examples:
-  $ potoroo keys create --name alice --password-file ./secret
-  $ potoroo keys create --name bob --mnemonic
-`,
-    )
+    .jsonOption()
+    .examples('potoroo keys create --name alice --password-file ./secret', 'potoroo keys create --name bob --mnemonic')
     .action(async (flags: CreateFlags) => {
       checkNewKeyFlags(flags);
       checkMnemonicFlags(flags);
@@ -74,8 +63,8 @@ function listCommand(): Command {
     .description('List the keys in the key directory')
     .option('--bech32', 'show the addresses in Bech32', false)
     .option('--dir <directory>', 'use the account keys of this local network')
-    .option('--json', 'print JSON', false)
-    .addHelpText('after', '\nExample:\n  $ potoroo keys list --dir ./localnet\n')
+    .jsonOption()
+    .examples('potoroo keys list --dir ./localnet')
     .action(async (flags: ShowFlags) => {
       const { keys, broken } = await listKeys(keysDirectory(flags));
       for (const { path, error } of broken) note(`warning ${error.code}: ${path}: ${error.message}`);
@@ -94,8 +83,8 @@ function showCommand(): Command {
     .argument('<key>', 'address or name')
     .option('--bech32', 'also show the address in Bech32', false)
     .option('--dir <directory>', 'use the account keys of this local network')
-    .option('--json', 'print JSON', false)
-    .addHelpText('after', '\nExample:\n  $ potoroo keys show alice\n')
+    .jsonOption()
+    .examples('potoroo keys show alice')
     .action(async (wanted: string, flags: ShowFlags) =>
       showKey(await findKey(wanted, flags), flags.json, await shownPrefix(flags)),
     );

@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { Command } from 'commander';
 import { MAX_CHILD_INDEX } from '../../../actors/pocket/keys/derive-key.ts';
 import {
   type CreateKeyOptions,
@@ -11,6 +10,7 @@ import {
 import { createMnemonic, seedOfMnemonic } from '../../../actors/pocket/keys/mnemonic.ts';
 import { readText } from '../../../runtime/files/file.ts';
 import { type TargetFlags, withKeys } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { checkNewKeyFlags, type PasswordFlags, promptPassword } from '../../terminal/password.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { addKey, parseIndex } from './transfer-commands.ts';
@@ -73,16 +73,11 @@ export function recoverCommand(): Command {
     .option('--name <name>', 'name of the key file (default: its address)')
     .option('--password-file <file>', 'file with the password for the key file on its first line')
     .option('--unencrypted', 'store the key unencrypted (for test networks)', false)
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
-The words cannot be passed as arguments, because process lists and the shell history would expose them.
-
-Examples:
-  $ potoroo keys recover --name alice
-  $ potoroo keys recover --name alice-1 --index 1 --mnemonic-file ./words --password-file ./secret
-`,
+    .jsonOption()
+    .notes('The words cannot be passed as arguments, because process lists and the shell history would expose them.')
+    .examples(
+      'potoroo keys recover --name alice',
+      'potoroo keys recover --name alice-1 --index 1 --mnemonic-file ./words --password-file ./secret',
     )
     .action(recover);
 }

@@ -1,4 +1,4 @@
-import { Command, Option } from 'commander';
+import { Option } from 'commander';
 import { deriveChildSeed, MAX_CHILD_INDEX } from '../../../actors/pocket/keys/derive-key.ts';
 import { createKey, writeSecretFile } from '../../../actors/pocket/keys/keystore.ts';
 import {
@@ -9,6 +9,7 @@ import {
 } from '../../../actors/pocket/keys/portable-key.ts';
 import { readText } from '../../../runtime/files/file.ts';
 import { keysDirectory, type TargetFlags, unlockKey, withKeys } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { chooseProtection, type PasswordFlags, unlockWithPassword } from '../../terminal/password.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { showKey } from './show.ts';
@@ -36,16 +37,13 @@ export function importCommand(): Command {
     .option('--password-file <file>', 'password file for both the imported file and the new key')
     .option('--new-password-file <file>', 'separate password file for the new key')
     .option('--unencrypted', 'store the key unencrypted (for test networks)', false)
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption()
+    .notes(`
 A private key cannot be passed as an argument, because process lists and the shell history would expose it.
-
-Examples:
-  $ potoroo keys import ./keyfile.json --name alice
-  $ potoroo keys import ./private.hex --name bob --password-file ./secret
-`,
+`)
+    .examples(
+      'potoroo keys import ./keyfile.json --name alice',
+      'potoroo keys import ./private.hex --name bob --password-file ./secret',
     )
     .action(async (file: string, flags: NewKeyFlags) => {
       const text = readText({ name: file, code: 'KEY_FILE_INVALID', maxBytes: MAX_KEY_BYTES });
@@ -70,16 +68,11 @@ export function exportCommand(): Command {
     .option('--dir <directory>', 'use the account keys of this local network')
     .option('--password-file <file>', 'password file for both the key and the exported file')
     .option('--new-password-file <file>', 'separate password file for the exported file')
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
-For a backup, copy the key file itself: it resists password guessing better than the export format.
-
-Examples:
-  $ potoroo keys export alice --out ./alice.json
-  $ potoroo keys export alice --out ./alice.hex --format raw --password-file ./secret
-`,
+    .jsonOption()
+    .notes('For a backup, copy the key file itself: it resists password guessing better than the export format.')
+    .examples(
+      'potoroo keys export alice --out ./alice.json',
+      'potoroo keys export alice --out ./alice.hex --format raw --password-file ./secret',
     )
     .action(async (wanted: string, flags: ExportFlags) => {
       const { out, format } = flags;
@@ -111,8 +104,8 @@ export function deriveCommand(): Command {
     .option('--password-file <file>', 'password file for both the key and the child key')
     .option('--new-password-file <file>', 'separate password file for the child key')
     .option('--unencrypted', 'store the child key unencrypted (for test networks)', false)
-    .option('--json', 'print JSON', false)
-    .addHelpText('after', '\nExample:\n  $ potoroo keys derive alice 1 --name alice-1\n')
+    .jsonOption()
+    .examples('potoroo keys derive alice 1 --name alice-1')
     .action(async (wanted: string, text: string, flags: NewKeyFlags) => {
       const index = parseIndex('<index>', text);
       const { value: key, typed } = await unlockKey(wanted, flags);

@@ -1,11 +1,12 @@
 import { randomBytes } from 'node:crypto';
-import { Command, Option } from 'commander';
+import { Option } from 'commander';
 import { convertIfBech32, DEFAULT_ADDRESS_PREFIX } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { findEntriesProblem } from '../../../config/devnet.ts';
 import { OWN_SERVICE } from '../../../local-network/setup/relays.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { parseJson } from '../../../runtime/files/text.ts';
 import { defaultHome, withHome } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { KubernetesApi, readPodAccess, SERVICE_ACCOUNT_DIRECTORY } from './api.ts';
 import { createDevnet, type DevnetOptions, type DevnetSummary } from './create-devnet.ts';
@@ -38,10 +39,8 @@ interface DevnetFlags {
 export function kubernetesCommand(): Command {
   return new Command('kubernetes')
     .description('Commands that the Helm chart and the operator run inside pods')
-    .addHelpText(
-      'after',
-      '\nSee docs/operate/kubernetes.md.\n\nExample:\n  $ potoroo kubernetes create-devnet --name potoroo\n',
-    )
+    .notes('See docs/operate/kubernetes.md.')
+    .examples('potoroo kubernetes create-devnet --name potoroo')
     .addCommand(prepareHomeCommand())
     .addCommand(createDevnetCommand());
 }
@@ -60,16 +59,13 @@ function prepareHomeCommand(): Command {
     .option('--servicer-key <file>', 'key file of a servicer')
     .option('--gateway-key <file>', 'key file of a gateway; it pays for relays unless gateway.applications is set')
     .option('--pod <name>', 'name of this pod; fail unless it is the first of its StatefulSet')
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption()
+    .notes(`
 Keys are copied with mode 0600. A home that has another genesis file, validator key or servicer key is refused.
 A new node with an embedded database gets a database.retention that fits its volume, unless one is configured.
-
-Example:
-  $ potoroo kubernetes prepare-home --home ./node --config config.json --genesis genesis.json --validator-key key.json
-`,
+`)
+    .examples(
+      'potoroo kubernetes prepare-home --home ./node --config config.json --genesis genesis.json --validator-key key.json',
     )
     .action(async ({ home = defaultHome(), json, ...sources }: PrepareFlags) => {
       if (sources.genesisFrom !== undefined && sources.genesisHash === undefined) {
@@ -97,18 +93,15 @@ function createDevnetCommand(): Command {
     .option('--entries <json>', 'genesis entries that override the defaults', '{}')
     .option('--label <key=value...>', 'labels of the created objects')
     .option('--service-account <directory>', 'directory with token, ca.crt and namespace', SERVICE_ACCOUNT_DIRECTORY)
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption()
+    .notes(`
 Creates the Secrets NAME-validator-N, NAME-servicer-N, NAME-gateway and NAME-owner, and the ConfigMap NAME-genesis.
 A hidden validator also gets the ConfigMap NAME-validator-N-address, for its sentries.
 The data of an object that exists is never changed. The service account must be allowed to get and create them.
 If it may also patch them, those of an earlier release get the annotation that keeps Argo CD from deleting them.
-
-Example:
-  $ potoroo kubernetes create-devnet --name potoroo --validators 7 --entries '{"params": {"blocks_per_session": 20}}'
-`,
+`)
+    .examples(
+      `potoroo kubernetes create-devnet --name potoroo --validators 7 --entries '{"params": {"blocks_per_session": 20}}'`,
     )
     .action(async (flags: DevnetFlags) => {
       const options = parseDevnetFlags(flags);

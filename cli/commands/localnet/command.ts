@@ -1,10 +1,11 @@
 import { randomInt } from 'node:crypto';
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 import type { TreeMode } from '../../../actors/pocket/p2p/protocol.ts';
 import { CHAOS_MODES, type ChaosMode } from '../../../local-network/chaos/plan.ts';
 import { type NodeCommand, sendNodeCommand } from '../../../local-network/control.ts';
 import { isIbcLocalnet, localnetLayout } from '../../../local-network/files.ts';
 import { parseDatabaseUrl } from '../../../runtime/postgres/url.ts';
+import { Command } from '../../command.ts';
 import { SCRIPT } from '../../script.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { print, printJson, usageError } from '../../terminal/terminal.ts';
@@ -104,7 +105,7 @@ export function localnetCommand(): Command {
       ]),
     )
     .option('--ibc', 'run two networks, in a/ and b/ of the directory, with an IBC channel and a relayer', false)
-    .option('--json', 'print one line of JSON at the end; everything else goes to standard error', false)
+    .jsonOption('print one line of JSON at the end; everything else goes to standard error')
     .addHelpText(
       'after',
       `
@@ -187,7 +188,7 @@ function chaosOf({ chaos: mode, seed }: Flags): ChaosChoice | undefined {
 function nodeCommand(): Command {
   const command = new Command('node')
     .description('Stop, kill or start one node of the running local network')
-    .addHelpText('after', '\nExample:\n  $ potoroo localnet node kill 2 --dir ./localnet\n');
+    .examples('potoroo localnet node kill 2 --dir ./localnet');
   const actions: [NodeCommand['action'], string, string][] = [
     ['stop', 'Shut down a node gracefully and leave it stopped', 'stopped'],
     ['kill', 'Kill a node with SIGKILL and leave it stopped', 'killed'],
@@ -199,8 +200,8 @@ function nodeCommand(): Command {
         .description(description)
         .argument('<number>', 'node number, starting at 1', wholeNumber(1, MAX_NODE_NUMBER))
         .option('--dir <directory>', 'directory of the network', 'localnet')
-        .option('--json', 'print JSON', false)
-        .addHelpText('after', `\nExample:\n  $ potoroo localnet node ${action} 2 --dir ./localnet\n`)
+        .jsonOption()
+        .examples(`potoroo localnet node ${action} 2 --dir ./localnet`)
         .action(async (node: number, _flags: unknown, self: Command) => {
           // `localnet` has the same two options, and consumes those that precede the subcommand.
           const { dir, json } = self.optsWithGlobals() as { dir: string; json: boolean };

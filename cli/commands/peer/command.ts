@@ -1,4 +1,3 @@
-import { Command } from 'commander';
 import { AdminClient } from '../../../actors/nodes/admin.ts';
 import { looksLikeBech32, normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -8,6 +7,7 @@ import {
   type PeerChangeResult,
 } from '../../../actors/pocket/p2p/core/peer-control.ts';
 import { localAddressPrefix, resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { parsePeerAddress } from '../init/peers.ts';
 import { parseDuration } from './duration.ts';
@@ -23,7 +23,8 @@ interface Flags extends TargetFlags {
 export function peerCommand(): Command {
   return new Command('peer')
     .description('List, add, remove and ban the peers of a running node on this machine')
-    .addHelpText('after', '\nChanges are kept across restarts.\n\nExample:\n  $ potoroo peer list --node 1\n')
+    .notes('Changes are kept across restarts.')
+    .examples('potoroo peer list --node 1')
     .addCommand(listCommand())
     .addCommand(addCommand())
     .addCommand(removeCommand())
@@ -34,7 +35,7 @@ export function peerCommand(): Command {
 function subcommand(name: string, description: string, examples: readonly string[]): Command {
   return withNode(new Command(name))
     .description(description)
-    .option('--json', 'print JSON', false)
+    .jsonOption()
     .addHelpText('after', `\nExamples:\n${examples.map((one) => `  $ potoroo peer ${name} ${one}\n`).join('')}`);
 }
 

@@ -1,9 +1,9 @@
-import { Command } from 'commander';
 import { followCursor } from '../../../actors/pocket/api/client/paging.ts';
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
 import { listTokenBalances, type TokenBalances } from '../../../actors/pocket/api/routes/ibc.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryAtOneHeight, withQuery } from '../../client/query-node.ts';
+import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 
@@ -14,7 +14,7 @@ export function balancesCommand(): Command {
   return withQuery(new Command('balances'))
     .description("Show an account's uPOKT and its IBC vouchers")
     .argument('<address>', ADDRESS_FORMS)
-    .addHelpText('after', '\nExample:\n  $ potoroo query balances 0554f492a74730076d738a63bf7a4a8e581dbc15\n')
+    .examples('potoroo query balances 0554f492a74730076d738a63bf7a4a8e581dbc15')
     .action(async (text: string, flags: QueryFlags) => {
       const address = await resolveAddress(text, flags);
       const balances: TokenBalances['balances'] = [];

@@ -1,4 +1,3 @@
-import { Command } from 'commander';
 import { parseAnswer } from '../../../actors/pocket/api/client/node-error.ts';
 import { getAccount, getBalance, getSupply } from '../../../actors/pocket/api/routes/accounts.ts';
 import { type Block, getBlock } from '../../../actors/pocket/api/routes/blocks.ts';
@@ -9,6 +8,7 @@ import { type CommittedTx, getTx } from '../../../actors/pocket/api/routes/trans
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode } from '../../client/query-node.ts';
 import { parseHashArgument, parseHeightArgument, withHeight, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { print, printJsonText } from '../../terminal/terminal.ts';
 import { formatGovernance } from '../governance/state.ts';
 import { balancesCommand } from './balances-command.ts';
@@ -135,7 +135,7 @@ const queryCommands = (): Command[] => [
 export function queryCommand(): Command {
   const command = new Command('query')
     .description('Query the chain')
-    .addHelpText('after', '\nExample:\n  $ potoroo query height --node http://127.0.0.1:50832\n');
+    .examples('potoroo query height --node http://127.0.0.1:50832');
   for (const one of [...queryCommands(), balancesCommand(), ...historyCommands()]) command.addCommand(one);
   return command;
 }
@@ -146,8 +146,8 @@ function commandOf<R extends Route>(query: Query<R>): Command {
   if (argument) command.argument(argument.optional ? `[${argument.name}]` : `<${argument.name}>`, argument.description);
   if (query.atHeight) withHeight(command);
   return command
-    .option('--json', "print the node's JSON response", false)
-    .addHelpText('after', `\nExample:\n  $ potoroo query ${query.example}\n`)
+    .jsonOption("print the node's JSON response")
+    .examples(`potoroo query ${query.example}`)
     .action(async (...given: unknown[]) => {
       const flags = given.at(-2) as QueryFlags;
       const text = argument ? ((given[0] as string | undefined) ?? '') : '';

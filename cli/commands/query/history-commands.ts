@@ -1,4 +1,3 @@
-import { Command } from 'commander';
 import { readCursorPage } from '../../../actors/pocket/api/client/paging.ts';
 import { listBalances } from '../../../actors/pocket/api/routes/accounts.ts';
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
@@ -7,6 +6,7 @@ import { CodedError } from '../../../runtime/errors.ts';
 import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { resolveNodeUrl, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { messageAmount } from './message-amount.ts';
@@ -94,14 +94,10 @@ export function historyCommands(): Command[] {
       )
       .option('--cursor <cursor>', 'continue after the page that returned this cursor')
       .option('--all', 'read all pages, to the beginning of the history', false)
-      .option('--json', "print the node's JSON response, one line per page", false)
-      .addHelpText(
-        'after',
-        `
-Examples:
-  $ potoroo query ${history.name} 0554f492a74730076d738a63bf7a4a8e581dbc15
-  $ potoroo query ${history.name} 0554f492a74730076d738a63bf7a4a8e581dbc15 --all --json
-`,
+      .jsonOption("print the node's JSON response, one line per page")
+      .examples(
+        `potoroo query ${history.name} 0554f492a74730076d738a63bf7a4a8e581dbc15`,
+        `potoroo query ${history.name} 0554f492a74730076d738a63bf7a4a8e581dbc15 --all --json`,
       )
       .action(async (address: string, flags: Flags) => {
         const hex = await resolveAddress(address, flags);

@@ -1,4 +1,4 @@
-import { Command, Option } from 'commander';
+import { Option } from 'commander';
 import { nodeAddressPrefix } from '../../client/address.ts';
 import {
   keyWithoutBech32,
@@ -8,6 +8,7 @@ import {
   withKeysDirectory,
   withNode,
 } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 
 interface SendFlags extends TargetFlags {
@@ -23,7 +24,7 @@ interface SendFlags extends TargetFlags {
 export function relayCommand(): Command {
   return new Command('relay')
     .description('Send relays to a servicer without a gateway')
-    .addHelpText('after', '\nExample:\n  $ potoroo relay send alice 0001 --path /v1/query/height\n')
+    .examples('potoroo relay send alice 0001 --path /v1/query/height')
     .addCommand(sendCommand());
 }
 
@@ -43,14 +44,10 @@ function sendCommand(): Command {
       (entry: string, previous: string[] = []) => [...previous, entry],
     )
     .option('--password-file <file>', "read the key's password from the first line of this file")
-    .option('--json', 'print the servicer, session, status, duration and body as JSON', false)
-    .addHelpText(
-      'after',
-      `
-Examples:
-  $ potoroo relay send alice 0001 --path /v1/query/height
-  $ potoroo relay send alice 0021 --data '{"jsonrpc":"2.0","id":1,"method":"eth_chainId"}'
-`,
+    .jsonOption('print the servicer, session, status, duration and body as JSON')
+    .examples(
+      'potoroo relay send alice 0001 --path /v1/query/height',
+      `potoroo relay send alice 0021 --data '{"jsonrpc":"2.0","id":1,"method":"eth_chainId"}'`,
     )
     .action(async (wanted: string, service: string, flags: SendFlags) => {
       const key = await openKey(await keyWithoutBech32(wanted, flags, nodeAddressPrefix), flags);

@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs';
-import { Command, InvalidArgumentError } from 'commander';
+import { InvalidArgumentError } from 'commander';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 
 interface Flags extends TargetFlags {
@@ -19,18 +20,15 @@ export function rollbackCommand(): Command {
     .description('Roll back the latest blocks of a stopped node; it syncs them again from its peers')
     .requiredOption('--blocks <n>', 'number of blocks to remove', blocksIn)
     .option('--yes', 'proceed even if no other validator can have the blocks', false)
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption()
+    .notes(`
 The rollback is atomic, and the remaining state is checked against its state hash. Transactions from the removed blocks return
 to the mempool. The signer's record is not rolled back, so the validator does not sign at those heights again. Another node must
 therefore still have the blocks.
-
-Examples:
-  $ potoroo db check --home ./node             prints the number of blocks
-  $ potoroo rollback --home ./node --blocks 10
-`,
+`)
+    .examples(
+      'potoroo db check --home ./node             prints the number of blocks',
+      'potoroo rollback --home ./node --blocks 10',
     )
     .action(async ({ blocks, yes, json, ...target }: Flags) => {
       const [{ withChain }, { hasQuorumAlone, rollBack }] = await Promise.all([

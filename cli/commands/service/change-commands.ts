@@ -1,4 +1,3 @@
-import { Command } from 'commander';
 import { getParam } from '../../../actors/pocket/api/routes/governance.ts';
 import { findPricesProblem } from '../../../actors/pocket/chain/relays/price.ts';
 import { MAX_COMPUTE_UNITS } from '../../../actors/pocket/chain/relays/relay.ts';
@@ -8,6 +7,7 @@ import { CodedError, orNull } from '../../../runtime/errors.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
+import { Command } from '../../command.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { findService, ID_HELP, parseServiceId } from './read-services.ts';
@@ -45,14 +45,11 @@ export function addCommand(): Command {
   return changeCommand('add', '1')
     .description('Add a service and become its owner. It costs add_service_fee')
     .argument('[name]', 'name for people to read (default: the ID)')
-    .addHelpText(
-      'after',
-      `
+    .notes(`
 The owner sets the prices and earns 2.5 % of every paid claim. Only acl_owner can add an ID that servicers are already staked for.
-
-Example:
-  $ potoroo service add alice 0021 Ethereum --compute-units 2 --method eth_getLogs=20 --method eth_chainId=1 --wait
-`,
+`)
+    .examples(
+      'potoroo service add alice 0021 Ethereum --compute-units 2 --method eth_getLogs=20 --method eth_chainId=1 --wait',
     )
     .action(async (wanted: string, given: string, name: string | undefined, flags: ChangeFlags) => {
       const id = parseServiceId(given);
@@ -79,10 +76,7 @@ export function editCommand(): Command {
     .description('Change the name or the prices of a service. New prices apply from the next session')
     .option('--name <name>', 'new name (default: unchanged)')
     .option('--remove-method <name>', 'remove the price of a method; can be repeated', collect)
-    .addHelpText(
-      'after',
-      '\nExample:\n  $ potoroo service edit alice 0021 --method eth_call=5 --remove-method eth_chainId --wait\n',
-    )
+    .examples('potoroo service edit alice 0021 --method eth_call=5 --remove-method eth_chainId --wait')
     .action(async (wanted: string, given: string, flags: ChangeFlags) => {
       const id = parseServiceId(given);
       const { name, computeUnits, removeMethod = [] } = flags;

@@ -1,7 +1,7 @@
-import { Command } from 'commander';
 import type { ServiceJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type QueryFlags, queryAtOneHeight, withQuery } from '../../client/query-node.ts';
+import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { findService, ID_HELP, listServed, parseServiceId, readServices } from './read-services.ts';
@@ -9,7 +9,7 @@ import { findService, ID_HELP, listServed, parseServiceId, readServices } from '
 export function listCommand(): Command {
   return withQuery(new Command('list'))
     .description('List the services that have an owner or are served')
-    .addHelpText('after', '\nExample:\n  $ potoroo service list\n')
+    .examples('potoroo service list')
     .action(async (flags: QueryFlags) => {
       const services = await queryAtOneHeight(flags, readServices);
       const rows = services.map(({ id, name, owner, compute_units, methods, probability }) => [
@@ -25,16 +25,10 @@ export function showCommand(): Command {
   return withQuery(new Command('show'))
     .description('Show the owner, prices and difficulty of a service')
     .argument('<id>', ID_HELP)
-    .addHelpText(
-      'after',
-      `
+    .notes(`
 The prices and the difficulty are those of the next session. \`probability\` is the share of relays that count.
-
-Examples:
-  $ potoroo service show 0021
-  $ potoroo service show 0021 --field probability
-`,
-    )
+`)
+    .examples('potoroo service show 0021', 'potoroo service show 0021 --field probability')
     .action(async (given: string, flags: QueryFlags) => {
       const id = parseServiceId(given);
       const service = await queryAtOneHeight(

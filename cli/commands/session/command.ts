@@ -1,9 +1,9 @@
-import { Command } from 'commander';
 import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
 import { getSession, type Session } from '../../../actors/pocket/api/routes/relays.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode } from '../../client/query-node.ts';
 import { withHeight, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { parseServiceId } from '../service/read-services.ts';
@@ -13,7 +13,7 @@ const EXAMPLE = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
 export function sessionCommand(): Command {
   return new Command('session')
     .description('Show which servicers serve an application')
-    .addHelpText('after', `\nExample:\n  $ potoroo session show ${EXAMPLE} 0021\n`)
+    .examples(`potoroo session show ${EXAMPLE} 0021`)
     .addCommand(showCommand());
 }
 
@@ -22,8 +22,8 @@ function showCommand(): Command {
     .description('Show the session of an application and a service, now or at a given height')
     .argument('<application>', `application address: ${ADDRESS_FORMS}`)
     .argument('<service>', 'service ID (four letters or digits)')
-    .option('--json', 'print one line of JSON', false)
-    .addHelpText('after', `\nExample:\n  $ potoroo session show ${EXAMPLE} 0021 --node 1\n`)
+    .jsonOption('print one line of JSON')
+    .examples(`potoroo session show ${EXAMPLE} 0021 --node 1`)
     .action(async (given: string, service: string, flags: QueryFlags) => {
       const request = { chain: parseServiceId(service), app_address: await resolveAddress(given, flags) };
       const session = await queryNode(flags, (client, height) =>

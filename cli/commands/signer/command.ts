@@ -1,7 +1,8 @@
 import { isIP } from 'node:net';
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 import type { RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
 import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { findRecordHolder, lockHome } from '../../process/lock.ts';
 import { confirm, note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { recordOwner, type SignerHome, signerHome } from './home.ts';
@@ -42,14 +43,10 @@ const SOLE_SIGNER = 'confirm that no other process signs with this key (two sign
 export function signerCommand(): Command {
   return new Command('signer')
     .description("Inspect or move a validator's safety record, or run a remote signer")
-    .addHelpText(
-      'after',
-      `
-Examples:
-  $ potoroo signer status --home ./node
-  $ potoroo signer export --home ./node --out ./record.json    on the old machine, after stopping the node permanently
-  $ potoroo signer import ./record.json --home ./node          on the new machine, before the first start
-`,
+    .examples(
+      'potoroo signer status --home ./node',
+      'potoroo signer export --home ./node --out ./record.json    on the old machine, after stopping the node permanently',
+      'potoroo signer import ./record.json --home ./node          on the new machine, before the first start',
     )
     .addCommand(statusCommand())
     .addCommand(exportCommand())
@@ -61,11 +58,8 @@ Examples:
 function statusCommand(): Command {
   return withNode(new Command('status'))
     .description('Show what the validator key last signed and whether it can sign. The node may be running')
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      '\nExamples:\n  $ potoroo signer status --node 1\n  $ potoroo signer status --home ./node --json\n',
-    )
+    .jsonOption()
+    .examples('potoroo signer status --node 1', 'potoroo signer status --home ./node --json')
     .action(async (flags: Flags) => {
       const home = signerHome(flags);
       if (home.config.signer.remote !== '') {
@@ -82,8 +76,8 @@ function exportCommand(): Command {
   return withNode(new Command('export'))
     .description('Export the safety record, without the key. The node must be stopped')
     .requiredOption('--out <file>', 'file to write (must not exist)')
-    .option('--json', 'print JSON', false)
-    .addHelpText('after', '\nExample:\n  $ potoroo signer export --home ./node --out ./record.json\n')
+    .jsonOption()
+    .examples('potoroo signer export --home ./node --out ./record.json')
     .action(async (flags: ExportFlags) => {
       const { state } = await withRecord(flags, (file, owner) => exportRecord(file, owner, flags.out));
       const { height, round, step } = state;
@@ -99,16 +93,13 @@ function importCommand(): Command {
     .argument('<file>', 'file written by `potoroo signer export`')
     .option('--yes', 'skip the confirmation that the other signer is stopped', false)
     .option('--sole-signer', SOLE_SIGNER, false)
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption()
+    .notes(`
 Without --sole-signer, the import is refused if the local record is a copy or lacks a vote that was seen on the chain.
-
-Examples:
-  $ potoroo signer import ./record.json --home ./node
-  $ potoroo signer import ./record.json --home ./node --yes --sole-signer
-`,
+`)
+    .examples(
+      'potoroo signer import ./record.json --home ./node',
+      'potoroo signer import ./record.json --home ./node --yes --sole-signer',
     )
     .action(async (name: string, flags: ImportFlags) => {
       await withRecord(flags, async (file, owner) => {
@@ -132,18 +123,15 @@ function acceptCommand(): Command {
         .argParser(firstHeightIn)
         .conflicts('height'),
     )
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption()
+    .notes(`
 Signing resumes two heights after --height, or after the last vote seen from the key: the height in between may
 already be in progress. If the network cannot decide that height without this key, it stays halted. In that case use
 --unsigned-from, but only if you are certain that the key signed nothing there. Otherwise it double-signs.
-
-Examples:
-  $ potoroo signer accept --home ./node --sole-signer --height 81250
-  $ potoroo signer accept --home ./node --sole-signer --unsigned-from 81251    the network is halted after 81250
-`,
+`)
+    .examples(
+      'potoroo signer accept --home ./node --sole-signer --height 81250',
+      'potoroo signer accept --home ./node --sole-signer --unsigned-from 81251    the network is halted after 81250',
     )
     .action(async (flags: AcceptFlags) => {
       if (!flags.soleSigner) throw usageError(`pass --sole-signer to ${SOLE_SIGNER}`);
@@ -167,17 +155,14 @@ function serveCommand(): Command {
     )
     .option('--password-file <file>', 'file whose first line is the password of the key (default: prompt)')
     .option('--metrics <host:port>', 'serve /metrics and the probe /health on this address', parseHostPort)
-    .option('--json', 'print the addresses as JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption('print the addresses as JSON')
+    .notes(`
 The signer's home needs config.json, genesis.json, the validator key and the safety record. The node needs neither
 the key nor the record. To get the peer id for --allow, run \`potoroo signer status\` on the node's home or see its log.
-
-Examples:
-  $ potoroo signer serve --home ./signer --allow 12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp
-  $ potoroo signer serve --home ./signer --listen 10.0.0.2:26659 --allow 12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp
-`,
+`)
+    .examples(
+      'potoroo signer serve --home ./signer --allow 12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp',
+      'potoroo signer serve --home ./signer --listen 10.0.0.2:26659 --allow 12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp',
     )
     .action(async (flags: ServeFlags) => {
       const home = signerHome(flags);

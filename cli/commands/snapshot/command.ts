@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { Command } from 'commander';
 import { blockHash, encodeHeader } from '../../../actors/pocket/chain/blocks/block.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import {
@@ -11,6 +10,7 @@ import type { SnapshotManifest } from '../../../actors/pocket/chain/state/snapsh
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { parseHeightArgument, type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { resolveTrust, type TrustFlags, verifyWithAdvice } from '../../client/trust.ts';
+import { Command } from '../../command.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 
 interface Flags extends TargetFlags {
@@ -32,17 +32,14 @@ const TRUSTED_HASH = ['--trusted-hash <hash>', "trust this hash of the snapshot'
 export function snapshotCommand(): Command {
   return new Command('snapshot')
     .description('Create, verify and restore state snapshots')
-    .addHelpText(
-      'after',
-      `
+    .notes(`
 A snapshot lets a node start at a recent height instead of replaying every block. Nodes create and exchange snapshots automatically.
 Use these commands when no peer with a snapshot is reachable, or to keep a copy of the state.
-
-Examples:
-  $ potoroo snapshot create --home ./node --out ./state
-  $ potoroo snapshot verify ./state --genesis ./genesis.json
-  $ potoroo snapshot restore ./state --home ./new-node
-`,
+`)
+    .examples(
+      'potoroo snapshot create --home ./node --out ./state',
+      'potoroo snapshot verify ./state --genesis ./genesis.json',
+      'potoroo snapshot restore ./state --home ./new-node',
     )
     .addCommand(createCommand())
     .addCommand(verifyCommand())
@@ -54,8 +51,8 @@ function createCommand(): Command {
     .description('Write the state at a height to a directory; safe while the node runs')
     .requiredOption('--out <folder>', 'directory to create; must not exist')
     .option('--height <height>', 'state after this block (default: the block before the latest)')
-    .option('--json', 'print JSON', false)
-    .addHelpText('after', '\nExample:\n  $ potoroo snapshot create --home ./node --out ./state\n')
+    .jsonOption()
+    .examples('potoroo snapshot create --home ./node --out ./state')
     .action(async ({ out, height, json, ...target }: CreateFlags) => {
       if (existsSync(out))
         throw new CodedError('FILE_UNUSABLE', `${out} exists. Specify a new directory.`, { path: out });
@@ -78,7 +75,7 @@ function verifyCommand(): Command {
     .option('--genesis <file>', 'trust the validators in this genesis file; sufficient if the set has not changed')
     .option(...TRUSTED_HEADER)
     .option(...TRUSTED_HASH)
-    .option('--json', 'print JSON', false)
+    .jsonOption()
     .addHelpText(
       'after',
       `
@@ -116,17 +113,14 @@ function restoreCommand(): Command {
     .argument('<folder>', 'output of `potoroo snapshot create`, or a directory under snapshots/ in a home')
     .option(...TRUSTED_HEADER)
     .option(...TRUSTED_HASH)
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption()
+    .notes(`
 By default the validators in the home's genesis file are trusted, which is sufficient if the set has not changed. The node will not
 have the blocks before the snapshot. The restore is atomic: an invalid snapshot changes nothing.
-
-Examples:
-  $ potoroo snapshot restore ./state --home ./new-node
-  $ potoroo snapshot restore ./state --trusted-hash 3fb2a0c95d18e7764a0d1c2b3a495867768594a3b2c1d0e9f8a7b6c5d4e3f201
-`,
+`)
+    .examples(
+      'potoroo snapshot restore ./state --home ./new-node',
+      'potoroo snapshot restore ./state --trusted-hash 3fb2a0c95d18e7764a0d1c2b3a495867768594a3b2c1d0e9f8a7b6c5d4e3f201',
     )
     .action(async (directory: string, { json, trustedHeader, trustedHash, ...target }: RestoreFlags) => {
       const [{ withChain }, { restoreFrom, SnapshotDirectory }] = await Promise.all([

@@ -1,4 +1,3 @@
-import { Command } from 'commander';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { fromHex, normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { SERVICE_ID } from '../../../actors/pocket/chain/encoding/text.ts';
@@ -21,6 +20,7 @@ import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts'
 import { hasDefaultHome } from '../../client/resolve-node.ts';
 import type { Sender } from '../../client/sender.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
+import { Command } from '../../command.ts';
 import { earningsCommand } from '../../relays/earnings-command.ts';
 import { relayRoleStartCommand } from '../../relays/start-command.ts';
 import { usageError } from '../../terminal/terminal.ts';
@@ -67,15 +67,10 @@ export function stakingCommand(kind: ActorType): Command {
   const when = name === VALIDATOR.name ? 'at the height after its block' : 'with the next session';
   return new Command(name)
     .description(kind.description)
-    .addHelpText(
-      'after',
-      `
-The operator key and the output key of ${a(kind)} can both manage it. A change takes effect ${when}.
-
-Examples:
-  $ potoroo ${name} stake alice 20000000000${chains}${name === VALIDATOR.name ? '' : url} --wait
-  $ potoroo ${name} list
-`,
+    .notes(`The operator key and the output key of ${a(kind)} can both manage it. A change takes effect ${when}.`)
+    .examples(
+      `potoroo ${name} stake alice 20000000000${chains}${name === VALIDATOR.name ? '' : url} --wait`,
+      `potoroo ${name} list`,
     )
     .addCommand(stakeCommand(kind))
     .addCommand(editCommand(kind))
@@ -226,7 +221,7 @@ function editCommand(kind: ActorType): Command {
   if (reached !== null) command.argument('<service-url>', `new ${reached}`);
   if (hasChains) command.option('--geo-zone <zone>', `${GEO_ZONE}; "" for none (default: unchanged)`);
   return command
-    .addHelpText('after', `\nExample:\n  $ potoroo ${name} edit alice 25000000000${chains}${url} --wait\n`)
+    .examples(`potoroo ${name} edit alice 25000000000${chains}${url} --wait`)
     .action(async (...given: unknown[]) => {
       const [wanted, amount, ...rest] = given.slice(0, command.registeredArguments.length) as string[];
       const staked = parseAmount(amount!);
@@ -255,14 +250,7 @@ function orderCommand(kind: ActorType, verb: 'unstake' | 'pause' | 'unpause', de
   return withActor(kind, new Command(verb))
     .description(description)
     .argument('<key>', KEY)
-    .addHelpText(
-      'after',
-      `
-Examples:
-  $ potoroo ${name} ${verb} alice --wait
-  $ potoroo ${name} ${verb} owner --${name} ${EXAMPLE_ADDRESS}
-`,
-    )
+    .examples(`potoroo ${name} ${verb} alice --wait`, `potoroo ${name} ${verb} owner --${name} ${EXAMPLE_ADDRESS}`)
     .action((wanted: string, flags: OrderFlags) =>
       order(kind, wanted, flags, (address, signer) =>
         ({ unstake, pause, unpause })[verb]({ actorType: name, address, signer }),
@@ -275,7 +263,7 @@ function gatewayCommand(verb: 'delegate' | 'undelegate', description: string): C
     .description(description)
     .argument('<key>', KEY)
     .argument('<gateway>', 'address of the gateway')
-    .addHelpText('after', `\nExample:\n  $ potoroo application ${verb} alice ${EXAMPLE_ADDRESS} --wait\n`)
+    .examples(`potoroo application ${verb} alice ${EXAMPLE_ADDRESS} --wait`)
     .action(async (wanted: string, given: string, flags: OrderFlags) => {
       const gateway = await resolveAddress(given, flags);
       return order(APPLICATION, wanted, flags, (application, signer) =>

@@ -1,8 +1,8 @@
-import { Command } from 'commander';
 import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
 import { listReportCards, type ReportCard } from '../../../actors/pocket/api/routes/services.ts';
 import { resolveOptionalAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
+import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 
@@ -12,10 +12,8 @@ export function reportCardsCommand(): Command {
   return withQuery(new Command('report-cards'))
     .description('Show how fishermen have scored servicers, and the share of its pay that each keeps')
     .argument('[address]', 'address of one servicer (default: all)')
-    .addHelpText(
-      'after',
-      '\nA servicer without a card is paid in full.\n\nExample:\n  $ potoroo servicer report-cards\n',
-    )
+    .notes('A servicer without a card is paid in full.')
+    .examples('potoroo servicer report-cards')
     .action(async (given: string | undefined, flags: QueryFlags) => {
       const servicer = await resolveOptionalAddress(given, flags);
       const cards = await queryNode(flags, (client, height) =>

@@ -1,9 +1,9 @@
-import { Command } from 'commander';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { findSharesProblem, type RevenueShare, sharesJson } from '../../../actors/pocket/chain/state/actor-options.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
+import { Command } from '../../command.ts';
 import { usageError } from '../../terminal/terminal.ts';
 
 const EXAMPLE = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
@@ -20,15 +20,10 @@ export function revenueShareCommand(): Command {
     .argument('[shares...]', 'up to 8 of ADDRESS=BASIS_POINTS; 10000 basis points are 100 %')
     .option('--servicer <address>', 'address of the servicer (default: <key>)')
     .option('--clear', 'remove all shares', false)
-    .addHelpText(
-      'after',
-      `
-The list replaces the current shares. The output address receives the remainder.
-
-Examples:
-  $ potoroo servicer revenue-share alice ${EXAMPLE}=2500 --wait
-  $ potoroo servicer revenue-share alice --clear
-`,
+    .notes('The list replaces the current shares. The output address receives the remainder.')
+    .examples(
+      `potoroo servicer revenue-share alice ${EXAMPLE}=2500 --wait`,
+      'potoroo servicer revenue-share alice --clear',
     )
     .action(async (wanted: string, given: string[], flags: Flags) => {
       if (flags.clear !== (given.length === 0)) throw usageError('give either a list of shares or --clear');

@@ -1,8 +1,8 @@
-import { Command } from 'commander';
 import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
 import { ACTOR_ROUTES, actorsOn, type StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
+import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { type ActorType, VALIDATOR } from './actor-types.ts';
@@ -14,7 +14,7 @@ export function listCommand(kind: ActorType): Command {
   const { name } = kind;
   return withQuery(new Command('list'))
     .description(`List the ${name === 'fisherman' ? 'fishermen' : `${name}s`} and their status`)
-    .addHelpText('after', `\nExample:\n  $ potoroo ${name} list --dir ./localnet\n`)
+    .examples(`potoroo ${name} list --dir ./localnet`)
     .action(async (flags: QueryFlags) => {
       const actors = await queryNode(flags, (client, height) =>
         readAllPages(client, ACTOR_ROUTES[name].list, { height, sort: 'asc' }, (page) => actorsOn(name, page)),

@@ -1,5 +1,6 @@
-import { Command, Option } from 'commander';
+import { Option } from 'commander';
 import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { runNodeProcess } from '../../process/node-process.ts';
 import { pocketNode } from '../../process/pocket-node.ts';
 import { usageError } from '../../terminal/terminal.ts';
@@ -18,18 +19,11 @@ export function startCommand(): Command {
       new Option('--log-format <format>', 'log format (default: log.format in config.json)').choices(['text', 'json']),
     )
     .option('--halt-height <height>', 'commit the block of this height, then shut down with exit code 0')
-    .addHelpText(
-      'after',
-      `
+    .notes(`
 While the file that ${MAINTENANCE_VARIABLE} names contains "true", this command runs no node and only answers probes.
 It exits with 0 when that changes. See docs/operate/kubernetes.md#maintenance.
-
-Examples:
-  $ potoroo start
-  $ potoroo start --home ./localnet/node-1
-  $ potoroo start --halt-height 120000
-`,
-    )
+`)
+    .examples('potoroo start', 'potoroo start --home ./localnet/node-1', 'potoroo start --halt-height 120000')
     .action(async ({ logFormat, haltHeight, ...target }: Flags) => {
       const overrides = haltHeight === undefined ? {} : { halt_height: parseHaltHeight(haltHeight) };
       const { home } = resolveHome(target);

@@ -1,6 +1,6 @@
-import { Command } from 'commander';
 import { probeRelayRoles } from '../../../actors/pocket/relay-status/probe.ts';
 import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { LiveTable } from '../localnet/display/table.ts';
 import { probeNode } from './probe.ts';
@@ -16,7 +16,7 @@ export function statusCommand(): Command {
   return withNode(new Command('status'))
     .description('Show the health of a node, servicer, gateway or fisherman, and suggested fixes')
     .option('--watch', 'refresh every second until Ctrl-C', false)
-    .option('--json', 'print JSON', false)
+    .jsonOption()
     .addHelpText(
       'after',
       `

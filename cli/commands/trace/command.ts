@@ -1,4 +1,3 @@
-import { Command } from 'commander';
 import * as z from 'zod';
 import { transactionTrace } from '../../../actors/pocket/chain/transactions/trace.ts';
 import { CodedError } from '../../../runtime/errors.ts';
@@ -12,6 +11,7 @@ import {
   type TargetFlags,
   withNode,
 } from '../../client/resolve-node.ts';
+import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { readNodeFile } from '../status/probe.ts';
 import { formatTrace } from './format-trace.ts';
@@ -32,17 +32,11 @@ export function traceCommand(): Command {
   return withNode(new Command('trace'))
     .description('Show how long a transaction spent in each actor, from arrival to commit')
     .argument('<hash>', 'transaction hash, 64 hex digits')
-    .option('--json', 'print JSON', false)
-    .addHelpText(
-      'after',
-      `
+    .jsonOption()
+    .notes(`
 Tracing must be enabled in config.json: "telemetry": {"trace_sample": 1}. The node keeps a few minutes of traces.
-
-Examples:
-  $ potoroo trace 4f1c2a… --node 1
-  $ potoroo trace 4f1c2a… --home ./node --json
-`,
-    )
+`)
+    .examples('potoroo trace 4f1c2a… --node 1', 'potoroo trace 4f1c2a… --home ./node --json')
     .action(async (text: string, flags: Flags) => {
       const hash = parseHashArgument(text);
       const spans = await fetchSpans(hash, metricsUrl(resolveHome(flags)));

@@ -1,4 +1,3 @@
-import { Command } from 'commander';
 import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { checkSigner, signerAddress, signTransaction } from '../../../sdk/client/transactions/sign.ts';
@@ -6,6 +5,7 @@ import { isSigned } from '../../../sdk/client/transactions/transaction-file.ts';
 import { localAddressPrefix, openKey, type TargetFlags, withKeys } from '../../client/resolve-node.ts';
 import { findSender, signerOf } from '../../client/sender.ts';
 import { type BroadcastFlags, printTransactionFile, submitSigned, withBroadcast } from '../../client/submit.ts';
+import { Command } from '../../command.ts';
 import { confirm, note } from '../../terminal/terminal.ts';
 import { describeTransaction } from './describe.ts';
 import { readTransaction } from './read-file.ts';
@@ -20,14 +20,10 @@ interface SignFlags extends TargetFlags {
 export function txCommand(): Command {
   return new Command('tx')
     .description('Sign a transaction offline, and broadcast it')
-    .addHelpText(
-      'after',
-      `
-Examples:
-  $ potoroo account send 0554… 5e9c… 1000 --generate-only > unsigned.json
-  $ potoroo tx sign unsigned.json > signed.json        on the machine with the key
-  $ potoroo tx broadcast signed.json --wait
-`,
+    .examples(
+      'potoroo account send 0554… 5e9c… 1000 --generate-only > unsigned.json',
+      'potoroo tx sign unsigned.json > signed.json        on the machine with the key',
+      'potoroo tx broadcast signed.json --wait',
     )
     .addCommand(signCommand())
     .addCommand(broadcastCommand());
@@ -43,8 +39,8 @@ function signCommand(): Command {
     .option('--network-id <id>', 'refuse a transaction for any other network')
     .option('--bech32', 'also show the addresses in Bech32', false)
     .option('--yes', 'do not ask for confirmation', false)
-    .option('--json', 'print the signed file on one line', false)
-    .addHelpText('after', '\nExample:\n  $ potoroo tx sign unsigned.json > signed.json\n')
+    .jsonOption('print the signed file on one line')
+    .examples('potoroo tx sign unsigned.json > signed.json')
     .action(sign);
 }
 
@@ -52,7 +48,7 @@ function broadcastCommand(): Command {
   return withBroadcast(new Command('broadcast'))
     .description('Submit a signed transaction. Submitting it again is harmless')
     .argument('<file>', 'file written by `potoroo tx sign`')
-    .addHelpText('after', '\nExample:\n  $ potoroo tx broadcast signed.json --wait\n')
+    .examples('potoroo tx broadcast signed.json --wait')
     .action(async (file: string, flags: BroadcastFlags) => {
       const transaction = readTransaction(file);
       if (!isSigned(transaction)) throw invalidFile(`${file} is not signed. Sign it with \`potoroo tx sign\``);

@@ -1,4 +1,3 @@
-import { Command } from 'commander';
 import { decodeHeader } from '../../../actors/pocket/chain/blocks/block.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { type Proven, verifyStateProof } from '../../../actors/pocket/chain/state/proofs/state-proof.ts';
@@ -7,6 +6,7 @@ import { toErrorRecord } from '../../../runtime/errors.ts';
 import { followAndVerify } from '../../../sdk/client/follow-validators.ts';
 import { withClient } from '../../../sdk/node/node-client.ts';
 import { readProof, resolveTrust, type TrustFlags, verifyWithAdvice } from '../../client/trust.ts';
+import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 
 interface Flags extends TrustFlags {
@@ -24,7 +24,7 @@ export function verifyCommand(): Command {
     .option('--validators-hash <hash>', 'trust the validator set with this hash (val_set_hash in headers)')
     .option('--network-id <id>', 'with --validators-hash: require this network ID')
     .option('--node <url>', 'fetch the changes of the validator set from this node, which is not trusted')
-    .option('--json', 'print JSON', false)
+    .jsonOption()
     .addHelpText(
       'after',
       `
