@@ -1,6 +1,5 @@
+import { EXTENSION } from '../runtime/built.ts';
 import { fileURLToPath } from 'node:url';
 
 /** The CLI's own script, which also runs the nodes of local networks. */
-export const SCRIPT = fileURLToPath(
-  new URL(`./main${import.meta.url.slice(import.meta.url.lastIndexOf('.'))}`, import.meta.url),
-);
+export const SCRIPT = fileURLToPath(new URL(`./main${EXTENSION}`, import.meta.url));

@@ -17,7 +17,7 @@ const BALANCE_UPOKT = '100000000000000';
 const APPLICATION_STAKE = '1500000000000';
 const SERVICER_STAKE = '15000000000';
 /** For the fees of claims and proofs. */
-const FEE_MONEY = '1000000000';
+const FEE_FUNDS = '1000000000';
 
 /**
  * Overrides of the default parameters. Chaos, tests and users stop nodes for minutes, so downtime is tolerated. Waiting
@@ -131,7 +131,7 @@ function relayEntries({ services: chains, application, servicers, fisherman }: D
     applications: [{ ...genesisActor(application, undefined, APPLICATION_STAKE), chains }],
     servicers: servicers.map(staked),
     fishermen: fishermen.map(staked),
-    accounts: [...servicers, ...fishermen].map((one) => ({ address: addressOfHex(one.publicKey), amount: FEE_MONEY })),
+    accounts: [...servicers, ...fishermen].map((one) => ({ address: addressOfHex(one.publicKey), amount: FEE_FUNDS })),
     params: { ...RELAY_PARAMS, ...(fisherman && { fisherman_allow_list: addressOfHex(fisherman) }) },
   };
 }

@@ -41,9 +41,7 @@ export function traceConfig(home: string, environment: Environment): TracedConfi
     throw new CodedError(
       'HOME_MISSING',
       `${layout.home} has no config.json: create a home with \`potoroo init\` (docs/operate/home.md), or select another with --home`,
-      {
-        home: layout.home,
-      },
+      { home: layout.home },
     );
   }
 }

@@ -10,7 +10,7 @@ const STALL_MS = 120_000;
 
 export interface Limits {
   /** Stop after every node has committed this many more blocks. Undefined runs until interrupted. */
-  readonly blocks: number | undefined;
+  readonly blocks?: number;
   /** Stop after this many seconds. */
   readonly seconds?: number | undefined;
 }
@@ -54,9 +54,7 @@ export async function untilGoal(
       throw new CodedError(
         'CHAIN_STALLED',
         `No block after height ${top} for ${STALL_MS / 1_000} s. See the node logs.`,
-        {
-          height: top,
-        },
+        { height: top },
       );
     }
     await sleep(network.slowdown * STEP_MS);

@@ -15,7 +15,7 @@ const BACKOFF_CAP_MS = 10_000;
 const QUIET_MS = 60_000;
 /** A log above this size is rotated when its node starts. One old log is kept. */
 const MAX_LOG_BYTES = 64 * 1024 * 1024;
-const LAST_WORDS_BYTES = 8_000;
+const LOG_TAIL_BYTES = 8_000;
 
 /** The status fields that this module needs. */
 export interface ManagedNode {
@@ -97,9 +97,9 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
     if (child === null) return;
     // A suspended process cannot shut down.
     child.kill('SIGCONT');
-    const order: StopRequest = { kind: 'stop' };
+    const request: StopRequest = { kind: 'stop' };
     // This fails if the channel is closed, in which case the node is already stopping.
-    child.send(order, () => undefined);
+    child.send(request, () => undefined);
     const timer = setTimeout(() => child.kill('SIGKILL'), STOP_DEADLINE_MS);
     await exited(child);
     clearTimeout(timer);
@@ -162,7 +162,7 @@ export class LocalNode<Status extends ManagedNode = ManagedNode> {
         else reason = `${notice.error.code}: ${notice.error.message}`;
       });
       const ended = (how: string): void => {
-        const why = reason || `exited (${how}): ${lastWords(this.#status.log)}; see ${this.#status.log}`;
+        const why = reason || `exited (${how}): ${readLastError(this.#status.log)}; see ${this.#status.log}`;
         reject(
           new CodedError('NODE_START_FAILED', `${this.#name}: ${why}`, {
             node: this.number,
@@ -208,7 +208,7 @@ function openLog(path: string): number {
 }
 
 /** Reads the end of the log, for a process that exited without reporting the reason. */
-function lastWords(path: string): string {
+function readLastError(path: string): string {
   const lines = readFileSync(path).subarray(-LAST_WORDS_BYTES).toString().trimEnd().split('\n');
   return lines.findLast((line) => /^(error \w+:|\w*Error\b)/.test(line)) ?? lines.at(-1) ?? '';
 }

@@ -108,7 +108,7 @@ export class Localnet {
   }
 
   /** Executes a `localnet node` command. @throws NODE_NUMBER, NODE_START_FAILED */
-  async obey({ action, node }: NodeCommand): Promise<void> {
+  async execute({ action, node }: NodeCommand): Promise<void> {
     await this.member(node).node[action]();
   }
 

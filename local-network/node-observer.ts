@@ -140,7 +140,7 @@ export class NodeObserver {
 }
 
 /** The API returns -1 for values that are currently unknown. */
-function known(value: number | undefined): number | null {
+export function known(value: number | undefined): number | null {
   return value === undefined || value < 0 ? null : value;
 }
 

@@ -18,7 +18,7 @@ export async function withLocalnet<T>(
   const release = acquireLock(layout.lock, `the local network in ${layout.directory}`);
   try {
     const network = new Localnet(layout, await prepareNetwork(layout, options), host);
-    const control = await serveControl(layout, (order) => network.obey(order));
+    const control = await serveControl(layout, (command) => network.execute(command));
     // However this process exits, it leaves no node running.
     const lastResort = (): void => network.killNow();
     process.on('exit', lastResort);

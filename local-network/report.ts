@@ -23,7 +23,7 @@ export interface LocalnetReport {
   readonly chaos?: ChaosStats;
 }
 
-export interface ReportParts {
+export interface RunResults {
   readonly validators: number;
   readonly sentries?: number;
   readonly fullNodes?: number;
@@ -36,11 +36,11 @@ export interface ReportParts {
   readonly chaos?: ChaosStats | undefined;
 }
 
-export function buildReport(parts: ReportParts): LocalnetReport {
-  const { verdict, load, accepted } = parts;
+export function buildReport(results: RunResults): LocalnetReport {
+  const { verdict, load, accepted } = results;
   const activeSeconds = (load.lastCommitMs - load.firstSubmitMs) / 1_000;
   return {
-    validators: parts.validators,
+    validators: results.validators,
     height: Math.max(0, verdict.height),
     state_hashes_equal: verdict.equal,
     txs_submitted: accepted,
@@ -49,18 +49,18 @@ export function buildReport(parts: ReportParts): LocalnetReport {
     tps: activeSeconds > 0 ? round(verdict.committed / activeSeconds) : 0,
     block_interval_ms: { p50: percentile(verdict.intervalsMs, 50), p99: percentile(verdict.intervalsMs, 99) },
     commit_latency_ms: { p50: round(load.latency_ms.p50), p99: round(load.latency_ms.p99) },
-    actor_restarts: parts.actorRestarts,
-    node_restarts: parts.nodeRestarts,
-    rss_mb: round(parts.rss_mb),
-    ...(parts.sentries ? { sentries: parts.sentries } : {}),
-    ...(parts.fullNodes ? { full_nodes: parts.fullNodes } : {}),
-    ...(parts.chaos === undefined ? {} : { chaos: parts.chaos }),
+    actor_restarts: results.actorRestarts,
+    node_restarts: results.nodeRestarts,
+    rss_mb: round(results.rss_mb),
+    ...(results.sentries ? { sentries: results.sentries } : {}),
+    ...(results.fullNodes ? { full_nodes: results.fullNodes } : {}),
+    ...(results.chaos === undefined ? {} : { chaos: results.chaos }),
   };
 }
 
 /** Describes each violated guarantee. Empty if all of them held. */
-export function brokenGuarantees(parts: ReportParts): string[] {
-  const { verdict, accepted } = parts;
+export function brokenGuarantees(results: RunResults): string[] {
+  const { verdict, accepted } = results;
   const lost = accepted - verdict.committed;
   return [
     ...(verdict.equal ? [] : [`the chains differ: ${verdict.difference}`]),

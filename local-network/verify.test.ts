@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { BlockHashes } from '../actors/pocket/api/routes/blocks.ts';
 import type { NodeClient } from '../sdk/node/node-client.ts';
 import { sumMetric } from './node-observer.ts';
-import { brokenGuarantees, buildReport, percentile, type ReportParts } from './report.ts';
+import { brokenGuarantees, buildReport, percentile, type RunResults } from './report.ts';
 import { verifyChain, verifyNodes } from './verify.ts';
 
 /** A client of a node with this chain that answers three heights at a time. */
@@ -75,7 +75,7 @@ describe('the final check', () => {
   });
 });
 
-const PARTS: ReportParts = {
+const RESULTS: RunResults = {
   validators: 4,
   verdict: { equal: true, height: 30, difference: '', committed: 90, repeated: 0, intervalsMs: [500, 510, 900] },
   load: {
@@ -97,7 +97,7 @@ const PARTS: ReportParts = {
 describe('the report', () => {
   it('has exactly the documented keys, all numbers', () => {
     assert.equal(
-      JSON.stringify(buildReport(PARTS)),
+      JSON.stringify(buildReport(RESULTS)),
       '{"validators":4,"height":30,"state_hashes_equal":true,"txs_submitted":91,"txs_committed":90,"lost_txs":1,"tps":10,' +
         '"block_interval_ms":{"p50":510,"p99":900},"commit_latency_ms":{"p50":412.3,"p99":1000},' +
         '"actor_restarts":1,"node_restarts":2,"rss_mb":201.3}',
@@ -105,10 +105,10 @@ describe('the report', () => {
   });
 
   it('names every broken guarantee', () => {
-    assert.equal(brokenGuarantees(PARTS).length, 1);
-    assert.deepEqual(brokenGuarantees({ ...PARTS, accepted: 90 }), []);
-    const verdict = { ...PARTS.verdict, equal: false, difference: 'fork', repeated: 1 };
-    assert.equal(brokenGuarantees({ ...PARTS, verdict }).length, 3);
+    assert.equal(brokenGuarantees(RESULTS).length, 1);
+    assert.deepEqual(brokenGuarantees({ ...RESULTS, accepted: 90 }), []);
+    const verdict = { ...RESULTS.verdict, equal: false, difference: 'fork', repeated: 1 };
+    assert.equal(brokenGuarantees({ ...RESULTS, verdict }).length, 3);
   });
 
   it('computes percentiles by nearest rank', () => {

@@ -27,7 +27,7 @@ before(async () => {
   server = await serveControlSocket({
     wanted,
     schema,
-    obey: async ({ say }) => {
+    handle: async ({ say }) => {
       if (say === 'fail') throw new CodedError('REFUSED', 'not now');
       if (say === 'wait') await held;
       return say === 'nothing' ? undefined : { received: say };
@@ -112,7 +112,7 @@ describe('a control socket', () => {
 });
 
 describe('the path of a control socket', () => {
-  const echo = (wanted: string) => serveControlSocket({ wanted, schema, obey: async (order) => order });
+  const echo = (wanted: string) => serveControlSocket({ wanted, schema, handle: async (order) => order });
 
   it('falls back to a stable alternative when it is too long, which is removed afterwards', async () => {
     const deep = join(directory, 'd'.repeat(90));

@@ -9,7 +9,7 @@ import { CodedError, fromErrorRecord, hasCode, toErrorRecord } from './errors.ts
 /** Unix socket paths have 108 bytes on Linux and 104 on macOS, with the final zero. */
 const MAX_SOCKET_PATH_BYTES = 100;
 /** The longest command has one multiaddr. */
-const MAX_ORDER_CHARACTERS = 1_024;
+const MAX_REQUEST_CHARACTERS = 1_024;
 /** The longest response lists 10,000 peers, with about 350 characters each. */
 const MAX_ANSWER_CHARACTERS = 8_388_608;
 /** The time that a client has to send its command, and to read the response. */
@@ -29,29 +29,29 @@ export interface ControlServer {
   close(): void;
 }
 
-export interface ControlServerOptions<Order> {
+export interface ControlServerOptions<Request> {
   /** The socket path. An existing file is replaced, because the caller holds the lock on the directory. */
   readonly wanted: string;
-  readonly schema: z.ZodType<Order>;
+  readonly schema: z.ZodType<Request>;
   /** Executes a command. Its result or error becomes the response. */
-  readonly obey: (order: Order) => Promise<unknown>;
+  readonly handle: (request: Request) => Promise<unknown>;
 }
 
 /**
  * Serves commands on a Unix socket that only the owner can use. Each connection carries one line of JSON in each
  * direction. No input can crash the process: an invalid command gets ORDER_MALFORMED.
  */
-export async function serveControlSocket<Order>({
+export async function serveControlSocket<Request>({
   wanted,
   schema,
-  obey,
-}: ControlServerOptions<Order>): Promise<ControlServer> {
+  handle,
+}: ControlServerOptions<Request>): Promise<ControlServer> {
   const open = new Set<Socket>();
   const server = createServer((socket) => {
     open.add(socket);
     socket.on('error', () => undefined);
     socket.on('close', () => open.delete(socket));
-    void answerOne(socket, async (line) => obey(parseLine(schema, line, 'ORDER_MALFORMED')));
+    void answerOne(socket, async (line) => handle(parseLine(schema, line, 'ORDER_MALFORMED')));
   });
   server.maxConnections = MAX_CONNECTIONS;
   const { path, remove } = socketLocation(wanted);
@@ -120,11 +120,11 @@ function parseLine<T>(schema: z.ZodType<T>, line: string, code: string): T {
 }
 
 /** Never throws. A client that has disconnected gets no response. */
-async function answerOne(socket: Socket, obey: (line: string) => Promise<unknown>): Promise<void> {
+async function answerOne(socket: Socket, handle: (line: string) => Promise<unknown>): Promise<void> {
   let answer: Answer;
   try {
-    const line = await readLine(socket, MAX_ORDER_CHARACTERS, CLIENT_TIMEOUT_MS);
-    answer = { ok: true, result: (await obey(line)) ?? null };
+    const line = await readLine(socket, MAX_REQUEST_CHARACTERS, CLIENT_TIMEOUT_MS);
+    answer = { ok: true, result: (await handle(line)) ?? null };
   } catch (error) {
     const { code, message } = toErrorRecord(error);
     answer = { ok: false, code, message };
@@ -174,13 +174,13 @@ export interface ControlRequestOptions {
  */
 export async function sendControlRequest(
   path: string,
-  order: unknown,
+  request: unknown,
   options: ControlRequestOptions,
 ): Promise<unknown> {
   const socket = await connected(path, options);
   try {
     const line = readLine(socket, MAX_ANSWER_CHARACTERS, options.timeoutMs);
-    socket.write(`${JSON.stringify(order)}\n`);
+    socket.write(`${JSON.stringify(request)}\n`);
     const answer = parseLine(answerSchema, await line, 'ORDER_UNANSWERED');
     if (!answer.ok) throw fromErrorRecord({ ...answer, data: {} });
     return answer.result;

@@ -19,13 +19,13 @@ const ANSWER_TIMEOUT_MS = 15_000;
 const RESTART_TIMEOUT_MS = 180_000;
 
 const actor = z.string().min(1).max(64);
-const orderSchema = z.discriminatedUnion('action', [
+const requestSchema = z.discriminatedUnion('action', [
   z.strictObject({ action: z.literal('status') }),
   z.strictObject({ action: z.literal('kill'), actor, by: z.enum(FAULTS) }),
   z.strictObject({ action: z.literal('restart'), actor }),
   z.strictObject({ action: z.literal('peers'), change: peerChangeSchema.optional() }),
 ]);
-type AdminOrder = z.infer<typeof orderSchema>;
+type AdminRequest = z.infer<typeof requestSchema>;
 
 const figure = z.number().nullable();
 const statusSchema: z.ZodType<ActorStatus> = z.object({
@@ -71,15 +71,15 @@ export interface AdminTarget {
 
 /** Lets `potoroo actor` inspect, kill and restart the actors of a running node, and `potoroo peer` manage its peers. */
 export function serveAdmin(wanted: string, node: AdminTarget): Promise<ControlServer> {
-  const obey = async (order: AdminOrder): Promise<unknown> => {
-    if (order.action === 'status') return node.status();
-    if (order.action === 'kill') return node.kill(order.actor, order.by);
-    if (order.action === 'restart') return node.restart(order.actor);
+  const handle = async (request: AdminRequest): Promise<unknown> => {
+    if (request.action === 'status') return node.status();
+    if (request.action === 'kill') return node.kill(request.actor, request.by);
+    if (request.action === 'restart') return node.restart(request.actor);
     if (node.peers === undefined)
       throw new CodedError('ACTOR_UNKNOWN', 'this process has no p2p actor. Select a Pocket node');
-    return order.change === undefined ? node.peers.list() : node.peers.change(order.change);
+    return request.change === undefined ? node.peers.list() : node.peers.change(request.change);
   };
-  return serveControlSocket({ wanted, schema: orderSchema, obey });
+  return serveControlSocket({ wanted, schema: requestSchema, handle });
 }
 
 /** A client for the admin socket of the node in a home. Every call @throws NODE_NOT_RUNNING, ORDER_TIMEOUT */
@@ -92,30 +92,30 @@ export class AdminClient {
 
   /** The actors in start order. */
   status(): Promise<ActorStatus[]> {
-    return this.#ask({ action: 'status' }, statusesSchema);
+    return this.#query({ action: 'status' }, statusesSchema);
   }
 
   peers(): Promise<PeerList> {
-    return this.#ask({ action: 'peers' }, peerListSchema);
+    return this.#query({ action: 'peers' }, peerListSchema);
   }
 
   /** @throws PEER_INVALID, PEER_UNKNOWN, PEER_BANNED, PEER_RULES_* */
   changePeers(change: PeerChange): Promise<PeerChangeResult> {
-    return this.#ask({ action: 'peers', change }, peerChangeResultSchema);
+    return this.#query({ action: 'peers', change }, peerChangeResultSchema);
   }
 
   /** Kills an actor, which is then restarted. @throws ACTOR_UNKNOWN, ACTOR_DOWN */
   async kill(actor: string, by: Fault): Promise<void> {
-    await this.#give({ action: 'kill', actor, by }, ANSWER_TIMEOUT_MS);
+    await this.#send({ action: 'kill', actor, by }, ANSWER_TIMEOUT_MS);
   }
 
   /** Resolves when the actor is running again. @throws ACTOR_UNKNOWN */
   async restart(actor: string): Promise<void> {
-    await this.#give({ action: 'restart', actor }, RESTART_TIMEOUT_MS);
+    await this.#send({ action: 'restart', actor }, RESTART_TIMEOUT_MS);
   }
 
-  async #ask<T>(order: AdminOrder, schema: z.ZodType<T>): Promise<T> {
-    const answer = schema.safeParse(await this.#give(order, ANSWER_TIMEOUT_MS));
+  async #query<T>(request: AdminRequest, schema: z.ZodType<T>): Promise<T> {
+    const answer = schema.safeParse(await this.#send(request, ANSWER_TIMEOUT_MS));
     if (answer.success) return answer.data;
     throw new CodedError(
       'NODE_ANSWER',
@@ -123,8 +123,8 @@ export class AdminClient {
     );
   }
 
-  #give(order: AdminOrder, timeoutMs: number): Promise<unknown> {
-    return sendControlRequest(socketOf(this.#home), order, { timeoutMs, absent: () => notRunning(this.#home) });
+  #send(request: AdminRequest, timeoutMs: number): Promise<unknown> {
+    return sendControlRequest(socketOf(this.#home), request, { timeoutMs, absent: () => notRunning(this.#home) });
   }
 }
 

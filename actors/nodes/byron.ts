@@ -1,6 +1,8 @@
+import { type AdminTarget } from './admin.ts';
+import { startUnlessStopped } from './supervisor.ts';
 import type { ByronConfig } from '../../config/byron.ts';
 import type { CodedError } from '../../runtime/errors.ts';
-import type { ActorStatus, Fault, GroupSpec } from '../../runtime/supervision/child-spec.ts';
+import type { GroupSpec } from '../../runtime/supervision/child-spec.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
 import type { ForgeStart } from '../byron/forge/config.ts';
 import { readGenesisFile } from '../byron/genesis-file.ts';
@@ -22,15 +24,9 @@ export interface ByronNodeOptions extends ProcessContext {
 }
 
 /** A running Byron node. */
-export interface ByronNode {
+export interface ByronNode extends AdminTarget {
   /** Settles with the reason when the node fails permanently. */
   readonly failed: Promise<CodedError>;
-  /** In start order. */
-  status(): ActorStatus[];
-  /** Kills one actor, which the supervisor then restarts. @throws ACTOR_UNKNOWN, ACTOR_DOWN */
-  kill(actor: string, by?: Fault): Promise<void>;
-  /** Restarts one actor and resolves when it is ready. @throws ACTOR_UNKNOWN */
-  restart(actor: string): Promise<void>;
   /** Reopens the log with this configuration's level and reloads the topology file. */
   reload(config: ByronConfig): Promise<void>;
   stop(): Promise<void>;
@@ -45,13 +41,7 @@ export async function startByronNode(options: ByronNodeOptions): Promise<ByronNo
   shareKernels();
   const { text } = readGenesisFile(config.genesis_file, config.requiresMagic, config.genesis_hash);
   const supervisor = createSupervisor(groups(config, text), config, options);
-  let isStarting = true;
-  void stopping.then(() => (isStarting ? supervisor.stop() : undefined));
-  try {
-    await supervisor.start();
-  } finally {
-    isStarting = false;
-  }
+  await startUnlessStopped(supervisor, stopping);
   return {
     failed: supervisor.failed,
     status: () => supervisor.status(),

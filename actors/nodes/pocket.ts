@@ -1,3 +1,5 @@
+import { type AdminTarget } from './admin.ts';
+import { startUnlessStopped } from './supervisor.ts';
 import { isDeepStrictEqual } from 'node:util';
 import type { PinnedGenesis } from '../../config/genesis-file.ts';
 import { pinGenesisApart } from '../../config/pin-genesis-apart.ts';
@@ -5,11 +7,11 @@ import type { NodeConfig } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { withoutPassword } from '../../runtime/logging/secrets.ts';
-import { type EmbeddedDatabase, startEmbedded } from '../../runtime/postgres/embedded/embedded.ts';
+import { startEmbedded } from '../../runtime/postgres/embedded/embedded.ts';
 import { findDataDirectory } from '../../runtime/postgres/embedded/location.ts';
 import { SQL_ROWS_SETTINGS } from '../../runtime/postgres/embedded/settings.ts';
 import { clearLibpqEnvironment } from '../../runtime/postgres/parameters.ts';
-import type { ActorStatus, ChildSpec, Fault, GroupSpec } from '../../runtime/supervision/child-spec.ts';
+import type { ChildSpec, GroupSpec } from '../../runtime/supervision/child-spec.ts';
 import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
 import { type Genesis, genesisValidators, maxValidators } from '../pocket/chain/genesis/genesis.ts';
@@ -43,7 +45,7 @@ export interface NodeOptions extends ProcessContext {
 const MIGRATION_TIMEOUT_MS = 20 * 24 * 3_600_000;
 
 /** A running node. */
-export interface RunningNode {
+export interface RunningNode extends AdminTarget {
   /** Resolves with the reason when the node fails permanently, or has committed the last block that it may. */
   readonly failed: Promise<CodedError>;
   /** The URL of the database, for use with psql. It contains no password. */
@@ -51,15 +53,6 @@ export interface RunningNode {
   /** The longest time that `stop` waits for the requests of a gateway and a servicer. */
   readonly drainMs: number;
   readonly peers: PeerRequests;
-  /** In start order. */
-  status(): ActorStatus[];
-  /**
-   * Crashes one actor, which the supervisor then restarts. Resolves without waiting for the restart.
-   * @throws ACTOR_UNKNOWN, ACTOR_DOWN
-   */
-  kill(actor: string, by?: Fault): Promise<void>;
-  /** Gracefully restarts one actor and its dependents. Resolves when it is ready. @throws ACTOR_UNKNOWN */
-  restart(actor: string): Promise<void>;
   /** Applies the reloadable settings (log level, peers, gateway and servicer), and reopens the log file. */
   reload(config: NodeConfig): Promise<void>;
   /** Stops the actors in reverse order, then the embedded database. */
@@ -92,16 +85,12 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     options,
     withReadinessOf(rpcProtocol, peers.attachTo(watcher)),
   );
-  let isStarting = true;
-  void options.stopping?.then(() => (isStarting ? supervisor.stop() : undefined));
   try {
-    await supervisor.start();
+    await startUnlessStopped(supervisor, options.stopping);
   } catch (error) {
     watcher.stop();
     await embedded?.stop();
     throw error;
-  } finally {
-    isStarting = false;
   }
   return {
     failed: Promise.race([supervisor.failed, watcher.halted]),
@@ -114,7 +103,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     reload: reloader(supervisor, options, genesisFile.genesis),
     stop() {
       watcher.stop();
-      return stopAll(supervisor, embedded);
+      return supervisor.stop().finally(() => embedded?.stop());
     },
   };
 }
@@ -172,6 +161,16 @@ export function supervisionGroups(
   const child = <Config>(directory: string, start: Config, dependents: string[] = []): ChildSpec =>
     childSpec(supervision, directory, start, dependents);
   const sharedTip = SharedTip.createMemory();
+  const { snapshots, mempoolJournal, crashes } = homeLayout(home);
+  const persistence: PersistenceStart = {
+    database,
+    genesis,
+    genesisSource: source,
+    ...schedule,
+    sharedTip,
+    snapshots,
+    dataDirectory,
+  };
   const chain = [
     child<SignerStart>('pocket/signer', {
       signer,
@@ -179,32 +178,11 @@ export function supervisionGroups(
       validators: genesisValidators(genesis).list,
     }),
     // The mempool is checked against the committed state, so utility restarts with persistence.
-    {
-      ...child<PersistenceStart>(
-        'pocket/persistence',
-        {
-          database,
-          genesis,
-          genesisSource: source,
-          ...schedule,
-          sharedTip,
-          snapshots: homeLayout(home).snapshots,
-          dataDirectory,
-        },
-        ['utility'],
-      ),
-      startTimeoutMs: MIGRATION_TIMEOUT_MS,
-    },
+    { ...child('pocket/persistence', persistence, ['utility']), startTimeoutMs: MIGRATION_TIMEOUT_MS },
     child<P2pStart>('pocket/p2p', { p2p, genesis }),
-    child<UtilityStart>('pocket/utility', {
-      utility,
-      journalFile: homeLayout(home).mempoolJournal,
-      genesis,
-      ...schedule,
-    }),
+    child<UtilityStart>('pocket/utility', { utility, journalFile: mempoolJournal, genesis, ...schedule }),
     child<ConsensusStart>('pocket/consensus', { consensus, genesis, ...schedule, version }),
   ];
-  const { crashes } = homeLayout(home);
   const { networkId, addressPrefix, txWindowBlocks } = genesis;
   const validatorLimit = maxValidators(genesis);
   const api = [
@@ -232,12 +210,4 @@ export function supervisionGroups(
     ...relayGroups(config, home),
     backoffGroup(config, 'observation', observation),
   ];
-}
-
-async function stopAll(supervisor: Supervisor, embedded: EmbeddedDatabase | undefined): Promise<void> {
-  try {
-    await supervisor.stop();
-  } finally {
-    await embedded?.stop();
-  }
 }

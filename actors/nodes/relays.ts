@@ -71,15 +71,15 @@ function withDrainTime(spec: ChildSpec, { drain_timeout_ms }: { readonly drain_t
   return { ...spec, shutdownMs: spec.shutdownMs + drain_timeout_ms };
 }
 
-function groupOf(part: RelayRole, isBesideNode: boolean, config: NodeConfig, layout: HomeLayout): GroupSpec {
+function groupOf(role: RelayRole, isBesideNode: boolean, config: NodeConfig, layout: HomeLayout): GroupSpec {
   const { supervision, servicer, gateway } = config;
   const nodeAccess = { isBesideNode, nodeAddressFile: config.rpc.address_file || layout.rpcAddress };
-  if (part === 'fisherman') {
+  if (role === 'fisherman') {
     const { fishermanKeys: keys, reports } = layout;
     const start: FishermanStart = { fisherman: config.fisherman, ...nodeAccess, keys, reports };
-    return backoffGroup(config, part, [childSpec(supervision, 'pocket/fisherman', start)]);
+    return backoffGroup(config, role, [childSpec(supervision, 'pocket/fisherman', start)]);
   }
-  if (part === 'gateway') {
+  if (role === 'gateway') {
     const start: GatewayStart = {
       gateway,
       ...nodeAccess,
@@ -87,14 +87,14 @@ function groupOf(part: RelayRole, isBesideNode: boolean, config: NodeConfig, lay
       usage: layout.usage,
       addressFile: layout.gatewayAddress,
     };
-    return backoffGroup(config, part, [withDrainTime(childSpec(supervision, 'pocket/gateway', start), gateway)]);
+    return backoffGroup(config, role, [withDrainTime(childSpec(supervision, 'pocket/gateway', start), gateway)]);
   }
   const { node_url, password_file, claim_below_fee, valkey_url } = servicer;
   const common = { ...nodeAccess, keys: layout.servicerKeys };
   const miner: MinerStart = { node_url, password_file, claim_below_fee, valkey_url, ...common, logs: layout.relays };
   const servicerStart: ServicerStart = { servicer, ...common, addressFile: layout.relaysAddress };
   const servicerSpec = withDrainTime(childSpec(supervision, 'pocket/servicer', servicerStart), servicer);
-  return backoffGroup(config, part, [
+  return backoffGroup(config, role, [
     childSpec(supervision, 'pocket/miner', miner),
     { ...servicerSpec, limits: { ...servicerSpec.limits, youngHeapMb: YOUNG_HEAP_MB } },
   ]);
@@ -111,25 +111,25 @@ export interface RunningRelayRole {
 }
 
 /** Starts a relay role without a node. @throws the coded error of the actor that failed to start */
-export async function startRelayRole(part: RelayRole, options: RelayRoleOptions): Promise<RunningRelayRole> {
+export async function startRelayRole(role: RelayRole, options: RelayRoleOptions): Promise<RunningRelayRole> {
   const { config, home } = options;
   const layout = homeLayout(home);
   // Two fishermen would overwrite each other's samples, and be fined for reports that they cannot prove.
-  if (part === 'fisherman' && config.fisherman.enabled) {
+  if (role === 'fisherman' && config.fisherman.enabled) {
     throw new CodedError('FISHERMAN_ENABLED', FISHERMAN_ERRORS.FISHERMAN_ENABLED);
   }
   shareKernels();
   const metrics: TelemetryConfig = {
     ...config.telemetry,
-    port: config[part].metrics_port,
-    address_file: layout.partMetricsAddress(part),
+    port: config[role].metrics_port,
+    address_file: layout.partMetricsAddress(role),
   };
   const observation = backoffGroup(config, 'observation', [childSpec(config.supervision, 'telemetry', metrics)]);
-  const served = { servicer: servicerProtocol, gateway: gatewayProtocol, fisherman: undefined }[part];
-  const groups = [groupOf(part, false, config, layout), observation];
+  const served = { servicer: servicerProtocol, gateway: gatewayProtocol, fisherman: undefined }[role];
+  const groups = [groupOf(role, false, config, layout), observation];
   const supervisor = createSupervisor(groups, config, options, served && withReadinessOf(served));
   await supervisor.start();
-  const reloadRole = reloaderOf(part, false, supervisor, options);
+  const reloadRole = reloaderOf(role, false, supervisor, options);
   return {
     failed: supervisor.failed,
     async reload(next) {

@@ -50,3 +50,14 @@ export function createSupervisor(
     ...(main && { main }),
   });
 }
+
+/** Starts the actors. A shutdown that is requested meanwhile aborts the start. @throws SUPERVISOR_STOPPED */
+export async function startUnlessStopped(supervisor: Supervisor, stopping: Promise<void> | undefined): Promise<void> {
+  let isStarting = true;
+  void stopping?.then(() => (isStarting ? supervisor.stop() : undefined));
+  try {
+    await supervisor.start();
+  } finally {
+    isStarting = false;
+  }
+}

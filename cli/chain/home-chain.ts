@@ -123,11 +123,11 @@ export async function withDatabase<T>(
 /** @param url the URL of a running server, or null to run the embedded server for as long as it is needed */
 async function withServer<T>(
   url: string | null,
-  parts: { home: string; programs: string; log: Logger },
+  options: { home: string; programs: string; log: Logger },
   work: (url: string) => Promise<T>,
 ): Promise<T> {
   if (url !== null) return work(url);
-  const embedded = await startEmbedded(parts);
+  const embedded = await startEmbedded(options);
   try {
     return await work(embedded.url);
   } finally {

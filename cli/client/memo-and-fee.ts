@@ -27,9 +27,6 @@ export function maxFeeOption(): Option {
 }
 
 /** The options as the client library takes them. */
-export function memoAndFeeOf({ memo, maxFee }: MemoAndFeeFlags): {
-  memo: string | undefined;
-  maxFee: bigint | null | undefined;
-} {
+export function memoAndFeeOf({ memo, maxFee }: MemoAndFeeFlags): { memo?: string; maxFee?: bigint | null } {
   return { memo, maxFee: maxFee === 'none' ? null : maxFee };
 }

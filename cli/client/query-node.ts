@@ -1,10 +1,10 @@
+import { type CommonFlags } from './resolve-node.ts';
 import { type NodeClient, withClient } from '../../sdk/node/node-client.ts';
 import type { Command } from '../command.ts';
-import { parseHeightArgument, resolveNodeUrl, type TargetFlags, withHeight, withNode } from './resolve-node.ts';
+import { parseHeightArgument, resolveNodeUrl, withHeight, withNode } from './resolve-node.ts';
 
-export interface QueryFlags extends TargetFlags {
+export interface QueryFlags extends CommonFlags {
   height?: string;
-  json: boolean;
 }
 
 /** Adds the options of a command that reads the state at a height. */

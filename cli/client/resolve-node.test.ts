@@ -30,7 +30,12 @@ describe('resolving the target node of a command', () => {
       return { number, address: '', home: network.home(number), state, ...addresses, ...rest };
     };
     writeStatus(network, {
-      ...{ version: 1, network_id: 'places', validators: 2, database_url: '', pid: null, control: null },
+      version: 1,
+      network_id: 'places',
+      validators: 2,
+      database_url: '',
+      pid: null,
+      control: null,
       nodes: [node(1, 'stopped'), node(2, 'running')],
     });
     publish(network.home(2), 'http://127.0.0.1:20002');

@@ -1,4 +1,6 @@
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { readPublishedUrl } from '../process/run-files.ts';
+import { parseHex32 } from '../terminal/arguments.ts';
+import { existsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import { Option } from 'commander';
@@ -43,6 +45,11 @@ export interface TargetFlags {
   keysDir?: string;
   passwordFile?: string;
   addressPrefix?: string;
+}
+
+/** The options of a command that selects a node and has `--json`. */
+export interface CommonFlags extends TargetFlags {
+  json: boolean;
 }
 
 /** Adds the options that select a node. */
@@ -146,19 +153,13 @@ export function notRunningError({ home }: HomeLayout): CodedError {
   return new CodedError(
     'NODE_NOT_RUNNING',
     `no node is running in ${home}. Start it with \`potoroo start --home ${home}\``,
-    {
-      home,
-    },
+    { home },
   );
 }
 
 /** The URL that the node wrote at startup. It is stale if the node was killed. */
 function publishedUrl({ rpcAddress }: HomeLayout): string | null {
-  try {
-    return readFileSync(rpcAddress, 'utf8').trim() || null;
-  } catch {
-    return null;
-  }
+  return readPublishedUrl(rpcAddress) || null;
 }
 
 function isNumber(node: string | undefined): node is string {
@@ -182,9 +183,7 @@ function runningNode(dir: string): NodeStatus {
   throw new CodedError(
     'LOCALNET_NOT_RUNNING',
     `the local network in ${dir} is not running. Start it with \`potoroo localnet --dir ${dir}\``,
-    {
-      directory: dir,
-    },
+    { directory: dir },
   );
 }
 
@@ -290,7 +289,5 @@ export async function unlockKey(wanted: string, flags: TargetFlags): Promise<Unl
 
 /** Normalises a transaction hash argument to lower case without 0x. @throws USAGE */
 export function parseHashArgument(text: string): string {
-  const hash = normalizeHex(text);
-  if (/^[0-9a-f]{64}$/.test(hash)) return hash;
-  throw usageError('a transaction hash must be 64 hex digits');
+  return parseHex32(text, 'a transaction hash must be 64 hex digits');
 }

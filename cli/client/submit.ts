@@ -1,3 +1,4 @@
+import { type CommonFlags } from './resolve-node.ts';
 import { Option } from 'commander';
 import { ACTOR_VALIDATOR } from '../../actors/pocket/chain/state/actor.ts';
 import type { Message, MessageEditStake, MessageStake } from '../../actors/pocket/chain/transactions/messages.ts';
@@ -17,14 +18,7 @@ import { note, print, printJson, usageError } from '../terminal/terminal.ts';
 import { nodeAddressPrefix, resolveAddress } from './address.ts';
 import { type MemoAndFeeFlags, maxFeeOption, memoAndFeeOf, memoOption } from './memo-and-fee.ts';
 import { groupMemoError, groupSender, proposalOutcome, toProposal } from './propose.ts';
-import {
-  keyWithoutBech32,
-  openKey,
-  resolveNode,
-  type TargetFlags,
-  withKeysDirectory,
-  withNode,
-} from './resolve-node.ts';
+import { keyWithoutBech32, openKey, resolveNode, withKeysDirectory, withNode } from './resolve-node.ts';
 import { findSender, type Sender, signerOf } from './sender.ts';
 
 /** Signing elsewhere takes minutes. This is the longest lifetime that the default `tx_window_blocks` accepts at once. */
@@ -36,9 +30,8 @@ const STANDSTILL_MS = 60_000;
 const NOTE_EVERY_MS = 5_000;
 const CHECK_FIRST = 'Send it again only if `potoroo query tx` finds no such transaction up to that height.';
 
-export interface BroadcastFlags extends TargetFlags {
+export interface BroadcastFlags extends CommonFlags {
   wait: boolean;
-  json: boolean;
 }
 
 export interface SubmitFlags extends BroadcastFlags, MemoAndFeeFlags {

@@ -1,8 +1,9 @@
+import { parseHex32 } from '../terminal/arguments.ts';
 import { createReadStream } from 'node:fs';
 import { parseNodeError } from '../../actors/pocket/api/client/node-error.ts';
 import { decodeHeader } from '../../actors/pocket/chain/blocks/block.ts';
 import { trustHeader } from '../../actors/pocket/chain/blocks/light-client.ts';
-import { fromHex, normalizeHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { parseStateProof } from '../../actors/pocket/chain/state/proofs/parse-state-proof.ts';
 import { type StateProof, type Trust, trustGenesis } from '../../actors/pocket/chain/state/proofs/state-proof.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
@@ -45,9 +46,7 @@ export async function resolveTrust(flags: TrustFlags): Promise<Trust> {
 }
 
 function hashOf(option: string, text: string): Uint8Array {
-  const hash = normalizeHex(text);
-  if (!/^[0-9a-f]{64}$/.test(hash)) throw usageError(`${option} takes 64 hex digits`);
-  return fromHex(hash);
+  return fromHex(parseHex32(text, `${option} takes 64 hex digits`));
 }
 
 /**

@@ -26,13 +26,13 @@ interface Run {
 
 /** Prints one line per block, or periodic summaries if blocks arrive quickly. */
 export class BlockLines {
-  readonly #say: (text: string, line: LogLine) => void;
+  readonly #write: (text: string, line: LogLine) => void;
   #cameMs = Number.NEGATIVE_INFINITY;
   #run: Run | null = null;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(say: (text: string, line: LogLine) => void) {
-    this.#say = say;
+  constructor(write: (text: string, line: LogLine) => void) {
+    this.#write = write;
   }
 
   take(block: BlockLine): void {
@@ -55,7 +55,7 @@ export class BlockLines {
     const transactions = `${txs} ${txs === 1 ? 'transaction' : 'transactions'}`;
     const blocks = from === last.height ? `block ${from}` : `blocks ${from} to ${last.height}`;
     const by = from === last.height ? `  by ${abbreviate(last.proposer)}` : '';
-    this.#say(`${blocks}  ${transactions}${by}  ${ageText(last.age_ms)}`, last);
+    this.#write(`${blocks}  ${transactions}${by}  ${ageText(last.age_ms)}`, last);
   }
 }
 

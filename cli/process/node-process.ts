@@ -24,7 +24,7 @@ export interface RunningNode<Config> extends AdminTarget {
   reload(config: Config): Promise<void>;
   stop(): Promise<void>;
 }
-interface NodeParts<Config> {
+interface StartOptions<Config> {
   readonly config: Config;
   readonly home: string;
   readonly version: string;
@@ -35,7 +35,7 @@ interface NodeParts<Config> {
   readonly stopping: Promise<void>;
 }
 /** Rejects with SUPERVISOR_STOPPED if a shutdown is requested during the start. */
-type NodeStarter<Config, Node> = (parts: NodeParts<Config>) => Promise<Node>;
+type NodeStarter<Config, Node> = (options: StartOptions<Config>) => Promise<Node>;
 
 /** The parts that differ between kinds of node. */
 export interface NodeKind<Config, Node> {
@@ -94,11 +94,11 @@ async function runNode<Config extends Logged, Node extends RunningNode<Config>>(
       const nodeLog = openNodeLog({ ...config.log, format: logFormat ?? config.log.format });
       const { log, relay } = nodeLog;
       log.info({ home: layout.home, version, pid: process.pid }, 'starting');
-      const parts = { config, home: layout.home, version, log, relay, stopping: stopping.requested };
-      const up = startUnlessStopped(kind.start, parts);
+      const options = { config, home: layout.home, version, log, relay, stopping: stopping.requested };
+      const up = startOrNull(kind.start, options);
       reload = createReloader(() => kind.load(layout), config, nodeLog, up);
       try {
-        return await supervise(layout, kind, parts, up, stopping);
+        return await supervise(layout, kind, options, up, stopping);
       } finally {
         nodeLog.close();
       }
@@ -118,20 +118,20 @@ async function runNode<Config extends Logged, Node extends RunningNode<Config>>(
 async function supervise<Config, Node extends RunningNode<Config>>(
   layout: HomeLayout,
   kind: NodeKind<Config, Node>,
-  parts: NodeParts<Config>,
+  options: StartOptions<Config>,
   up: Promise<Node | null>,
   stopping: ShutdownTrigger,
 ): Promise<number> {
   const node = await Promise.race([up, stopping.overdue]);
-  if (node === undefined) throw stopTimeoutError(parts.log);
+  if (node === undefined) throw stopTimeoutError(options.log);
   if (node === null) {
-    parts.log.info('stopped while it was starting');
+    options.log.info('stopped while it was starting');
     return EXIT_OK;
   }
-  const admin = await openAdmin(layout, node, parts.log);
-  const endpoints = kind.endpoints(layout, parts.config, node);
+  const admin = await openAdmin(layout, node, options.log);
+  const endpoints = kind.endpoints(layout, options.config, node);
   writeNodeFile(layout, endpoints, admin?.path ?? null);
-  note(parts.relay === undefined ? `node ${layout.home}: ${endpoints.line}` : textOf(layout, endpoints));
+  note(options.relay === undefined ? `node ${layout.home}: ${endpoints.line}` : textOf(layout, endpoints));
   await tellParent({ kind: 'ready' });
   const failure = await Promise.race([stopping.requested, node.failed]);
   admin?.close();
@@ -146,18 +146,18 @@ async function supervise<Config, Node extends RunningNode<Config>>(
   const orderly = await Promise.race([stopped, stopDeadline(node.drainMs)]);
   if (failure?.code === 'HALT_HEIGHT_REACHED') note(`${failure.code}: ${failure.message}`);
   else if (failure !== undefined) throw failure;
-  if (orderly === undefined) throw stopTimeoutError(parts.log);
-  parts.log.info('stopped');
+  if (orderly === undefined) throw stopTimeoutError(options.log);
+  options.log.info('stopped');
   return EXIT_OK;
 }
 
 /** Resolves with null if a shutdown is requested during the start, which might otherwise wait forever. */
-async function startUnlessStopped<Config, Node>(
+async function startOrNull<Config, Node>(
   start: NodeStarter<Config, Node>,
-  parts: NodeParts<Config>,
+  options: StartOptions<Config>,
 ): Promise<Node | null> {
   try {
-    return await start(parts);
+    return await start(options);
   } catch (error) {
     if (hasCode(error, 'SUPERVISOR_STOPPED')) return null;
     throw error;

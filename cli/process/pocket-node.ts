@@ -23,10 +23,10 @@ export function pocketNode(
 ): NodeKind<NodeConfig, RunningNode> {
   return {
     load: (layout) => withAddressFiles({ ...loadConfig(layout.home), ...overrides }, layout),
-    start(parts) {
-      warnIfExposed(parts);
-      warnAboutEnvironment(parts.log);
-      return start(parts);
+    start(options) {
+      warnIfExposed(options);
+      warnAboutEnvironment(options.log);
+      return start(options);
     },
     endpoints: endpointsOf,
     explain: (error, { home }) => explainFullDisk(error, findDataDirectory(home)),

@@ -26,7 +26,8 @@ export class ShutdownTrigger {
   readonly requested: Promise<void>;
   /** Resolves when the shutdown deadline has passed. */
   readonly overdue: Promise<undefined>;
-  readonly #close: () => void;
+  /** Stops listening. */
+  readonly close: () => void;
 
   constructor() {
     let stop!: () => void;
@@ -45,16 +46,12 @@ export class ShutdownTrigger {
     process.on('disconnect', stop);
     // The parent has already exited.
     if (process.send && !process.connected) stop();
-    this.#close = () => {
+    this.close = () => {
       detachInterrupt();
       detach();
       process.off('message', onMessage);
       process.off('disconnect', stop);
     };
-  }
-
-  close(): void {
-    this.#close();
   }
 }
 

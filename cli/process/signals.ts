@@ -46,11 +46,11 @@ export interface InterruptSignal {
 }
 
 /** Watches for signals that ask this process to stop. A repeated signal makes it exit immediately. */
-export function watchInterrupt(): InterruptSignal {
+export function watchInterrupt(names: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP']): InterruptSignal {
   let stop!: (how: 'interrupted') => void;
   const interrupted = new Promise<'interrupted'>((resolve) => {
     stop = resolve;
   });
   const signals = new StopSignals({ stop: () => stop('interrupted'), force: () => process.exit(EXIT_FAILED) });
-  return { interrupted, detach: signals.attach(['SIGINT', 'SIGTERM', 'SIGHUP']) };
+  return { interrupted, detach: signals.attach(names) };
 }

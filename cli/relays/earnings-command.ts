@@ -1,8 +1,9 @@
+import { type CommonFlags } from '../client/resolve-node.ts';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Earning, type Earnings, earningsSchema, NO_EARNINGS } from '../../actors/pocket/miner/core/earnings.ts';
 import { hasCode } from '../../runtime/errors.ts';
-import { resolveHome, type TargetFlags, withNode } from '../client/resolve-node.ts';
+import { resolveHome, withNode } from '../client/resolve-node.ts';
 import { Command } from '../command.ts';
 import { formatColumns } from '../terminal/columns.ts';
 import { print, printJson } from '../terminal/terminal.ts';
@@ -18,11 +19,11 @@ A session is served, claimed, proved if required, and then paid or lost. The ser
 On a busy service only some relays count. "relays" are those, and "counting" is their expected share of all served relays.
 `)
     .examples('potoroo servicer earnings', 'potoroo servicer earnings --node 1')
-    .action((flags: TargetFlags & { json: boolean }) => {
+    .action((flags: CommonFlags) => {
       const earnings = readEarnings(resolveHome(flags).relays);
       if (flags.json) return printJson(earnings);
       const { sessions, settled } = earnings;
-      for (const line of formatColumns([HEADINGS, ...sessions.map(rowOf)], [1, 2, 3, 6, 8])) print(line);
+      print(formatColumns([HEADINGS, ...sessions.map(rowOf)], [1, 2, 3, 6, 8]));
       const { relays, claimed, paid, lost } = settled;
       print(
         `settled: ${relays} relays, ${claimed} uPOKT claimed, ${paid} uPOKT paid to the servicers, ${lost} relays lost`,
@@ -30,20 +31,11 @@ On a busy service only some relays count. "relays" are those, and "counting" is 
     });
 }
 
-function rowOf(one: Earning): string[] {
+function rowOf(one: Earning) {
   const { session_height, service, application, servicer, relays, probability = 1, state, upokt, reason } = one;
   const counting = `${Number((100 * probability).toPrecision(3))}%`;
-  return [
-    session_height,
-    service,
-    application.slice(0, 8),
-    servicer.slice(0, 8),
-    String(relays),
-    counting,
-    state,
-    upokt,
-    reason,
-  ];
+  const parties = [application.slice(0, 8), servicer.slice(0, 8)];
+  return [session_height, service, ...parties, relays, counting, state, upokt, reason];
 }
 
 /** Returns no entries if no relay was ever served. */

@@ -56,8 +56,11 @@ export async function relayOnce(key: LoadedKey, service: string, options: SendRe
       maxComputeUnits: Number.POSITIVE_INFINITY,
     });
     return {
-      ...{ servicer: response.servicer, session_height: response.sessionHeight, status: response.status },
-      ...{ took_ms: Math.round(performance.now() - begunMs), body: response.text() },
+      servicer: response.servicer,
+      session_height: response.sessionHeight,
+      status: response.status,
+      took_ms: Math.round(performance.now() - begunMs),
+      body: response.text(),
     };
   } catch (error) {
     throw withCommandAdvice(error);

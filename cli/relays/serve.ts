@@ -1,3 +1,4 @@
+import { watchInterrupt } from '../process/signals.ts';
 import { type RelayRole, startRelayRole } from '../../actors/nodes/relays.ts';
 import { loadConfig } from '../../config/load.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
@@ -7,27 +8,23 @@ import { openNodeLog } from '../log/node-log.ts';
 import { warnAboutEnvironment } from '../process/environment-warnings.ts';
 import { onHangup } from '../process/hangup.ts';
 import { createReloader } from '../process/reload.ts';
-import { StopSignals } from '../process/signals.ts';
-import { EXIT_FAILED, EXIT_OK, reportError } from '../terminal/terminal.ts';
+import { EXIT_OK, reportError } from '../terminal/terminal.ts';
 import { version } from '../version.ts';
 
 /**
  * Runs a home's servicer, gateway or fisherman as this process. It reloads on SIGHUP, shuts down gracefully on other signals, and exits with the error on a failure.
  * The node may run in the same home or anywhere else.
  */
-export async function serveRelays(part: RelayRole, home: string): Promise<never> {
+export async function serveRelays(role: RelayRole, home: string): Promise<never> {
   const layout = homeLayout(home);
   try {
     const config = loadConfig(home);
-    const release = acquireLock(layout.partLock(part), `the ${part} of ${layout.home}`);
+    const release = acquireLock(layout.partLock(role), `the ${role} of ${layout.home}`);
     const nodeLog = openNodeLog(config.log);
     const { log, relay, close } = nodeLog;
     warnAboutEnvironment(log);
-    const interrupted = new Promise<undefined>((resolve) => {
-      const signals = new StopSignals({ stop: () => resolve(undefined), force: () => process.exit(EXIT_FAILED) });
-      signals.attach(['SIGINT', 'SIGTERM']);
-    });
-    const starting = startRelayRole(part, { config, home: layout.home, version: version(), log, relay });
+    const { interrupted } = watchInterrupt(['SIGINT', 'SIGTERM']);
+    const starting = startRelayRole(role, { config, home: layout.home, version: version(), log, relay });
     onHangup(createReloader(() => loadConfig(home), config, nodeLog, starting));
     const running = await starting;
     const failure = await Promise.race([interrupted, running.failed]);
@@ -36,7 +33,7 @@ export async function serveRelays(part: RelayRole, home: string): Promise<never>
       .catch((error: unknown) => log.error({ error: toErrorRecord(error) }, 'graceful shutdown failed'));
     close();
     release();
-    if (failure !== undefined) throw failure;
+    if (failure !== 'interrupted') throw failure;
     process.exit(EXIT_OK);
   } catch (error) {
     process.exit(reportError(error));

@@ -1,14 +1,21 @@
 import { printable } from '../../runtime/logging/printable.ts';
 
+type Cell = string | number | bigint;
+
 /**
  * Formats a table. Text is left-aligned, numbers are right-aligned, and two spaces separate columns.
- * @param words indices of the text columns
+ * @param textColumns the indices of the text columns; by default all
  */
-export function formatColumns(cells: readonly (readonly string[])[], words: readonly number[]): string[] {
+export function formatColumns(cells: readonly (readonly Cell[])[], textColumns?: readonly number[]): string[] {
   // Escaped before they are measured, so that the columns stay aligned.
-  const rows = cells.map((row) => row.map(printable));
+  const rows = cells.map((row) => row.map((cell) => printable(String(cell))));
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
   const pad = (cell: string, column: number): string =>
-    words.includes(column) ? cell.padEnd(widths[column]!) : cell.padStart(widths[column]!);
+    (textColumns?.includes(column) ?? true) ? cell.padEnd(widths[column]!) : cell.padStart(widths[column]!);
   return rows.map((row) => row.map(pad).join('  ').trimEnd());
+}
+
+/** One line for each field: its name, padded to `width`, and its value. */
+export function formatFields(fields: object, width: number): string[] {
+  return Object.entries(fields).map(([name, value]) => `${name.padEnd(width)}  ${value}`);
 }

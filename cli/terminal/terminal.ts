@@ -11,6 +11,8 @@ export const EXIT_OK = 0;
 export const EXIT_FAILED = 1;
 const EXIT_USAGE = 2;
 
+const PROGRESS_MS = 3_000;
+
 /** The user's working directory. npm runs scripts in the package directory instead. */
 function userDirectory(): string {
   return process.env.INIT_CWD ?? process.cwd();
@@ -54,6 +56,16 @@ export function print(lines: string | readonly string[]): void {
 /** Prints progress, hints and warnings to standard error. */
 export function note(lines: string | readonly string[]): void {
   process.stderr.write(terminalText(lines));
+}
+
+/** Returns a `note` for long work, which prints at most one line every few seconds. */
+export function progressNotes(): (line: string) => void {
+  let notedMs = performance.now();
+  return (line) => {
+    if (performance.now() - notedMs < PROGRESS_MS) return;
+    notedMs = performance.now();
+    note(line);
+  };
 }
 
 /** All output passes through here. A line may quote the chain or a remote node, so it is escaped, line breaks included. */

@@ -12,7 +12,6 @@ export class ChainView {
   readonly #ledger: Ledger;
   /** Undo data of the last k blocks. */
   readonly #undos: Undo[] = [];
-  #blocks = 0;
   /** Slots whose block was not forged by the slot leader. */
   readonly usurped: bigint[] = [];
 
@@ -22,11 +21,6 @@ export class ChainView {
 
   get state(): LedgerState {
     return this.#ledger.state;
-  }
-
-  /** Number of blocks received, including rolled-back ones. */
-  get blocks(): number {
-    return this.#blocks;
   }
 
   /** The abbreviated tip; empty before the first block. */
@@ -53,7 +47,6 @@ export class ChainView {
     }
     this.#undos.push(this.#ledger.apply(checked));
     if (this.#undos.length > genesis.k) this.#undos.shift();
-    this.#blocks++;
     return checked.ids;
   }
 

@@ -6,10 +6,10 @@ import type { LocalnetLayout } from '../files.ts';
 import type { ByronLocalnet } from './network.ts';
 import { readStatus } from './status-file.ts';
 
-const ORDER_TIMEOUT_MS = 60_000;
+const COMMAND_TIMEOUT_MS = 60_000;
 
 const number = z.int().min(1);
-const orderSchema = z.discriminatedUnion('action', [
+const commandSchema = z.discriminatedUnion('action', [
   z.strictObject({ action: z.enum(['stop', 'kill', 'start']), node: number }),
   z.strictObject({
     action: z.literal('pay'),
@@ -19,21 +19,21 @@ const orderSchema = z.discriminatedUnion('action', [
     lovelace: z.string().regex(/^\d{1,17}$/),
   }),
 ]);
-export type ByronControlCommand = z.infer<typeof orderSchema>;
+export type ByronControlCommand = z.infer<typeof commandSchema>;
 
 /** Serves the control socket, through which other commands manage the network. */
 export function serveControl({ directory }: LocalnetLayout, network: ByronLocalnet): Promise<ControlServer> {
-  const obey = async (order: ByronControlCommand): Promise<unknown> => {
-    const member = network.member(order.node);
-    if (order.action !== 'pay') return member.node[order.action]();
-    const { from, to, lovelace } = order;
+  const handle = async (command: ByronControlCommand): Promise<unknown> => {
+    const member = network.member(command.node);
+    if (command.action !== 'pay') return member.node[command.action]();
+    const { from, to, lovelace } = command;
     return network.payInTurn({ from, to, lovelace: BigInt(lovelace) }, member);
   };
-  return serveControlSocket({ wanted: join(directory, 'control.sock'), schema: orderSchema, obey });
+  return serveControlSocket({ wanted: join(directory, 'control.sock'), schema: commandSchema, handle });
 }
 
 /** Sends one command to the running network and resolves with its response. @throws LOCALNET_…, or the network's own error */
-export function sendCommand(layout: LocalnetLayout, order: ByronControlCommand): Promise<unknown> {
+export function sendCommand(layout: LocalnetLayout, command: ByronControlCommand): Promise<unknown> {
   const { directory } = layout;
   const absent = (): CodedError =>
     new CodedError(
@@ -43,5 +43,5 @@ export function sendCommand(layout: LocalnetLayout, order: ByronControlCommand):
     );
   const { control } = readStatus(layout);
   if (control === null) throw absent();
-  return sendControlRequest(control, order, { timeoutMs: ORDER_TIMEOUT_MS, absent });
+  return sendControlRequest(control, command, { timeoutMs: COMMAND_TIMEOUT_MS, absent });
 }

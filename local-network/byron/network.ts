@@ -1,3 +1,4 @@
+import { toHex } from '../../wasm/bytes.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Genesis } from '../../actors/byron/chain/genesis.ts';
 import { slotAt } from '../../actors/byron/chain/slots.ts';
@@ -12,7 +13,7 @@ import { LocalNode } from '../local-node.ts';
 import { readAccounts } from './accounts.ts';
 import { ChainView } from './chain-view.ts';
 import { type ByronLocalnetStatus, type ByronNodeStatus, writeStatus } from './status-file.ts';
-import { idOf, type Transfer, type TransferRequest, Transfers } from './transfers.ts';
+import { type Transfer, type TransferRequest, Transfers } from './transfers.ts';
 
 /** Slots to wait for the previous transfer to be included. */
 const TIMEOUT_SLOTS = 10;
@@ -101,22 +102,22 @@ export class ByronLocalnet {
   }
 
   /** Builds a transaction, submits it to a node and returns its id. @throws USAGE, BYRON_NO_MONEY, TX_REFUSED, PEER_… */
-  async pay(wish: TransferRequest, { node, view }: LocalnetNode): Promise<string> {
-    const payment = this.payments.make(wish, view.state, this.slot);
+  async pay(request: TransferRequest, { node, view }: LocalnetNode): Promise<string> {
+    const payment = this.payments.make(request, view.state, this.slot);
     try {
       await this.#submit(payment, node);
     } catch (error) {
       this.payments.dropped(payment);
       throw error;
     }
-    return idOf(payment);
+    return toHex(payment.id);
   }
 
   /** Like `pay`, but waits while the account has another transfer pending. */
-  async payInTurn(wish: TransferRequest, member: LocalnetNode): Promise<string> {
+  async payInTurn(request: TransferRequest, member: LocalnetNode): Promise<string> {
     for (let slots = 1; ; slots++) {
       try {
-        return await this.pay(wish, member);
+        return await this.pay(request, member);
       } catch (error) {
         if (slots === TIMEOUT_SLOTS || toErrorRecord(error).data.isSpending !== true) throw error;
         await sleep(Number(this.genesis.parameters.slotDuration));

@@ -46,8 +46,11 @@ export async function prepareNetwork(layout: LocalnetLayout, plan: NetworkPlan):
   const ports = isDeepStrictEqual(again, former) ? former : await chooseAdditionalPorts([], former.length);
   const nodes = made.nodes.map((node, i) => ({
     ...node,
-    ...{ home: layout.home(node.number), port: ports[2 * i] as number, metrics_port: ports[2 * i + 1] as number },
-    ...{ state: 'stopped' as const, pid: null },
+    home: layout.home(node.number),
+    port: ports[2 * i] as number,
+    metrics_port: ports[2 * i + 1] as number,
+    state: 'stopped' as const,
+    pid: null,
   }));
   for (const node of nodes) {
     const { home, config } = homeLayout(node.home);
@@ -97,7 +100,11 @@ function create(
   });
   const accounts = Array.from({ length: ACCOUNTS }, newAccount);
   const genesis = makeGenesis({
-    ...{ magic: MAGIC, k, makers, slotDurationMs: slotMs, redeemable: [] },
+    magic: MAGIC,
+    k,
+    makers,
+    slotDurationMs: slotMs,
+    redeemable: [],
     startTimeSeconds: Math.ceil(Date.now() / 1000) + START_SECONDS,
     balances: accounts.map(({ key }) => ({ address: addressOfKey(key, MAGIC), lovelace: BALANCE })),
   });
@@ -115,8 +122,14 @@ function create(
     writeFileSync(home.genesis, genesis);
     writeFileSync(home.config, JSON.stringify({ PBftSignatureThreshold, forge: {} }));
     return {
-      ...{ number: i + 1, home: home.home, state: 'stopped' as const, pid: null, port: 1, metrics_port: 1 },
-      ...{ socket: join(home.home, 'node.socket'), log: join(home.logs, 'node.log') },
+      number: i + 1,
+      home: home.home,
+      state: 'stopped' as const,
+      pid: null,
+      port: 1,
+      metrics_port: 1,
+      socket: join(home.home, 'node.socket'),
+      log: join(home.logs, 'node.log'),
     };
   });
   return { version: 1, network: 'byron', pid: null, control: null, nodes };

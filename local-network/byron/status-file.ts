@@ -39,13 +39,12 @@ export function readStatus({ directory, status: file }: LocalnetLayout): ByronLo
   try {
     return statusSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
   } catch (error) {
-    const [code, message] = hasCode(error, 'ENOENT')
-      ? ['LOCALNET_MISSING', `${directory} has no local network: create one with \`potoroo byron localnet --dir\``]
-      : [
-          'LOCALNET_UNREADABLE',
-          `${file} is corrupt or belongs to another kind of network (${toErrorRecord(error).message}): use another --dir`,
-        ];
-    throw new CodedError(code as string, message as string, { directory });
+    if (hasCode(error, 'ENOENT')) {
+      const message = `${directory} has no local network: create one with \`potoroo byron localnet --dir\``;
+      throw new CodedError('LOCALNET_MISSING', message, { directory });
+    }
+    const message = `${file} is corrupt or belongs to another kind of network (${toErrorRecord(error).message}): use another --dir`;
+    throw new CodedError('LOCALNET_UNREADABLE', message, { directory });
   }
 }
 

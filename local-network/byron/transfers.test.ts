@@ -8,23 +8,23 @@ import { Transfers } from './transfers.ts';
 
 const genesis = readGenesis(genesisText());
 const { state } = new Ledger(genesis);
-const wish = { from: 1, to: 1, lovelace: 1_000_000n };
+const request = { from: 1, to: 1, lovelace: 1_000_000n };
 const paymentsOfOne = () => new Transfers([{ ...RICH, chainCode: RICH.key.subarray(32) }], genesis);
 
 test('two concurrent transfers do not spend the same funds', () => {
   const payments = paymentsOfOne();
-  const first = payments.make(wish, state, 0n);
+  const first = payments.make(request, state, 0n);
   assert.throws(
-    () => payments.make(wish, state, 0n),
+    () => payments.make(request, state, 0n),
     (error) => hasCode(error, 'BYRON_NO_MONEY'),
   );
   payments.dropped(first);
-  assert.equal(payments.make(wish, state, 0n).spent, first.spent);
+  assert.equal(payments.make(request, state, 0n).spent, first.spent);
 });
 
 test('a transfer that is in a block before its node responds is not waited for again', () => {
   const payments = paymentsOfOne();
-  const payment = payments.make(wish, state, 0n);
+  const payment = payments.make(request, state, 0n);
   payments.included([payment.id], 0n);
   payments.submitted(payment, 1n);
   assert.deepEqual([payments.pending, payments.confirmed], [0, 1]);
@@ -32,9 +32,12 @@ test('a transfer that is in a block before its node responds is not waited for a
 
 test('funds spent in a block of one node are not spent again at a lagging node until that block may be rolled back', () => {
   const payments = paymentsOfOne();
-  const first = payments.make(wish, state, 0n);
+  const first = payments.make(request, state, 0n);
   payments.included([first.id], 1n);
-  assert.throws(() => payments.make(wish, state, 1n), { code: 'BYRON_NO_MONEY', data: { from: 1, isSpending: true } });
+  assert.throws(() => payments.make(request, state, 1n), {
+    code: 'BYRON_NO_MONEY',
+    data: { from: 1, isSpending: true },
+  });
   payments.included([], 20n);
-  assert.equal(payments.make(wish, state, 20n).spent, first.spent);
+  assert.equal(payments.make(request, state, 20n).spent, first.spent);
 });

@@ -5,7 +5,7 @@ import { addressOfKey, makeTransaction } from '../../actors/byron/chain/make-tra
 import type { LedgerState } from '../../actors/byron/ledger/core/ledger.ts';
 import { parseUtxoKey } from '../../actors/byron/ledger/core/utxo.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import { equalBytes, toHex } from '../../wasm/bytes.ts';
+import { equalBytes } from '../../wasm/bytes.ts';
 import { sign } from '../../wasm/ed25519/ed25519.ts';
 import type { Account } from './accounts.ts';
 
@@ -66,28 +66,26 @@ export class Transfers {
   make({ from, to, lovelace }: TransferRequest, { outputs }: LedgerState, slot: bigint): Transfer {
     const { magic, addressMagic } = this.#genesis;
     const payer = this.#account(from);
-    const [own, other] = [payer, this.#account(to)].map(({ key }) => addressOfKey(key, addressMagic)) as [
-      Uint8Array,
-      Uint8Array,
-    ];
+    const own = addressOfKey(payer.key, addressMagic);
+    const other = addressOfKey(this.#account(to).key, addressMagic);
     const spent = new Set([...this.#pending.values()].map((one) => one.spent));
-    const purses = [...outputs].filter(([, one]) => equalBytes(one.address, own) && one.lovelace >= lovelace + FEE);
-    const purse = purses.find(([key]) => !spent.has(key) && !this.#justSpent.has(key));
-    if (purse === undefined) {
-      const isSpending = purses.length > 0;
+    const candidates = [...outputs].filter(([, one]) => equalBytes(one.address, own) && one.lovelace >= lovelace + FEE);
+    const input = candidates.find(([key]) => !spent.has(key) && !this.#justSpent.has(key));
+    if (input === undefined) {
+      const isSpending = candidates.length > 0;
       const advice = isSpending ? ' that is not being spent: wait for the next block' : ': use a smaller amount';
       const message = `account ${from} has no output of ${lovelace + FEE} lovelace${advice}`;
       throw new CodedError('BYRON_NO_MONEY', message, { from, isSpending });
     }
-    const change = purse[1].lovelace - lovelace - FEE;
+    const change = input[1].lovelace - lovelace - FEE;
     const spender = { key: payer.key, sign: (message: Uint8Array) => sign(payer.seed, message) };
     const parts = {
-      inputs: [parseUtxoKey(purse[0])],
+      inputs: [parseUtxoKey(input[0])],
       outputs: [{ address: other, lovelace }, ...(change > 0n ? [{ address: own, lovelace: change }] : [])],
       spenders: [spender],
     };
     const { bytes, hash, witnesses } = makeTransaction(parts, magic);
-    const payment = { id: hash, bytes: record(bytes, witnesses), spent: purse[0] };
+    const payment = { id: hash, bytes: record(bytes, witnesses), spent: input[0] };
     this.#pending.set(latin1(hash), { ...payment, submitted: slot });
     return payment;
   }
@@ -125,8 +123,4 @@ export class Transfers {
     if (account !== undefined) return account;
     throw new CodedError('USAGE', `there is no account ${number}: use a number from 1 to ${this.#accounts.length}`);
   }
-}
-
-export function idOf({ id }: Transfer): string {
-  return toHex(id);
 }

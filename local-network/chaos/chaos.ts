@@ -34,7 +34,7 @@ export class Chaos {
   readonly failed: Promise<CodedError>;
   readonly #network: Localnet;
   readonly #options: ChaosOptions;
-  readonly #books: ChaosRecorder;
+  readonly #recorder: ChaosRecorder;
   readonly #work: Promise<void>;
   /** Prevents further actions. */
   readonly #enough = new AbortController();
@@ -45,7 +45,7 @@ export class Chaos {
   constructor(network: Localnet, options: ChaosOptions) {
     this.#network = network;
     this.#options = options;
-    this.#books = new ChaosRecorder(options.seed);
+    this.#recorder = new ChaosRecorder(options.seed);
     this.#work = this.#run();
     this.failed = new Promise((resolve) => {
       this.#work.catch((error: CodedError) => {
@@ -60,7 +60,7 @@ export class Chaos {
   }
 
   get figures(): ChaosStats {
-    return this.#books.figures();
+    return this.#recorder.figures();
   }
 
   /** Stops injecting faults and waits until the last target has recovered. @throws CHAOS_NOT_RECOVERED */
@@ -98,12 +98,12 @@ export class Chaos {
   async #hitActor(member: Member, act: ActorAct, name: string): Promise<string> {
     const { node, observer } = member;
     let pid: number | null = null;
-    let orderedMs = 0;
+    let killedMs = 0;
     // This may need retries if another actor of the node has just crashed.
     const victim = await this.#until(`${name} could not be injected`, async () => {
       const found = findActor(await servingActors(member), act.actor);
       pid = node.status.pid;
-      orderedMs = performance.now();
+      killedMs = performance.now();
       await observer.admin.kill(act.actor, act.by);
       return found;
     });
@@ -111,11 +111,11 @@ export class Chaos {
       const found = findActor(await servingActors(member), act.actor);
       return found.incarnation > victim.incarnation || node.status.pid !== pid ? found : undefined;
     });
-    const afterMs = performance.now() - orderedMs;
+    const afterMs = performance.now() - killedMs;
     // A restarted node process has no record of this crash.
     const isSameProcess = node.status.pid === pid;
     const recoveryMs = isSameProcess ? actor.recovery_ms : null;
-    this.#books.actorHit(act.actor, act.by, recoveryMs ?? afterMs);
+    this.#recorder.actorHit(act.actor, act.by, recoveryMs ?? afterMs);
     const since = recoveryMs === null ? '' : `, ${formatDuration(recoveryMs)} after it crashed`;
     return `serving again after ${formatDuration(afterMs)}${since}${isSameProcess ? '' : '; its node also exited'}`;
   }
@@ -135,7 +135,7 @@ export class Chaos {
       return this.#follows(act.node);
     });
     const afterMs = performance.now() - sinceMs;
-    this.#books.nodeHit(act.by, afterMs);
+    this.#recorder.nodeHit(act.by, afterMs);
     return `following again after ${formatDuration(afterMs)}`;
   }
 
@@ -161,12 +161,12 @@ export class Chaos {
    * Polls until there is a result. An error from a poll is kept as the last observed state.
    * @throws CHAOS_NOT_RECOVERED
    */
-  async #until<T>(name: string, look: () => Promise<T | undefined>): Promise<T> {
+  async #until<T>(name: string, poll: () => Promise<T | undefined>): Promise<T> {
     const { limitMs = LIMIT_MS, seed } = this.#options;
     let seen = '';
     for (const end = performance.now() + limitMs; performance.now() < end; ) {
       try {
-        const found = await look();
+        const found = await poll();
         if (found !== undefined) return found;
         seen = 'still running';
       } catch (error) {

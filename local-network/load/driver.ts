@@ -73,7 +73,7 @@ interface Target {
 /** Sends transactions to all nodes in turn and tracks them. */
 export class LoadDriver {
   readonly #options: LoadOptions;
-  readonly #ledger: TransactionTracker;
+  readonly #tracker: TransactionTracker;
   readonly #source: NonNullable<LoadSupply['source']>;
   readonly #open: number;
   readonly #concurrency: number;
@@ -95,7 +95,7 @@ export class LoadDriver {
 
   constructor(options: LoadOptions, supply: LoadSupply = {}) {
     this.#options = options;
-    this.#ledger = new TransactionTracker({ remember: options.remember });
+    this.#tracker = new TransactionTracker({ remember: options.remember });
     this.#source = supply.source ?? new TransactionSource(options);
     this.#open = supply.open ?? MAX_OPEN_CLOSED_LOOP;
     this.#concurrency = options.rate === 'max' ? CONCURRENCY : CONCURRENCY_FIXED_RATE;
@@ -128,16 +128,16 @@ export class LoadDriver {
   }
 
   figures(): LoadStats {
-    return { ...this.#ledger.figures(), skipped: this.#skipped };
+    return { ...this.#tracker.figures(), skipped: this.#skipped };
   }
 
   /** Resets the latency statistics. */
   forgetLatencies(): void {
-    this.#ledger.forgetLatencies();
+    this.#tracker.forgetLatencies();
   }
 
   acceptedHashes(): readonly string[] {
-    return this.#ledger.acceptedHashes();
+    return this.#tracker.acceptedHashes();
   }
 
   close(): void {
@@ -152,7 +152,7 @@ export class LoadDriver {
   #onBlock(node: number, height: number, hashes: readonly string[]): void {
     const now = systemClock.monotonicMs();
     if (BigInt(height) > this.#height) this.#height = BigInt(height);
-    for (const hash of hashes) this.#ledger.seen(hash, node, now);
+    for (const hash of hashes) this.#tracker.seen(hash, node, now);
   }
 
   #tick(): void {
@@ -175,11 +175,11 @@ export class LoadDriver {
     const { rate } = this.#options;
     const elapsedSeconds = (now - this.#lastMs) / 1_000;
     this.#lastMs = now;
-    if (this.#halted || this.#ledger.full) this.#due = 0;
-    else if (rate === 'max') this.#due = Math.max(0, this.#open - this.#ledger.open);
+    if (this.#halted || this.#tracker.full) this.#due = 0;
+    else if (rate === 'max') this.#due = Math.max(0, this.#open - this.#tracker.open);
     else {
       this.#due += rate * elapsedSeconds;
-      const room = Math.max(0, MAX_OPEN_FIXED_RATE - this.#ledger.open);
+      const room = Math.max(0, MAX_OPEN_FIXED_RATE - this.#tracker.open);
       if (this.#due > room) {
         this.#skipped += Math.floor(this.#due - room);
         this.#due = room;
@@ -214,7 +214,7 @@ export class LoadDriver {
   async #send(target: Target, batch: SignedTransaction[]): Promise<void> {
     target.inFlight++;
     const now = systemClock.monotonicMs();
-    for (const { hash } of batch) this.#ledger.sending(hash, now);
+    for (const { hash } of batch) this.#tracker.sending(hash, now);
     try {
       const body = { raw_hex_bytes: batch.map(({ bytes }) => bytes) };
       const { results } = await target.client.call(broadcastTxsSync, body);
@@ -235,11 +235,11 @@ export class LoadDriver {
     for (const [index, transaction] of batch.entries()) {
       const result = results[index];
       if (result === undefined) this.#again.push(transaction);
-      else if (isAccepted(result.code)) this.#ledger.accepted(transaction.hash, target.index);
+      else if (isAccepted(result.code)) this.#tracker.accepted(transaction.hash, target.index);
       else if (LATER.has(result.code)) {
         full = true;
         this.#refusedForNow(transaction, result.message);
-      } else this.#ledger.refused(transaction.hash, reasonOf(result));
+      } else this.#tracker.refused(transaction.hash, reasonOf(result));
     }
     this.#pace(target, full);
   }
@@ -249,7 +249,7 @@ export class LoadDriver {
    * submitted.
    */
   #refusedForNow(transaction: SignedTransaction, message: string): void {
-    if (this.#halted) this.#ledger.refused(transaction.hash, reasonOf({ code: 0, message }));
+    if (this.#halted) this.#tracker.refused(transaction.hash, reasonOf({ code: 0, message }));
     else this.#again.push(transaction);
   }
 
@@ -258,7 +258,7 @@ export class LoadDriver {
     const status = (toErrorRecord(error).data as { status?: number }).status ?? 0;
     // A 4xx status means that the request is invalid, so a retry would not help.
     if (status >= 400 && status < 500) {
-      for (const { hash } of batch) this.#ledger.refused(hash, toErrorRecord(error).code);
+      for (const { hash } of batch) this.#tracker.refused(hash, toErrorRecord(error).code);
     } else this.#again.push(...batch);
     this.#pace(target, true);
   }

@@ -8,19 +8,19 @@ const PROGRESS_MS = 500;
 
 const port = parentPort!;
 const driver = new LoadDriver(workerData as LoadOptions);
-const say = (notice: LoadEvent): void => port.postMessage(notice);
+const post = (notice: LoadEvent): void => port.postMessage(notice);
 
-port.on('message', (order: LoadCommand) => {
-  if (order === 'halt') driver.halt();
+port.on('message', (command: LoadCommand) => {
+  if (command === 'halt') driver.halt();
   else {
     clearInterval(timer);
     driver.close();
-    say({ kind: 'result', figures: driver.figures(), accepted: driver.acceptedHashes() });
+    post({ kind: 'result', figures: driver.figures(), accepted: driver.acceptedHashes() });
     port.close();
   }
 });
-const timer = setInterval(() => say({ kind: 'progress', figures: driver.figures() }), PROGRESS_MS);
+const timer = setInterval(() => post({ kind: 'progress', figures: driver.figures() }), PROGRESS_MS);
 driver.start().then(
-  () => say({ kind: 'progress', figures: driver.figures() }),
-  (error: unknown) => say({ kind: 'failed', error: toErrorRecord(error) }),
+  () => post({ kind: 'progress', figures: driver.figures() }),
+  (error: unknown) => post({ kind: 'failed', error: toErrorRecord(error) }),
 );

@@ -15,39 +15,39 @@ const NETWORK = { seed: SEED, networkId: 'test', txWindowBlocks: 1_000 };
 
 describe('load statistics', () => {
   it('count a transaction once, from its first submission to the receiver’s block', () => {
-    const ledger = new TransactionTracker({ remember: true });
-    ledger.sending('a', 1_000);
-    ledger.accepted('a', 1);
-    ledger.accepted('a', 2);
-    ledger.seen('a', 2, 1_200);
-    assert.equal(ledger.figures().committed, 0);
-    ledger.seen('a', 1, 1_500);
-    ledger.seen('a', 1, 1_900);
-    const { submitted, committed, unanswered, latency_ms } = ledger.figures();
+    const tracker = new TransactionTracker({ remember: true });
+    tracker.sending('a', 1_000);
+    tracker.accepted('a', 1);
+    tracker.accepted('a', 2);
+    tracker.seen('a', 2, 1_200);
+    assert.equal(tracker.figures().committed, 0);
+    tracker.seen('a', 1, 1_500);
+    tracker.seen('a', 1, 1_900);
+    const { submitted, committed, unanswered, latency_ms } = tracker.figures();
     assert.deepEqual({ submitted, committed, unanswered }, { submitted: 1, committed: 1, unanswered: 0 });
     assert.ok(Math.abs(latency_ms.p50 - 500) < 2);
-    assert.deepEqual(ledger.acceptedHashes(), ['a']);
-    assert.equal(ledger.open, 0);
+    assert.deepEqual(tracker.acceptedHashes(), ['a']);
+    assert.equal(tracker.open, 0);
   });
 
   it('handle a block that arrives before the response', () => {
-    const ledger = new TransactionTracker({ remember: false });
-    ledger.sending('a', 0);
-    ledger.seen('a', 0, 400);
-    ledger.accepted('a', 0);
-    assert.equal(ledger.figures().committed, 1);
-    assert.equal(ledger.figures().lastCommitMs, 400);
-    assert.deepEqual(ledger.acceptedHashes(), []);
+    const tracker = new TransactionTracker({ remember: false });
+    tracker.sending('a', 0);
+    tracker.seen('a', 0, 400);
+    tracker.accepted('a', 0);
+    assert.equal(tracker.figures().committed, 1);
+    assert.equal(tracker.figures().lastCommitMs, 400);
+    assert.deepEqual(tracker.acceptedHashes(), []);
   });
 
   it('do not count rejected transactions, and never lose accepted ones', () => {
-    const ledger = new TransactionTracker({ remember: true });
-    ledger.sending('a', 0);
-    ledger.sending('b', 0);
-    ledger.refused('a', 'TX_EXPIRED');
-    ledger.accepted('b', 0);
-    ledger.refused('b', 'TX_EXPIRED');
-    const { submitted, unanswered, refused } = ledger.figures();
+    const tracker = new TransactionTracker({ remember: true });
+    tracker.sending('a', 0);
+    tracker.sending('b', 0);
+    tracker.refused('a', 'TX_EXPIRED');
+    tracker.accepted('b', 0);
+    tracker.refused('b', 'TX_EXPIRED');
+    const { submitted, unanswered, refused } = tracker.figures();
     assert.deepEqual({ submitted, unanswered, refused }, { submitted: 1, unanswered: 0, refused: { TX_EXPIRED: 1 } });
   });
 });

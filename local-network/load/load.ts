@@ -64,7 +64,7 @@ export class Load {
 
   /** Stops sending new transactions. */
   halt(): void {
-    this.#order('halt');
+    this.#send('halt');
   }
 
   /**
@@ -72,7 +72,7 @@ export class Load {
    * @throws the thread's error, if it failed
    */
   finish(): Promise<{ figures: LoadStats; accepted: readonly string[] }> {
-    this.#order('finish');
+    this.#send('finish');
     return Promise.race([this.#result, this.failed.then((error) => Promise.reject(error))]);
   }
 
@@ -80,7 +80,7 @@ export class Load {
     await this.#worker.terminate();
   }
 
-  #order(order: LoadCommand): void {
-    this.#worker.postMessage(order);
+  #send(command: LoadCommand): void {
+    this.#worker.postMessage(command);
   }
 }

@@ -23,10 +23,10 @@ export class TransactionSource {
   readonly #run = randomBytes(6).toString('hex');
   #count = 0;
 
-  constructor(parts: { seed: Uint8Array; networkId: string; txWindowBlocks: number }) {
-    this.#accounts = loadAccounts(parts.seed);
-    this.#networkId = parts.networkId;
-    const window = BigInt(parts.txWindowBlocks);
+  constructor(options: { seed: Uint8Array; networkId: string; txWindowBlocks: number }) {
+    this.#accounts = loadAccounts(options.seed);
+    this.#networkId = options.networkId;
+    const window = BigInt(options.txWindowBlocks);
     this.#window = window > 2n * WINDOW_MARGIN_BLOCKS ? window - WINDOW_MARGIN_BLOCKS : (window + 1n) / 2n;
   }
 

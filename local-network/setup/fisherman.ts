@@ -30,7 +30,9 @@ export function fishermanConfig(
   const sampled = Object.fromEntries(relays.fisherman.sampled.map((id) => [id, { sampler: 'ethereum' as const }]));
   return {
     fisherman: {
-      ...{ enabled: true, samples_per_session: SAMPLES_PER_SESSION, ...kept },
+      enabled: true,
+      samples_per_session: SAMPLES_PER_SESSION,
+      ...kept,
       gateways: [{ application: address, url: `http://127.0.0.1:${port}` }, ...others],
       services: { ...sampled, [OWN_SERVICE]: { sampler: 'pocket' }, ...kept.services },
     },

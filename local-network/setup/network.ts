@@ -49,13 +49,13 @@ const PLAY_ACCOUNTS = 4;
 
 export interface NetworkOptions {
   /** Undefined keeps the existing count, or means 4 for a new network. */
-  readonly validators: number | undefined;
+  readonly validators?: number;
   /** Undefined keeps the existing count, or means none for a new network. */
   readonly fullNodes?: number | undefined;
   /** True for a new network whose last validator is hidden behind sentries. */
   readonly sentries?: boolean | undefined;
   /** Undefined keeps the existing setting, or means embedded servers for a new network. */
-  readonly databaseUrl: string | undefined;
+  readonly databaseUrl?: string;
   /** A file of genesis entries that override the defaults of a new network. */
   readonly genesis?: string | undefined;
   /** Undefined keeps the existing network, or means the latest version for a new one. */
@@ -89,7 +89,10 @@ export async function prepareNetwork(layout: LocalnetLayout, options: NetworkOpt
     options.ibc?.reservedPorts,
   );
   const status: LocalnetStatus = {
-    ...{ ...made, pid: null, control: null, nodes: made.nodes.map(atRest(ports)) },
+    ...made,
+    pid: null,
+    control: null,
+    nodes: made.nodes.map(atRest(ports)),
     ...(relays && { relays: await withGatewayPort(relays, ports) }),
   };
   const peers = await Promise.all(status.nodes.map(pinnedAddress));

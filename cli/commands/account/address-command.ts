@@ -1,6 +1,7 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { normalizeAddress, toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { ADDRESS_FORMS, nodeAddressPrefix } from '../../client/address.ts';
-import { addressPrefixOption, localAddressPrefix, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { addressPrefixOption, localAddressPrefix, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 
@@ -11,7 +12,7 @@ export function addressCommand(): Command {
     .addOption(addressPrefixOption().conflicts('node'))
     .jsonOption()
     .examples('potoroo account address 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa')
-    .action(async (text: string, flags: TargetFlags & { json: boolean }) => {
+    .action(async (text: string, flags: CommonFlags) => {
       const prefix = await (flags.node === undefined ? localAddressPrefix(flags) : nodeAddressPrefix(flags));
       const address = normalizeAddress(text, prefix);
       const bech32 = toBech32(address, prefix);

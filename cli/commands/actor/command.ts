@@ -1,8 +1,9 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { Option } from 'commander';
 import { AdminClient, findActor } from '../../../actors/nodes/admin.ts';
 import { formatDuration } from '../../../runtime/logging/duration.ts';
 import { FAULTS, type Fault } from '../../../runtime/supervision/child-spec.ts';
-import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { formatActorList, formatActorTree, toActorJson } from './format-status.ts';
@@ -12,10 +13,7 @@ import { waitUntilRunning } from './wait.ts';
 /** Covers the slowest recovery: a group that backs off, or a rebuild of the state trie. */
 const SERVING_LIMIT_MS = 120_000;
 
-interface Flags extends TargetFlags {
-  json: boolean;
-}
-interface KillFlags extends Flags {
+interface KillFlags extends CommonFlags {
   by: Fault;
   wait: boolean;
 }
@@ -37,10 +35,10 @@ function listCommand(): Command {
     .description('List the actors of a running node with their state, restarts, last crash and memory')
     .jsonOption()
     .examples('potoroo actor list --node 1', 'potoroo actor list --home ./node --json')
-    .action(async (flags: Flags) => {
+    .action(async (flags: CommonFlags) => {
       const actors = await client(flags).status();
       if (flags.json) printJson(actors.map(toActorJson));
-      else for (const line of formatActorList(actors)) print(line);
+      else print(formatActorList(actors));
     });
 }
 
@@ -49,10 +47,10 @@ function treeCommand(): Command {
     .description('Show the supervision tree of a running node: groups, actors and their dependents')
     .jsonOption()
     .examples('potoroo actor tree --node 1')
-    .action(async (flags: Flags) => {
+    .action(async (flags: CommonFlags) => {
       const actors = await client(flags).status();
       if (flags.json) printJson(actors.map(({ name, group, dependents }) => ({ name, group, dependents })));
-      else for (const line of formatActorTree(actors)) print(line);
+      else print(formatActorTree(actors));
     });
 }
 
@@ -77,7 +75,7 @@ function killCommand(): Command {
 async function kill(name: string, flags: KillFlags): Promise<void> {
   const admin = client(flags);
   const { incarnation: before } = findActor(await admin.status(), name);
-  const orderedMs = performance.now();
+  const killedMs = performance.now();
   await admin.kill(name, flags.by);
   if (!flags.wait) {
     if (flags.json) printJson({ actor: name, by: flags.by, incarnation: before });
@@ -85,7 +83,7 @@ async function kill(name: string, flags: KillFlags): Promise<void> {
     return;
   }
   const actor = await waitUntilRunning(admin, name, { after: before, limitMs: SERVING_LIMIT_MS });
-  const afterMs = Math.round(performance.now() - orderedMs);
+  const afterMs = Math.round(performance.now() - killedMs);
   const { incarnation, recovery_ms, lastDeath } = actor;
   if (flags.json) {
     printJson({
@@ -109,7 +107,7 @@ function restartCommand(): Command {
     .argument('<actor>', 'name of the actor')
     .jsonOption()
     .examples('potoroo actor restart rpc --home ./node')
-    .action(async (name: string, flags: Flags) => {
+    .action(async (name: string, flags: CommonFlags) => {
       const admin = client(flags);
       await admin.restart(name);
       const { incarnation } = findActor(await admin.status(), name);
@@ -118,6 +116,6 @@ function restartCommand(): Command {
     });
 }
 
-function client(flags: Flags): AdminClient {
+function client(flags: CommonFlags): AdminClient {
   return new AdminClient(resolveHome(flags).home);
 }

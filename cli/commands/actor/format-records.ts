@@ -17,7 +17,7 @@ export function formatCrashList(reports: readonly StoredEntry<CrashReport>[]): s
     decision,
     id,
   ]);
-  return formatColumns([['time', 'actor', 'reason', 'decision', 'id'], ...rows], [0, 1, 2, 3, 4]);
+  return formatColumns([['time', 'actor', 'reason', 'decision', 'id'], ...rows]);
 }
 
 export function formatCrashReport({ path, content: report }: StoredEntry<CrashReport>): string[] {
@@ -51,7 +51,7 @@ function memoryText(memory: CrashReport['memory']): string {
 function messageLines({ messages }: CrashReport): string[] {
   if (messages.length === 0) return [];
   const rows = messages.map(({ at, from, message, inHand }) => ['', at, from, message, inHand ? 'in progress' : '']);
-  return ['last messages, newest last', ...formatColumns(rows, [0, 1, 2, 3, 4])];
+  return ['last messages, newest last', ...formatColumns(rows)];
 }
 
 export function formatDeadLetterList(letters: readonly StoredEntry<DeadLetter>[]): string[] {
@@ -65,7 +65,7 @@ export function formatDeadLetterList(letters: readonly StoredEntry<DeadLetter>[]
     id,
   ]);
   const head = ['time', 'actor', 'from', 'message', 'deaths', 'id'];
-  return formatColumns([head, ...rows], [0, 1, 2, 3, 4, 5]);
+  return formatColumns([head, ...rows]);
 }
 
 export function formatDeadLetter({ path, content: letter }: StoredEntry<DeadLetter>): string[] {

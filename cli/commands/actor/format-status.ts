@@ -15,11 +15,11 @@ const COLUMNS = [
   'heap',
   'external',
 ];
-const WORDS = ['actor', 'group', 'state', 'last crash'].map((name) => COLUMNS.indexOf(name));
+const TEXT_COLUMNS = ['actor', 'group', 'state', 'last crash'].map((name) => COLUMNS.indexOf(name));
 
 /** A table of actors, one line each. */
 export function formatActorList(actors: readonly ActorStatus[]): string[] {
-  return formatColumns([COLUMNS, ...actors.map(cells)], WORDS);
+  return formatColumns([COLUMNS, ...actors.map(cells)], TEXT_COLUMNS);
 }
 
 function cells(actor: ActorStatus): string[] {

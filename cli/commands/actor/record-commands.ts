@@ -1,3 +1,4 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import {
   crashReportSchema,
@@ -6,15 +7,12 @@ import {
   readRecords,
   type StoredEntry,
 } from '../../../runtime/supervision/records.ts';
-import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { formatCrashList, formatCrashReport, formatDeadLetter, formatDeadLetterList } from './format-records.ts';
 
-interface Flags extends TargetFlags {
-  json: boolean;
-}
-interface ReportFlags extends Flags {
+interface ReportFlags extends CommonFlags {
   id?: string;
 }
 
@@ -33,24 +31,19 @@ export function reportCommand(): Command {
 
 function showReports(actor: string | undefined, flags: ReportFlags): void {
   const { crashes } = resolveHome(flags);
-  const single = (filed: Parameters<typeof formatCrashReport>[0]): void =>
-    show(filed, formatCrashReport(filed), flags.json);
-  if (flags.id !== undefined) {
-    single(readRecord(crashes, flags.id, crashReportSchema));
-    return;
-  }
+  if (flags.id !== undefined) return show(readRecord(crashes, flags.id, crashReportSchema), formatCrashReport, flags);
   const records = readable(crashes, crashReportSchema);
   if (actor !== undefined) {
     const newest = records.find(({ content }) => content.actor === actor);
     if (newest === undefined) throw new CodedError('REPORT_MISSING', `${crashes} has no report of ${actor}`);
-    single(newest);
+    show(newest, formatCrashReport, flags);
   } else if (flags.json) {
     printJson(
       records.map(({ id, content: { time, incarnation, reason, decision, actor: name } }) => {
         return { id, time, actor: name, incarnation, code: reason.code, message: reason.message, decision };
       }),
     );
-  } else for (const line of formatCrashList(records)) print(line);
+  } else print(formatCrashList(records));
 }
 
 export function deadLettersCommand(): Command {
@@ -59,15 +52,11 @@ export function deadLettersCommand(): Command {
     .argument('[id]', 'show the dead letter with this id')
     .jsonOption()
     .examples('potoroo actor dead-letters --node 1')
-    .action((id: string | undefined, flags: Flags) => {
+    .action((id: string | undefined, flags: CommonFlags) => {
       const { deadLetters } = resolveHome(flags);
-      if (id !== undefined) {
-        const letter = readRecord(deadLetters, id, deadLetterSchema);
-        show(letter, formatDeadLetter(letter), flags.json);
-        return;
-      }
+      if (id !== undefined) return show(readRecord(deadLetters, id, deadLetterSchema), formatDeadLetter, flags);
       const letters = readable(deadLetters, deadLetterSchema);
-      if (!flags.json) for (const line of formatDeadLetterList(letters)) print(line);
+      if (!flags.json) print(formatDeadLetterList(letters));
       else printJson(letters.map(({ id, content: { body: _body, text: _text, ...rest } }) => ({ ...rest, id })));
     });
 }
@@ -82,7 +71,11 @@ function readable<T extends { time: string }>(
   return records;
 }
 
-function show<T extends object>({ id, content }: StoredEntry<T>, lines: readonly string[], json: boolean): void {
-  if (json) printJson({ ...content, id });
-  else for (const line of lines) print(line);
+function show<T extends object>(
+  entry: StoredEntry<T>,
+  format: (entry: StoredEntry<T>) => string[],
+  { json }: CommonFlags,
+): void {
+  if (json) printJson({ ...entry.content, id: entry.id });
+  else print(format(entry));
 }

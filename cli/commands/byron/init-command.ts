@@ -1,3 +1,4 @@
+import { formatFields } from '../../terminal/columns.ts';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidArgumentError } from 'commander';
@@ -74,7 +75,7 @@ function init(flags: InitFlags): void {
     port,
   };
   if (flags.json) printJson(made);
-  else print(Object.entries(made).map(([name, value]) => `${name.padEnd(21)}${value}`));
+  else print(formatFields(made, 19));
   note('Compare genesis_hash with a source you trust: the genesis file defines the block producers.');
   if (peers.length === 0) note('This node dials no peers in the new network. You can add some to its topology.json.');
   note(`Next: ${programName()} byron start --home ${flags.home}`);

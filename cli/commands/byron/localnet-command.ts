@@ -66,8 +66,8 @@ function payCommand(): Command {
     .examples('potoroo byron localnet pay 1 2 5000000 --node 3')
     .action(async (from: number, to: number, lovelace: number, _flags: unknown, self: Command) => {
       const { node, dir, json } = self.optsWithGlobals() as { node: number; dir: string; json: boolean };
-      const order = { action: 'pay' as const, node, from, to, lovelace: lovelace.toString() };
-      const transaction = await sendCommand(localnetLayout(dir), order);
+      const request = { action: 'pay' as const, node, from, to, lovelace: lovelace.toString() };
+      const transaction = await sendCommand(localnetLayout(dir), request);
       if (json) printJson({ transaction });
       else print(`transaction ${transaction} is in the mempool of node ${node}`);
     });

@@ -68,7 +68,7 @@ function showCommand(): Command {
       const settings = listSettings(traced).filter(({ source }) => all || source !== 'default');
       const rows = settings.map(({ key, source, value }) => [key, source, JSON.stringify(value)]);
       if (rows.length === 0) print('Every key has its default value. --all lists them.');
-      else print(formatColumns([['key', 'source', 'value'], ...rows], [0, 1, 2]));
+      else print(formatColumns([['key', 'source', 'value'], ...rows]));
     });
 }
 

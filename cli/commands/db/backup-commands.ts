@@ -1,16 +1,11 @@
+import { progressNotes } from '../../terminal/terminal.ts';
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import type { BackupManifest, OnBytes } from '../../../actors/pocket/persistence/io/backup/manifest.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { formatBytes } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
-
-/** Interval between progress lines. */
-const PROGRESS_MS = 3_000;
-
-interface Flags extends TargetFlags {
-  json: boolean;
-}
 
 export function backupCommand(): Command {
   return withNode(new Command('backup'))
@@ -22,7 +17,7 @@ The backup is the database at one height, and can be restored into any supported
 It holds no keys, no configuration and no safety record. The command changes nothing, and does not migrate the database.
 `)
     .examples('potoroo db backup --home ./node --out /mnt/backups/monday')
-    .action(async ({ out, json, ...target }: Flags & { out: string }) => {
+    .action(async ({ out, json, ...target }: CommonFlags & { out: string }) => {
       const [{ withChain }, { createBackup }] = await Promise.all([
         import('../../chain/home-chain.ts'),
         import('../../../actors/pocket/persistence/io/backup/create-backup.ts'),
@@ -44,7 +39,7 @@ The restore is atomic: a damaged backup or an interruption leaves the database e
 its peers. The signer's safety record is not touched. A validator's home must have one, so that it cannot sign a height twice.
 `)
     .examples('potoroo db restore /mnt/backups/monday --home ./node')
-    .action(async (directory: string, { json, ...target }: Flags) => {
+    .action(async (directory: string, { json, ...target }: CommonFlags) => {
       const [{ withDatabase }, { readManifest }, { restoreBackup }, { checkSigner }, { signerHome }] =
         await Promise.all([
           import('../../chain/home-chain.ts'),
@@ -74,12 +69,11 @@ its peers. The signer's safety record is not touched. A validator's home must ha
 }
 
 function reportProgress(suffix: string): OnBytes {
-  let [total, reportedMs] = [0, performance.now()];
+  const progress = progressNotes();
+  let total = 0;
   return (table, bytes) => {
     total += bytes;
-    if (performance.now() - reportedMs < PROGRESS_MS) return;
-    reportedMs = performance.now();
-    note(`${formatBytes(total)} ${suffix}, at table ${table}`);
+    progress(`${formatBytes(total)} ${suffix}, at table ${table}`);
   };
 }
 

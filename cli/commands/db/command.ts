@@ -1,20 +1,16 @@
+import { progressNotes } from '../../terminal/terminal.ts';
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import type { ChainReport } from '../../../actors/pocket/persistence/io/repair/check-chain.ts';
-import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
-import { displayPath, EXIT_FAILED, note, print, printJson, programName } from '../../terminal/terminal.ts';
+import { displayPath, EXIT_FAILED, print, printJson, programName } from '../../terminal/terminal.ts';
 import { backupCommand, restoreCommand } from './backup-commands.ts';
 import { pruneCommand } from './prune-command.ts';
 import { readerCommand } from './reader-command.ts';
 import { statsCommand } from './stats-command.ts';
 
-/** Interval between progress lines. */
-const PROGRESS_MS = 3_000;
 /** Reading years of blocks takes hours. */
 const LIMIT_MS = 24 * 3_600_000;
-
-interface Flags extends TargetFlags {
-  json: boolean;
-}
 
 export function dbCommand(): Command {
   return new Command('db')
@@ -51,15 +47,16 @@ Examples:
 Exit codes: 0 if the database is intact, 1 if it is damaged or could not be checked.
 `,
     )
-    .action(async ({ json, ...target }: Flags) => {
+    .action(async ({ json, ...target }: CommonFlags) => {
       const [{ withChain }, { checkChain }] = await Promise.all([
         import('../../chain/home-chain.ts'),
         import('../../../actors/pocket/persistence/io/repair/check-chain.ts'),
       ]);
       await withChain({ ...target, mayRun: true }, async ({ database, layout }) => {
+        const progress = progressNotes();
         const report = await database.transaction(
           Number.POSITIVE_INFINITY,
-          (tx) => checkChain(tx, progress()),
+          (tx) => checkChain(tx, (height, latest) => progress(`height ${height} of ${latest}`)),
           LIMIT_MS,
         );
         const advice = adviceFor(report, displayPath(layout.home));
@@ -71,15 +68,6 @@ Exit codes: 0 if the database is intact, 1 if it is damaged or could not be chec
         if (faults.length > 0) process.exitCode = EXIT_FAILED;
       });
     });
-}
-
-function progress(): (height: bigint, latest: bigint) => void {
-  let notedMs = performance.now();
-  return (height, latest) => {
-    if (performance.now() - notedMs < PROGRESS_MS) return;
-    notedMs = performance.now();
-    note(`height ${height} of ${latest}`);
-  };
 }
 
 function lines({ height, stateFrom, transactions, faults }: ChainReport): string[] {

@@ -1,17 +1,17 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { MAX_KEEP_BLOCKS } from '../../../actors/pocket/persistence/config.ts';
 import { type Hold, MIN_KEEP_BLOCKS } from '../../../actors/pocket/persistence/core/retention.ts';
-import type { PrunePlan, PruneResult } from '../../../actors/pocket/persistence/io/pruning/prune.ts';
+import type { PruneResult } from '../../../actors/pocket/persistence/io/pruning/prune.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import type { HomeChain } from '../../chain/home-chain.ts';
-import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { formatBytes, wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 
-interface Flags extends TargetFlags {
+interface Flags extends CommonFlags {
   keep: number;
   dryRun: boolean;
-  json: boolean;
 }
 
 interface Report extends PruneResult {
@@ -94,7 +94,10 @@ function toJson(report: Report) {
 function formatReport(report: Report, isDryRun: boolean): string[] {
   const { removedBlocks, removedTransactions, heldBy, snapshot, isCompacted, bytesBefore, bytesAfter } = report;
   const removed = removedBlocks === 0n ? 'nothing' : `${removedBlocks} blocks with ${removedTransactions} transactions`;
-  const lines = [`${isDryRun ? 'to remove' : 'removed  '}  ${removed}`, `kept       ${formatKept(report)}`];
+  const lines = [
+    `${isDryRun ? 'to remove' : 'removed  '}  ${removed}`,
+    `kept       blocks ${report.blocksFrom} to ${report.latest}`,
+  ];
   if (heldBy !== null) lines.push(`           more than requested: ${HOLDS[heldBy]}`);
   if (snapshot !== null) lines.push(`snapshot   created at height ${snapshot}`);
   lines.push(
@@ -104,8 +107,4 @@ function formatReport(report: Report, isDryRun: boolean): string[] {
     lines.push('A long transaction keeps deleted rows on disk. Run the command again when it has ended.');
   if (isDryRun) lines.push('Dry run: nothing was changed.');
   return lines;
-}
-
-function formatKept({ blocksFrom, latest }: PrunePlan): string {
-  return `blocks ${blocksFrom} to ${latest}`;
 }

@@ -1,3 +1,4 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -14,11 +15,10 @@ import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 import { passwordLine } from '../../../runtime/postgres/password-file.ts';
 import { urlForRole } from '../../../runtime/postgres/url.ts';
 import { type HomeChain, withChain } from '../../chain/home-chain.ts';
-import type { TargetFlags } from '../../client/resolve-node.ts';
 import { newPasswordFromFile } from '../../terminal/password.ts';
 import { displayPath, note, print, printJson, usageError } from '../../terminal/terminal.ts';
 
-export interface ReaderFlags extends TargetFlags {
+export interface ReaderFlags extends CommonFlags {
   role?: string;
   statementTimeout?: number;
   connections?: number;
@@ -26,7 +26,6 @@ export interface ReaderFlags extends TargetFlags {
   newPassword: boolean;
   grantOnly: boolean;
   remove: boolean;
-  json: boolean;
 }
 
 const PASSWORD_BYTES = 24;
@@ -89,10 +88,7 @@ function report(chain: HomeChain, { schema, role }: Reader, flags: ReaderFlags, 
   const { settings, dataDirectory, isRunning } = chain;
   // Queries on a standby do not compete with commits.
   const url = urlForRole(settings.read_url || settings.url, role, passfile);
-  if (flags.json) {
-    printJson({ role, schema: readerSchemaOf(schema), url, password_file: passfile ?? null });
-    return;
-  }
+  if (flags.json) return printJson({ role, schema: readerSchemaOf(schema), url, password_file: passfile ?? null });
   print(url);
   note(`Role ${role} can read the views and functions in schema ${readerSchemaOf(schema)}. Connect with: psql URL`);
   if (passfile !== undefined) note(`Its password is the last field in ${displayPath(passfile)}.`);

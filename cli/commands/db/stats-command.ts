@@ -1,13 +1,10 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import type { DatabaseStats } from '../../../actors/pocket/persistence/io/pruning/stats.ts';
-import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { formatBytes } from '../../terminal/numbers.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
-
-interface Flags extends TargetFlags {
-  json: boolean;
-}
 
 export function statsCommand(): Command {
   return withNode(new Command('stats'))
@@ -17,7 +14,7 @@ export function statsCommand(): Command {
 Sizes are those of the files, with indexes and unused space. The averages divide the database's size, without the write-ahead log.
 `)
     .examples('potoroo db stats --home ./node', 'potoroo db stats --home ./node --field database_bytes')
-    .action(async ({ json, ...target }: Flags) => {
+    .action(async ({ json, ...target }: CommonFlags) => {
       const [{ withChain }, { readStats }] = await Promise.all([
         import('../../chain/home-chain.ts'),
         import('../../../actors/pocket/persistence/io/pruning/stats.ts'),

@@ -1,9 +1,10 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { InvalidArgumentError, Option } from 'commander';
 import { MAX_VALIDATORS } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { localnetLayout, readStatus } from '../../../local-network/files.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { resolveNodeUrl, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { resolveNodeUrl, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
@@ -48,7 +49,7 @@ function broadcastsCommand(): Command {
     .description("List a node's last 64 tree broadcasts: who delivered each, when, and with how many copies")
     .jsonOption()
     .examples('potoroo debug broadcasts --node 2', 'potoroo debug broadcasts --home ./node --json')
-    .action(async (flags: TargetFlags & { json: boolean }) => {
+    .action(async (flags: CommonFlags) => {
       const answer = await fetchBroadcasts(resolveNodeUrl(flags));
       if (flags.json) printJson(answer);
       else print(formatBroadcasts(answer));

@@ -10,9 +10,21 @@ const address = (node: number): string => String(node).repeat(40);
 
 function record(fields: Partial<TreeBroadcast>): TreeBroadcast {
   return {
-    ...{ id: ID, author: address(1), height: 7, size: 500, announced_ms: 0 },
-    ...{ parent: address(1), children: [], neighbours: [], source: 'parent', from: address(1), elapsed_ms: 5 },
-    ...{ copies_received: 1, copies_sent: 0, requests: 0, ...fields },
+    id: ID,
+    author: address(1),
+    height: 7,
+    size: 500,
+    announced_ms: 0,
+    parent: address(1),
+    children: [],
+    neighbours: [],
+    source: 'parent',
+    from: address(1),
+    elapsed_ms: 5,
+    copies_received: 1,
+    copies_sent: 0,
+    requests: 0,
+    ...fields,
   };
 }
 

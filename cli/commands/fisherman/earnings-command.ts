@@ -1,6 +1,7 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import type { ReportEntry } from '../../../actors/pocket/fisherman/core/history.ts';
 import { readHistory } from '../../../actors/pocket/fisherman/io/history-file.ts';
-import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
@@ -26,7 +27,7 @@ export function earningsCommand(): Command {
 A report is sampling, reported, proved if required, and then paid, missed or fined. The fisherman does not have to be running.
 `)
     .examples('potoroo fisherman earnings --home ./fisherman', 'potoroo fisherman earnings --node 1')
-    .action((flags: TargetFlags & { json: boolean }) => {
+    .action((flags: CommonFlags) => {
       const history = readHistory(resolveHome(flags).reports);
       if (flags.json) return printJson(history);
       const { reports, samples, correct, paid, fined } = history.totals;
@@ -37,8 +38,8 @@ A report is sampling, reported, proved if required, and then paid, missed or fin
     });
 }
 
-function rowOf(entry: ReportEntry): string[] {
+function rowOf(entry: ReportEntry) {
   const { session_height, service, application, servicer, samples, answered, correct, state, upokt, reason } = entry;
   const parties = [application.slice(0, 8), servicer.slice(0, 8)];
-  return [session_height, service, ...parties, samples, answered, correct, state, upokt, reason].map(String);
+  return [session_height, service, ...parties, samples, answered, correct, state, upokt, reason];
 }

@@ -1,3 +1,4 @@
+import { EXAMPLE_ADDRESS } from '../../client/address.ts';
 import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
 import { listFishermanSessions } from '../../../actors/pocket/api/routes/relays.ts';
 import { listReports } from '../../../actors/pocket/api/routes/services.ts';
@@ -8,13 +9,11 @@ import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 
-const EXAMPLE = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
-
 export function sessionsCommand(): Command {
   return withQuery(new Command('sessions'))
     .description('List the applications and services that a fisherman samples, now or at a given height')
     .argument('<address>', 'address of the fisherman')
-    .examples(`potoroo fisherman sessions ${EXAMPLE}`)
+    .examples(`potoroo fisherman sessions ${EXAMPLE_ADDRESS}`)
     .action(async (given: string, flags: QueryFlags) => {
       const address = await resolveAddress(given, flags);
       const sessions = await queryNode(flags, async (client, height) => {
@@ -28,7 +27,7 @@ export function sessionsCommand(): Command {
       });
       const rows = sessions.map(({ application, service }) => [application, service]);
       if (flags.json) printJson(sessions);
-      else print(formatColumns([['application', 'service'], ...rows], [0, 1]));
+      else print(formatColumns([['application', 'service'], ...rows]));
     });
 }
 
@@ -51,18 +50,8 @@ export function reportsCommand(): Command {
     });
 }
 
-function rowOf(report: ReportJson): string[] {
-  const { session_height, service, servicer, samples, answered, correct, latency_p50_ms, proved, settle_height } =
-    report;
-  return [
-    session_height,
-    service,
-    servicer,
-    samples,
-    answered,
-    correct,
-    latency_p50_ms,
-    proved ? 'yes' : 'no',
-    settle_height,
-  ].map(String);
+function rowOf(report: ReportJson) {
+  const { session_height, service, servicer, samples, answered, correct, latency_p50_ms, settle_height } = report;
+  const proved = report.proved ? 'yes' : 'no';
+  return [session_height, service, servicer, samples, answered, correct, latency_p50_ms, proved, settle_height];
 }

@@ -1,8 +1,9 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { InvalidArgumentError } from 'commander';
 import { dayOf, periodOf, sumUsage, usageDaySchema } from '../../../actors/pocket/gateway/accounts/core/usage.ts';
 import { UsageFiles } from '../../../actors/pocket/gateway/accounts/io/usage-files.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
@@ -23,7 +24,7 @@ the gateway sends by itself. The gateway does not have to be running.
       'potoroo gateway usage --home ./gateway',
       'potoroo gateway usage --from 2026-11-01 --to 2026-11-30 --json',
     )
-    .action((flags: TargetFlags & { from?: string; to?: string; json: boolean }) => {
+    .action((flags: CommonFlags & { from?: string; to?: string }) => {
       const { to = dayOf(Date.now()), from = `${periodOf(to, 'month')}-01` } = flags;
       if (from > to) throw new CodedError('USAGE', `--from (${from}) must not be after --to (${to}).`);
       const days = new UsageFiles(resolveHome(flags).usage).read(from, to, (file) => {
@@ -32,10 +33,16 @@ the gateway sends by itself. The gateway does not have to be running.
       const accounts = sumUsage(days).sort((a, b) => b.compute_units - a.compute_units);
       if (flags.json) return printJson({ from, to, accounts });
       const rows = accounts.map((one) => [
-        ...[one.account, one.name, one.application.slice(0, 8)],
-        ...[one.calls, one.rejected, one.relays, one.compute_units, one.unconfirmed_units].map(String),
+        one.account,
+        one.name,
+        one.application.slice(0, 8),
+        one.calls,
+        one.rejected,
+        one.relays,
+        one.compute_units,
+        one.unconfirmed_units,
       ]);
-      for (const line of formatColumns([HEADINGS, ...rows], [0, 1, 2])) print(line);
+      print(formatColumns([HEADINGS, ...rows], [0, 1, 2]));
       print(`${from} to ${to}: ${accounts.reduce((sum, one) => sum + one.compute_units, 0)} compute units`);
     });
 }

@@ -1,8 +1,9 @@
+import { addressOfKey } from '../../../sdk/client/signer.ts';
+import { collect } from '../../terminal/arguments.ts';
 import { Option } from 'commander';
 import type { VoteWeight } from '../../../actors/pocket/chain/consensus/validators.ts';
-import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { convertIfBech32, DEFAULT_ADDRESS_PREFIX } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { fromHex, normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { FEATURES, hasRule, LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
 import { VALIDATOR_ALLOW_LIST } from '../../../actors/pocket/chain/governance/voting-rules.ts';
 import { genesisActor } from '../../../config/devnet.ts';
@@ -97,10 +98,6 @@ function requireOptions(command: Command): void {
   }
 }
 
-function collect(one: string, before: string[] = []): string[] {
-  return [...before, one];
-}
-
 function write(file: string, flags: Flags): void {
   const { chainId, validator, account, stake, protocolVersion, feature, json } = flags;
   const version = Number(protocolVersion);
@@ -152,7 +149,7 @@ function allowListParam({ validator, voteWeight, validatorAllowList, protocolVer
     throw usageError('--validator-allow-list needs protocol version 4 or later');
   }
   if (voteWeight === 'stake' && validatorAllowList === undefined) return {};
-  const first = validator.map((text) => toHex(addressOf(fromHex(parseValidator(text).publicKey))));
+  const first = validator.map((text) => addressOfKey(parseValidator(text).publicKey));
   const others = (validatorAllowList ?? '').split(',').map((one) => convertIfBech32(one.trim(), prefix));
   return { [VALIDATOR_ALLOW_LIST]: [...first, ...others].join(',') };
 }

@@ -1,3 +1,4 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -5,7 +6,7 @@ import { hasHadIbc } from '../../../actors/pocket/chain/genesis/export-genesis.t
 import { genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import type { ExportedChain } from '../../../actors/pocket/persistence/io/genesis/export-chain.ts';
 import { genesisStatePath } from '../../../runtime/files/home-layout.ts';
-import { parseHeightArgument, type TargetFlags, withHeight, withNode } from '../../client/resolve-node.ts';
+import { parseHeightArgument, withHeight, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { parseOwner } from '../init/network-params.ts';
@@ -14,13 +15,12 @@ import { fileExistsError, writeGenesisFile } from './write-file.ts';
 /** A million accounts take about a minute. */
 const LIMIT_MS = 3_600_000;
 
-interface Flags extends TargetFlags {
+interface Flags extends CommonFlags {
   height?: string;
   chainId?: string;
   owner?: string;
   validators?: string;
   split: boolean;
-  json: boolean;
 }
 
 export function exportCommand(): Command {

@@ -1,3 +1,4 @@
+import { formatFields } from '../../terminal/columns.ts';
 import { writeFileSync } from 'node:fs';
 import { type FullGenesis, genesisJson, genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { openNetworkWarning } from '../../../actors/pocket/chain/governance/voting-rules.ts';
@@ -9,7 +10,7 @@ import { hashGenesisText } from '../init/genesis.ts';
 const NO_OWNER =
   'No --owner was given, so nobody governs this network: no parameter can change, and no upgrade can be scheduled.';
 
-/** Writes a new genesis file, and prints its hash followed by `facts`. @throws USAGE if the file exists */
+/** Writes a new genesis file, and prints its hash followed by `fields`. @throws USAGE if the file exists */
 export function writeGenesisFile(file: string, genesis: FullGenesis, json: boolean, fields: object = {}): void {
   const text = genesisJson(genesis);
   try {
@@ -23,7 +24,7 @@ export function writeGenesisFile(file: string, genesis: FullGenesis, json: boole
   if (warning !== null) note(`warning: ${warning}`);
   const made = { file, genesis_sha256: hashGenesisText(text), ...fields };
   if (json) printJson(made);
-  else for (const [name, value] of Object.entries(made)) print(`${name.padEnd(14)}  ${value}`);
+  else print(formatFields(made, 14));
 }
 
 export function fileExistsError(file: string): Error {

@@ -157,11 +157,11 @@ function daoBurnCommand(): Command {
 function spend(
   wanted: string,
   flags: SubmitFlags,
-  order: { action: 'send' | 'burn'; to: Uint8Array; amount: bigint },
+  spending: { action: 'send' | 'burn'; to: Uint8Array; amount: bigint },
 ): Promise<void> {
-  const build = order.action === 'send' ? messages.daoSend : messages.daoBurn;
+  const build = spending.action === 'send' ? messages.daoSend : messages.daoBurn;
   return submitMessage(wanted, flags, (key) => ({
-    message: build({ ...order, signer: key.address }),
-    shown: { ...order, to: toHex(order.to) },
+    message: build({ ...spending, signer: key.address }),
+    shown: { ...spending, to: toHex(spending.to) },
   }));
 }

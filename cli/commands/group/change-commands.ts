@@ -1,3 +1,4 @@
+import { collect } from '../../terminal/arguments.ts';
 import { DEFAULT_VOTING_BLOCKS, MAX_GROUP_MEMBERS } from '../../../actors/pocket/chain/state/groups/group.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { CodedError } from '../../../runtime/errors.ts';
@@ -58,7 +59,6 @@ interface Change {
 }
 
 export function proposeCommand(): Command {
-  const collect = (one: string, before: string[] = []): string[] => [...before, one];
   return withSigning(new Command('propose'))
     .description('Propose a change of the group, or the message in a file. A change cancels all other open proposals')
     .argument('<key>', MEMBER_KEY)

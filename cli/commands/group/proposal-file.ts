@@ -41,15 +41,8 @@ export async function readProposal(client: NodeClient, group: string, id: bigint
 }
 
 /** A proposal with the fields of the API. */
-export function proposalJson({
-  group,
-  id,
-  proposer,
-  message,
-  approvals,
-  executableHeight,
-  lastHeight,
-}: Proposal): object {
+export function proposalJson(proposal: Proposal): object {
+  const { group, id, proposer, message, approvals, executableHeight, lastHeight } = proposal;
   return {
     group,
     id,
@@ -71,10 +64,8 @@ export function proposalFileJson({ proposal, networkId, height, maxFee }: Propos
 export function readProposalFile(name: string): ProposalFile {
   const file = { name, code: 'TX_FILE_INVALID', maxBytes: MAX_FILE_BYTES };
   const json = parseJson(readText(file), file);
-  const [proposal, chain] = [
-    getProposal.response.omit({ message: true }).safeParse(json).data,
-    chainSchema.safeParse(json).data,
-  ];
+  const proposal = getProposal.response.omit({ message: true }).safeParse(json).data;
+  const chain = chainSchema.safeParse(json).data;
   if (proposal !== undefined && chain !== undefined) {
     return {
       proposal: toProposal(proposal),

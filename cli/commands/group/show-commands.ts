@@ -19,11 +19,7 @@ export function listCommand(): Command {
     .action(async (flags: QueryFlags & { member?: string }) => {
       const member = await resolveOptionalAddress(flags.member, flags);
       const groups = await queryNode(flags, (client, height) => client.groups({ member, height }));
-      const rows = groups.map((one) => [
-        one.address,
-        `${one.threshold} of ${one.members.length}`,
-        String(one.delayBlocks),
-      ]);
+      const rows = groups.map((one) => [one.address, `${one.threshold} of ${one.members.length}`, one.delayBlocks]);
       if (flags.json) printJson(groups.map(groupJson));
       else print(formatColumns([['address', 'threshold', 'delay'], ...rows], [0, 1]));
     });
@@ -63,7 +59,7 @@ async function showGroup(address: string, flags: QueryFlags): Promise<void> {
       `${one.message.type}, approvals: ${one.approvals.length}, ${statusOf(one)}`,
     ]),
   ];
-  print(formatColumns(rows, [0, 1]));
+  print(formatColumns(rows));
 }
 
 async function showProposal(group: string, id: bigint, flags: QueryFlags): Promise<void> {
@@ -80,7 +76,7 @@ async function showProposal(group: string, id: bigint, flags: QueryFlags): Promi
     ...proposal.approvals.map((member) => ['approval', member]),
     ['status', statusOf(proposal)],
   ];
-  print([...formatColumns(rows, [0, 1]), '', ...describeMessage(proposal.message)]);
+  print([...formatColumns(rows), '', ...describeMessage(proposal.message)]);
 }
 
 function statusOf({ executableHeight, lastHeight }: Proposal): string {

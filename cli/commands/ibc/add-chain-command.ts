@@ -1,3 +1,4 @@
+import { collect } from '../../terminal/arguments.ts';
 import { dirname, isAbsolute, relative } from 'node:path';
 import { CHAIN_NAME, GAS_PRICE } from '../../../actors/pocket/ibc-relayer/config.ts';
 import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
@@ -25,10 +26,7 @@ export function addChainCommand(): Command {
     .argument('<url>', "a Potoroo node's HTTP API, or a Cosmos node's CometBFT RPC")
     .requiredOption('--key-file <file>', 'key of the account that pays the fees on this chain')
     .option('--password-file <file>', 'file with the key password on its first line')
-    .option('--fallback-url <url>', 'another node of the same chain; can be repeated', (url, urls: string[] = []) => [
-      ...urls,
-      url,
-    ])
+    .option('--fallback-url <url>', 'another node of the same chain; can be repeated', collect)
     .option('--gas-price <price>', 'fee per unit of gas; marks the chain as a Cosmos chain', parseGasPrice)
     .option('--max-gas-price <price>', "follow the chain's minimum gas price up to this", parseGasPrice)
     .option('--address-prefix <prefix>', 'Bech32 prefix on a Cosmos chain (default: cosmos)', parsePrefix)

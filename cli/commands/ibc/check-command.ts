@@ -24,7 +24,7 @@ The exit code is 1 if a check fails or a chain is unavailable. \`link\` and \`re
       });
       const rows = findings.map(({ chain, subject, check, status, detail }) => [chain, subject, check, status, detail]);
       if (json) printJson(findings);
-      else print(formatColumns([['chain', 'subject', 'check', 'status', 'detail'], ...rows], [0, 1, 2, 3, 4]));
+      else print(formatColumns([['chain', 'subject', 'check', 'status', 'detail'], ...rows]));
       const problems = findings.filter(isProblem).map(({ chain, check }) => `${check} on ${chain}`);
       if (problems.length > 0)
         throw new CodedError('IBC_CHECK_FAILED', `These checks did not pass: ${problems.join(', ')}.`);

@@ -35,6 +35,6 @@ client trusts the header that the other chain's URL serves, so use nodes that yo
       const link = await linkChains(flags.config, a, b, options);
       if (flags.json) return printJson(link);
       const rows = [link.a, link.b].map((end) => [end.chain, end.client!, end.connection!, end.channel!]);
-      print(formatColumns([['chain', 'client', 'connection', 'channel'], ...rows], [0, 1, 2, 3]));
+      print(formatColumns([['chain', 'client', 'connection', 'channel'], ...rows]));
     });
 }

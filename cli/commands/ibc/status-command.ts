@@ -108,5 +108,5 @@ function timeLeft(status: string, remainingMs: number): string {
 
 /** The last column holds a number. */
 function table(head: readonly string[], rows: readonly (readonly (string | number)[])[]): string[] {
-  return formatColumns([head, ...rows.map((row) => row.map(String))], [...head.keys()].slice(0, -1));
+  return formatColumns([head, ...rows], [...head.keys()].slice(0, -1));
 }

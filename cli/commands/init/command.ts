@@ -1,3 +1,5 @@
+import { formatFields } from '../../terminal/columns.ts';
+import { collect } from '../../terminal/arguments.ts';
 import { Option } from 'commander';
 import { requireNoHome } from '../../../config/home.ts';
 import { loadConfig } from '../../../config/load.ts';
@@ -8,7 +10,7 @@ import { defaultHome, resolveNodeUrl, withHome } from '../../client/resolve-node
 import { Command } from '../../command.ts';
 import { note, print, printJson, programName, usageError } from '../../terminal/terminal.ts';
 import { type ActivationHeights, fetchActivationHeights } from './activation-heights.ts';
-import { fetchGenesis, genesisClient, type LoadedGenesis, loadGenesisFile, requireHash } from './genesis.ts';
+import { fetchGenesis, withGenesisClient, type LoadedGenesis, loadGenesisFile, requireHash } from './genesis.ts';
 import { type GenesisOrigin, installStateFile } from './genesis-state.ts';
 import { type HomeOptions, initializeHome } from './home.ts';
 import { fetchPeerAddresses, parsePeerAddress } from './peers.ts';
@@ -61,10 +63,6 @@ An existing home is never overwritten. If keys/validator.json already exists, it
     .action(init);
 }
 
-function collect(one: string, before: string[]): string[] {
-  return [...before, one];
-}
-
 async function init(flags: InitFlags): Promise<void> {
   const layout = homeLayout(flags.home ?? defaultHome());
   const protection = parseKeyProtection(flags);
@@ -101,7 +99,7 @@ async function init(flags: InitFlags): Promise<void> {
     rpc_url: httpUrl(rpc.host, rpc.port),
   };
   if (flags.json) printJson(made);
-  else for (const [name, value] of Object.entries(made)) print(`${name.padEnd(14)}  ${value}`);
+  else print(formatFields(made, 14));
   if (flags.genesisHash === undefined) {
     note('Compare genesis_sha256 with a source you trust: the genesis file defines the validators.');
   }
@@ -127,8 +125,7 @@ async function networkOf({ join, dir, genesis: file }: InitFlags): Promise<Netwo
   }
   if (join === undefined) return { ...loadGenesisFile(file!), peers: [], heights: {}, origin: { file: file! } };
   const url = resolveNodeUrl({ node: join, dir });
-  const client = genesisClient(url);
-  try {
+  return withGenesisClient(url, async (client) => {
     note(`Fetching the genesis file and peer addresses from ${client.url}`);
     const found = await fetchGenesis(client);
     return {
@@ -137,7 +134,5 @@ async function networkOf({ join, dir, genesis: file }: InitFlags): Promise<Netwo
       peers: await fetchPeerAddresses(client),
       heights: await fetchActivationHeights(client, found.genesis),
     };
-  } finally {
-    client.close();
-  }
+  });
 }

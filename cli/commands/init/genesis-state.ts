@@ -5,7 +5,7 @@ import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { checkStream } from '../../../runtime/files/checked-stream.ts';
 import { genesisStatePath, type HomeLayout } from '../../../runtime/files/home-layout.ts';
-import { genesisClient } from './genesis.ts';
+import { withGenesisClient } from './genesis.ts';
 
 /** The longest pause in a download. */
 const SILENCE_MS = 60_000;
@@ -34,9 +34,9 @@ export async function installStateFile(layout: HomeLayout, genesis: Genesis, ori
     }
   };
   if ('url' in origin) {
-    const client = genesisClient(origin.url);
-    const download = client.stream(getGenesisState.path, SILENCE_MS);
-    return install(`The state file of ${client.url}`, download).finally(() => client.close());
+    return withGenesisClient(origin.url, (client) =>
+      install(`The state file of ${client.url}`, client.stream(getGenesisState.path, SILENCE_MS)),
+    );
   }
   const name = genesisStatePath(origin.file);
   if (existsSync(name)) return install(name, createReadStream(name));

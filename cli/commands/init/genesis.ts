@@ -1,12 +1,11 @@
+import { parseHex32 } from '../../terminal/arguments.ts';
 import { createHash } from 'node:crypto';
 import { getGenesis } from '../../../actors/pocket/api/routes/node.ts';
-import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { NodeClient } from '../../../sdk/node/node-client.ts';
-import { usageError } from '../../terminal/terminal.ts';
+import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';
 
 /** A genesis file with a million accounts is about 100 MB. */
 const MAX_GENESIS_BYTES = 256 * 1024 * 1024;
@@ -26,9 +25,9 @@ export function loadGenesisFile(file: string): LoadedGenesis {
   return { text, genesis, hash: hashGenesisText(text) };
 }
 
-/** A client whose limits allow for the largest genesis file. */
-export function genesisClient(url: string): NodeClient {
-  return new NodeClient(url, { timeoutMs: GENESIS_TIMEOUT_MS, maxBytes: MAX_GENESIS_BYTES });
+/** As `withClient`, with limits that allow for the largest genesis file. */
+export function withGenesisClient<T>(url: string, use: (client: NodeClient) => Promise<T>): Promise<T> {
+  return withClient(url, use, { timeoutMs: GENESIS_TIMEOUT_MS, maxBytes: MAX_GENESIS_BYTES });
 }
 
 /** @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS, and the node's errors */
@@ -39,8 +38,7 @@ export async function fetchGenesis(client: NodeClient): Promise<LoadedGenesis> {
 
 /** @throws USAGE, GENESIS_HASH */
 export function requireHash(found: string, wanted: string): void {
-  const hash = normalizeHex(wanted);
-  if (!/^[0-9a-f]{64}$/.test(hash)) throw usageError('--genesis-hash must be 64 hex digits, as sha256sum prints them');
+  const hash = parseHex32(wanted, '--genesis-hash must be 64 hex digits, as sha256sum prints them');
   if (hash === found) return;
   throw new CodedError(
     'GENESIS_HASH',

@@ -27,16 +27,16 @@ export interface HomeOptions {
 }
 
 /** Creates a home that `requireNoHome` has accepted, and returns its validator key. @throws HOME_EXISTS, PORTS_EXHAUSTED, CONFIG_INVALID, KEY_* */
-export async function initializeHome(layout: HomeLayout, parts: HomeOptions): Promise<KeyInfo> {
+export async function initializeHome(layout: HomeLayout, options: HomeOptions): Promise<KeyInfo> {
   // More nodes may join a network that runs on one machine, so each gets its own ports.
-  const isLocal = parts.peers.length > 0 && parts.peers.every(isLocalAddress);
+  const isLocal = options.peers.length > 0 && options.peers.every(isLocalAddress);
   const [ports] = await choosePorts(1, isLocal ? [] : [STANDARD_PORTS]);
-  const config = configOf(ports!, parts);
+  const config = configOf(ports!, options);
   parseConfig(JSON.stringify(config));
   // Created before the key directory, whose mode 0700 it would get: the embedded database may run as another user.
   mkdirSync(layout.home, { recursive: true });
-  const key = await ensureValidatorKey(layout, parts.protection);
-  createHome(layout.home, { config, genesis: parts.genesis });
+  const key = await ensureValidatorKey(layout, options.protection);
+  createHome(layout.home, { config, genesis: options.genesis });
   return key;
 }
 

@@ -9,7 +9,10 @@ import { slashWarning } from '../staking/slash-warning.ts';
 const KEY = '3b6a27bcceb6a42d62a3a8d02a6f0d73653215771de243a63ac048a18b59da29';
 const genesis = parseGenesis(
   JSON.stringify({
-    ...{ genesis_time: '2026-01-01T00:00:00Z', chain_id: 'example', relays_from_height: 0, params: NETWORK_PARAMS },
+    genesis_time: '2026-01-01T00:00:00Z',
+    chain_id: 'example',
+    relays_from_height: 0,
+    params: NETWORK_PARAMS,
     validators: [genesisActor(KEY, 'node.example.org:42069', String(RECOMMENDED_STAKE))],
   }),
 );

@@ -1,15 +1,14 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { deleteKey, protectKey, renameKey } from '../../../actors/pocket/keys/keystore.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { findKey, type TargetFlags, unlockKey, withKeys } from '../../client/resolve-node.ts';
+import { findKey, unlockKey, withKeys } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { chooseProtection, type PasswordFlags } from '../../terminal/password.ts';
 import { confirm, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { showKey } from './show.ts';
 import { checkUnused, findValidatorHome, warnIfValidatorKey } from './validator-home.ts';
 
-interface Flags extends TargetFlags, PasswordFlags {
-  json: boolean;
-}
+type Flags = CommonFlags & PasswordFlags;
 interface DeleteFlags extends Flags {
   yes: boolean;
   validator: boolean;

@@ -1,5 +1,6 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { createKey, listKeys } from '../../../actors/pocket/keys/keystore.ts';
-import { findKey, keysDirectory, localAddressPrefix, type TargetFlags, withKeys } from '../../client/resolve-node.ts';
+import { findKey, keysDirectory, localAddressPrefix, withKeys } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { checkNewKeyFlags, chooseProtection } from '../../terminal/password.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
@@ -8,13 +9,10 @@ import { checkMnemonicFlags, createKeyWithMnemonic, type MnemonicFlags, recoverC
 import { keyToJson, showKey } from './show.ts';
 import { deriveCommand, exportCommand, importCommand } from './transfer-commands.ts';
 
-interface Flags extends TargetFlags {
-  json: boolean;
-}
-interface ShowFlags extends Flags {
+interface ShowFlags extends CommonFlags {
   bech32: boolean;
 }
-interface CreateFlags extends Flags, MnemonicFlags {
+interface CreateFlags extends CommonFlags, MnemonicFlags {
   name?: string;
   unencrypted: boolean;
 }
@@ -52,9 +50,8 @@ function createCommand(): Command {
       checkNewKeyFlags(flags);
       checkMnemonicFlags(flags);
       const protection = await chooseProtection(flags);
-      const named = flags.name === undefined ? {} : { name: flags.name };
       const create = flags.mnemonic || flags.mnemonicOut !== undefined ? createKeyWithMnemonic : createKey;
-      showKey(await create(keysDirectory(flags), { ...protection, ...named }, flags.mnemonicOut), flags.json);
+      showKey(await create(keysDirectory(flags), { ...protection, name: flags.name }, flags.mnemonicOut), flags.json);
     });
 }
 

@@ -1,3 +1,4 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { MAX_CHILD_INDEX } from '../../../actors/pocket/keys/derive-key.ts';
@@ -9,7 +10,7 @@ import {
 } from '../../../actors/pocket/keys/keystore.ts';
 import { createMnemonic, seedOfMnemonic } from '../../../actors/pocket/keys/mnemonic.ts';
 import { readText } from '../../../runtime/files/file.ts';
-import { type TargetFlags, withKeys } from '../../client/resolve-node.ts';
+import { withKeys } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { checkNewKeyFlags, type PasswordFlags, promptPassword } from '../../terminal/password.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
@@ -24,12 +25,11 @@ export interface MnemonicFlags {
   mnemonicOut?: string;
 }
 
-interface RecoverFlags extends TargetFlags, PasswordFlags {
+interface RecoverFlags extends CommonFlags, PasswordFlags {
   mnemonicFile?: string;
   passphraseFile?: string;
   index: string;
   name?: string;
-  json: boolean;
 }
 
 /** Redirected output ends up in logs, so a mnemonic is shown only on a terminal. @throws USAGE */

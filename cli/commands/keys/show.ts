@@ -1,3 +1,4 @@
+import { formatFields } from '../../terminal/columns.ts';
 import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
@@ -10,5 +11,5 @@ export function keyToJson({ name, address, publicKey, encrypted, path }: KeyInfo
 
 export function showKey(key: KeyInfo, json: boolean, prefix?: string): void {
   if (json) printJson(keyToJson(key, prefix));
-  else for (const [field, value] of Object.entries(keyToJson(key, prefix))) print(`${field.padEnd(10)}  ${value}`);
+  else print(formatFields(keyToJson(key, prefix), 10));
 }

@@ -1,3 +1,4 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { Option } from 'commander';
 import { deriveChildSeed, MAX_CHILD_INDEX } from '../../../actors/pocket/keys/derive-key.ts';
 import { createKey, writeSecretFile } from '../../../actors/pocket/keys/keystore.ts';
@@ -8,7 +9,7 @@ import {
   readPortableKey,
 } from '../../../actors/pocket/keys/portable-key.ts';
 import { readText } from '../../../runtime/files/file.ts';
-import { keysDirectory, type TargetFlags, unlockKey, withKeys } from '../../client/resolve-node.ts';
+import { keysDirectory, unlockKey, withKeys } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { chooseProtection, type PasswordFlags, unlockWithPassword } from '../../terminal/password.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
@@ -18,9 +19,7 @@ import { warnIfValidatorKey } from './validator-home.ts';
 /** A key file is about 500 bytes. */
 const MAX_KEY_BYTES = 16 * 1024;
 
-interface Flags extends TargetFlags, PasswordFlags {
-  json: boolean;
-}
+type Flags = CommonFlags & PasswordFlags;
 interface NewKeyFlags extends Flags {
   name?: string;
 }
@@ -121,9 +120,6 @@ export function parseIndex(name: string, text: string): number {
 
 /** Stores a key and prints it. @param typed the password that the user has already typed */
 export async function addKey(seed: Uint8Array, flags: NewKeyFlags, typed: string | undefined): Promise<void> {
-  const named = flags.name === undefined ? {} : { name: flags.name };
-  showKey(
-    await createKey(keysDirectory(flags), { ...(await chooseProtection(flags, typed)), ...named, seed }),
-    flags.json,
-  );
+  const protection = await chooseProtection(flags, typed);
+  showKey(await createKey(keysDirectory(flags), { ...protection, name: flags.name, seed }), flags.json);
 }

@@ -1,3 +1,4 @@
+import { formatFields } from '../../terminal/columns.ts';
 import { randomBytes } from 'node:crypto';
 import { Option } from 'commander';
 import { convertIfBech32, DEFAULT_ADDRESS_PREFIX } from '../../../actors/pocket/chain/encoding/address-text.ts';
@@ -76,7 +77,7 @@ A new node with an embedded database gets a database.retention that fits its vol
       }
       const prepared = await prepareHome(homeLayout(home), sources, process.env);
       if (json) printJson(prepared);
-      else print(Object.entries(prepared).map(([name, value]) => `${name.padEnd(14)}  ${value}`));
+      else print(formatFields(prepared, 14));
     });
 }
 

@@ -12,7 +12,7 @@ import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 import { readText } from '../../../runtime/files/file.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { resolveNodeUrl } from '../../client/resolve-node.ts';
-import { fetchGenesis, genesisClient, type LoadedGenesis, loadGenesisFile, requireHash } from '../init/genesis.ts';
+import { fetchGenesis, withGenesisClient, type LoadedGenesis, loadGenesisFile, requireHash } from '../init/genesis.ts';
 import { installStateFile } from '../init/genesis-state.ts';
 import { chooseDefaultRetention } from './default-retention.ts';
 
@@ -156,8 +156,7 @@ async function installGenesis(
 }
 
 function downloadGenesis(url: string): Promise<LoadedGenesis> {
-  const client = genesisClient(resolveNodeUrl({ node: url }));
-  return fetchGenesis(client).finally(() => client.close());
+  return withGenesisClient(resolveNodeUrl({ node: url }), fetchGenesis);
 }
 
 /** The mode of the source is not checked: only the init container mounts it. */

@@ -8,7 +8,7 @@ import { type Goal, goalOf, isEndless, type Limits, STEP_MS, untilGoal } from '.
 import { Load } from '../../../local-network/load/load.ts';
 import type { Localnet } from '../../../local-network/localnet.ts';
 import { withLocalnet } from '../../../local-network/open.ts';
-import { brokenGuarantees, buildReport, type LocalnetReport, type ReportParts } from '../../../local-network/report.ts';
+import { brokenGuarantees, buildReport, type LocalnetReport, type RunResults } from '../../../local-network/report.ts';
 import type { NetworkOptions } from '../../../local-network/setup/network.ts';
 import { formatTopology, withRole } from '../../../local-network/setup/topology.ts';
 import { CodedError } from '../../../runtime/errors.ts';
@@ -24,7 +24,7 @@ export interface ChaosChoice {
 
 export interface LocalnetOptions extends Limits, Omit<NetworkOptions, 'ibc'> {
   readonly directory: string;
-  readonly load: number | 'max' | undefined;
+  readonly load?: number | 'max';
   /** Kill targets one at a time. The run does not end before the plan's coverage phase is complete. */
   readonly chaos?: ChaosChoice | undefined;
   readonly json: boolean;
@@ -185,15 +185,15 @@ export async function checkRun(
 ): Promise<{ report: LocalnetReport; broken: string[] }> {
   const check = gather(network, run);
   const limit = sleep(HURRIED_CHECK_MS, 'late' as const, { ref: false });
-  const parts = await (run.hurried ? Promise.race([check, limit]) : check);
-  if (parts === 'late') {
+  const results = await (run.hurried ? Promise.race([check, limit]) : check);
+  if (results === 'late') {
     throw new CodedError('INTERRUPTED', 'Interrupted: the chain is too long to check in the remaining time.');
   }
-  const report = buildReport(parts);
-  const broken = brokenGuarantees(parts);
+  const report = buildReport(results);
+  const broken = brokenGuarantees(results);
   if (run.load !== undefined && report.txs_submitted === 0) broken.push('no load transaction was accepted');
   if (run.isInterrupted && !isEndless(options)) broken.push('the run was interrupted before it was complete');
-  const refused = Object.entries(parts.load.refused).map(([reason, count]) => `${reason} ${count}`);
+  const refused = Object.entries(results.load.refused).map(([reason, count]) => `${reason} ${count}`);
   if (refused.length > 0) screen.print(`refused transactions: ${refused.join(', ')}`);
   return { report, broken };
 }
@@ -205,7 +205,7 @@ export function printVerdict(broken: readonly string[], screen: Screen): number 
   return broken.length === 0 ? EXIT_OK : EXIT_FAILED;
 }
 
-async function gather(network: Localnet, { from, load, chaos }: Run): Promise<ReportParts> {
+async function gather(network: Localnet, { from, load, chaos }: Run): Promise<RunResults> {
   const { figures, accepted } = (await load?.finish()) ?? { figures: Load.NOTHING, accepted: [] };
   await Promise.all([network.poll(), network.countRestarts()]);
   const verdict = await network.verify(from, accepted, figures.committed);

@@ -1,3 +1,4 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { AdminClient } from '../../../actors/nodes/admin.ts';
 import { looksLikeBech32, normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -6,7 +7,7 @@ import {
   type PeerChange,
   type PeerChangeResult,
 } from '../../../actors/pocket/p2p/core/peer-control.ts';
-import { localAddressPrefix, resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { localAddressPrefix, resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { parsePeerAddress } from '../init/peers.ts';
@@ -15,10 +16,6 @@ import { formatPeerList } from './format-peers.ts';
 
 const PEER = 'peer id, validator address, multiaddr or host:port';
 const MAX_PEER_CHARACTERS = 512;
-
-interface Flags extends TargetFlags {
-  json: boolean;
-}
 
 export function peerCommand(): Command {
   return new Command('peer')
@@ -41,7 +38,7 @@ function subcommand(name: string, description: string, examples: readonly string
 
 function listCommand(): Command {
   const description = 'List peers with their address, protocol version, send queue and score, and the bans';
-  return subcommand('list', description, ['--node 1', '--home ./node --json']).action(async (flags: Flags) => {
+  return subcommand('list', description, ['--node 1', '--home ./node --json']).action(async (flags: CommonFlags) => {
     const list = await new AdminClient(resolveHome(flags).home).peers();
     if (flags.json) printJson(list);
     else print(formatPeerList(list));
@@ -52,7 +49,7 @@ function addCommand(): Command {
   const examples = ['203.0.113.7:42069', '/dns4/node.example.org/tcp/42069 --home ./node'];
   return subcommand('add', 'Add a persistent peer, which the node keeps dialling', examples)
     .argument('<address>', 'multiaddr or host:port')
-    .action((peer: string, flags: Flags) =>
+    .action((peer: string, flags: CommonFlags) =>
       change({ kind: 'add', peer }, flags, ({ peer, changed }) =>
         changed ? `added ${peer}; \`potoroo peer list\` shows whether it connects` : `${peer} is already a peer`,
       ),
@@ -63,7 +60,7 @@ function removeCommand(): Command {
   const examples = ['203.0.113.7:42069', '12D3KooWK99VoVxNE7XzyBwXEzW7xhK7Gpv85r9F3V3fyKSUKPH5 --node 1'];
   return subcommand('remove', 'Disconnect a peer and stop dialling it. It may still connect to this node', examples)
     .argument('<peer>', PEER)
-    .action((peer: string, flags: Flags) =>
+    .action((peer: string, flags: CommonFlags) =>
       change({ kind: 'remove', peer }, flags, ({ peer }) => [
         `removed ${peer}`,
         'It may dial this node or be discovered again. To prevent that, use `potoroo peer ban`.',
@@ -79,7 +76,7 @@ function banCommand(): Command {
   return subcommand('ban', 'Disconnect a peer and refuse all connections with it for a time', examples)
     .argument('<peer>', PEER)
     .option('--for <duration>', 'length of the ban, such as 90s, 30m, 12h or 7d (default: 24h)', parseDuration)
-    .action(async (peer: string, flags: Flags & { for?: number }) => {
+    .action(async (peer: string, flags: CommonFlags & { for?: number }) => {
       const durationMs = flags.for ?? DEFAULT_BAN_MS;
       await change({ kind: 'ban', peer, durationMs }, flags, ({ peer, until }) => `banned ${peer} until ${until}`);
     });
@@ -90,7 +87,7 @@ function unbanCommand(): Command {
     '12D3KooWK99VoVxNE7XzyBwXEzW7xhK7Gpv85r9F3V3fyKSUKPH5',
   ])
     .argument('<peer>', PEER)
-    .action((peer: string, flags: Flags) =>
+    .action((peer: string, flags: CommonFlags) =>
       change({ kind: 'unban', peer }, flags, ({ peer, changed }) =>
         changed ? `lifted the ban of ${peer}` : `${peer} is not banned`,
       ),
@@ -99,7 +96,7 @@ function unbanCommand(): Command {
 
 async function change(
   request: PeerChange,
-  flags: Flags,
+  flags: CommonFlags,
   describe: (result: PeerChangeResult) => string | string[],
 ): Promise<void> {
   const peer = await parsePeer(request.peer, flags);
@@ -113,7 +110,7 @@ async function change(
 }
 
 /** Converts the forms that users type to those that the node accepts. The node validates them. @throws USAGE */
-async function parsePeer(argument: string, flags: Flags): Promise<string> {
+async function parsePeer(argument: string, flags: CommonFlags): Promise<string> {
   const text = argument.trim();
   if (!/^[!#-[\]-~]+$/.test(text) || text.length > MAX_PEER_CHARACTERS) throw usageError(`expected a ${PEER}`);
   if (/^(?:0x)?[0-9a-f]{40}$/i.test(text)) return normalizeHex(text);

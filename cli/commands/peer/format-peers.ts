@@ -14,7 +14,7 @@ export function formatPeerList({ self, peers, bans }: PeerList): string[] {
       ? ['No peers. Add one with `potoroo peer add HOST:PORT`.']
       : formatColumns([HEADER, ...peers.map(toRow)], [0, 1, 2, 3, 6, 7])),
     ...(notes.length === 0 ? [] : ['', ...notes]),
-    ...(bans.length === 0 ? [] : ['', ...formatColumns([['BANNED', 'UNTIL', 'BY'], ...banRows], [0, 1, 2])]),
+    ...(bans.length === 0 ? [] : ['', ...formatColumns([['BANNED', 'UNTIL', 'BY'], ...banRows])]),
   ];
 }
 

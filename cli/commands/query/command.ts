@@ -36,11 +36,7 @@ interface Query<R extends Route> {
   show(response: ResponseOf<R>): Rows;
 }
 
-const address = {
-  name: 'address',
-  description: ADDRESS_FORMS,
-  read: resolveAddress,
-};
+const address = { name: 'address', description: ADDRESS_FORMS, read: resolveAddress };
 
 const queryCommands = (): Command[] => [
   commandOf({

@@ -1,3 +1,4 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { readCursorPage } from '../../../actors/pocket/api/client/paging.ts';
 import { listBalances } from '../../../actors/pocket/api/routes/accounts.ts';
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
@@ -5,7 +6,7 @@ import { type CommittedTx, listAccountTxs } from '../../../actors/pocket/api/rou
 import { CodedError } from '../../../runtime/errors.ts';
 import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
-import { resolveNodeUrl, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { resolveNodeUrl, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
@@ -13,11 +14,10 @@ import { messageAmount } from './message-amount.ts';
 
 const DEFAULT_LIMIT = 30;
 
-interface Flags extends TargetFlags {
+interface Flags extends CommonFlags {
   limit?: number;
   cursor?: string;
   all: boolean;
-  json: boolean;
 }
 
 type Row = readonly (string | number)[];

@@ -1,24 +1,18 @@
+import { collect } from '../../terminal/arguments.ts';
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { Option } from 'commander';
 import { nodeAddressPrefix } from '../../client/address.ts';
-import {
-  keyWithoutBech32,
-  openKey,
-  resolveNodeUrl,
-  type TargetFlags,
-  withKeysDirectory,
-  withNode,
-} from '../../client/resolve-node.ts';
+import { keyWithoutBech32, openKey, resolveNodeUrl, withKeysDirectory, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 
-interface SendFlags extends TargetFlags {
+interface SendFlags extends CommonFlags {
   application?: string;
   servicer?: string;
   method: string;
   path: string;
   data?: string;
   allowPrivate?: string[];
-  json: boolean;
 }
 
 export function relayCommand(): Command {
@@ -41,7 +35,7 @@ function sendCommand(): Command {
     .option(
       '--allow-private <address>',
       'on a public network, allow a servicer at this non-public IP address, address:port or CIDR range (repeatable)',
-      (entry: string, previous: string[] = []) => [...previous, entry],
+      collect,
     )
     .option('--password-file <file>', "read the key's password from the first line of this file")
     .jsonOption('print the servicer, session, status, duration and body as JSON')

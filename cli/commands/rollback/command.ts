@@ -1,3 +1,4 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { existsSync } from 'node:fs';
 import { InvalidArgumentError } from 'commander';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -5,14 +6,13 @@ import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
-import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 
-interface Flags extends TargetFlags {
+interface Flags extends CommonFlags {
   blocks: bigint;
   yes: boolean;
-  json: boolean;
 }
 
 export function rollbackCommand(): Command {
@@ -40,24 +40,15 @@ therefore still have the blocks.
         const { header, hash, removedBlocks, journaled, dropped } = await rollBack(database, { blocks, genesis });
         if (dropped > 0)
           note(`${dropped} transactions from the removed blocks were dropped because the journal is full`);
-        const blockHash = toHex(hash);
-        const stateHash = toHex(header.stateHash);
         const { height } = header;
-        if (json)
-          printJson({
-            height,
-            block_hash: blockHash,
-            state_hash: stateHash,
-            removed_blocks: removedBlocks,
-            journaled,
-            dropped,
-          });
-        else {
-          print(`height       ${height}, after ${removedBlocks} blocks were removed`);
-          print(`block        ${blockHash}`);
-          print(`state        ${stateHash}, matches the header`);
-          print(`waiting      ${journaled} transactions from the removed blocks`);
-        }
+        const hashes = { block_hash: toHex(hash), state_hash: toHex(header.stateHash) };
+        if (json) return printJson({ height, ...hashes, removed_blocks: removedBlocks, journaled, dropped });
+        print([
+          `height       ${height}, after ${removedBlocks} blocks were removed`,
+          `block        ${hashes.block_hash}`,
+          `state        ${hashes.state_hash}, matches the header`,
+          `waiting      ${journaled} transactions from the removed blocks`,
+        ]);
       });
     });
 }

@@ -1,3 +1,4 @@
+import { collect } from '../../terminal/arguments.ts';
 import { getParam } from '../../../actors/pocket/api/routes/governance.ts';
 import { findPricesProblem } from '../../../actors/pocket/chain/relays/price.ts';
 import { MAX_COMPUTE_UNITS } from '../../../actors/pocket/chain/relays/relay.ts';
@@ -26,8 +27,6 @@ interface ChangeFlags extends SubmitFlags {
   method?: string[];
   removeMethod?: string[];
 }
-
-const collect = (text: string, earlier: string[] = []): string[] => [...earlier, text];
 
 function changeCommand(verb: string, defaultUnits: string): Command {
   return withSubmit(new Command(verb))
@@ -90,7 +89,9 @@ export function editCommand(): Command {
         if (unknown !== undefined) throw usageError(`service ${id} has no price for the method ${unknown}`);
         const replaced = new Set([...removeMethod, ...methods.map((one) => one.name)]);
         const offer = {
-          ...{ id, name: name ?? current.name, compute_units: computeUnits ?? current.compute_units },
+          id,
+          name: name ?? current.name,
+          compute_units: computeUnits ?? current.compute_units,
           methods: [...current.methods.filter((one) => !replaced.has(one.name)), ...methods],
         };
         return buildMessage(checkOffer(offer), key.address);

@@ -6,18 +6,16 @@ import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { findService, ID_HELP, listServed, parseServiceId, readServices } from './read-services.ts';
 
+const HEADINGS = ['id', 'name', 'owner', 'units', 'methods', 'probability'];
+
 export function listCommand(): Command {
   return withQuery(new Command('list'))
     .description('List the services that have an owner or are served')
     .examples('potoroo service list')
     .action(async (flags: QueryFlags) => {
       const services = await queryAtOneHeight(flags, readServices);
-      const rows = services.map(({ id, name, owner, compute_units, methods, probability }) => [
-        ...[id, name || '-', owner || '-'],
-        ...[String(compute_units), String(methods.length), formatProbability(probability)],
-      ]);
       if (flags.json) printJson(services);
-      else print(formatColumns([['id', 'name', 'owner', 'units', 'methods', 'probability'], ...rows], [0, 1, 2]));
+      else print(formatColumns([HEADINGS, ...services.map(rowOf)], [0, 1, 2]));
     });
 }
 
@@ -42,20 +40,16 @@ The prices and the difficulty are those of the next session. \`probability\` is 
         });
       }
       if (flags.json) printJson(service);
-      else print(formatColumns(rowsOf(service), [0, 1]));
+      else print(formatColumns(detailsOf(service)));
     });
 }
 
-function rowsOf({
-  id,
-  name,
-  owner,
-  compute_units,
-  methods,
-  probability,
-  average_relays,
-  paid,
-}: ServiceJson): string[][] {
+function rowOf({ id, name, owner, compute_units, methods, probability }: ServiceJson) {
+  return [id, name || '-', owner || '-', compute_units, methods.length, formatProbability(probability)];
+}
+
+function detailsOf(service: ServiceJson): string[][] {
+  const { id, name, owner, compute_units, methods, probability, average_relays, paid } = service;
   return [
     ['id', id],
     ['name', name || 'none'],

@@ -1,3 +1,4 @@
+import { EXAMPLE_ADDRESS } from '../../client/address.ts';
 import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
 import { getSession, type Session } from '../../../actors/pocket/api/routes/relays.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
@@ -8,12 +9,10 @@ import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { parseServiceId } from '../service/read-services.ts';
 
-const EXAMPLE = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
-
 export function sessionCommand(): Command {
   return new Command('session')
     .description('Show which servicers serve an application')
-    .examples(`potoroo session show ${EXAMPLE} 0021`)
+    .examples(`potoroo session show ${EXAMPLE_ADDRESS} 0021`)
     .addCommand(showCommand());
 }
 
@@ -23,7 +22,7 @@ function showCommand(): Command {
     .argument('<application>', `application address: ${ADDRESS_FORMS}`)
     .argument('<service>', 'service ID (four letters or digits)')
     .jsonOption('print one line of JSON')
-    .examples(`potoroo session show ${EXAMPLE} 0021 --node 1`)
+    .examples(`potoroo session show ${EXAMPLE_ADDRESS} 0021 --node 1`)
     .action(async (given: string, service: string, flags: QueryFlags) => {
       const request = { chain: parseServiceId(service), app_address: await resolveAddress(given, flags) };
       const session = await queryNode(flags, (client, height) =>
@@ -45,7 +44,7 @@ function linesOf(session: Session): string[] {
     `fishermen ${fishermen.map(({ address }) => address).join(', ') || 'none'}`,
     `price     ${service.compute_units} per call in compute units${methods}`,
     `counting  ${Number((100 * service.probability).toPrecision(4))} % of relays`,
-    ...formatColumns([['servicer', 'service URL', 'output address'], ...rows], [0, 1, 2]),
+    ...formatColumns([['servicer', 'service URL', 'output address'], ...rows]),
   ];
 }
 

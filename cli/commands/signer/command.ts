@@ -1,3 +1,4 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { isIP } from 'node:net';
 import { InvalidArgumentError, Option } from 'commander';
 import type { RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
@@ -9,13 +10,10 @@ import { recordOwner, type SignerHome, signerHome } from './home.ts';
 import { formatRecordStatus, type RecordStatus, recordStatus } from './status.ts';
 import { acceptRecord, exportRecord, importRecord, readExport } from './transfer.ts';
 
-interface Flags extends TargetFlags {
-  json: boolean;
-}
-interface ExportFlags extends Flags {
+interface ExportFlags extends CommonFlags {
   out: string;
 }
-interface RiskFlags extends Flags {
+interface RiskFlags extends CommonFlags {
   soleSigner: boolean;
 }
 interface ImportFlags extends RiskFlags {
@@ -25,7 +23,7 @@ interface AcceptFlags extends RiskFlags {
   height?: bigint;
   unsignedFrom?: bigint;
 }
-interface ServeFlags extends Flags {
+interface ServeFlags extends CommonFlags {
   listen: string;
   allow: string[];
   passwordFile?: string;
@@ -60,12 +58,9 @@ function statusCommand(): Command {
     .description('Show what the validator key last signed and whether it can sign. The node may be running')
     .jsonOption()
     .examples('potoroo signer status --node 1', 'potoroo signer status --home ./node --json')
-    .action(async (flags: Flags) => {
+    .action(async (flags: CommonFlags) => {
       const home = signerHome(flags);
-      if (home.config.signer.remote !== '') {
-        await showRemote(home, flags.json);
-        return;
-      }
+      if (home.config.signer.remote !== '') return showRemote(home, flags.json);
       const file = home.config.signer.record_file;
       const user = await findRecordHolder(file, home.layout);
       showStatus(recordStatus(file, await recordOwner(home), user), file, flags.json);
@@ -169,10 +164,9 @@ the key nor the record. To get the peer id for --allow, run \`potoroo signer sta
       // Imported lazily, because libp2p is slow to load and other commands do not need it.
       const { serveSigner } = await import('./serve.ts');
       const { listen, allow, json, passwordFile, metrics } = flags;
-      const password = passwordFile === undefined ? {} : { passwordFile };
       const release = await lockHome(home.layout);
       try {
-        await serveSigner(home, { listen, allowed: new Set(allow), json, metrics, ...password });
+        await serveSigner(home, { listen, allowed: new Set(allow), json, metrics, passwordFile });
       } finally {
         release();
       }
@@ -237,5 +231,5 @@ async function showRemote({ config }: SignerHome, json: boolean): Promise<void> 
 function showStatus(status: RecordStatus | null, file: string, json: boolean): void {
   if (json) printJson(status);
   else if (status === null) print(`no record ${file}: this home has signed nothing`);
-  else for (const line of formatRecordStatus(status)) print(line);
+  else print(formatRecordStatus(status));
 }

@@ -6,7 +6,7 @@ import { readGenesis } from '../../../config/genesis-file.ts';
 import { loadConfig } from '../../../config/load.ts';
 import type { NodeConfig } from '../../../config/schema.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
+import { type HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { resolveHome, type TargetFlags } from '../../client/resolve-node.ts';
 
 /** The home of a node or of a standalone signer. */
@@ -18,7 +18,7 @@ export interface SignerHome {
 
 /** @throws USAGE, HOME_MISSING, CONFIG_INVALID, GENESIS_*, and other errors in the home */
 export function signerHome(flags: TargetFlags): SignerHome {
-  const layout = homeLayout(resolveHome(flags).home);
+  const layout = resolveHome(flags);
   const config = loadConfig(layout.home);
   return { layout, config, genesis: readGenesis(config.genesis_file).genesis };
 }

@@ -1,3 +1,4 @@
+import { watchInterrupt } from '../../process/signals.ts';
 import { Registry } from 'prom-client';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
@@ -12,9 +13,8 @@ import { loadNodeKey } from '../../../runtime/libp2p/node-key.ts';
 import { createLog, reopenLog } from '../../../runtime/logging/logging.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import { onHangup } from '../../process/hangup.ts';
-import { StopSignals } from '../../process/signals.ts';
 import { passwordsFromFile, promptPassword } from '../../terminal/password.ts';
-import { EXIT_FAILED, note, print, printJson } from '../../terminal/terminal.ts';
+import { note, print, printJson } from '../../terminal/terminal.ts';
 import { recordOwner, type SignerHome } from './home.ts';
 
 export interface ServeOptions {
@@ -40,7 +40,7 @@ export async function serveSigner(home: SignerHome, options: ServeOptions): Prom
   const log = createLog('signer', logConfig.file === '' ? { level: logConfig.level } : logConfig);
   const registry = new Registry();
   const signer = await Signer.open(
-    { signer: config, networkId, validators, ...(passwords === undefined ? {} : { passwords }) },
+    { signer: config, networkId, validators, passwords },
     { clock: systemClock, log, metrics: signerMetrics(registry) },
   );
   let isListening = false;
@@ -56,30 +56,32 @@ export async function serveSigner(home: SignerHome, options: ServeOptions): Prom
       const url = await listenHttp(probes, { ...options.metrics, section: 'signer', settings, address_file: '' });
       note(`metrics at ${url}/metrics`);
     }
-    const ending = new Ending();
+    const { interrupted } = watchInterrupt(['SIGINT', 'SIGTERM']);
+    // Called when the safety record has become unusable and needs an operator's attention.
+    let fail!: (error: unknown) => void;
+    const ended = new Promise((resolve, reject) => {
+      void interrupted.then(resolve);
+      fail = reject;
+    });
     onHangup(() => reopenLog(log, logConfig.level));
     const server = await RemoteServer.listen({
       listen: options.listen,
       key: await loadNodeKey(config.remote_key_file, systemRandom, 'signer.remote_key_file'),
       allowed: options.allowed,
       networkId,
-      answers: signer.answers((error) => ending.fail(error)),
+      answers: signer.answers(fail),
       clock: systemClock,
       log,
     });
     isListening = true;
     const { addresses } = server;
     if (options.json) printJson({ validator: toHex(address), network: networkId, addresses });
-    else for (const one of addresses) print(one);
+    else print(addresses);
     note(
       `signer of validator ${toHex(address)} on ${networkId}; set the node's signer.remote to one of these addresses`,
     );
     log.info({ validator: toHex(address), addresses, allowed: [...options.allowed] }, 'signer is listening');
-    try {
-      await ending.end;
-    } finally {
-      await server.stop();
-    }
+    await ended.finally(() => server.stop());
     log.info('stopped');
   } finally {
     await closeHttp(probes);
@@ -99,22 +101,4 @@ async function passwordsOf(
   if (password_file !== '') return undefined;
   const { encrypted } = await readKeyInfo(keyFile);
   return encrypted ? [await promptPassword(`password of ${keyFile}: `)] : undefined;
-}
-
-/** Ends a running signer: gracefully on a signal, or with an error if its safety record fails. */
-class Ending {
-  readonly end: Promise<void>;
-  /** Called when the record has become unusable and needs an operator's attention. */
-  readonly fail: (error: unknown) => void;
-
-  constructor() {
-    let stop!: () => void;
-    let fail!: (error: unknown) => void;
-    this.end = new Promise((resolve, reject) => {
-      stop = resolve;
-      fail = reject;
-    });
-    this.fail = fail;
-    new StopSignals({ stop, force: () => process.exit(EXIT_FAILED) }).attach(['SIGINT', 'SIGTERM']);
-  }
 }

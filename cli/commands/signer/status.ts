@@ -1,3 +1,4 @@
+import { formatFields } from '../../terminal/columns.ts';
 import { decodeQc } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
@@ -76,17 +77,17 @@ const STEPS = ['none', 'NEWROUND', 'PREPARE', 'PRECOMMIT', 'COMMIT', 'DECIDE'];
 /** Formats the status as text. */
 export function formatRecordStatus(status: RecordStatus): string[] {
   const { height, round, step, lock, floor, used_by, used_on } = status;
-  const fields: [string, string][] = [
-    ['validator', status.address],
-    ['network', status.network],
-    ['record', status.file],
-    ['used by', used_by === null ? 'nobody' : formatProcess(used_by, used_on)],
-    ['last signed', height === 0n ? 'nothing' : `height ${height}, round ${round}, ${STEPS[step]}`],
-    ['locked on', lock === null ? 'nothing' : `block ${lock.block} of round ${lock.round}`],
-    ['signs', floor === 0n ? 'at any height that the safety rules allow' : `from height ${floor + 1n} on`],
-    ['verdict', VERDICTS[status.verdict](status)],
-  ];
-  return fields.map(([name, value]) => `${name.padEnd(12)} ${value}`);
+  const fields = {
+    validator: status.address,
+    network: status.network,
+    record: status.file,
+    'used by': used_by === null ? 'nobody' : formatProcess(used_by, used_on),
+    'last signed': height === 0n ? 'nothing' : `height ${height}, round ${round}, ${STEPS[step]}`,
+    'locked on': lock === null ? 'nothing' : `block ${lock.block} of round ${lock.round}`,
+    signs: floor === 0n ? 'at any height that the safety rules allow' : `from height ${floor + 1n} on`,
+    verdict: VERDICTS[status.verdict](status),
+  };
+  return formatFields(fields, 11);
 }
 
 const VERDICTS: Record<Verdict, (status: RecordStatus) => string> = {

@@ -55,7 +55,7 @@ export function importRecord(
   soleSigner: boolean,
 ): RecordContent {
   if (!soleSigner) checkRiskless(path, exported);
-  return rewritten(path, owner, (content) => {
+  return rewrite(path, owner, (content) => {
     const { state, guard } = mergeRecords(content, exported);
     return { state, guard: soleSigner ? acceptAtHeight(guard, 0n) : guard };
   });
@@ -73,14 +73,14 @@ export interface AcceptOptions {
  * Accepts the record as it is, on the operator's confirmation that there is no other signer.
  * @throws SIGNER_RISK, SIGNER_RECORD_*
  */
-export function acceptRecord(path: string, owner: RecordOwner, word: AcceptOptions): RecordContent {
-  const { reached, unsignedFrom } = word;
+export function acceptRecord(path: string, owner: RecordOwner, options: AcceptOptions): RecordContent {
+  const { reached, unsignedFrom } = options;
   const found = RecordFile.inspect(path);
   // A record that was lost is replaced by one that signs only above the network's height.
   if (found === null && reached === undefined) throw missing(path);
-  if (found !== null) checkWord(found, word);
+  if (found !== null) checkHeights(found, options);
   if (unsignedFrom !== undefined) {
-    return rewritten(path, owner, ({ state, guard }) => ({
+    return rewrite(path, owner, ({ state, guard }) => ({
       state,
       guard: acceptUnsignedFrom(guard, state, unsignedFrom),
     }));
@@ -91,14 +91,14 @@ export function acceptRecord(path: string, owner: RecordOwner, word: AcceptOptio
       { path },
     );
   }
-  return rewritten(path, owner, ({ state, guard }) => ({ state, guard: acceptAtHeight(guard, reached ?? 0n) }));
+  return rewrite(path, owner, ({ state, guard }) => ({ state, guard: acceptAtHeight(guard, reached ?? 0n) }));
 }
 
 /**
  * A mistyped height would irreversibly stop a healthy key from signing up to that height, or let a stale record sign
  * too early.
  */
-function checkWord({ stored, copied }: FoundRecord, { reached, unsignedFrom }: AcceptOptions): void {
+function checkHeights({ stored, copied }: FoundRecord, { reached, unsignedFrom }: AcceptOptions): void {
   const { height } = stored.state;
   const { fresh, stale, floor } = stored.guard;
   const isDoubtful = copied !== null || stale !== null || fresh;
@@ -111,9 +111,7 @@ function checkWord({ stored, copied }: FoundRecord, { reached, unsignedFrom }: A
   if (reached !== undefined && reached < height) {
     throw risk(
       `the record shows a signature at height ${height}. Pass --height ${height} or the current height of the network`,
-      {
-        height,
-      },
+      { height },
     );
   }
 }
@@ -122,7 +120,7 @@ function risk(message: string, data: Record<string, unknown>): CodedError {
   return new CodedError('SIGNER_RISK', message, data);
 }
 
-function rewritten(path: string, owner: RecordOwner, change: (content: RecordContent) => RecordContent): RecordContent {
+function rewrite(path: string, owner: RecordOwner, change: (content: RecordContent) => RecordContent): RecordContent {
   const { file } = RecordFile.open(path, owner, 'take');
   try {
     const content = change({ state: file.state, guard: file.guard });
@@ -152,8 +150,6 @@ function missing(path: string): CodedError {
   return new CodedError(
     'SIGNER_RECORD_MISSING',
     `there is no safety record ${path}: nothing was signed from this home`,
-    {
-      path,
-    },
+    { path },
   );
 }

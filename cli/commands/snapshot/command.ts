@@ -1,3 +1,5 @@
+import { formatFields } from '../../terminal/columns.ts';
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { existsSync } from 'node:fs';
 import { blockHash, encodeHeader } from '../../../actors/pocket/chain/blocks/block.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -8,20 +10,17 @@ import {
 } from '../../../actors/pocket/chain/state/proofs/state-proof.ts';
 import type { SnapshotManifest } from '../../../actors/pocket/chain/state/snapshots/snapshot.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { parseHeightArgument, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { parseHeightArgument, withNode } from '../../client/resolve-node.ts';
 import { resolveTrust, type TrustFlags, verifyWithAdvice } from '../../client/trust.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 
-interface Flags extends TargetFlags {
-  json: boolean;
-}
-interface CreateFlags extends Flags {
+interface CreateFlags extends CommonFlags {
   out: string;
   height?: string;
 }
 type VerifyFlags = TrustFlags & { json: boolean };
-type RestoreFlags = Flags & Pick<TrustFlags, 'trustedHeader' | 'trustedHash'>;
+type RestoreFlags = CommonFlags & Pick<TrustFlags, 'trustedHeader' | 'trustedHash'>;
 
 const TRUSTED_HEADER = [
   '--trusted-header <file>',
@@ -158,5 +157,5 @@ function fieldsOf({ header, chunks }: SnapshotManifest) {
 
 function show(fields: Readonly<Record<string, unknown>>, json: boolean): void {
   if (json) printJson(fields);
-  else for (const [name, value] of Object.entries(fields)) print(`${name.padEnd(12)} ${value}`);
+  else print(formatFields(fields, 11));
 }

@@ -18,7 +18,7 @@ export interface ActorType {
   /** True if it stakes for a list of services. */
   readonly hasChains: boolean;
   /** Help text for its service URL; null if it has none. */
-  readonly reached: string | null;
+  readonly urlHelp: string | null;
 }
 
 export const APPLICATION: ActorType = {
@@ -27,7 +27,7 @@ export const APPLICATION: ActorType = {
   description: 'Stake and manage applications, which pay for relays',
   param: 'app',
   hasChains: true,
-  reached: null,
+  urlHelp: null,
 };
 
 export const SERVICER: ActorType = {
@@ -36,7 +36,7 @@ export const SERVICER: ActorType = {
   description: 'Stake, manage and run servicers, which serve relays',
   param: 'servicer',
   hasChains: true,
-  reached: 'URL of the relay endpoint',
+  urlHelp: 'URL of the relay endpoint',
 };
 
 export const FISHERMAN: ActorType = {
@@ -45,7 +45,7 @@ export const FISHERMAN: ActorType = {
   description: 'Stake, manage and run fishermen, which test servicers',
   param: 'fisherman',
   hasChains: true,
-  reached: 'contact URL of the operator',
+  urlHelp: 'contact URL of the operator',
 };
 
 export const GATEWAY: ActorType = {
@@ -54,7 +54,7 @@ export const GATEWAY: ActorType = {
   description: 'Run, stake and manage gateways, which relay HTTP requests to servicers',
   param: 'gateway',
   hasChains: true,
-  reached: 'URL at which clients reach the gateway',
+  urlHelp: 'URL at which clients reach the gateway',
 };
 
 export const VALIDATOR: ActorType = {
@@ -63,5 +63,5 @@ export const VALIDATOR: ActorType = {
   description: 'Stake and manage validators',
   param: 'validator',
   hasChains: false,
-  reached: 'P2P address of the node',
+  urlHelp: 'P2P address of the node',
 };

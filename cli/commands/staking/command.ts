@@ -1,5 +1,7 @@
+import { EXAMPLE_ADDRESS } from '../../client/address.ts';
+import { parseHex32 } from '../../terminal/arguments.ts';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
-import { fromHex, normalizeHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { SERVICE_ID } from '../../../actors/pocket/chain/encoding/text.ts';
 import { stakesItself } from '../../../actors/pocket/chain/state/actor.ts';
 import { GEO_ZONE_FIX, isGeoZone } from '../../../actors/pocket/chain/state/actor-options.ts';
@@ -34,7 +36,6 @@ const KEY = 'key that signs and pays: name, address, or path of a key file';
 const CHAINS = 'comma-separated service IDs of four letters or digits each';
 const GEO_ZONE =
   'region such as eu-west; half of the seats of a session go to servicers in the zone of the application';
-const EXAMPLE_ADDRESS = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
 const EXAMPLE_KEY = '3b6a27bcceb6a42d62a3a8d02a6f0d73653215771de243a63ac048a18b59da29';
 
 export function applicationCommand(): Command {
@@ -75,30 +76,30 @@ export function stakingCommand(kind: ActorType): Command {
     .addCommand(stakeCommand(kind))
     .addCommand(editCommand(kind))
     .addCommand(
-      orderCommand(
+      stateCommand(
         kind,
         'unstake',
         `Unstake ${a(kind)}. The stake is returned to its output address after ${param}_unstaking_blocks`,
       ),
     )
     .addCommand(
-      orderCommand(
+      stateCommand(
         kind,
         'pause',
         `Pause ${a(kind)}. It is unstaked if it stays paused longer than ${param}_max_pause_blocks`,
       ),
     )
     .addCommand(
-      orderCommand(kind, 'unpause', `Resume a paused ${name}, at least ${param}_minimum_pause_blocks after the pause`),
+      stateCommand(kind, 'unpause', `Resume a paused ${name}, at least ${param}_minimum_pause_blocks after the pause`),
     )
     .addCommand(listCommand(kind))
     .addCommand(statusCommand(kind));
 }
 
 /** Example arguments, each with a leading space. */
-function examplesOf({ hasChains, reached, name }: ActorType): [string, string] {
+function examplesOf({ hasChains, urlHelp, name }: ActorType): [string, string] {
   const url = name === VALIDATOR.name ? ' node.example.org:42069' : ' https://relays.example.org:443';
-  return [hasChains ? ' 0001,0021' : '', reached === null ? '' : url];
+  return [hasChains ? ' 0001,0021' : '', urlHelp === null ? '' : url];
 }
 
 function a({ name }: ActorType): string {
@@ -112,7 +113,7 @@ interface StakeFlags extends SubmitFlags {
 }
 
 function stakeCommand(kind: ActorType): Command {
-  const { name, hasChains, reached } = kind;
+  const { name, hasChains, urlHelp } = kind;
   const isOfHome = name === VALIDATOR.name;
   const command = withSubmit(new Command('stake'))
     .description(`Stake ${a(kind)}`)
@@ -120,8 +121,8 @@ function stakeCommand(kind: ActorType): Command {
     .argument('<amount>', 'uPOKT to stake, a whole number');
   if (hasChains) command.argument('<chains>', CHAINS);
   if (isOfHome)
-    command.argument('[service-url]', `${reached}, host:port (default: the address that the home announces)`);
-  else if (reached !== null) command.argument('<service-url>', `${reached}, http(s)://host:port`);
+    command.argument('[service-url]', `${urlHelp}, host:port (default: the address that the home announces)`);
+  else if (urlHelp !== null) command.argument('<service-url>', `${urlHelp}, http(s)://host:port`);
   if (!isOfHome) command.option('--geo-zone <zone>', `${GEO_ZONE} (default: none)`);
   const standard = isOfHome ? 'the validator key of the home' : '<key>';
   if (!stakesItself(kind.type))
@@ -162,7 +163,7 @@ Examples:
 }
 
 async function stake(
-  { name, reached }: ActorType,
+  { name, urlHelp }: ActorType,
   wanted: string,
   { amount, chains, url }: { amount: string; chains: string[]; url: string | undefined },
   flags: StakeFlags,
@@ -171,11 +172,11 @@ async function stake(
   if (url !== undefined) checkUrl(url);
   const geoZone = parseGeoZone(flags.geoZone);
   const output = await resolveOptionalAddress(flags.output, flags);
-  const operator = flags.operator === undefined ? null : normalizeHex(flags.operator);
-  if (operator !== null && !/^[0-9a-f]{64}$/.test(operator)) {
-    throw usageError('--operator must be a public key of 64 hex digits');
-  }
-  const serviceUrl = reached === null ? '' : (url ?? readHomeServiceUrl(flags.home));
+  const operator =
+    flags.operator === undefined
+      ? null
+      : parseHex32(flags.operator, '--operator must be a public key of 64 hex digits');
+  const serviceUrl = urlHelp === null ? '' : (url ?? readHomeServiceUrl(flags.home));
   const isOfHome = name === VALIDATOR.name && operator === null && (url === undefined || flags.home !== undefined);
   const own = isOfHome ? await readHomeValidatorKey(flags.home) : null;
   await submitMessage(wanted, flags, (key) => {
@@ -189,7 +190,7 @@ async function stake(
   });
 }
 
-type OrderFlags = SubmitFlags & Partial<Record<ActorType['name'], string>>;
+type ActorFlags = SubmitFlags & Partial<Record<ActorType['name'], string>>;
 
 function withActor({ name }: ActorType, command: Command): Command {
   const standard = name === VALIDATOR.name ? '<key> if it is a validator, else the validator of the home' : '<key>';
@@ -199,7 +200,7 @@ function withActor({ name }: ActorType, command: Command): Command {
 /** The actor that a transaction applies to if none is named: the key itself, else the validator of the home. */
 async function defaultActor(
   { name }: ActorType,
-  flags: OrderFlags,
+  flags: ActorFlags,
   key: Sender,
   client: NodeClient,
 ): Promise<Uint8Array> {
@@ -210,15 +211,15 @@ async function defaultActor(
 }
 
 function editCommand(kind: ActorType): Command {
-  const { name, hasChains, reached } = kind;
+  const { name, hasChains, urlHelp } = kind;
   const [chains, url] = examplesOf(kind);
-  const replaced = [...(hasChains ? ['chains'] : []), ...(reached === null ? [] : ['URL'])].join(' and ');
+  const replaced = [...(hasChains ? ['chains'] : []), ...(urlHelp === null ? [] : ['URL'])].join(' and ');
   const command = withActor(kind, new Command('edit'))
     .description(`Increase the stake of ${a(kind)} and replace its ${replaced}`)
     .argument('<key>', KEY)
     .argument('<amount>', 'new total stake in uPOKT; cannot be less than the current stake');
   if (hasChains) command.argument('<chains>', CHAINS);
-  if (reached !== null) command.argument('<service-url>', `new ${reached}`);
+  if (urlHelp !== null) command.argument('<service-url>', `new ${urlHelp}`);
   if (hasChains) command.option('--geo-zone <zone>', `${GEO_ZONE}; "" for none (default: unchanged)`);
   return command
     .examples(`potoroo ${name} edit alice 25000000000${chains}${url} --wait`)
@@ -227,10 +228,10 @@ function editCommand(kind: ActorType): Command {
       const staked = parseAmount(amount!);
       const served = hasChains ? chainsIn(rest.shift()!) : [];
       const serviceUrl = rest[0] ?? '';
-      if (reached !== null) checkUrl(serviceUrl);
-      const flags = command.opts<OrderFlags & { geoZone?: string }>();
+      if (urlHelp !== null) checkUrl(serviceUrl);
+      const flags = command.opts<ActorFlags & { geoZone?: string }>();
       const newZone = parseGeoZone(flags.geoZone);
-      await order(kind, wanted!, flags, async (address, signer, client) => {
+      await submitForActor(kind, wanted!, flags, async (address, signer, client) => {
         const geoZone = newZone ?? (hasChains ? (await client.actor(name, address))?.geoZone : undefined);
         return editStake({
           actorType: name,
@@ -245,14 +246,14 @@ function editCommand(kind: ActorType): Command {
     });
 }
 
-function orderCommand(kind: ActorType, verb: 'unstake' | 'pause' | 'unpause', description: string): Command {
+function stateCommand(kind: ActorType, verb: 'unstake' | 'pause' | 'unpause', description: string): Command {
   const { name } = kind;
   return withActor(kind, new Command(verb))
     .description(description)
     .argument('<key>', KEY)
     .examples(`potoroo ${name} ${verb} alice --wait`, `potoroo ${name} ${verb} owner --${name} ${EXAMPLE_ADDRESS}`)
-    .action((wanted: string, flags: OrderFlags) =>
-      order(kind, wanted, flags, (address, signer) =>
+    .action((wanted: string, flags: ActorFlags) =>
+      submitForActor(kind, wanted, flags, (address, signer) =>
         ({ unstake, pause, unpause })[verb]({ actorType: name, address, signer }),
       ),
     );
@@ -264,18 +265,18 @@ function gatewayCommand(verb: 'delegate' | 'undelegate', description: string): C
     .argument('<key>', KEY)
     .argument('<gateway>', 'address of the gateway')
     .examples(`potoroo application ${verb} alice ${EXAMPLE_ADDRESS} --wait`)
-    .action(async (wanted: string, given: string, flags: OrderFlags) => {
+    .action(async (wanted: string, given: string, flags: ActorFlags) => {
       const gateway = await resolveAddress(given, flags);
-      return order(APPLICATION, wanted, flags, (application, signer) =>
+      return submitForActor(APPLICATION, wanted, flags, (application, signer) =>
         ({ delegate, undelegate })[verb]({ application, gateway, signer }),
       );
     });
 }
 
-async function order(
+async function submitForActor(
   kind: ActorType,
   wanted: string,
-  flags: OrderFlags,
+  flags: ActorFlags,
   make: (address: Uint8Array, signer: Uint8Array, client: NodeClient) => Message | Promise<Message>,
 ): Promise<void> {
   const named = await resolveOptionalAddress(flags[kind.name], flags);

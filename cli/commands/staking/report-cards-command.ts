@@ -24,7 +24,7 @@ export function reportCardsCommand(): Command {
     });
 }
 
-function rowOf({ servicer, service, reports, samples, correct, score_ppm, pay_ppm }: ReportCard): string[] {
+function rowOf({ servicer, service, reports, samples, correct, score_ppm, pay_ppm }: ReportCard) {
   const percent = (ppm: number): string => `${(Math.floor(ppm / 1_000) / 10).toFixed(1)} %`;
-  return [servicer, service, ...[reports, samples, correct].map(String), percent(score_ppm), percent(pay_ppm)];
+  return [servicer, service, reports, samples, correct, percent(score_ppm), percent(pay_ppm)];
 }

@@ -1,3 +1,4 @@
+import { EXAMPLE_ADDRESS } from '../../client/address.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { findSharesProblem, type RevenueShare, sharesJson } from '../../../actors/pocket/chain/state/actor-options.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
@@ -5,8 +6,6 @@ import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts'
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { usageError } from '../../terminal/terminal.ts';
-
-const EXAMPLE = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
 
 interface Flags extends SubmitFlags {
   servicer?: string;
@@ -22,7 +21,7 @@ export function revenueShareCommand(): Command {
     .option('--clear', 'remove all shares', false)
     .notes('The list replaces the current shares. The output address receives the remainder.')
     .examples(
-      `potoroo servicer revenue-share alice ${EXAMPLE}=2500 --wait`,
+      `potoroo servicer revenue-share alice ${EXAMPLE_ADDRESS}=2500 --wait`,
       'potoroo servicer revenue-share alice --clear',
     )
     .action(async (wanted: string, given: string[], flags: Flags) => {
@@ -43,6 +42,6 @@ export function revenueShareCommand(): Command {
 /** @throws USAGE, ADDRESS_INVALID */
 async function parseShare(text: string, flags: Flags): Promise<RevenueShare> {
   const [, address, points] = /^([^=]+)=([0-9]{1,9})$/.exec(text) ?? [];
-  if (address === undefined) throw usageError(`a share is ADDRESS=BASIS_POINTS, such as ${EXAMPLE}=2500`);
+  if (address === undefined) throw usageError(`a share is ADDRESS=BASIS_POINTS, such as ${EXAMPLE_ADDRESS}=2500`);
   return { address: fromHex(await resolveAddress(address, flags)), basisPoints: Number(points) };
 }

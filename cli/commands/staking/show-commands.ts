@@ -1,3 +1,4 @@
+import { EXAMPLE_ADDRESS } from '../../client/address.ts';
 import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
 import { ACTOR_ROUTES, actorsOn, type StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
@@ -7,8 +8,6 @@ import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { type ActorType, VALIDATOR } from './actor-types.ts';
 import { readHomeValidatorKey } from './home.ts';
-
-const EXAMPLE_ADDRESS = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';
 
 export function listCommand(kind: ActorType): Command {
   const { name } = kind;
@@ -20,25 +19,23 @@ export function listCommand(kind: ActorType): Command {
         readAllPages(client, ACTOR_ROUTES[name].list, { height, sort: 'asc' }, (page) => actorsOn(name, page)),
       );
       if (flags.json) printJson(actors.map(actorJson));
-      else
-        for (const line of formatColumns([headings(kind), ...actors.map((one) => rowOf(kind, one))], [0, 1, 4]))
-          print(line);
+      else print(formatColumns([headings(kind), ...actors.map((one) => rowOf(kind, one))], [0, 1, 4]));
     });
 }
 
-function headings({ hasChains, reached }: ActorType): string[] {
+function headings({ hasChains, urlHelp }: ActorType): string[] {
   return [
     'address',
     'status',
     'staked uPOKT',
     hasChains ? 'chains' : 'missed',
-    reached === null ? 'gateways' : 'service URL',
+    urlHelp === null ? 'gateways' : 'service URL',
   ];
 }
 
-function rowOf({ hasChains, reached }: ActorType, one: StakedActor): string[] {
+function rowOf({ hasChains, urlHelp }: ActorType, one: StakedActor): string[] {
   const does = hasChains ? one.chains.join(',') : String(one.missed_blocks);
-  const where = reached === null ? (one.gateways ?? []).join(',') : one.service_url;
+  const where = urlHelp === null ? (one.gateways ?? []).join(',') : one.service_url;
   return [one.address, statusOf(one), one.staked_amount, does, where];
 }
 
@@ -63,10 +60,7 @@ export function statusCommand({ name }: ActorType): Command {
       isOfHome ? '[address]' : '<address>',
       `${ADDRESS_FORMS}${isOfHome ? ' (default: the validator of the home)' : ''}`,
     )
-    .addHelpText(
-      'after',
-      isOfHome ? `\nExamples:\n  $ potoroo ${name} status\n  $ ${example}\n` : `\nExample:\n  $ ${example}\n`,
-    )
+    .examples(...(isOfHome ? [`potoroo ${name} status`] : []), example)
     .action(async (given: string | undefined, flags: QueryFlags) => {
       const address =
         given === undefined ? (await readHomeValidatorKey(flags.home)).address : await resolveAddress(given, flags);

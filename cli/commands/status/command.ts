@@ -1,5 +1,6 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { probeRelayRoles } from '../../../actors/pocket/relay-status/probe.ts';
-import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { LiveTable } from '../localnet/display/table.ts';
@@ -7,9 +8,8 @@ import { probeNode } from './probe.ts';
 import { buildStatusReport, formatStatusReport } from './report.ts';
 import { watch } from './watch.ts';
 
-interface Flags extends TargetFlags {
+interface Flags extends CommonFlags {
   watch: boolean;
-  json: boolean;
 }
 
 export function statusCommand(): Command {
@@ -35,11 +35,11 @@ Exit codes: 0 everything in the home is healthy and in sync; 1 something is not 
       const table = new LiveTable(process.stdout);
       for await (const view of flags.watch ? watch(layout) : [await probeNode(layout)]) {
         const node = view.hasNode ? { actors: view.actors.map(({ name }) => name) } : null;
-        const verdict = buildStatusReport(view, Date.now(), await probeRelayRoles(layout, node));
-        process.exitCode = verdict.exit;
-        if (flags.json) printJson(verdict);
-        else if (flags.watch && table.live) table.draw(formatStatusReport(verdict));
-        else print(formatStatusReport(verdict));
+        const report = buildStatusReport(view, Date.now(), await probeRelayRoles(layout, node));
+        process.exitCode = report.exit;
+        if (flags.json) printJson(report);
+        else if (flags.watch && table.live) table.draw(formatStatusReport(report));
+        else print(formatStatusReport(report));
       }
     });
 }

@@ -1,3 +1,4 @@
+import { known } from '../../../local-network/node-observer.ts';
 import type { StateSize } from '../../../actors/pocket/api/routes/fields.ts';
 import type { StandbyStatus } from '../../../actors/pocket/api/routes/node.ts';
 import type { RelayStatus } from '../../../actors/pocket/api/routes/relay-status.ts';
@@ -8,9 +9,9 @@ import type { ActorSummary, NodeProbe } from './probe.ts';
 import { formatRelayRoles } from './relay-lines.ts';
 
 /** Exit codes of `status`, for scripts. */
-const WELL = 0;
-const WRONG = 1;
-const ON_ITS_WAY = 3;
+const EXIT_HEALTHY = 0;
+const EXIT_PROBLEM = 1;
+const EXIT_NOT_READY = 3;
 
 type NodeState =
   | 'no_node'
@@ -65,16 +66,16 @@ export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_RO
   const { health, sync, actors } = view;
   const roles = Object.values(relays).filter((role) => role !== null);
   const state = !view.hasNode && roles.length > 0 ? 'no_node' : stateOf(view);
-  const isNodeOnItsWay = state === 'starting' || state === 'syncing';
+  const isNodeStarting = state === 'starting' || state === 'syncing';
   // The roles of a home cannot be ready before its node is.
-  const roleProblems = isNodeOnItsWay ? [] : roles.flatMap((role) => role.problems);
+  const roleProblems = isNodeStarting ? [] : roles.flatMap((role) => role.problems);
   const problems = [...problemsOf(view, state), ...roleProblems];
   // A role that is not ready and has no problem is waiting for its first checks.
-  const isOnItsWay = isNodeOnItsWay || roles.some((role) => role.state !== 'ready');
+  const isStarting = isNodeStarting || roles.some((role) => role.state !== 'ready');
   const sinceBlockMs = health?.block_time ? nowMs - Date.parse(health.block_time) : null;
   return {
     state,
-    exit: problems.length > 0 ? WRONG : isOnItsWay ? ON_ITS_WAY : WELL,
+    exit: problems.length > 0 ? EXIT_PROBLEM : isStarting ? EXIT_NOT_READY : EXIT_HEALTHY,
     height: known(health?.height),
     // The clock of a proposer may be ahead of ours.
     block_age_s: sinceBlockMs === null ? null : Math.max(0, Math.round(sinceBlockMs / 1_000)),
@@ -122,11 +123,6 @@ function lastDeath(actors: readonly ActorSummary[], nowMs: number): StatusReport
   return { actor: latest.actor, code: latest.code, ago_s: Math.round((nowMs - latest.at_ms) / 1_000) };
 }
 
-/** The API returns -1 for values that are currently unknown. */
-function known(value: number | undefined): number | null {
-  return value === undefined || value < 0 ? null : value;
-}
-
 const STATE_TEXTS: Readonly<Record<NodeState, string>> = {
   no_node: 'this home has no node',
   stopped: 'stopped',
@@ -140,21 +136,21 @@ const STATE_TEXTS: Readonly<Record<NodeState, string>> = {
 };
 
 /** The text output: four lines for a node, those of its relay roles, and two for each further problem. */
-export function formatStatusReport(verdict: StatusReport): string[] {
-  const { state, height, problems } = verdict;
-  const at = height === null ? '' : ` at height ${height}${targetText(verdict)}`;
-  const lines = [`state    ${STATE_TEXTS[state]}${at}${agoText(verdict.block_age_s)}`];
+export function formatStatusReport(report: StatusReport): string[] {
+  const { state, height, problems } = report;
+  const at = height === null ? '' : ` at height ${height}${targetText(report)}`;
+  const lines = [`state    ${STATE_TEXTS[state]}${at}${agoText(report.block_age_s)}`];
   if (state !== 'stopped' && state !== 'no_node') {
-    lines.push(`peers    ${verdict.peers ?? 'unknown'}`, `process  ${processText(verdict)}`);
+    lines.push(`peers    ${report.peers ?? 'unknown'}`, `process  ${processText(report)}`);
   }
-  if (verdict.blocks_from) {
+  if (report.blocks_from) {
     const cause =
-      verdict.pruned && !verdict.from_snapshot ? 'earlier ones are pruned' : 'the node started from a snapshot';
-    lines.push(`history  blocks from ${verdict.blocks_from} on; ${cause}`);
+      report.pruned && !report.from_snapshot ? 'earlier ones are pruned' : 'the node started from a snapshot';
+    lines.push(`history  blocks from ${report.blocks_from} on; ${cause}`);
   }
-  if (verdict.state_size) lines.push(stateSizeLine(verdict.state_size));
-  lines.push(...verdict.standbys.map(standbyLine), ...formatRelayRoles(verdict));
-  for (const warning of verdict.warnings ?? []) lines.push(`warning  ${warning}`);
+  if (report.state_size) lines.push(stateSizeLine(report.state_size));
+  lines.push(...report.standbys.map(standbyLine), ...formatRelayRoles(report));
+  for (const warning of report.warnings ?? []) lines.push(`warning  ${warning}`);
   if (problems.length === 0) lines.push('problem  none');
   for (const { reason, todo, page } of problems) lines.push(`problem  ${reason}`, `to do    ${todo} (${page})`);
   return lines;

@@ -1,29 +1,26 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import * as z from 'zod';
 import { transactionTrace } from '../../../actors/pocket/chain/transactions/trace.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { type Span, traceOf } from '../../../runtime/tracing/span.ts';
 import { withClient } from '../../../sdk/node/node-client.ts';
-import {
-  notRunningError,
-  parseHashArgument,
-  resolveHome,
-  type TargetFlags,
-  withNode,
-} from '../../client/resolve-node.ts';
+import { notRunningError, parseHashArgument, resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { readNodeFile } from '../status/probe.ts';
 import { formatTrace } from './format-trace.ts';
 
-interface Flags extends TargetFlags {
-  json: boolean;
-}
-
 const spansSchema: z.ZodType<Span[]> = z.array(
   z.object({
-    ...{ trace: z.string(), id: z.string(), parent: z.string(), actor: z.string(), name: z.string() },
-    ...{ start_us: z.number(), end_us: z.number(), error: z.string() },
+    trace: z.string(),
+    id: z.string(),
+    parent: z.string(),
+    actor: z.string(),
+    name: z.string(),
+    start_us: z.number(),
+    end_us: z.number(),
+    error: z.string(),
     about: z.record(z.string(), z.union([z.string(), z.number()])),
   }),
 );
@@ -37,7 +34,7 @@ export function traceCommand(): Command {
 Tracing must be enabled in config.json: "telemetry": {"trace_sample": 1}. The node keeps a few minutes of traces.
 `)
     .examples('potoroo trace 4f1c2a… --node 1', 'potoroo trace 4f1c2a… --home ./node --json')
-    .action(async (text: string, flags: Flags) => {
+    .action(async (text: string, flags: CommonFlags) => {
       const hash = parseHashArgument(text);
       const spans = await fetchSpans(hash, metricsUrl(resolveHome(flags)));
       if (flags.json) printJson({ hash, spans });

@@ -4,8 +4,15 @@ import type { Span } from '../../../runtime/tracing/span.ts';
 import { formatTrace } from './format-trace.ts';
 
 const span = (id: string, parent: string, name: string, fromMs: number, toMs: number, more = {}): Span => ({
-  ...{ trace: 'aa', id, parent, actor: 'utility', name, error: '', about: {} },
-  ...{ start_us: 1e15 + fromMs * 1_000, end_us: 1e15 + toMs * 1_000 },
+  trace: 'aa',
+  id,
+  parent,
+  actor: 'utility',
+  name,
+  error: '',
+  about: {},
+  start_us: 1e15 + fromMs * 1_000,
+  end_us: 1e15 + toMs * 1_000,
   ...more,
 });
 

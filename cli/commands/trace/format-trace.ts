@@ -2,7 +2,7 @@ import type { Span } from '../../../runtime/tracing/span.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 
 const COLUMNS = ['at ms', 'took ms', 'waited ms', 'work', 'about'];
-const WORDS = [COLUMNS.indexOf('work'), COLUMNS.indexOf('about')];
+const TEXT_COLUMNS = [COLUMNS.indexOf('work'), COLUMNS.indexOf('about')];
 
 /** Formats spans as a table, ordered by start time. Child spans are indented below their parent. */
 export function formatTrace(spans: readonly Span[]): string[] {
@@ -15,7 +15,7 @@ export function formatTrace(spans: readonly Span[]): string[] {
     for (const part of spans) if (part.parent === span.id) add(part, depth + 1);
   };
   for (const root of roots) add(root, 0);
-  return formatColumns([COLUMNS, ...rows], WORDS);
+  return formatColumns([COLUMNS, ...rows], TEXT_COLUMNS);
 }
 
 function cells({ start_us, end_us, actor, name, error, about }: Span, depth: number, beganUs: number): string[] {

@@ -1,8 +1,9 @@
+import { type CommonFlags } from '../../client/resolve-node.ts';
 import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { checkSigner, signerAddress, signTransaction } from '../../../sdk/client/transactions/sign.ts';
 import { isSigned } from '../../../sdk/client/transactions/transaction-file.ts';
-import { localAddressPrefix, openKey, type TargetFlags, withKeys } from '../../client/resolve-node.ts';
+import { localAddressPrefix, openKey, withKeys } from '../../client/resolve-node.ts';
 import { findSender, signerOf } from '../../client/sender.ts';
 import { type BroadcastFlags, printTransactionFile, submitSigned, withBroadcast } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
@@ -10,11 +11,10 @@ import { confirm, note } from '../../terminal/terminal.ts';
 import { describeTransaction } from './describe.ts';
 import { readTransaction } from './read-file.ts';
 
-interface SignFlags extends TargetFlags {
+interface SignFlags extends CommonFlags {
   networkId?: string;
   bech32: boolean;
   yes: boolean;
-  json: boolean;
 }
 
 export function txCommand(): Command {

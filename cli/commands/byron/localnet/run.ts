@@ -13,7 +13,7 @@ import { LiveTable } from '../../localnet/display/table.ts';
 import { ByronScreen } from './screen.ts';
 
 /** The fraction of a slot after which its block has reached all nodes. */
-const LOOK_AT = 0.6;
+const POLL_AT = 0.6;
 /** Time for the last transfers to be included and for all nodes to reach the same tip. */
 const SETTLE_SLOTS = 20n;
 /** The amount of each generated transfer. */
@@ -81,7 +81,7 @@ async function run(
     while (!isInterrupted && !isOver(network.slot)) {
       const nextMs = slotStartMs(network.genesis, network.slot + 1n) - Date.now();
       const slotMs = Number(network.genesis.parameters.slotDuration);
-      const woken = await Promise.race([sleep(nextMs + LOOK_AT * slotMs), interrupt.interrupted]);
+      const woken = await Promise.race([sleep(nextMs + POLL_AT * slotMs), interrupt.interrupted]);
       isInterrupted = woken === 'interrupted';
       if (isInterrupted || network.slot < 0n) continue;
       await act(network.slot);
@@ -120,8 +120,8 @@ async function payAround(
     const member = current[turn % current.length];
     if (member === undefined) return;
     const from = (turn % payments.accounts) + 1;
-    const interrupt = { from, to: (from % payments.accounts) + 1, lovelace: AMOUNT };
-    await network.pay(interrupt, member).catch((error: unknown) => {
+    const transfer = { from, to: (from % payments.accounts) + 1, lovelace: AMOUNT };
+    await network.pay(transfer, member).catch((error: unknown) => {
       const { code, message } = toErrorRecord(error);
       note(`transfer through node ${member.node.number} failed: ${code}: ${message}`);
     });

@@ -10,7 +10,7 @@ import { formatColumns } from '../../../terminal/columns.ts';
 import type { LiveTable } from '../../localnet/display/table.ts';
 
 const COLUMNS = ['node', 'state', 'slot', 'block', 'tip', 'made', 'peers', 'mempool', 'memory', 'restarts'];
-const WORDS = [1, 4];
+const TEXT_COLUMNS = [1, 4];
 const POLL_TIMEOUT_MS = 1_000;
 /** Without a live table, print a line every this many slots. */
 const LINE_SLOTS = 5n;
@@ -37,18 +37,18 @@ export class ByronScreen {
     const { payments, genesis, running } = this.#network;
     const [first] = running;
     const leader = first && this.#makers.get(leaderAt(first.view.state.delegation, slot).delegate);
-    const place = `slot ${slot}  epoch ${slot / BigInt(10 * genesis.k)}  leader: node ${leader ?? '?'}`;
+    const position = `slot ${slot}  epoch ${slot / BigInt(10 * genesis.k)}  leader: node ${leader ?? '?'}`;
     const paid = `transfers: ${payments.confirmed} confirmed, ${payments.pending} pending`;
     if (this.#table.live) {
       const rows = await Promise.all(
         this.#network.members.map((member, i) => this.#row(member, this.#clients[i] as NodeClient)),
       );
-      this.#table.draw([place, ...formatColumns([COLUMNS, ...rows], WORDS), paid]);
+      this.#table.draw([position, ...formatColumns([COLUMNS, ...rows], TEXT_COLUMNS), paid]);
     } else if (slot % LINE_SLOTS === 0n) {
       const tips = this.#network.members.map(({ node, view }) =>
         node.status.state === 'running' ? view.tip : node.status.state,
       );
-      this.#table.print(`${place}  block ${first?.view.state.tip?.number ?? 0}  tips ${tips.join(' ')}  ${paid}`);
+      this.#table.print(`${position}  block ${first?.view.state.tip?.number ?? 0}  tips ${tips.join(' ')}  ${paid}`);
     }
   }
 
@@ -56,18 +56,23 @@ export class ByronScreen {
     for (const client of this.#clients) client.close();
   }
 
-  async #row({ node, view }: LocalnetNode, client: NodeClient): Promise<string[]> {
+  async #row({ node, view }: LocalnetNode, client: NodeClient) {
     const { number, restarts, status } = node;
     const { tip } = view.state;
     const metrics = status.state === 'running' ? await client.get('/metrics').catch(() => '') : '';
     const count = (name: string): string => (metrics === '' ? '-' : String(sumMetric(metrics, name)));
     const memory = metrics && `${Math.round(sumMetric(metrics, 'process_resident_memory_bytes') / 1e6)} MB`;
     return [
-      ...[String(number), status.state, String(tip?.slot ?? '-'), String(tip?.number ?? '-'), view.tip || '-'],
+      number,
+      status.state,
+      tip?.slot ?? '-',
+      tip?.number ?? '-',
+      view.tip || '-',
       count('cardano_node_metrics_Forge_forged_int'),
       count('cardano_node_BlockFetchDecision_peers_connectedPeers_int'),
       count('cardano_node_metrics_txsInMempool_int'),
-      ...[memory || '-', String(restarts)],
+      memory || '-',
+      restarts,
     ];
   }
 }
