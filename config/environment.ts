@@ -12,8 +12,8 @@ const FROM_FILE = 'FILE';
 const MAX_FILE_BYTES = 1_000_000;
 
 /**
- * The keys outside sections. Other names without a separator belong to other programs, such as the POTOROO_RPC_PORT that
- * Kubernetes sets for a Service named potoroo-rpc.
+ * The keys outside sections. Other names without a separator belong to other programs, such as the POTOROO_RPC_PORT
+ * that Kubernetes sets for a Service named potoroo-rpc.
  */
 const TOP_LEVEL_KEYS = ['GENESIS_FILE', 'RELAYS_FROM_HEIGHT', 'HALT_HEIGHT', 'SKIP_UPGRADES'];
 
@@ -50,7 +50,7 @@ export function applyEnvironment(config: unknown, environment: Environment): Ove
   });
 }
 
-/** A warning for each variable that names a whole section, or a key whose levels are not separated by two underscores. */
+/** A warning for each variable that names a whole section, or lacks the two underscores between levels. */
 export function environmentWarnings(environment: Environment): string[] {
   const candidates = Object.keys(environment).filter((name) => name.startsWith(PREFIX) && !isSetting(name));
   // Nearly every process has only this variable, and need not build the schema.

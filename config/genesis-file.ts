@@ -31,7 +31,8 @@ export function readGenesis(name: string): GenesisFile {
 }
 
 /**
- * Like `readGenesis`, but drops the accounts. Those of a large file are checked only when they are written to a new database.
+ * Like `readGenesis`, but drops the accounts. Those of a large file are checked only when they are written to a new
+ * database.
  * @throws the errors of `readGenesis`
  */
 export function pinGenesis(name: string): PinnedGenesis {

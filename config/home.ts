@@ -18,8 +18,8 @@ export function requireNoHome(layout: HomeLayout, genesis: string): void {
 }
 
 /**
- * Creates a node home. config.json is written last, so a directory that has it is complete. If no validator key is given,
- * the existing one is used.
+ * Creates a node home. config.json is written last, so a directory that has it is complete. If no validator key is
+ * given, the existing one is used.
  * @throws HOME_EXISTS
  */
 export function createHome(

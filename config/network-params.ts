@@ -9,8 +9,8 @@ const WEEK = 7 * 24 * HOUR;
 export const RECOMMENDED_STAKE = 20_000_000_000n;
 
 /**
- * The parameters that `potoroo genesis` writes. The built-in defaults were made for much slower blocks, and cannot change
- * because the hashes of existing genesis files cover them.
+ * The parameters that `potoroo genesis` writes. The built-in defaults were made for much slower blocks, and cannot
+ * change because the hashes of existing genesis files cover them.
  */
 export const NETWORK_PARAMS: Readonly<Record<string, number>> = {
   validator_maximum_missed_blocks: 6 * HOUR,
@@ -26,7 +26,7 @@ export const NETWORK_PARAMS: Readonly<Record<string, number>> = {
   // A relay that was sent at the end of a session may take the gateway's whole timeout.
   session_grace: MINUTE / 2,
   claim_window_open_offset: MINUTE / 2,
-  // Long enough for a reboot, and within `tx_window_blocks`, because claims and proofs are valid until their window closes.
+  // Long enough for a reboot, and within `tx_window_blocks`: claims and proofs are valid until their window closes.
   claim_window_close_offset: 8 * MINUTE,
   proof_window_close_offset: 8 * MINUTE,
 };

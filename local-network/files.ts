@@ -101,7 +101,7 @@ const relaysSchema = z.strictObject({
   servicers: z.array(relayEndpointSchema),
   /** The gateway has the application's address: the application signs its own relays. */
   gateway: relayEndpointSchema,
-  /** Absent in networks without a fisherman. `sampled` has the Ethereum services that it samples, besides the built-in one. */
+  /** Absent without a fisherman. `sampled` has the Ethereum services that it samples, besides the built-in one. */
   fisherman: z.strictObject({ node: z.int().min(1), address: z.string(), sampled: z.array(z.string()) }).optional(),
 });
 export type LocalRelays = z.infer<typeof relaysSchema>;

@@ -12,8 +12,8 @@ import { slowdownOf } from './setup/crowding.ts';
 import { type ChainVerification, verifyNodes } from './verify.ts';
 
 /**
- * Nodes that start at the same time. More would bring each close to its start-up timeouts. Fewer would take longer, because the
- * nodes that are up use the CPU while they wait for the others.
+ * Nodes that start at the same time. More would bring each close to its start-up timeouts. Fewer would take longer,
+ * because the nodes that are up use the CPU while they wait for the others.
  */
 const MAX_STARTING = 8 * availableParallelism();
 /** A network of this size starts within seconds, and needs no progress lines. */
@@ -133,8 +133,8 @@ export class Localnet {
   }
 
   /**
-   * Polls every node to update `views` and the totals. Metrics are the costly part, so a crowded machine reads those of one
-   * node each time.
+   * Polls every node to update `views` and the totals. Metrics are the costly part, so a crowded machine reads those of
+   * one node each time.
    */
   async poll(): Promise<NodeView[]> {
     const turn = this.#polls++ % this.#observers.length;

@@ -5,8 +5,8 @@ import { Localnet, type LocalnetHost } from './localnet.ts';
 import { type NetworkOptions, prepareNetwork } from './setup/network.ts';
 
 /**
- * Locks a directory, opens or creates its network, and serves `localnet node` while `use` runs. `use` starts the nodes, and they
- * are stopped afterwards.
+ * Locks a directory, opens or creates its network, and serves `localnet node` while `use` runs. `use` starts the nodes,
+ * and they are stopped afterwards.
  * @throws HOME_IN_USE, and as prepareNetwork
  */
 export async function withLocalnet<T>(

@@ -23,8 +23,10 @@ export interface ChainVerification {
 }
 
 /**
- * Like `verifyChain`, but a node without the early blocks is compared only at the last heights, whose hashes cover the whole chain.
- * @param seen how many of the accepted transactions were seen in blocks during the run. It counts if no node has all blocks.
+ * Like `verifyChain`, but a node without the early blocks is compared only at the last heights, whose hashes cover the
+ * whole chain.
+ * @param seen how many of the accepted transactions were seen in blocks during the run. It counts if no node has all
+ * blocks.
  */
 export async function verifyNodes(
   clients: readonly NodeClient[],

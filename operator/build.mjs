@@ -1,4 +1,4 @@
-/** Bundles the operator into dist/main.js. esbuild and the packages that it shares with the node come from the repository's root. */
+/** Bundles the operator into dist/main.js. esbuild and the shared packages come from the repository's root. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';

@@ -15,7 +15,8 @@ const STALLED_FAILURES = 6;
 export const OVERTAKEN = wait('Overtaken', 'A user or another operator process changed the resource during this pass');
 
 /**
- * One pass: observes, plans, takes one step and writes the status. It returns the step, or undefined if the network matches its spec.
+ * One pass: observes, plans, takes one step and writes the status. It returns the step, or undefined if the network
+ * matches its spec.
  * @param failures the consecutive passes that have thrown before this one
  */
 export async function reconcile(cluster: Cluster, name: string, failures: number): Promise<Step | undefined> {

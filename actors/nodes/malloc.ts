@@ -1,8 +1,8 @@
 /**
  * The settings of glibc's allocator for a node. `bin/potoroo` sets the same values, and other C libraries ignore them.
  *
- * By default each thread gets its own arena, and freed memory stays there. One arena lets all threads reuse it. The fixed
- * thresholds return large buffers to the system, but keep the frames of ordinary blocks from causing page faults.
+ * By default each thread gets its own arena, and freed memory stays there. One arena lets all threads reuse it. The
+ * fixed thresholds return large buffers to the system, but keep the frames of ordinary blocks from causing page faults.
  */
 export const MALLOC_SETTINGS: Readonly<Record<string, string>> = {
   MALLOC_ARENA_MAX: '1',

@@ -7,7 +7,7 @@ import { hasCode } from '../../runtime/errors.ts';
 import { withClient } from '../../sdk/node/node-client.ts';
 import { localAddressPrefix, resolveNode, type TargetFlags } from './resolve-node.ts';
 
-/** Address arguments of the commands that use a node. Hex needs no request, and Bech32 must have the prefix of the node's network. */
+/** Address arguments. Hex needs no request, and Bech32 must have the prefix of the node's network. */
 
 export const ADDRESS_FORMS = 'Bech32, or 40 hex digits';
 export const EXAMPLE_ADDRESS = '5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa';

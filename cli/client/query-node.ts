@@ -21,7 +21,7 @@ export async function queryNode<T>(
   return withClient(resolveNodeUrl(flags), (client) => query(client, height));
 }
 
-/** As `queryNode`, for a result that combines several responses. They may come from different nodes, so all name one height. */
+/** As `queryNode`, for several requests. Different nodes may answer them, so all name one height. */
 export function queryAtOneHeight<T>(
   flags: QueryFlags,
   query: (client: NodeClient, height: number) => Promise<T>,

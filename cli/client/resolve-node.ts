@@ -206,7 +206,7 @@ export function addressPrefixOption(standard = `that of the home, else ${DEFAULT
   );
 }
 
-/** The prefix of Bech32 addresses, without asking a node: from the option, else from the genesis file, else the default. */
+/** The prefix of Bech32 addresses, without asking a node: from the option, the genesis file or the default. */
 export async function localAddressPrefix({ addressPrefix, home, dir }: TargetFlags): Promise<string> {
   if (addressPrefix !== undefined) return addressPrefix;
   const { genesis } = homeLayout(home ?? (dir === undefined ? defaultHome() : localnetLayout(dir).home(1)));

@@ -21,7 +21,7 @@ import { groupMemoError, groupSender, proposalOutcome, toProposal } from './prop
 import { keyWithoutBech32, openKey, resolveNode, withKeysDirectory, withNode } from './resolve-node.ts';
 import { findSender, type Sender, signerOf } from './sender.ts';
 
-/** Signing elsewhere takes minutes. This is the longest lifetime that the default `tx_window_blocks` accepts at once. */
+/** Signing elsewhere takes minutes. This is the longest lifetime that the default `tx_window_blocks` accepts. */
 export const OFFLINE_VALID_BLOCKS = 1_000;
 /** The home's node may have just been started. Time allowed for its first response on a busy machine. */
 const START_MS = 60_000;
@@ -76,7 +76,8 @@ interface Made {
 }
 
 /**
- * Signs and submits a message, then prints its hash, state and fee. With --generate-only, it prints the unsigned transaction.
+ * Signs and submits a message, then prints its hash, state and fee. With --generate-only, it prints the unsigned
+ * transaction.
  * @param given the key, as for openKey
  * @param make builds the message for its signer: the key, or the group of --group
  * @throws NODE_SYNCING, TX_REFUSED, TX_EXPIRED, TX_NOT_COMMITTED, and key and node errors

@@ -3,7 +3,7 @@ import { environmentWarnings } from '../../config/environment.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
 import { checkProxySettings } from '../../runtime/http/proxy/settings.ts';
 
-/** Logs the variables that have no effect or are invalid. An invalid proxy is not fatal, because a validator never uses it. */
+/** Logs ineffective and invalid variables. An invalid proxy is not fatal, because a validator never uses it. */
 export function warnAboutEnvironment(log: Logger): void {
   for (const warning of environmentWarnings(process.env)) log.warn(warning);
   try {

@@ -36,7 +36,7 @@ export interface SendRelayResult {
   readonly body: string;
 }
 
-/** Sends one relay and verifies the response. @throws USAGE, RELAY_SERVICER_UNKNOWN, RELAY_REFUSED, and the node's errors */
+/** Sends one relay and verifies the response. @throws USAGE, RELAY_*, and the node's errors */
 export async function relayOnce(key: LoadedKey, service: string, options: SendRelayOptions): Promise<SendRelayResult> {
   const { url, method, path, data, allowPrivate = [] } = options;
   checkOptions(service, options);

@@ -12,8 +12,8 @@ import { EXIT_OK, reportError } from '../terminal/terminal.ts';
 import { version } from '../version.ts';
 
 /**
- * Runs a home's servicer, gateway or fisherman as this process. It reloads on SIGHUP, shuts down gracefully on other signals, and exits with the error on a failure.
- * The node may run in the same home or anywhere else.
+ * Runs a home's servicer, gateway or fisherman as this process. It reloads on SIGHUP, shuts down gracefully on other
+ * signals, and exits with the error on a failure. The node may run in the same home or anywhere else.
  */
 export async function serveRelays(role: RelayRole, home: string): Promise<never> {
   const layout = homeLayout(home);

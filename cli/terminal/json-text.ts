@@ -2,7 +2,8 @@ import { findNodeAtLocation, type Node, parseTree } from 'jsonc-parser';
 import { CodedError } from '../../runtime/errors.ts';
 
 /**
- * Extracts one value from JSON text: a string without its quotes, anything else as written, so large numbers keep every digit.
+ * Extracts one value from JSON text: a string without its quotes, anything else as written, so large numbers keep every
+ * digit.
  * @param path keys and array indices, separated by dots: `problems.0.reason`
  * @throws USAGE if there is no such field
  */

@@ -68,7 +68,7 @@ export function progressNotes(): (line: string) => void {
   };
 }
 
-/** All output passes through here. A line may quote the chain or a remote node, so it is escaped, line breaks included. */
+/** All output passes through here. A line may quote the chain or a node, so it is escaped, line breaks included. */
 export function terminalText(lines: string | readonly string[]): string {
   return (typeof lines === 'string' ? [lines] : lines).map((line) => `${printable(line)}\n`).join('');
 }

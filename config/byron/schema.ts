@@ -83,7 +83,7 @@ export const cardanoKeys = {
   ...loggingKeys,
 };
 
-/** A Byron node's configuration file. Lowercase keys are specific to Potoroo, and take precedence over cardano-node's. */
+/** A Byron node's configuration file. Lowercase keys are Potoroo's own, and take precedence over cardano-node's. */
 export const byronConfigSchema = z.object({
   ...cardanoKeys,
   database: file('Database directory (default: db)'),

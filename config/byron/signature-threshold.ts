@@ -6,7 +6,7 @@ export function localnetThreshold(keys: number, k: number): number {
   return Math.min(1, 2 / keys + 1 / k);
 }
 
-/** The likely threshold of a network. Its chain would halt below 1/keys + 1/k, which rules out the standard value for few keys. */
+/** The likely threshold of a network. Its chain halts below 1/keys + 1/k, so few keys need a higher one. */
 export function defaultThreshold(keys: number, k: number): number {
   return 1 / keys + 1 / k <= STANDARD_THRESHOLD ? STANDARD_THRESHOLD : localnetThreshold(keys, k);
 }

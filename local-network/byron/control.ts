@@ -32,7 +32,7 @@ export function serveControl({ directory }: LocalnetLayout, network: ByronLocaln
   return serveControlSocket({ wanted: join(directory, 'control.sock'), schema: commandSchema, handle });
 }
 
-/** Sends one command to the running network and resolves with its response. @throws LOCALNET_…, or the network's own error */
+/** Sends one command to the running network and returns its response. @throws LOCALNET_…, or the network's error */
 export function sendCommand(layout: LocalnetLayout, command: ByronControlCommand): Promise<unknown> {
   const { directory } = layout;
   const absent = (): CodedError =>

@@ -101,7 +101,7 @@ export class ByronLocalnet {
     throw new CodedError('NODE_NUMBER', `there is no node ${number}: use a number from 1 to ${this.members.length}`);
   }
 
-  /** Builds a transaction, submits it to a node and returns its id. @throws USAGE, BYRON_NO_MONEY, TX_REFUSED, PEER_… */
+  /** Builds and submits a transaction, and returns its id. @throws USAGE, BYRON_NO_MONEY, TX_REFUSED, PEER_… */
   async pay(request: TransferRequest, { node, view }: LocalnetNode): Promise<string> {
     const payment = this.payments.make(request, view.state, this.slot);
     try {

@@ -39,8 +39,8 @@ export class Transfers {
   readonly #genesis: Genesis;
   readonly #pending = new Map<string, Pending>();
   /**
-   * Recently spent outputs, with the slot in which that was seen: a lagging node still shows them. They expire soon, because
-   * the block may be rolled back.
+   * Recently spent outputs, with the slot in which that was seen: a lagging node still shows them. They expire soon,
+   * because the block may be rolled back.
    */
   readonly #justSpent = new Map<string, bigint>();
   #confirmed = 0;

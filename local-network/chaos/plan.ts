@@ -32,8 +32,8 @@ const MAX_STOP_MS = 6_000;
 const NODE_SHARE = 0.2;
 
 /**
- * Plans the sequence of chaos actions. The coverage phase comes first, in random order: it kills every kind of actor, at
- * least ten actors in total, and uses every fault of the mode. All later actions are random.
+ * Plans the sequence of chaos actions. The coverage phase comes first, in random order: it kills every kind of actor,
+ * at least ten actors in total, and uses every fault of the mode. All later actions are random.
  * @param seed a non-negative integer: the same seed, mode and number of nodes give the same plan
  */
 export function createChaosPlan(mode: ChaosMode, nodes: number, seed: number): ChaosPlan {

@@ -18,7 +18,7 @@ export function withSampled(relays: LocalRelays | undefined, ids: readonly strin
   return { ...relays, fisherman: { ...relays.fisherman, sampled } };
 }
 
-/** The fisherman section of a node's configuration, if that node runs it. Of the `kept` settings, only the local gateway changes. */
+/** The fisherman section of the node that runs it. Of the `kept` settings, only the local gateway changes. */
 export function fishermanConfig(
   relays: LocalRelays | undefined,
   node: number,

@@ -332,8 +332,8 @@ function updateConfig(
 }
 
 /**
- * A node's address with its peer id. Without the id, a node cannot tell that the peer has already dialled it, and every pair
- * shakes hands twice.
+ * A node's address with its peer id. Without the id, a node cannot tell that the peer has already dialled it, and every
+ * pair shakes hands twice.
  */
 async function pinnedAddress({ home, p2p_address }: NodeStatus): Promise<string> {
   if (!existsSync(homeLayout(home).config)) return p2p_address;

@@ -12,7 +12,7 @@ export interface Topology {
   readonly fullNodes: number;
 }
 
-/** The roles of a new network, in the order of node numbers. Undefined for each node if it has only public validators. */
+/** The roles of a new network, in the order of node numbers. All are undefined if it has only public validators. */
 export function planRoles({ validators, sentries, fullNodes }: Topology): (NodeRole | undefined)[] {
   if (!sentries && fullNodes === 0) return new Array(validators).fill(undefined);
   const repeat = (role: NodeRole, count: number): NodeRole[] => new Array(count).fill(role);
@@ -41,7 +41,8 @@ export function formatTopology(nodes: readonly NodeStatus[]): string {
 }
 
 /**
- * The peer settings of a node. The hidden validator dials its sentries. Every other node dials the public validators and the sentries.
+ * The peer settings of a node. The hidden validator dials its sentries. Every other node dials the public validators
+ * and the sentries.
  * @param addresses the multiaddrs of all nodes, in order
  */
 export function peerConfig(

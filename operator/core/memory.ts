@@ -11,7 +11,7 @@ function parseQuantity(quantity: string | number): number {
   return Number(number) * (binary ? 1_024 : 1_000) ** (prefix === '' ? 0 : 'KMGTPE'.indexOf(prefix.toUpperCase()) + 1);
 }
 
-/** One actor may take three quarters of the pod. The supervisor then restarts it before the kernel kills the whole node. */
+/** One actor may take three quarters of the pod, so the supervisor restarts it before the kernel kills the node. */
 export function supervisionLimits(memoryLimit: string | number): { max_external_mb: number; max_heap_mb: number } {
   const share = (divisor: number): number =>
     Math.min(MAX_MB, Math.max(MIN_MB, Math.floor(parseQuantity(memoryLimit) / 2 ** 20 / divisor)));

@@ -118,14 +118,14 @@ export function peerService(network: Network, id: number): Manifest {
   return { ...owned(network, 'Service', validatorName(name, id), id), spec };
 }
 
-/** One for each validator: its pod mounts only its own key, and returns with its own version if it is evicted in a rollout. */
+/** One for each validator: its pod mounts only its own key, and keeps its version if it is evicted in a rollout. */
 export function workload(network: Network, id: number): Manifest {
   const { name } = network.metadata;
   const spec = {
     replicas: 1,
     serviceName: validatorName(name, id),
     podManagementPolicy: 'Parallel',
-    // The operator deletes the pod when the chain allows it. The controller creates the next only after that one is gone.
+    // The operator deletes the pod when the chain allows it. The controller creates the next only once it is gone.
     updateStrategy: { type: 'OnDelete' },
     selector: { matchLabels: selectorLabels(name, id) },
     template: podTemplate(network, id),

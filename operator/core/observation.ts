@@ -43,7 +43,7 @@ export interface Workload {
   readonly resourceVersion: string;
   readonly revision: string;
   readonly replicas: number;
-  /** Whether its controller has seen the latest template. Until then it would recreate the pod from the previous one. */
+  /** Whether its controller has seen the latest template. Until then it would recreate the pod from the old one. */
   readonly isObserved: boolean;
 }
 
@@ -86,7 +86,7 @@ export interface ChainState {
   readonly maxPauseBlocks: bigint;
   readonly minimumStake: bigint;
   readonly treasuryBalance: bigint;
-  /** The result of the journal's transaction, if it is committed at or below `height`. The error is empty on success. */
+  /** The result of the journal's transaction, if it is committed up to `height`. The error is empty on success. */
   readonly receipt: { readonly error: string } | undefined;
 }
 

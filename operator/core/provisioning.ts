@@ -103,8 +103,8 @@ function planShared({ isConfigCurrent, hasRpcService }: Observation): Step | und
 }
 
 /**
- * Kubernetes counts a paused validator with a ready pod as available, and would let a drain evict another one. So evictions
- * are forbidden from before the first pause of a rollout until after its last unpause.
+ * Kubernetes counts a paused validator with a ready pod as available, and would let a drain evict another one. So
+ * evictions are forbidden from before the first pause of a rollout until after its last unpause.
  */
 function planBudget({ budget, chain, journal }: Observation, validators: readonly Validator[]): Step | undefined {
   if (budget === undefined) {
@@ -149,7 +149,7 @@ function retiredObjects({ journal, objects }: Observation): [id: number, objects
   return [...objects].filter(([id]) => id < journal.nextId && !journal.members.some((one) => one.id === id));
 }
 
-/** Its volume is deleted afterwards. Other work goes on meanwhile, because a pod on an unreachable machine may never stop. */
+/** Its volume is deleted afterwards. Other work goes on, because a pod on an unreachable machine may never stop. */
 export function awaitRetiredPods(observation: Observation): Step[] {
   return retiredObjects(observation)
     .filter(([, { pod }]) => pod !== undefined)

@@ -112,8 +112,8 @@ function planActive(observation: Observation, validator: Validator): Step | unde
 }
 
 /**
- * Without a running chain nothing can be paused and no node becomes ready, yet a new version may be the remedy. So pods are
- * replaced one at a time, each after the previous one has started.
+ * Without a running chain nothing can be paused and no node becomes ready, yet a new version may be the remedy. So pods
+ * are replaced one at a time, each after the previous one has started.
  */
 export function planWithoutChain(observation: Observation, validators: readonly Validator[]): Step {
   const { desired, journal } = observation;

@@ -44,7 +44,7 @@ function describeStake({ stake, isActive }: Validator): string {
   return isActive ? 'Active' : 'Paused';
 }
 
-/** Every condition but `Available` carries the reason of the current step, so any of them says what the operator waits for. */
+/** Every condition but `Available` has the reason of the current step, so each says what the operator waits for. */
 export function describeConditions(
   { metadata, status }: Network,
   isAvailable: boolean,

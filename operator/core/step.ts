@@ -1,8 +1,8 @@
 import type { Journal, PlannedTransaction } from './resource.ts';
 
 /**
- * One change to the cluster or the chain. A process may perform it arbitrarily late, after another has moved on, so each
- * is idempotent or has a precondition that has become false by then.
+ * One change to the cluster or the chain. A process may perform it arbitrarily late, after another has moved on, so
+ * each is idempotent or has a precondition that has become false by then.
  */
 export type Action =
   | { readonly kind: 'createTreasury' | 'createGenesis' | 'createRpcService' | 'createDisruptionBudget' }

@@ -17,7 +17,7 @@ const MAX_SOURCES = 3;
 /** A commit needs only a quorum, so a healthy validator is absent from a few blocks in a row now and then. */
 const RECENT_BLOCKS = 5;
 
-/** A network's chain during one pass. Nodes are reached by the addresses of their pods, because a Service would hide which one answers. */
+/** A network's chain during one pass. It uses pod addresses, because a Service would hide which node answers. */
 export class Chain {
   readonly #network: Network;
   readonly #objects: Observation['objects'];
@@ -116,7 +116,7 @@ export class Chain {
   }
 }
 
-/** Undefined if the transaction is in no block up to `height`. @throws TX_NOT_FOUND if the node has not searched that far */
+/** Undefined if the transaction is in no block up to `height`. @throws TX_NOT_FOUND if the node is behind that */
 async function findReceipt(client: Client, hash: string, height: bigint): Promise<ChainState['receipt']> {
   try {
     const committed = await client.call(getTx, { hash });
@@ -131,8 +131,8 @@ async function findReceipt(client: Client, hash: string, height: bigint): Promis
 }
 
 /**
- * After a machine restarts, the address in a pod's status may belong to a node of another network for a moment. Its height would
- * enter the journal, and this network's nodes would count as lagging from then on.
+ * After a machine restarts, the address in a pod's status may belong to a node of another network for a moment. Its
+ * height would enter the journal, and this network's nodes would count as lagging from then on.
  */
 async function hasGenesis(url: string, hash: string | undefined): Promise<boolean> {
   const request = { method: 'HEAD', redirect: 'error', signal: AbortSignal.timeout(NODE_TIMEOUT_MS) } as const;

@@ -21,7 +21,7 @@ const REQUEST_TIMEOUT_MS = 20_000;
 
 const listedSchema = z.object({ items: z.array(z.object({ metadata: networkSchema.shape.metadata })) });
 
-/** The Kubernetes API of one namespace. Reads bypass caches. Every method throws OPERATOR_CONFLICT and OPERATOR_API_FAILED. */
+/** The Kubernetes API of one namespace. Reads bypass caches. Methods throw OPERATOR_CONFLICT, OPERATOR_API_FAILED. */
 export class Cluster {
   readonly namespace: string;
   readonly #objects: KubernetesObjectApi;
@@ -31,7 +31,7 @@ export class Cluster {
   readonly #networks: CustomObjectsApi;
   readonly #resource: { group: string; version: string; plural: string; namespace: string };
 
-  /** Uses $KUBECONFIG, ~/.kube/config or the pod's service account. @param namespace default: that of the current context */
+  /** Uses $KUBECONFIG, ~/.kube/config or the pod's service account. @param namespace by default the context's */
   constructor(namespace: string | undefined) {
     const config = new KubeConfig();
     config.loadFromDefault();

@@ -78,7 +78,7 @@ export class Simulation {
     }
   }
 
-  /** Runs until a status that was observed from now on has this reason. Undefined stands for a network that is up to date. */
+  /** Runs until a status that is observed from now on has this reason. Undefined means that all is up to date. */
   untilReason(reason: string | undefined): void {
     const since = ++this.cluster.resourceVersion;
     this.until(() => this.#reportedVersion > since && this.step?.reason === reason);

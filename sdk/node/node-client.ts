@@ -13,8 +13,8 @@ import { QueryClient } from '../client/queries/query-client.ts';
 const IDLE_MS = 4_000;
 
 /**
- * The client library's queries over Node's HTTP client, which loads faster than `fetch`, costs less for each request, and accepts
- * every port. It honours HTTP(S)_PROXY, and verifies HTTPS certificates.
+ * The client library's queries over Node's HTTP client, which loads faster than `fetch`, costs less for each request,
+ * and accepts every port. It honours HTTP(S)_PROXY, and verifies HTTPS certificates.
  */
 export class NodeClient extends QueryClient {
   protected override unreachableFix = 'Check that the node is running (potoroo start), and check --node or --home';

@@ -51,8 +51,8 @@ export async function runByronNode(
 }
 
 /**
- * Nodes that share a configuration directory need separate homes, so the default is beside the database. It is not inside
- * it, because the database may turn out to belong to another node.
+ * Nodes that share a configuration directory need separate homes, so the default is beside the database. It is not
+ * inside it, because the database may turn out to belong to another node.
  */
 function homeOf({ home, config, databasePath }: NodeFlags): string {
   if (home !== undefined) return home;

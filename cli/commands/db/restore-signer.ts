@@ -7,8 +7,8 @@ import { recordOwner, type SignerHome } from '../signer/home.ts';
 import { recordStatus } from '../signer/status.ts';
 
 /**
- * A signer without a record takes the last stored block for the end of the chain. After a restore, it would sign again at the
- * heights between the backup and the loss.
+ * A signer without a record takes the last stored block for the end of the chain. After a restore, it would sign again
+ * at the heights between the backup and the loss.
  * @returns what the operator should know, if anything
  * @throws RESTORE_SIGNER_UNSAFE
  */

@@ -11,7 +11,8 @@ const MEASURED_BLOCKS = 20;
 const ASSUMED_INTERVAL_MS = 500;
 
 /**
- * Guards the activation of something that the node lacks. Every such node stops at that height, and then nothing can cancel it.
+ * Guards the activation of something that the node lacks. Every such node stops at that height, and then nothing can
+ * cancel it.
  * @param lacking for example "the feature burn_fee"
  * @throws USAGE if it would activate within a day, unless `isConfirmed`
  */

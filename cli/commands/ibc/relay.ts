@@ -21,7 +21,7 @@ import { EXIT_OK, print, printJson, reportError } from '../../terminal/terminal.
 import { version } from '../../version.ts';
 import { withChains } from './link.ts';
 
-/** Runs the supervised relayer as this process, until a signal or its parent process stops it. SIGHUP reopens the log. */
+/** Runs the supervised relayer as this process, until a signal or its parent stops it. SIGHUP reopens the log. */
 export async function serveRelayer(file: string, isChecked: boolean): Promise<never> {
   const stopping = new ShutdownTrigger();
   try {
@@ -79,7 +79,8 @@ export function relayOnce(file: string, json: boolean, isChecked: boolean): Prom
 }
 
 /**
- * Returns the links that do not pass their checks. The relayer starts if any link passes, or may pass once its nodes are up.
+ * Returns the links that do not pass their checks. The relayer starts if any link passes, or may pass once its nodes
+ * are up.
  * @throws IBC_CHECK_FAILED, KEY_*
  */
 async function checkFirst(chains: Chains, config: IbcConfig, log: Logger): Promise<CompleteLink[]> {

@@ -26,7 +26,10 @@ export interface HomeOptions {
   readonly protection: KeyProtection;
 }
 
-/** Creates a home that `requireNoHome` has accepted, and returns its validator key. @throws HOME_EXISTS, PORTS_EXHAUSTED, CONFIG_INVALID, KEY_* */
+/**
+ * Creates a home that `requireNoHome` has accepted, and returns its validator key.
+ * @throws HOME_EXISTS, PORTS_EXHAUSTED, CONFIG_INVALID, KEY_*
+ */
 export async function initializeHome(layout: HomeLayout, options: HomeOptions): Promise<KeyInfo> {
   // More nodes may join a network that runs on one machine, so each gets its own ports.
   const isLocal = options.peers.length > 0 && options.peers.every(isLocalAddress);

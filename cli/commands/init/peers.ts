@@ -11,14 +11,17 @@ const DIALABLE = /^\/(?:ip4|ip6|dns|dns4|dns6)\/([^/]+)\/tcp\/(\d{1,5})(?=\/p2p\
 /** Loopback, unspecified and link-local hosts. */
 const OWN = /^(?:127\.|0\.0\.0\.0$|::1?$|fe80:|localhost$)/i;
 
-/** The announced addresses of a node and its peers that this machine can dial. @throws NODE_ANSWER, and the other errors of nodes */
+/** The announced addresses of a node and its peers that this machine can dial. @throws the node's errors */
 export async function fetchPeerAddresses(client: NodeClient): Promise<string[]> {
   const { self, peers } = await client.call(listPeers);
   const announced = [self, ...peers].filter(({ connected }) => connected).flatMap(({ addresses }) => addresses);
   return filterDialable(announced, client.url);
 }
 
-/** Keeps the addresses that this machine can dial. @param urls of the nodes that may have reported them; loopback counts only if all are local */
+/**
+ * Keeps the addresses that this machine can dial.
+ * @param urls of the nodes that may have reported them; loopback counts only if all are local
+ */
 export function filterDialable(announced: readonly string[], urls: string): string[] {
   const isLocal = splitUrls(urls).every((url) => OWN.test(hostOf(new URL(url))));
   const plain = announced.flatMap((address) => DIALABLE.exec(address)?.[0] ?? []);

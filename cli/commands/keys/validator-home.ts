@@ -42,7 +42,7 @@ export async function findValidatorHome({ path, address }: KeyInfo): Promise<Val
   };
 }
 
-/** Prints a note if the key is a validator key. A damaged home must not block access to the key, so errors are only noted. */
+/** Prints a note for a validator key. A damaged home must not block access to the key, so errors are only noted. */
 export async function warnIfValidatorKey(key: KeyInfo, text: (validator: ValidatorHome) => string): Promise<void> {
   try {
     const validator = await findValidatorHome(key);

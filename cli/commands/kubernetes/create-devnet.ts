@@ -56,8 +56,9 @@ interface Member {
 type Api = Pick<KubernetesApi, 'get' | 'request'>;
 
 /**
- * Creates the Secrets and ConfigMaps that do not exist yet. It never sends the data of one that does, so it cannot overwrite a key.
- * The genesis is stored last: a run that was interrupted is completed by the next one, with the same keys.
+ * Creates the Secrets and ConfigMaps that do not exist yet. It never sends the data of one that does, so it cannot
+ * overwrite a key. The genesis is stored last: a run that was interrupted is completed by the next one, with the same
+ * keys.
  * @throws DEVNET_INCOMPLETE, KUBERNETES_*, KEY_FILE_INVALID, GENESIS_*
  */
 export async function createDevnet(api: Api, options: DevnetOptions): Promise<DevnetSummary> {
@@ -124,7 +125,7 @@ export async function createDevnet(api: Api, options: DevnetOptions): Promise<De
   };
 }
 
-/** Reads an object, and annotates one that release 0.5.0 created. The chart of that release grants no right to do so. */
+/** Reads an object, and annotates one that release 0.5.0 created. That release's chart grants no right to do so. */
 async function readAndProtect(api: Api, path: string): Promise<StoredObject | null> {
   const stored = await api.get<StoredObject>(path);
   if (stored === null || stored.metadata?.annotations?.[SYNC_OPTIONS] !== undefined) return stored;

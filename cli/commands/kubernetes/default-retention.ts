@@ -6,8 +6,8 @@ import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 
 /**
- * A pod's volume is small, so a new node prunes unless it is told otherwise. Only the volume knows whether it is new: under
- * `helm template` and Argo CD, an upgrade looks like an installation.
+ * A pod's volume is small, so a new node prunes unless it is told otherwise. Only the volume knows whether it is new:
+ * under `helm template` and Argo CD, an upgrade looks like an installation.
  */
 
 /** An idle chain then takes a third of the volume, and one with 10 transfers per second half. */
@@ -22,8 +22,8 @@ export function retentionForVolume(sizeBytes: number): number {
 }
 
 /**
- * The retention for a node whose configuration has none. Undefined keeps every block. A home that has once run without this
- * default never gets it, so no archive is pruned.
+ * The retention for a node whose configuration has none. Undefined keeps every block. A home that has once run without
+ * this default never gets it, so no archive is pruned.
  * @param given the configuration with its environment, without defaults
  */
 export function chooseDefaultRetention(layout: HomeLayout, { database = {} }: NodeConfigInput): number | undefined {

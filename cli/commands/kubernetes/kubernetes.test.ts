@@ -15,7 +15,7 @@ import { createDevnet, type DevnetOptions } from './create-devnet.ts';
 import { retentionForVolume } from './default-retention.ts';
 import { prepareHome } from './prepare-home.ts';
 
-/** The scenario `kubernetes` runs both commands against a real API server. These are the cases that it does not reach. */
+/** The cases that the scenario `kubernetes`, which runs against a real API server, does not reach. */
 
 const OPTIONS: DevnetOptions = {
   namespace: 'ns',

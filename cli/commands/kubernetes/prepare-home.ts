@@ -108,7 +108,7 @@ export async function prepareHome(
   };
 }
 
-/** Each further pod of a StatefulSet gets the same key and an empty volume, so no lock or safety record would stop it. */
+/** A further pod of a StatefulSet gets the same key and an empty volume, so no lock or safety record stops it. */
 function requireFirstPod(pod: string): void {
   if (pod.endsWith('-0')) return;
   throw new CodedError(
@@ -130,7 +130,7 @@ function requireAddress(key: MountedKey | undefined, wanted: string): void {
   );
 }
 
-/** Null for a servicer or gateway. A genesis file is downloaded only once, so that a restart does not depend on another node. */
+/** Null for a servicer or gateway. The file is downloaded only once, so that a restart needs no other node. */
 async function loadGenesis(layout: HomeLayout, sources: HomeSources): Promise<LoadedGenesis | null> {
   const { genesis: file, genesisFrom: url, genesisHash } = sources;
   if (file === undefined && url === undefined) return null;

@@ -14,7 +14,7 @@ import { type ChaosChoice, runLocalnet } from './run.ts';
 
 /** Each validator has its own process, threads and database; more than this is no longer a local network. */
 const MAX_VALIDATORS = 32;
-/** Each connects to every public validator, which admits 32 non-validators. Some slots stay free for nodes that join. */
+/** Each connects to every public validator, which admits 32 non-validators. Some slots stay free for new nodes. */
 const MAX_FULL_NODES = 16;
 /** Above the size of any local network, which reports its own range. */
 const MAX_NODE_NUMBER = 99;

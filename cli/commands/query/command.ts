@@ -89,7 +89,7 @@ const queryCommands = (): Command[] => [
     argument: address,
     atHeight: true,
     example: 'balance 0554f492a74730076d738a63bf7a4a8e581dbc15',
-    // A balance can exceed the precision of JSON.parse, so the text output uses the account route, which returns a string.
+    // A balance can exceed the precision of JSON.parse, so the text output uses the account route's string.
     route: getAccount,
     jsonRoute: getBalance,
     request: (text, height) => ({ address: text, height }),

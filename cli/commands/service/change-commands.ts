@@ -99,7 +99,7 @@ export function editCommand(): Command {
     });
 }
 
-/** Without this check, editing an unknown ID would add it and cost add_service_fee. @throws SERVICE_UNKNOWN, SERVICE_TAKEN */
+/** Otherwise, editing an unknown ID would add it and cost add_service_fee. @throws SERVICE_UNKNOWN, SERVICE_TAKEN */
 async function readOwnService(client: NodeClient, id: string, address: string): Promise<Offer> {
   const service = await findService(client, id, 0);
   if (!service?.owner)

@@ -43,8 +43,8 @@ export function readExport(name: string, owner: RecordOwner): ExportedRecord {
 }
 
 /**
- * Merges an export into the safety record, or creates the record from it. The signed position never decreases. The record
- * is bound to this machine and file.
+ * Merges an export into the safety record, or creates the record from it. The signed position never decreases. The
+ * record is bound to this machine and file.
  * @param soleSigner the operator confirms that there is no other signer, so a copied or stale record is accepted
  * @throws SIGNER_RISK, SIGNER_RECORD_*, SIGNER_RECORDS_CONTRADICT
  */

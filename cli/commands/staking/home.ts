@@ -4,7 +4,7 @@ import { CodedError } from '../../../runtime/errors.ts';
 import { resolveHome } from '../../client/resolve-node.ts';
 import { hostAndPort, isLocalAddress } from '../init/peers.ts';
 
-/** The validator key of a home. @param home undefined for the default home. @throws HOME_MISSING, SIGNER_ELSEWHERE, KEY_FILE_* */
+/** The validator key of this home, or of the default one. @throws HOME_MISSING, SIGNER_ELSEWHERE, KEY_FILE_* */
 export function readHomeValidatorKey(home: string | undefined): Promise<KeyInfo> {
   const { remote, key_file } = loadConfig(resolveHome({ home }).home).signer;
   if (remote === '') return readKeyInfo(key_file);
@@ -15,7 +15,10 @@ export function readHomeValidatorKey(home: string | undefined): Promise<KeyInfo>
   );
 }
 
-/** The public P2P address of the home's node, as host:port. A hidden validator gives a sentry's. @throws HOME_MISSING, SERVICE_URL_UNKNOWN */
+/**
+ * The public P2P address of the home's node, as host:port. A hidden validator gives a sentry's.
+ * @throws HOME_MISSING, SERVICE_URL_UNKNOWN
+ */
 export function readHomeServiceUrl(home: string | undefined): string {
   const layout = resolveHome({ home });
   const { listen, announce, peers, sentries } = loadConfig(layout.home).p2p;

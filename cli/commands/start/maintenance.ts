@@ -7,8 +7,8 @@ import { watchInterrupt } from '../../process/signals.ts';
 import { note } from '../../terminal/terminal.ts';
 
 /**
- * Maintenance mode: while a file says `true`, `potoroo start` runs no node, and only keeps its container alive. The process
- * exits at each change and is restarted, so a node always begins with a new process and a new startup probe.
+ * Maintenance mode: while a file says `true`, `potoroo start` runs no node, and only keeps its container alive. The
+ * process exits at each change and is restarted, so a node always begins with a new process and a new startup probe.
  */
 
 /** Names the file. It is not a configuration key, so releases without this mode ignore it. */
@@ -27,7 +27,7 @@ export async function stopForMaintenance(file: string): Promise<void> {
   process.kill(process.pid, 'SIGTERM');
 }
 
-/** Passes liveness probes and fails readiness probes until maintenance ends or a signal arrives. The home stays unlocked. */
+/** Passes liveness probes and fails readiness probes until maintenance ends or a signal arrives. It takes no lock. */
 export async function waitInMaintenance(file: string, home: string): Promise<void> {
   const { createMetricsServer } = await import('../../../actors/telemetry/io/server.ts');
   const server = createMetricsServer({

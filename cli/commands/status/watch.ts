@@ -24,7 +24,7 @@ export async function* watch(layout: HomeLayout): AsyncGenerator<NodeProbe> {
   }
 }
 
-/** Ends when the node stops, goes silent or refuses the subscription, as older versions and nodes with restricted events do. */
+/** Ends when the node stops, goes silent or refuses to subscribe, as older and restricted nodes do. */
 async function* nodeEvents(url: string | null | undefined): AsyncGenerator<unknown> {
   if (!url) return;
   const client = new NodeClient(url, { retries: 0 });

@@ -53,7 +53,7 @@ function metricsUrl(home: HomeLayout): string {
   );
 }
 
-/** Fetches the spans of the transaction and of the blocks that included it. @throws TRACE_MISSING, the node's TRACES_OFF */
+/** Fetches the spans of the transaction and of the blocks that included it. @throws TRACE_MISSING, TRACES_OFF */
 function fetchSpans(hash: string, url: string): Promise<Span[]> {
   return withClient(url, async (client) => {
     const read = (trace: string): Promise<Span[]> => client.requestJson(`/traces/${trace}`, null, spansSchema);

@@ -10,8 +10,8 @@ const UNITS = 'Amounts are in uPOKT (1 POKT = 1,000,000 uPOKT) unless a denom is
 type Fields = Readonly<Record<string, Json>>;
 
 /**
- * Every signed field, decoded from the bytes that are signed. The file's author is not trusted, so long values come first, where they
- * cannot scroll the recipient and the amount off the screen.
+ * Every signed field, decoded from the bytes that are signed. The file's author is not trusted, so long values come
+ * first, where they cannot scroll the recipient and the amount off the screen.
  */
 export function describeTransaction(transaction: UnsignedTransaction): string[] {
   const { network_id, valid_until_height, nonce, signer, message, memo, max_fee } = toTransactionFile(transaction);
@@ -43,7 +43,10 @@ function formatFields(fields: Fields): string[] {
   return rows.map(({ name, text }) => `${name.padEnd(width)}  ${text}`);
 }
 
-/** Anything but one ASCII word is shown as JSON. Escapes keep padding from imitating a row, and other scripts from imitating an address. */
+/**
+ * Anything but one ASCII word is shown as JSON. Escapes keep padding from imitating a row, and other scripts from
+ * imitating an address.
+ */
 function valueText(value: Json): string {
   if (typeof value === 'string' && /^[!#-~]+$/.test(value)) return value;
   return JSON.stringify(value).replace(/[^ -~]|(?<= ) /g, escapeCodeUnit);

@@ -12,7 +12,7 @@ import { checkRun, type LocalnetOptions, printVerdict, reportInterrupted } from 
 import { linkNetworks } from './link.ts';
 import { followPair, formatIntroduction } from './screen.ts';
 
-/** After Ctrl-C, the time for a handshake step to be committed and its ID saved. Otherwise the next start repeats the step. */
+/** After Ctrl-C, the time for a handshake step to be committed and saved. Otherwise the next start repeats it. */
 const LAST_STEP_MS = 3_000;
 
 interface Session {
