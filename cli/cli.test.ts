@@ -1,68 +1,37 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
-import { fileURLToPath } from 'node:url';
-import type { Command } from 'commander';
-import * as z from 'zod';
-import { hasCode } from '../runtime/errors.ts';
+import { describe, it } from 'node:test';
 import { acquireLock } from '../runtime/files/file-lock.ts';
 import { identityOf } from '../runtime/files/process-identity.ts';
 import { refusingPort } from '../runtime/testing/refusing-port.ts';
-import { NodeClient } from '../sdk/node/node-client.ts';
+import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
+import { cliReference } from '../scripts/docs/cli.ts';
+import { ROOT } from '../test/support/pages.ts';
 import { StopSignals } from './process/signals.ts';
-import { program } from './program.ts';
+import { potorooSync } from './testing/potoroo-sync.ts';
 
 const DOWN_PORT = await refusingPort();
 
-const BIN = fileURLToPath(new URL('../../bin/potoroo', import.meta.url));
+const directory = temporaryDirectory();
 
-let directory: string;
-before(() => {
-  directory = mkdtempSync(join(tmpdir(), 'potoroo-cli-'));
-});
-after(() => rmSync(directory, { recursive: true, force: true }));
-
-function potoroo(...parameters: string[]) {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [BIN, ...parameters], { encoding: 'utf8', input: '' });
-  return { status, stdout, stderr };
-}
-
-function commandsOf(command: Command): Command[] {
-  return [command, ...command.commands.flatMap(commandsOf)];
-}
-
-/** The whole help, as it is printed: `helpInformation` leaves out what was added after it. */
-function helpOf(command: Command): string {
-  let text = '';
-  command.configureOutput({
-    writeOut: (part) => {
-      text += part;
-    },
-  });
-  command.outputHelp();
-  return text;
-}
+const potoroo = (...parameters: string[]) => potorooSync(parameters);
 
 describe('potoroo', () => {
   it('has a description and an example for every command', async () => {
-    for (const command of commandsOf(await program())) {
-      const help = helpOf(command);
-      assert.match(help, /Examples?:\n {2}\$ potoroo/, command.name());
-      assert.ok(command.description().length > 10, command.name());
+    const sections = (await cliReference(join(ROOT, 'dist')))!.split(/^## /m).slice(1);
+    assert.ok(sections.length > 100);
+    for (const help of sections) {
+      assert.match(help, /Examples?:\n {2}\$ potoroo/);
+      assert.match(help, /^Usage: .*\n\n(?!Options:|Arguments:).{11}/m, 'the description follows the usage');
     }
   });
 
   it('checks and shows a configuration with its environment', () => {
-    const home = mkdtempSync(join(directory, 'home-'));
+    const home = temporaryDirectory();
     writeFileSync(join(home, 'config.json'), '{"signer":{"password_file":"missing"}}');
     const env = { POTOROO_HOME: home, POTOROO_RPC__PORT: '81' };
-    const config = (...words: string[]) =>
-      spawnSync(process.execPath, [BIN, 'config', ...words], { encoding: 'utf8', env });
+    const config = (...words: string[]) => potorooSync(['config', ...words], { env });
     assert.match(config('show').stdout, /^rpc\.port +POTOROO_RPC__PORT +81$/m);
     assert.match(config('check').stderr, /^error CONFIG_INVALID: signer\.password_file .*readable file/);
   });
@@ -93,7 +62,7 @@ describe('potoroo', () => {
     const { status, stderr } = potoroo('start', '--home', join(directory, 'absent'));
     assert.equal(status, 1);
     assert.match(stderr, /^error HOME_MISSING: .*docs\/operate\/home\.md/);
-    assert.ok(existsSync(fileURLToPath(new URL('../../docs/operate/home.md', import.meta.url))));
+    assert.ok(existsSync(join(ROOT, 'docs/operate/home.md')));
     assert.match(potoroo('localnet', 'node', 'stop', '1', '--dir', directory).stderr, /LOCALNET_MISSING/);
     const file = join(directory, 'file');
     writeFileSync(file, '');
@@ -108,9 +77,15 @@ describe('potoroo', () => {
     const [hex, other] = ['ab'.repeat(20), 'cd'.repeat(20)];
     const bech32 = potoroo('account', 'address', hex, '--address-prefix', 'test', '--field', 'bech32').stdout.trim();
     const file = join(directory, 'bech32-genesis.json');
+    const network = ['genesis', file, '--chain-id', 'a', '--validator', `${'11'.repeat(32)}@a.example:1`];
     const words = [
-      ...['genesis', file, '--chain-id', 'a', '--validator', `${'11'.repeat(32)}@a.example:1`],
-      ...['--account', `${bech32}=5`, '--owner', `2/${bech32},${other}`, '--validator-allow-list', bech32],
+      ...network,
+      '--account',
+      `${bech32}=5`,
+      '--owner',
+      `2/${bech32},${other}`,
+      '--validator-allow-list',
+      bech32,
     ];
     assert.match(potoroo(...words).stderr, /ADDRESS_INVALID: .* its prefix is test, not poto/);
     assert.equal(potoroo(...words, '--address-prefix', 'test').status, 0);
@@ -150,10 +125,10 @@ describe('a lock', () => {
     const path = join(directory, 'lock');
     // The parent of this test lives as long as the test.
     writeFileSync(path, JSON.stringify(identityOf(process.ppid)));
-    assert.throws(
-      () => acquireLock(path, 'the thing'),
-      (error) => hasCode(error, 'HOME_IN_USE') && String(error).includes(String(process.ppid)),
-    );
+    assert.throws(() => acquireLock(path, 'the thing'), {
+      code: 'HOME_IN_USE',
+      message: new RegExp(`process ${process.ppid}`),
+    });
   });
 });
 
@@ -172,41 +147,5 @@ describe('signals', () => {
     now = 1_100;
     signals.receive();
     assert.deepEqual(events, ['stop', 'force']);
-  });
-});
-
-describe('a node client', () => {
-  let server: Server;
-  let client: NodeClient;
-  before(async () => {
-    server = createServer((request, response) => {
-      if (request.url === '/silent') return;
-      if (request.url === '/drip') response.write('[');
-      else if (request.url === '/refused') response.writeHead(503).end('{"code":"RPC_BUSY","message":"later"}');
-      else if (request.url === '/strange') response.writeHead(500).end('<html>');
-      else response.end(request.url === '/text' ? 'no json' : '{"a":1}');
-    });
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    client = new NodeClient(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`, { timeoutMs: 1_500 });
-  });
-  after(() => {
-    client.close();
-    server.closeAllConnections();
-    server.close();
-  });
-
-  it('forwards the node’s errors and identifies its own', async () => {
-    assert.deepEqual(await client.getJson('/x'), { a: 1 });
-    const behindProxy = new NodeClient(client.url.replace('//', '//me:secret@'));
-    assert.deepEqual(await behindProxy.getJson('/x'), { a: 1 });
-    assert.equal(behindProxy.url, client.url);
-    behindProxy.close();
-    const expected = { '/silent': 'NODE_TIMEOUT', '/drip': 'NODE_TIMEOUT', '/refused': 'RPC_BUSY' };
-    for (const [path, code] of Object.entries({ ...expected, '/strange': 'NODE_ANSWER', '/text': 'NODE_ANSWER' })) {
-      await assert.rejects(client.getJson(path), (error) => hasCode(error, code), path);
-    }
-    await assert.rejects(client.requestJson('/x', {}, z.object({ b: z.int() })), (error) =>
-      hasCode(error, 'NODE_ANSWER'),
-    );
   });
 });

@@ -1,15 +1,13 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { after, test } from 'node:test';
+import { test } from 'node:test';
 import { homeLayout } from '../runtime/files/home-layout.ts';
+import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
 import { type ByronConfig, type ByronOverrides, loadByronConfig } from './byron.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-byron-config-'));
-const home = join(directory, 'home');
-mkdirSync(home);
-after(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory();
+const home = temporaryDirectory();
 
 /** Loads a file that lies outside the home: YAML for a text or bytes, JSON for an object. */
 function load(content: string | object, flags: ByronOverrides = {}): ByronConfig {

@@ -1,19 +1,14 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
-import { CodedError, hasCode } from '../runtime/errors.ts';
-import { homeLayout } from '../runtime/files/home-layout.ts';
+import { describe, it } from 'node:test';
+import { CodedError } from '../runtime/errors.ts';
+import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
 import { createHome } from './home.ts';
 import { loadConfig, parseConfig } from './load.ts';
 import { configJsonSchema } from './schema.ts';
 
-let directory: string;
-before(() => {
-  directory = mkdtempSync(join(tmpdir(), 'potoroo-config-'));
-});
-after(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory();
 
 /** The error that a config.json with this content gives. */
 function refusal(content: unknown): CodedError {
@@ -104,21 +99,19 @@ describe('configuration', () => {
 });
 
 describe('home', () => {
+  const contents = { config: { rpc: { port: 1234 } }, genesis: '{}', validatorKey: '{"seed":""}' };
+  const newHome = () => createHome(temporaryDirectory(), contents);
+
   it('is created once, with secrets that only the owner can read', () => {
-    const home = join(directory, 'home');
-    const parts = { config: { rpc: { port: 1234 } }, genesis: '{}', validatorKey: '{"seed":""}' };
-    const layout = createHome(home, parts);
+    const layout = newHome();
     assert.equal(statSync(layout.validatorKey).mode & 0o777, 0o600);
     assert.equal(statSync(layout.keys).mode & 0o777, 0o700);
     assert.equal(readFileSync(layout.genesis, 'utf8'), '{}');
-    assert.throws(
-      () => createHome(home, parts),
-      (error) => hasCode(error, 'HOME_EXISTS'),
-    );
+    assert.throws(() => createHome(layout.home, contents), { code: 'HOME_EXISTS' });
   });
 
   it('is read as editors save it', () => {
-    const layout = homeLayout(join(directory, 'home'));
+    const layout = newHome();
     const text = '\ufeff{\r\n  "rpc": { "port": 1234 }\r\n}\r\n';
     for (const bytes of [Buffer.from(text), Buffer.from(text, 'utf16le')]) {
       writeFileSync(layout.config, bytes);
@@ -128,21 +121,16 @@ describe('home', () => {
   });
 
   it('is loaded with absolute paths', () => {
-    const config = loadConfig(join(directory, 'home'));
+    const { home, genesis } = newHome();
+    const config = loadConfig(home);
     assert.equal(config.rpc.port, 1234);
-    assert.equal(config.genesis_file, homeLayout(join(directory, 'home')).genesis);
+    assert.equal(config.genesis_file, genesis);
     assert.equal(config.rpc.address_file, '');
   });
 
   it('is rejected if the directory is not a home', () => {
-    assert.throws(
-      () => loadConfig(join(directory, 'absent')),
-      (error) => hasCode(error, 'HOME_MISSING'),
-    );
+    assert.throws(() => loadConfig(join(directory, 'absent')), { code: 'HOME_MISSING' });
     writeFileSync(join(directory, 'config.json'), 'x');
-    assert.throws(
-      () => loadConfig(directory),
-      (error) => hasCode(error, 'CONFIG_UNREADABLE'),
-    );
+    assert.throws(() => loadConfig(directory), { code: 'CONFIG_UNREADABLE' });
   });
 });

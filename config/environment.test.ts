@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, describe, it } from 'node:test';
+import { describe, it } from 'node:test';
 import { listSettings } from '../cli/commands/config/settings.ts';
+import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
 import { environmentWarnings } from './environment.ts';
 import { parseConfig, traceConfig } from './load.ts';
 import { configJsonSchema } from './schema.ts';
 
-const home = mkdtempSync(join(tmpdir(), 'potoroo-environment-'));
-after(() => rmSync(home, { recursive: true, force: true }));
+const home = temporaryDirectory();
 
 function trace(environment: Record<string, string>, file: object = {}) {
   writeFileSync(join(home, 'config.json'), JSON.stringify(file));

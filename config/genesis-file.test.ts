@@ -1,19 +1,17 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { genesisJson } from '../actors/pocket/chain/genesis/genesis.ts';
 import { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
 import { testGenesis, testValidators } from '../actors/pocket/chain/testing/fixtures.ts';
 import { readPinnedText } from '../runtime/files/pinned-text.ts';
+import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
 import { pinGenesis, readGenesis } from './genesis-file.ts';
 import { pinGenesisApart } from './pin-genesis-apart.ts';
 
-test('a genesis file gives the same genesis however it was saved, and errors name the file', (context) => {
-  const directory = mkdtempSync(join(tmpdir(), 'genesis-'));
-  context.after(() => rmSync(directory, { recursive: true }));
-  const file = join(directory, 'genesis.json');
+test('a genesis file gives the same genesis however it was saved, and errors name the file', () => {
+  const file = join(temporaryDirectory(), 'genesis.json');
   const text = testGenesis(testValidators(2));
   const expected = genesisJson(parseGenesis(text));
   const capitals = text.replace(/"[0-9a-f]{40,}"/g, (hex) => hex.toUpperCase().replace('"', '"0x'));
@@ -25,25 +23,15 @@ test('a genesis file gives the same genesis however it was saved, and errors nam
   }
   const refused = (content: string | Buffer, code: string, message: RegExp): void => {
     writeFileSync(file, content);
-    assert.throws(
-      () => readGenesis(file),
-      (error: { code: string; message: string }) => {
-        assert.equal(error.code, code);
-        assert.match(error.message, message);
-        assert.ok(error.message.startsWith(`${file}: `), error.message);
-        return true;
-      },
-    );
+    assert.throws(() => readGenesis(file), { code, message: new RegExp(`^${file}: .*${message.source}`) });
   };
   refused('{\n  "chain_id": "x",\n}', 'GENESIS_INVALID', /line 3, column 1 .*comma/);
   refused('{"chain_id": "x"}', 'GENESIS_INVALID', /genesis_time/);
   refused(Buffer.from('{"chain_id": "é"}', 'latin1'), 'GENESIS_UNREADABLE', /line 1, column 15 is not valid UTF-8/);
 });
 
-test('a node keeps neither the accounts nor the text of a large genesis file, and notices if the file changes', async (context) => {
-  const directory = mkdtempSync(join(tmpdir(), 'genesis-'));
-  context.after(() => rmSync(directory, { recursive: true }));
-  const file = join(directory, 'genesis.json');
+test('a node keeps neither the accounts nor the text of a large genesis file, and notices if the file changes', async () => {
+  const file = join(temporaryDirectory(), 'genesis.json');
   const accounts = Array.from({ length: 20_000 }, (_, n) => ({
     address: n.toString(16).padStart(40, 'a'),
     amount: '1',

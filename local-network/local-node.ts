@@ -209,6 +209,6 @@ function openLog(path: string): number {
 
 /** Reads the end of the log, for a process that exited without reporting the reason. */
 function readLastError(path: string): string {
-  const lines = readFileSync(path).subarray(-LAST_WORDS_BYTES).toString().trimEnd().split('\n');
+  const lines = readFileSync(path).subarray(-LOG_TAIL_BYTES).toString().trimEnd().split('\n');
   return lines.findLast((line) => /^(error \w+:|\w*Error\b)/.test(line)) ?? lines.at(-1) ?? '';
 }

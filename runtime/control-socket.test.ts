@@ -1,23 +1,22 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import * as z from 'zod';
 import { type ControlServer, sendControlRequest, serveControlSocket } from './control-socket.ts';
 import { CodedError, hasCode } from './errors.ts';
+import { temporaryDirectory } from './testing/temporary-directory.ts';
 
 const schema = z.strictObject({ say: z.string() });
 const absent = (): CodedError => new CodedError('ABSENT', 'nobody listens');
 const options = { timeoutMs: 30_000, absent };
 
-let directory: string;
+const directory = temporaryDirectory();
 let server: ControlServer;
 let release: () => void;
 before(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'potoroo-order-'));
   const held = new Promise<void>((resolve) => {
     release = resolve;
   });
@@ -36,7 +35,6 @@ before(async () => {
 });
 after(() => {
   server.close();
-  rmSync(directory, { recursive: true, force: true });
 });
 
 const say = (text: string): Promise<unknown> => sendControlRequest(server.path, { say: text }, options);
@@ -99,7 +97,7 @@ describe('a control socket', () => {
 
   it('rejects clients above its limit, and accepts them again later', async () => {
     const silent = await Promise.all(Array.from({ length: 40 }, open));
-    await assert.rejects(say('hello'), (error) => hasCode(error, 'ORDER_UNANSWERED'));
+    await assert.rejects(say('hello'), { code: 'ORDER_UNANSWERED' });
     for (const socket of silent) socket.destroy();
     for (let tries = 0; ; tries++) {
       const answer = await say('hello').catch((error: unknown) => error);
@@ -132,7 +130,7 @@ describe('the path of a control socket', () => {
   it('fails with the error that the caller chose when no socket is there', async () => {
     const one = await echo(join(directory, 'y.sock'));
     one.close();
-    await assert.rejects(sendControlRequest(one.path, { say: 'a' }, options), (error) => hasCode(error, 'ABSENT'));
-    await assert.rejects(echo(join(directory, 'none', 'x.sock')), (error) => hasCode(error, 'ENOENT'));
+    await assert.rejects(sendControlRequest(one.path, { say: 'a' }, options), { code: 'ABSENT' });
+    await assert.rejects(echo(join(directory, 'none', 'x.sock')), { code: 'ENOENT' });
   });
 });

@@ -1,5 +1,3 @@
-import { type AdminTarget } from './admin.ts';
-import { startUnlessStopped } from './supervisor.ts';
 import type { ByronConfig } from '../../config/byron.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import type { GroupSpec } from '../../runtime/supervision/child-spec.ts';
@@ -11,8 +9,9 @@ import type { NetworkStart } from '../byron/network/config.ts';
 import { readTopologyFile } from '../byron/network/io/topology-file.ts';
 import type { StorageStart } from '../byron/storage/config.ts';
 import type { TelemetryStart } from '../telemetry/config.ts';
+import { type AdminTarget } from './admin.ts';
 import { backoffGroup, childSpec, restartIntensity } from './child-specs.ts';
-import { createSupervisor, type ProcessContext } from './supervisor.ts';
+import { createSupervisor, type ProcessContext, startUnlessStopped } from './supervisor.ts';
 
 /** Without a ledger snapshot, as with copied chunks, storage validates the whole chain before it is ready. */
 const REPLAY_TIMEOUT_MS = 6 * 3_600_000;

@@ -1,5 +1,3 @@
-import { type AdminTarget } from './admin.ts';
-import { startUnlessStopped } from './supervisor.ts';
 import { isDeepStrictEqual } from 'node:util';
 import type { PinnedGenesis } from '../../config/genesis-file.ts';
 import { pinGenesisApart } from '../../config/pin-genesis-apart.ts';
@@ -28,12 +26,13 @@ import { rpcProtocol } from '../pocket/rpc/protocol.ts';
 import type { SignerStart } from '../pocket/signer/config.ts';
 import type { UtilityStart } from '../pocket/utility/config.ts';
 import type { TelemetryConfig } from '../telemetry/config.ts';
+import { type AdminTarget } from './admin.ts';
 import { backoffGroup, childSpec, restartIntensity } from './child-specs.ts';
 import { HaltWatcher } from './halt-watcher.ts';
 import { PeerRequests } from './peer-requests.ts';
 import { withReadinessOf } from './readiness.ts';
 import { relayDrainMs, relayGroups, relayReloader } from './relays.ts';
-import { createSupervisor, type ProcessContext } from './supervisor.ts';
+import { createSupervisor, type ProcessContext, startUnlessStopped } from './supervisor.ts';
 
 export interface NodeOptions extends ProcessContext {
   readonly config: NodeConfig;

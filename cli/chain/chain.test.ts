@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
@@ -20,7 +19,8 @@ import {
 import { createHome } from '../../config/home.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { startEmbedded } from '../../runtime/postgres/embedded/embedded.ts';
-import { type Outcome, potoroo } from '../../test/support/command.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { potoroo, potorooJson } from '../../test/support/command.ts';
 import { lockHome } from '../process/lock.ts';
 
 const GENESIS = testGenesis({ window: 6 });
@@ -28,15 +28,11 @@ const BLOCKS = 6;
 
 /** One home has the embedded server, one a schema in a server of its operator. */
 describe('the chain of a stopped node', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-chain-'));
+  const directory = temporaryDirectory();
   const [own, other] = [join(directory, 'own'), join(directory, 'other')];
   const carried = join(directory, 'carried');
   let server: TestServer;
 
-  const json = ({ code, stdout, stderr }: Outcome) => {
-    assert.equal(code, 0, stderr);
-    return JSON.parse(stdout) as Record<string, unknown>;
-  };
   const refused = async (pattern: RegExp, ...parameters: string[]) => {
     const { code, stderr } = await potoroo(...parameters);
     assert.equal(code, 1);
@@ -49,10 +45,7 @@ describe('the chain of a stopped node', () => {
     createHome(own, { config: {}, genesis: GENESIS, validatorKey });
     createHome(other, { config: { database: { url: server.url, schema: 'other' } }, genesis: GENESIS });
   });
-  after(async () => {
-    await server.stop();
-    rmSync(directory, { recursive: true, force: true });
-  });
+  after(() => server.stop());
 
   it('is missing before the first start, and inspecting it does not create it', async () => {
     for (const home of [own, other])
@@ -71,7 +64,7 @@ describe('the chain of a stopped node', () => {
       }
       await actor.stop();
       assert.match((await potoroo('db', 'check', '--home', own)).stdout, /^sound: heights 0 to 6, 6 transactions$/m);
-      const { height } = json(await potoroo('snapshot', 'create', '--home', own, '--out', carried, '--json'));
+      const { height } = await potorooJson('snapshot', 'create', '--home', own, '--out', carried);
       assert.equal(height, BLOCKS - 1);
       await refused(/^error HOME_IN_USE/m, 'rollback', '--home', own, '--blocks', '1');
     } finally {
@@ -82,32 +75,27 @@ describe('the chain of a stopped node', () => {
 
   it('is rolled back by whole blocks', async () => {
     await refused(/^error ROLLBACK_SOLE_VALIDATOR/m, 'rollback', '--home', own, '--blocks', '2');
-    const { height, removed_blocks, journaled } = json(
-      await potoroo('rollback', '--home', own, '--blocks', '2', '--yes', '--json'),
+    const { height, removed_blocks, journaled } = await potorooJson(
+      'rollback',
+      '--home',
+      own,
+      '--blocks',
+      '2',
+      '--yes',
     );
     assert.deepEqual({ height, removed_blocks, journaled }, { height: 4, removed_blocks: 2, journaled: 2 });
-    const { sound, sound_to } = json(await potoroo('db', 'check', '--home', own, '--json'));
+    const { sound, sound_to } = await potorooJson('db', 'check', '--home', own);
     assert.deepEqual({ sound, sound_to }, { sound: true, sound_to: 4 });
     await refused(/^error ROLLBACK_BEYOND_GENESIS: .*at most 4/m, 'rollback', '--home', own, '--blocks', '5', '--yes');
   });
 
   it('is restored on another machine from a copy, if the copy is intact and committed', async () => {
     const genesis = homeLayout(own).genesis;
-    const { verified, height, block_hash } = json(
-      await potoroo('snapshot', 'verify', carried, '--genesis', genesis, '--json'),
-    );
+    const { verified, height, block_hash } = await potorooJson('snapshot', 'verify', carried, '--genesis', genesis);
     assert.deepEqual({ verified, height }, { verified: true, height: 5 });
-    await refused(
-      /^error LIGHT_HASH_FOREIGN/m,
-      'snapshot',
-      'restore',
-      carried,
-      '--home',
-      other,
-      '--trusted-hash',
-      '0'.repeat(64),
-    );
-    const restored = json(await potoroo('snapshot', 'restore', carried, '--home', other, '--json'));
+    const restore = ['snapshot', 'restore', carried, '--home', other];
+    await refused(/^error LIGHT_HASH_FOREIGN/m, ...restore, '--trusted-hash', '0'.repeat(64));
+    const restored = await potorooJson(...restore);
     assert.equal(restored.block_hash, block_hash);
     assert.match((await potoroo('db', 'check', '--home', other)).stdout, /^sound: heights 5 to 5/m);
     await refused(/^error ROLLBACK_BEFORE_STATE: .*height 5/m, 'rollback', '--home', other, '--blocks', '1');

@@ -1,7 +1,5 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { createServer, request } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { after, before, type TestContext, test } from 'node:test';
@@ -17,6 +15,7 @@ import { genesisText, NETWORK, testKey } from '../../actors/pocket/utility/testi
 import { policyOf, propose, TestGroup } from '../../actors/pocket/utility/testing/groups.ts';
 import { refusingPort } from '../../runtime/testing/refusing-port.ts';
 import { potoroo } from '../../test/support/command.ts';
+import { listenLocally } from '../../test/support/http.ts';
 import { RealLedger } from '../../test/support/real-ledger.ts';
 import { fetchActivationHeights } from '../commands/init/activation-heights.ts';
 
@@ -73,9 +72,8 @@ async function balancer(t: TestContext, nodes: TestNode[], isReleased = false) {
     });
     incoming.pipe(forwarded);
   });
-  await once(proxy.listen(0, '127.0.0.1'), 'listening');
   t.after(() => proxy.close().closeAllConnections());
-  return { host: `127.0.0.1:${(proxy.address() as AddressInfo).port}`, seen };
+  return { host: new URL(await listenLocally(proxy)).host, seen };
 }
 
 /** The balance and the number of proposals, or the error code. */

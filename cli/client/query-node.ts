@@ -1,7 +1,6 @@
-import { type CommonFlags } from './resolve-node.ts';
 import { type NodeClient, withClient } from '../../sdk/node/node-client.ts';
 import type { Command } from '../command.ts';
-import { parseHeightArgument, resolveNodeUrl, withHeight, withNode } from './resolve-node.ts';
+import { type CommonFlags, parseHeightArgument, resolveNodeUrl, withHeight, withNode } from './resolve-node.ts';
 
 export interface QueryFlags extends CommonFlags {
   height?: string;

@@ -1,26 +1,21 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
+import { beforeEach, describe, it } from 'node:test';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
 import { localnetLayout, type NodeStatus, writeStatus } from '../../local-network/files.ts';
-import { hasCode } from '../../runtime/errors.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { findKey, keysDirectory, resolveHome, resolveNode, resolveNodeUrl, type TargetFlags } from './resolve-node.ts';
 
 describe('resolving the target node of a command', () => {
-  let directory: string;
-  /** A local network of two, of which the second runs. */
-  let dir: string;
-  /** The home where none is named. */
+  /** A local network of two nodes, of which the second runs. */
+  const dir = temporaryDirectory();
+  /** The default home. */
   let own: string;
-  const former = process.env.POTOROO_HOME;
 
-  before(() => {
-    directory = mkdtempSync(join(tmpdir(), 'potoroo-places-'));
-    dir = join(directory, 'net');
-    own = join(directory, 'own');
+  beforeEach(() => {
+    own = join(temporaryDirectory(), 'own');
     process.env.POTOROO_HOME = own;
     const network = localnetLayout(dir);
     const node = (number: number, state: NodeStatus['state']): NodeStatus => {
@@ -31,7 +26,7 @@ describe('resolving the target node of a command', () => {
     };
     writeStatus(network, {
       version: 1,
-      network_id: 'places',
+      network_id: 'test',
       validators: 2,
       database_url: '',
       pid: null,
@@ -40,23 +35,13 @@ describe('resolving the target node of a command', () => {
     });
     publish(network.home(2), 'http://127.0.0.1:20002');
   });
-  after(() => {
-    if (former === undefined) delete process.env.POTOROO_HOME;
-    else process.env.POTOROO_HOME = former;
-    rmSync(directory, { recursive: true, force: true });
-  });
 
   const makeHome = (home: string, config: object = {}): void => {
     mkdirSync(homeLayout(home).run, { recursive: true });
     writeFileSync(homeLayout(home).config, JSON.stringify(config));
   };
   const publish = (home: string, url: string): void => writeFileSync(homeLayout(home).rpcAddress, `${url}\n`);
-  const refused = (flags: TargetFlags, code: string): void => {
-    assert.throws(
-      () => resolveHome(flags),
-      (error) => hasCode(error, code),
-    );
-  };
+  const refused = (flags: TargetFlags, code: string): void => assert.throws(() => resolveHome(flags), { code });
 
   it('defaults to the standard port when there is no home', () => {
     assert.deepEqual(resolveNode({}), { url: 'http://127.0.0.1:50832', home: null });
@@ -64,10 +49,9 @@ describe('resolving the target node of a command', () => {
   });
 
   it('does not report an inaccessible home as missing', () => {
-    // Root may enter the homes of all users, and follows no circle either.
-    const circle = join(directory, 'circle');
-    symlinkSync(circle, circle);
-    refused({ home: circle }, 'ELOOP');
+    // Permissions do not stop root, but a loop of links does.
+    symlinkSync(own, own);
+    refused({ home: own }, 'ELOOP');
   });
 
   it('uses the node of the home, at its published or configured address', () => {
@@ -81,6 +65,8 @@ describe('resolving the target node of a command', () => {
 
   it('accepts a URL or a node number, for both the home and the API', () => {
     const { home } = localnetLayout(dir);
+    makeHome(own);
+    publish(own, 'http://127.0.0.1:4712');
     assert.equal(resolveNodeUrl({ node: '1', dir }), 'http://127.0.0.1:20001');
     assert.equal(resolveNodeUrl({ node: 'https://rpc.example.org/pocket' }), 'https://rpc.example.org/pocket');
     assert.equal(resolveHome({ node: '1', dir }).home, home(1));
@@ -95,6 +81,7 @@ describe('resolving the target node of a command', () => {
   it('picks a running node when only a local network is given', () => {
     assert.equal(resolveNodeUrl({ dir }), 'http://127.0.0.1:20002');
     assert.equal(resolveHome({ dir }).home, localnetLayout(dir).home(2));
+    makeHome(own, { rpc: { port: 4712 } });
     assert.equal(resolveNodeUrl({ dir, home: own }), 'http://127.0.0.1:4712');
   });
 

@@ -1,5 +1,3 @@
-import { readPublishedUrl } from '../process/run-files.ts';
-import { parseHex32 } from '../terminal/arguments.ts';
 import { existsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -21,6 +19,8 @@ import { httpUrl } from '../../runtime/http/listen.ts';
 import { HIDDEN } from '../../runtime/logging/secrets.ts';
 import { splitUrls } from '../../sdk/node/node-client.ts';
 import type { Command } from '../command.ts';
+import { readPublishedUrl } from '../process/run-files.ts';
+import { parseHex32 } from '../terminal/arguments.ts';
 import { type Unlocked, unlockWithPassword } from '../terminal/password.ts';
 import { usageError } from '../terminal/terminal.ts';
 

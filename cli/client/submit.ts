@@ -1,4 +1,3 @@
-import { type CommonFlags } from './resolve-node.ts';
 import { Option } from 'commander';
 import { ACTOR_VALIDATOR } from '../../actors/pocket/chain/state/actor.ts';
 import type { Message, MessageEditStake, MessageStake } from '../../actors/pocket/chain/transactions/messages.ts';
@@ -18,7 +17,14 @@ import { note, print, printJson, usageError } from '../terminal/terminal.ts';
 import { nodeAddressPrefix, resolveAddress } from './address.ts';
 import { type MemoAndFeeFlags, maxFeeOption, memoAndFeeOf, memoOption } from './memo-and-fee.ts';
 import { groupMemoError, groupSender, proposalOutcome, toProposal } from './propose.ts';
-import { keyWithoutBech32, openKey, resolveNode, withKeysDirectory, withNode } from './resolve-node.ts';
+import {
+  type CommonFlags,
+  keyWithoutBech32,
+  openKey,
+  resolveNode,
+  withKeysDirectory,
+  withNode,
+} from './resolve-node.ts';
 import { findSender, type Sender, signerOf } from './sender.ts';
 
 /** Signing elsewhere takes minutes. This is the longest lifetime that the default `tx_window_blocks` accepts. */

@@ -1,4 +1,3 @@
-import { parseHex32 } from '../terminal/arguments.ts';
 import { createReadStream } from 'node:fs';
 import { parseNodeError } from '../../actors/pocket/api/client/node-error.ts';
 import { decodeHeader } from '../../actors/pocket/chain/blocks/block.ts';
@@ -9,6 +8,7 @@ import { type StateProof, type Trust, trustGenesis } from '../../actors/pocket/c
 import { readGenesis } from '../../config/genesis-file.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import { decodeText, parseJson } from '../../runtime/files/text.ts';
+import { parseHex32 } from '../terminal/arguments.ts';
 import { usageError } from '../terminal/terminal.ts';
 
 /** A proof for a thousand validators is about 1 MB. */

@@ -1,9 +1,8 @@
-import { type CommonFlags } from '../client/resolve-node.ts';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Earning, type Earnings, earningsSchema, NO_EARNINGS } from '../../actors/pocket/miner/core/earnings.ts';
 import { hasCode } from '../../runtime/errors.ts';
-import { resolveHome, withNode } from '../client/resolve-node.ts';
+import { type CommonFlags, resolveHome, withNode } from '../client/resolve-node.ts';
 import { Command } from '../command.ts';
 import { formatColumns } from '../terminal/columns.ts';
 import { print, printJson } from '../terminal/terminal.ts';

@@ -1,4 +1,3 @@
-import { watchInterrupt } from '../process/signals.ts';
 import { type RelayRole, startRelayRole } from '../../actors/nodes/relays.ts';
 import { loadConfig } from '../../config/load.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
@@ -8,6 +7,7 @@ import { openNodeLog } from '../log/node-log.ts';
 import { warnAboutEnvironment } from '../process/environment-warnings.ts';
 import { onHangup } from '../process/hangup.ts';
 import { createReloader } from '../process/reload.ts';
+import { watchInterrupt } from '../process/signals.ts';
 import { EXIT_OK, reportError } from '../terminal/terminal.ts';
 import { version } from '../version.ts';
 

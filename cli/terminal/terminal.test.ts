@@ -1,14 +1,12 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { after, before, describe, it } from 'node:test';
-import { fileURLToPath } from 'node:url';
+import { after, describe, it } from 'node:test';
 import { logTo } from '../../runtime/logging/logging.ts';
+import { potoroo } from '../../test/support/command.ts';
+import { listenLocally } from '../../test/support/http.ts';
 import { LiveTable } from '../commands/localnet/display/table.ts';
 import { selectField } from './json-text.ts';
 
-const BIN = fileURLToPath(new URL('../../../bin/potoroo', import.meta.url));
 const ADDRESS = 'ab'.repeat(20);
 /** Clears the screen (ESC and C1 forms), forges a line, reverses the text, and hides a tag character. */
 const HOSTILE = '\x1b[2J\x9b2J\r\nforged 1\u202e\u2066\u2028\x7f\u{e0041}';
@@ -55,15 +53,9 @@ describe('output that quotes a hostile node', () => {
     const [status, body] = ANSWERS[request.url ?? ''] ?? [404, ''];
     response.writeHead(status).end(body);
   });
-  before(() => new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve)));
+  const url = listenLocally(server);
   after(() => void server.close());
-
-  function potoroo(...words: string[]): Promise<{ stdout: string; stderr: string }> {
-    const node = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    return new Promise((resolve) => {
-      execFile(process.execPath, [BIN, ...words, '--node', node], (_, stdout, stderr) => resolve({ stdout, stderr }));
-    });
-  }
+  const run = async (...words: string[]) => potoroo(...words, '--node', await url);
 
   it('is escaped in fields, tables and errors', async () => {
     for (const command of [
@@ -74,7 +66,7 @@ describe('output that quotes a hostile node', () => {
       ['query', 'height'],
       ['query', 'supply'],
     ]) {
-      const { stdout, stderr } = await potoroo(...command);
+      const { stdout, stderr } = await run(...command);
       // In an error, the client has already replaced control characters with spaces.
       assert.match(stdout + stderr, /\[2J(\\u009b| )2J(\\u000d\\u000a|\\r\\n| {2})forged/, command.join(' '));
       assert.doesNotMatch(stdout + stderr, UNSAFE, command.join(' '));
@@ -82,15 +74,15 @@ describe('output that quotes a hostile node', () => {
   });
 
   it('is one line of JSON with the same value, or an error', async () => {
-    const { stdout } = await potoroo('query', 'block', '--json');
+    const { stdout } = await run('query', 'block', '--json');
     assert.doesNotMatch(stdout.trimEnd(), /\n/);
     assert.doesNotMatch(stdout, UNSAFE);
     assert.equal(JSON.parse(stdout).block.block_header.network_id, HOSTILE);
-    assert.match((await potoroo('query', 'account', ADDRESS, '--json')).stderr, /^error NODE_ANSWER: /);
+    assert.match((await run('query', 'account', ADDRESS, '--json')).stderr, /^error NODE_ANSWER: /);
   });
 
   it('keeps every digit of a number with --field', async () => {
-    assert.equal((await potoroo('query', 'balance', ADDRESS, '--field', 'balance')).stdout, `${LARGE}\n`);
+    assert.equal((await run('query', 'balance', ADDRESS, '--field', 'balance')).stdout, `${LARGE}\n`);
   });
 });
 

@@ -1,4 +1,3 @@
-import { toHex } from '../../wasm/bytes.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Genesis } from '../../actors/byron/chain/genesis.ts';
 import { slotAt } from '../../actors/byron/chain/slots.ts';
@@ -8,6 +7,7 @@ import { submitTransaction } from '../../actors/byron/network/submit.ts';
 import { loadByronConfig } from '../../config/byron.ts';
 import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { toHex } from '../../wasm/bytes.ts';
 import type { LocalnetLayout } from '../files.ts';
 import { LocalNode } from '../local-node.ts';
 import { readAccounts } from './accounts.ts';

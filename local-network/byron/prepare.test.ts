@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { localnetLayout } from '../files.ts';
 import { prepareNetwork } from './prepare.ts';
 
-test('an existing network rejects options that differ from those it was created with', async (context) => {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-byron-prepare-'));
-  context.after(() => rmSync(directory, { recursive: true, force: true }));
+const plan = { nodes: 2, k: 10, slotMs: 500, isLine: false };
+
+test('an existing network rejects options that differ from those it was created with', async () => {
+  const directory = temporaryDirectory();
   const layout = localnetLayout(directory);
-  const plan = { nodes: 2, k: 10, slotMs: 500, isLine: false };
   await prepareNetwork(layout, plan);
   for (const [change, message] of [
     [{ nodes: 3 }, /has nodes 2, not 3/],
@@ -22,12 +22,10 @@ test('an existing network rejects options that differ from those it was created 
   assert.equal((await prepareNetwork(layout, plan)).nodes.length, 2);
 });
 
-test('a new network does not replace a directory that holds a database', async (context) => {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-byron-prepare-'));
-  context.after(() => rmSync(directory, { recursive: true, force: true }));
+test('a new network does not replace a directory that holds a database', async () => {
+  const directory = temporaryDirectory();
   const layout = localnetLayout(directory);
   mkdirSync(join(layout.home(2), 'db'), { recursive: true });
-  const plan = { nodes: 2, k: 10, slotMs: 500, isLine: false };
   await assert.rejects(prepareNetwork(layout, plan), { code: 'LOCALNET_MISMATCH', message: /already holds db/ });
   assert.deepEqual(readdirSync(directory, { recursive: true }), ['node-2', 'node-2/db']);
 });

@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { readGenesis } from '../../actors/byron/chain/genesis.ts';
 import { genesisText, RICH } from '../../actors/byron/chain/testing/fixtures.ts';
 import { Ledger } from '../../actors/byron/ledger/core/ledger.ts';
-import { hasCode } from '../../runtime/errors.ts';
 import { Transfers } from './transfers.ts';
 
 const genesis = readGenesis(genesisText());
@@ -14,10 +13,7 @@ const paymentsOfOne = () => new Transfers([{ ...RICH, chainCode: RICH.key.subarr
 test('two concurrent transfers do not spend the same funds', () => {
   const payments = paymentsOfOne();
   const first = payments.make(request, state, 0n);
-  assert.throws(
-    () => payments.make(request, state, 0n),
-    (error) => hasCode(error, 'BYRON_NO_MONEY'),
-  );
+  assert.throws(() => payments.make(request, state, 0n), { code: 'BYRON_NO_MONEY' });
   payments.dropped(first);
   assert.equal(payments.make(request, state, 0n).spent, first.spent);
 });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { test } from 'node:test';
 import { loadIbcConfig, updateIbcConfig } from '../../config/ibc.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { type IbcLocalnetLayout, ibcLocalnetLayout, isIbcLocalnet, localnetLayout, readStatus } from '../files.ts';
 import type { NetworkOptions } from '../setup/network.ts';
 import { withNetworkPair } from './pair.ts';
@@ -12,13 +12,10 @@ import { writeRelayerConfig } from './relayer.ts';
 
 /** No node is started here. test/node/ibc.test.ts runs them. */
 
-const scratch = mkdtempSync(join(tmpdir(), 'potoroo-pair-'));
-after(() => rmSync(scratch, { recursive: true, force: true }));
+const scratch = temporaryDirectory();
 
-const DEFAULTS = { validators: undefined, databaseUrl: undefined };
-
-function open(layout: IbcLocalnetLayout, options: Partial<NetworkOptions> = {}) {
-  return withNetworkPair(layout, { ...DEFAULTS, ...options }, { script: '', note: assert.fail }, async (networks) => {
+function open(layout: IbcLocalnetLayout, options: NetworkOptions = {}) {
+  return withNetworkPair(layout, options, { script: '', note: assert.fail }, async (networks) => {
     writeRelayerConfig(layout, networks);
     return networks;
   });

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { after, before, describe, it } from 'node:test';
+import { text } from 'node:stream/consumers';
+import { describe, it } from 'node:test';
 import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { decodeTransaction, signedBytes, transactionHash } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { until } from '../../test/support/command.ts';
+import { listenLocally } from '../../test/support/http.ts';
 import { verify } from '../../wasm/ed25519/ed25519.ts';
 import { LoadDriver } from './driver.ts';
 import { isSettled, TransactionTracker } from './transaction-tracker.ts';
@@ -67,11 +68,11 @@ describe('load transactions', () => {
   });
 });
 
-/** Two "nodes" of one chain that misbehave as real ones may: no answer, no room, an answer that got lost. */
+/** Two "nodes" of one chain that misbehave: they are busy, are full, or lose a response. */
 class StandInChain {
   readonly received = new Map<string, number>();
   readonly blocks: string[][] = [[]];
-  readonly servers: Server[] = [];
+  readonly #servers = [this.#serve(), this.#serve()];
   #pending: string[] = [];
   #requests = 0;
   #heights = 0;
@@ -79,30 +80,23 @@ class StandInChain {
     this.blocks.push(this.#pending.splice(0));
   }, 50);
 
-  async start(): Promise<string[]> {
-    for (let count = 0; count < 2; count++) {
-      const server = createServer((request, response) => {
-        const chunks: Buffer[] = [];
-        request.on('data', (chunk: Buffer) => chunks.push(chunk));
-        request.on('end', () => {
-          const url = new URL(request.url ?? '/', 'http://x');
-          const [status, body] = this.#answer(url, Buffer.concat(chunks).toString());
-          if (status === 0) response.destroy();
-          else response.writeHead(status).end(JSON.stringify(body));
-        });
-      });
-      await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-      this.servers.push(server);
-    }
-    return this.servers.map((server) => `http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  start(): Promise<string[]> {
+    return Promise.all(this.#servers.map(listenLocally));
   }
 
   close(): void {
     clearInterval(this.#timer);
-    for (const server of this.servers) {
-      server.closeAllConnections();
-      server.close();
-    }
+    for (const server of this.#servers) server.close().closeAllConnections();
+  }
+
+  #serve(): Server {
+    return createServer(async (request, response) => {
+      const received = await text(request).catch(() => null);
+      if (received === null) return;
+      const [status, body] = this.#answer(new URL(request.url ?? '/', 'http://x'), received);
+      if (status === 0) response.destroy();
+      else response.writeHead(status).end(JSON.stringify(body));
+    });
   }
 
   #answer(url: URL, body: string): [number, unknown] {
@@ -133,17 +127,11 @@ class StandInChain {
 }
 
 describe('a load driver', () => {
-  let chain: StandInChain;
-  let urls: string[];
-  before(async () => {
-    chain = new StandInChain();
-    urls = await chain.start();
-  });
-  after(() => chain.close());
-
   for (const rate of [400, 'max'] as const) {
     it(`at ${rate} resends unanswered transactions unchanged until all are committed`, async (t) => {
-      const driver = new LoadDriver({ ...NETWORK, urls, rate, remember: true });
+      const chain = new StandInChain();
+      t.after(() => chain.close());
+      const driver = new LoadDriver({ ...NETWORK, urls: await chain.start(), rate, remember: true });
       t.after(() => driver.close());
       await driver.start();
       const began = performance.now();

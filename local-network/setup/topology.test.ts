@@ -1,22 +1,13 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
 import { readGenesis } from '../../config/genesis-file.ts';
 import { loadConfig } from '../../config/load.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { type LocalnetLayout, type LocalnetStatus, localnetLayout } from '../files.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { type LocalnetStatus, localnetLayout } from '../files.ts';
 import { prepareNetwork } from './network.ts';
 import { formatTopology } from './topology.ts';
-
-const RESUME = { validators: undefined, databaseUrl: undefined };
-
-function newLayout(context: TestContext): LocalnetLayout {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-topology-'));
-  context.after(() => rmSync(directory, { recursive: true }));
-  return localnetLayout(join(directory, 'net'));
-}
 
 /** For each node, the numbers of the nodes in that setting. */
 function dialled({ nodes }: LocalnetStatus, setting: 'peers' | 'sentries'): string[] {
@@ -24,9 +15,9 @@ function dialled({ nodes }: LocalnetStatus, setting: 'peers' | 'sentries'): stri
   return nodes.map(({ home }) => loadConfig(home).p2p[setting].map(numberOf).join(' '));
 }
 
-test('a hidden validator dials only its sentries, and no other file has its address', async (context) => {
-  const layout = newLayout(context);
-  const status = await prepareNetwork(layout, { ...RESUME, validators: 3, sentries: true, fullNodes: 1 });
+test('a hidden validator dials only its sentries, and no other file has its address', async () => {
+  const layout = localnetLayout(temporaryDirectory());
+  const status = await prepareNetwork(layout, { validators: 3, sentries: true, fullNodes: 1 });
   const { nodes } = status;
   assert.deepEqual(
     nodes.map(({ role }) => role),
@@ -45,23 +36,23 @@ test('a hidden validator dials only its sentries, and no other file has its addr
     validators.map(({ serviceUrl }) => serviceUrl).sort(),
     [0, 1, 3].map((index) => `127.0.0.1:${nodes[index]!.ports.p2p}`).sort(),
   );
-  assert.deepEqual(await prepareNetwork(layout, RESUME), status);
-  assert.deepEqual(await prepareNetwork(layout, { ...RESUME, sentries: true, fullNodes: 1 }), status);
-  await assert.rejects(prepareNetwork(layout, { ...RESUME, fullNodes: 0 }), /created with --full-nodes 1\./);
+  assert.deepEqual(await prepareNetwork(layout, {}), status);
+  assert.deepEqual(await prepareNetwork(layout, { sentries: true, fullNodes: 1 }), status);
+  await assert.rejects(prepareNetwork(layout, { fullNodes: 0 }), /created with --full-nodes 1\./);
 });
 
-test('the only validator of a network can be hidden', async (context) => {
-  const status = await prepareNetwork(newLayout(context), { ...RESUME, validators: 1, sentries: true });
+test('the only validator of a network can be hidden', async () => {
+  const status = await prepareNetwork(localnetLayout(temporaryDirectory()), { validators: 1, sentries: true });
   assert.deepEqual(dialled(status, 'peers'), ['', '3', '2']);
   assert.deepEqual(dialled(status, 'sentries'), ['2 3', '', '']);
 });
 
-test('a network of public validators keeps the files of earlier releases, and gains no nodes', async (context) => {
-  const layout = newLayout(context);
-  await prepareNetwork(layout, { ...RESUME, validators: 2, fullNodes: 0 });
+test('a network of public validators keeps the files of earlier releases, and gains no nodes', async () => {
+  const layout = localnetLayout(temporaryDirectory());
+  await prepareNetwork(layout, { validators: 2, fullNodes: 0 });
   assert.doesNotMatch(readFileSync(layout.status, 'utf8'), /"role"/);
   assert.doesNotMatch(readFileSync(homeLayout(layout.home(2)).config, 'utf8'), /"sentries"|"private_peers"/);
   const code = 'LOCALNET_MISMATCH';
-  await assert.rejects(prepareNetwork(layout, { ...RESUME, fullNodes: 1 }), { code, message: /--full-nodes 0\./ });
-  await assert.rejects(prepareNetwork(layout, { ...RESUME, sentries: true }), { code, message: /not with --sentries/ });
+  await assert.rejects(prepareNetwork(layout, { fullNodes: 1 }), { code, message: /--full-nodes 0\./ });
+  await assert.rejects(prepareNetwork(layout, { sentries: true }), { code, message: /not with --sentries/ });
 });

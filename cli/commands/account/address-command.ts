@@ -1,7 +1,6 @@
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import { normalizeAddress, toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { ADDRESS_FORMS, nodeAddressPrefix } from '../../client/address.ts';
-import { addressPrefixOption, localAddressPrefix, withNode } from '../../client/resolve-node.ts';
+import { addressPrefixOption, type CommonFlags, localAddressPrefix, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 

@@ -1,37 +1,22 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
-import { fileURLToPath } from 'node:url';
+import { afterEach, before, beforeEach, describe, it } from 'node:test';
 import { type AdminTarget, serveAdmin } from '../../../actors/nodes/admin.ts';
 import type { ControlServer } from '../../../runtime/control-socket.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
 import type { ActorStatus, Fault } from '../../../runtime/supervision/child-spec.ts';
 import type { CrashReport } from '../../../runtime/supervision/crash-report.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
+import { potoroo } from '../../../test/support/command.ts';
 
-const BIN = fileURLToPath(new URL('../../../../bin/potoroo', import.meta.url));
+const directory = temporaryDirectory();
 
-let directory: string;
-before(() => {
-  directory = mkdtempSync(join(tmpdir(), 'potoroo-actor-'));
-});
-after(() => rmSync(directory, { recursive: true, force: true }));
+const actor = (...parameters: string[]) => potoroo('actor', ...parameters);
 
-/** Runs `potoroo actor …` beside this process, which serves the socket. */
-function actor(...parameters: string[]): Promise<{ code: number | null; stdout: string; stderr: string }> {
-  return new Promise((resolve) => {
-    const child = execFile(process.execPath, [BIN, 'actor', ...parameters], (_error, stdout, stderr) =>
-      resolve({ code: child.exitCode, stdout, stderr }),
-    );
-    child.stdin?.end();
-  });
-}
-
-function makeHome(name: string): HomeLayout {
-  const layout = homeLayout(join(directory, name));
+function makeHome(): HomeLayout {
+  const layout = homeLayout(temporaryDirectory());
   for (const scratch of [layout.run, layout.crashes, layout.deadLetters]) mkdirSync(scratch, { recursive: true });
   writeFileSync(layout.config, '{}');
   return layout;
@@ -56,9 +41,9 @@ const ALIVE: ActorStatus = {
   waiting: 0,
 };
 
-/** Stands in for a supervisor: what is killed is back after a moment, in its next incarnation. */
+/** A fake supervisor, which restarts a killed actor after a moment. */
 class StandIn implements AdminTarget {
-  readonly orders: string[] = [];
+  readonly requests: string[] = [];
   #actors: ActorStatus[] = [
     ALIVE,
     { ...ALIVE, name: 'utility', dependents: [] },
@@ -70,16 +55,16 @@ class StandIn implements AdminTarget {
   }
 
   async kill(name: string, by: Fault = 'terminate'): Promise<void> {
-    this.orders.push(`kill ${name} ${by}`);
+    this.requests.push(`kill ${name} ${by}`);
     const death = { at_ms: 0, code: 'ACTOR_EXITED', message: 'exit code 7', selfInflicted: true, report: 'r.json' };
-    // Exits for good.
+    // An actor that exits is not restarted.
     const phase = by === 'exit' ? ('ended' as const) : ('waiting' as const);
     this.#set(name, { up: false, phase, lastDeath: death });
     if (by !== 'exit') setTimeout(() => this.#replace(name), 300);
   }
 
   async restart(name: string): Promise<void> {
-    this.orders.push(`restart ${name}`);
+    this.requests.push(`restart ${name}`);
     if (name === 'nobody') throw new CodedError('ACTOR_UNKNOWN', 'there is no actor nobody');
     this.#replace(name);
   }
@@ -101,16 +86,17 @@ class StandIn implements AdminTarget {
 }
 
 describe('potoroo actor, on a running node', () => {
-  const node = new StandIn();
+  let node: StandIn;
   let server: ControlServer;
   let home: string;
-  before(async () => {
-    const layout = makeHome('running');
+  beforeEach(async () => {
+    node = new StandIn();
+    const layout = makeHome();
     home = layout.home;
     server = await serveAdmin(layout.adminSocket, node);
     writeFileSync(layout.nodeFile, JSON.stringify({ pid: 1, admin_socket: server.path }));
   });
-  after(() => server.close());
+  afterEach(() => server.close());
 
   it('lists the actors', async () => {
     const { code, stdout } = await actor('list', '--home', home);
@@ -152,20 +138,19 @@ describe('potoroo actor, on a running node', () => {
       told.stdout,
       /was killed by terminate \(ACTOR_EXITED: exit code 7\)\nincarnation 3 is running .* 42 ms after the crash\n/,
     );
-    assert.deepEqual(node.orders.splice(0), ['kill rpc loop', 'kill rpc terminate']);
+    assert.deepEqual(node.requests, ['kill rpc loop', 'kill rpc terminate']);
   });
 
   it('does not wait for an actor that will not restart', async () => {
     const { code, stderr } = await actor('kill', 'utility', '--by', 'exit', '--wait', '--home', home);
     assert.equal(code, 1);
     assert.match(stderr, /^error ACTOR_NOT_RECOVERED: utility is ended in incarnation 1, last crash ACTOR_EXITED/);
-    node.orders.length = 0;
   });
 
   it('restarts an actor', async () => {
     const { stdout } = await actor('restart', 'persistence', '--home', home, '--json');
     assert.deepEqual(JSON.parse(stdout), { actor: 'persistence', incarnation: 2 });
-    assert.deepEqual(node.orders.splice(0), ['restart persistence']);
+    assert.deepEqual(node.requests, ['restart persistence']);
   });
 
   it('forwards the errors of the node', async () => {
@@ -174,7 +159,7 @@ describe('potoroo actor, on a running node', () => {
       /^error ACTOR_UNKNOWN: .*persistence, utility, rpc/,
     );
     assert.match((await actor('restart', 'nobody', '--home', home)).stderr, /^error ACTOR_UNKNOWN: /);
-    assert.deepEqual(node.orders.splice(0), ['restart nobody']);
+    assert.deepEqual(node.requests, ['restart nobody']);
   });
 });
 
@@ -194,9 +179,9 @@ describe('potoroo actor, without a node', () => {
   });
 
   it('explains how to start the node', async () => {
-    const { home, nodeFile } = makeHome('stopped');
+    const { home, nodeFile } = makeHome();
     assert.match((await actor('list', '--home', home)).stderr, /^error NODE_NOT_RUNNING: .*potoroo start --home/);
-    // What a killed node leaves: a file, and a socket that nobody listens on.
+    // A killed node leaves this file behind.
     writeFileSync(nodeFile, JSON.stringify({ admin_socket: join(home, 'run', 'admin.sock') }));
     assert.match((await actor('tree', '--home', home)).stderr, /^error NODE_NOT_RUNNING: /);
     writeFileSync(nodeFile, 'damaged');
@@ -220,6 +205,7 @@ const REPORT: CrashReport = {
   messages: [{ at: '2026-01-02T03:04:00.000Z', from: 'p2p', message: 'tell vote', inHand: true }],
   decision: 'restarted immediately',
 };
+const OLDEST = { ...REPORT, time: '2026-01-01T00:00:00.000Z', actor: 'rpc', incarnation: 1 };
 const LETTER = {
   version: 1,
   id: 'abc',
@@ -233,15 +219,14 @@ const LETTER = {
 };
 
 describe('potoroo actor, on the files of a node that may be stopped', () => {
-  let home: string;
+  const layout = makeHome();
+  const { home } = layout;
   before(() => {
-    const layout = makeHome('files');
-    home = layout.home;
     const put = (name: string, value: unknown): void =>
       writeFileSync(join(layout.crashes, name), typeof value === 'string' ? value : JSON.stringify(value));
     put('a-consensus-3.json', REPORT);
     put('b-consensus-4.json', { ...REPORT, time: '2026-01-03T00:00:00.000Z', incarnation: 4, stack: '', messages: [] });
-    put('c-rpc-1.json', { ...REPORT, time: '2026-01-01T00:00:00.000Z', actor: 'rpc', incarnation: 1 });
+    put('c-rpc-1.json', OLDEST);
     put('cut.json', '{"version":1');
     put('later.json', { ...REPORT, version: 2 });
     put('half.json.1.new', '');
@@ -279,13 +264,7 @@ describe('potoroo actor, on the files of a node that may be stopped', () => {
       assert.match(stdout, part);
     }
     const json = JSON.parse((await actor('report', 'rpc', '--home', home, '--json')).stdout);
-    assert.deepEqual(json, {
-      ...REPORT,
-      time: '2026-01-01T00:00:00.000Z',
-      actor: 'rpc',
-      incarnation: 1,
-      id: 'c-rpc-1',
-    });
+    assert.deepEqual(json, { ...OLDEST, id: 'c-rpc-1' });
   });
 
   it('rejects a report that is missing, corrupt, or outside the directory', async () => {
@@ -300,7 +279,7 @@ describe('potoroo actor, on the files of a node that may be stopped', () => {
       assert.deepEqual([exit, stdout], [1, '']);
       assert.match(stderr, new RegExp(`^error ${code}: `, 'm'));
     }
-    const empty = await actor('report', '--home', makeHome('empty').home);
+    const empty = await actor('report', '--home', makeHome().home);
     assert.deepEqual([empty.code, empty.stdout, empty.stderr], [0, 'no crash reports\n', '']);
   });
 

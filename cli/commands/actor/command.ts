@@ -1,9 +1,8 @@
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import { Option } from 'commander';
 import { AdminClient, findActor } from '../../../actors/nodes/admin.ts';
 import { formatDuration } from '../../../runtime/logging/duration.ts';
 import { FAULTS, type Fault } from '../../../runtime/supervision/child-spec.ts';
-import { resolveHome, withNode } from '../../client/resolve-node.ts';
+import { type CommonFlags, resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { formatActorList, formatActorTree, toActorJson } from './format-status.ts';

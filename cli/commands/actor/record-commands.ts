@@ -1,4 +1,3 @@
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import {
   crashReportSchema,
@@ -7,7 +6,7 @@ import {
   readRecords,
   type StoredEntry,
 } from '../../../runtime/supervision/records.ts';
-import { resolveHome, withNode } from '../../client/resolve-node.ts';
+import { type CommonFlags, resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { formatCrashList, formatCrashReport, formatDeadLetter, formatDeadLetterList } from './format-records.ts';

@@ -1,17 +1,16 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { test } from 'node:test';
 import { record, uint } from '../../../actors/byron/chain/cbor-writer.ts';
 import { readGenesis } from '../../../actors/byron/chain/genesis.ts';
 import { boundaryBlock, delegateOf, genesisText, mainBlock } from '../../../actors/byron/chain/testing/fixtures.ts';
 import { bytesOf, FIRST, grow } from '../../../actors/byron/storage/testing/chains.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { potoroo } from '../../../test/support/command.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-byron-'));
-after(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory();
 
 /** Writes a file and names it. */
 function file(name: string, ...parts: readonly (Uint8Array | string)[]): string {

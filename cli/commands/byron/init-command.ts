@@ -1,4 +1,3 @@
-import { formatFields } from '../../terminal/columns.ts';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidArgumentError } from 'commander';
@@ -10,6 +9,7 @@ import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 import { Command } from '../../command.ts';
+import { formatFields } from '../../terminal/columns.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson, programName } from '../../terminal/terminal.ts';
 import { collectPeer, type HostAndPort } from './addresses.ts';

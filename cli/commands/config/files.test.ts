@@ -1,19 +1,18 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { traceConfig } from '../../../config/load.ts';
 import { configJsonSchema } from '../../../config/schema.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { checkFiles } from './files.ts';
 
 const REMOTE = '/ip4/127.0.0.1/tcp/1/p2p/12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp';
 /** The node creates these. The genesis file has a check of its own. */
 const CREATED = /^(log\.file|.*\.address_file|signer\.(record|remote_key)_file|p2p\..*|consensus\.journal_file)$/;
 
-test('config check names the key of each file that is missing, and accepts it once it exists', (t) => {
-  const home = mkdtempSync(join(tmpdir(), 'potoroo-config-'));
-  t.after(() => rmSync(home, { recursive: true }));
+test('config check names the key of each file that is missing, and accepts it once it exists', () => {
+  const home = temporaryDirectory();
   for (const name of ['present', 'initdb', 'postgres']) writeFileSync(join(home, name), '');
   const check = (config: Record<string, object>, isNode = true): void => {
     const signer = { key_file: 'present', ...config.signer };

@@ -1,11 +1,9 @@
-import { progressNotes } from '../../terminal/terminal.ts';
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import type { BackupManifest, OnBytes } from '../../../actors/pocket/persistence/io/backup/manifest.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { withNode } from '../../client/resolve-node.ts';
+import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { formatBytes } from '../../terminal/numbers.ts';
-import { note, print, printJson } from '../../terminal/terminal.ts';
+import { note, print, printJson, progressNotes } from '../../terminal/terminal.ts';
 
 export function backupCommand(): Command {
   return withNode(new Command('backup'))

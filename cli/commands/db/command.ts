@@ -1,9 +1,7 @@
-import { progressNotes } from '../../terminal/terminal.ts';
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import type { ChainReport } from '../../../actors/pocket/persistence/io/repair/check-chain.ts';
-import { withNode } from '../../client/resolve-node.ts';
+import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
-import { displayPath, EXIT_FAILED, print, printJson, programName } from '../../terminal/terminal.ts';
+import { displayPath, EXIT_FAILED, print, printJson, programName, progressNotes } from '../../terminal/terminal.ts';
 import { backupCommand, restoreCommand } from './backup-commands.ts';
 import { pruneCommand } from './prune-command.ts';
 import { readerCommand } from './reader-command.ts';

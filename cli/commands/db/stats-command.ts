@@ -1,6 +1,5 @@
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import type { DatabaseStats } from '../../../actors/pocket/persistence/io/pruning/stats.ts';
-import { withNode } from '../../client/resolve-node.ts';
+import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { formatBytes } from '../../terminal/numbers.ts';

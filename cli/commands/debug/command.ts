@@ -1,10 +1,9 @@
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import { InvalidArgumentError, Option } from 'commander';
 import { MAX_VALIDATORS } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { localnetLayout, readStatus } from '../../../local-network/files.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { resolveNodeUrl, withNode } from '../../client/resolve-node.ts';
+import { type CommonFlags, resolveNodeUrl, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';

@@ -1,7 +1,6 @@
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import type { ReportEntry } from '../../../actors/pocket/fisherman/core/history.ts';
 import { readHistory } from '../../../actors/pocket/fisherman/io/history-file.ts';
-import { resolveHome, withNode } from '../../client/resolve-node.ts';
+import { type CommonFlags, resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';

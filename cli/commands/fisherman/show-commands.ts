@@ -1,9 +1,8 @@
-import { EXAMPLE_ADDRESS } from '../../client/address.ts';
 import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
 import { listFishermanSessions } from '../../../actors/pocket/api/routes/relays.ts';
 import { listReports } from '../../../actors/pocket/api/routes/services.ts';
 import type { ReportJson } from '../../../actors/pocket/chain/state/record-json.ts';
-import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
+import { EXAMPLE_ADDRESS, resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';

@@ -1,5 +1,3 @@
-import { addressOfKey } from '../../../sdk/client/signer.ts';
-import { collect } from '../../terminal/arguments.ts';
 import { Option } from 'commander';
 import type { VoteWeight } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { convertIfBech32, DEFAULT_ADDRESS_PREFIX } from '../../../actors/pocket/chain/encoding/address-text.ts';
@@ -9,8 +7,10 @@ import { VALIDATOR_ALLOW_LIST } from '../../../actors/pocket/chain/governance/vo
 import { genesisActor } from '../../../config/devnet.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
 import { networkParams, RECOMMENDED_STAKE } from '../../../config/network-params.ts';
+import { addressOfKey } from '../../../sdk/client/signer.ts';
 import { addressPrefixOption } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
+import { collect } from '../../terminal/arguments.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { ownerParams, protocolVersionOption } from '../init/network-params.ts';
 import { slashWarning } from '../staking/slash-warning.ts';

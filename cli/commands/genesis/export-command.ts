@@ -1,4 +1,3 @@
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -6,7 +5,7 @@ import { hasHadIbc } from '../../../actors/pocket/chain/genesis/export-genesis.t
 import { genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import type { ExportedChain } from '../../../actors/pocket/persistence/io/genesis/export-chain.ts';
 import { genesisStatePath } from '../../../runtime/files/home-layout.ts';
-import { parseHeightArgument, withHeight, withNode } from '../../client/resolve-node.ts';
+import { type CommonFlags, parseHeightArgument, withHeight, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { parseOwner } from '../init/network-params.ts';

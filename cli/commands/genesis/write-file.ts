@@ -1,9 +1,9 @@
-import { formatFields } from '../../terminal/columns.ts';
 import { writeFileSync } from 'node:fs';
 import { type FullGenesis, genesisJson, genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { openNetworkWarning } from '../../../actors/pocket/chain/governance/voting-rules.ts';
 import { ACL_OWNER, DEFAULT_OWNER } from '../../../actors/pocket/chain/state/params.ts';
 import { hasCode } from '../../../runtime/errors.ts';
+import { formatFields } from '../../terminal/columns.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { hashGenesisText } from '../init/genesis.ts';
 

@@ -1,4 +1,3 @@
-import { collect } from '../../terminal/arguments.ts';
 import { DEFAULT_VOTING_BLOCKS, MAX_GROUP_MEMBERS } from '../../../actors/pocket/chain/state/groups/group.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { CodedError } from '../../../runtime/errors.ts';
@@ -9,6 +8,7 @@ import { resolveAddress, resolveAddresses } from '../../client/address.ts';
 import { groupMemoError, readGroup } from '../../client/propose.ts';
 import { type SubmitFlags, submitMessage, withSigning } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
+import { collect } from '../../terminal/arguments.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { describeMessage } from '../tx/describe.ts';
 import { readTransaction } from '../tx/read-file.ts';

@@ -1,10 +1,10 @@
-import { collect } from '../../terminal/arguments.ts';
 import { dirname, isAbsolute, relative } from 'node:path';
 import { CHAIN_NAME, GAS_PRICE } from '../../../actors/pocket/ibc-relayer/config.ts';
 import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { updateIbcConfig } from '../../../config/ibc.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { Command } from '../../command.ts';
+import { collect } from '../../terminal/arguments.ts';
 import { print, printJson, usageError } from '../../terminal/terminal.ts';
 import { type ConfigFlags, matching, parsePrefix, withConfig } from './options.ts';
 

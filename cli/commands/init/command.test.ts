@@ -1,54 +1,45 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
-import { fileURLToPath } from 'node:url';
+import { describe, it } from 'node:test';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { DEFAULT_OWNER } from '../../../actors/pocket/chain/state/params.ts';
 import { testGenesis, testValidators } from '../../../actors/pocket/chain/testing/fixtures.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { loadConfig } from '../../../config/load.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
+import { potorooSync } from '../../testing/potoroo-sync.ts';
 import { filterDialable, parsePeerAddress } from './peers.ts';
 
-const BIN = fileURLToPath(new URL('../../../../bin/potoroo', import.meta.url));
+const directory = temporaryDirectory();
+const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 
 describe('potoroo init', () => {
-  let directory: string;
-  let genesis: string;
-  let hash: string;
-
-  before(() => {
-    directory = mkdtempSync(join(tmpdir(), 'potoroo-init-'));
-    genesis = join(directory, 'genesis.json');
-    const text = testGenesis(testValidators(1));
-    writeFileSync(genesis, text);
-    hash = createHash('sha256').update(text).digest('hex');
-  });
-  after(() => rmSync(directory, { recursive: true, force: true }));
+  const genesis = join(directory, 'genesis.json');
+  const text = testGenesis(testValidators(1));
+  const hash = sha256(text);
+  writeFileSync(genesis, text);
 
   const init = (home: string, ...parameters: string[]) => {
-    const { status, stdout, stderr } = spawnSync(
-      process.execPath,
-      [BIN, 'init', '--home', home, '--genesis', genesis, '--json', ...parameters],
-      { encoding: 'utf8', input: '' },
-    );
+    const { status, stdout, stderr } = potorooSync([
+      'init',
+      '--home',
+      home,
+      '--genesis',
+      genesis,
+      '--json',
+      ...parameters,
+    ]);
     return { status, stderr, answer: stdout === '' ? null : JSON.parse(stdout) };
   };
 
   it('creates a complete home, and only once', () => {
     const home = join(directory, 'one');
     const peers = ['--peer', '203.0.113.7:42069', '--peer', 'node.example.org:1'];
-    const { status, stderr, answer } = init(
-      home,
-      '--unencrypted',
-      '--genesis-hash',
-      `0x${hash.toUpperCase()}`,
-      ...peers,
-    );
+    const pin = ['--genesis-hash', `0x${hash.toUpperCase()}`];
+    const { status, stderr, answer } = init(home, '--unencrypted', ...pin, ...peers);
     assert.equal(status, 0, stderr);
     const [, program] = /^Next: (\S+) start --home /m.exec(stderr)!;
     assert.ok(existsSync(program!), `${program} can be copied`);
@@ -66,8 +57,7 @@ describe('potoroo init', () => {
 
     // It listens on loopback, and its peers are elsewhere: nobody would reach it.
     const stake = ['validator', 'stake', 'validator', '15000000000', '--home', home];
-    const staked = spawnSync(process.execPath, [BIN, ...stake], { encoding: 'utf8', input: '' });
-    assert.match(staked.stderr, /^error SERVICE_URL_UNKNOWN: .*announce/);
+    assert.match(potorooSync(stake).stderr, /^error SERVICE_URL_UNKNOWN: .*announce/);
 
     const before = readFileSync(join(home, 'config.json'), 'utf8');
     assert.match(init(home, '--unencrypted').stderr, /^error HOME_EXISTS: /m);
@@ -78,15 +68,8 @@ describe('potoroo init', () => {
     const home = join(directory, 'two');
     const password = join(directory, 'password');
     writeFileSync(password, 'secret\n', { mode: 0o600 });
-    const { status, stderr, answer } = init(
-      home,
-      '--password-file',
-      password,
-      '--announce',
-      'node.example.org:7',
-      '--start-from',
-      'genesis',
-    );
+    const options = ['--announce', 'node.example.org:7', '--start-from', 'genesis'];
+    const { status, stderr, answer } = init(home, '--password-file', password, ...options);
     assert.equal(status, 0, stderr);
     const { signer, p2p, database } = loadConfig(home);
     assert.deepEqual([database.start_from, answer.start_from], ['genesis', 'genesis']);
@@ -116,11 +99,8 @@ describe('potoroo init', () => {
   it('copies the state file of a genesis file, but not a missing or different one', () => {
     const [home, file] = [join(directory, 'four'), join(directory, 'large.json')];
     const state = `["accounts",{"address":"${'ab'.repeat(20)}","amount":"1"}]\n`;
-    const state_file = { sha256: createHash('sha256').update(state).digest('hex'), bytes: state.length };
-    writeFileSync(
-      file,
-      JSON.stringify({ ...JSON.parse(testGenesis(testValidators(1))), protocol_version: 4, state_file }),
-    );
+    const state_file = { sha256: sha256(state), bytes: state.length };
+    writeFileSync(file, JSON.stringify({ ...JSON.parse(text), protocol_version: 4, state_file }));
     const initLarge = () => init(home, '--unencrypted', '--genesis', file);
     assert.match(initLarge().stderr, /^error GENESIS_UNREADABLE: .*large\.state\.jsonl is missing/m);
     writeFileSync(join(directory, 'large.state.jsonl'), state.replace('"1"', '"2"'));
@@ -140,9 +120,13 @@ describe('the address of a node', () => {
 
   it('is accepted from another machine unless it is a loopback address or cannot be dialled', () => {
     const announced = [
-      ...['/ip4/127.0.0.1/tcp/1/p2p/12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp', '/ip6/::1/tcp/1'],
-      ...['/ip4/203.0.113.7/tcp/1/p2p/12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp', '/ip4/203.0.113.7/tcp/1'],
-      ...['/ip4/203.0.113.7/udp/1/quic-v1', '/ip4/203.0.113.7/tcp/1/ws', 'nonsense'],
+      '/ip4/127.0.0.1/tcp/1/p2p/12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp',
+      '/ip6/::1/tcp/1',
+      '/ip4/203.0.113.7/tcp/1/p2p/12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp',
+      '/ip4/203.0.113.7/tcp/1',
+      '/ip4/203.0.113.7/udp/1/quic-v1',
+      '/ip4/203.0.113.7/tcp/1/ws',
+      'nonsense',
     ];
     assert.deepEqual(filterDialable(announced, 'https://rpc.example.org'), ['/ip4/203.0.113.7/tcp/1']);
     assert.deepEqual(filterDialable(announced, 'http://[::1]:50832'), [
@@ -156,53 +140,31 @@ describe('the address of a node', () => {
 describe('potoroo genesis', () => {
   const key = (number: number) => toHex(publicKeyOf(new Uint8Array(32).fill(number)));
   const account = '0x5E9C4AB5AE2E2D4F3DBB0F1E0A83D0E4C1A3F7AA=1000000000000';
-  const run = (...parameters: string[]) =>
-    spawnSync(process.execPath, [BIN, 'genesis', ...parameters], { encoding: 'utf8', input: '' });
+  const network = ['--chain-id', 'example-1', '--account', account];
+  const run = (...parameters: string[]) => potorooSync(['genesis', ...parameters]);
 
-  it('weighs votes by stake, and gives one vote per validator only with an allow list or a warning', (t) => {
-    const directory = mkdtempSync(join(tmpdir(), 'potoroo-genesis-'));
-    t.after(() => rmSync(directory, { recursive: true, force: true }));
+  it('weighs votes by stake, and gives one vote per validator only with an allow list or a warning', () => {
     const write = (name: string, ...flags: string[]) => {
       const file = join(directory, name);
-      const { stderr } = run(
-        file,
-        '--chain-id',
-        'a-1',
-        '--account',
-        account,
-        '--validator',
-        `${key(1)}@a.org:1`,
-        ...flags,
-      );
+      const { stderr } = run(file, ...network, '--validator', `${key(1)}@a.org:1`, ...flags);
       const { voteWeight, params } = readGenesis(file).genesis;
       const listed = params.get('validator_allow_list')?.match(/[0-9a-f]{40}/g)?.length ?? 0;
       return [voteWeight, listed, /costs 15000000000 uPOKT/.test(stderr)];
     };
     assert.deepEqual(write('default'), ['stake', 0, false]);
-    assert.deepEqual(write('listed', '--vote-weight', 'validator', '--validator-allow-list', 'AB'.repeat(20)), [
-      'validator',
-      2,
-      false,
-    ]);
+    const listed = write('listed', '--vote-weight', 'validator', '--validator-allow-list', 'AB'.repeat(20));
+    assert.deepEqual(listed, ['validator', 2, false]);
     assert.deepEqual(write('older', '--vote-weight', 'validator', '--protocol-version', '3'), ['validator', 0, true]);
   });
 
-  it('writes the file that `init` accepts, and does not overwrite an existing one', (t) => {
-    const directory = mkdtempSync(join(tmpdir(), 'potoroo-genesis-'));
-    t.after(() => rmSync(directory, { recursive: true, force: true }));
-    const file = join(directory, 'genesis.json');
+  it('writes the file that `init` accepts, and does not overwrite an existing one', () => {
+    const file = join(directory, 'written.json');
     const validators = [`${key(1)}@node1.example.org:42069`, `0x${key(2).toUpperCase()}@203.0.113.7:42069`];
-    const flags = [
-      '--chain-id',
-      'example-1',
-      '--account',
-      account,
-      ...validators.flatMap((one) => ['--validator', one]),
-    ];
+    const flags = [...network, ...validators.flatMap((one) => ['--validator', one])];
     const { status, stdout, stderr } = run(file, ...flags, '--feature', 'ibc', '--json');
     assert.equal(status, 0, stderr);
     const { genesis, text } = readGenesis(file);
-    assert.equal(JSON.parse(stdout).genesis_sha256, createHash('sha256').update(text).digest('hex'));
+    assert.equal(JSON.parse(stdout).genesis_sha256, sha256(text));
     assert.equal(genesis.networkId, 'example-1');
     assert.deepEqual(genesis.validators.map(({ serviceUrl }) => serviceUrl).sort(), [
       '203.0.113.7:42069',

@@ -1,5 +1,3 @@
-import { formatFields } from '../../terminal/columns.ts';
-import { collect } from '../../terminal/arguments.ts';
 import { Option } from 'commander';
 import { requireNoHome } from '../../../config/home.ts';
 import { loadConfig } from '../../../config/load.ts';
@@ -8,9 +6,11 @@ import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { httpUrl } from '../../../runtime/http/listen.ts';
 import { defaultHome, resolveNodeUrl, withHome } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
+import { collect } from '../../terminal/arguments.ts';
+import { formatFields } from '../../terminal/columns.ts';
 import { note, print, printJson, programName, usageError } from '../../terminal/terminal.ts';
 import { type ActivationHeights, fetchActivationHeights } from './activation-heights.ts';
-import { fetchGenesis, withGenesisClient, type LoadedGenesis, loadGenesisFile, requireHash } from './genesis.ts';
+import { fetchGenesis, type LoadedGenesis, loadGenesisFile, requireHash, withGenesisClient } from './genesis.ts';
 import { type GenesisOrigin, installStateFile } from './genesis-state.ts';
 import { type HomeOptions, initializeHome } from './home.ts';
 import { fetchPeerAddresses, parsePeerAddress } from './peers.ts';

@@ -1,4 +1,3 @@
-import { parseHex32 } from '../../terminal/arguments.ts';
 import { createHash } from 'node:crypto';
 import { getGenesis } from '../../../actors/pocket/api/routes/node.ts';
 import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
@@ -6,6 +5,7 @@ import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';
+import { parseHex32 } from '../../terminal/arguments.ts';
 
 /** A genesis file with a million accounts is about 100 MB. */
 const MAX_GENESIS_BYTES = 256 * 1024 * 1024;

@@ -1,7 +1,6 @@
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import { deleteKey, protectKey, renameKey } from '../../../actors/pocket/keys/keystore.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { findKey, unlockKey, withKeys } from '../../client/resolve-node.ts';
+import { type CommonFlags, findKey, unlockKey, withKeys } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { chooseProtection, type PasswordFlags } from '../../terminal/password.ts';
 import { confirm, print, printJson, usageError } from '../../terminal/terminal.ts';

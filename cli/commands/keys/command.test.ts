@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
+import { beforeEach, describe, it } from 'node:test';
 import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { createKey, loadKey } from '../../../actors/pocket/keys/keystore.ts';
 import { RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { potoroo } from '../../../test/support/command.ts';
 
 const seed = Uint8Array.from({ length: 32 }, (_, i) => i);
@@ -15,13 +15,10 @@ const RAW = `${Buffer.from(seed).toString('hex')}03a107bff3ce10be1d70dd18e74bc09
 
 let directory: string;
 let keys: string;
-before(() => {
-  directory = mkdtempSync(join(tmpdir(), 'potoroo-keys-'));
+beforeEach(() => {
+  directory = temporaryDirectory();
   keys = join(directory, 'keys');
-  file('old', 'old secret\r\n');
-  file('new', '\ufeffnew secret\n');
 });
-after(() => rmSync(directory, { recursive: true, force: true }));
 
 function file(name: string, text: string): string {
   const path = join(directory, name);
@@ -29,8 +26,8 @@ function file(name: string, text: string): string {
   return path;
 }
 
-/** The answer of a command on the keys, or the code of its error. */
-async function run(...parameters: string[]): Promise<Record<string, unknown> | string> {
+/** The JSON output of a command on the keys, or the code of its error. */
+async function run(...parameters: string[]) {
   const { code, stdout, stderr } = await potoroo('keys', ...parameters, '--keys-dir', keys, '--json');
   assert.doesNotMatch(stdout + stderr, new RegExp(`${RAW.slice(0, 32)}|secret$`, 'm'));
   return code === 0 ? JSON.parse(stdout) : (/^error ([A-Z_]+)/m.exec(stderr)?.[1] ?? stderr);
@@ -50,8 +47,9 @@ describe('potoroo keys', () => {
   });
 
   it('exports a key and imports it under another password and name', async () => {
+    const [oldFile, newFile] = [file('old', 'old secret\r\n'), file('new', '\ufeffnew secret\n')];
     const raw = file('raw', `0x${RAW.toUpperCase()}\r\n`);
-    const imported = await run('import', raw, '--name', 'alice', '--password-file', join(directory, 'old'));
+    const imported = await run('import', raw, '--name', 'alice', '--password-file', oldFile);
     assert.deepEqual(imported, {
       name: 'alice',
       address: ADDRESS,
@@ -61,33 +59,34 @@ describe('potoroo keys', () => {
     });
     assert.equal(await run('import', raw, '--unencrypted'), 'KEY_EXISTS');
 
-    const passwords = ['--password-file', join(directory, 'old'), '--new-password-file', join(directory, 'new')];
-    assert.equal(((await run('passwd', 'alice', ...passwords)) as { encrypted: boolean }).encrypted, true);
+    const passwords = ['--password-file', oldFile, '--new-password-file', newFile];
+    assert.equal((await run('passwd', 'alice', ...passwords)).encrypted, true);
     assert.deepEqual((await loadKey(join(keys, 'alice.json'), 'new secret')).seed, seed);
     assert.equal(statSync(join(keys, 'alice.json')).mode & 0o777, 0o600);
     assert.equal(await run('passwd', 'alice', ...passwords), 'KEY_PASSWORD_WRONG');
 
     const out = join(directory, 'alice-exported');
-    const exporting = ['export', 'alice', '--out', out, '--password-file', join(directory, 'new')];
+    const exporting = ['export', 'alice', '--out', out, '--password-file', newFile];
     assert.deepEqual(await run(...exporting), { out, format: 'json', address: ADDRESS });
     assert.equal(statSync(out).mode & 0o777, 0o600);
     assert.equal(await run(...exporting), 'KEY_EXISTS');
 
-    assert.equal(((await run('rename', 'alice', 'bob')) as { name: string }).name, 'bob');
+    assert.equal((await run('rename', 'alice', 'bob')).name, 'bob');
     assert.equal(await run('delete', 'bob'), 'USAGE');
     assert.deepEqual(await run('delete', `0x${ADDRESS}`, '--yes'), { name: 'bob', address: ADDRESS, deleted: true });
     assert.deepEqual(readdirSync(keys), []);
 
-    const again = await run('import', out, '--password-file', join(directory, 'new'), '--unencrypted');
-    assert.equal((again as { address: string }).address, ADDRESS);
+    const again = await run('import', out, '--password-file', newFile, '--unencrypted');
+    assert.equal(again.address, ADDRESS);
     const clear = join(directory, 'clear');
     await run('export', ADDRESS, '--format', 'raw', '--out', clear);
     assert.equal(readFileSync(clear, 'utf8'), `${RAW}\n`);
-    const child = (await run('derive', ADDRESS, '1', '--unencrypted')) as { public_key: string };
+    const child = await run('derive', ADDRESS, '1', '--unencrypted');
     assert.equal(child.public_key, 'bc70d210a69bec65469a6c89ce81a246c9b0f31cd7768dd70c4efb1e56483468');
   });
 
   it('explains what is wrong with a key file', async () => {
+    mkdirSync(keys, { mode: 0o700 });
     writeFileSync(join(keys, 'half.json'), '{"version": 1,', { mode: 0o600 });
     assert.equal(await run('show', 'half'), 'KEY_FILE_INVALID');
     assert.equal(await run('show', 'none'), 'KEY_UNKNOWN');
@@ -102,17 +101,17 @@ describe('potoroo keys', () => {
     await createKey(keys, { unencrypted: true, name: 'other' });
     assert.equal(await run('delete', 'validator', '--yes'), 'KEY_OF_VALIDATOR');
     assert.equal(await run('rename', 'validator', 'former'), 'KEY_OF_VALIDATOR');
-    assert.equal(((await run('delete', 'other', '--yes')) as { deleted: boolean }).deleted, true);
+    assert.equal((await run('delete', 'other', '--yes')).deleted, true);
 
     const { file: record } = RecordFile.open(join(layout.signer, 'record'), {
       address: fromHex(address),
       networkId: 'test',
     });
-    // This process holds the record, as a node does that signs.
+    // This process holds the record, like a node that signs.
     assert.equal(await run('delete', 'validator', '--yes', '--validator'), 'KEY_OF_VALIDATOR');
     record.close();
     writeFileSync(layout.config, '{"signer": {"key_file": "elsewhere.json"}}');
     assert.equal(await run('delete', 'validator', '--yes'), 'KEY_OF_VALIDATOR');
-    assert.equal(((await run('delete', 'validator', '--yes', '--validator')) as { deleted: boolean }).deleted, true);
+    assert.equal((await run('delete', 'validator', '--yes', '--validator')).deleted, true);
   });
 });

@@ -1,6 +1,5 @@
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import { createKey, listKeys } from '../../../actors/pocket/keys/keystore.ts';
-import { findKey, keysDirectory, localAddressPrefix, withKeys } from '../../client/resolve-node.ts';
+import { type CommonFlags, findKey, keysDirectory, localAddressPrefix, withKeys } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { checkNewKeyFlags, chooseProtection } from '../../terminal/password.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';

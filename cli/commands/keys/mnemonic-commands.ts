@@ -1,4 +1,3 @@
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { MAX_CHILD_INDEX } from '../../../actors/pocket/keys/derive-key.ts';
@@ -10,7 +9,7 @@ import {
 } from '../../../actors/pocket/keys/keystore.ts';
 import { createMnemonic, seedOfMnemonic } from '../../../actors/pocket/keys/mnemonic.ts';
 import { readText } from '../../../runtime/files/file.ts';
-import { withKeys } from '../../client/resolve-node.ts';
+import { type CommonFlags, withKeys } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { checkNewKeyFlags, type PasswordFlags, promptPassword } from '../../terminal/password.ts';
 import { note, usageError } from '../../terminal/terminal.ts';

@@ -1,6 +1,6 @@
-import { formatFields } from '../../terminal/columns.ts';
 import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
+import { formatFields } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 
 /** The JSON form of a key's public information. With a prefix, it also has the address in Bech32. */

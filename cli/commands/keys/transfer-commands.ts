@@ -1,4 +1,3 @@
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import { Option } from 'commander';
 import { deriveChildSeed, MAX_CHILD_INDEX } from '../../../actors/pocket/keys/derive-key.ts';
 import { createKey, writeSecretFile } from '../../../actors/pocket/keys/keystore.ts';
@@ -9,7 +8,7 @@ import {
   readPortableKey,
 } from '../../../actors/pocket/keys/portable-key.ts';
 import { readText } from '../../../runtime/files/file.ts';
-import { keysDirectory, unlockKey, withKeys } from '../../client/resolve-node.ts';
+import { type CommonFlags, keysDirectory, unlockKey, withKeys } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { chooseProtection, type PasswordFlags, unlockWithPassword } from '../../terminal/password.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';

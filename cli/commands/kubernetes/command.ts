@@ -1,4 +1,3 @@
-import { formatFields } from '../../terminal/columns.ts';
 import { randomBytes } from 'node:crypto';
 import { Option } from 'commander';
 import { convertIfBech32, DEFAULT_ADDRESS_PREFIX } from '../../../actors/pocket/chain/encoding/address-text.ts';
@@ -8,6 +7,7 @@ import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { parseJson } from '../../../runtime/files/text.ts';
 import { defaultHome, withHome } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
+import { formatFields } from '../../terminal/columns.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { KubernetesApi, readPodAccess, SERVICE_ACCOUNT_DIRECTORY } from './api.ts';
 import { createDevnet, type DevnetOptions, type DevnetSummary } from './create-devnet.ts';

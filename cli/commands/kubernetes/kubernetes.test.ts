@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { loadKey, loadKeys } from '../../../actors/pocket/keys/keystore.ts';
@@ -10,6 +9,7 @@ import { devnetGenesis, newDevnetKey } from '../../../config/devnet.ts';
 import { loadConfig, traceConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { type KubernetesApi, readPodAccess } from './api.ts';
 import { createDevnet, type DevnetOptions } from './create-devnet.ts';
 import { retentionForVolume } from './default-retention.ts';
@@ -124,24 +124,21 @@ test('invalid genesis entries store nothing', async () => {
   assert.equal(store.objects.size, 0);
 });
 
-/** A home, and a function that writes a world-readable file beside it. */
-function setUp(t: TestContext) {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-pod-'));
-  t.after(() => rmSync(directory, { recursive: true }));
-  let files = 0;
-  const mount = (content: string | Buffer): string => {
-    const path = join(directory, `file-${files++}`);
-    writeFileSync(path, content, { mode: 0o644 });
-    return path;
-  };
-  const mountKey = async (key = newDevnetKey()) => mount(await encodeKeyFile(key.seed, { unencrypted: true }));
-  const validators = [{ ...newDevnetKey(), serviceUrl: 'a.svc:1' }];
-  const mountGenesis = (chainId: string) => mount(devnetGenesis({ chainId, validators, funded: [] }));
-  return { directory, layout: homeLayout(join(directory, 'home')), mount, mountKey, mountGenesis };
+const newHome = () => homeLayout(join(temporaryDirectory(), 'home'));
+
+/** Writes a world-readable file, as Kubernetes mounts it. */
+function mount(content: string | Buffer): string {
+  const path = join(temporaryDirectory(), 'file');
+  writeFileSync(path, content, { mode: 0o644 });
+  return path;
 }
 
-test('outside a pod, the error says what is missing', (t) => {
-  const { directory } = setUp(t);
+const mountKey = async (key = newDevnetKey()) => mount(await encodeKeyFile(key.seed, { unencrypted: true }));
+const validators = [{ ...newDevnetKey(), serviceUrl: 'a.svc:1' }];
+const mountGenesis = (chainId: string) => mount(devnetGenesis({ chainId, validators, funded: [] }));
+
+test('outside a pod, the error says what is missing', () => {
+  const directory = temporaryDirectory();
   const env = { KUBERNETES_SERVICE_HOST: '::1', KUBERNETES_SERVICE_PORT: '6443' };
   assert.throws(() => readPodAccess(directory, {}), { code: 'KUBERNETES_NOT_IN_POD' });
   assert.throws(() => readPodAccess(directory, env), {
@@ -153,8 +150,8 @@ test('outside a pod, the error says what is missing', (t) => {
   assert.deepEqual(readPodAccess(directory, env), access);
 });
 
-test("a validator's home takes a new configuration, but no other key or genesis", async (t) => {
-  const { layout, mount, mountKey, mountGenesis } = setUp(t);
+test("a validator's home takes a new configuration, but no other key or genesis", async () => {
+  const layout = newHome();
   const key = newDevnetKey();
   const sources = { config: mount('{}'), genesis: mountGenesis('a'), validatorKey: await mountKey(key) };
   await prepareHome(layout, { ...sources, validatorAddress: key.address.toUpperCase() });
@@ -174,8 +171,8 @@ test("a validator's home takes a new configuration, but no other key or genesis"
   assert.equal(readFileSync(layout.genesis, 'utf8'), readFileSync(sources.genesis, 'utf8'));
 });
 
-test('only the first pod of a StatefulSet gets the key', async (t) => {
-  const { layout, mount, mountKey, mountGenesis } = setUp(t);
+test('only the first pod of a StatefulSet gets the key', async () => {
+  const layout = newHome();
   const sources = { config: mount('{}'), genesis: mountGenesis('a'), validatorKey: await mountKey() };
   for (const pod of ['alice-1', 'alice-10', 'alice-0-1']) {
     await assert.rejects(prepareHome(layout, { ...sources, pod }), { code: 'POD_DUPLICATE' });
@@ -184,8 +181,8 @@ test('only the first pod of a StatefulSet gets the key', async (t) => {
   await prepareHome(layout, { ...sources, pod: 'alice-1-0' });
 });
 
-test('the configuration is checked together with the environment, whose secrets are not copied', async (t) => {
-  const { layout, mount, mountGenesis } = setUp(t);
+test('the configuration is checked together with the environment, whose secrets are not copied', async () => {
+  const layout = newHome();
   const config = { database: { read_url: 'postgresql://standby/potoroo' } };
   const sources = { config: mount(JSON.stringify(config)), genesis: mountGenesis('a') };
   await assert.rejects(prepareHome(layout, sources), { code: 'CONFIG_INVALID' });
@@ -193,20 +190,17 @@ test('the configuration is checked together with the environment, whose secrets 
   assert.deepEqual(JSON.parse(readFileSync(layout.config, 'utf8')), config);
 });
 
-test('a new node prunes to fit its volume, and a home that has been an archive stays one', async (t) => {
+test('a new node prunes to fit its volume, and a home that has been an archive stays one', async () => {
   assert.deepEqual(
     [0.1, 9.7, 500].map((gib) => retentionForVolume(gib * 2 ** 30)),
     [100_000, 1_000_000, 1_200_000],
   );
-  const { directory, mount, mountGenesis } = setUp(t);
+  const directory = temporaryDirectory();
   const genesis = mountGenesis('a');
   const prepare = async (name: string, database: object = {}, environment = {}) => {
     const layout = homeLayout(join(directory, name));
-    const { retention } = await prepareHome(
-      layout,
-      { config: mount(JSON.stringify({ database })), genesis },
-      environment,
-    );
+    const config = mount(JSON.stringify({ database }));
+    const { retention } = await prepareHome(layout, { config, genesis }, environment);
     assert.equal(traceConfig(layout.home, environment).config.database.retention, retention);
     return retention;
   };
@@ -236,8 +230,8 @@ test('a new node prunes to fit its volume, and a home that has been an archive s
   for (const name of ['released', 'copied', 'released', 'copied']) assert.equal(await prepare(name), 'archive');
 });
 
-test('a full node keeps the key that it was given first, and needs no other node to restart', async (t) => {
-  const { layout, mount, mountGenesis } = setUp(t);
+test('a full node keeps the key that it was given first, and needs no other node to restart', async () => {
+  const layout = newHome();
   const config = mount('{}');
   const { genesis_sha256 } = await prepareHome(layout, { config, genesis: mountGenesis('a') });
   const { address } = await loadKey(layout.validatorKey);
@@ -245,8 +239,8 @@ test('a full node keeps the key that it was given first, and needs no other node
   assert.equal((await loadKey(layout.validatorKey)).address, address);
 });
 
-test('a gateway pays with its own key unless applications are configured, and a servicer keeps its key', async (t) => {
-  const { layout, mount, mountKey } = setUp(t);
+test('a gateway pays with its own key unless applications are configured, and a servicer keeps its key', async () => {
+  const layout = newHome();
   const key = newDevnetKey();
   const sources = { config: mount('{}'), gatewayKey: await mountKey(key), servicerKey: await mountKey() };
   const applications = () => loadConfig(layout.home).gateway.applications.map(({ address }) => address);

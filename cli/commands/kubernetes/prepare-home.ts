@@ -12,7 +12,7 @@ import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 import { readText } from '../../../runtime/files/file.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { resolveNodeUrl } from '../../client/resolve-node.ts';
-import { fetchGenesis, withGenesisClient, type LoadedGenesis, loadGenesisFile, requireHash } from '../init/genesis.ts';
+import { fetchGenesis, type LoadedGenesis, loadGenesisFile, requireHash, withGenesisClient } from '../init/genesis.ts';
 import { installStateFile } from '../init/genesis-state.ts';
 import { chooseDefaultRetention } from './default-retention.ts';
 

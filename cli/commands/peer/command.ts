@@ -1,4 +1,3 @@
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import { AdminClient } from '../../../actors/nodes/admin.ts';
 import { looksLikeBech32, normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -7,7 +6,7 @@ import {
   type PeerChange,
   type PeerChangeResult,
 } from '../../../actors/pocket/p2p/core/peer-control.ts';
-import { localAddressPrefix, resolveHome, withNode } from '../../client/resolve-node.ts';
+import { type CommonFlags, localAddressPrefix, resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { parsePeerAddress } from '../init/peers.ts';

@@ -1,4 +1,3 @@
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import { readCursorPage } from '../../../actors/pocket/api/client/paging.ts';
 import { listBalances } from '../../../actors/pocket/api/routes/accounts.ts';
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
@@ -6,7 +5,7 @@ import { type CommittedTx, listAccountTxs } from '../../../actors/pocket/api/rou
 import { CodedError } from '../../../runtime/errors.ts';
 import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
-import { resolveNodeUrl, withNode } from '../../client/resolve-node.ts';
+import { type CommonFlags, resolveNodeUrl, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';

@@ -1,9 +1,15 @@
-import { collect } from '../../terminal/arguments.ts';
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import { Option } from 'commander';
 import { nodeAddressPrefix } from '../../client/address.ts';
-import { keyWithoutBech32, openKey, resolveNodeUrl, withKeysDirectory, withNode } from '../../client/resolve-node.ts';
+import {
+  type CommonFlags,
+  keyWithoutBech32,
+  openKey,
+  resolveNodeUrl,
+  withKeysDirectory,
+  withNode,
+} from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
+import { collect } from '../../terminal/arguments.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 
 interface SendFlags extends CommonFlags {

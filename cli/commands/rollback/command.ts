@@ -1,4 +1,3 @@
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import { existsSync } from 'node:fs';
 import { InvalidArgumentError } from 'commander';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -6,7 +5,7 @@ import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
-import { withNode } from '../../client/resolve-node.ts';
+import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 

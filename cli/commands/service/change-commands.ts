@@ -1,4 +1,3 @@
-import { collect } from '../../terminal/arguments.ts';
 import { getParam } from '../../../actors/pocket/api/routes/governance.ts';
 import { findPricesProblem } from '../../../actors/pocket/chain/relays/price.ts';
 import { MAX_COMPUTE_UNITS } from '../../../actors/pocket/chain/relays/relay.ts';
@@ -9,6 +8,7 @@ import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
+import { collect } from '../../terminal/arguments.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { findService, ID_HELP, parseServiceId } from './read-services.ts';

@@ -1,7 +1,6 @@
-import { EXAMPLE_ADDRESS } from '../../client/address.ts';
 import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
 import { getSession, type Session } from '../../../actors/pocket/api/routes/relays.ts';
-import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
+import { ADDRESS_FORMS, EXAMPLE_ADDRESS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode } from '../../client/query-node.ts';
 import { withHeight, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';

@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
-import { fileURLToPath } from 'node:url';
+import { describe, it } from 'node:test';
 import { MESSAGE_VOTE, STEP_PREPARE } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { createKey } from '../../../actors/pocket/keys/keystore.ts';
@@ -14,29 +11,17 @@ import { RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
 import { localnetLayout } from '../../../local-network/files.ts';
 import { prepareNetwork } from '../../../local-network/setup/network.ts';
 import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
+import { potorooSync } from '../../testing/potoroo-sync.ts';
 
-const BIN = fileURLToPath(new URL('../../../../bin/potoroo', import.meta.url));
+const directory = temporaryDirectory();
+const { nodes, network_id } = await prepareNetwork(localnetLayout(join(directory, 'network')), { validators: 1 });
+const original = homeLayout(nodes[0]!.home);
+const owner: RecordOwner = { address: fromHex(nodes[0]!.address), networkId: network_id };
 
-let directory: string;
-let original: HomeLayout;
-let owner: RecordOwner;
-
-before(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'potoroo-signer-'));
-  const layout = localnetLayout(join(directory, 'network'));
-  const { nodes, network_id } = await prepareNetwork(layout, { validators: 1, databaseUrl: undefined });
-  original = homeLayout(nodes[0]!.home);
-  owner = { address: fromHex(nodes[0]!.address), networkId: network_id };
-});
-after(() => rmSync(directory, { recursive: true, force: true }));
-
-function signer(...parameters: string[]) {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [BIN, 'signer', ...parameters], {
-    encoding: 'utf8',
-    input: '',
-  });
-  return { status, stdout, stderr };
-}
+const signer = (...parameters: string[]) => potorooSync(['signer', ...parameters]);
+const accept = ({ home }: HomeLayout, ...flags: string[]) =>
+  signer('accept', '--home', home, '--sole-signer', ...flags);
 
 function statusOf(home: HomeLayout) {
   const { status, stdout, stderr } = signer('status', '--home', home.home, '--json');
@@ -44,7 +29,7 @@ function statusOf(home: HomeLayout) {
   return JSON.parse(stdout);
 }
 
-const recordIn = ({ signer: scratch }: HomeLayout): string => join(scratch, 'record');
+const recordIn = (home: HomeLayout): string => join(home.signer, 'record');
 
 /** A home of the same key, whose record has voted at a height. */
 function homeAt(name: string, height: bigint, change: Partial<RecordContent> = {}): HomeLayout {
@@ -81,7 +66,7 @@ describe('potoroo signer', () => {
 
   it('moves a safety record to another home, which then knows everything that the old one signed', () => {
     const old = homeAt('old', 20n);
-    const out = join(directory, 'promises.json');
+    const out = join(directory, 'export.json');
     assert.equal(signer('export', '--home', old.home, '--out', out).status, 0);
     assert.equal(statSync(out).mode & 0o777, 0o600);
     const seed = JSON.parse(readFileSync(old.validatorKey, 'utf8')).seed as string;
@@ -112,14 +97,14 @@ describe('potoroo signer', () => {
     assert.equal(statusOf(copied).verdict, 'copied');
     const out = join(directory, 'of-a-copy.json');
     assert.match(signer('export', '--home', copied.home, '--out', out).stderr, /error SIGNER_RECORD_COPIED/);
-    assert.equal(existsSync(out), false, 'what imports it could not tell that it is of a copy');
+    assert.equal(existsSync(out), false, 'an import could not tell that it came from a copy');
     assert.match(signer('accept', '--home', copied.home).stderr, /error USAGE: pass --sole-signer/);
-    assert.match(signer('accept', '--home', copied.home, '--sole-signer').stderr, /error SIGNER_RISK.*--height/);
-    const tooLow = signer('accept', '--home', copied.home, '--sole-signer', '--height', '39');
+    assert.match(accept(copied).stderr, /error SIGNER_RISK.*--height/);
+    const tooLow = accept(copied, '--height', '39');
     assert.match(tooLow.stderr, /error SIGNER_RISK.*signature at height 40/);
-    const tooEarly = signer('accept', '--home', copied.home, '--sole-signer', '--unsigned-from', '40');
+    const tooEarly = accept(copied, '--unsigned-from', '40');
     assert.match(tooEarly.stderr, /error SIGNER_RISK.*signed at height 40.*at least 41/);
-    const accepted = signer('accept', '--home', copied.home, '--sole-signer', '--height', '50', '--json');
+    const accepted = accept(copied, '--height', '50', '--json');
     assert.equal(accepted.status, 0, accepted.stderr);
     const { verdict, floor } = JSON.parse(accepted.stdout);
     assert.deepEqual({ verdict, floor }, { verdict: 'ready', floor: 51 });
@@ -127,27 +112,22 @@ describe('potoroo signer', () => {
 
   it('rejects a height for a healthy safety record: a typo would stop its key from signing permanently', () => {
     const home = homeAt('sound', 40n);
-    const accept = (...flags: string[]) => signer('accept', '--home', home.home, '--sole-signer', ...flags);
-    assert.match(accept('--height', '812500').stderr, /error SIGNER_RISK.*nothing to accept/);
-    assert.match(accept('--unsigned-from', '812500').stderr, /error SIGNER_RISK.*nothing to accept/);
+    assert.match(accept(home, '--height', '812500').stderr, /error SIGNER_RISK.*nothing to accept/);
+    assert.match(accept(home, '--unsigned-from', '812500').stderr, /error SIGNER_RISK.*nothing to accept/);
     assert.equal(statusOf(home).floor, 0);
     const waiting = homeAt('waiting', 40n, { guard: { ...COMPLETE, floor: 66n } });
-    assert.match(
-      signer('accept', '--home', waiting.home, '--sole-signer', '--height', '99').stderr,
-      /error SIGNER_RISK.*nothing to accept/,
-    );
-    assert.equal(signer('accept', '--home', waiting.home, '--sole-signer', '--unsigned-from', '66').status, 0);
+    assert.match(accept(waiting, '--height', '99').stderr, /error SIGNER_RISK.*nothing to accept/);
+    assert.equal(accept(waiting, '--unsigned-from', '66').status, 0);
     assert.equal(statusOf(waiting).floor, 65);
   });
 
   it('signs at the height that the network waits for with --unsigned-from, which is rejected if that height was signed', () => {
     const home = homeAt('waited-for', 40n, { guard: { ...COMPLETE, stale: { height: 65n, round: 0 } } });
-    const accept = (...flags: string[]) => signer('accept', '--home', home.home, '--sole-signer', ...flags);
-    assert.match(accept('--unsigned-from', '0').stderr, /first height is 1/);
-    assert.match(accept('--unsigned-from', '66', '--height', '65').stderr, /cannot be used with/);
-    assert.match(accept('--unsigned-from', '65').stderr, /error SIGNER_RISK.*65.*at least 66/);
+    assert.match(accept(home, '--unsigned-from', '0').stderr, /first height is 1/);
+    assert.match(accept(home, '--unsigned-from', '66', '--height', '65').stderr, /cannot be used with/);
+    assert.match(accept(home, '--unsigned-from', '65').stderr, /error SIGNER_RISK.*65.*at least 66/);
     assert.equal(statusOf(home).verdict, 'stale');
-    const { verdict, floor } = JSON.parse(accept('--unsigned-from', '66', '--json').stdout);
+    const { verdict, floor } = JSON.parse(accept(home, '--unsigned-from', '66', '--json').stdout);
     assert.deepEqual({ verdict, floor }, { verdict: 'ready', floor: 65 });
   });
 
@@ -167,7 +147,7 @@ describe('potoroo signer', () => {
     const home = homeAt('encrypted', 0n);
     rmSync(home.validatorKey);
     await createKey(home.keys, { name: 'validator', password: 'secret' });
-    const start = spawnSync(process.execPath, [BIN, 'start', '--home', home.home], { encoding: 'utf8', input: '' });
+    const start = potorooSync(['start', '--home', home.home]);
     assert.equal(start.status, 1);
     assert.match(start.stderr, /error KEY_PASSWORD_MISSING: .*password_file.*signer serve/);
     assert.equal(existsSync(join(home.home, 'database')), false);
@@ -178,7 +158,9 @@ describe('potoroo signer', () => {
     const file = join(directory, 'bad.json');
     writeFileSync(file, '{"format":"something"}');
     assert.match(signer('import', file, '--home', home.home, '--yes').stderr, /error SIGNER_EXPORT_INVALID/);
-    const good = JSON.parse(readFileSync(join(directory, 'promises.json'), 'utf8'));
+    const out = join(directory, 'good.json');
+    assert.equal(signer('export', '--home', homeAt('good', 20n).home, '--out', out).status, 0);
+    const good = JSON.parse(readFileSync(out, 'utf8'));
     writeFileSync(file, JSON.stringify({ ...good, network: 'other' }));
     assert.match(signer('import', file, '--home', home.home, '--yes').stderr, /error SIGNER_RECORD_FOREIGN/);
     assert.equal(statusOf(home), null, 'no record was made');

@@ -1,8 +1,7 @@
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import { isIP } from 'node:net';
 import { InvalidArgumentError, Option } from 'commander';
 import type { RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
-import { type TargetFlags, withNode } from '../../client/resolve-node.ts';
+import { type CommonFlags, type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { findRecordHolder, lockHome } from '../../process/lock.ts';
 import { confirm, note, print, printJson, usageError } from '../../terminal/terminal.ts';

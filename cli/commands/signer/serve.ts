@@ -1,4 +1,3 @@
-import { watchInterrupt } from '../../process/signals.ts';
 import { Registry } from 'prom-client';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
@@ -13,6 +12,7 @@ import { loadNodeKey } from '../../../runtime/libp2p/node-key.ts';
 import { createLog, reopenLog } from '../../../runtime/logging/logging.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import { onHangup } from '../../process/hangup.ts';
+import { watchInterrupt } from '../../process/signals.ts';
 import { passwordsFromFile, promptPassword } from '../../terminal/password.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { recordOwner, type SignerHome } from './home.ts';

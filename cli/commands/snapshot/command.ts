@@ -1,5 +1,3 @@
-import { formatFields } from '../../terminal/columns.ts';
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import { existsSync } from 'node:fs';
 import { blockHash, encodeHeader } from '../../../actors/pocket/chain/blocks/block.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -10,9 +8,10 @@ import {
 } from '../../../actors/pocket/chain/state/proofs/state-proof.ts';
 import type { SnapshotManifest } from '../../../actors/pocket/chain/state/snapshots/snapshot.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { parseHeightArgument, withNode } from '../../client/resolve-node.ts';
+import { type CommonFlags, parseHeightArgument, withNode } from '../../client/resolve-node.ts';
 import { resolveTrust, type TrustFlags, verifyWithAdvice } from '../../client/trust.ts';
 import { Command } from '../../command.ts';
+import { formatFields } from '../../terminal/columns.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 
 interface CreateFlags extends CommonFlags {

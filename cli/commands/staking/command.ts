@@ -1,5 +1,3 @@
-import { EXAMPLE_ADDRESS } from '../../client/address.ts';
-import { parseHex32 } from '../../terminal/arguments.ts';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { SERVICE_ID } from '../../../actors/pocket/chain/encoding/text.ts';
@@ -18,13 +16,14 @@ import {
   unstake,
 } from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
-import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
+import { EXAMPLE_ADDRESS, resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { hasDefaultHome } from '../../client/resolve-node.ts';
 import type { Sender } from '../../client/sender.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { earningsCommand } from '../../relays/earnings-command.ts';
 import { relayRoleStartCommand } from '../../relays/start-command.ts';
+import { parseHex32 } from '../../terminal/arguments.ts';
 import { usageError } from '../../terminal/terminal.ts';
 import { type ActorType, APPLICATION, SERVICER, VALIDATOR } from './actor-types.ts';
 import { readHomeServiceUrl, readHomeValidatorKey } from './home.ts';

@@ -1,8 +1,7 @@
-import { EXAMPLE_ADDRESS } from '../../client/address.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { findSharesProblem, type RevenueShare, sharesJson } from '../../../actors/pocket/chain/state/actor-options.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
-import { resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
+import { EXAMPLE_ADDRESS, resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { usageError } from '../../terminal/terminal.ts';

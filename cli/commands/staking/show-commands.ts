@@ -1,7 +1,6 @@
-import { EXAMPLE_ADDRESS } from '../../client/address.ts';
 import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
 import { ACTOR_ROUTES, actorsOn, type StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
-import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
+import { ADDRESS_FORMS, EXAMPLE_ADDRESS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';

@@ -1,6 +1,5 @@
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import { probeRelayRoles } from '../../../actors/pocket/relay-status/probe.ts';
-import { resolveHome, withNode } from '../../client/resolve-node.ts';
+import { type CommonFlags, resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { LiveTable } from '../localnet/display/table.ts';

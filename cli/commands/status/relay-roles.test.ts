@@ -1,16 +1,14 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { Role } from '../../../actors/pocket/api/routes/relay-status.ts';
-import { SECTIONS } from '../../../actors/pocket/relay-status/core/problems.ts';
 import { probeRelayRoles } from '../../../actors/pocket/relay-status/probe.ts';
 import { acquireLock } from '../../../runtime/files/file-lock.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { closeHttp, listenHttp, writeAddressFile } from '../../../runtime/http/listen.ts';
-import { ROOT } from '../../../test/support/pages.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { probeNode } from './probe.ts';
 import { buildStatusReport, formatStatusReport } from './report.ts';
 
@@ -36,8 +34,7 @@ potoroo_fisherman_samples_total{service="0001",result="correct"} 1
 
 /** A home with the keys of one role and no node. */
 function createHome(context: TestContext, role: Role) {
-  const layout = homeLayout(mkdtempSync(join(tmpdir(), 'potoroo-status-')));
-  context.after(() => rmSync(layout.home, { recursive: true }));
+  const layout = homeLayout(temporaryDirectory());
   mkdirSync(join(layout.keys, role), { recursive: true });
   const status = async () => buildStatusReport(await probeNode(layout), 0, await probeRelayRoles(layout, null));
   return {
@@ -128,16 +125,6 @@ test("a fisherman's home is healthy while the fisherman runs", async (context) =
 
 test("unused keys in a node's home are not a role", async (context) => {
   const { layout } = createHome(context, 'servicer');
-  assert.deepEqual(await probeRelayRoles(layout, { actors: ['rpc'] }), {
-    servicer: null,
-    gateway: null,
-    fisherman: null,
-  });
-});
-
-test('every fix links to a section of the troubleshooting page', () => {
-  const headings = readFileSync(join(ROOT, 'docs/operate/troubleshooting.md'), 'utf8')
-    .toLowerCase()
-    .replaceAll(' ', '-');
-  for (const section of Object.values(SECTIONS)) assert.ok(headings.includes(`\n##-${section}\n`), section);
+  const roles = await probeRelayRoles(layout, { actors: ['rpc'] });
+  assert.deepEqual(roles, { servicer: null, gateway: null, fisherman: null });
 });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { SECTIONS as ROLE_SECTIONS } from '../../../actors/pocket/relay-status/core/problems.ts';
 import type { Health } from '../../../actors/pocket/api/routes/node.ts';
 import { getAdvice, SECTIONS } from '../../../actors/pocket/rpc/core/advice.ts';
 import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
@@ -19,7 +20,7 @@ const HEALTH: Health = {
   peers: 3,
   sync_state: 'pacemaker',
 };
-const WELL: NodeProbe = {
+const HEALTHY: NodeProbe = {
   hasNode: true,
   pid: 4711,
   host: null,
@@ -31,9 +32,9 @@ const WELL: NodeProbe = {
   actors: [],
   rssBytes: 302e6,
 };
-const lines = (change: Partial<NodeProbe>) => formatStatusReport(buildStatusReport({ ...WELL, ...change }, NOW_MS));
+const lines = (change: Partial<NodeProbe>) => formatStatusReport(buildStatusReport({ ...HEALTHY, ...change }, NOW_MS));
 const verdict = (change: Partial<NodeProbe>) => {
-  const { state, exit, problems } = buildStatusReport({ ...WELL, ...change }, NOW_MS);
+  const { state, exit, problems } = buildStatusReport({ ...HEALTHY, ...change }, NOW_MS);
   return [state, exit, problems.length];
 };
 const sick = (...reasons: string[]) => ({ health: { ...HEALTH, reasons, ready: false, degraded: true } });
@@ -109,7 +110,7 @@ test('scripts can distinguish a healthy node from one that is not ready yet and 
   assert.deepEqual(verdict({ health: null, silence: 'NODE_TIMEOUT: late' }), ['silent', 1, 1]);
   assert.deepEqual(verdict(sick('consensus: NO_BLOCK_FOR 75 s', 'consensus: SYNCING')), ['standing_still', 1, 1]);
   const cutOff = sick('p2p: NO_PEERS_FOR 72 s', 'consensus: NO_BLOCK_FOR 72 s', 'validators: NO_QUORUM');
-  assert.deepEqual(verdict(cutOff), ['standing_still', 1, 1], 'the cause is told, and not what follows from it');
+  assert.deepEqual(verdict(cutOff), ['standing_still', 1, 1], 'only the cause is shown');
   assert.deepEqual(verdict(sick('signer: SIGNER_RECORD_STALE: import it')), ['signing_nothing', 1, 1]);
   assert.deepEqual(verdict(sick('telemetry: RESTING ACTOR_EXITED')), ['voting', 1, 1]);
 });
@@ -122,6 +123,6 @@ test('advice links to existing sections of the manual, and every reason has advi
       .replaceAll(/[^\w -]/g, '')
       .replaceAll(' ', '-'),
   );
-  for (const section of SECTIONS) assert.ok(headings.includes(section), section);
+  for (const section of [...SECTIONS, ...Object.values(ROLE_SECTIONS)]) assert.ok(headings.includes(section), section);
   assert.match(getAdvice('utility: MAILBOX_FULL').page, /#an-actor-does-not-respond$/);
 });

@@ -1,11 +1,16 @@
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import * as z from 'zod';
 import { transactionTrace } from '../../../actors/pocket/chain/transactions/trace.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { type Span, traceOf } from '../../../runtime/tracing/span.ts';
 import { withClient } from '../../../sdk/node/node-client.ts';
-import { notRunningError, parseHashArgument, resolveHome, withNode } from '../../client/resolve-node.ts';
+import {
+  type CommonFlags,
+  notRunningError,
+  parseHashArgument,
+  resolveHome,
+  withNode,
+} from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { readNodeFile } from '../status/probe.ts';

@@ -1,9 +1,8 @@
-import { type CommonFlags } from '../../client/resolve-node.ts';
 import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { checkSigner, signerAddress, signTransaction } from '../../../sdk/client/transactions/sign.ts';
 import { isSigned } from '../../../sdk/client/transactions/transaction-file.ts';
-import { localAddressPrefix, openKey, withKeys } from '../../client/resolve-node.ts';
+import { type CommonFlags, localAddressPrefix, openKey, withKeys } from '../../client/resolve-node.ts';
 import { findSender, signerOf } from '../../client/sender.ts';
 import { type BroadcastFlags, printTransactionFile, submitSigned, withBroadcast } from '../../client/submit.ts';
 import { Command } from '../../command.ts';

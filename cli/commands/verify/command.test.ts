@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
-import { fileURLToPath } from 'node:url';
+import { describe, it } from 'node:test';
 import { blockHash, encodeHeader, type Header } from '../../../actors/pocket/chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { validatorSet, validatorSetHash } from '../../../actors/pocket/chain/consensus/validators.ts';
@@ -22,10 +19,10 @@ import {
   testQc,
   testValidators,
 } from '../../../actors/pocket/chain/testing/fixtures.ts';
+import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { sha3_256 } from '../../../wasm/hash/hash.ts';
 import { SparseMerkleTrie } from '../../../wasm/trie/trie.ts';
-
-const BIN = fileURLToPath(new URL('../../../../bin/potoroo', import.meta.url));
+import { potorooSync } from '../../testing/potoroo-sync.ts';
 
 const address = new Uint8Array(20).fill(5);
 const value = encodeAccount({ address, amount: 10n ** 30n });
@@ -68,26 +65,12 @@ function proofAt(height: bigint, key = address, tree: 'account' | 'params' = 'ac
   });
 }
 
-let directory: string;
-before(() => {
-  directory = mkdtempSync(join(tmpdir(), 'potoroo-verify-'));
-  writeFileSync(join(directory, 'genesis.json'), testGenesis(early));
-  for (const height of [2n, 4n, 6n]) save(`${height}.json`, proofAt(height));
-});
-after(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory();
+const save = (name: string, text: string): void => writeFileSync(join(directory, name), text);
+save('genesis.json', testGenesis(early));
+for (const height of [2n, 4n, 6n]) save(`${height}.json`, JSON.stringify(proofAt(height)));
 
-function save(name: string, proof: unknown): string {
-  const path = join(directory, name);
-  writeFileSync(path, typeof proof === 'string' ? proof : JSON.stringify(proof));
-  return path;
-}
-
-/** Runs `potoroo verify` in the folder of the files. */
-function verify(parameters: string[], input = '') {
-  const options = { encoding: 'utf8', cwd: directory, input } as const;
-  const { status, stdout, stderr } = spawnSync(process.execPath, [BIN, 'verify', ...parameters], options);
-  return { status, stdout, stderr };
-}
+const verify = (parameters: string[], input = '') => potorooSync(['verify', ...parameters], { cwd: directory, input });
 
 function refused(outcome: ReturnType<typeof verify>, code: string, status = 1): void {
   assert.equal(outcome.stderr.split(':')[0], `error ${code}`, outcome.stderr);
@@ -130,7 +113,7 @@ describe('potoroo verify', () => {
   });
 
   it('reports that a key is absent', () => {
-    save('absent.json', proofAt(2n, new Uint8Array(20).fill(6)));
+    save('absent.json', JSON.stringify(proofAt(2n, new Uint8Array(20).fill(6))));
     assert.match(verify(['absent.json', '--genesis', 'genesis.json']).stdout, /^value +absent$/m);
     const { stdout } = verify(['absent.json', '--genesis', 'genesis.json', '--json']);
     assert.equal(JSON.parse(stdout).decoded, null);

@@ -16,16 +16,8 @@ describe('the table', () => {
   };
 
   it('aligns known values and shows a dash for unknown ones', () => {
-    const silent = {
-      ...view,
-      number: 2,
-      state: 'down',
-      height: null,
-      round: null,
-      peers: null,
-      mempool: null,
-      rssMb: null,
-    };
+    const unknown = { height: null, round: null, peers: null, mempool: null, rssMb: null };
+    const silent = { ...view, ...unknown, number: 2, state: 'down' };
     const lines = formatTable([view, silent]);
     assert.equal(new Set(lines.map((line) => line.length)).size, 1);
     assert.match(lines[1]!, /1 {2}running {6}12 .* 180 MB {2}1 \(actors 2\)$/);

@@ -4,15 +4,7 @@ import { temporaryDirectory } from '../../../../runtime/testing/temporary-direct
 import { runIbcLocalnet } from './run.ts';
 
 test('options that cannot apply are refused', async () => {
-  const base = {
-    validators: undefined,
-    databaseUrl: undefined,
-    directory: temporaryDirectory(),
-    blocks: undefined,
-    load: undefined,
-    json: false,
-    script: '',
-  };
+  const base = { directory: temporaryDirectory(), json: false, script: '' };
   for (const [message, options] of [
     [/--full-nodes/, { fullNodes: 1 }],
     [/--sentries/, { sentries: true }],
