@@ -9,7 +9,7 @@ import type { NetworkStart } from '../byron/network/config.ts';
 import { readTopologyFile } from '../byron/network/io/topology-file.ts';
 import type { StorageStart } from '../byron/storage/config.ts';
 import type { TelemetryStart } from '../telemetry/config.ts';
-import { type AdminTarget } from './admin.ts';
+import type { AdminTarget } from './admin.ts';
 import { backoffGroup, childSpec, restartIntensity } from './child-specs.ts';
 import { createSupervisor, type ProcessContext, startUnlessStopped } from './supervisor.ts';
 

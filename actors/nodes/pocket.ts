@@ -26,7 +26,7 @@ import { rpcProtocol } from '../pocket/rpc/protocol.ts';
 import type { SignerStart } from '../pocket/signer/config.ts';
 import type { UtilityStart } from '../pocket/utility/config.ts';
 import type { TelemetryConfig } from '../telemetry/config.ts';
-import { type AdminTarget } from './admin.ts';
+import type { AdminTarget } from './admin.ts';
 import { backoffGroup, childSpec, restartIntensity } from './child-specs.ts';
 import { HaltWatcher } from './halt-watcher.ts';
 import { PeerRequests } from './peer-requests.ts';

@@ -14,7 +14,7 @@ import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 import { passwordLine } from '../../../runtime/postgres/password-file.ts';
 import { urlForRole } from '../../../runtime/postgres/url.ts';
 import { type HomeChain, withChain } from '../../chain/home-chain.ts';
-import { type CommonFlags } from '../../client/resolve-node.ts';
+import type { CommonFlags } from '../../client/resolve-node.ts';
 import { newPasswordFromFile } from '../../terminal/password.ts';
 import { displayPath, note, print, printJson, usageError } from '../../terminal/terminal.ts';
 

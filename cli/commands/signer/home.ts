@@ -6,7 +6,7 @@ import { readGenesis } from '../../../config/genesis-file.ts';
 import { loadConfig } from '../../../config/load.ts';
 import type { NodeConfig } from '../../../config/schema.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { type HomeLayout } from '../../../runtime/files/home-layout.ts';
+import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { resolveHome, type TargetFlags } from '../../client/resolve-node.ts';
 
 /** The home of a node or of a standalone signer. */
