@@ -19,7 +19,7 @@ const potoroo = (...parameters: string[]) => potorooSync(parameters);
 
 describe('potoroo', () => {
   it('has a description and an example for every command', async () => {
-    const sections = (await cliReference(join(ROOT, 'dist')))!.split(/^## /m).slice(1);
+    const sections = (await cliReference()).split(/^## /m).slice(1);
     assert.ok(sections.length > 100);
     for (const help of sections) {
       assert.match(help, /Examples?:\n {2}\$ potoroo/);
