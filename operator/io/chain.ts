@@ -1,5 +1,5 @@
-import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
 import { searchedIn } from '../../actors/pocket/api/client/transaction-search.ts';
+import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
 import { getGenesis } from '../../actors/pocket/api/routes/node.ts';
 import { getTx } from '../../actors/pocket/api/routes/transactions.ts';
 import { voteWeightInForce } from '../../actors/pocket/chain/governance/voting-rules.ts';

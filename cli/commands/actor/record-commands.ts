@@ -30,7 +30,10 @@ export function reportCommand(): Command {
 
 function showReports(actor: string | undefined, flags: ReportFlags): void {
   const { crashes } = resolveHome(flags);
-  if (flags.id !== undefined) return show(readRecord(crashes, flags.id, crashReportSchema), formatCrashReport, flags);
+  if (flags.id !== undefined) {
+    show(readRecord(crashes, flags.id, crashReportSchema), formatCrashReport, flags);
+    return;
+  }
   const records = readable(crashes, crashReportSchema);
   if (actor !== undefined) {
     const newest = records.find(({ content }) => content.actor === actor);

@@ -113,7 +113,10 @@ function fieldsOf({ state: { tip, outputs }, lovelace }: Ledger) {
 }
 
 function show(fields: Readonly<Record<string, unknown>>, json: boolean): void {
-  if (json) return printJson({ valid: true, ...fields });
+  if (json) {
+    printJson({ valid: true, ...fields });
+    return;
+  }
   for (const [name, value] of Object.entries(fields)) if (value !== undefined) print(`${name.padEnd(10)}${value}`);
   print('valid     all blocks');
 }

@@ -88,7 +88,10 @@ function report(chain: HomeChain, { schema, role }: Reader, flags: ReaderFlags, 
   const { settings, dataDirectory, isRunning } = chain;
   // Queries on a standby do not compete with commits.
   const url = urlForRole(settings.read_url || settings.url, role, passfile);
-  if (flags.json) return printJson({ role, schema: readerSchemaOf(schema), url, password_file: passfile ?? null });
+  if (flags.json) {
+    printJson({ role, schema: readerSchemaOf(schema), url, password_file: passfile ?? null });
+    return;
+  }
   print(url);
   note(`Role ${role} can read the views and functions in schema ${readerSchemaOf(schema)}. Connect with: psql URL`);
   if (passfile !== undefined) note(`Its password is the last field in ${displayPath(passfile)}.`);
