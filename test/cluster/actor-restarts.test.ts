@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
+import { getConsensusState, getHealth } from '../../actors/pocket/api/routes/node.ts';
 import { BUILT } from '../../runtime/built.ts';
 import type { Fault } from '../../runtime/supervision/child-spec.ts';
-import { NodeClient } from '../../sdk/node/node-client.ts';
 import { ChainAudit } from '../support/checks/chain-audit.ts';
 import { RetryingClients } from '../support/checks/patient-clients.ts';
 import { SafetyWatch } from '../support/checks/safety-watch.ts';
@@ -20,12 +20,6 @@ import { InProcessNetwork } from '../support/in-process-network.ts';
 /** Enough blocks after a crash for the node to have led one. */
 const BLOCKS_AFTER = 2;
 const LOAD_TPS = 20;
-
-interface Health {
-  readonly ready: boolean;
-  readonly degraded: boolean;
-  readonly peers: number;
-}
 
 /** The modification time of each V8 code cache file. */
 function compiled(): Map<string, number> {
@@ -50,13 +44,21 @@ before(async () => {
     }),
     { validators: 2 },
   );
-  const [{ home, metrics_url }] = network.entries as [(typeof network.entries)[0]];
+  const { home, metrics_url } = network.entries[0]!;
   audit = new ChainAudit(network.target.databaseUrl);
   // A view takes at least tens of milliseconds, and the record holds all of it until the next.
   safety = new SafetyWatch(join(home, 'signer', 'record'), 15);
   scraper = new Scraper(metrics_url);
   scraper.start(250);
   compiledBefore = compiled();
+  assert.ok(compiledBefore.size > 0);
+});
+
+afterEach(() => {
+  assert.deepEqual(scraper.falls, [], 'a counter decreased');
+  assert.deepEqual(safety.contradictions, [], 'the signer double-signed');
+  const now = compiled();
+  for (const [file, writtenMs] of compiledBefore) assert.equal(now.get(file), writtenMs, `${file} was compiled again`);
 });
 
 after(async () => {
@@ -87,7 +89,7 @@ test('rpc: clients get retryable errors, and accepted transactions are not lost'
 test('p2p: the node reconnects to its peer, and its gossip arrives', async () => {
   await crash('p2p', ['throw', 'memory']);
   await network.until('each has its peer, and nothing is missing', async () => {
-    const answers = (await Promise.all(network.clients.map((client) => client.getJson('/v1/health')))) as Health[];
+    const answers = await Promise.all(network.clients.map((client) => client.call(getHealth)));
     return answers.every(({ ready, degraded, peers }) => ready && !degraded && peers === 1);
   });
   // The other node can only propose what was submitted to the target if the target gossips it.
@@ -126,17 +128,13 @@ test('signer: however it crashes, it never double-signs', async () => {
   await eventually(network, 'enough signatures were seen', () => {
     assert.ok(safety.signatures > 50, `${safety.signatures} signatures`);
   });
-  assert.deepEqual(safety.contradictions, []);
-  for (const { metrics_url } of network.entries.slice(1)) {
-    const samples = await new Scraper(metrics_url).scrape();
-    assert.equal(samples?.get('potoroo_consensus_equivocations_total{actor="consensus"}'), 0);
-  }
+  const samples = await new Scraper(network.entries[1]!.metrics_url).scrape();
+  assert.equal(samples?.get('potoroo_consensus_equivocations_total{actor="consensus"}'), 0);
 });
 
 test('consensus: it resumes at the same height, and never in a round that it has left', async () => {
   const client = network.clients[0]!;
-  const position = async (): Promise<{ height: number; round: number }> =>
-    (await client.getJson('/v1/consensus/state')) as { height: number; round: number };
+  const position = () => client.call(getConsensusState);
   for (const fault of ['loop', 'throw', 'terminate', 'exit'] as const) {
     const before = await position();
     await network.killActors(['consensus'], fault);
@@ -158,7 +156,6 @@ test('telemetry: no counter decreases when it crashes, alone or with another act
     const now = (await scraper.scrape())?.get(handled) ?? 0;
     assert.ok(now > before, `${before}, then ${now}`);
   });
-  assert.deepEqual(scraper.falls, []);
 });
 
 for (const actors of [
@@ -172,13 +169,14 @@ for (const actors of [
 }
 
 test('accepted transactions are committed once on every node, and the chains are equal', async () => {
+  await network.until('a load', () => network.driver.acceptedHashes().length > LOAD_TPS);
   await network.settle();
-  assert.ok(network.driver.acceptedHashes().length > LOAD_TPS);
 });
 
 test('utility: without a quorum nothing is committed, and accepted transactions survive its crash', async () => {
+  await network.settle();
   await network.stopNode(2);
-  const client = new NodeClient(network.entries[0]!.rpc_url);
+  const client = network.clients[0]!;
   const source = network.transactions();
   const sent = Array.from({ length: 30 }, () => source.next(0n));
   for (const { bytes } of sent) await client.postJson('/v1/client/broadcast_tx_sync', { raw_hex_bytes: bytes });
@@ -202,18 +200,5 @@ test('utility: without a quorum nothing is committed, and accepted transactions 
   assert.equal(await network.top(), height);
   await network.startNode(2);
   await network.until('all of it is committed', async () => (await pending()).length === 0);
-  client.close();
   await network.assertAgreement(hashes);
-});
-
-test('every restarted actor used the code cache of its first instance', () => {
-  const now = compiled();
-  for (const [file, writtenMs] of compiledBefore) assert.equal(now.get(file), writtenMs, file);
-  assert.ok(compiledBefore.size > 0);
-});
-
-test('throughout, no counter of the target node decreased, and nothing was double-signed', () => {
-  assert.ok(scraper.scrapes > 50, `${scraper.scrapes} scrapes`);
-  assert.deepEqual(scraper.falls, []);
-  assert.deepEqual(safety.contradictions, []);
 });

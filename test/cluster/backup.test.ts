@@ -1,27 +1,24 @@
 import assert from 'node:assert/strict';
 import { readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
+import { test } from 'node:test';
 import { lockHome } from '../../cli/process/lock.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { potoroo } from '../support/command.ts';
+import { potoroo, potorooJson } from '../support/command.ts';
 import { InProcessNetwork } from '../support/in-process-network.ts';
+import { step } from '../support/step.ts';
 
 const LOAD_TPS = 20;
 const RESTORED = 4;
 
-/** A validator with the embedded server loses its database, and then its safety record. The tests share one backup. */
-describe('a backup taken under load', () => {
-  let network: InProcessNetwork;
-  let home: string;
-  let directory: string;
-  let backup: { height: number; block_hash: string };
+/** A validator with the embedded server loses its database, and then its safety record. */
+test('a backup taken under load', async (t) => {
+  const network = await InProcessNetwork.start(LOAD_TPS, undefined, { loaded: 2 });
+  t.after(() => network.stop());
+  const { home } = network.entries[RESTORED - 1]!;
+  const directory = join(dirname(home), 'backup');
 
-  const run = async (...parameters: string[]) => {
-    const { code, stdout, stderr } = await potoroo(...parameters, '--home', home, '--json');
-    assert.equal(code, 0, stdout + stderr);
-    return JSON.parse(stdout);
-  };
+  const run = (...parameters: string[]) => potorooJson(...parameters, '--home', home);
   const refuses = async (code: string): Promise<void> => {
     const { stderr } = await potoroo('db', 'restore', directory, '--home', home);
     assert.match(stderr, new RegExp(`error ${code}`));
@@ -37,23 +34,17 @@ describe('a backup taken under load', () => {
     await network.until('it signs again', async () => (await run('signer', 'status')).height > top + 1);
   };
 
-  before(async () => {
-    network = await InProcessNetwork.start(LOAD_TPS, undefined, { loaded: 2 });
-    home = network.entries[RESTORED - 1]!.home;
-    directory = join(dirname(home), 'backup');
-    await network.until('transfers are committed', () => network.driver.figures().committed > LOAD_TPS);
-    backup = await besideNode(() => run('db', 'backup', '--out', directory));
-    await network.reaches(backup.height + 3);
-  });
-  after(() => network?.stop());
+  await network.until('transfers are committed', () => network.driver.figures().committed > LOAD_TPS);
+  const backup = await besideNode(() => run('db', 'backup', '--out', directory));
+  await network.reaches(backup.height + 3);
 
-  it('replaces neither the chain of a running node nor that of a stopped one', async () => {
+  await step('replaces neither the chain of a running node nor that of a stopped one', async () => {
     await besideNode(() => refuses('HOME_IN_USE'));
     await network.stopNode(RESTORED);
     await refuses('DATABASE_NOT_EMPTY');
   });
 
-  it('restores to a node that passes the check, keeps its safety record, catches up and votes', async () => {
+  await step('restores to a node that passes the check, keeps its safety record, catches up and votes', async () => {
     const { file } = await run('signer', 'status');
     const record = readFileSync(file);
     rmSync(join(home, 'database'), { recursive: true });
@@ -64,20 +55,23 @@ describe('a backup taken under load', () => {
     await catchUpAndVote();
   });
 
-  it('is refused without a safety record, until the validator is barred from the heights that it may have signed', async () => {
-    await network.stopNode(RESTORED);
-    const { height: signed } = await run('signer', 'status');
-    network.wipe(RESTORED);
-    rmSync(join(home, 'signer'), { recursive: true });
-    await refuses('RESTORE_SIGNER_UNSAFE');
-    await network.reaches(signed - 1, network.clients.slice(0, 1));
-    const { floor } = await run('signer', 'accept', '--sole-signer', '--height', String(await network.top()));
-    assert.ok(floor >= signed);
-    await run('db', 'restore', directory);
-    await catchUpAndVote();
-    await network.settle();
-    assert.equal((await besideNode(() => run('db', 'check'))).sound, true);
-    for (const { log } of network.entries)
-      assert.doesNotMatch(readFileSync(log, 'utf8'), /double-signed|SIGNER_RECORD_STALE/);
-  });
+  await step(
+    'is refused without a safety record, until the validator is barred from the heights that it may have signed',
+    async () => {
+      await network.stopNode(RESTORED);
+      const { height: signed } = await run('signer', 'status');
+      network.wipe(RESTORED);
+      rmSync(join(home, 'signer'), { recursive: true });
+      await refuses('RESTORE_SIGNER_UNSAFE');
+      await network.reaches(signed - 1, network.clients.slice(0, 1));
+      const { floor } = await run('signer', 'accept', '--sole-signer', '--height', String(await network.top()));
+      assert.ok(floor >= signed);
+      await run('db', 'restore', directory);
+      await catchUpAndVote();
+      await network.settle();
+      assert.equal((await besideNode(() => run('db', 'check'))).sound, true);
+      for (const { log } of network.entries)
+        assert.doesNotMatch(readFileSync(log, 'utf8'), /double-signed|SIGNER_RECORD_STALE/);
+    },
+  );
 });

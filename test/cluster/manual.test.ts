@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { promisify } from 'node:util';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { outputOf } from '../support/command.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 import { PATH_WITH_POTOROO, pasteIntoShell, ROOT, shellBlocks } from '../support/pages.ts';
 
@@ -40,8 +39,7 @@ trap 'code=$?; [ $code = 3 ] || exit $code' ERR
 trap 'kill $(jobs -p); wait' EXIT
 ${[...commands.values()].join('\n')}`;
     const options = { cwd: directory, env: { ...process.env, HOME: home, PATH: PATH_WITH_POTOROO }, timeout: LIMIT_MS };
-    const { stdout } = await promisify(execFile)('bash', ['-c', script], options);
-    assert.match(stdout, /active/);
+    assert.match(await outputOf(['bash', '-c', script], options), /active/);
   });
 
   it('govern the network as in docs/operate/governance.md', async () => {

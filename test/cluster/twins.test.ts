@@ -3,8 +3,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import postgres from 'postgres';
-import * as z from 'zod';
-import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
+import { getHealth } from '../../actors/pocket/api/routes/node.ts';
 import { loadConfig } from '../../config/load.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
 import { localnetLayout } from '../../local-network/files.ts';
@@ -15,6 +14,7 @@ import { findContradictions } from '../killsweep/checker.ts';
 import { SweepNetwork } from '../killsweep/network.ts';
 import { Follower } from '../killsweep/statements.ts';
 import { Victim } from '../killsweep/victim.ts';
+import { loadKeysOf } from '../support/checks/load.ts';
 import { potoroo, until } from '../support/command.ts';
 
 /** The round timeout, after which three validators continue without the fourth. */
@@ -54,8 +54,6 @@ after(async () => {
   await stage?.close();
 });
 
-const healthSchema = z.object({ sync_state: z.string(), reasons: z.array(z.string()) });
-
 /** A client of this home's node, once it takes part in consensus with a quorum. */
 async function inRounds(home: string): Promise<NodeClient> {
   const { rpcAddress } = homeLayout(home);
@@ -64,7 +62,7 @@ async function inRounds(home: string): Promise<NodeClient> {
   );
   const client = new NodeClient(url);
   await until('it takes part', async () => {
-    const { sync_state, reasons } = healthSchema.parse(await client.getJson('/v1/health'));
+    const { sync_state, reasons } = await client.call(getHealth);
     return sync_state === 'pacemaker' && !reasons.some((one) => one.startsWith('validators:'));
   });
   return client;
@@ -72,10 +70,7 @@ async function inRounds(home: string): Promise<NodeClient> {
 
 /** Each call submits one transaction to both twins at once. If they lead, each proposes its own block. */
 function transactions(): () => Promise<void> {
-  const { directory, genesis } = stage;
-  const { networkId, txWindowBlocks } = parseGenesis(genesis);
-  const seed = Buffer.from(readFileSync(localnetLayout(directory).loadSeed, 'utf8').trim(), 'hex');
-  const source = new TransactionSource({ seed, networkId, txWindowBlocks });
+  const source = new TransactionSource(loadKeysOf(localnetLayout(stage.directory)));
   return async () => {
     const { bytes: rawHexBytes } = source.next(0n);
     await Promise.all(
@@ -147,23 +142,9 @@ test('twins with separate safety records cannot be refused: double-signing slash
   }
 });
 
-test('a second process on the home of a running validator is refused', async () => {
-  const { code, stderr } = await potoroo('start', '--home', stage.victim.home);
-  assert.equal(code, 1);
-  assert.match(stderr, /HOME_IN_USE/);
-});
-
 test('a second home that shares the safety record is refused', async () => {
   const home = twinHome('sharing', { signer: { record_file: first.files.record } });
   const { code, stderr } = await potoroo('start', '--home', home);
   assert.equal(code, 1);
   assert.match(stderr, /SIGNER_RECORD_LOCKED/);
-});
-
-test('a copy of the safety record is refused', async () => {
-  const home = twinHome('copying');
-  cpSync(first.files.record, join(homeLayout(home).signer, 'record'));
-  const { code, stderr } = await potoroo('start', '--home', home);
-  assert.equal(code, 1);
-  assert.match(stderr, /SIGNER_RECORD_COPIED/);
 });

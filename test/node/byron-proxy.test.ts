@@ -1,17 +1,15 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { it } from 'node:test';
-import { promisify } from 'node:util';
 import { genesisText } from '../../actors/byron/chain/testing/fixtures.ts';
 import { readTopology } from '../../actors/byron/network/core/topology.ts';
 import { loadByronConfig } from '../../config/byron.ts';
 import { chooseAdditionalPorts } from '../../local-network/ports.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { potoroo } from '../support/command.ts';
-import { ROOT, shellBlocks } from '../support/pages.ts';
+import { outputOf, potoroo } from '../support/command.ts';
+import { PATH_WITH_POTOROO, shellBlocks } from '../support/pages.ts';
 
 /** Three nodes start, which takes tens of seconds on a loaded machine. */
 const LIMIT_MS = 200_000;
@@ -20,14 +18,13 @@ const directory = temporaryDirectory();
 
 it('docs/byron/proxy.md works as printed, apart from a free port in place of 13000', async () => {
   const [port] = await chooseAdditionalPorts([], 1);
+  const commands = shellBlocks('docs/byron/proxy.md').join('').replaceAll(':13000', `:${port}`);
   const script = `set -eu
 trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT
-${shellBlocks(join('docs', 'byron', 'proxy.md'))
-  .join('')
-  .replaceAll(':13000', `:${port}`)}
+${commands}
 wait`;
-  const env = { ...process.env, PATH: `${join(ROOT, 'bin')}${delimiter}${process.env.PATH}` };
-  const { stdout } = await promisify(execFile)('bash', ['-c', script], { cwd: directory, env, timeout: LIMIT_MS });
+  const env = { ...process.env, PATH: PATH_WITH_POTOROO };
+  const stdout = await outputOf(['bash', '-c', script], { cwd: directory, env, timeout: LIMIT_MS });
   assert.match(stdout, /^block {2}block 4 /m);
 });
 
@@ -39,17 +36,8 @@ it('byron init writes a home that the node reads, and never overwrites one', asy
   assert.equal(invalid.code, 2);
   assert.match(invalid.stderr, /HOST:PORT/);
 
-  const made = await init(
-    '--peer',
-    'LocalHost:1',
-    '--peer',
-    '[::1]:2',
-    '--peer',
-    'localhost:1',
-    '--port',
-    '7',
-    '--json',
-  );
+  const peers = ['LocalHost:1', '[::1]:2', 'localhost:1'].flatMap((peer) => ['--peer', peer]);
+  const made = await init(...peers, '--port', '7', '--json');
   assert.equal(made.code, 0, made.stderr);
   const { genesis_hash, signatureShare, network } = loadByronConfig(homeLayout(home));
   assert.deepEqual([genesis_hash, signatureShare, network.port], [JSON.parse(made.stdout).genesis_hash, 0.22, 7]);

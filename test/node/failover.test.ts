@@ -2,19 +2,19 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
+import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import * as z from 'zod';
 import { getHealth } from '../../actors/pocket/api/routes/node.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { latestHeight } from '../../sdk/node/block-hashes.ts';
 import type { NodeClient } from '../../sdk/node/node-client.ts';
-import { potoroo } from '../support/command.ts';
+import { potorooJson } from '../support/command.ts';
 import { editConfig } from '../support/edit-config.ts';
 import { InProcessNetwork } from '../support/in-process-network.ts';
 import { POSTGRES_PROGRAMS, ReplicationRecipe } from '../support/replication-recipe.ts';
 import { documentedQueries } from '../support/sql-page.ts';
+import { step } from '../support/step.ts';
 
 const TRANSACTIONS_PER_S = 40;
 const BACKUPS_PAGE = 'docs/operate/backups.md';
@@ -22,19 +22,18 @@ const skip = POSTGRES_PROGRAMS === undefined && 'PostgreSQL is not installed: it
 
 /** A client that polls the height and at once reads that block, as wallets do. */
 function followChain(client: NodeClient) {
-  const schema = z.object({ block: z.object({ block_header: z.object({ block_hash: z.string() }) }) });
   const [hashes, faults] = [new Map<number, string>(), [] as string[]];
   let [isStopped, top] = [false, 0];
-  const step = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     const height = await latestHeight(client);
     if (height < top) faults.push(`height ${height} after ${top}`);
     if (hashes.has(height)) return;
     top = height;
-    hashes.set(height, (await client.requestJson('/v1/query/block', { height }, schema)).block.block_header.block_hash);
+    hashes.set(height, (await client.block({ height })).blockHash);
   };
   const running = (async () => {
     for (; !isStopped; await sleep(20)) {
-      await step().catch((error: unknown) => {
+      await poll().catch((error: unknown) => {
         const { code, data } = toErrorRecord(error);
         if (data.status !== 503 && data.status !== 504 && code !== 'NODE_TIMEOUT') faults.push(code);
       });
@@ -48,70 +47,64 @@ function followChain(client: NodeClient) {
 }
 
 /** With two validators no block is decided without the first one, which uses the servers of the manual's recipe. */
-describe('a node with a primary and a standby', { skip }, () => {
-  let servers: ReplicationRecipe;
+test('a node with a primary and a standby', { skip }, async (t) => {
+  const servers = await ReplicationRecipe.create();
   let network: InProcessNetwork;
-  let home: string;
+  t.after(async () => {
+    await network?.stop();
+    await servers.stop();
+  });
+  await servers.run('Create the primary');
+  await servers.addStandby();
+  // The node's sessions must override this.
+  await servers.query('primary', 'alter role potoroo set synchronous_commit = off');
+  const database = servers.config;
+  let firstKey: string | undefined;
+  network = await InProcessNetwork.start(
+    TRANSACTIONS_PER_S,
+    (config) => {
+      firstKey ??= config.signer.key_file;
+      if (config.signer.key_file !== firstKey) return config;
+      return { ...config, database: { ...config.database, ...database } };
+    },
+    { validators: 2, loaded: 1, genesis: { empty_block_interval_ms: 500 } },
+  );
+  const { home } = network.entries[0]!;
+  editConfig(homeLayout(home), (config) => ({ ...config, database }));
 
   const lastDeath = () => network.target.status().find(({ name }) => name === 'persistence')?.lastDeath?.code;
-  const db = async (...parameters: string[]) => {
-    const { code, stdout, stderr } = await potoroo('db', ...parameters, '--home', home, '--json');
-    assert.equal(code, 0, stdout + stderr);
-    return JSON.parse(stdout);
-  };
+  const db = (...parameters: string[]) => potorooJson('db', ...parameters, '--home', home);
 
-  before(async () => {
-    servers = await ReplicationRecipe.create();
-    await servers.run('Create the primary');
-    await servers.addStandby();
-    // The node's sessions must override this.
-    await servers.query('primary', 'alter role potoroo set synchronous_commit = off');
-    const database = servers.config;
-    let firstKey: string | undefined;
-    network = await InProcessNetwork.start(
-      TRANSACTIONS_PER_S,
-      (config) => {
-        firstKey ??= config.signer.key_file;
-        if (config.signer.key_file !== firstKey) return config;
-        return { ...config, database: { ...config.database, ...database } };
-      },
-      { validators: 2, loaded: 1, genesis: { empty_block_interval_ms: 500 } },
-    );
-    home = network.entries[0]!.home;
-    const file = homeLayout(home).config;
-    writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), database }));
-  });
-  after(async () => {
-    await network?.stop();
-    await servers?.stop();
-  });
+  await step(
+    'loses nothing when the primary is killed under load and its synchronous standby is promoted',
+    async () => {
+      const client = network.clients[0]!;
+      const follower = followChain(client);
+      t.after(follower.stop);
+      await network.until(
+        'the standby serves',
+        async () => (await client.call(getHealth)).standbys?.[0]?.state === 'serving',
+      );
+      await network.waitForBlocks(3);
+      servers.killPrimary();
+      const reported = [...follower.hashes];
+      const acceptedBefore = network.driver.acceptedHashes().length;
+      await servers.run('Fail over');
+      await network.waitForBlocks(3);
+      await network.settle();
+      await follower.stop();
 
-  it('loses nothing when the primary is killed under load and its synchronous standby is promoted', async (t) => {
-    const client = network.clients[0]!;
-    const follower = followChain(client);
-    t.after(follower.stop);
-    await network.until('the standby serves', async () => {
-      return (await client.requestJson('/v1/health', null, getHealth.response)).standbys?.[0]?.state === 'serving';
-    });
-    await network.waitForBlocks(3);
-    servers.killPrimary();
-    const reported = [...follower.hashes];
-    const acceptedBefore = network.driver.acceptedHashes().length;
-    await servers.run('Fail over');
-    await network.waitForBlocks(3);
-    await network.settle();
-    await follower.stop();
+      assert.deepEqual(follower.faults, []);
+      assert.ok(reported.length > 0 && acceptedBefore > 0 && network.driver.acceptedHashes().length > acceptedBefore);
+      const stored = (await servers.query('standby', 'select height, hash from potoroo.v_blocks')).split('\n');
+      for (const block of reported) assert.ok(stored.includes(block.join('|')), `block ${block[0]}`);
+      assert.equal(lastDeath(), undefined, 'no block had to be fetched from the other validator');
+      const { sound, transactions } = await db('check');
+      assert.deepEqual([sound, transactions], [true, network.driver.acceptedHashes().length]);
+    },
+  );
 
-    assert.deepEqual(follower.faults, []);
-    assert.ok(reported.length > 0 && acceptedBefore > 0 && network.driver.acceptedHashes().length > acceptedBefore);
-    const stored = (await servers.query('standby', 'select height, hash from potoroo.v_blocks')).split('\n');
-    for (const block of reported) assert.ok(stored.includes(block.join('|')), `block ${block[0]}`);
-    assert.equal(lastDeath(), undefined, 'no block had to be fetched from the other validator');
-    const { sound, transactions } = await db('check');
-    assert.deepEqual([sound, transactions], [true, network.driver.acceptedHashes().length]);
-  });
-
-  it('gives a reader a password, with which the documented queries run on a new standby', async () => {
+  await step('gives a reader a password, with which the documented queries run on a new standby', async () => {
     await servers.discardPrimary();
     await servers.addStandby();
     const { url, password_file } = await db('reader');
@@ -138,7 +131,7 @@ describe('a node with a primary and a standby', { skip }, () => {
     assert.throws(() => psql('select'), /password authentication failed/);
   });
 
-  it('reloads after a failover to a lagging standby, syncs the missing blocks and votes again', async () => {
+  await step('reloads after a failover to a lagging standby, syncs the missing blocks and votes again', async () => {
     await servers.query('primary', 'alter system reset synchronous_standby_names', 'select pg_reload_conf()');
     await servers.query('standby', "alter system set primary_conninfo = ''", 'select pg_reload_conf()');
     await network.until(
@@ -152,27 +145,30 @@ describe('a node with a primary and a standby', { skip }, () => {
     await network.waitForBlocks(3);
     await network.assertAgreement(network.driver.acceptedHashes());
     assert.equal(lastDeath(), 'DATABASE_DIVERGED');
-    const facts = `select count(*) = max(height) + 1,
+    const summary = `select count(*) = max(height) + 1,
       (select count(*) from potoroo.v_transactions where message_type like '%Double%') from potoroo.block`;
-    assert.equal(await servers.query('primary', facts), 't|0');
+    assert.equal(await servers.query('primary', summary), 't|0');
   });
 
-  it('catches up after a restore with pg_restore, and moves to the embedded server through a backup', async () => {
-    await servers.run('With pg_dump', BACKUPS_PAGE);
-    await network.waitForBlocks(2);
-    await network.stopNode(1);
-    await servers.query('primary', 'drop schema potoroo, potoroo_reader cascade');
-    await servers.run('With pg_restore', BACKUPS_PAGE);
-    assert.equal((await db('check')).sound, true);
-    await network.startNode(1);
-    await network.waitForBlocks(2);
-    await network.assertAgreement(network.driver.acceptedHashes());
+  await step(
+    'catches up after a restore with pg_restore, and moves to the embedded server through a backup',
+    async () => {
+      await servers.run('With pg_dump', BACKUPS_PAGE);
+      await network.waitForBlocks(2);
+      await network.stopNode(1);
+      await servers.query('primary', 'drop schema potoroo, potoroo_reader cascade');
+      await servers.run('With pg_restore', BACKUPS_PAGE);
+      assert.equal((await db('check')).sound, true);
+      await network.startNode(1);
+      await network.waitForBlocks(2);
+      await network.assertAgreement(network.driver.acceptedHashes());
 
-    await network.stopNode(1);
-    const { height } = await db('backup', '--out', join(home, 'backup'));
-    editConfig(homeLayout(home), (config) => ({ ...config, database: {} }));
-    await db('restore', join(home, 'backup'));
-    const { sound, transactions, height: checked } = await db('check');
-    assert.deepEqual([sound, transactions, checked], [true, network.driver.acceptedHashes().length, height]);
-  });
+      await network.stopNode(1);
+      const { height } = await db('backup', '--out', join(home, 'backup'));
+      editConfig(homeLayout(home), (config) => ({ ...config, database: {} }));
+      await db('restore', join(home, 'backup'));
+      const { sound, transactions, height: checked } = await db('check');
+      assert.deepEqual([sound, transactions, checked], [true, network.driver.acceptedHashes().length, height]);
+    },
+  );
 });

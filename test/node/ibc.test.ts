@@ -1,25 +1,28 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
+import { test } from 'node:test';
 import { ibcLocalnetLayout, readStatus, SIDES } from '../../local-network/files.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { PotorooNode } from '../ibc/support/potoroo-node.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 import { pasteIntoShell, shellBlocks } from '../support/pages.ts';
+import { step } from '../support/step.ts';
 
-describe('localnet --ibc', () => {
+test('localnet --ibc', async (t) => {
   const directory = temporaryDirectory();
   const layout = ibcLocalnetLayout(join(directory, 'localnet-ibc'));
-  const [start, ...blocks] = shellBlocks(join('docs', 'ibc', 'transfer.md')).filter((block) =>
-    block.includes('localnet-ibc'),
-  );
-  let network: LocalNetwork;
-  let nodes: PotorooNode[] = [];
+  const [start, ...blocks] = shellBlocks('docs/ibc/transfer.md').filter((block) => block.includes('localnet-ibc'));
+  assert.equal(start, 'potoroo localnet --ibc --dir localnet-ibc\n');
+  const network = new LocalNetwork(layout.directory, '--ibc');
+  t.after(() => network.end());
 
   const relayerPids = (): number[] => [
     ...new Set([...network.output.matchAll(/^relayer running \(pid (\d+)\)/gm)].map(([, pid]) => Number(pid))),
   ];
+  await network.until('the relayer runs', () => relayerPids().length > 0);
+  const nodes = SIDES.map((side) => new PotorooNode(readStatus(layout[side]).nodes[0]!.rpc_url));
+  t.after(() => Promise.all(nodes.map((node) => node.close())));
 
   /** Pastes commands, and then waits as a reader does, until their packets are finished. */
   async function paste(commands: string): Promise<string> {
@@ -30,15 +33,7 @@ describe('localnet --ibc', () => {
     return output;
   }
 
-  before(async () => {
-    assert.equal(start, 'potoroo localnet --ibc --dir localnet-ibc\n');
-    network = new LocalNetwork(layout.directory, '--ibc');
-    await network.until('the relayer runs', () => relayerPids().length > 0);
-    nodes = SIDES.map((side) => new PotorooNode(readStatus(layout[side]).nodes[0]!.rpc_url));
-  });
-  after(() => Promise.all([network.end(), ...nodes.map((node) => node.close())]));
-
-  it('runs the commands of docs/ibc/transfer.md', async () => {
+  await step('runs the commands of docs/ibc/transfer.md', async () => {
     const outputs: string[] = [];
     for (const block of blocks) outputs.push(await paste(block));
     assert.match(outputs[1]!, /^ *1000 +ibc\/43D77F2F\w+ +transfer\/channel-0\/upokt$/m);
@@ -47,7 +42,7 @@ describe('localnet --ibc', () => {
     assert.match(outputs.at(-1)!, /^ibc\/43D77F2F\w+ +transfer\/channel-0\/upokt +700$/m);
   });
 
-  it('restarts a killed relayer, which delivers the transfer that the command suggests', async () => {
+  await step('restarts a killed relayer, which delivers the transfer that the command suggests', async () => {
     process.kill(relayerPids()[0]!, 'SIGKILL');
     const [suggested] = /^ {2}\S+ ibc transfer alice .*\\\n.*$/m.exec(network.output)!;
     await paste(suggested.replace(/\S+/, 'potoroo'));
@@ -55,9 +50,9 @@ describe('localnet --ibc', () => {
     await network.until('the new relayer is shown', () => relayerPids().length === 2);
   });
 
-  it('runs the commands of docs/ibc/rate-limits.md, and refunds the transfer beyond the limit', async () => {
+  await step('runs the commands of docs/ibc/rate-limits.md, and refunds the transfer beyond the limit', async () => {
     const outputs: string[] = [];
-    for (const block of shellBlocks(join('docs', 'ibc', 'rate-limits.md'))) outputs.push(await paste(block));
+    for (const block of shellBlocks('docs/ibc/rate-limits.md')) outputs.push(await paste(block));
     assert.match(
       outputs[2]!,
       /^channel-0 +transfer\/channel-0\/upokt +inflow +60 min +500 +400 +- +100 +400 in 6\d min$/m,
@@ -66,7 +61,7 @@ describe('localnet --ibc', () => {
     assert.deepEqual([a!.escrows[0]?.amount, b!.denoms[0]?.supply], ['2100', '2100']);
   });
 
-  it('stops every process after Ctrl-C', async () => {
+  await step('stops every process after Ctrl-C', async () => {
     const pids = [relayerPids()[1]!, ...SIDES.map((side) => readStatus(layout[side]).nodes[0]!.pid!)];
     assert.equal(await network.end('SIGINT'), 0);
     for (const pid of pids) assert.throws(() => process.kill(pid, 0), { code: 'ESRCH' });

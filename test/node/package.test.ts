@@ -1,28 +1,13 @@
 import assert from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { once } from 'node:events';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import { localnetLayout, readStatus } from '../../local-network/files.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
+import { closeHttp } from '../../runtime/http/listen.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { FileSet } from '../../scripts/docs/testing/links.ts';
 import {
   Client,
@@ -36,14 +21,13 @@ import {
 } from '../../sdk/client.ts';
 import { collectErrors, launchBrowser, skip } from '../page/browser.ts';
 import { seedsIn } from '../support/account-seeds.ts';
-import { until } from '../support/command.ts';
+import { outputOf, until } from '../support/command.ts';
 import { withExtraCertificates } from '../support/environment.ts';
-import { shellBlocks } from '../support/pages.ts';
+import { listenLocally } from '../support/http.ts';
+import { ROOT, readPage, shellBlocks } from '../support/pages.ts';
+import { RunningProcess } from '../support/running-command.ts';
 
 /** The result of `npm pack`, installed outside any checkout as a user would. */
-
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
-const run = promisify(execFile);
 
 /** Everything that may be in the package. */
 const PRODUCT = [
@@ -89,9 +73,10 @@ export const refused = (json: unknown): boolean => {
 `;
 
 /** The programs in the client's manual. The first one sends a transfer and verifies the balance. */
-const MANUAL = [...readFileSync(join(ROOT, 'docs/develop/client.md'), 'utf8').matchAll(/^```ts\n(.*?)^```$/gms)].map(
-  ([, source], index) => ({ file: `manual-${index}.ts`, source: source! }),
-);
+const MANUAL = [...readPage('docs/develop/client.md').matchAll(/^```ts\n(.*?)^```$/gms)].map(([, source], index) => ({
+  file: `manual-${index}.ts`,
+  source: source!,
+}));
 const MNEMONIC = `${'abandon '.repeat(11)}about`;
 
 /** No types of the DOM, Node.js or other packages, and every declaration file is checked. */
@@ -108,11 +93,12 @@ const TYPESCRIPT = {
 };
 
 describe('the package', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'potoroo-package-'));
+  const directory = temporaryDirectory();
   const checkout = join(directory, 'checkout');
   const installed = join(directory, "Zoë's node");
   let files: string[] = [];
   let tarball = '';
+  const run = (command: readonly string[], env = process.env) => outputOf(command, { cwd: installed, env });
 
   before(async () => {
     cpSync(ROOT, checkout, { recursive: true, filter: (path) => !NOT_COPIED.test(relative(ROOT, path)) });
@@ -121,7 +107,7 @@ describe('the package', () => {
       writeFileSync(join(checkout, path), 'secret');
     }
     // Skip the scripts, because this checkout is already built.
-    const { stdout } = await run('npm', ['pack', '--ignore-scripts', '--json'], { cwd: checkout });
+    const stdout = await outputOf(['npm', 'pack', '--ignore-scripts', '--json'], { cwd: checkout });
     files = (JSON.parse(stdout) as { files: { path: string }[] }[])[0]!.files.map(({ path }) => path);
     tarball = join(checkout, readdirSync(checkout).find((name) => name.endsWith('.tgz'))!);
     mkdirSync(installed);
@@ -129,10 +115,8 @@ describe('the package', () => {
     const project = { private: true, type: 'module', allowScripts: { node: true } };
     writeFileSync(join(installed, 'package.json'), JSON.stringify(project));
     const packages = [tarball, 'node@latest'];
-    const env = withExtraCertificates();
-    await run('npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', ...packages], { cwd: installed, env });
+    await run(['npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', ...packages], withExtraCertificates());
   });
-  after(() => rmSync(directory, { recursive: true, force: true }));
 
   it('contains the product and nothing else', () => {
     const others = files.filter((path) => !PRODUCT.some((pattern) => pattern.test(path)));
@@ -149,46 +133,36 @@ describe('the package', () => {
   const shellEnv = { ...process.env, PATH: `${join(installed, 'node_modules', '.bin')}:${process.env.PATH}` };
 
   /** Runs a JavaScript module in the project, and returns its output. */
-  async function runScript(script: string): Promise<string> {
-    return (await run(process.execPath, ['--input-type=module', '-e', script], { cwd: installed })).stdout;
-  }
+  const runScript = (script: string) => run([process.execPath, '--input-type=module', '-e', script]);
 
   describe('with a running network', () => {
     const layout = localnetLayout(join(installed, 'localnet'));
     const site = createServer();
     let siteUrl = '';
-    let stop: () => Promise<[stdout: string, stderr: string]>;
+    let network: RunningProcess;
     let client: Client;
     /** The first arguments of the manual's `pay`. */
     let account: string[];
 
+    /** Like Ctrl-C, it signals both npx and the network. */
+    function stop(): Promise<unknown> {
+      if (!network.hasExited) process.kill(-network.pid, 'SIGINT');
+      return network.exit;
+    }
+
     before(async () => {
-      siteUrl = await listenHttp(site, { host: '127.0.0.1', port: 0, section: '', address_file: '' });
+      siteUrl = await listenLocally(site);
       const env = { ...process.env, POTOROO_RPC__CORS_ORIGINS: siteUrl };
-      const parameters = ['potoroo', 'localnet', '--validators', '1', '--json'];
-      const network = spawn('npx', parameters, {
-        cwd: installed,
-        env,
-        detached: true,
-        stdio: ['ignore', 'pipe', 'pipe'],
-      });
-      const output = Promise.all([text(network.stdout), text(network.stderr), once(network, 'close')]);
-      let isStopped = false;
-      stop = async () => {
-        // Like Ctrl-C, signal both npx and the network.
-        if (!isStopped && network.exitCode === null) process.kill(-network.pid!, 'SIGINT');
-        isStopped = true;
-        const [stdout, stderr] = await output;
-        return [stdout, stderr];
-      };
+      const command = ['npx', 'potoroo', 'localnet', '--validators', '1', '--json'];
+      network = new RunningProcess(command, { cwd: installed, env, detached: true });
       writeFileSync(join(installed, 'program.ts'), PROGRAM);
       for (const { file, source } of MANUAL) writeFileSync(join(installed, file), source);
       writeFileSync(join(installed, 'tsconfig.json'), JSON.stringify(TYPESCRIPT));
       const tsc = join(ROOT, 'node_modules', 'typescript-native', 'bin', 'tsc');
-      await run(process.execPath, [tsc, '-p', installed]).catch(({ stdout }) => assert.fail(stdout));
+      await run([process.execPath, tsc, '-p', installed]);
 
-      const node = await until('the node runs', async () => {
-        if (network.exitCode !== null) assert.fail((await output)[1]);
+      const node = await until('the node runs', () => {
+        network.assertRunning();
         return existsSync(layout.status) && readStatus(layout).nodes.find(({ state }) => state === 'running');
       });
       client = new Client(node.rpc_url);
@@ -202,9 +176,9 @@ describe('the package', () => {
     after(() => Promise.all([stop(), closeHttp(site)]));
 
     /** Runs the shell blocks of a page. */
-    async function runPage(page: string, setup: string): Promise<string> {
+    function runPage(page: string, setup: string): Promise<string> {
       const script = `set -e\n${setup}\n${shellBlocks(page).join('')}`;
-      return (await run('bash', ['-c', script], { cwd: installed, env: { ...shellEnv, NODE: client.url } })).stdout;
+      return run(['bash', '-c', script], { ...shellEnv, NODE: client.url });
     }
 
     describe('a program', { concurrency: true }, () => {
@@ -237,7 +211,7 @@ globalThis.run = async () => [
 ];`;
         writeFileSync(join(installed, 'page.js'), contents);
         const esbuild = join(ROOT, 'node_modules', '.bin', 'esbuild');
-        await run(esbuild, ['page.js', '--bundle', '--outfile=bundle.js'], { cwd: installed });
+        await run([esbuild, 'page.js', '--bundle', '--outfile=bundle.js']);
         site.on('request', (_request, response) => response.setHeader('content-type', 'text/html').end());
         const browser = await launchBrowser();
         t.after(() => browser.close());
@@ -299,12 +273,12 @@ potoroo() { if [ "$2" = sign ]; then command potoroo "$@" --yes --dir localnet 2
 
     it('runs it on the newest Node', async () => {
       // npx finds the Node that is installed beside potoroo before any other.
-      const node = await run('npx', ['node', '--version'], { cwd: installed });
+      const node = await run(['npx', 'node', '--version']);
       const newest = readFileSync(join(installed, 'node_modules', 'node', 'package.json'), 'utf8');
-      assert.equal(node.stdout.trim(), `v${JSON.parse(newest).version}`);
-      const [stdout, stderr] = await stop();
-      assert.match(stderr, /^\s*npx potoroo /m, 'commands to try are called as this one was');
-      const { validators, height, state_hashes_equal } = JSON.parse(stdout);
+      assert.equal(node.trim(), `v${JSON.parse(newest).version}`);
+      await stop();
+      assert.match(network.output, /^\s*npx potoroo /m, 'commands to try are called as this one was');
+      const { validators, height, state_hashes_equal } = JSON.parse(network.stdout);
       assert.deepEqual({ validators, state_hashes_equal }, { validators: 1, state_hashes_equal: true });
       assert.ok(height >= 3);
     });

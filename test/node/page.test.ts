@@ -1,46 +1,33 @@
 import assert from 'node:assert/strict';
-import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { after, afterEach, before, describe, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import type { Browser, Page } from 'playwright-core';
 import type { TreeBroadcasts } from '../../actors/pocket/api/routes/diagnostics.ts';
 import type { JoinedBroadcast } from '../../cli/commands/debug/join.ts';
 import type { NodeConfig } from '../../config/schema.ts';
-import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
+import { closeHttp } from '../../runtime/http/listen.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { collectErrors, findCutContent, launchBrowser, skip } from '../page/browser.ts';
-import { potoroo, potorooOrThrow } from '../support/command.ts';
+import { potoroo } from '../support/command.ts';
+import { fetchText, listenLocally } from '../support/http.ts';
 import { LocalNetwork } from '../support/local-network.ts';
 
 /** The built page, served by a real node, in a real browser. The scenario `page` is the longer version. */
 describe('the web page in a browser', { skip }, () => {
-  let directory: string;
   let network: LocalNetwork;
   let browser: Browser;
   let page: Page;
   let errors: string[];
-  let accounts: string[];
 
   before(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'potoroo-page-'));
-    chmodSync(directory, 0o755);
     browser = await launchBrowser();
     // Four is the smallest network whose quorum omits a validator.
-    network = LocalNetwork.quick(join(directory, 'net'), '--no-fisherman', '--tree', 'always');
+    network = LocalNetwork.quick(join(temporaryDirectory(), 'net'), '--no-fisherman', '--tree', 'always');
     await network.reaches(3);
-    accounts = readdirSync(join(network.directory, 'accounts')).map((name) => name.replace('.json', ''));
-    await potorooOrThrow(
-      'account',
-      'send',
-      accounts[0]!,
-      accounts[1]!,
-      '123456789012',
-      '--wait',
-      '--dir',
-      network.directory,
-    );
+    await network.json('account', 'send', ...network.accounts.slice(0, 2), '123456789012', '--wait');
     await network.reaches(12);
     page = await browser.newPage({ viewport: { width: 390, height: 800 }, locale: 'en-US' });
     errors = collectErrors(page);
@@ -48,8 +35,8 @@ describe('the web page in a browser', { skip }, () => {
   after(async () => {
     await browser?.close();
     await network?.end();
-    rmSync(directory, { recursive: true, force: true });
   });
+  afterEach(() => assert.deepEqual(errors.splice(0), []));
 
   const open = (view: string) => page.goto(`${network.node(1).rpc_url}/#/${view}`);
   const waitForHeight = (height: number) =>
@@ -69,7 +56,7 @@ describe('the web page in a browser', { skip }, () => {
   test('blocks that arrive during a request do not erase the history', async () => {
     let requests = 0;
     await page.route('**/v1/query/blocks', async (route) => {
-      if (++requests === 2) await network.reaches((await network.height(1)) + 5, [1]);
+      if (++requests === 2) await network.advances(5, [1]);
       await route.continue();
     });
     await open('network');
@@ -83,6 +70,8 @@ describe('the web page in a browser', { skip }, () => {
   });
 
   test('the page shows exactly the missed blocks that the chain counts for a validator', async () => {
+    await open('network');
+    await waitForHeight((await network.height(1)) + 1);
     await page.locator('.validators tbody tr').nth(3).waitFor();
     const { height, rows } = await page.evaluate(() => ({
       height: Number(document.querySelector('.latest .huge')!.textContent),
@@ -96,12 +85,12 @@ describe('the web page in a browser', { skip }, () => {
     const tallies = [];
     await network.reaches(height + 1, [1]);
     for (let block = first; block <= height; block++) {
-      const response = await fetch(`${network.node(1).rpc_url}/v1/query/validators`, {
-        method: 'POST',
-        headers: { 'content-type': 'application/json' },
-        body: JSON.stringify({ height: block + 1, sort: 'asc' }),
-      });
-      const { validators } = (await response.json()) as { validators: { missed_blocks: number }[] };
+      const request = { height: block + 1, sort: 'asc' };
+      const { validators } = await network.query<{ validators: { missed_blocks: number }[] }>(
+        1,
+        '/v1/query/validators',
+        request,
+      );
       for (const [i, { missed_blocks }] of validators.entries()) if (missed_blocks > 0) counted[i]!++;
       const due = block + 1 - first;
       tallies.push(counted.map((missed) => ({ missed, signed: `${(((due - missed) / due) * 100).toFixed(0)} %` })));
@@ -124,7 +113,7 @@ describe('the web page in a browser', { skip }, () => {
     const { home, rpc_url } = network.node(node);
     assert.deepEqual(await findCutContent(page), []);
     const { stdout } = await potoroo('status', '--home', home);
-    const all = [await page.content(), await (await fetch(`${rpc_url}/v1/node/relays`)).text(), stdout].join('\n');
+    const all = [await page.content(), await fetchText(`${rpc_url}/v1/node/relays`), stdout].join('\n');
     for (const secret of secrets) assert.ok(!all.includes(secret), secret);
     return stdout;
   }
@@ -144,7 +133,7 @@ describe('the web page in a browser', { skip }, () => {
   test('the Relays view and `status` show a failing backend, but not its URL', async (context) => {
     const { node } = network.status.relays!.servicers[0]!;
     const backend = createServer((request, response) => response.writeHead(401).end(request.url));
-    const { host } = new URL(await listenHttp(backend, { host: '127.0.0.1', port: 0, section: '', address_file: '' }));
+    const { host } = new URL(await listenLocally(backend));
     context.after(() => closeHttp(backend));
     const service = { url: `http://me:hunter2@${host}/hunter2`, health_check: { path: '/' } };
     reconfigure(node, ({ servicer }) => ({
@@ -162,7 +151,7 @@ describe('the web page in a browser', { skip }, () => {
     assert.deepEqual(await findCutContent(page), []);
 
     // A repair needs a fault at one exact moment, so a real response is edited instead.
-    const real = (await (await fetch(`${network.node(1).rpc_url}/v1/node/broadcasts`)).json()) as TreeBroadcasts;
+    const real = await network.query<TreeBroadcasts>(1, '/v1/node/broadcasts');
     const repaired = { ...real.broadcasts.at(-1), source: 'neighbour', from: network.node(2).address };
     let json: object = { ...real, broadcasts: [repaired] };
     await page.route('**/v1/node/broadcasts', (route) => route.fulfill({ json }));
@@ -173,23 +162,19 @@ describe('the web page in a browser', { skip }, () => {
   });
 
   test('`debug` lists the broadcasts of a node, and joins those of all nodes', async () => {
-    const debug = async (...parameters: string[]) =>
-      JSON.parse((await potoroo('debug', ...parameters, '--dir', network.directory, '--json')).stdout);
-    const { broadcasts } = (await debug('broadcasts', '--node', '2')) as TreeBroadcasts;
+    const { broadcasts } = (await network.json('debug', 'broadcasts', '--node', '2')) as TreeBroadcasts;
     const { id, author } = broadcasts.at(-1)!;
-    const joined = (await debug('broadcast', '--id', id)) as JoinedBroadcast;
+    const joined = (await network.json('debug', 'broadcast', '--id', id)) as JoinedBroadcast;
     assert.deepEqual(joined.nodes.map(({ node }) => node).sort(), [1, 2, 3, 4]);
     assert.equal(joined.nodes.find(({ parent }) => parent === null)?.address, author);
   });
 
   test('no view clips its content at 390 px', async () => {
     const views = ['network', 'node', 'broadcasts', 'explore', 'block/2', 'staked/validators', 'supply', 'parameters'];
-    for (const view of [...views, 'ibc', `account/${accounts[1]}`]) {
+    for (const view of [...views, 'ibc', `account/${network.accounts[1]}`]) {
       await open(view);
       assert.deepEqual(await findCutContent(page), [], view);
     }
     await page.locator('td .received', { hasText: '123,456.789012' }).first().waitFor();
   });
-
-  test('the browser reported no error', () => assert.deepEqual(errors, []));
 });
