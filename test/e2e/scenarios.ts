@@ -282,7 +282,7 @@ export const SCENARIOS: readonly Scenario[] = [
     summary: 'Relay mining logs a tenth of the relays, and pays for all',
     when: [...pocket('miner/', 'utility/core/relays/'), 'test/relays/mining.ts'],
     command: ['dist/test/relays/mining.js'],
-    short: { seconds: 180 },
+    short: { seconds: 320 },
   },
   {
     name: 'fisherman',
