@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import { binaryBytea, BYTEA_EDITS } from './binary-bytea.mjs';
+import { BYTEA_EDITS, binaryBytea } from './binary-bytea.mjs';
 import { PARTS, writtenEntries } from './bundle.mjs';
 
 /**

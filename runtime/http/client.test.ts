@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createServer, type Socket } from 'node:net';
-import { test, type TestContext } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { listenOnFreePort } from '../testing/free-port.ts';
 import { HttpClient } from './client.ts';
 import type { AddressGuard } from './connector.ts';

@@ -1,5 +1,5 @@
 import type { DeclaredActor } from '../actor/control.ts';
-import { readBlamed, readMessages, readThreadStats, type RecordedMessage } from '../actor/flight-recorder.ts';
+import { type RecordedMessage, readBlamed, readMessages, readThreadStats } from '../actor/flight-recorder.ts';
 import type { Clock } from '../clock.ts';
 import { fileTime, RetainedFiles } from '../files/retained-files.ts';
 import { OP } from '../messaging/wire.ts';

@@ -12,12 +12,12 @@ import { type Child, createChild, detach, markRunning, statusOf } from './child.
 import type { ActorStatus, Fault, GroupSpec } from './child-spec.ts';
 import { BindFailure, ConnectionManager } from './connections.ts';
 import { DeathRecords } from './death-records.ts';
-import { decide, type Decision } from './decision.ts';
+import { type Decision, decide } from './decision.ts';
 import { attributeFailure, failureOf, type Incarnation, StartFailure } from './incarnation.ts';
 import { MainActor, type MainPart } from './main-actor.ts';
 import { type SupervisorMetrics, supervisorMetrics } from './metrics.ts';
 import { restartSet } from './restart-set.ts';
-import { type ActorThread, type Death, type ThreadFactory, whileStarting, WorkerThread } from './thread.ts';
+import { type ActorThread, type Death, type ThreadFactory, WorkerThread, whileStarting } from './thread.ts';
 import { WATCH_MS, Watchdog, watchIntervalMs } from './watchdog.ts';
 
 export interface SupervisorOptions {

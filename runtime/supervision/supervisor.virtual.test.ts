@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import type { CodedError } from '../errors.ts';
-import { type Script, type StepOutcome, virtualChild, virtualGroup, VirtualNode } from '../testing/virtual-node.ts';
+import { type Script, type StepOutcome, VirtualNode, virtualChild, virtualGroup } from '../testing/virtual-node.ts';
 import type { ChildSpec, RestartPolicy } from './child-spec.ts';
 
 /** The supervisor in virtual time: real decisions, simulated threads. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { defineActor, listen, type Listener, type Peer } from '../actor/actor.ts';
+import { defineActor, type Listener, listen, type Peer } from '../actor/actor.ts';
 import { defineProtocol } from '../messaging/protocol.ts';
 import caller from './actors/caller.ts';
 import echo from './actors/echo.ts';

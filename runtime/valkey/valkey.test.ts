@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { test, type TestContext } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { createCertificate } from '../../test/support/certificate.ts';
 import { until } from '../../test/support/command.ts';
 import { recordLog } from '../../test/support/recorded-log.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { toHex } from '../bytes.ts';
-import { sha256, sha3_256, sha512 } from './hash.ts';
+import { sha3_256, sha256, sha512 } from './hash.ts';
 
 const abc = new TextEncoder().encode('abc');
 

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { CodedError } from '../../../runtime/errors.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 import { verify } from '../../../wasm/ed25519/ed25519.ts';
-import { encodeAddress, fromBase58, magicAttributes, readAddress, REDEEM_KEY } from './address.ts';
+import { encodeAddress, fromBase58, magicAttributes, REDEEM_KEY, readAddress } from './address.ts';
 import { CborReader } from './cbor-reader.ts';
 import type { Certificate } from './governance.ts';
 import {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test, type TestContext } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import type { Behaviour, Envelope } from '../../../runtime/actor/actor.ts';
 import type { Protocol } from '../../../runtime/messaging/protocol.ts';

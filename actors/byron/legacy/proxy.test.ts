@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { connect, createServer } from 'node:net';
-import { test, type TestContext } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import fc from 'fast-check';
 import { listenOnFreePort } from '../../../runtime/testing/free-port.ts';
 import { until } from '../../../test/support/command.ts';
@@ -23,7 +23,7 @@ import {
   streamMessage,
 } from './core/messages.ts';
 import type { Connection, Conversation } from './io/connection.ts';
-import { offerTransaction, OldNode, type OldNodeOptions, subscribe } from './testing/old-node.ts';
+import { OldNode, type OldNodeOptions, offerTransaction, subscribe } from './testing/old-node.ts';
 import { mutated, RECORDING } from './testing/samples.ts';
 
 /** Three epochs, so that blocks lie in finished chunks, in the open chunk and in the volatile part (k = 50). */

@@ -6,12 +6,12 @@ import {
   type Block,
   decodeBlock,
   decodeHeader,
-  hashOfHeader,
   type Header,
+  hashOfHeader,
   headerOf,
   slotOfHeader,
 } from '../chain/block.ts';
-import { checkBlocks, type CheckedBlock } from '../chain/checked-block.ts';
+import { type CheckedBlock, checkBlocks } from '../chain/checked-block.ts';
 import { hashKey, latin1 } from '../chain/hashes.ts';
 import { slotAt, slotStartMs } from '../chain/slots.ts';
 import { type Tip, validateEnvelope } from '../ledger/core/header-envelope.ts';

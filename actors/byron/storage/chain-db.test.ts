@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { test, type TestContext } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { systemClock } from '../../../runtime/clock.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { toHex } from '../../../wasm/bytes.ts';
@@ -12,7 +12,7 @@ import type { ChainDb } from './chain-db.ts';
 import { HashIndex } from './hash-index.ts';
 import { ORIGIN, type Point } from './protocol.ts';
 import { ChainReader } from './reader.ts';
-import { boundary, bytesOf, FIRST, genesis, grow, type Grown, headersOf, lineOf, openChain } from './testing/chains.ts';
+import { boundary, bytesOf, FIRST, type Grown, genesis, grow, headersOf, lineOf, openChain } from './testing/chains.ts';
 
 const pointOf = ({ slot, hash }: Grown): Point => ({ slot, hash });
 const namesOf = (points: readonly { hash: Uint8Array }[]): string[] => points.map(({ hash }) => toHex(hash));

@@ -6,7 +6,7 @@ import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../wasm/bytes.ts';
 import { LruMap } from '../../../wasm/lru.ts';
 import { decodeBlock, hashOfHeader } from '../chain/block.ts';
-import { checkBlocks, type CheckedBlock } from '../chain/checked-block.ts';
+import { type CheckedBlock, checkBlocks } from '../chain/checked-block.ts';
 import { BYRON_ERRORS } from '../chain/errors.ts';
 import type { Genesis } from '../chain/genesis.ts';
 import { latin1 } from '../chain/hashes.ts';

@@ -12,11 +12,11 @@ import type { ChainDb } from './chain-db.ts';
 import {
   boundary,
   bytesOf,
-  filesOf,
   FIRST,
+  filesOf,
+  type Grown,
   genesis,
   grow,
-  type Grown,
   lineOf,
   openChain,
   stateOf,

@@ -12,7 +12,7 @@ import { readGenesis } from '../chain/genesis.ts';
 import { genesisText, K } from '../chain/testing/fixtures.ts';
 import type { ChainDb } from './chain-db.ts';
 import { ORIGIN } from './protocol.ts';
-import { bytesOf, filesOf, FIRST, genesis, grow, type Grown, headersOf, openChain, stateOf } from './testing/chains.ts';
+import { bytesOf, FIRST, filesOf, type Grown, genesis, grow, headersOf, openChain, stateOf } from './testing/chains.ts';
 
 const WRITER = fileURLToPath(new URL('testing/writer-process.js', import.meta.url));
 const TORN_BYTES = 10;

@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { toHex } from '../../../../wasm/bytes.ts';
-import { hashOfHeader, type Header } from '../../chain/block.ts';
+import { type Header, hashOfHeader } from '../../chain/block.ts';
 import { protocolViolation } from '../../peering/peer-errors.ts';
 import { ORIGIN } from '../../storage/protocol.ts';
 import { blockMessage, getBlocksMessage, getHeadersMessage, headersMessage, streamMessage } from '../core/messages.ts';

@@ -1,5 +1,5 @@
 import { equalBytes } from '../../../../wasm/bytes.ts';
-import { decodeHeader, hashOfHeader, type Header, headerOf, slotOfHeader } from '../../chain/block.ts';
+import { decodeHeader, type Header, hashOfHeader, headerOf, slotOfHeader } from '../../chain/block.ts';
 import type { Point, TaggedHeader } from '../../storage/protocol.ts';
 import { readHeader } from './protocols/chain-sync.ts';
 

@@ -14,7 +14,7 @@ export interface Gauges {
   carried(): number;
 }
 
-export type ProtocolName = 'consensus' | 'sentry' | 'gossip' | 'sync' | 'announce';
+type ProtocolName = 'consensus' | 'sentry' | 'gossip' | 'sync' | 'announce';
 type Direction = 'in' | 'out';
 type Traffic = Record<'bytes' | 'messages', number>;
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
-import { test, type TestContext } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { hasCode } from '../../../../../runtime/errors.ts';
 import { listenOnFreePort } from '../../../../../runtime/testing/free-port.ts';
 import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';

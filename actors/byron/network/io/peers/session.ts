@@ -7,7 +7,7 @@ import { blockFetch } from '../../core/protocols/block-fetch.ts';
 import { chainSync } from '../../core/protocols/chain-sync.ts';
 import type { NegotiatedVersion } from '../../core/protocols/handshake.ts';
 import { keepAlive } from '../../core/protocols/keep-alive.ts';
-import { peerSharing, type PeerSharingMessage } from '../../core/protocols/peer-sharing.ts';
+import { type PeerSharingMessage, peerSharing } from '../../core/protocols/peer-sharing.ts';
 import type { PeerEncoding } from '../../core/protocols/transaction-encoding.ts';
 import { txSubmission } from '../../core/protocols/tx-submission.ts';
 import type { NetworkContext } from '../context.ts';
