@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
+import { test } from 'node:test';
 import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
 import { damageBalance } from '../../actors/pocket/persistence/testing/damage.ts';
 import {
@@ -11,7 +11,6 @@ import {
   seedOf,
   silent,
   startActor,
-  type TestServer,
   testGenesis,
   testServer,
   VALIDATOR,
@@ -27,11 +26,10 @@ const GENESIS = testGenesis({ window: 6 });
 const BLOCKS = 6;
 
 /** One home has the embedded server, one a schema in a server of its operator. */
-describe('the chain of a stopped node', () => {
+test('the chain of a stopped node', async (t) => {
   const directory = temporaryDirectory();
   const [own, other] = [join(directory, 'own'), join(directory, 'other')];
   const carried = join(directory, 'carried');
-  let server: TestServer;
 
   const refused = async (pattern: RegExp, ...parameters: string[]) => {
     const { code, stderr } = await potoroo(...parameters);
@@ -39,20 +37,18 @@ describe('the chain of a stopped node', () => {
     assert.match(stderr, pattern);
   };
 
-  before(async () => {
-    server = await testServer();
-    const validatorKey = await encodeKeyFile(seedOf(VALIDATOR), { unencrypted: true });
-    createHome(own, { config: {}, genesis: GENESIS, validatorKey });
-    createHome(other, { config: { database: { url: server.url, schema: 'other' } }, genesis: GENESIS });
-  });
-  after(() => server.stop());
+  const server = await testServer();
+  t.after(() => server.stop());
+  const validatorKey = await encodeKeyFile(seedOf(VALIDATOR), { unencrypted: true });
+  createHome(own, { config: {}, genesis: GENESIS, validatorKey });
+  createHome(other, { config: { database: { url: server.url, schema: 'other' } }, genesis: GENESIS });
 
-  it('is missing before the first start, and inspecting it does not create it', async () => {
+  await t.test('is missing before the first start, and inspecting it does not create it', async () => {
     for (const home of [own, other])
       await refused(/^error CHAIN_MISSING: .* has no chain yet/m, 'db', 'check', '--home', home);
   });
 
-  it('can be checked and copied while its node runs, but not rolled back', async () => {
+  await t.test('can be checked and copied while its node runs, but not rolled back', async () => {
     const release = await lockHome(homeLayout(own));
     const embedded = await startEmbedded({ home: own, log: silent });
     try {
@@ -73,7 +69,7 @@ describe('the chain of a stopped node', () => {
     }
   });
 
-  it('is rolled back by whole blocks', async () => {
+  await t.test('is rolled back by whole blocks', async () => {
     await refused(/^error ROLLBACK_SOLE_VALIDATOR/m, 'rollback', '--home', own, '--blocks', '2');
     const { height, removed_blocks, journaled } = await potorooJson(
       'rollback',
@@ -89,7 +85,7 @@ describe('the chain of a stopped node', () => {
     await refused(/^error ROLLBACK_BEYOND_GENESIS: .*at most 4/m, 'rollback', '--home', own, '--blocks', '5', '--yes');
   });
 
-  it('is restored on another machine from a copy, if the copy is intact and committed', async () => {
+  await t.test('is restored on another machine from a copy, if the copy is intact and committed', async () => {
     const genesis = homeLayout(own).genesis;
     const { verified, height, block_hash } = await potorooJson('snapshot', 'verify', carried, '--genesis', genesis);
     assert.deepEqual({ verified, height }, { verified: true, height: 5 });
@@ -106,7 +102,7 @@ describe('the chain of a stopped node', () => {
     await refused(/^error SNAPSHOT_MISSING/m, 'snapshot', 'verify', join(directory, 'empty'), '--genesis', genesis);
   });
 
-  it('is reported with a suggested fix when it is corrupt', async () => {
+  await t.test('is reported with a suggested fix when it is corrupt', async () => {
     const embedded = await startEmbedded({ home: own, log: silent });
     const sql = connect(embedded.url);
     await damageBalance(sql, 3);
