@@ -1,4 +1,4 @@
-/** `node build-release.js COMMIT DIRECTORY` installs and builds an earlier commit of this repository, unless that has been done. */
+/** `node build-release.js COMMIT DIRECTORY` installs and builds an earlier commit, unless that has been done. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

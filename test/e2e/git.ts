@@ -18,9 +18,9 @@ export function hasCommit(repository: string, ref: string): boolean {
 }
 
 /**
- * The commit to compare with, or null if the history does not tell. It is where the branch left the remote's default branch. In a fresh
- * clone that is HEAD itself, and nothing records which commits are new. The base is then the commit that set the previous version,
- * because every change of behaviour raises the version.
+ * The commit to compare with, or null if the history does not tell. It is where the branch left the remote's default
+ * branch. In a fresh clone that is HEAD itself, and nothing records which commits are new. The base is then the commit
+ * that set the previous version, because every change of behaviour raises the version.
  */
 export function findBase(repository: string): string | null {
   const [head] = git(repository, 'rev-parse', 'HEAD') ?? [];

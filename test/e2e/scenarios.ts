@@ -8,7 +8,7 @@ const RELEASE_0_1: Release = { commit: '836d28e9' };
 const RELEASE_0_5: Release = { commit: 'f55cd62b' };
 
 const SPEC_REPORTER = '--test-reporter=spec';
-/** Short sizes inject the same faults in every run, so that a commit does not fail by an unlucky draw. Full sizes draw a seed. */
+/** Short sizes inject the same faults in every run, so that no commit fails by bad luck. Full sizes draw a seed. */
 const FIXED_SEED = ['--seed', '1'];
 
 const pocket = (...paths: string[]): string[] => paths.map((path) => `actors/pocket/${path}`);

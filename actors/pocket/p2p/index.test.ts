@@ -55,7 +55,7 @@ describe('the p2p actor', () => {
     assert.ok(listed.peers.some(({ address, connected }) => connected && address.length === 40));
     const request = encodeSyncRequest({ kind: 'block', blockHash: new Uint8Array(32) });
     const reply = await second.behaviour.ask.request(
-      { to: addressOfValidator(0), request, patienceMs: 5_000 },
+      { to: addressOfValidator(0), request, idleTimeoutMs: 5_000 },
       ENVELOPE,
     );
     assert.ok(decodeSyncResponse(reply.response).kind === 'block');

@@ -69,8 +69,8 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
         plannedTree: ({ id }) => ({ tree: network.plannedTree(id) }),
         peerList: () => ({ list: network.admin.list() }),
         changePeers: async ({ change }) => ({ result: await network.admin.change(change) }),
-        request: async ({ to, request, patienceMs }) => ({
-          response: await network.request(to, request, patienceMs),
+        request: async ({ to, request, idleTimeoutMs }) => ({
+          response: await network.request(to, request, idleTimeoutMs),
         }),
       },
       on: listen(persistenceProtocol, {

@@ -123,13 +123,13 @@ export const p2pProtocol = defineProtocol('p2p', {
   ask: {
     /**
      * Sends one canonical SyncRequest to the authenticated peer with this address, which need not be a validator.
-     * `patienceMs` is an inactivity timeout, because a response of several megabytes can take longer on a slow link.
+     * The timeout counts only inactivity, because a response of several megabytes can take long on a slow link.
      * @throws PEER_UNREACHABLE, PEER_PROTOCOL, DEADLINE_EXCEEDED
      */
-    request: request<{ to: Uint8Array; request: Uint8Array; patienceMs: number }, { response: Uint8Array }>(
+    request: request<{ to: Uint8Array; request: Uint8Array; idleTimeoutMs: number }, { response: Uint8Array }>(
       'sync',
       65_000,
-      ['to', 'request', 'patienceMs'],
+      ['to', 'request', 'idleTimeoutMs'],
       ['response'],
     ),
     /**

@@ -78,7 +78,7 @@ export class ChangeBackfill {
         after = gap.after;
         const request = encodeSyncRequest({ kind: 'headers', from: CHANGES_OFFSET + after + 1n, count: PAGE });
         const answer = decodeSyncResponse(
-          (await p2p.ask('request', { to: peer, request, patienceMs: TIMEOUT_MS })).response,
+          (await p2p.ask('request', { to: peer, request, idleTimeoutMs: TIMEOUT_MS })).response,
         );
         if (answer.kind !== 'headers' || answer.headers.length === 0) break;
         ({ gap } = await persistence.ask('fillChangeGap', { gap, changes: answer.headers }));

@@ -164,8 +164,8 @@ const CHANGES_PER_REQUEST = 32;
 async function fetchFrom({ p2p }: Peers, id: number, ask: PeerRequest): Promise<Input> {
   try {
     const request = requestOf(ask);
-    const patienceMs = 'timeoutMs' in ask ? ask.timeoutMs : BLOCK_TIMEOUT_MS;
-    const { response } = await p2p.ask('request', { to: ask.from, request: encodeSyncRequest(request), patienceMs });
+    const idleTimeoutMs = 'timeoutMs' in ask ? ask.timeoutMs : BLOCK_TIMEOUT_MS;
+    const { response } = await p2p.ask('request', { to: ask.from, request: encodeSyncRequest(request), idleTimeoutMs });
     const answer = decodeSyncResponse(response);
     if (answer.kind === request.kind && answer.kind !== 'checkpoint') return { ...answer, id };
     return { kind: 'failed', id, code: 'PEER_PROTOCOL', message: 'the peer sent a response of the wrong type' };
