@@ -9,7 +9,7 @@ export const BIN = fileURLToPath(new URL('../../../bin/potoroo', import.meta.url
 const FIRST_POLL_MS = 10;
 const MAX_POLL_MS = 100;
 /** On a loaded two-core machine, five seconds of work can take tens of seconds. */
-const LIMIT_MS = 60_000;
+export const LIMIT_MS = 60_000;
 /** A node waits 25 s for its database before it gives up. */
 const COMMAND_LIMIT_MS = 45_000;
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;

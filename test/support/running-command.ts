@@ -1,7 +1,7 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
-import { BIN, until } from './command.ts';
+import { BIN, LIMIT_MS } from './command.ts';
 
 const LOG_TAIL_BYTES = 2_000;
 
@@ -21,6 +21,7 @@ export class RunningProcess {
   output = '';
   stdout = '';
   readonly #log: string | undefined;
+  readonly #events = new EventEmitter();
 
   constructor([program, ...parameters]: readonly string[], { log, isTethered, ...options }: ProcessOptions = {}) {
     const sink = log === undefined ? 'pipe' : openSync(log, 'a');
@@ -30,7 +31,12 @@ export class RunningProcess {
     if (sink !== 'pipe') closeSync(sink);
     this.exit = once(this.child, 'close').then(([code]) => code as number | null);
     this.child.stdout?.on('data', (chunk) => (this.stdout += chunk));
-    for (const stream of [this.child.stdout, this.child.stderr]) stream?.on('data', (chunk) => (this.output += chunk));
+    for (const stream of [this.child.stdout, this.child.stderr]) {
+      stream?.on('data', (chunk) => {
+        this.output += chunk;
+        this.#events.emit('output');
+      });
+    }
   }
 
   get pid(): number {
@@ -48,12 +54,17 @@ export class RunningProcess {
     throw new Error(`${spawnargs.join(' ')} exited (${exitCode ?? signalCode}):\n${output}`);
   }
 
-  /** @throws if the process exits first */
-  waitForOutput(pattern: RegExp): Promise<RegExpExecArray> {
-    return until(`${pattern}`, () => {
-      this.assertRunning();
-      return pattern.exec(this.output) ?? undefined;
-    });
+  /** Resolves at once, so that a test can kill the process at that line. @throws if it ends without a match */
+  async waitForOutput(pattern: RegExp): Promise<RegExpExecArray> {
+    const signal = AbortSignal.timeout(LIMIT_MS);
+    for (;;) {
+      const match = pattern.exec(this.output);
+      if (match !== null) return match;
+      const more = once(this.#events, 'output', { signal }).catch(() => {
+        throw new Error(`not within ${LIMIT_MS} ms: ${pattern}`);
+      });
+      await Promise.race([more, this.exit.then(() => this.assertRunning())]);
+    }
   }
 
   end(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
