@@ -7,7 +7,7 @@ import { sweepStorage } from './storage/sweep.ts';
 import { brokenSweep, type SweepOptions, type SweepResult, sweep } from './sweep.ts';
 
 const POINTS = 200;
-/** A working checker catches a broken validator within this many points. */
+/** The storage sweep finds the losses of a broken disk within this many points. */
 const BROKEN_POINTS = 40;
 /** Seeds are short enough to type. */
 const SEEDS = 1_000_000;
@@ -39,7 +39,7 @@ process.once('SIGINT', () => interrupt.abort());
 
 async function runSweep(options: SweepOptions) {
   if (flags.storage) return sweepStorage(options, flags.broken);
-  return flags.broken ? { seed, ...(await brokenSweep(options)) } : sweep(options);
+  return flags.broken ? brokenSweep() : sweep(options);
 }
 
 async function run(): Promise<boolean> {

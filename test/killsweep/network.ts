@@ -10,6 +10,7 @@ import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { createLog } from '../../runtime/logging/logging.ts';
 import { type EmbeddedDatabase, startEmbedded } from '../../runtime/postgres/embedded/embedded.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { WITHHELD_PROPOSER } from './recording-p2p.ts';
 
 const OBSERVER = fileURLToPath(new URL('./observer.js', import.meta.url));
 const VALIDATORS = 4;
@@ -31,6 +32,8 @@ export interface SweepNetworkOptions {
   readonly indispensable: boolean;
   /** The interval of empty blocks, if it should be longer than the usual one. */
   readonly emptyBlockIntervalMs?: number;
+  /** The victim's proposed blocks are recorded, but the other validators behave as if they were lost. */
+  readonly withholdsProposals?: boolean;
 }
 
 /** A network of four validators on one PostgreSQL server, three of them in the observer's process. */
@@ -45,7 +48,12 @@ export class SweepNetwork {
   readonly #observer: ChildProcess;
   readonly #ended: Promise<unknown>;
 
-  private constructor(directory: string, [victim, ...others]: readonly NodeStatus[], database: EmbeddedDatabase) {
+  private constructor(
+    directory: string,
+    [victim, ...others]: readonly NodeStatus[],
+    database: EmbeddedDatabase,
+    options: SweepNetworkOptions,
+  ) {
     this.directory = directory;
     this.victim = victim!;
     this.others = others;
@@ -56,6 +64,7 @@ export class SweepNetwork {
     const log = openSync(join(directory, 'observer.log'), 'a');
     this.#observer = spawn(process.execPath, [OBSERVER, directory, this.statements], {
       stdio: ['ignore', log, log, 'ipc'],
+      env: { ...process.env, [WITHHELD_PROPOSER]: options.withholdsProposals ? this.victim.address : '' },
     });
     closeSync(log);
     this.#ended = once(this.#observer, 'exit');
@@ -73,7 +82,7 @@ export class SweepNetwork {
         relays: false,
       });
       for (const { number } of nodes) prepareHome(layout, number, nodes[0]!.address, options);
-      const network = new SweepNetwork(directory, nodes, database);
+      const network = new SweepNetwork(directory, nodes, database, options);
       await Promise.race([once(network.#observer, 'message'), network.#ended.then(() => network.#failed())]);
       return network;
     } catch (error) {

@@ -6,10 +6,12 @@ import p2p from '../../actors/pocket/p2p/index.ts';
 import type { P2pProtocol } from '../../actors/pocket/p2p/protocol.ts';
 import { defineActor } from '../../runtime/actor/actor.ts';
 import type { EndLine, RecordLine } from './record-line.ts';
-import { readMessage } from './statement.ts';
+import { PREPARE, PROPOSAL, readMessage } from './statement.ts';
 
 /** Environment variable with the file to append to. */
 export const STATEMENTS_FILE = 'POTOROO_STATEMENTS';
+/** Environment variable with the address of a validator whose blocks are recorded, but not passed to consensus. */
+export const WITHHELD_PROPOSER = 'POTOROO_WITHHELD_PROPOSER';
 
 export default defineActor<P2pProtocol, P2pStart>({
   ...p2p,
@@ -22,7 +24,9 @@ export default defineActor<P2pProtocol, P2pStart>({
         // Record it before consensus gets it, so that a later crash cannot hide it.
         if (type === 'consensusMessage') {
           const { from, message } = body as { from: Uint8Array; message: Uint8Array };
-          writeSync(fd, `${JSON.stringify(lineOf(from, message))}\n`);
+          const line = lineOf(from, message);
+          writeSync(fd, `${JSON.stringify(line)}\n`);
+          if (line.sender === process.env[WITHHELD_PROPOSER] && line.type === PROPOSAL && line.step === PREPARE) return;
         }
         context.emit(type, body, trace);
       },

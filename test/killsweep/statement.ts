@@ -25,7 +25,7 @@ export interface Statement {
 export const PROPOSAL = 1;
 export const VOTE = 2;
 export const NEWROUND = 1;
-export const DECIDE = 5;
+export const PREPARE = 2;
 export const STEP_NAMES = ['', 'NEWROUND', 'PREPARE', 'PRECOMMIT', 'COMMIT', 'DECIDE'] as const;
 
 /** The domain prefix of all signed bytes. */

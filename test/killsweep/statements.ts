@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Line, RecordLine } from './record-line.ts';
-import { DECIDE, NEWROUND, PROPOSAL } from './statement.ts';
+import { NEWROUND, PREPARE, PROPOSAL } from './statement.ts';
 
 const POLL_MS = 20;
 
@@ -16,8 +16,8 @@ export class Follower {
   first: RecordLine | null = null;
   /** The last height at which the validator voted, or led. */
   height = 0n;
-  /** The last height for which it sent DECIDE. */
-  decided = 0n;
+  /** True once it has proposed a block. */
+  hasProposed = false;
 
   constructor(file: string, sender: string) {
     this.#fd = openSync(file, 'a+');
@@ -51,25 +51,14 @@ export class Follower {
     // A NEWROUND shows that the validator runs, but not that it votes.
     const isVoteOrProposal = line.type !== PROPOSAL || line.step > NEWROUND;
     if (isVoteOrProposal && BigInt(line.height) > this.height) this.height = BigInt(line.height);
-    if (line.type === PROPOSAL && line.step === DECIDE) this.decided = BigInt(line.height);
+    this.hasProposed ||= line.type === PROPOSAL && line.step === PREPARE;
   }
 
   /** Resolves when the validator has voted, or led, at a later height; false if it does not in time. */
-  votesAfter(height: bigint, limitMs: number): Promise<boolean> {
-    return this.#waitFor(() => this.height > height, limitMs);
-  }
-
-  /** Resolves when the validator has led one more height to its decision. False on timeout. */
-  leads(limitMs: number): Promise<boolean> {
-    this.read();
-    const before = this.decided;
-    return this.#waitFor(() => this.decided > before, limitMs);
-  }
-
-  async #waitFor(hasCome: () => boolean, limitMs: number): Promise<boolean> {
+  async votesAfter(height: bigint, limitMs: number): Promise<boolean> {
     for (const end = performance.now() + limitMs; ; await sleep(POLL_MS)) {
       this.read();
-      if (hasCome()) return true;
+      if (this.height > height) return true;
       if (performance.now() >= end) return false;
     }
   }

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../support/command.ts';
 import { findContradictions, kindOf, type Verdict } from './checker.ts';
-import { SweepNetwork } from './network.ts';
+import { SweepNetwork, type SweepNetworkOptions } from './network.ts';
 import { planKillPoints } from './plan.ts';
 import { nameOf, type Point } from './point.ts';
 import { forgetHeight, lastSigned, losePower, type Signed } from './power-loss.ts';
@@ -12,17 +13,10 @@ import { Victim } from './victim.ts';
 const TIMEOUT_MS = 20_000;
 /** A broken victim signs again at once, so no round needs to time out. */
 const BROKEN_TIMEOUT_MS = 60_000;
-/**
- * Signatures from the end of a height that the victim leads to the middle of its next one: four in each of three
- * heights, its NEWROUND, its proposal and its vote. By the next signature, the others have the proposal.
- */
-const WRITES_TO_NEXT_LEAD = 16;
 /** For a restart and a vote. A message that the victim cannot repeat costs one or two rounds. */
 const LIMIT_MS = 120_000;
 /** How often to check that the victim is running. */
 const POLL_MS = 1_000;
-/** How often to check the received statements. */
-const CHECK_MS = 500;
 /** The time to reach a point, which allows for two lost rounds. */
 const POINT_LIMIT_MS = 120_000;
 
@@ -55,7 +49,7 @@ export interface SweepOptions {
 
 /** Kills and restarts the victim at each point of the plan. @throws if it does not recover, or dies elsewhere */
 export async function sweep({ points, seed, progress, stop }: SweepOptions): Promise<SweepResult> {
-  return withNetwork(TIMEOUT_MS, async (network, victim, follower) => {
+  return withNetwork({ timeoutMs: TIMEOUT_MS }, async (network, victim, follower) => {
     const beganMs = performance.now();
     const run = new Run(victim, follower, progress, points);
     for (const point of planKillPoints(points, seed)) {
@@ -71,54 +65,36 @@ export async function sweep({ points, seed, progress, stop }: SweepOptions): Pro
   });
 }
 
-/** The result of sweeping a validator that is broken on purpose. */
-export interface BrokenResult {
-  /** Points until the first contradiction, or all. */
-  readonly points: number;
-  readonly caught: boolean;
-  readonly observed: Verdict;
-}
-
 /**
- * Sweeps a victim whose disk ignores syncs. It forgets what it signed at a height, and then makes a second proposal as
- * the leader. The checker must catch that.
+ * Kills a leader whose disk ignores syncs. It forgets its proposal and makes a second one, which the checker must
+ * catch. The first is withheld from the replicas: with it, they would stop repeating the NEWROUND messages that a
+ * restarted leader waits for.
  */
-export async function brokenSweep({ points, seed, progress }: SweepOptions): Promise<BrokenResult> {
-  return withNetwork(BROKEN_TIMEOUT_MS, async (network, victim, follower) => {
+export async function brokenSweep(): Promise<{ caught: boolean; observed: Verdict }> {
+  return withNetwork({ timeoutMs: BROKEN_TIMEOUT_MS, withholdsProposals: true }, async (network, victim, follower) => {
     victim.lie();
-    const run = new Run(victim, follower, progress, points);
-    for (let count = 1; ; count++) {
-      await run.returns();
-      if (!(await follower.leads(LIMIT_MS))) throw new Error('the victim leads no height to its end');
-      const nth = WRITES_TO_NEXT_LEAD + ((seed + count) % 3);
-      // On a busy machine, the point may fall on a later step.
-      const site = { phase: 'voting', target: 'record', call: 'writeSync', moment: 'before' } as const;
-      const point: Point = { ...site, id: count, nth, power: 'none', part: 0 };
-      await run.kill(point, () => forgetHeight(victim.files));
-      victim.start();
-      const observed = await verdictOnReturn(network, follower);
-      const caught = observed.contradictions.length > 0;
-      if (caught || count >= points) return { points: count, caught, observed };
+    victim.start();
+    const hasProposed = (): boolean => {
+      follower.read();
+      return follower.hasProposed;
+    };
+    await until('the victim proposes a block', hasProposed, LIMIT_MS);
+    await victim.kill();
+    forgetHeight(victim.files);
+    victim.start();
+    for (const end = performance.now() + BROKEN_TIMEOUT_MS; ; await sleep(POLL_MS)) {
+      const observed = await findContradictions(network.statements, network.genesis, network.victim.address);
+      const caught = observed.contradictions.some(({ position }) => position.includes('PREPARE'));
+      if (caught || performance.now() > end) return { caught, observed };
     }
   });
 }
 
-/** A double-signer is slashed and may never vote again, so check for contradictions first. */
-async function verdictOnReturn(network: SweepNetwork, follower: Follower): Promise<Verdict> {
-  const before = follower.height;
-  for (const end = performance.now() + LIMIT_MS; ; await sleep(CHECK_MS)) {
-    const voted = await follower.votesAfter(before, 0);
-    const observed = await findContradictions(network.statements, network.genesis, network.victim.address);
-    if (voted || observed.contradictions.length > 0) return observed;
-    if (performance.now() > end) throw new Error('the victim neither votes nor contradicts itself');
-  }
-}
-
 async function withNetwork<T>(
-  timeoutMs: number,
+  options: Omit<SweepNetworkOptions, 'indispensable'>,
   play: (network: SweepNetwork, victim: Victim, follower: Follower) => Promise<T>,
 ): Promise<T> {
-  const network = await SweepNetwork.open({ timeoutMs, indispensable: true });
+  const network = await SweepNetwork.open({ ...options, indispensable: true });
   const { home, log, address } = network.victim;
   const victim = new Victim(home, log, join(network.directory, 'control'));
   const follower = new Follower(network.statements, address);
@@ -155,8 +131,8 @@ class Run {
     this.#points = points;
   }
 
-  /** Kills the victim at the point. @param after alters its files afterwards */
-  async kill(point: Point, after = (): void => losePower(this.#victim.files, point)): Promise<void> {
+  /** Kills the victim at the point, and discards what a power failure there would lose. */
+  async kill(point: Point): Promise<void> {
     const victim = this.#victim;
     const begunMs = performance.now();
     if (point.phase === 'voting') await this.returns();
@@ -175,7 +151,7 @@ class Run {
     this.#note(last);
     count(this.figures.by_last_signed, last ? kindOf(last) : 'nothing');
     count(this.figures.by_kind, name);
-    after();
+    losePower(victim.files, point);
     const tookSeconds = ((performance.now() - begunMs) / 1_000).toFixed(1);
     const where = last ? `height ${last.height}, round ${last.round}, ${kindOf(last)} signed` : 'nothing signed';
     this.#progress(`${point.id}/${this.#points} ${name}, call ${point.nth}: ${where}, ${tookSeconds} s`);
