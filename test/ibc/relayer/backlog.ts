@@ -39,6 +39,7 @@ export async function testBacklog({ network, program, keyFile, relayerAddress, d
   const fees = ['--gas-price', '0.025stake', '--max-gas-price', '0.1stake'];
   const cosmos = { user: cosmosUser(peer), endpoint: [proxies[1].url, '--key-file', keyFile, ...fees] };
   const link = await step('backlog: open a channel', () => Link.open(directory, potoroo, cosmos));
+  const linkedAt = (await peer.chain.head()).height;
   const legs = [outbound(link.from(potoroo.user)), outbound(link.from(cosmos.user))] as const;
   const direct = { potoroo: node, cosmos: peer };
 
@@ -54,11 +55,7 @@ export async function testBacklog({ network, program, keyFile, relayerAddress, d
       Object.assign(content.chains[cosmos.user.chain]!, { url: dead.url, fallback_urls: [proxies[1].url] });
       return content;
     });
-    await until(
-      'old heights are hidden',
-      async () => (await peer.chain.head()).height > KEPT_BLOCKS + 2,
-      WAIT_LIMIT_MS,
-    );
+    await untilHidden(peer, linkedAt);
     const findings = await cli<Finding[]>('ibc', 'check', '--config', link.config);
     const warnings = findings.filter(({ status }) => status !== 'ok').map(({ check }) => check);
     assert.deepEqual(warnings, ['node', 'history'], JSON.stringify(findings));
@@ -74,8 +71,7 @@ export async function testBacklog({ network, program, keyFile, relayerAddress, d
     await step(
       'backlog: the link survives a change of the Cosmos validators that the endpoint then prunes',
       async () => {
-        const hiddenAt = (await replaceValidator(peer)) + BigInt(KEPT_BLOCKS);
-        await until('the change is hidden', async () => (await peer.chain.head()).height > hiddenAt, WAIT_LIMIT_MS);
+        await untilHidden(peer, await replaceValidator(peer));
         await Promise.all(legs.map((leg) => send(leg, 1n)));
         await untilCleared(direct, legs);
         await assertTotals(direct, legs, PACKETS + 1);
@@ -110,6 +106,12 @@ async function sendFromPotoroo(node: PotorooNode, { address, seed }: LoadedKey, 
 async function sendFromCosmos(peer: CosmosPeer, { from, to, sent }: Leg): Promise<void> {
   const transfer = { channel: from.channel, receiver: to.user.address, denom: sent.denom, amount: 1n };
   for (let i = 0; i < PACKETS; i += TRANSFERS_AT_ONCE) await peer.transfer(...Array(TRANSFERS_AT_ONCE).fill(transfer));
+}
+
+/** Waits until the proxy no longer serves this height. */
+async function untilHidden({ chain }: CosmosPeer, height: bigint): Promise<void> {
+  const isHidden = async (): Promise<boolean> => (await chain.head()).height > height + BigInt(KEPT_BLOCKS + 2);
+  await until(`height ${height} is hidden`, isHidden, WAIT_LIMIT_MS);
 }
 
 /** The time limit starts again whenever a packet is settled, so it does not depend on the speed of the machine. */
