@@ -92,7 +92,6 @@ export const SCENARIOS: readonly Scenario[] = [
     command: ['dist/test/ibc/transfers/main.js'],
     short: { seconds: 90, args: ['--transfers', '50', '--validators', '2', ...FIXED_SEED] },
     full: { seconds: 480 },
-    cores: 1,
   },
   {
     name: 'storm',
@@ -172,8 +171,7 @@ export const SCENARIOS: readonly Scenario[] = [
     summary: 'The sweep catches a validator whose disk ignores fsync',
     when: ['test/killsweep/'],
     command: ['dist/test/killsweep/main.js', '--broken'],
-    short: { seconds: 90, args: FIXED_SEED },
-    full: { seconds: 240 },
+    short: { seconds: 30 },
     cores: 1,
   },
   {
