@@ -263,7 +263,7 @@ export class Network {
 
   /** @throws PEER_UNREACHABLE, PEER_PROTOCOL, DEADLINE_EXCEEDED */
   async request(to: Uint8Array, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
-    const connection = this.#sessions.ofAddress(to).find(({ current }) => current !== undefined)?.current;
+    const connection = this.#connectionOf(to);
     if (connection === undefined) {
       const address = toHex(to);
       throw new CodedError('PEER_UNREACHABLE', `peer ${address} is not connected; try another peer`, { address });
@@ -277,7 +277,7 @@ export class Network {
 
   /** Asks only peers that follow the votes, because an earlier release would ban it. @throws as `request` */
   async requestCheckpointVotes(height: bigint): Promise<{ peerId: string; votes: Uint8Array[] }> {
-    const connections = this.#checkpoints.peers.flatMap((peerId) => this.#sessions.get(peerId)?.current ?? []);
+    const connections = this.#checkpoints.peers.flatMap((peerId) => this.#sessions.get(peerId)?.accepted ?? []);
     const connection = connections[Math.floor(this.#options.random.fraction() * connections.length)];
     if (connection === undefined) throw new CodedError('PEER_UNREACHABLE', 'no connected peer collects checkpoints');
     const request = encodeSyncRequest({ kind: 'checkpoint', height });
@@ -335,6 +335,10 @@ export class Network {
   /** The peer id of a sentry that is not pinned is known from the first dial on. */
   #isOwnSentry(peerId: string): boolean {
     return this.#isHidden && this.#dialer?.isConfigured(peerId);
+  }
+
+  #connectionOf(address: Uint8Array): Connection | undefined {
+    return this.#sessions.ofAddress(address).find(({ accepted }) => accepted !== undefined)?.accepted;
   }
 
   #redial(): void {
@@ -499,7 +503,7 @@ export class Network {
       ...shared,
       random,
       maxBlockBytes: genesis.maxBlockBytes,
-      connectionOf: (address) => this.#sessions.ofAddress(address).find(({ isKnown }) => isKnown)?.current,
+      connectionOf: (address) => this.#connectionOf(address),
       announced: (from, announcement) => this.#events.announcement(from, announcement),
     });
   }

@@ -3,10 +3,10 @@ import type { Libp2p } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import { encodeFrame } from '../../../../runtime/libp2p/frame.ts';
 import { startUnknownPeer } from '../../../../test/support/faults/unknown-peer.ts';
-import { FRAME_HELLO } from '../core/frame-kinds.ts';
+import { FRAME_HELLO, FRAME_VERDICT } from '../core/frame-kinds.ts';
 import { encodeHello, type Hello, P2P_VERSION } from '../core/handshake.ts';
 import { CONSENSUS_PROTOCOL } from '../io/consensus/outbound-stream.ts';
-import { seedOf, type TestNode, testSigner } from './network.ts';
+import { seedOf, type TestNode, testSigner, until } from './network.ts';
 
 /** Starts a libp2p host whose frames the test writes. It stops when the test ends. */
 export async function startPeer(t: TestContext, options?: Parameters<typeof startUnknownPeer>[0]) {
@@ -37,4 +37,14 @@ export async function authenticate(from: Libp2p, to: TestNode, index: number, pr
   const opened = await openConsensus(from, to, protocol);
   opened.stream.send(helloFrame({ certificate: await certificateOf(index, from) }));
   return opened;
+}
+
+/** Starts a peer that has completed the handshake in both directions, with the key of this index. */
+export async function admit(t: TestContext, node: TestNode, index: number) {
+  const peer = await startPeer(t);
+  await peer.handle(CONSENSUS_PROTOCOL, (stream) => void stream.send(encodeFrame(FRAME_VERDICT, Uint8Array.of(1, 0))));
+  const { length } = node.known();
+  const { connection } = await authenticate(peer, node, index);
+  await until(() => node.known().length > length, 'the handshake');
+  return { peer, connection };
 }

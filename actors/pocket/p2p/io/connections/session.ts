@@ -67,6 +67,11 @@ export class Session {
     return [...this.#open.values()].some(({ admitted }) => admitted);
   }
 
+  /** The connection on which the peer has accepted our hello. It penalizes a request on any other. */
+  get accepted(): Connection | undefined {
+    return this.link?.accepted ? this.link.connection : undefined;
+  }
+
   get connected(): boolean {
     return this.#open.size > 0;
   }

@@ -7,12 +7,11 @@ import { encodeFrame } from '../../../../../runtime/libp2p/frame.ts';
 import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
 import type { Announcement } from '../../../chain/blocks/announcement.ts';
 import { encodeSyncRequest } from '../../../chain/blocks/sync.ts';
-import { FRAME_TIP, FRAME_VERDICT } from '../../core/frame-kinds.ts';
+import { FRAME_TIP } from '../../core/frame-kinds.ts';
 import { encodeTip } from '../../core/sync/announcement.ts';
 import { BlockServer, Follower, SERVER } from '../../testing/followers.ts';
 import { startNode, type TestNode, type TestNodeOptions, until, untilViolations } from '../../testing/network.ts';
-import { authenticate, startPeer } from '../../testing/scripted-peer.ts';
-import { CONSENSUS_PROTOCOL } from '../consensus/outbound-stream.ts';
+import { admit } from '../../testing/scripted-peer.ts';
 import { BLOCKS_PROTOCOL, TIPS_PROTOCOL } from './announcer.ts';
 import { SYNC_PROTOCOL } from './client.ts';
 
@@ -22,16 +21,6 @@ async function startPair(t: TestContext, options?: TestNodeOptions): Promise<[Bl
   const follower = await Follower.connect(server.node.address);
   t.after(() => follower.node.stop());
   return [server, follower];
-}
-
-/** A bare libp2p host that has completed the handshake with the key of this index. */
-async function admit(t: TestContext, node: TestNode, index: number) {
-  const peer = await startPeer(t);
-  await peer.handle(CONSENSUS_PROTOCOL, (stream) => void stream.send(encodeFrame(FRAME_VERDICT, Uint8Array.of(1, 0))));
-  const { length } = node.known();
-  const { connection } = await authenticate(peer, node, index);
-  await until(() => node.known().length > length, 'the handshake');
-  return { peer, connection };
 }
 
 function tipFrame(height: number, pushBytes = 0): Uint8Array {

@@ -27,7 +27,7 @@ import {
   until,
   untilValidators,
 } from '../../testing/network.ts';
-import { authenticate, startPeer } from '../../testing/scripted-peer.ts';
+import { admit, authenticate, startPeer } from '../../testing/scripted-peer.ts';
 import { SYNC_PROTOCOL } from './client.ts';
 
 const HASH = new Uint8Array(32).fill(9);
@@ -198,6 +198,17 @@ describe('sync with a peer that violates the protocol', () => {
     assert.equal(store.asked.length, 0);
   });
 
+  it('sends no request to a peer that has not accepted the hello yet', async (t) => {
+    const client = await startNode(t, { index: 1 });
+    const peer = await startPeer(t);
+    let requests = 0;
+    await peer.handle(SYNC_PROTOCOL, () => void requests++);
+    await authenticate(peer, client, 0);
+    await until(() => client.network.peers().peers.some(({ address }) => address !== ''), 'the proof');
+    await assert.rejects(client.network.request(addressOfValidator(0), blocks(1), 2_000), { code: 'PEER_UNREACHABLE' });
+    assert.equal(requests, 0);
+  });
+
   it('rate-limits a peer, and notifies it', async (t) => {
     const store = new FakePersistence();
     const server = await startNode(t, { index: 0, persistence: store.peer, clock: frozenClock() });
@@ -215,7 +226,7 @@ describe('sync with a peer that violates the protocol', () => {
 
   it('rejects and counts a response that does not match the request', async (t) => {
     const client = await startNode(t, { index: 1 });
-    const peer = await startPeer(t);
+    const { peer } = await admit(t, client, 0);
     const answers = [
       encodeFrame(FRAME_SYNC, encodeSyncReply(Uint8Array.of(1, 2, 3))),
       encodeFrame(FRAME_SYNC, Uint8Array.of(77)),
@@ -223,8 +234,6 @@ describe('sync with a peer that violates the protocol', () => {
     ];
     const left = [...answers];
     await peer.handle(SYNC_PROTOCOL, (stream) => void stream.send(left.shift()!));
-    await authenticate(peer, client, 0);
-    await until(() => client.network.peers().peers.some(({ address }) => address !== ''), 'the proof');
     for (const _ of answers) {
       await assert.rejects(client.network.request(addressOfValidator(0), blocks(1), 2_000), { code: 'PEER_PROTOCOL' });
     }
