@@ -22,7 +22,7 @@ const flags = parseOptions({
   seed: undefined,
   /** Seconds between samples. */
   every: 10,
-  /** Chaos kills about one target every two seconds. A sustained rate of one per second has another cause. */
+  /** Chaos pauses 2 s after each recovery. A sustained rate of one restart per second has another cause. */
   storm: 60,
   /** Build the report from an existing sample file instead of running a network. */
   from: undefined,
