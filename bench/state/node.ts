@@ -2,7 +2,11 @@
 import { once } from 'node:events';
 import { splitBlock, splitBody } from '../../actors/pocket/chain/blocks/body.ts';
 import { splitByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
+import { hasQueuedAllAddresses } from '../../actors/pocket/persistence/io/history/account-history.ts';
+import type { Sql } from '../../actors/pocket/persistence/io/pool.ts';
+import { connect } from '../../actors/pocket/persistence/testing/harness.ts';
 import type { PinnedText } from '../../runtime/files/pinned-text.ts';
+import { until } from '../../test/support/command.ts';
 import { RealLedger } from '../../test/support/real-ledger.ts';
 import { toArrays } from '../../wasm/slices.ts';
 import { ownCpuUs, ProcessTable } from '../support/processes.ts';
@@ -67,10 +71,18 @@ async function runBlocks(
   return { admissionMs, proposed };
 }
 
+/** A new chain indexes all its addresses once, in the background. That is not a cost of the first blocks. */
+async function untilAddressesIndexed(url: string): Promise<void> {
+  const sql = connect(url) as unknown as Sql;
+  await until('the index of addresses', async () => !(await hasQueuedAllAddresses(sql)), 600_000);
+  await sql.end();
+}
+
 async function measure({ url, serverPid, genesisSource, blocks, warmUpBlocks }: NodeTask): Promise<NodeReport> {
   const [opening, beganMs] = [startCpuTimer(serverPid), performance.now()];
   const ledger = await RealLedger.start(url, { genesis: BARE_GENESIS, genesisSource, timeoutMs: 120_000 });
   const open = { wall_ms: performance.now() - beganMs, ...opening(), rss_mb: process.memoryUsage.rss() / 2 ** 20 };
+  await untilAddressesIndexed(url);
   await runBlocks(ledger, blocks.slice(0, warmUpBlocks));
   const measured = blocks.slice(warmUpBlocks);
   const [hashedMs, running] = [await hashMs(ledger), startCpuTimer(serverPid)];
