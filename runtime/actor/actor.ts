@@ -56,7 +56,7 @@ export interface Context<P extends Protocol, C> {
   readonly tracer?: Tracer | undefined;
   /** Sets how far this actor may exceed the supervisor's limit for buffers, for data whose size it bounds itself. */
   reserveMemory?(bytes: number): void;
-  /** Crashes this actor so that the supervisor restarts it. Use it when the state cannot safely continue. */
+  /** Crashes this actor when its state cannot safely continue. It takes no further message, and is restarted. */
   fail(error: unknown): void;
 }
 

@@ -86,11 +86,11 @@ export class ActorHost {
     this.#metrics = hostMetrics(this.#registry, (lane) => this.#mailbox.depth(lane));
     const known = [definition.protocol, ...definition.uses, ...definition.listens];
     this.#protocols = new Map(known.map((protocol) => [protocol.name, protocol]));
-    const { clock, recorder, fail, thread } = environment;
+    const { clock, recorder, thread } = environment;
     this.#dispatcher = new Dispatcher({
       clock,
       recorder,
-      fail,
+      fail: (error) => this.#fail(error),
       metrics: this.#metrics,
       // Record messages even if nobody reads them, to keep a single code path.
       box: thread?.box ?? new FlightRecorder(createRecorderMemory(), []),
@@ -155,6 +155,12 @@ export class ActorHost {
     for (const { link } of this.#links.values()) link.close();
   }
 
+  /** The thread ends only in a later task. Until then, no further message may see the damaged state. */
+  #fail(error: unknown): void {
+    this.#mailbox.close();
+    this.#environment.fail(error);
+  }
+
   #link(binding: Binding, acknowledged: () => void): Link {
     const { incarnation, clock, schedule } = this.#environment;
     const protocols = binding.protocolNames.flatMap((spoken) => this.#protocols.get(spoken) ?? []);
@@ -212,7 +218,7 @@ export class ActorHost {
       observe: () => this.#observe(),
       tracer: this.#tracer(),
       reserveMemory: (bytes) => this.#environment.thread?.box.reserve(bytes),
-      fail: (error) => this.#environment.fail(error),
+      fail: (error) => this.#fail(error),
     };
   }
 
@@ -256,9 +262,7 @@ export class ActorHost {
     const { op, type } = arrival.envelope;
     const route = op === OP.observe ? this.#observeRoute(type) : this.#route(from, op, type);
     if (!route) {
-      this.#environment.fail(
-        new CodedError('MESSAGE_UNKNOWN', `${from} sent a message that is not declared`, { op, type }),
-      );
+      this.#fail(new CodedError('MESSAGE_UNKNOWN', `${from} sent a message that is not declared`, { op, type }));
       return;
     }
     this.#mailbox.put({ lane: route.lane, run: () => this.#dispatcher.handle(from, link, arrival, route) });

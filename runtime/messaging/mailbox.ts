@@ -22,7 +22,7 @@ export class Mailbox {
   readonly #busy: Record<Lane, number> = { control: 0, consensus: 0, sync: 0, bulk: 0 };
   readonly #schedule: (task: () => void, mustYield: boolean) => void;
   #parallel: Partial<Record<Lane, number>> = {};
-  #open = false;
+  #state: 'new' | 'open' | 'closed' = 'new';
   #scheduled = false;
 
   constructor(schedule: (task: () => void, mustYield: boolean) => void) {
@@ -32,13 +32,13 @@ export class Mailbox {
   /** Starts delivery. Messages are queued until then. */
   open(parallel: Partial<Record<Lane, number>>): void {
     this.#parallel = parallel;
-    this.#open = true;
+    if (this.#state === 'new') this.#state = 'open';
     this.#wake();
   }
 
   /** Stops delivery permanently and discards queued messages. */
   close(): void {
-    this.#open = false;
+    this.#state = 'closed';
     for (const lane of LANES) this.#queues[lane].length = 0;
   }
 
@@ -58,7 +58,7 @@ export class Mailbox {
   }
 
   #wake(mustYield = false): void {
-    if (this.#scheduled || !this.#open) return;
+    if (this.#scheduled || this.#state !== 'open') return;
     this.#scheduled = true;
     this.#schedule(() => {
       this.#scheduled = false;
@@ -76,7 +76,7 @@ export class Mailbox {
   }
 
   #next(): MailboxEntry | undefined {
-    if (!this.#open) return undefined;
+    if (this.#state !== 'open') return undefined;
     for (const lane of LANES) {
       if (this.#queues[lane].length > 0 && this.#busy[lane] < (this.#parallel[lane] ?? 1)) {
         return this.#queues[lane].shift();

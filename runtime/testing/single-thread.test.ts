@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defineActor, type Listener, listen, type Peer } from '../actor/actor.ts';
+import { toErrorRecord } from '../errors.ts';
 import { defineProtocol } from '../messaging/protocol.ts';
 import caller from './actors/caller.ts';
 import echo from './actors/echo.ts';
@@ -66,6 +67,19 @@ test('the error of a failed actor reaches the test', async () => {
   await assert.rejects(host.advance(10), { code: 'ECHO_DIED' });
   await host.stop();
 });
+
+for (const [how, code] of Object.entries({ trap: 'KERNEL_TRAP', die: 'ECHO_DIED' })) {
+  test(`an actor handles no further message after a fatal error: ${how}`, async () => {
+    const { host, peer } = await hosted();
+    peer.ask('provoke', { how }).catch(() => undefined);
+    await assert.rejects(host.advance(0), (error) => toErrorRecord(error).code === code);
+    const call = peer.ask('call', { text: 'hi', amount: 7n });
+    await host.advance(0);
+    await host.kill('echo');
+    assert.equal((await call).code, 'ACTOR_RESTARTED');
+    await host.stop();
+  });
+}
 
 test('an event goes to the actors that handle it, not to all that listen to its emitter', async () => {
   const handled = new Map<string, () => Promise<number>>();
