@@ -5,8 +5,8 @@
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { seedsIn } from '../test/support/account-seeds.ts';
-import type { LocalNetwork } from '../test/support/local-network.ts';
+import { seedsIn } from '../test/support/networks/account-seeds.ts';
+import type { LocalNetwork } from '../test/support/networks/local-network.ts';
 import { DoubleSpender } from './siege/double-spender.ts';
 import { Flood } from './siege/flood.ts';
 import { IdleConnections } from './siege/idle-connections.ts';

@@ -5,7 +5,7 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LocalNetwork } from '../test/support/local-network.ts';
+import type { LocalNetwork } from '../test/support/networks/local-network.ts';
 import { memoryChart } from './soak/chart.ts';
 import { formatSoakReport, type SoakResult } from './soak/markdown.ts';
 import { type Sample, takeSample } from './soak/sample.ts';

@@ -3,7 +3,7 @@ import { basename, delimiter, dirname, join } from 'node:path';
 import type { NodeStatus } from '../../local-network/files.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { findDataDirectory } from '../../runtime/postgres/embedded/location.ts';
-import { wipeHome } from '../../test/support/in-process-network.ts';
+import { wipeHome } from '../../test/support/networks/in-process-network.ts';
 import type { RunningProcess } from '../../test/support/running-command.ts';
 import { scrape } from '../support/exposition.ts';
 import { diskBytes } from './disk.ts';

@@ -4,7 +4,7 @@ import type { NodeStatus } from '../../local-network/files.ts';
 import { sumMetric } from '../../local-network/node-observer.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { findDataDirectory } from '../../runtime/postgres/embedded/location.ts';
-import type { LocalNetwork } from '../../test/support/local-network.ts';
+import type { LocalNetwork } from '../../test/support/networks/local-network.ts';
 import { ProcessTable, unlessGone } from '../support/processes.ts';
 import { type Listeners, listeners, type ResourceUsage, readResourceUsage, sumUsage } from './resource-usage.ts';
 

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { version } from '../../cli/version.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { LocalNetwork } from '../../test/support/local-network.ts';
+import { LocalNetwork } from '../../test/support/networks/local-network.ts';
 
 /** The repository root, relative to the compiled file. */
 export const ROOT = dirname(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));

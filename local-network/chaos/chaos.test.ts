@@ -15,7 +15,7 @@ import { ChaosRecorder } from './recorder.ts';
 
 /** Chaos on stand-in nodes: real processes and sockets. test/node runs it on real nodes. */
 
-const SCRIPT = fileURLToPath(new URL('../../test/support/stand-in-node.js', import.meta.url));
+const SCRIPT = fileURLToPath(new URL('../../test/support/networks/stand-in-node.js', import.meta.url));
 /** On a loaded two-core machine, a second of work can take tens of seconds. */
 const LIMIT_MS = 60_000;
 

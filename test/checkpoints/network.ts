@@ -22,8 +22,8 @@ import { openSql } from '../support/checks/chain-audit.ts';
 import { potoroo, potorooJson } from '../support/command.ts';
 import { editConfig } from '../support/edit-config.ts';
 import { MovedSigner } from '../support/faults/moved-signer.ts';
-import { wipeHome } from '../support/in-process-network.ts';
-import { LocalNetwork } from '../support/local-network.ts';
+import { wipeHome } from '../support/networks/in-process-network.ts';
+import { LocalNetwork } from '../support/networks/local-network.ts';
 import { step } from '../support/step.ts';
 
 /** The scenario `checkpoints`: four real validators, from turning the feature `ibc` on until turning it off. */

@@ -10,7 +10,7 @@ import { RetryingClients } from '../support/checks/patient-clients.ts';
 import { SafetyWatch } from '../support/checks/safety-watch.ts';
 import { Scraper } from '../support/checks/scraper.ts';
 import { eventually } from '../support/eventually.ts';
-import { InProcessNetwork } from '../support/in-process-network.ts';
+import { InProcessNetwork } from '../support/networks/in-process-network.ts';
 
 /**
  * Two real nodes in this process, under load, both needed for a quorum. Every actor of one node is killed with every

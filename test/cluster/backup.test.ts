@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { lockHome } from '../../cli/process/lock.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { potoroo, potorooJson } from '../support/command.ts';
-import { InProcessNetwork } from '../support/in-process-network.ts';
+import { InProcessNetwork } from '../support/networks/in-process-network.ts';
 import { step } from '../support/step.ts';
 
 const LOAD_TPS = 20;

@@ -16,12 +16,12 @@ import type { Span } from '../../runtime/tracing/span.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { assertNothingLost, loadOn } from '../support/checks/load.ts';
 import { potoroo, potorooJson, potorooOrThrow } from '../support/command.ts';
-import { databaseProcesses } from '../support/database-processes.ts';
 import { editConfig } from '../support/edit-config.ts';
 import { eventually } from '../support/eventually.ts';
 import { MovedSigner } from '../support/faults/moved-signer.ts';
 import { fetchText } from '../support/http.ts';
-import { LocalNetwork } from '../support/local-network.ts';
+import { databaseProcesses } from '../support/networks/database-processes.ts';
+import { LocalNetwork } from '../support/networks/local-network.ts';
 
 /**
  * Four real nodes under load. After some transactions from the command line come outages of nodes, databases and a

@@ -10,7 +10,7 @@ import { assertOneChain } from '../support/checks/load.ts';
 import { eventually } from '../support/eventually.ts';
 import { LyingPeer } from '../support/faults/lying-peer.ts';
 import { fetchText } from '../support/http.ts';
-import { InProcessNetwork } from '../support/in-process-network.ts';
+import { InProcessNetwork } from '../support/networks/in-process-network.ts';
 
 /** A node that has lost all its blocks catches up beside a dishonest peer. `generations` syncs under load. */
 

@@ -15,7 +15,7 @@ import { type Outcome, potoroo, potorooOrThrow, until } from '../support/command
 import { BrokenHome } from '../support/faults/broken-home.ts';
 import { encodeRaw, otherSignature, type RawTransaction, rawTransaction } from '../support/faults/raw-transaction.ts';
 import { startUnknownPeer } from '../support/faults/unknown-peer.ts';
-import { exchange, OneNode } from '../support/one-node.ts';
+import { exchange, OneNode } from '../support/networks/one-node.ts';
 
 /** Bad input to one running node. Each must be rejected at the border with an error code, and change nothing. */
 

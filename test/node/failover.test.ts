@@ -11,7 +11,7 @@ import { latestHeight } from '../../sdk/node/block-hashes.ts';
 import type { NodeClient } from '../../sdk/node/node-client.ts';
 import { potorooJson } from '../support/command.ts';
 import { editConfig } from '../support/edit-config.ts';
-import { InProcessNetwork } from '../support/in-process-network.ts';
+import { InProcessNetwork } from '../support/networks/in-process-network.ts';
 import { POSTGRES_PROGRAMS, ReplicationRecipe } from '../support/replication-recipe.ts';
 import { documentedQueries } from '../support/sql-page.ts';
 import { step } from '../support/step.ts';

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { ibcLocalnetLayout, readStatus, SIDES } from '../../local-network/files.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { PotorooNode } from '../ibc/support/potoroo-node.ts';
-import { LocalNetwork } from '../support/local-network.ts';
+import { LocalNetwork } from '../support/networks/local-network.ts';
 import { pasteIntoShell, shellBlocks } from '../support/pages.ts';
 import { step } from '../support/step.ts';
 

@@ -20,10 +20,10 @@ import {
   toHex,
 } from '../../sdk/client.ts';
 import { collectErrors, launchBrowser, skip } from '../page/browser.ts';
-import { seedsIn } from '../support/account-seeds.ts';
 import { outputOf, until } from '../support/command.ts';
 import { withExtraCertificates } from '../support/environment.ts';
 import { listenLocally } from '../support/http.ts';
+import { seedsIn } from '../support/networks/account-seeds.ts';
 import { ROOT, readPage, shellBlocks } from '../support/pages.ts';
 import { RunningProcess } from '../support/running-command.ts';
 

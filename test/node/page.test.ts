@@ -13,7 +13,7 @@ import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts
 import { collectErrors, findCutContent, launchBrowser, skip } from '../page/browser.ts';
 import { potoroo } from '../support/command.ts';
 import { fetchText, listenLocally } from '../support/http.ts';
-import { LocalNetwork } from '../support/local-network.ts';
+import { LocalNetwork } from '../support/networks/local-network.ts';
 
 /** The built page, served by a real node, in a real browser. The scenario `page` is the longer version. */
 describe('the web page in a browser', { skip }, () => {

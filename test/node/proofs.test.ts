@@ -7,7 +7,7 @@ import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 import { outputOf, potorooJson, potorooOrThrow } from '../support/command.ts';
-import { OneNode } from '../support/one-node.ts';
+import { OneNode } from '../support/networks/one-node.ts';
 import { ROOT, readPage } from '../support/pages.ts';
 
 /** A client that trusts only the genesis file can verify a node's proofs. */

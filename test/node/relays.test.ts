@@ -15,7 +15,7 @@ import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts
 import { Client, signerFromKey } from '../../sdk/client.ts';
 import { potoroo, potorooJson } from '../support/command.ts';
 import { fetchText, listenLocally } from '../support/http.ts';
-import { LocalNetwork } from '../support/local-network.ts';
+import { LocalNetwork } from '../support/networks/local-network.ts';
 import { PATH_WITH_POTOROO, shellBlocks } from '../support/pages.ts';
 import { RunningProcess } from '../support/running-command.ts';
 

@@ -19,7 +19,7 @@ import {
   signTransaction,
 } from '../../sdk/client.ts';
 import { potoroo } from '../support/command.ts';
-import { LocalNetwork } from '../support/local-network.ts';
+import { LocalNetwork } from '../support/networks/local-network.ts';
 import { collectErrors, findCutContent, launchBrowser, skip } from './browser.ts';
 
 /**

@@ -11,7 +11,7 @@ import type { NodeStatus } from '../../local-network/files.ts';
 import { PotorooNode } from '../ibc/support/potoroo-node.ts';
 import { until } from '../support/command.ts';
 import { fetchText } from '../support/http.ts';
-import { LocalNetwork } from '../support/local-network.ts';
+import { LocalNetwork } from '../support/networks/local-network.ts';
 import { codeBlocks, pasteIntoShell } from '../support/pages.ts';
 import { RunningCommand } from '../support/running-command.ts';
 import { runScenario } from '../support/scenario.ts';

@@ -4,7 +4,7 @@ import { createKey, type KeyInfo } from '../../actors/pocket/keys/keystore.ts';
 import { chooseAdditionalPorts } from '../../local-network/ports.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { BIN, potorooOrThrow, until } from '../support/command.ts';
-import { LocalNetwork } from '../support/local-network.ts';
+import { LocalNetwork } from '../support/networks/local-network.ts';
 import type { Fixture } from '../support/relays/fixture.ts';
 import { anvil } from './clients.ts';
 import { ManagedProcess } from './managed-process.ts';

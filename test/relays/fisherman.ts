@@ -15,7 +15,7 @@ import { LogChain, type TestCall } from '../../actors/pocket/gateway/testing/log
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import { BIN, potoroo } from '../support/command.ts';
-import type { LocalNetwork } from '../support/local-network.ts';
+import type { LocalNetwork } from '../support/networks/local-network.ts';
 import { startBackend } from '../support/relays/fixture.ts';
 import { RunningProcess } from '../support/running-command.ts';
 import { runScenario } from '../support/scenario.ts';

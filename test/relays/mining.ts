@@ -12,7 +12,7 @@ import { type Earning, isSettled } from '../../actors/pocket/miner/core/earnings
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { HttpClient } from '../../runtime/http/client.ts';
 import { potoroo } from '../support/command.ts';
-import type { LocalNetwork } from '../support/local-network.ts';
+import type { LocalNetwork } from '../support/networks/local-network.ts';
 import { startBackend } from '../support/relays/fixture.ts';
 import { runScenario } from '../support/scenario.ts';
 import { SERVICE, SESSION, SESSION_PARAMS, startNetwork } from './deployment.ts';

@@ -16,7 +16,7 @@ import { collectErrors, launchBrowser } from '../page/browser.ts';
 import { outputOf } from '../support/command.ts';
 import { withExtraCertificates } from '../support/environment.ts';
 import { listenLocally } from '../support/http.ts';
-import { OneNode } from '../support/one-node.ts';
+import { OneNode } from '../support/networks/one-node.ts';
 import { ROOT } from '../support/pages.ts';
 
 const VITE = 'vite@8.4.6';

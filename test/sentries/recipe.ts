@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import type { Health } from '../../actors/pocket/api/routes/node.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { editConfig } from '../support/edit-config.ts';
-import { LocalNetwork } from '../support/local-network.ts';
+import { LocalNetwork } from '../support/networks/local-network.ts';
 import { pasteIntoShell, readPage, shellBlocks } from '../support/pages.ts';
 
 const PAGE = 'docs/operate/sentries.md';

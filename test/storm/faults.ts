@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { TestServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import type { Localnet } from '../../local-network/localnet.ts';
 import { BIN, potoroo, until } from '../support/command.ts';
-import { databaseProcesses } from '../support/database-processes.ts';
+import { databaseProcesses } from '../support/networks/database-processes.ts';
 import { KEPT_BLOCKS, type PlannedFault } from './plan.ts';
 
 /** New blocks are committed while the heights are being read. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { findFreePort } from '../../runtime/testing/free-port.ts';
 import { outputOf, until } from './command.ts';
-import { serverProcesses } from './database-processes.ts';
+import { serverProcesses } from './networks/database-processes.ts';
 import { codeBlocks } from './pages.ts';
 
 const PAGE = 'docs/operate/replication.md';

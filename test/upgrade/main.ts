@@ -17,7 +17,7 @@ import type * as Sdk from '../../sdk/client.ts';
 import { BIN, outputOf, potorooWithin } from '../support/command.ts';
 import { editConfig } from '../support/edit-config.ts';
 import { postJson } from '../support/http.ts';
-import { LocalNetwork } from '../support/local-network.ts';
+import { LocalNetwork } from '../support/networks/local-network.ts';
 import { ROOT } from '../support/pages.ts';
 
 /** Takes a network that an earlier release wrote through every kind of upgrade. See README.md. */

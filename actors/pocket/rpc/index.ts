@@ -11,7 +11,7 @@ import { NodePosition } from './core/node-position.ts';
 import { createApi } from './io/api.ts';
 import { Database } from './io/database.ts';
 import { createValidatorReader, exportValidatorMetrics } from './io/own-validator.ts';
-import { createQueries } from './io/queries.ts';
+import { createQueries } from './io/queries/queries.ts';
 import { close, listen as serve } from './io/server.ts';
 import { exportStandbyMetrics, rpcMetrics } from './metrics.ts';
 import { type RpcProtocol, rpcProtocol } from './protocol.ts';

@@ -12,7 +12,7 @@ import { temporaryDirectory } from '../../../runtime/testing/temporary-directory
 import { until } from '../../../test/support/command.ts';
 import { RunningProcess } from '../../../test/support/running-command.ts';
 
-const RUNNER = fileURLToPath(new URL('../../../test/support/run-localnet.js', import.meta.url));
+const RUNNER = fileURLToPath(new URL('../../../test/support/networks/run-localnet.js', import.meta.url));
 
 function isAlive(pid: number | null): boolean {
   try {

@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { LocalNetwork } from '../../support/local-network.ts';
+import { LocalNetwork } from '../../support/networks/local-network.ts';
 import { codeBlocks, pasteIntoShell } from '../../support/pages.ts';
 
 /** Turns IBC on in a running network with the commands of the manual, and waits for the first checkpoint. */

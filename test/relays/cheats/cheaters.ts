@@ -12,7 +12,7 @@ import { CHEATS, FALSE_UNITS } from '../../../actors/pocket/utility/testing/chea
 import type { TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
 import { claimOf, type Served, serve } from '../../../actors/pocket/utility/testing/relays.ts';
 import { refusingPort } from '../../../runtime/testing/refusing-port.ts';
-import type { LocalNetwork } from '../../support/local-network.ts';
+import type { LocalNetwork } from '../../support/networks/local-network.ts';
 
 const SERVICE = '0002';
 const OTHER_SERVICE = '0003';

@@ -1,7 +1,7 @@
 import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { NodeConfigInput } from '../../../config/schema.ts';
-import type { OneNode } from '../one-node.ts';
+import type { OneNode } from '../networks/one-node.ts';
 
 /**
  * The home of a node that must refuse to start. It copies the keys and genesis of a running node, and by default uses

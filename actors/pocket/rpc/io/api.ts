@@ -8,7 +8,7 @@ import { NodeStats } from './live/node-stats.ts';
 import { Recorder } from './live/recorder.ts';
 import { registerSubscribeRoute } from './live/routes.ts';
 import { createNodeState, type NodeState } from './node-state.ts';
-import { createQueries } from './queries.ts';
+import { createQueries } from './queries/queries.ts';
 import { RequestGate } from './request-gate.ts';
 import { registerActorRoutes } from './routes/actor-routes.ts';
 import { registerBroadcastRoutes } from './routes/broadcast-routes.ts';

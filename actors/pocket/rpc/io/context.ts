@@ -13,7 +13,7 @@ import type { RpcConfig, RpcStart } from '../config.ts';
 import type { NodePosition } from '../core/node-position.ts';
 import type { RpcMetrics } from '../metrics.ts';
 import type { Database } from './database.ts';
-import type { Queries } from './queries.ts';
+import type { Queries } from './queries/queries.ts';
 
 /** What the actor gives to the API. */
 export interface ApiOptions extends Omit<RpcStart, 'rpc' | 'database' | 'sharedTip'> {

@@ -9,7 +9,7 @@ import {
   validatorStatus,
 } from '../core/validator-status.ts';
 import { validatorMetrics } from '../metrics.ts';
-import type { Queries } from './queries.ts';
+import type { Queries } from './queries/queries.ts';
 
 /** About one block. */
 const REFRESH_MS = 500;

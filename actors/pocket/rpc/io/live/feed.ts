@@ -3,7 +3,7 @@ import { SerialQueue } from '../../../../../runtime/serial-queue.ts';
 import type { ValidatorStake, ValidatorsEvent } from '../../../api/routes/events.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import type { Serializable } from '../../core/json.ts';
-import type { Queries } from '../queries.ts';
+import type { Queries } from '../queries/queries.ts';
 import { HeightEvents } from './height-events.ts';
 
 /** Cache limits for subscribers that lag slightly: heights, and block bytes. Events take several times that much. */

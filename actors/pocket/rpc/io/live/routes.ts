@@ -8,7 +8,7 @@ import { Limiter } from '../../core/limiter.ts';
 import { checkHost, checkOrigin } from '../../core/live/origin-check.ts';
 import { hasChainEvents, type Subscription } from '../../core/live/subscription.ts';
 import type { ApiContext } from '../context.ts';
-import type { Queries } from '../queries.ts';
+import type { Queries } from '../queries/queries.ts';
 import { registerRaw } from '../register.ts';
 import { createEventStreamConnection, createWebSocketConnection } from './connections.ts';
 import { lastEventHeight, startEventStream } from './event-stream.ts';

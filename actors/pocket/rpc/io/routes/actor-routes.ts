@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { ACTOR_ROUTES, listSupportedChains } from '../../../api/routes/actors.ts';
 import { pageOf, paginate, rangeOf } from '../../core/paging.ts';
-import type { Queries } from '../queries.ts';
+import type { Queries } from '../queries/queries.ts';
 import { register } from '../register.ts';
 
 /** Routes that read the staked actors. */

@@ -4,7 +4,7 @@ import { fromHex } from '../../../chain/encoding/hex.ts';
 import type { ProposalJson } from '../../../chain/state/groups/group-json.ts';
 import { decodeMessage, messageJson } from '../../../chain/transactions/message-codecs.ts';
 import { pageOf, rangeOf } from '../../core/paging.ts';
-import type { Queries } from '../queries.ts';
+import type { Queries } from '../queries/queries.ts';
 import { register } from '../register.ts';
 
 /** Routes for group accounts and their open proposals. */

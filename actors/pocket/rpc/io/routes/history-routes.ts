@@ -6,7 +6,7 @@ import { type CursorRequest, cursorRangeOf, cutPage } from '../../core/cursor.ts
 import { paginate, rangeOf } from '../../core/paging.ts';
 import { renderIndexed } from '../../core/render.ts';
 import type { ApiContext } from '../context.ts';
-import { createHistoryQueries } from '../history-queries.ts';
+import { createHistoryQueries } from '../queries/history.ts';
 import { register } from '../register.ts';
 
 /** Paginated routes for explorers. */

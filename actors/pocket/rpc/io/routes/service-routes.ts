@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { getService, listReportCards, listReports, listServices } from '../../../api/routes/services.ts';
 import { pageOf, rangeOf } from '../../core/paging.ts';
-import type { Queries } from '../queries.ts';
+import type { Queries } from '../queries/queries.ts';
 import { register } from '../register.ts';
 
 /** Routes for services, reports and report cards. */

@@ -1,15 +1,15 @@
-import { blockQueries } from './block-queries.ts';
-import { claimQueries } from './claim-queries.ts';
-import type { Database } from './database.ts';
-import { groupQueries } from './group-queries.ts';
-import { heightQueries } from './height-queries.ts';
-import { ibcStateQueries } from './ibc/state-queries.ts';
-import { serviceQueries } from './service-queries.ts';
-import { stateQueries } from './state-queries.ts';
-import { transactionQueries } from './transaction-queries.ts';
+import type { Database } from '../database.ts';
+import { ibcStateQueries } from '../ibc/state-queries.ts';
+import { blockQueries } from './blocks.ts';
+import { claimQueries } from './claims.ts';
+import { groupQueries } from './groups.ts';
+import { heightQueries } from './heights.ts';
+import { serviceQueries } from './services.ts';
+import { stateQueries } from './state.ts';
+import { transactionQueries } from './transactions.ts';
 
 /**
- * The SQL queries of this actor, except for those in history-queries.ts. They use only the views and functions that
+ * The SQL queries of this actor, except for those in history.ts. They use only the views and functions that
  * persistence declares stable in its README. The search path is set to its schema.
  */
 export function createQueries(database: Database) {

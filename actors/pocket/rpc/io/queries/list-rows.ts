@@ -1,5 +1,5 @@
 import type { PendingQuery, Row } from 'postgres';
-import type { Database, Sql } from './database.ts';
+import type { Database, Sql } from '../database.ts';
 
 export interface PageRange {
   readonly offset: number;

@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import type { ReportCard } from '../../api/routes/services.ts';
-import type { ReportJson, ServiceJson } from '../../chain/state/record-json.ts';
-import type { Database, Sql } from './database.ts';
+import { CodedError } from '../../../../../runtime/errors.ts';
+import type { ReportCard } from '../../../api/routes/services.ts';
+import type { ReportJson, ServiceJson } from '../../../chain/state/record-json.ts';
+import type { Database, Sql } from '../database.ts';
 import { type Listed, listRows, type PageRange } from './list-rows.ts';
 
 /** Selects reports or cards by hex address. A party that is left out matches all. */

@@ -1,15 +1,15 @@
-import type { BalanceChange } from '../../api/routes/accounts.ts';
-import type { BlockSummary } from '../../api/routes/blocks.ts';
-import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { checkPageSize, MAX_PAGE_IBC_BYTES } from '../../chain/transactions/page-limit.ts';
-import type { Position } from '../core/cursor.ts';
-import type { Serializable } from '../core/json.ts';
-import type { Fees, IndexedTransaction } from '../core/render.ts';
-import { summarizeSigners } from '../core/signers.ts';
-import type { Database, Sql } from './database.ts';
+import type { BalanceChange } from '../../../api/routes/accounts.ts';
+import type { BlockSummary } from '../../../api/routes/blocks.ts';
+import { decodeHeader, type Header } from '../../../chain/blocks/block.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
+import { checkPageSize, MAX_PAGE_IBC_BYTES } from '../../../chain/transactions/page-limit.ts';
+import type { Position } from '../../core/cursor.ts';
+import type { Serializable } from '../../core/json.ts';
+import type { Fees, IndexedTransaction } from '../../core/render.ts';
+import { summarizeSigners } from '../../core/signers.ts';
+import type { Database, Sql } from '../database.ts';
 import type { PageRange } from './list-rows.ts';
-import { isIbcRow, type TransactionRow, toIndexedTransaction, transactionColumns } from './transaction-queries.ts';
+import { isIbcRow, type TransactionRow, toIndexedTransaction, transactionColumns } from './transactions.ts';
 
 /**
  * SQL for paginated history. It uses only the views and functions that persistence declares stable, as

@@ -1,22 +1,22 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type RunningNode, startNode } from '../../actors/nodes/pocket.ts';
-import { loadConfig } from '../../config/load.ts';
-import type { NodeConfig } from '../../config/schema.ts';
-import { type LocalnetLayout, localnetLayout, type NodeStatus } from '../../local-network/files.ts';
-import type { LoadDriver } from '../../local-network/load/driver.ts';
-import { isSettled } from '../../local-network/load/transaction-tracker.ts';
-import { TransactionSource } from '../../local-network/load/transactions.ts';
-import { prepareNetwork } from '../../local-network/setup/network.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { createLog } from '../../runtime/logging/logging.ts';
-import type { Fault } from '../../runtime/supervision/child-spec.ts';
-import { latestHeight } from '../../sdk/node/block-hashes.ts';
-import { NodeClient } from '../../sdk/node/node-client.ts';
-import { assertOneChain, loadKeysOf, loadOn } from './checks/load.ts';
-import { type Poll, retryUntil } from './command.ts';
-import { editGenesis } from './edit-config.ts';
+import { type RunningNode, startNode } from '../../../actors/nodes/pocket.ts';
+import { loadConfig } from '../../../config/load.ts';
+import type { NodeConfig } from '../../../config/schema.ts';
+import { type LocalnetLayout, localnetLayout, type NodeStatus } from '../../../local-network/files.ts';
+import type { LoadDriver } from '../../../local-network/load/driver.ts';
+import { isSettled } from '../../../local-network/load/transaction-tracker.ts';
+import { TransactionSource } from '../../../local-network/load/transactions.ts';
+import { prepareNetwork } from '../../../local-network/setup/network.ts';
+import { homeLayout } from '../../../runtime/files/home-layout.ts';
+import { createLog } from '../../../runtime/logging/logging.ts';
+import type { Fault } from '../../../runtime/supervision/child-spec.ts';
+import { latestHeight } from '../../../sdk/node/block-hashes.ts';
+import { NodeClient } from '../../../sdk/node/node-client.ts';
+import { assertOneChain, loadKeysOf, loadOn } from '../checks/load.ts';
+import { type Poll, retryUntil } from '../command.ts';
+import { editGenesis } from '../edit-config.ts';
 
 /** The entries of a home that `wipeHome` keeps. */
 const KEPT = new Set(['config.json', 'genesis.json', 'keys', 'signer']);

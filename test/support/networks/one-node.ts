@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import type { NodeStatus } from '../../local-network/files.ts';
+import type { NodeStatus } from '../../../local-network/files.ts';
+import { fetchText } from '../http.ts';
 import { seedsIn } from './account-seeds.ts';
-import { fetchText } from './http.ts';
 import { LocalNetwork } from './local-network.ts';
 
 /** Sends bytes to a port, and returns everything received until the other end closes. */

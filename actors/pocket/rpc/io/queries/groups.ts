@@ -1,6 +1,6 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import type { GroupJson, ProposalJson } from '../../chain/state/groups/group-json.ts';
-import type { Database, Sql } from './database.ts';
+import { CodedError } from '../../../../../runtime/errors.ts';
+import type { GroupJson, ProposalJson } from '../../../chain/state/groups/group-json.ts';
+import type { Database, Sql } from '../database.ts';
 import { type Listed, listRows, type PageRange } from './list-rows.ts';
 
 const FIRST = { offset: 0, limit: 1 };

@@ -1,12 +1,12 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import type { listTxHashes } from '../../api/routes/blocks.ts';
-import type { SearchedHeights } from '../../api/routes/fields.ts';
-import { fromHex } from '../../chain/encoding/hex.ts';
-import type { Reply } from '../core/json.ts';
-import type { IndexedTransaction } from '../core/render.ts';
-import type { Search } from '../core/submit/encoding.ts';
-import type { Database, Sql } from './database.ts';
-import { prunedHint, unknownHeight } from './height-queries.ts';
+import { CodedError } from '../../../../../runtime/errors.ts';
+import type { listTxHashes } from '../../../api/routes/blocks.ts';
+import type { SearchedHeights } from '../../../api/routes/fields.ts';
+import { fromHex } from '../../../chain/encoding/hex.ts';
+import type { Reply } from '../../core/json.ts';
+import type { IndexedTransaction } from '../../core/render.ts';
+import type { Search } from '../../core/submit/encoding.ts';
+import type { Database, Sql } from '../database.ts';
+import { prunedHint, unknownHeight } from './heights.ts';
 import type { SortedPage } from './list-rows.ts';
 
 /** The limit of hashes in a tx_hashes response, which is about 3.5 MB of JSON. */

@@ -1,10 +1,10 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import type { BlockEvent } from '../../api/routes/events.ts';
-import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
-import { decodeQc } from '../../chain/consensus/consensus.ts';
-import type { Serializable } from '../core/json.ts';
-import type { Database } from './database.ts';
-import { type HeightQueries, prunedHint, unknownHeight } from './height-queries.ts';
+import { CodedError } from '../../../../../runtime/errors.ts';
+import type { BlockEvent } from '../../../api/routes/events.ts';
+import { decodeHeader, type Header } from '../../../chain/blocks/block.ts';
+import { decodeQc } from '../../../chain/consensus/consensus.ts';
+import type { Serializable } from '../../core/json.ts';
+import type { Database } from '../database.ts';
+import { type HeightQueries, prunedHint, unknownHeight } from './heights.ts';
 
 export interface BlockRecord {
   readonly header: Header;

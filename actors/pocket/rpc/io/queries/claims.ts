@@ -1,6 +1,6 @@
-import type { Claim } from '../../api/routes/relays.ts';
-import type { Serializable } from '../core/json.ts';
-import type { Database, Sql } from './database.ts';
+import type { Claim } from '../../../api/routes/relays.ts';
+import type { Serializable } from '../../core/json.ts';
+import type { Database, Sql } from '../database.ts';
 
 /** Selects open claims. A party that is left out matches all. */
 export interface ClaimFilter {

@@ -1,11 +1,11 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import type { StakedActor } from '../../api/routes/actors.ts';
-import type { ValidatorStake } from '../../api/routes/events.ts';
-import { actorOptionsJson, parseActorOptionsJson } from '../../chain/state/actor-options.ts';
-import type { Serializable } from '../core/json.ts';
-import type { Fees } from '../core/render.ts';
-import type { Database, Sql } from './database.ts';
-import type { HeightQueries } from './height-queries.ts';
+import { CodedError } from '../../../../../runtime/errors.ts';
+import type { StakedActor } from '../../../api/routes/actors.ts';
+import type { ValidatorStake } from '../../../api/routes/events.ts';
+import { actorOptionsJson, parseActorOptionsJson } from '../../../chain/state/actor-options.ts';
+import type { Serializable } from '../../core/json.ts';
+import type { Fees } from '../../core/render.ts';
+import type { Database, Sql } from '../database.ts';
+import type { HeightQueries } from './heights.ts';
 import type { SortedPage } from './list-rows.ts';
 
 export interface PoolRecord {

@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../runtime/errors.ts';
-import type { LatestBlock } from '../core/health.ts';
-import type { PaceBlock } from '../core/live/pace.ts';
-import type { Database } from './database.ts';
+import { CodedError } from '../../../../../runtime/errors.ts';
+import type { LatestBlock } from '../../core/health.ts';
+import type { PaceBlock } from '../../core/live/pace.ts';
+import type { Database } from '../database.ts';
 
 /** The lowest heights for which the database has the state and the full block, and the latest height. */
 interface Extent {
