@@ -110,6 +110,7 @@ describe('a control socket', () => {
 });
 
 describe('the path of a control socket', () => {
+  const directory = temporaryDirectory();
   const echo = (wanted: string) => serveControlSocket({ wanted, schema, handle: async (order) => order });
 
   it('falls back to a stable alternative when it is too long, which is removed afterwards', async () => {

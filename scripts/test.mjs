@@ -4,6 +4,7 @@
  * - `npm test` runs every file that no scenario of test/e2e/scenarios.ts selects.
  * - `npm test -- PART…` runs every file whose path contains one of the parts, for example `runtime/supervisor`.
  * - `--scenario NAME [PART…]` runs the files of one scenario. `npm run test:e2e` calls it.
+ * - `--reverse` runs the tests of each file in reverse order.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -17,7 +18,8 @@ import { withoutExtraCertificates } from '../dist/test/support/environment.js';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const dist = join(root, 'dist');
-const { values, positionals: parts } = parseArgs({ allowPositionals: true, options: { scenario: { type: 'string' } } });
+const flags = { scenario: { type: 'string' }, reverse: { type: 'boolean' } };
+const { values, positionals: parts } = parseArgs({ allowPositionals: true, options: flags });
 
 /**
  * These networks saturate all cores, so they run one at a time. Running two at once is slower, because timed-out rounds
@@ -67,6 +69,7 @@ async function run(files, concurrency) {
     `--test-timeout=${TIMEOUT_MS}`,
     // Source maps would add half a minute to a full run, so only filtered runs use them.
     ...(parts.length > 0 ? ['--enable-source-maps'] : []),
+    ...(values.reverse ? [`--import=${pathToFileURL(join(dist, 'test/support/reverse-order.js'))}`] : []),
     ...files,
   ];
   const options = { cwd: root, env: withoutExtraCertificates(), stdio: 'inherit' };

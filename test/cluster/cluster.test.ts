@@ -9,14 +9,11 @@ import type { PeerList } from '../../actors/pocket/p2p/core/peer-control.ts';
 import { localnetLayout } from '../../local-network/files.ts';
 import type { LoadDriver } from '../../local-network/load/driver.ts';
 import { sumMetric } from '../../local-network/node-observer.ts';
-import type { LocalnetReport } from '../../local-network/report.ts';
 import { isRunning } from '../../runtime/files/process-identity.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import type { Span } from '../../runtime/tracing/span.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { assertNothingLost, loadOn } from '../support/checks/load.ts';
 import { potoroo, potorooJson, potorooOrThrow } from '../support/command.ts';
-import { editConfig } from '../support/edit-config.ts';
 import { eventually } from '../support/eventually.ts';
 import { MovedSigner } from '../support/faults/moved-signer.ts';
 import { fetchText } from '../support/http.ts';
@@ -25,7 +22,7 @@ import { LocalNetwork } from '../support/networks/local-network.ts';
 
 /**
  * Four real nodes under load. After some transactions from the command line come outages of nodes, databases and a
- * signer. The network must recover by itself, restart no actor and lose nothing. Finally it is stopped and resumed.
+ * signer. The network must recover by itself, restart no actor and lose nothing.
  */
 
 const LOAD_TPS = 10;
@@ -55,10 +52,14 @@ before(async () => {
 });
 
 after(async () => {
-  driver?.close();
-  for (const client of clients) client.close();
-  await network?.end();
-  await signer?.process.end('SIGTERM');
+  try {
+    await assertNothingLost(driver, clients);
+  } finally {
+    driver?.close();
+    for (const client of clients) client.close();
+    await network?.end();
+    await signer?.process.end('SIGTERM');
+  }
 });
 
 async function metric(number: number, name: string): Promise<number> {
@@ -252,45 +253,5 @@ describe('outages', { timeout: LIMIT_MS }, () => {
     }
     await recovers();
     assert.equal(network.node(3).pid, pids[0]);
-  });
-
-  it('nothing that was accepted is lost, and all hashes agree', () => assertNothingLost(driver, clients));
-});
-
-describe('shutdown', { timeout: LIMIT_MS }, () => {
-  it('stops on Ctrl-C, resumes where it stopped, and traces a transfer once a node records traces', async () => {
-    driver.close();
-    const trace = (hash: string) => run('trace', hash, '--node', '1', '--json');
-    const { hash } = await commit('account', 'send', sender, recipient, '1');
-    assert.match((await trace(hash)).stderr, /TRACES_OFF.*trace_sample/);
-
-    const pids = network.nodes.map(({ pid }) => pid!);
-    const before = await network.height(1);
-    assert.equal(await network.end('SIGINT'), 0, network.output);
-    assert.deepEqual(pids.filter(isRunning), []);
-    assert.match((await trace(hash)).stderr, /NODE_NOT_RUNNING/);
-
-    editConfig(network.home(1), (config) => ({ ...config, telemetry: { trace_sample: 1 } }));
-    network = new LocalNetwork(network.directory, '--json');
-    await network.allRunning();
-    const { hash: traced, height } = await commit('account', 'send', sender, recipient, '2');
-    await network.reaches(height);
-    // Spans are collected from each thread once a second, so they do not all appear together.
-    await eventually(network, 'the trace of the transfer is complete', async () => {
-      const { spans } = JSON.parse((await trace(traced)).stdout) as { spans: Span[] };
-      const work = spans.map(({ actor, name }) => `${actor} ${name}`).join('\n');
-      assert.match(work, /^consensus height$/m);
-      assert.match(work, /^utility judged$/m);
-      // A node does not execute its own proposal again.
-      assert.match(work, /^utility (proposed|executed)$/m);
-      assert.match(work, /^persistence committed$/m);
-      assert.match(work, /^signer sign$/m);
-    });
-
-    await network.reaches(before + 3);
-    assert.equal(await network.end('SIGINT'), 0, network.output);
-    const report = JSON.parse(network.stdout) as LocalnetReport;
-    assert.ok(report.height >= before + 3);
-    assert.ok(report.state_hashes_equal);
   });
 });

@@ -25,6 +25,7 @@ export const SLOW_FILES: readonly string[] = [
   'actors/pocket/persistence/io/validator-changes/validator-changes.test.ts',
   'actors/pocket/rpc/absence.test.ts',
   'actors/pocket/rpc/groups.test.ts',
+  'actors/pocket/rpc/large-transactions.test.ts',
   'actors/pocket/rpc/proofs.test.ts',
   'actors/pocket/rpc/queries.test.ts',
   'actors/pocket/rpc/query-plans.test.ts',

@@ -48,7 +48,7 @@ before(async () => {
   // The failure is reported where it is awaited.
   withoutDatabase.catch(() => undefined);
 });
-after(() => node?.stop());
+after(() => checkAfterAllInput().finally(() => node?.stop()), { timeout: 90_000 });
 
 /** Runs a test, and asserts that the state and the mempool are unchanged and that the chain advances. */
 function unchanging(name: string, test: () => Promise<void>): void {
@@ -453,9 +453,8 @@ describe('an invalid command line', { timeout: 120_000 }, () => {
   });
 });
 
-it('stalling clients are disconnected, the log is short and has no secret, and the node stops gracefully', {
-  timeout: 90_000,
-}, async () => {
+/** Stalling clients are disconnected, the log is short and has no secret, and the node stops gracefully. */
+async function checkAfterAllInput(): Promise<void> {
   assert.match(await slowClient, /^HTTP\/1\.1 408 .*"code":"REQUEST_TIMEOUT"/s);
   await Promise.all(cutOff);
 
@@ -470,7 +469,7 @@ it('stalling clients are disconnected, the log is short and has no secret, and t
 
   assert.equal(await node.stop(), 0);
   assert.match(node.log, /"msg":"stopped"/);
-});
+}
 
 /** Every seed of the network, in hex. */
 function secrets(): string[] {

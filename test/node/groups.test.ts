@@ -42,7 +42,7 @@ async function keyOf(name: string) {
   return signerFromKey((await loadKey(join(layout.keys, `${name}.json`))).seed);
 }
 
-test('a 2-of-3 group owns a network as in docs/operate/groups.md, and one member alone can do nothing', async () => {
+test('a 2-of-3 group owns a network as in docs/operate/groups.md, and one member alone can do nothing', async (t) => {
   const [alice, bob, carol, dave] = await Promise.all([keyOf('alice'), keyOf('bob'), keyOf('carol'), keyOf('dave')]);
   const group: string = JSON.parse(readFileSync(layout.genesis, 'utf8')).groups[0].address;
   const owners = [...(await client.params())].filter(([name]) => name.endsWith('_owner'));
@@ -78,24 +78,28 @@ test('a 2-of-3 group owns a network as in docs/operate/groups.md, and one member
   const funds = await client.balance(carol.address);
   assert.match(await paste(pay!), /proposal 1 was executed/);
   assert.equal(await client.balance(carol.address), funds + 3_000n);
-});
 
-test("commands take Bech32 with the network's prefix, online and offline, and send nothing to another prefix", async () => {
-  const [alice, carol] = await Promise.all([keyOf('alice'), keyOf('carol')]);
-  const group = (await client.params()).get('acl_owner')!;
-  const [from, to, owner] = [alice.address, carol.address, group].map((address) => addressToBech32(address, 'test'));
-  const funds = await client.balance(to!);
-  const output = await paste(`
+  // This step leaves a proposal open, and the page expects a group without one.
+  await t.test(
+    "commands take Bech32 with the network's prefix, online and offline, and send nothing to another prefix",
+    async () => {
+      const [from, to, owner] = [alice.address, carol.address, group].map((address) =>
+        addressToBech32(address, 'test'),
+      );
+      const funds = await client.balance(to!);
+      const output = await paste(`
 potoroo account send alice ${addressToBech32(carol.address)} 1 2>&1 || echo "exit $?"
 potoroo account send ${from} ${to!.toUpperCase()} 5 --generate-only > bech32.json
 potoroo tx sign bech32.json ${from} --bech32 --yes 2>&1 > bech32-signed.json
 potoroo tx broadcast bech32-signed.json --wait
 potoroo genesis export exported.json --chain-id again --owner ${to}
 potoroo governance change-parameter ${from} message_send_fee_owner ${to} --group ${owner} --wait --field value`);
-  assert.match(output, /^error ADDRESS_INVALID: .* its prefix is poto, not test\nexit 2$/m);
-  assert.match(output, new RegExp(`^to +${carol.address} +${to}$`, 'm'));
-  assert.match(output, new RegExp(`^${carol.address}$`, 'm'));
-  assert.equal(await client.balance(carol.address), funds + 5n);
-  const exported = JSON.parse(readFileSync(join(directory, 'exported.json'), 'utf8'));
-  assert.deepEqual([exported.address_prefix, exported.params.acl_owner], ['test', carol.address]);
+      assert.match(output, /^error ADDRESS_INVALID: .* its prefix is poto, not test\nexit 2$/m);
+      assert.match(output, new RegExp(`^to +${carol.address} +${to}$`, 'm'));
+      assert.match(output, new RegExp(`^${carol.address}$`, 'm'));
+      assert.equal(await client.balance(carol.address), funds + 5n);
+      const exported = JSON.parse(readFileSync(join(directory, 'exported.json'), 'utf8'));
+      assert.deepEqual([exported.address_prefix, exported.params.acl_owner], ['test', carol.address]);
+    },
+  );
 });

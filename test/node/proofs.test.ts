@@ -40,7 +40,7 @@ describe('a proof from a running node', () => {
       ['account', { address: account }],
       ['account', { address: '00'.repeat(20) }],
       ['actor', { actor_type: 'validator', address: validators[0].address }],
-      ['param', { param_name: 'message_send_fee', height: 1 }],
+      ['param', { param_name: 'message_send_fee', height: await node.height() }],
     ];
     for (const [route, request] of requests) {
       const path = await save(route, request);

@@ -167,30 +167,34 @@ describe('relays on a real chain', () => {
       await network.until('its readiness probe', () => isReady().catch(() => false));
     });
   });
+});
 
-  it('follow a reload of their node, and are finished before it stops', async (t) => {
-    const { home, pid } = network.node(1);
-    const held = new EventEmitter();
-    const backend = createServer(({ method }, response) =>
-      method === 'POST' ? held.emit('write', response) : response.end('new backend'),
-    );
-    t.after(() => closeHttp(backend));
-    const backendUrl = await listenLocally(backend);
-    const { config: file, gatewayAddress } = homeLayout(home);
-    const config = JSON.parse(readFileSync(file, 'utf8'));
-    config.servicer.services['0001'] = { url: backendUrl, timeout_ms: 60_000 };
-    config.gateway.services = { '0001': { denied_methods: ['/private'] } };
-    writeFileSync(file, JSON.stringify(config));
-    process.kill(pid!, 'SIGHUP');
-    const url = `${readFileSync(gatewayAddress, 'utf8').trim()}/v1/0001`;
-    await network.until('the new method list', async () => (await fetch(`${url}/private`)).status === 403);
-    await network.until('the new backend', async () => (await fetchText(url)) === 'new backend');
-    const write = fetch(url, { method: 'POST' });
-    const response = (await once(held, 'write'))[0] as ServerResponse;
-    process.kill(pid!, 'SIGTERM');
-    // Longer than a node without requests may take to stop.
-    await sleep(4_000);
-    response.end('written');
-    assert.equal(await (await write).text(), 'written');
-  });
+it('relays follow a reload of their node, and are finished before it stops', async (t) => {
+  const network = LocalNetwork.quick(join(temporaryDirectory(), 'localnet'), '--validators', '1');
+  t.after(() => network.end());
+  await network.allRunning();
+  await network.until('the first answer', async () => (await network.relay()) === 200);
+  const { home, pid } = network.node(1);
+  const held = new EventEmitter();
+  const backend = createServer(({ method }, response) =>
+    method === 'POST' ? held.emit('write', response) : response.end('new backend'),
+  );
+  t.after(() => closeHttp(backend));
+  const backendUrl = await listenLocally(backend);
+  const { config: file, gatewayAddress } = homeLayout(home);
+  const config = JSON.parse(readFileSync(file, 'utf8'));
+  config.servicer.services['0001'] = { url: backendUrl, timeout_ms: 60_000 };
+  config.gateway.services = { '0001': { denied_methods: ['/private'] } };
+  writeFileSync(file, JSON.stringify(config));
+  process.kill(pid!, 'SIGHUP');
+  const url = `${readFileSync(gatewayAddress, 'utf8').trim()}/v1/0001`;
+  await network.until('the new method list', async () => (await fetch(`${url}/private`)).status === 403);
+  await network.until('the new backend', async () => (await fetchText(url)) === 'new backend');
+  const write = fetch(url, { method: 'POST' });
+  const response = (await once(held, 'write'))[0] as ServerResponse;
+  process.kill(pid!, 'SIGTERM');
+  // Longer than a node without requests may take to stop.
+  await sleep(4_000);
+  response.end('written');
+  assert.equal(await (await write).text(), 'written');
 });

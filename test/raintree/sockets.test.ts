@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { after, before, describe, it } from 'node:test';
+import { after, afterEach, before, beforeEach, describe, it } from 'node:test';
 import { FRAME_FORWARD_REQUEST, FRAME_HELLO, FRAME_MESSAGES } from '../../actors/pocket/p2p/core/frame-kinds.ts';
 import { encodeControl } from '../../actors/pocket/p2p/core/tree/frames.ts';
 import { addressOfValidator, hexOf, until } from '../../actors/pocket/p2p/testing/network.ts';
@@ -9,10 +9,10 @@ import { SocketMesh } from './sockets.ts';
 
 describe('seven hosts on real sockets', () => {
   let mesh: SocketMesh;
-  before(async () => {
+  beforeEach(async () => {
     mesh = await SocketMesh.start(7, 'always');
   });
-  after(() => mesh.stop());
+  afterEach(() => mesh.stop());
 
   it('restore a message whose certificate they know, and fetch one that they do not', async () => {
     const [sender, knowing, ...others] = mesh.hosts;

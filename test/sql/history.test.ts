@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, beforeEach, test } from 'node:test';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { denomOf, encodeAck, pathPrefix } from '../../actors/pocket/chain/ibc/packet.ts';
 import { ACTOR_APP, ACTOR_SERVICER } from '../../actors/pocket/chain/state/actor.ts';
@@ -156,7 +156,13 @@ async function claim(sessionHeight: bigint, units: bigint): Promise<void> {
   await commit([SERVICER, claimOf(served, SERVICER)]);
 }
 
-before(async () => {
+/** A test that changes the chain clears this flag, so that the next test gets a new chain. */
+let isFresh = false;
+beforeEach(async () => {
+  if (isFresh) return;
+  isFresh = true;
+  await ledger?.stop();
+  await sql`drop schema if exists potoroo cascade`;
   ledger = await start(false);
   await useIbc();
   await transferAndStake();
@@ -232,6 +238,7 @@ test('blocks of an earlier release have the same fees, and their other changes a
 });
 
 test('database.sql_rows gives the same answers through a backup, a snapshot, a rollback and pruning', async (t) => {
+  isFresh = false;
   const pages = await readViews(sql);
   await restart(true);
   assert.deepEqual(await readViews(sql), pages);
@@ -278,6 +285,7 @@ test('database.sql_rows gives the same answers through a backup, a snapshot, a r
 });
 
 test('db check finds a row that differs from the pages', async () => {
+  isFresh = false;
   await restart(true);
   await commit([OWNER, { type: 'utility.MessageSend', from: OWNER.address, to: PAYEE.address, amount: 4n }]);
   await untilRowsFilled(sql);

@@ -51,11 +51,12 @@ before(async () => {
 });
 after(() => server.stop());
 
-/** Writes the rows into a schema of that release's version. */
+/** Writes the rows into a new schema of that release's version. */
 async function restore(schema: string): Promise<void> {
   const { migration: applied = [], ...tables } = older.tables;
-  await migrateSchema(server.url, schema, applied.length);
   const sql = connect(server.url, schema);
+  await sql`drop schema if exists ${sql(schema)} cascade`;
+  await migrateSchema(server.url, schema, applied.length);
   for (const { checksum } of await sql`select checksum from migration`) {
     assert.ok(
       applied.some((row) => row.includes(String(checksum))),
@@ -206,9 +207,6 @@ test("an earlier release's blocks lead to the same states, whether relays are ac
 });
 
 test('a chain from an earlier release crosses into versions 2 and 3, is governed, and stops before an unknown version', async () => {
-  const old = connect(server.url, 'potoroo');
-  await old`drop schema if exists potoroo cascade`;
-  await old.end();
   await restore('potoroo');
   const genesis = parseGenesis(older.genesis);
   const config = { upgrade_v2: { height: Number(BEGIN), owner: owner.hex } };

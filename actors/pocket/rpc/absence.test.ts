@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { afterEach, beforeEach, test } from 'node:test';
 import { systemClock } from '../../../runtime/clock.ts';
 import { broadcastTxSync, broadcastTxsSync } from '../api/routes/broadcast.ts';
 import { HEIGHT_HEADER } from '../api/routes/route.ts';
@@ -33,14 +33,15 @@ const startTestNode = nodesOfEachTest();
 let server: TestServer;
 let persistence: TestActor;
 /** The hash of the one transfer in each block, from height 1 on. It is known before the block is committed. */
-const hashes: string[] = [];
+let hashes: string[];
 
-before(async () => {
+beforeEach(async () => {
+  hashes = [];
   server = await testServer();
   persistence = await startActor(server.url, { genesis: GENESIS, proofHeights: 1 });
   await grow(30);
 });
-after(async () => {
+afterEach(async () => {
   await persistence.stop();
   await server.stop();
 });

@@ -187,7 +187,9 @@ test('the dated cards of version 4 are in snapshots and rollbacks, and SQL shows
   for (const block of blocks.slice(-6)) await again.follow(block);
 });
 
-test('the commands of docs/relays/services.md do what the page says', async () => {
+test('the commands of docs/relays/services.md do what the page says', async (t) => {
+  const { node, post, stop } = await startLedgerApi(GENESIS);
+  t.after(stop);
   const { path } = await createKey(join(temporaryDirectory(), 'keys'), { unencrypted: true, seed: OWNER.seed });
   const run = (line: string) =>
     potoroo(...line.split(' ').map((word) => (word === 'alice' ? path : word)), '--node', node.url);

@@ -187,5 +187,6 @@ test('standbys that are down are skipped, and a query survives the loss of the l
   const height = await tipHeight();
   for (const _ of database.standbys) assert.deepEqual(await read(), [height, 'standby']);
   assert.equal(database.standbys[0]?.error, 'ECONNREFUSED');
+  t.after(() => pair.startStandby());
   assert.deepEqual([await read(() => pair.stopStandby()), await fallbacks()], [[height, 'primary'], ['error']]);
 });

@@ -11,7 +11,7 @@ import type { Transaction } from '../../../actors/pocket/persistence/io/database
 import { migrate } from '../../../actors/pocket/persistence/io/migrate.ts';
 import { MIGRATIONS } from '../../../actors/pocket/persistence/io/migrations/index.ts';
 import { createReader, grantReader, removeReader } from '../../../actors/pocket/persistence/io/reader/reader-role.ts';
-import { withDatabase } from '../../../actors/pocket/persistence/testing/earlier-rows.ts';
+import { migrateSchema, withDatabase } from '../../../actors/pocket/persistence/testing/earlier-rows.ts';
 import { connect, silent, type TestServer, testServer } from '../../../actors/pocket/persistence/testing/harness.ts';
 import { queryValue } from '../../../actors/pocket/persistence/testing/replica.ts';
 import { NETWORK, send, type TestKey, testKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
@@ -226,26 +226,30 @@ test('the reader has the views and functions of the reference, can call each, an
   }
 });
 
+const NO_PASSWORD = { password: null, replacesPassword: false };
+const urlOf = (role: string): string => server.url.replace('potoroo@', `${role}@`);
 const inTransaction = <T>(work: (tx: Transaction) => Promise<T>, url = server.url): Promise<T> =>
   withDatabase(url, 'potoroo', (database) => database.transaction(Number.POSITIVE_INFINITY, work));
 
 test('a reader keeps its access when a migration re-creates objects, and gets the new ones', async () => {
+  const schema = 'migrated';
+  await migrateSchema(server.url, schema);
+  await inTransaction((tx) => createReader(tx, { schema, role: 'early' }, NO_PASSWORD));
   const sql = `
     create table note as select 'new' as text;
     create function notes_at(at bigint) returns setof text language sql stable begin atomic select text from note; end;
     drop view v_features; create view v_features as select * from notes_at(0)`;
   const migrations = [...MIGRATIONS, { version: MIGRATIONS.length + 1, name: 'later', sql }];
-  const options = { schema: 'potoroo', deadlineMs: Number.POSITIVE_INFINITY, log: silent, migrations };
-  await withDatabase(server.url, 'potoroo', (database) => migrate(database, options));
-  assert.deepEqual(await rowsOf('select *, (select latest from v_extent) from v_features, notes_at(1) n'), [
-    `new new ${BLOCKS}`,
-  ]);
+  const options = { schema, deadlineMs: Number.POSITIVE_INFINITY, log: silent, migrations };
+  await withDatabase(server.url, schema, (database) => migrate(database, options));
+  const query = `select concat_ws(' ', f.*, n, (select count(*) from migrated_reader.v_blocks))
+    from migrated_reader.v_features f, migrated_reader.notes_at(1) n`;
+  assert.equal(await queryValue(urlOf('early'), query), '(new) new 0');
 });
 
 test('roles of other owners are not changed, and a removed reader has no access', async () => {
-  const settings = { statementTimeoutS: 5, connectionLimit: 2, password: null, replacesPassword: false };
+  const settings = { statementTimeoutS: 5, connectionLimit: 2, ...NO_PASSWORD };
   const named = (role: string) => ({ schema: 'potoroo', role });
-  const urlOf = (role: string): string => server.url.replace('potoroo@', `${role}@`);
   const refusal = (message: RegExp) => ({ code: 'DATABASE_READER_REFUSED', message });
   await queryValue(server.url, 'create role analyst login');
   await assert.rejects(
@@ -270,10 +274,10 @@ test('roles of other owners are not changed, and a removed reader has no access'
   assert.equal(await balance(), '700');
   assert.deepEqual(await inTransaction((tx) => removeReader(tx, named('analyst'))), { isDropped: false });
   await assert.rejects(balance(), { code: '42501' });
-  assert.deepEqual(await inTransaction((tx) => createReader(tx, named('potoroo_reader'), settings)), { isNew: false });
-  await inTransaction((tx) => createReader(tx, named('potoroo_reader'), { password: null, replacesPassword: false }));
+  assert.deepEqual(await inTransaction((tx) => createReader(tx, named('second'), settings)), { isNew: true });
+  assert.deepEqual(await inTransaction((tx) => createReader(tx, named('second'), NO_PASSWORD)), { isNew: false });
   const limits = `select 'statement_timeout=5s' = any (setconfig) and rolconnlimit = 2
-    from pg_db_role_setting join pg_roles r on r.oid = setrole`;
+    from pg_db_role_setting join pg_roles r on r.oid = setrole where rolname = 'second'`;
   assert.equal(await queryValue(server.url, limits), true, 'limits that are not given stay');
-  assert.deepEqual(await inTransaction((tx) => removeReader(tx, named('potoroo_reader'))), { isDropped: true });
+  assert.deepEqual(await inTransaction((tx) => removeReader(tx, named('second'))), { isDropped: true });
 });

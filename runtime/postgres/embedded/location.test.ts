@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { describe, it } from 'node:test';
+import { beforeEach, describe, it } from 'node:test';
 import { pino } from 'pino';
 import { temporaryDirectory } from '../../testing/temporary-directory.ts';
 import { findOrphanedLocations, prepareLocation, recordLocation, removeLocation } from './location.ts';
@@ -21,14 +21,16 @@ import { stopOrphanedServer } from './server.ts';
 const directory = realpathSync(temporaryDirectory());
 
 describe('a corrupted database location record', () => {
-  const home = join(directory, 'home');
+  let home: string;
+  beforeEach(() => {
+    home = realpathSync(temporaryDirectory());
+  });
   const lines: string[] = [];
   const log = pino({ level: 'warn' }, { write: (line) => lines.push(line) });
   const prepare = () => prepareLocation(home, undefined, join(directory, 'state'), log);
   const damage = () => writeFileSync(join(home, 'database', 'place.json'), '{"version":');
 
   it('is rewritten and logged if the database can be found without it', () => {
-    mkdirSync(home);
     const location = prepare();
     mkdirSync(location.data);
     recordLocation(location, { url: '', binaries: '' });
@@ -38,7 +40,7 @@ describe('a corrupted database location record', () => {
   });
 
   it('is rejected if the database cannot be found, because an empty database would look like data loss', () => {
-    rmSync(prepare().data, { recursive: true });
+    prepare();
     damage();
     assert.throws(prepare, { code: 'EMBEDDED_PLACE', message: /place\.json is damaged/ });
   });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { after, before, describe, it } from 'node:test';
+import { afterEach, beforeEach, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { refusingPort } from '../../../../runtime/testing/refusing-port.ts';
 import { joinByteList, LENGTH_BYTES } from '../../chain/encoding/byte-list.ts';
@@ -25,14 +25,13 @@ const texts = (node: TestNode): string[] => node.received.map(({ message }) => n
 
 describe('four validators that dial each other simultaneously', () => {
   let nodes: TestNode[];
-  before(async () => {
+  beforeEach(async () => {
     nodes = await testMesh(4);
+    await until(() => nodes.every(({ network }) => network.connections === 3), 'one connection per pair');
   });
-  after(() => Promise.all(nodes.map((node) => node.stop())));
+  afterEach(() => Promise.all(nodes.map((node) => node.stop())));
 
-  it('end up with one connection per peer', async () => {
-    const counts = (): number[] => nodes.map(({ network }) => network.connections);
-    await until(() => counts().every((count) => count === 3), 'one connection per pair');
+  it('end up with one connection per peer', () => {
     for (const { network } of nodes) {
       const { self, peers } = network.peers();
       assert.equal(self.peerId, network.peerId);
@@ -54,7 +53,6 @@ describe('four validators that dial each other simultaneously', () => {
   });
 
   it('receive direct messages and a 4 MB proposal', async () => {
-    for (const { received } of nodes) received.length = 0;
     const proposal = new Uint8Array(4_000_000).fill(7);
     nodes[1]!.network.sender.send([addressOfValidator(2)], proposal);
     nodes[1]!.network.sender.send([addressOfValidator(2)], bytes('after it'));
@@ -190,7 +188,7 @@ describe('a node whose signer restarts', () => {
 describe('validators in a line topology, each connected to its neighbours', () => {
   let nodes: TestNode[];
   /** The texts that each node has received, with their authors. */
-  const logs: string[][] = [[], [], [], []];
+  let logs: string[][];
   /** Forwards a message as the consensus actor does. Here the first byte is the author. */
   const forward = (node: TestNode, index: number): void => {
     for (const { from, message } of node.received.splice(0)) {
@@ -208,7 +206,8 @@ describe('validators in a line topology, each connected to its neighbours', () =
     }, `"${text}" at ${index}`);
   };
 
-  before(async () => {
+  beforeEach(async () => {
+    logs = [[], [], [], []];
     nodes = [await testNode({ index: 0, discover: false })];
     for (const index of [1, 2, 3]) {
       nodes.push(await testNode({ index, peers: [nodes[index - 1]!.address], discover: false }));
@@ -220,7 +219,7 @@ describe('validators in a line topology, each connected to its neighbours', () =
       'the forwarding requests',
     );
   });
-  after(() => Promise.all(nodes.map((node) => node.stop())));
+  afterEach(() => Promise.all(nodes.map((node) => node.stop())));
 
   it('receive a broadcast from the farthest validator once', async () => {
     nodes[0]!.network.sender.broadcast(messageOf(0, 'to all'));

@@ -18,6 +18,7 @@ export interface ReplicaPair {
   /** Stops the primary and promotes the standby. */
   failOver(): Promise<void>;
   stopStandby(): Promise<void>;
+  startStandby(): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -38,7 +39,8 @@ export async function startReplicaPair(): Promise<ReplicaPair> {
     `primary_conninfo = 'host=127.0.0.1 port=${primaryPort} user=potoroo'`,
   );
   const primary = await startEmbedded({ home: first.home, log: silent, settings: settings(primaryPort) });
-  const standby = await startEmbedded({ home: second.home, log: silent, settings: settings(standbyPort) });
+  const startStandby = () => startEmbedded({ home: second.home, log: silent, settings: settings(standbyPort) });
+  let standby = await startStandby();
   const urlOf = (...ports: number[]): string =>
     `postgresql://potoroo@${ports.map((port) => `127.0.0.1:${port}`).join()}/potoroo`;
   const onStandby = (statement: string): Promise<unknown> => queryValue(urlOf(standbyPort), statement);
@@ -47,6 +49,9 @@ export async function startReplicaPair(): Promise<ReplicaPair> {
     primaryUrl: urlOf(primaryPort),
     standbyUrl: urlOf(standbyPort),
     stopStandby: () => standby.stop(),
+    async startStandby() {
+      standby = await startStandby();
+    },
     async detachStandby() {
       const position = await queryValue(urlOf(primaryPort), 'select pg_current_wal_flush_lsn()');
       while (!(await onStandby(`select pg_last_wal_replay_lsn() >= '${position}'`))) await sleep(20);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
+import { afterEach, beforeEach, describe, it } from 'node:test';
 import { temporaryDirectory } from '../../../../../runtime/testing/temporary-directory.ts';
 import { slowLine } from '../../../../../test/support/faults/slow-line.ts';
 import {
@@ -21,16 +21,17 @@ import { openEntry } from './peer-entry.ts';
 const kept = (path: string): number => (existsSync(path) ? readFileSync(path, 'utf8').split('"record"').length - 1 : 0);
 
 describe('nodes configured with one peer', () => {
-  const directory = temporaryDirectory();
+  let directory: string;
   const file = (index: number): string => join(directory, `${index}.json`);
   let nodes: TestNode[];
 
-  before(async () => {
+  beforeEach(async () => {
+    directory = temporaryDirectory();
     const first = await testNode({ index: 0, peersFile: file(0) });
     const others = [1, 2, 3].map((index) => testNode({ index, peersFile: file(index), peers: [first.address] }));
     nodes = [first, ...(await Promise.all(others))];
   });
-  after(() => Promise.all(nodes.map((node) => node.stop())));
+  afterEach(() => Promise.all(nodes.map((node) => node.stop())));
 
   it('discover all other nodes', async () => {
     await untilValidators(3, ...nodes);
@@ -54,10 +55,12 @@ describe('nodes configured with one peer', () => {
     writeFileSync(file(8), '{"version":1,"peers":[{"record":"AAAA","certificate":"AAAA"}]');
     const node = await testNode({ seed: seedOf(8), peersFile: file(8), peers: [nodes[0]!.address] });
     nodes.push(node);
-    await untilValidators(3, node);
+    await untilValidators(4, node);
   });
 
   it('dial a node behind a proxy at its announced address', async () => {
+    await untilValidators(3, ...nodes);
+    await nodes.shift()!.stop();
     const port = await freePort();
     const proxy = await slowLine(port, 10_000_000);
     const announce = [`/ip4/127.0.0.1/tcp/${proxy.port}`];
