@@ -176,8 +176,9 @@ it('relays follow a reload of their node, and are finished before it stops', asy
   await network.until('the first answer', async () => (await network.relay()) === 200);
   const { home, pid } = network.node(1);
   const held = new EventEmitter();
-  const backend = createServer(({ method }, response) =>
-    method === 'POST' ? held.emit('write', response) : response.end('new backend'),
+  // The fisherman's samples arrive here too, and some of them use POST.
+  const backend = createServer(({ url }, response) =>
+    url === '/write' ? held.emit('write', response) : response.end('new backend'),
   );
   t.after(() => closeHttp(backend));
   const backendUrl = await listenLocally(backend);
@@ -190,7 +191,7 @@ it('relays follow a reload of their node, and are finished before it stops', asy
   const url = `${readFileSync(gatewayAddress, 'utf8').trim()}/v1/0001`;
   await network.until('the new method list', async () => (await fetch(`${url}/private`)).status === 403);
   await network.until('the new backend', async () => (await fetchText(url)) === 'new backend');
-  const write = fetch(url, { method: 'POST' });
+  const write = fetch(`${url}/write`, { method: 'POST' });
   const response = (await once(held, 'write'))[0] as ServerResponse;
   process.kill(pid!, 'SIGTERM');
   // Longer than a node without requests may take to stop.
