@@ -166,7 +166,7 @@ describe('the package', () => {
         return existsSync(layout.status) && readStatus(layout).nodes.find(({ state }) => state === 'running');
       });
       client = new Client(node.rpc_url);
-      await until('the first block', async () => (await client.height()) > 0n);
+      await until('the second block', async () => (await client.height()) > 1n);
       const funder = signerFromKey(seedsIn(layout.accounts)[0]!);
       const to = signerFromMnemonic(MNEMONIC).address;
       await client.send(funder, messages.send({ from: funder.address, to, amount: 1_000_000n }));
@@ -178,7 +178,7 @@ describe('the package', () => {
       assert.match(network.output, /^\s*npx potoroo /m, 'commands to try are called as this one was');
       const { validators, height, state_hashes_equal } = JSON.parse(network.stdout);
       assert.deepEqual({ validators, state_hashes_equal }, { validators: 1, state_hashes_equal: true });
-      assert.ok(height >= 2);
+      assert.ok(height >= 3);
     });
 
     /** Runs the shell blocks of a page. */

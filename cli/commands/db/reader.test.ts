@@ -11,7 +11,7 @@ import type { Transaction } from '../../../actors/pocket/persistence/io/database
 import { migrate } from '../../../actors/pocket/persistence/io/migrate.ts';
 import { MIGRATIONS } from '../../../actors/pocket/persistence/io/migrations/index.ts';
 import { createReader, grantReader, removeReader } from '../../../actors/pocket/persistence/io/reader/reader-role.ts';
-import { migrateSchema, withDatabase } from '../../../actors/pocket/persistence/testing/earlier-rows.ts';
+import { withDatabase } from '../../../actors/pocket/persistence/testing/earlier-rows.ts';
 import { connect, silent, type TestServer, testServer } from '../../../actors/pocket/persistence/testing/harness.ts';
 import { queryValue } from '../../../actors/pocket/persistence/testing/replica.ts';
 import { NETWORK, send, type TestKey, testKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
@@ -101,8 +101,8 @@ after(async () => {
   await server.stop();
 });
 
-const rowsOf = async (query: string): Promise<string[]> =>
-  (await reader.unsafe(query).values()).map((row) =>
+const rowsOf = async (query: string, sql = reader): Promise<string[]> =>
+  (await sql.unsafe(query).values()).map((row) =>
     row
       .map((value) => (value instanceof Date ? value.toISOString() : value))
       .join(' ')
@@ -231,10 +231,15 @@ const urlOf = (role: string): string => server.url.replace('potoroo@', `${role}@
 const inTransaction = <T>(work: (tx: Transaction) => Promise<T>, url = server.url): Promise<T> =>
   withDatabase(url, 'potoroo', (database) => database.transaction(Number.POSITIVE_INFINITY, work));
 
-test('a reader keeps its access when a migration re-creates objects, and gets the new ones', async () => {
+test('a reader keeps its access when a migration re-creates objects, and gets the new ones', async (t) => {
   const schema = 'migrated';
-  await migrateSchema(server.url, schema);
+  const ledger = await RealLedger.start(server.url, { genesis: GENESIS, schema });
+  for (let height = 1; height <= BLOCKS; height++) await ledger.advance();
+  await ledger.stop();
   await inTransaction((tx) => createReader(tx, { schema, role: 'early' }, NO_PASSWORD));
+  const early = connect(urlOf('early'), null);
+  t.after(() => early.end());
+  assert.deepEqual(await rowsOf('select latest from v_extent', early), [`${BLOCKS}`]);
   const sql = `
     create table note as select 'new' as text;
     create function notes_at(at bigint) returns setof text language sql stable begin atomic select text from note; end;
@@ -242,9 +247,9 @@ test('a reader keeps its access when a migration re-creates objects, and gets th
   const migrations = [...MIGRATIONS, { version: MIGRATIONS.length + 1, name: 'later', sql }];
   const options = { schema, deadlineMs: Number.POSITIVE_INFINITY, log: silent, migrations };
   await withDatabase(server.url, schema, (database) => migrate(database, options));
-  const query = `select concat_ws(' ', f.*, n, (select count(*) from migrated_reader.v_blocks))
-    from migrated_reader.v_features f, migrated_reader.notes_at(1) n`;
-  assert.equal(await queryValue(urlOf('early'), query), '(new) new 0');
+  assert.deepEqual(await rowsOf('select *, (select latest from v_extent) from v_features, notes_at(1) n', early), [
+    `new new ${BLOCKS}`,
+  ]);
 });
 
 test('roles of other owners are not changed, and a removed reader has no access', async () => {
@@ -274,8 +279,9 @@ test('roles of other owners are not changed, and a removed reader has no access'
   assert.equal(await balance(), '700');
   assert.deepEqual(await inTransaction((tx) => removeReader(tx, named('analyst'))), { isDropped: false });
   await assert.rejects(balance(), { code: '42501' });
-  assert.deepEqual(await inTransaction((tx) => createReader(tx, named('second'), settings)), { isNew: true });
-  assert.deepEqual(await inTransaction((tx) => createReader(tx, named('second'), NO_PASSWORD)), { isNew: false });
+  assert.deepEqual(await inTransaction((tx) => createReader(tx, named('second'), NO_PASSWORD)), { isNew: true });
+  assert.deepEqual(await inTransaction((tx) => createReader(tx, named('second'), settings)), { isNew: false });
+  await inTransaction((tx) => createReader(tx, named('second'), NO_PASSWORD));
   const limits = `select 'statement_timeout=5s' = any (setconfig) and rolconnlimit = 2
     from pg_db_role_setting join pg_roles r on r.oid = setrole where rolname = 'second'`;
   assert.equal(await queryValue(server.url, limits), true, 'limits that are not given stay');
