@@ -4,9 +4,9 @@ import { parseOptions } from './options.ts';
 import { type Job, planJobs } from './plan.ts';
 import { limitSeconds, type Scenario } from './scenario.ts';
 
-const SIZES = { short: { seconds: 10, args: ['short'] }, full: { seconds: 100, args: ['full'] } };
+const SIZES = { short: { seconds: 10, cpuSeconds: 10, args: ['short'] }, full: { seconds: 100, args: ['full'] } };
 const TABLE: Scenario[] = [
-  { name: 'core', summary: '', when: 'always', ignoresBudget: true, command: [], ...SIZES },
+  { name: 'core', summary: '', when: ['core/'], command: [], ...SIZES },
   { name: 'chart', summary: '', when: ['deploy/'], command: [], ...SIZES },
   { name: 'ibc', summary: '', when: ['ibc/'], command: [], short: SIZES.short },
 ];
@@ -22,19 +22,19 @@ function describePlan(line: string, changes?: string[] | null): string {
 }
 
 test('options and names select scenarios and sizes', () => {
-  assert.equal(describePlan(''), 'core short');
-  assert.equal(describePlan('--all'), 'core short, chart short?, ibc short?');
-  assert.equal(describePlan('--list'), 'core short, chart short?, ibc short?');
-  assert.equal(describePlan('--full'), 'core full, chart full?, ibc short?');
+  assert.equal(describePlan(''), 'core short?, chart short?, ibc short?');
+  assert.equal(describePlan('--all'), 'core short?, chart short?, ibc short?');
+  assert.equal(describePlan('--list'), 'core short?, chart short?, ibc short?');
+  assert.equal(describePlan('--full'), 'core full?, chart full?, ibc short?');
   assert.equal(describePlan('ibc chart ibc'), 'ibc short, chart short');
   assert.equal(describePlan('--full chart'), 'chart full');
 });
 
 test('changed scenarios are optional, and the most recent change comes first', () => {
-  assert.equal(describePlan('--changed', ['ibc/a.ts', 'deploy/b.yaml']), 'core short, ibc short?, chart short?');
-  assert.equal(describePlan('--changed', ['ibc/README.md', 'other/deploy/a.ts']), 'core short');
+  assert.equal(describePlan('--changed', ['ibc/a.ts', 'deploy/b.yaml']), 'ibc short?, chart short?');
+  assert.equal(describePlan('--changed', ['ibc/README.md', 'other/deploy/a.ts']), 'ibc short?');
   assert.equal(describePlan('--changed ibc', ['ibc/a.ts']), 'ibc short');
-  assert.equal(describePlan('--changed', null), 'core short, chart short?, ibc short?');
+  assert.equal(describePlan('--changed', null), 'core short?, chart short?, ibc short?');
 });
 
 test('arguments replace those of the size, and get the time limit of the full size', () => {

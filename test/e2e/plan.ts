@@ -20,8 +20,8 @@ export function planJobs(table: readonly Scenario[], options: Options, changes: 
   const added = changes === null ? rest : selectChanged(rest, changes);
   return [...selected, ...added].map((scenario) => {
     const { short, full = short } = scenario;
-    const size = options.full ? full : short;
-    const isOptional = !scenario.ignoresBudget && !options.names.includes(scenario.name);
+    const size = options.full ? { ...full, cpuSeconds: (short.cpuSeconds * full.seconds) / short.seconds } : short;
+    const isOptional = !options.names.includes(scenario.name);
     if (options.args === null) return { scenario, size, limitSeconds: limitSeconds(size), isOptional };
     return { scenario, size: { ...size, args: options.args }, limitSeconds: limitSeconds(full), isOptional };
   });
@@ -38,12 +38,10 @@ function selectByOptions(
   });
   if (all) return table;
   if (named.length > 0) return named;
-  return (full || list) && !changed ? table : table.filter(({ when }) => when === 'always');
+  return changed ? [] : table.filter(({ coveredBy }) => full || list || coveredBy === undefined);
 }
 
 function selectChanged(scenarios: readonly Scenario[], changes: readonly string[]): Scenario[] {
-  const code = changes.filter((path) => !path.endsWith('.md'));
-  const ageOf = ({ when }: Scenario): number =>
-    when === 'always' ? -1 : code.findIndex((path) => hasPrefix(path, when));
+  const ageOf = ({ when }: Scenario): number => changes.findIndex((path) => hasPrefix(path, when));
   return scenarios.filter((scenario) => ageOf(scenario) >= 0).sort((a, b) => ageOf(a) - ageOf(b));
 }

@@ -19,9 +19,14 @@ export function formatArgs({ args = [] }: Size): string {
 
 export function formatList(jobs: readonly Job[], findMissing: (job: Job) => string[]): string {
   const rows = jobs.flatMap((job) => {
-    const { name, when, short, full = short, summary } = job.scenario;
+    const { name, coveredBy, short, full = short, summary } = job.scenario;
     const missing = findMissing(job);
-    const row = [name, when === 'always' ? when : 'if changed', formatTime(short.seconds), formatTime(full.seconds)];
+    const row = [
+      name,
+      coveredBy === undefined ? 'always' : 'with --full',
+      formatTime(short.seconds),
+      formatTime(full.seconds),
+    ];
     return [[...row, summary], ...(missing.length > 0 ? [['', '', '', '', `Missing: ${missing.join('; ')}`]] : [])];
   });
   return formatTable([['SCENARIO', 'RUNS', 'SHORT', 'FULL', 'WHAT IT TESTS'], ...rows]);

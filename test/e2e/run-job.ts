@@ -39,6 +39,7 @@ export async function runJob(job: Job, { secondsLeft, output, interrupt }: RunOp
   const timeout = AbortSignal.timeout(Math.ceil(1_000 * Math.max(0, isBudgeted ? secondsLeft : job.limitSeconds)));
   const stop = AbortSignal.any([interrupt, timeout]);
   const commands = [
+    ...(job.scenario.prepare ?? []).map(({ command }) => [...command]),
     ...releasesOf(job).map((release) => ['dist/test/e2e/build-release.js', release.commit, checkoutOf(release)]),
     [
       ...commandOf(job.scenario),

@@ -27,9 +27,9 @@ function jobOf(row: Partial<ProgramScenario>, job: Partial<Job> = {}): Job {
   const scenario: ProgramScenario = {
     name: 'a',
     summary: '',
-    when: 'always',
+    when: [],
     command: [],
-    short: { seconds: 10 },
+    short: { seconds: 10, cpuSeconds: 20 },
     ...row,
   };
   return { scenario, size: scenario.short, limitSeconds: 60, isOptional: false, ...job };
@@ -65,7 +65,7 @@ test('an interrupt reaches the processes that a scenario has started', async () 
 });
 
 test('missing programs and commits are named', () => {
-  const short = { seconds: 1, args: [{ commit: '0'.repeat(40) }] };
+  const short = { seconds: 1, cpuSeconds: 1, args: [{ commit: '0'.repeat(40) }] };
   assert.deepEqual(findMissing(jobOf({ needs: [programs('sh', 'no-such-program')], short })), [
     'no-such-program on PATH',
     `commit ${'0'.repeat(40)} in the Git history`,
@@ -74,10 +74,10 @@ test('missing programs and commits are named', () => {
 
 test('scenarios share the cores, and optional ones that do not fit are left out', async () => {
   const jobs = [
-    jobOf({ name: 'light-1', cores: 1 }),
-    jobOf({ name: 'light-2', cores: 1 }),
+    jobOf({ name: 'light-1', short: { seconds: 10, cpuSeconds: 10 } }),
+    jobOf({ name: 'light-2', short: { seconds: 10, cpuSeconds: 10 } }),
     jobOf({ name: 'heavy' }),
-    jobOf({ name: 'long', short: { seconds: 25 } }, { isOptional: true }),
+    jobOf({ name: 'long', short: { seconds: 25, cpuSeconds: 50 } }, { isOptional: true }),
     jobOf({ name: 'brief' }, { isOptional: true }),
   ];
   const events: string[] = [];

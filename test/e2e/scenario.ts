@@ -4,27 +4,41 @@ export interface Release {
 }
 
 export interface Size {
-  /** The usual duration on two idle cores, without downloads and first builds. The time limit follows from it. */
+  /** The usual duration on two idle cores, without the preparations. The time limit follows from it. */
   readonly seconds: number;
+  /** The CPU time of all its processes, as the summary prints it. The scheduler fills the cores by it. */
+  readonly cpuSeconds: number;
   readonly args?: readonly (string | Release)[];
 }
 
 /** Returns what this machine lacks, or null. */
 export type Requirement = () => string | null;
 
+/** A download or a build. It runs once, before the scenarios that name it, and is quick if its result is cached. */
+export interface Preparation {
+  readonly name: string;
+  /** The arguments of `node`. */
+  readonly command: readonly string[];
+}
+
+/** A preparation that calls a function which a compiled module exports. */
+export function preparation(name: string, module: string, exported: string, ...args: string[]): Preparation {
+  return { name, command: ['dist/test/e2e/call.js', module, exported, ...args] };
+}
+
 interface Row {
   readonly name: string;
   readonly summary: string;
-  /** It runs always, or when a path that starts with one of these has changed. */
-  readonly when: 'always' | readonly string[];
+  /** A change can affect it if a changed path starts with one of these. */
+  readonly when: readonly string[];
   readonly short: Size;
-  /** Omitted if the scenario has nothing to scale. */
-  readonly full?: Size;
-  /** Set if it waits much of the time, and can share two cores with another such scenario. */
-  readonly cores?: 1;
+  /** Omitted if the scenario has nothing to scale. It keeps the cores as busy as the short size does. */
+  readonly full?: Omit<Size, 'cpuSeconds'>;
   readonly needs?: readonly Requirement[];
-  /** It runs even on a machine that is too slow for the budget. */
-  readonly ignoresBudget?: true;
+  /** They run in this order. A `Release` among the arguments needs no entry. */
+  readonly prepare?: readonly Preparation[];
+  /** The scenario that covers its behaviour. If set, this one runs only with `--full` or by name. */
+  readonly coveredBy?: string;
 }
 
 export interface ProgramScenario extends Row {
@@ -34,7 +48,6 @@ export interface ProgramScenario extends Row {
 
 /** Test files that are too slow for `npm test`. Every test file runs in one of the two commands. */
 export interface FileScenario extends Row {
-  readonly when: 'always';
   /** Prefixes of the paths of `*.test.ts` files. */
   readonly files: readonly string[];
   readonly except?: readonly string[];
@@ -51,6 +64,6 @@ export function hasPrefix(path: string, prefixes: readonly string[]): boolean {
 }
 
 /** A run that takes this long is hanging. It allows for a busy machine, and for downloads and first builds. */
-export function limitSeconds({ seconds }: Size): number {
+export function limitSeconds({ seconds }: Pick<Size, 'seconds'>): number {
   return 3 * seconds + 900;
 }

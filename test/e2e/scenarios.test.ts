@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ROOT } from '../support/pages.ts';
-import { commandOf } from './scenario.ts';
+import { commandOf, hasPrefix } from './scenario.ts';
 import { SCENARIOS, scenarioOfFile } from './scenarios.ts';
 
 const programs = SCENARIOS.flatMap(commandOf).filter((word) => /\.m?js$/.test(word));
@@ -14,7 +14,7 @@ test('names are unique', () => {
 
 test('every path in the table exists', () => {
   const paths = SCENARIOS.flatMap((scenario) => [
-    ...(scenario.when === 'always' ? [] : scenario.when),
+    ...scenario.when,
     ...('files' in scenario ? [...scenario.files, ...(scenario.except ?? [])] : []),
   ]);
   const missing = [...paths, ...programs].filter((path) => !existsSync(join(ROOT, path)));
@@ -28,6 +28,48 @@ test('every main.ts in test/ has a row', () => {
   assert.ok(mains.length > 0);
   const unlisted = mains.filter((path) => !programs.includes(path));
   assert.deepEqual(unlisted, []);
+});
+
+const selectedBy = (path: string): string[] =>
+  SCENARIOS.filter(({ when, coveredBy }) => coveredBy === undefined && hasPrefix(path, when)).map(({ name }) => name);
+
+test('every source file of the product selects a scenario', () => {
+  const sources = [
+    'actors',
+    'bin',
+    'cli',
+    'config',
+    'deploy',
+    'local-network',
+    'runtime',
+    'sdk',
+    'wasm',
+    'web',
+  ].flatMap((directory) => readdirSync(join(ROOT, directory)).map((name) => `${directory}/${name}`));
+  assert.deepEqual(
+    sources.filter((path) => selectedBy(path).length === 0),
+    [],
+  );
+});
+
+test('a change selects the scenarios that depend on it', () => {
+  for (const [path, name] of [
+    ['actors/pocket/utility/core/ledger.ts', 'upgrade'],
+    ['actors/pocket/chain/transactions/fees.ts', 'upgrade'],
+    ['runtime/http/server.ts', 'relays'],
+    ['docs/operate/sentries.md', 'sentries'],
+  ] as const) {
+    assert.ok(selectedBy(path).includes(name), `${path} does not select ${name}`);
+  }
+});
+
+test('a scenario that needs --full is covered by one that does not', () => {
+  for (const { name, coveredBy = name } of SCENARIOS) {
+    assert.ok(
+      SCENARIOS.some((other) => other.name === coveredBy && other.coveredBy === undefined),
+      name,
+    );
+  }
 });
 
 test('npm test keeps the unlisted files and one real network', () => {

@@ -15,8 +15,6 @@ export interface Machine {
   run(job: Job): Promise<Result>;
 }
 
-const DEFAULT_CORES = 2;
-
 /** Starts the jobs in order, each as soon as enough cores are free. */
 export async function runJobs(jobs: readonly Job[], machine: Machine): Promise<Result[]> {
   const results: Promise<Result>[] = [];
@@ -24,7 +22,7 @@ export async function runJobs(jobs: readonly Job[], machine: Machine): Promise<R
   const running = new Map<Promise<unknown>, number>();
   const freeCores = (): number => [...running.values()].reduce((free, cores) => free - cores, machine.cores);
   for (const job of jobs) {
-    const cores = Math.min(job.scenario.cores ?? DEFAULT_CORES, machine.cores);
+    const cores = Math.min(job.size.cpuSeconds / job.size.seconds, machine.cores);
     const fits = (): boolean => !job.isOptional || job.size.seconds <= machine.secondsLeft();
     while (fits() && freeCores() < cores) await Promise.race(running.keys());
     if (!fits()) {

@@ -62,3 +62,10 @@ export const SLOW_FILES: readonly string[] = [
   'test/upgrade/older-chain.test.ts',
   'wasm/ed25519/kernel.test.ts',
 ];
+
+/** The files of the scenario `installation`. */
+export const INSTALLATION = [
+  'runtime/postgres/embedded/embedded.test.ts',
+  'test/node/package.test.ts',
+  'test/node/page.test.ts',
+];

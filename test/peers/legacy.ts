@@ -1,7 +1,6 @@
 /** Runs proxies and a node as real processes against python-cardano, with mainnet blocks. See README.md. */
 
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { OldNode, offerTransaction, subscribe } from '../../actors/byron/legacy/testing/old-node.ts';
@@ -11,26 +10,15 @@ import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts
 import { toHex } from '../../wasm/bytes.ts';
 import { potoroo, potorooOrThrow, until } from '../support/command.ts';
 import { ROOT } from '../support/pages.ts';
-import { CACHE } from '../support/programs.ts';
 import { RunningCommand, RunningProcess } from '../support/running-command.ts';
+import { installPythonCardano } from './programs.ts';
 
 const MAGIC = 764_824_073;
 const PEER = join(ROOT, 'test', 'peers', 'python-cardano', 'peer.py');
 
-/** Installs python-cardano into a virtual environment, and returns its interpreter. */
-function installPython(): string {
-  const environment = join(CACHE, 'python-cardano');
-  const install = (...args: string[]) =>
-    execFileSync(join(environment, 'bin', 'pip'), ['install', '--quiet', ...args], { stdio: 'inherit' });
-  execFileSync('python3', ['-m', 'venv', environment], { stdio: 'inherit' });
-  install('Cython<3', 'setuptools', 'wheel', 'cbor', 'gevent', 'recordclass');
-  install('--no-build-isolation', '--no-deps', 'python-cardano==1.0.1');
-  return join(environment, 'bin', 'python');
-}
-
 const fixtures = process.env.BYRON_FIXTURES;
 assert(fixtures, 'Set BYRON_FIXTURES: see test/vectors/README.md.');
-const python = installPython();
+const python = installPythonCardano();
 const genesis = join(fixtures, 'genesis', 'mainnet-byron-genesis.json');
 const blockFile = join(fixtures, 'mainnet', 'epoch0-first-2300.cbor');
 const readJson = (...path: string[]) => JSON.parse(readFileSync(join(...path), 'utf8'));

@@ -10,10 +10,10 @@ import { startNode } from '../../actors/byron/testing/node.ts';
 import { findFreePort } from '../../runtime/testing/free-port.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { toHex } from '../../wasm/bytes.ts';
-import { outputOf, runProgram, until } from '../support/command.ts';
-import { CACHE } from '../support/programs.ts';
+import { runProgram, until } from '../support/command.ts';
 import { RunningProcess } from '../support/running-command.ts';
 import { step } from '../support/step.ts';
+import { buildGouroboros, buildPallas } from './programs.ts';
 
 const directory = temporaryDirectory();
 const chain = [FIRST, ...grow(FIRST, 300)];
@@ -83,12 +83,7 @@ async function asServer(program: string): Promise<void> {
   }
 }
 
-const source = (name: string): string => new URL(`../../../test/peers/${name}`, import.meta.url).pathname;
-const gouroboros = join(directory, 'gouroboros');
-await outputOf(['go', 'build', '-o', gouroboros], { cwd: source('gouroboros') });
-const target = join(CACHE, 'pallas');
-await outputOf(['cargo', 'build', '--release', '--target-dir', target], { cwd: source('pallas') });
-const programs = { gouroboros, pallas: join(target, 'release/pallas-peer') };
+const programs = { gouroboros: buildGouroboros(), pallas: buildPallas() };
 
 for (const [name, program] of Object.entries(programs)) {
   for (const test of [asClient, asServer]) await step(`${name} ${test.name}`, () => test(program));

@@ -1,0 +1,32 @@
+import type { Scenario } from '../scenario.ts';
+import { INSTALLATION, SLOW_FILES } from '../slow-files.ts';
+import { PRODUCT } from './common.ts';
+
+export const FILE_SCENARIOS: readonly Scenario[] = [
+  {
+    name: 'modules',
+    summary: 'The slow test files of single modules',
+    when: [...PRODUCT, 'test/ibc/ledger.test.ts', 'test/raintree/', 'test/simulation/', 'test/sql/', 'test/upgrade/'],
+    files: SLOW_FILES,
+    short: { seconds: 340, cpuSeconds: 544 },
+  },
+  {
+    name: 'node',
+    summary: 'One or two real nodes: actor crashes, bad input, relays, a remote signer',
+    when: [
+      ...PRODUCT,
+      'test/node/',
+      'test/support/',
+      'docs/byron/',
+      'docs/ibc/',
+      'docs/relays/',
+      'docs/develop/light-client.md',
+      'docs/operate/backups.md',
+      'docs/operate/groups.md',
+      'docs/operate/replication.md',
+    ],
+    files: ['test/node/'],
+    except: INSTALLATION,
+    short: { seconds: 210, cpuSeconds: 336 },
+  },
+];

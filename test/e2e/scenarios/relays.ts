@@ -1,0 +1,101 @@
+import { chromium, python, valkey } from '../requirements.ts';
+import { preparation, type Scenario } from '../scenario.ts';
+import { API, FIXED_SEED, pocket, RELAYS, RELEASE_0_1, RELEASE_0_5, SPEC_REPORTER } from './common.ts';
+
+const ETHEREUM_CLIENTS = preparation('ethereum-clients', 'dist/test/relays/clients.js', 'installJavaScriptClients');
+const WEB3_PY = preparation('web3-py', 'dist/test/relays/clients.js', 'installPythonClient');
+
+export const RELAY_SCENARIOS: readonly Scenario[] = [
+  {
+    name: 'relays',
+    summary: 'viem, ethers and web3.py call an Ethereum node through a gateway, while every part is killed',
+    when: [...RELAYS, ...pocket('miner/', 'utility/core/relays/')],
+    command: ['dist/test/relays/main.js'],
+    short: { seconds: 180, cpuSeconds: 180, args: ['--sessions', '2', '--blows', '5', ...FIXED_SEED] },
+    full: { seconds: 600 },
+    needs: [python],
+    prepare: [ETHEREUM_CLIENTS, WEB3_PY],
+  },
+  {
+    name: 'cheats',
+    summary: 'Dishonest servicers are never paid',
+    when: [...RELAYS, ...pocket('miner/', 'utility/core/relays/')],
+    command: ['dist/test/relays/cheats/main.js'],
+    short: { seconds: 60, cpuSeconds: 60, args: ['--sessions', '3'] },
+    full: { seconds: 360 },
+  },
+  {
+    name: 'relayers',
+    summary: 'Two relayers share one key on Valkey, which is a cluster in the full size',
+    when: [...RELAYS, ...pocket('shared-log/', 'miner/'), 'runtime/valkey/'],
+    command: ['dist/test/relays/relayers.js'],
+    short: { seconds: 120, cpuSeconds: 120 },
+    full: { seconds: 120, args: ['--cluster'] },
+    needs: [valkey],
+  },
+  {
+    name: 'subscriptions',
+    summary: 'Subscriptions and streams survive session changes and killed servicers',
+    when: RELAYS,
+    command: ['dist/test/relays/subscriptions.js'],
+    short: { seconds: 150, cpuSeconds: 150, args: ['--sessions', '3'] },
+    full: { seconds: 300 },
+    prepare: [ETHEREUM_CLIENTS],
+  },
+  {
+    name: 'reorganizations',
+    summary: 'Clients get exactly the canonical logs from Ethereum nodes that lag, reorganize and fail',
+    when: RELAYS,
+    command: ['dist/test/relays/reorganizations.js'],
+    short: { seconds: 40, cpuSeconds: 40 },
+    full: { seconds: 120, args: ['--steps', '300'] },
+    prepare: [ETHEREUM_CLIENTS],
+  },
+  {
+    name: 'quality',
+    summary: 'The gateway avoids a bad servicer, and filters survive a killed one',
+    when: RELAYS,
+    command: ['dist/test/relays/quality.js'],
+    short: { seconds: 180, cpuSeconds: 180 },
+    prepare: [ETHEREUM_CLIENTS],
+  },
+  {
+    name: 'mining',
+    summary: 'Relay mining logs a tenth of the relays, and pays for all',
+    when: [...pocket('miner/', 'chain/relays/', 'utility/core/relays/'), 'test/relays/', 'test/support/relays/'],
+    command: ['dist/test/relays/mining.js'],
+    short: { seconds: 320, cpuSeconds: 512 },
+  },
+  {
+    name: 'fisherman',
+    summary: 'A fisherman that is killed in every session finds the lying servicer',
+    when: [...RELAYS, ...pocket('fisherman/'), 'cli/commands/fisherman/'],
+    command: ['dist/test/relays/fisherman.js'],
+    short: { seconds: 120, cpuSeconds: 120 },
+  },
+  {
+    name: 'relay-compatibility',
+    summary: 'Gateways and servicers work with those of an earlier release',
+    when: RELAYS,
+    command: ['dist/test/relays/compatibility.js'],
+    short: { seconds: 60, cpuSeconds: 60, args: [RELEASE_0_5] },
+    full: { seconds: 60, args: [RELEASE_0_1] },
+  },
+  {
+    name: 'payments',
+    summary: 'A program that is killed pays exactly once, through a balancer whose nodes lag, restart and prune',
+    when: [...API, ...pocket('utility/core/mempool/'), 'sdk/', 'test/payments/', 'docs/develop/client.md'],
+    command: ['dist/test/payments/main.js'],
+    short: { seconds: 90, cpuSeconds: 90, args: FIXED_SEED },
+    full: { seconds: 400, args: ['--payments', '600'] },
+  },
+  {
+    name: 'page',
+    summary: 'Every view of the web page in Chromium: themes, sizes, accessibility, restarts, proofs',
+    when: [...API, 'web/', 'scripts/page.mjs', 'test/page/'],
+    command: [SPEC_REPORTER, 'dist/test/page/trial.js'],
+    short: { seconds: 70, cpuSeconds: 70, args: ['--short'] },
+    full: { seconds: 130 },
+    needs: [chromium],
+  },
+];

@@ -1,0 +1,62 @@
+import { chromium, programs } from '../requirements.ts';
+import type { Scenario } from '../scenario.ts';
+import { INSTALLATION } from '../slow-files.ts';
+import { BROADCAST, BUILD, CONSENSUS, LEDGER, pocket, RELEASE_0_1, RELEASE_0_5, SPEC_REPORTER } from './common.ts';
+
+export const RELEASE_SCENARIOS: readonly Scenario[] = [
+  {
+    name: 'installation',
+    summary: 'The npm package, the embedded database server, and the page that a node serves',
+    when: [
+      ...BUILD,
+      ...INSTALLATION,
+      'runtime/postgres/',
+      'sdk/',
+      'web/',
+      'examples/',
+      'docs/develop/client.md',
+      'docs/operate/offline-signing.md',
+    ],
+    files: INSTALLATION,
+    short: { seconds: 150, cpuSeconds: 240 },
+  },
+  {
+    name: 'client-package',
+    summary: 'The client package in an empty project: TypeScript, Node.js, and the size of a Vite page',
+    when: [
+      ...pocket('api/'),
+      'sdk/',
+      'scripts/client.mjs',
+      'scripts/portable.mjs',
+      'scripts/release/',
+      'test/release/client-package.ts',
+    ],
+    command: [SPEC_REPORTER, 'dist/test/release/client-package.js'],
+    short: { seconds: 45, cpuSeconds: 45 },
+    needs: [chromium],
+  },
+  {
+    name: 'release',
+    summary: 'Builds the release, and runs the archive. As root, with umoci and crane, it also runs the images',
+    when: [...BUILD, 'deploy/docker/', 'deploy/systemd/', 'test/release/'],
+    command: [SPEC_REPORTER, 'dist/test/release/release.js'],
+    short: { seconds: 120, cpuSeconds: 192 },
+    needs: [programs('shasum')],
+  },
+  {
+    name: 'upgrade',
+    summary:
+      'A network of an earlier release crosses every later protocol version, skips a feature, halts and is exported',
+    when: [...LEDGER, ...pocket('persistence/'), 'test/upgrade/'],
+    command: ['dist/test/upgrade/main.js'],
+    short: { seconds: 200, cpuSeconds: 320, args: [RELEASE_0_5] },
+    full: { seconds: 240, args: [RELEASE_0_1] },
+  },
+  {
+    name: 'raintree-mixed',
+    summary: 'Seven validators make blocks, two of which run an earlier release',
+    when: [...BROADCAST, ...CONSENSUS, 'test/raintree/'],
+    command: ['dist/test/raintree/main.js', 'mixed'],
+    short: { seconds: 120, cpuSeconds: 192, args: [RELEASE_0_1] },
+  },
+];
