@@ -17,6 +17,11 @@ export function hasCommit(repository: string, ref: string): boolean {
   return git(repository, 'rev-parse', '--verify', '--end-of-options', `${ref}^{commit}`) !== null;
 }
 
+/** The start of HEAD's hash as a number, or 0 without history. */
+export function numberOfHead(repository: string): number {
+  return Number.parseInt(git(repository, 'rev-parse', 'HEAD')?.[0]?.slice(0, 8) ?? '0', 16);
+}
+
 /**
  * The commit to compare with, or null if the history does not tell. It is where the branch left the remote's default
  * branch. In a fresh clone that is HEAD itself, and nothing records which commits are new. The base is then the commit

@@ -1,17 +1,19 @@
 /** `npm run test:e2e`: see --help, and docs/develop/testing.md. */
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
-import { availableParallelism, tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { ROOT } from '../support/pages.ts';
 import { CACHE } from '../support/programs.ts';
-import { findBase, hasCommit, listChanges } from './git.ts';
+import { findBase, hasCommit, listChanges, numberOfHead } from './git.ts';
 import { HELP, type Options, parseOptions, UsageError } from './options.ts';
 import { type Job, planJobs } from './plan.ts';
-import { formatArgs, formatList, formatSummary, formatTime } from './report.ts';
-import { findMissing, runJob } from './run-job.ts';
+import { formatList, formatResults, formatSummary, formatTime } from './report.ts';
+import { findMissing } from './requirements.ts';
+import { runTask } from './run-task.ts';
 import { SCENARIOS } from './scenarios.ts';
-import { type Result, runJobs } from './schedule.ts';
+import { findFailures, type Machine, type Result, runJobs } from './schedule.ts';
 
+const LOGS = join(CACHE, 'logs');
 const EXIT_USAGE = 2;
 const EXIT_INTERRUPTED = 130;
 
@@ -26,46 +28,56 @@ function findChanges({ changed, since }: Options): string[] | null {
   return changes;
 }
 
-async function runAll(jobs: readonly Job[], budgetSeconds: number | null): Promise<number> {
+async function runAll(jobs: readonly Job[], { budgetSeconds, strict }: Options): Promise<number> {
   const interrupt = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interrupt.abort(signal));
-  const secondsLeft = (): number => (budgetSeconds ?? Infinity) - process.uptime();
-  // Several scenarios may run at once, so each one's output is printed when it ends.
-  const logs = jobs.length > 1 ? mkdtempSync(join(tmpdir(), 'potoroo-e2e-')) : null;
-  if (logs !== null) console.log(`Running scenarios write their output to ${logs}`);
-
-  const run = async (job: Job): Promise<Result> => {
-    const { name } = job.scenario;
-    const announce = (text: string): void => console.log(`=== ${formatTime(process.uptime())} ${name}: ${text}`);
-    if (interrupt.signal.aborted) return { job, outcome: 'left out', seconds: 0, reason: 'interrupted' };
-    const missing = findMissing(job);
-    if (missing.length > 0) return { job, outcome: 'skipped', seconds: 0, reason: `it needs ${missing.join('; ')}` };
-    announce(`started ${formatArgs(job.size)}`.trimEnd());
-    const log = logs === null ? null : join(logs, `${name}.log`);
-    const output = log === null ? 'inherit' : openSync(log, 'a');
-    const result = await runJob(job, { secondsLeft: secondsLeft(), output, interrupt: interrupt.signal });
-    if (output !== 'inherit') closeSync(output);
-    if (log !== null) announce(`output\n${readFileSync(log, 'utf8').trimEnd()}`);
-    announce(result.outcome);
-    return result;
+  const announce = (name: string, text: string) => console.log(`=== ${formatTime(process.uptime())} ${name}: ${text}`);
+  // Several scenarios may run at once, and a strict run looks for skipped tests in their output.
+  const hasLogs = jobs.length > 1 || strict;
+  if (hasLogs) {
+    mkdirSync(LOGS, { recursive: true });
+    console.log(`Each scenario writes its output to ${LOGS}. summary.txt there has the results so far.`);
+  }
+  const finished: Result[] = [];
+  const machine: Machine = {
+    cores: availableParallelism(),
+    now: () => process.uptime(),
+    secondsLeft: () => (interrupt.signal.aborted ? 0 : (budgetSeconds ?? Infinity) - process.uptime()),
+    findMissing,
+    async run(task, timeoutSeconds, isRepeat) {
+      announce(task.name, `${isRepeat ? 'repeating alone' : 'started'}: node ${task.command.join(' ')}`);
+      const log = hasLogs ? join(LOGS, `${task.name}${isRepeat ? '.repeat' : ''}.log`) : null;
+      const exit = await runTask(task, { timeoutSeconds, log, interrupt: interrupt.signal });
+      if (log !== null && (exit.status === 'failed' || exit.status === 'timed out')) {
+        announce(task.name, `${exit.reason ?? exit.status}, with this output\n${readFileSync(log, 'utf8').trimEnd()}`);
+      }
+      return exit;
+    },
+    report(result) {
+      finished.push(result);
+      announce(result.task.name, result.outcome);
+      if (hasLogs) writeFileSync(join(LOGS, 'summary.txt'), `${formatResults(finished)}\n`);
+    },
   };
-  const results = await runJobs(jobs, { cores: availableParallelism(), secondsLeft, run });
+  const results = await runJobs(jobs, machine, strict);
 
-  console.log(`\n${formatSummary(results, process.uptime())}`);
-  const hasFailed = results.some(({ outcome }) => outcome === 'failed');
-  if (logs !== null && !hasFailed) rmSync(logs, { recursive: true, force: true });
+  const failures = findFailures(results, strict);
+  console.log(`\n${formatSummary(results, failures, process.uptime())}`);
   if (interrupt.signal.aborted) return EXIT_INTERRUPTED;
-  return hasFailed ? 1 : 0;
+  return failures.length > 0 ? 1 : 0;
 }
 
 // `.ci/install-programs --all` installs programs there.
 process.env.PATH = [process.env.PATH, join(CACHE, 'programs', 'bin')].join(delimiter);
 try {
   const options = parseOptions(process.argv.slice(2));
-  const jobs = planJobs(SCENARIOS, options, findChanges(options));
+  const jobs = planJobs(SCENARIOS, options, {
+    changes: findChanges(options),
+    rotation: options.changed ? numberOfHead(ROOT) : 0,
+  });
   if (options.help) console.log(HELP);
   else if (options.list) console.log(formatList(jobs, findMissing));
-  else process.exitCode = await runAll(jobs, options.budgetSeconds);
+  else process.exitCode = await runAll(jobs, options);
 } catch (error) {
   if (!(error instanceof UsageError)) throw error;
   console.error(`${error.message}\nSee npm run test:e2e -- --help.`);

@@ -9,6 +9,7 @@ export interface Options {
   readonly changed: boolean;
   readonly since: string | null;
   readonly budgetSeconds: number | null;
+  readonly strict: boolean;
   readonly list: boolean;
   readonly help: boolean;
 }
@@ -17,17 +18,18 @@ export class UsageError extends Error {}
 
 export const HELP = `Usage: npm run test:e2e -- [OPTION…] [SCENARIO…] [-- ARGUMENT…]
 
-Runs the end-to-end scenarios: the named ones, or else those that always run. A scenario
+Runs the end-to-end scenarios: the named ones, or else all of them. A scenario
 is skipped with a message if this machine lacks a program that it needs.
 
 Options:
   --list             Print the scenarios and run nothing. Other options narrow the list
-  --all              Select every scenario
-  --full             Use the full sizes. Without names it selects every scenario, which takes hours
-  --changed          Add the scenarios whose directories have changed, the most recent change first
+  --changed          Select the scenarios that the changed files can affect, the most recent change first
   --since COMMIT     Like --changed, but compare with this commit
-  --budget SECONDS   Leave out or stop the scenarios that cannot end within this time from the start.
-                     Test files, generations and named scenarios still run
+  --all              Add the other scenarios. After --changed, their order rotates with the commit
+  --full             Use the full sizes, and include the scenarios that others cover. All of them take hours
+  --budget SECONDS   Leave out or stop the scenarios that cannot end within this time from the start
+  --strict           Fail if a scenario is skipped, or if more than a quarter are left out.
+                     Repeat a failed scenario once, alone, and report it as flaky if it then passes
   -- ARGUMENT…       Run one scenario with these arguments in place of those of its size
   -h, --help         Print this text
 
@@ -38,13 +40,13 @@ Examples:
   npm run test:e2e -- storm -- --blows 20 --seed 7     Repeat a failed run
   npm run test:e2e -- --since main --list              Show what a branch would run
 
-The exit code is 0 if no scenario failed, 1 if one did, and 2 for a wrong command line.`;
+The exit code is 0 if the run passed, 1 if a scenario failed or hung, and 2 for a wrong command line.`;
 
 /** @throws UsageError */
 export function parseOptions(argv: readonly string[]): Options {
   const end = argv.indexOf('--');
   const { values, positionals: names } = parse(end < 0 ? argv : argv.slice(0, end));
-  const { all, full, list, help, since = null, budget } = values;
+  const { all, full, strict, list, help, since = null, budget } = values;
   const changed = values.changed || since !== null;
   const args = end < 0 ? null : argv.slice(end + 1);
   if (args !== null && (names.length !== 1 || all || changed)) {
@@ -53,13 +55,13 @@ export function parseOptions(argv: readonly string[]): Options {
   if (budget !== undefined && !/^\d{1,6}$/.test(budget)) {
     throw new UsageError(`--budget must be a whole number of seconds, not "${budget}".`);
   }
-  return { names, args, all, full, changed, since, budgetSeconds: budget ? Number(budget) : null, list, help };
+  return { names, args, all, full, changed, since, budgetSeconds: budget ? Number(budget) : null, strict, list, help };
 }
 
 function parse(args: readonly string[]) {
   const flag = { type: 'boolean', default: false } as const;
   const text = { type: 'string' } as const;
-  const options = { list: flag, all: flag, full: flag, changed: flag, since: text, budget: text };
+  const options = { list: flag, all: flag, full: flag, changed: flag, strict: flag, since: text, budget: text };
   try {
     return parseArgs({
       args: [...args],

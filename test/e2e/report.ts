@@ -1,5 +1,4 @@
 import type { Job } from './plan.ts';
-import type { Size } from './scenario.ts';
 import type { Result } from './schedule.ts';
 
 export function formatTime(seconds: number): string {
@@ -13,40 +12,48 @@ function formatTable(rows: readonly (readonly string[])[]): string {
   return rows.map((row) => formatRow(row).trimEnd()).join('\n');
 }
 
-export function formatArgs({ args = [] }: Size): string {
-  return args.map((arg) => (typeof arg === 'string' ? arg : `<checkout of ${arg.commit}>`)).join(' ');
-}
-
 export function formatList(jobs: readonly Job[], findMissing: (job: Job) => string[]): string {
   const rows = jobs.flatMap((job) => {
     const { name, coveredBy, short, full = short, summary } = job.scenario;
     const missing = findMissing(job);
-    const row = [
-      name,
-      coveredBy === undefined ? 'always' : 'with --full',
-      formatTime(short.seconds),
-      formatTime(full.seconds),
+    const notes = [
+      ...(coveredBy === undefined ? [] : [`Runs only with --full or by name, because ${coveredBy} covers it`]),
+      ...(missing.length > 0 ? [`Missing: ${missing.join('; ')}`] : []),
     ];
-    return [[...row, summary], ...(missing.length > 0 ? [['', '', '', '', `Missing: ${missing.join('; ')}`]] : [])];
+    const times = [short.seconds, short.cpuSeconds, full.seconds].map(formatTime);
+    return [[name, ...times, summary], ...notes.map((note) => ['', '', '', '', note])];
   });
-  return formatTable([['SCENARIO', 'RUNS', 'SHORT', 'FULL', 'WHAT IT TESTS'], ...rows]);
+  return formatTable([['SCENARIO', 'SHORT', 'CPU', 'FULL', 'WHAT IT TESTS'], ...rows]);
 }
 
-export function formatSummary(results: readonly Result[], totalSeconds: number): string {
-  const rows = results.map(({ job, outcome, seconds, reason = '' }) => [
-    job.scenario.name,
-    outcome === 'failed' ? 'FAILED' : outcome,
-    seconds > 0 ? formatTime(seconds) : '',
+/** The measured times stand beside those of the table, in the unit of the table. */
+export function formatResults(results: readonly Result[]): string {
+  const formatRow = ({ task, outcome, seconds, cpuSeconds, reason = '' }: Result): string[] => [
+    task.isPreparation ? `prepare ${task.name}` : task.name,
+    outcome,
+    ...[seconds, cpuSeconds].map((time) => (seconds > 0 ? time.toFixed(0) : '')),
+    task.isPreparation ? '' : `${task.seconds} / ${task.cpuSeconds.toFixed(0)}`,
     reason,
-  ]);
+  ];
+  const sorted = results.toSorted((a, b) => Number(b.task.isPreparation) - Number(a.task.isPreparation));
+  return formatTable([['SCENARIO', 'OUTCOME', 'SECONDS', 'CPU SECONDS', 'EXPECTED'], ...sorted.map(formatRow)]);
+}
+
+export function formatSummary(results: readonly Result[], failures: readonly string[], totalSeconds: number): string {
+  const scenarios = results.filter(({ task }) => !task.isPreparation);
   const namesOf = (outcome: Result['outcome']): string[] =>
-    results.filter((result) => result.outcome === outcome).map(({ job }) => job.scenario.name);
-  const [passed, failed, leftOut] = [namesOf('passed'), namesOf('failed'), namesOf('left out')];
-  const notRun = results.length - passed.length - failed.length;
+    scenarios.filter((result) => result.outcome === outcome).map(({ task }) => task.name);
+  const count = (...outcomes: Result['outcome'][]): number => outcomes.flatMap(namesOf).length;
+  const cpuOf = (some: readonly Result[]): string => formatTime(some.reduce((sum, each) => sum + each.cpuSeconds, 0));
+  const preparations = results.filter(({ task }) => task.isPreparation);
+  const [flaky, leftOut] = [namesOf('flaky'), namesOf('left out')];
   return [
-    formatTable([...rows, ['total', '', formatTime(totalSeconds)]]),
-    ...(namesOf('skipped').length > 0 ? ['\n`.ci/install-programs --all` installs most of what is missing.'] : []),
-    ...(leftOut.length > 0 ? [`\nTo run what was left out: npm run test:e2e -- ${leftOut.join(' ')}`] : []),
-    `\n${passed.length} passed, ${failed.length} failed, ${notRun} skipped`,
+    formatResults(results),
+    `\n${formatTime(totalSeconds)} in all. CPU time: ${cpuOf(scenarios)} for scenarios, ${cpuOf(preparations)} for preparations`,
+    ...(namesOf('skipped').length > 0 ? ['`.ci/install-programs --all` installs most of what is missing.'] : []),
+    ...(leftOut.length > 0 ? [`To run what was left out: npm run test:e2e -- ${leftOut.join(' ')}`] : []),
+    ...(flaky.length > 0 ? [`FLAKY: ${flaky.join(', ')}`] : []),
+    ...failures.map((failure) => `FAILED: ${failure}`),
+    `${count('passed', 'flaky')} passed, ${count('failed', 'hung')} failed, ${count('skipped', 'left out')} skipped`,
   ].join('\n');
 }

@@ -3,7 +3,19 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../support/pages.ts';
 import { findChromium, findProgram } from '../support/programs.ts';
+import { hasCommit } from './git.ts';
+import type { Job } from './plan.ts';
 import type { Requirement } from './scenario.ts';
+
+/** What this machine lacks to run the job. */
+export function findMissing({ scenario, releases }: Job): string[] {
+  return [
+    ...(scenario.needs ?? []).flatMap((requirement) => requirement() ?? []),
+    ...releases
+      .filter(({ commit }) => !hasCommit(ROOT, commit))
+      .map(({ commit }) => `commit ${commit} in the Git history`),
+  ];
+}
 
 export function programs(...names: string[]): Requirement {
   return () => {

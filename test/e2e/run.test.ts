@@ -1,95 +1,126 @@
 import assert from 'node:assert/strict';
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
-import { setImmediate as tick } from 'node:timers/promises';
+import { describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { until } from '../support/command.ts';
-import type { Job } from './plan.ts';
-import { formatSummary } from './report.ts';
-import { programs } from './requirements.ts';
-import { findMissing, type RunOptions, runJob } from './run-job.ts';
-import type { ProgramScenario } from './scenario.ts';
-import { type Result, runJobs } from './schedule.ts';
+import { parseOptions } from './options.ts';
+import { planJobs } from './plan.ts';
+import { SAMPLE_MS } from './process-tree.ts';
+import { findMissing, programs } from './requirements.ts';
+import { type RunOptions, runTask } from './run-task.ts';
 
 /** It ends by itself, in case the test fails. */
 const HANG = 'setTimeout(() => {}, 120_000)';
+const IGNORE_SIGTERM = "process.on('SIGTERM', () => {})";
+const BURN_HALF_A_SECOND = 'while (process.cpuUsage().user + process.cpuUsage().system < 500_000);';
+const ON_LINUX = { skip: process.platform !== 'linux' };
 
-const directory = mkdtempSync(join(tmpdir(), 'potoroo-e2e-test-'));
-const log = join(directory, 'log');
-const output = openSync(log, 'a');
-after(() => {
-  closeSync(output);
-  rmSync(directory, { recursive: true, force: true });
-});
+// Otherwise a script that uses node:test would report to this file's runner.
+delete process.env.NODE_TEST_CONTEXT;
 
-function jobOf(row: Partial<ProgramScenario>, job: Partial<Job> = {}): Job {
-  const scenario: ProgramScenario = {
-    name: 'a',
-    summary: '',
-    when: [],
-    command: [],
-    short: { seconds: 10, cpuSeconds: 20 },
-    ...row,
-  };
-  return { scenario, size: scenario.short, limitSeconds: 60, isOptional: false, ...job };
+function start(script: string, options: Partial<RunOptions> = {}, isPreparation = false) {
+  const log = join(temporaryDirectory(), 'log');
+  const command = ['--test-reporter=spec', '-e', script];
+  const task = { name: 'a', command, seconds: 1, cpuSeconds: 1, limitSeconds: 60, isPreparation };
+  const exit = runTask(task, { timeoutSeconds: 60, log, interrupt: new AbortController().signal, ...options });
+  return { exit, output: () => readFileSync(log, 'utf8') };
 }
 
-async function runScript(script: string, job: Partial<Job> = {}, options: Partial<RunOptions> = {}): Promise<string> {
-  const all = { secondsLeft: Infinity, output, interrupt: new AbortController().signal, ...options };
-  const { outcome, reason } = await runJob(jobOf({ command: ['-e', script] }, job), all);
-  return reason === undefined ? outcome : `${outcome}: ${reason}`;
+async function outcomeOf(script: string, options?: Partial<RunOptions>): Promise<string> {
+  const { status, reason } = await start(script, options).exit;
+  return reason === undefined ? status : `${status}: ${reason}`;
 }
 
-test('the exit code decides, also for an optional scenario, and a required one ignores the budget', async () => {
-  assert.equal(await runScript('0', {}, { secondsLeft: 0 }), 'passed');
-  assert.equal(await runScript('process.exit(3)', { isOptional: true }, { secondsLeft: 50 }), 'failed: exit code 3');
-  assert.equal(await runScript('process.kill(process.pid, 9)'), 'failed: killed by SIGKILL');
+/** An expression that starts a script as a database is started: in its own session, and without the environment. */
+const detach = (script: string): string =>
+  `child_process.spawn(process.execPath, ['-e', ${JSON.stringify(script)}], { detached: true, env: {} })`;
+
+const isAlive = (pid: number): boolean =>
+  existsSync(`/proc/${pid}`) && !readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') Z ');
+
+describe('a task', { concurrency: true }, () => {
+  it('passes or fails by its exit code', async () => {
+    assert.equal(await outcomeOf('0'), 'passed');
+    assert.equal(await outcomeOf('process.exit(3)'), 'failed: exit code 3');
+    assert.equal(await outcomeOf('process.kill(process.pid, 9)'), 'failed: killed by SIGKILL');
+  });
+
+  it('is stopped at its timeout', async () => {
+    assert.equal(await outcomeOf(HANG, { timeoutSeconds: 0.1 }), 'timed out');
+  });
+
+  it('counts as skipped if a test or a suite lacks a program', async () => {
+    const skipping = (kind: string, skip: string) =>
+      outcomeOf(`require('node:test').${kind}('a', { skip: ${skip} }, () => {})`);
+    assert.equal(await skipping('it', "'needs umoci'"), 'skipped: a test was skipped: needs umoci');
+    assert.equal(await skipping('describe', "'Helm is missing'"), 'skipped: a test was skipped: Helm is missing');
+    assert.equal(await skipping('it', 'true'), 'passed');
+  });
+
+  it('passes an interrupt on to its processes', async () => {
+    const child = `process.on('SIGINT', () => { console.log('stopped'); process.exit(); }); console.log('up'); ${HANG}`;
+    const parent = `process.on('SIGINT', () => {});
+      child_process.spawn(process.execPath, ['-e', ${JSON.stringify(child)}], { stdio: 'inherit' })`;
+    const interrupt = new AbortController();
+    const { exit, output } = start(parent, { interrupt: interrupt.signal });
+    await until('the child', () => output().includes('up'));
+    interrupt.abort('SIGINT');
+    assert.equal((await exit).status, 'interrupted');
+    assert.match(output(), /stopped/);
+  });
+
+  it('is killed if it ignores the signal to stop', async () => {
+    const interrupt = new AbortController();
+    const script = `${IGNORE_SIGTERM}; console.log('up'); setTimeout(() => console.log('survived'), 50_000)`;
+    const { exit, output } = start(script, { interrupt: interrupt.signal, graceMs: 50 });
+    await until('the script', () => output().includes('up'));
+    interrupt.abort('SIGTERM');
+    await exit;
+    assert.equal(output(), 'up\n');
+  });
+
+  it('leaves no detached process behind, and ends no other', ON_LINUX, async (t) => {
+    const bystander = spawn(process.execPath, ['-e', HANG]);
+    t.after(() => bystander.kill());
+    await once(bystander, 'spawn');
+    const script = `const child = ${detach(`${IGNORE_SIGTERM}; console.log('up'); ${HANG}`)};
+      child.stdout.once('data', () => { console.log(String(child.pid)); process.kill(process.pid, 9); })`;
+    const { exit, output } = start(script, { graceMs: 50 });
+    await exit;
+    assert.match(output(), /^\d+\n$/);
+    assert.deepEqual([Number(output()), bystander.pid!].map(isAlive), [false, true]);
+  });
+
+  it('is charged the CPU time of its killed and orphaned processes, and of no other', ON_LINUX, async () => {
+    const busy = detach(`${BURN_HALF_A_SECOND}; console.log('done'); ${HANG}`);
+    const script = `const killed = ${busy};
+      killed.stdout.once('data', () => killed.kill(9));
+      killed.once('exit', () => ${busy}.stdout.once('data', () => { console.log('done'); ${HANG} }))`;
+    const interrupt = new AbortController();
+    const [worker, idle] = [script, HANG].map((each) => start(each, { interrupt: interrupt.signal }));
+    await until('the work', () => worker!.output().includes('done'));
+    // The time of the first child is its parent's now, and is lost if the parent ends before a sample.
+    await sleep(1.5 * SAMPLE_MS);
+    interrupt.abort('SIGTERM');
+    const { cpuSeconds } = await worker!.exit;
+    assert.ok(cpuSeconds > 0.9 && cpuSeconds < 1.5, `${cpuSeconds} s`);
+    assert.ok((await idle!.exit).cpuSeconds < 0.5);
+  });
+
+  it('has a low priority if it is a preparation', ON_LINUX, async () => {
+    const { exit, output } = start('console.log(String(os.getPriority()))', {}, true);
+    await exit;
+    assert.equal(output(), '19\n');
+  });
 });
 
-test('a hanging scenario fails at its limit, but is only left out at the end of the budget', async () => {
-  assert.equal(await runScript(HANG, { limitSeconds: 0.1 }), 'failed: stopped at its limit of 0.1 s');
-  const budgeted = await runScript(HANG, { isOptional: true }, { secondsLeft: 0.1 });
-  assert.equal(budgeted, 'left out: stopped at the end of the budget');
-});
-
-test('an interrupt reaches the processes that a scenario has started', async () => {
-  const child = `process.on('SIGINT', () => { console.log('stopped'); process.exit(); }); console.log('up'); ${HANG}`;
-  const parent = `child_process.spawn(process.execPath, ['-e', ${JSON.stringify(child)}], { stdio: 'inherit' })`;
-  const interrupt = new AbortController();
-  const result = runScript(parent, {}, { interrupt: interrupt.signal });
-  await until('the child', () => readFileSync(log, 'utf8').includes('up'));
-  interrupt.abort('SIGINT');
-  assert.equal(await result, 'left out: interrupted');
-  await until('the end of the child', () => readFileSync(log, 'utf8').includes('stopped'));
-});
-
-test('missing programs and commits are named', () => {
+it('missing programs and commits are named', () => {
   const short = { seconds: 1, cpuSeconds: 1, args: [{ commit: '0'.repeat(40) }] };
-  assert.deepEqual(findMissing(jobOf({ needs: [programs('sh', 'no-such-program')], short })), [
-    'no-such-program on PATH',
-    `commit ${'0'.repeat(40)} in the Git history`,
-  ]);
-});
-
-test('scenarios share the cores, and optional ones that do not fit are left out', async () => {
-  const jobs = [
-    jobOf({ name: 'light-1', short: { seconds: 10, cpuSeconds: 10 } }),
-    jobOf({ name: 'light-2', short: { seconds: 10, cpuSeconds: 10 } }),
-    jobOf({ name: 'heavy' }),
-    jobOf({ name: 'long', short: { seconds: 25, cpuSeconds: 50 } }, { isOptional: true }),
-    jobOf({ name: 'brief' }, { isOptional: true }),
-  ];
-  const events: string[] = [];
-  let secondsLeft = 50;
-  const run = async (job: Job): Promise<Result> => {
-    events.push(`+${job.scenario.name}`);
-    await tick();
-    secondsLeft -= job.size.seconds;
-    events.push(`-${job.scenario.name}`);
-    return { job, outcome: 'passed', seconds: job.size.seconds };
-  };
-  const results = await runJobs(jobs, { cores: 2, secondsLeft: () => secondsLeft, run });
-  assert.equal(events.join(' '), '+light-1 +light-2 -light-1 -light-2 +heavy -heavy +brief -brief');
-  assert.match(formatSummary(results, 40), /npm run test:e2e -- long\n\n4 passed, 0 failed, 1 skipped$/);
+  const row = { name: 'a', summary: '', when: [], command: [], needs: [programs('sh', 'no-such-program')], short };
+  const [job] = planJobs([row], parseOptions([]), { changes: [], rotation: 0 });
+  assert.deepEqual(findMissing(job!), ['no-such-program on PATH', `commit ${'0'.repeat(40)} in the Git history`]);
 });

@@ -62,8 +62,3 @@ export function commandOf(scenario: Scenario): readonly string[] {
 export function hasPrefix(path: string, prefixes: readonly string[]): boolean {
   return prefixes.some((prefix) => path.startsWith(prefix));
 }
-
-/** A run that takes this long is hanging. It allows for a busy machine, and for downloads and first builds. */
-export function limitSeconds({ seconds }: Pick<Size, 'seconds'>): number {
-  return 3 * seconds + 900;
-}

@@ -21,6 +21,16 @@ test('every path in the table exists', () => {
   assert.deepEqual(missing, []);
 });
 
+test('every preparation calls a function that exists, and has a name of its own', async () => {
+  const preparations = SCENARIOS.flatMap(({ prepare = [] }) => prepare);
+  for (const { name, command } of preparations) {
+    assert.deepEqual(preparations.find((other) => other.name === name)!.command, command);
+    assert.ok(!SCENARIOS.some((scenario) => scenario.name === name), name);
+    if (!command[0]!.endsWith('/call.js')) continue;
+    assert.equal(typeof (await import(join(ROOT, command[1]!)))[command[2]!], 'function', name);
+  }
+});
+
 test('every main.ts in test/ has a row', () => {
   const mains = readdirSync(join(ROOT, 'dist', 'test'), { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('/main.js') && path !== 'e2e/main.js')
