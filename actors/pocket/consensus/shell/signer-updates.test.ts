@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { queryObjects } from 'node:v8';
 import { pino } from 'pino';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
@@ -131,4 +132,20 @@ test('validator set changes wait for an unavailable database, and are read once 
   await Promise.all([first, ...others]);
   assert.equal(persistence.asked - before, 2);
   assert.equal(signer.asked, 2);
+});
+
+test('brief waits for an unreachable signer retain nothing, and it is waited for again when it is back', async () => {
+  const { updates, signer, persistence, pass } = setUp();
+  const waits = 500;
+  const countPromises = () => queryObjects(Promise, { format: 'count' });
+  signer.fails = 'SIGNER_UNREACHABLE';
+  const before = countPromises();
+  for (let i = 0; i < waits; i++) await Promise.all([updates.followBriefly(), pass(1_001)]);
+  const retained = countPromises() - before;
+  assert.ok(retained < waits / 5, `${retained} promises are retained`);
+  signer.fails = '';
+  await pass(10_000);
+  const { asked } = persistence;
+  await updates.followBriefly();
+  assert.equal(persistence.asked, asked + 1);
 });

@@ -45,6 +45,8 @@ export class SignerUpdates {
   readonly #queue = new SerialQueue();
   /** A queued `follow` that has not started yet. It will send every change that exists by then. */
   #toFollow: Promise<void> | null = null;
+  /** The limited wait for it. Callers share it, because each race would be retained until the signer is back. */
+  #briefWait: Promise<void> | null = null;
   readonly #certificates: Uint8Array[] = [];
   #isWitnessing = false;
   #refuses = false;
@@ -57,6 +59,7 @@ export class SignerUpdates {
   follow(): Promise<void> {
     this.#toFollow ??= this.#enqueue(async () => {
       this.#toFollow = null;
+      this.#briefWait = null;
       const { signer, persistence } = this.#options;
       let from = (await this.#ask(() => signer.ask('voters', {})))?.from;
       while (from !== undefined) {
@@ -72,9 +75,13 @@ export class SignerUpdates {
   }
 
   /** Like `follow`, without waiting for an unreachable signer. It refuses unknown sets, and the core retries. */
-  async followBriefly(): Promise<void> {
+  followBriefly(): Promise<void> {
     const { clock } = this.#options;
-    await Promise.race([this.follow(), new Promise<void>((resolve) => clock.after(FOLLOW_TIMEOUT_MS, resolve))]);
+    this.#briefWait ??= Promise.race([
+      this.follow(),
+      new Promise<void>((resolve) => clock.after(FOLLOW_TIMEOUT_MS, resolve)),
+    ]);
+    return this.#briefWait;
   }
 
   /** Reports committed blocks. The signer must know the next validator set before it signs at that height. */

@@ -75,15 +75,17 @@ async function run(
   const screen = new ByronScreen(table, network);
   const first = network.slot > 0n ? network.slot : 0n;
   const end = slots === undefined ? undefined : first + BigInt(slots);
-  let isInterrupted = false;
+  // A race with the promise would be retained for each slot.
+  const stop = new AbortController();
+  void interrupt.interrupted.then(() => stop.abort());
+  const { signal } = stop;
   /** Checks once per slot until the stop condition holds. */
   const each = async (isOver: (slot: bigint) => boolean, act: (slot: bigint) => Promise<void>): Promise<void> => {
-    while (!isInterrupted && !isOver(network.slot)) {
+    while (!signal.aborted && !isOver(network.slot)) {
       const nextMs = slotStartMs(network.genesis, network.slot + 1n) - Date.now();
       const slotMs = Number(network.genesis.parameters.slotDuration);
-      const woken = await Promise.race([sleep(nextMs + POLL_AT * slotMs), interrupt.interrupted]);
-      isInterrupted = woken === 'interrupted';
-      if (isInterrupted || network.slot < 0n) continue;
+      await sleep(nextMs + POLL_AT * slotMs, undefined, { signal }).catch(() => undefined);
+      if (signal.aborted || network.slot < 0n) continue;
       await act(network.slot);
       await screen.show(network.slot);
     }
@@ -99,7 +101,7 @@ async function run(
       (slot) => isSettled() || slot > end + SETTLE_SLOTS,
       () => repeat(network),
     );
-    return report(network, { first, isInterrupted, json, print: (text) => table.print(text) });
+    return report(network, { first, isInterrupted: signal.aborted, json, print: (text) => table.print(text) });
   } finally {
     screen.close();
   }

@@ -1,6 +1,6 @@
 import { hasCode } from '../../../../../runtime/errors.ts';
 import { chainError, protocolViolation } from '../../../peering/peer-errors.ts';
-import { sleep, waitForChange } from '../../../peering/wait.ts';
+import { sleep } from '../../../peering/wait.ts';
 import { splitIntoRanges } from '../../core/fetch-ranges.ts';
 import { hasHeader, type OfferedHeader } from '../../core/header.ts';
 import { STALL_MS } from '../../core/in-flight-blocks.ts';
@@ -38,9 +38,9 @@ export async function fetchBlocks(
         claims.release(channel);
         claimed.notify();
       });
-      if (!isThere) await waitForChange(followed.news, count, clock, SWITCH_MS);
+      if (!isThere) await followed.news.afterOrTimeout(count, clock, SWITCH_MS);
     } else if (missing.length > 0) {
-      await waitForChange(claimed, claimedBefore, clock, STALL_MS);
+      await claimed.afterOrTimeout(claimedBefore, clock, STALL_MS);
     } else if (followed.candidate.headers.length === 0) {
       await followed.news.after(count);
     }
@@ -84,7 +84,7 @@ async function dropStray(followed: ChainSyncState, { clock }: NetworkContext): P
   while (candidate.headers[0] === stray && !followed.isStopping) {
     const leftMs = endMs - clock.monotonicMs();
     if (leftMs <= 0) throw chainError("the peer's chain forks more than k blocks back", STRAY_MS);
-    await waitForChange(news, news.count, clock, leftMs);
+    await news.afterOrTimeout(news.count, clock, leftMs);
   }
   return [];
 }
