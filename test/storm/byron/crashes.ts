@@ -15,7 +15,7 @@ const DATA = ['db', 'forge'];
 
 /**
  * Kills and restarts the nodes in turn, each time cutting ten bytes off another kind of file. The others must continue,
- * and finally all must have the same chain with every transfer.
+ * and finally all must take their turns again, and have the same chain with every transfer.
  */
 export async function runCrashTest(directory: string, { count, seed }: FaultPlan, report: Reporter): Promise<string[]> {
   const random = seededRandom(BigInt(seed));
@@ -26,7 +26,7 @@ export async function runCrashTest(directory: string, { count, seed }: FaultPlan
     const { home } = node.status;
     await node.kill();
     const files = DATA.filter((name) => existsSync(join(home, name))).flatMap((name) =>
-      filesByKind(join(home, name)).map((file) => join(name, file)),
+      [...filesByKind(join(home, name)).values()].map((file) => join(name, file)),
     );
     const torn = files[fault % files.length];
     if (torn !== undefined) truncateFile(join(home, torn));

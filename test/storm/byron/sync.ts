@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,8 +13,10 @@ import { BIN, until } from '../../support/command.ts';
 import { filesByKind, truncateFile } from './files.ts';
 import type { Reporter } from './network.ts';
 
-/** Takes a few seconds to fetch, and is long enough for ledger snapshots. */
-const CHAIN_BLOCKS = 60_000;
+/** Enough for several ledger snapshots. */
+const BASE_BLOCKS = 10_000;
+/** The chain grows with the faults, so that they hit a node that is still fetching. */
+const BLOCKS_PER_FAULT = 1_000;
 /** Counted from the end of the node's start. */
 const MAX_UPTIME_MS = 1_000;
 
@@ -28,7 +31,8 @@ export interface FaultPlan {
  * It must always restart with all that it had, log what it repaired, and fetch again only what was truncated.
  */
 export async function runSyncTest(directory: string, { count, seed }: FaultPlan, report: Reporter): Promise<string[]> {
-  const server = await startNode({ blocks: bytesOf([FIRST, ...grow(FIRST, CHAIN_BLOCKS)]) });
+  const length = BASE_BLOCKS + count * BLOCKS_PER_FAULT;
+  const server = await startNode({ blocks: bytesOf([FIRST, ...grow(FIRST, length)]) });
   const follower = new Follower(join(directory, 'node'), server.port, report);
   const random = seededRandom(BigInt(seed));
   const violations: string[] = [];
@@ -38,7 +42,7 @@ export async function runSyncTest(directory: string, { count, seed }: FaultPlan,
     report(`${what}: it had ${had} blocks, opened with ${startup.blocks}. ${startup.repaired.join('; ')}`);
     return startup;
   };
-  for (let fault = 1; fault <= count && had < CHAIN_BLOCKS; fault++) {
+  for (let fault = 1; fault <= count && had < length; fault++) {
     const { blocks } = await begin(`kill ${fault}`);
     if (blocks < had) violations.push(`kill ${fault}: ${had - blocks} blocks were lost`);
     await sleep(random.fraction() * MAX_UPTIME_MS);
@@ -48,12 +52,15 @@ export async function runSyncTest(directory: string, { count, seed }: FaultPlan,
   await begin('the last kill');
   const complete = async (): Promise<number | undefined> => {
     const { blocks, fetched } = await follower.readProgress();
-    return blocks === CHAIN_BLOCKS ? fetched : undefined;
+    return blocks === length ? fetched : undefined;
   };
   await until('the whole chain', complete);
-  had = CHAIN_BLOCKS;
-  for (const name of filesByKind(follower.database)) {
+  had = length;
+  for (const kind of filesByKind(follower.database).keys()) {
     await follower.kill();
+    // A running node adds and removes files, and a start reads only the newest ledger snapshot.
+    const name = filesByKind(follower.database).get(kind);
+    assert(name !== undefined, `no file like ${kind} is left`);
     truncateFile(join(follower.database, name));
     const { repaired } = await begin(`torn ${name}`);
     const fetched = await until('the whole chain', complete);
