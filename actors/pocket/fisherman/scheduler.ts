@@ -11,7 +11,7 @@ import { fetchSession, OPEN_SESSION, type Session } from '../node-api/session-ap
 import type { FishermanConfig } from './config.ts';
 import { runRound } from './core/round.ts';
 import { type Sampler, toSampler } from './core/samplers.ts';
-import { GatewayClient } from './io/gateway-client.ts';
+import { GatewayClient, SESSION_CHANGE_REASONS } from './io/gateway-client.ts';
 import type { SampleStore, SessionSamples } from './io/sample-store.ts';
 import type { FishermanMetrics } from './metrics.ts';
 
@@ -21,6 +21,8 @@ const MAX_ROUNDS = 32;
 const HEIGHT_TIMEOUT_MS = 2_000;
 /** Servicers may start together with the fisherman, as in a local network. Their failures count only after this. */
 const WARM_UP_MS = 30_000;
+/** The gateway polls its own node, so it may change to the next session this much earlier or later than the fisherman. */
+const SESSION_SKEW_MS = 5_000;
 
 export interface SchedulerOptions {
   readonly config: FishermanConfig;
@@ -40,6 +42,8 @@ interface Assignment {
   readonly sampler: Sampler;
   readonly gateway: GatewayClient;
   readonly samples: SessionSamples;
+  /** Monotonic time at which the fisherman found the session. */
+  readonly foundMs: number;
   /** When the remaining rounds are due, in fractional blocks since the session began. */
   times: number[];
   /** Each reason is logged once for a session. */
@@ -56,6 +60,7 @@ export class Scheduler {
   readonly #timers = new Set<() => void>();
   #assignments: Assignment[] = [];
   #height = -1n;
+  #blockIntervalMs = 0;
   #sessionHeight = -1n;
   /** The sessions' states that were last logged. */
   #summary = '';
@@ -80,6 +85,7 @@ export class Scheduler {
    */
   async follow(height: bigint, sessionHeight: bigint, blockIntervalMs: number): Promise<void> {
     this.#height = height;
+    this.#blockIntervalMs = blockIntervalMs;
     const elapsed = Number(height + 1n - sessionHeight);
     if (sessionHeight !== this.#sessionHeight) {
       this.#assignments = await this.#findAssignments(height + 1n, elapsed);
@@ -105,7 +111,7 @@ export class Scheduler {
   }
 
   async #findAssignments(height: bigint, elapsed: number): Promise<Assignment[]> {
-    const { fishermen, api, metrics, log } = this.#options;
+    const { fishermen, api, metrics, clock, log } = this.#options;
     const assignments: Assignment[] = [];
     const counts = { sampled: 0, no_gateway: 0, no_sampler: 0, one_servicer: 0 };
     for (const fisherman of fishermen) {
@@ -133,6 +139,7 @@ export class Scheduler {
           gateway,
           sampler: toSampler(settings),
           samples: this.#options.store.open(id),
+          foundMs: clock.monotonicMs(),
           times: this.#drawTimes(session).filter((time) => time >= elapsed),
           warnings: new Set(),
         });
@@ -176,6 +183,7 @@ export class Scheduler {
     if (session.session_height !== this.#sessionHeight) return;
     if (this.#rounds >= MAX_ROUNDS) return this.#warn(assignment, `${MAX_ROUNDS} rounds are in progress`);
     const isWarm = clock.monotonicMs() >= this.#warmAtMs;
+    const isEarly = clock.monotonicMs() < assignment.foundMs + SESSION_SKEW_MS;
     this.#rounds++;
     try {
       const round = await runRound({
@@ -190,7 +198,9 @@ export class Scheduler {
             request,
             timeoutMs,
           );
-          if (reply.kind === 'unknown') this.#warn(assignment, reply.reason);
+          if (reply.kind !== 'unknown') return reply;
+          const isExpected = SESSION_CHANGE_REASONS.has(reply.reason) && (isEarly || this.#isEnding(session));
+          if (!isExpected) this.#warn(assignment, reply.reason);
           return reply;
         },
       });
@@ -213,10 +223,14 @@ export class Scheduler {
     }
   }
 
-  #warn({ session, samples, warnings }: Assignment, reason: string): void {
-    // Failures are expected from the last block on, because the gateway may be in the next session already.
-    const isEnding = this.#height + 2n >= session.session_height + session.num_session_blocks;
-    if (this.#isStopped || isEnding || warnings.has(reason)) return;
+  /** True if the gateway may be in the next session already. That is always so while the last block is being decided. */
+  #isEnding({ session_height, num_session_blocks }: Session): boolean {
+    const blocksBeforeLast = Number(session_height + num_session_blocks - 2n - this.#height);
+    return blocksBeforeLast * this.#blockIntervalMs < SESSION_SKEW_MS;
+  }
+
+  #warn({ samples, warnings }: Assignment, reason: string): void {
+    if (this.#isStopped || warnings.has(reason)) return;
     warnings.add(reason);
     this.#options.log.warn({ reason, session: samples.id }, 'a request failed without fault of the servicer');
   }

@@ -127,6 +127,11 @@ export class StandInNode {
       return { height: this.height, sessions };
     }
     if (path === '/v1/client/get_session') return this.#session(request);
+    if (path === '/v1/client/get_fisherman_sessions') {
+      const start = request.session_height - (request.session_height % 10);
+      const sessions = [{ application: toHex(this.application.address), service: '0021' }];
+      return { session_height: start, num_session_blocks: 10, sessions, total_sessions: 1, ...PAGE };
+    }
     if (path === '/v1/query/balance') return { balance: 1_000_000_000 };
     if (path === '/v1/query/claims') return { claims: [], total_claims: 0, ...PAGE };
     if (path === '/v1/query/report_cards') return { report_cards: [], total_report_cards: 0, ...PAGE };

@@ -32,7 +32,7 @@ test('only a provable record is an answer, and only a failure of the servicer co
     [[0, undefined]],
   );
   const earlier = await fetchSession(api, application, '0021', 15n);
-  assert.deepEqual(await ask(gateway, 0, earlier), unknown('RELAY_RECORD_INVALID'), 'the session has changed');
+  assert.deepEqual(await ask(gateway, 0, earlier), unknown('the gateway is in another session'));
 
   three.reset(({ response }) => response.destroy());
   assert.deepEqual(await ask(gateway, 1), { kind: 'unanswered' }, 'its backend fails');
@@ -54,6 +54,7 @@ test('only a provable record is an answer, and only a failure of the servicer co
   const forged = Uint8Array.from(reply.record);
   forged[20]! ^= 1;
   assert.deepEqual(await ask(await rogue(forged), 0), unknown('RELAY_RECORD_INVALID'));
+  assert.deepEqual(await ask(await rogue(forged), 0, earlier), unknown('RELAY_RECORD_INVALID'), 'in any session');
   assert.deepEqual(await ask(await rogue(reply.record), 1), unknown('RELAY_RECORD_INVALID'), "another servicer's");
   assert.deepEqual(await ask(await rogue(), 0), unknown('status 200 without relay-record'));
 });

@@ -1,8 +1,9 @@
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { type HttpCallResult, HttpClient } from '../../../../runtime/http/client.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { verifyRecord } from '../../chain/relays/counted-relay.ts';
+import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { decodeCountedRelay, verifyRecord } from '../../chain/relays/counted-relay.ts';
+import { decodeRelayMeta } from '../../chain/relays/relay.ts';
 import type { Session, SessionServicer } from '../../node-api/session-api.ts';
 import { decodeText, isObject, parseJson } from '../../relay-wire/json-text.ts';
 import type { GatewayEntry } from '../config.ts';
@@ -21,6 +22,16 @@ const SERVICER_FAILURES: ReadonlySet<string> = new Set([
   'RELAY_BUSY',
   'RELAY_BACKEND_DOWN',
   'RELAY_BACKEND_TIMEOUT',
+]);
+
+const OTHER_SESSION = 'the gateway is in another session';
+/** The reasons of an `unknown` reply that follow from a session change, which each process sees at its own time. */
+export const SESSION_CHANGE_REASONS: ReadonlySet<string> = new Set([
+  OTHER_SESSION,
+  'GATEWAY_SERVICER_UNKNOWN',
+  'GATEWAY_NO_SESSION',
+  'RELAY_SESSION_OVER',
+  'RELAY_SESSION_UNKNOWN',
 ]);
 
 export interface SampleTarget {
@@ -61,7 +72,9 @@ export class GatewayClient {
       const header = response.headers['relay-record'];
       if (typeof header !== 'string') return readFailure(response);
       const record = Buffer.from(header, 'base64');
-      requireProvable(record, target);
+      const { sessionId } = decodeRelayMeta(decodeCountedRelay(record).meta);
+      requireProvable(record, sessionId, target);
+      if (!equalBytes(sessionId, target.session.session_id)) return { kind: 'unknown', reason: OTHER_SESSION };
       return { kind: 'answered', status: response.status, text: decodeText(response.body), record, latencyMs };
     } catch (error) {
       return { kind: 'unknown', reason: toErrorRecord(error).code };
@@ -73,10 +86,13 @@ export class GatewayClient {
   }
 }
 
-/** Checks a record as the chain checks a proof: an invalid one would get the fisherman fined. @throws RELAY_* */
-function requireProvable(record: Uint8Array, { session, servicer }: SampleTarget): void {
+/**
+ * Checks a record as the chain checks a proof for that session: an invalid one would get the fisherman fined.
+ * @throws RELAY_*
+ */
+function requireProvable(record: Uint8Array, sessionId: Uint8Array, { session, servicer }: SampleTarget): void {
   verifyRecord(record, {
-    sessionId: session.session_id,
+    sessionId,
     servicer: servicer.public_key,
     signers: [session.application.address, ...session.application.gateways],
     minUnits: 1n,
