@@ -229,7 +229,7 @@ export class Shell {
     const { manual } = config.consensus;
     const fields = { height: state.height, round: state.view.round, validator: state.selfHex, manual };
     if (state.isValidator) log.info(fields, 'consensus started');
-    else log.warn(fields, 'this node is not in the validator set: it follows the chain without voting');
+    else log.info(fields, 'this node is not in the validator set: it follows the chain without voting');
     if (tip.height === 0n) log.info({ start_from: history.startFrom }, START_TEXTS[history.startFrom]);
     void this.#signerUpdates.lookBack(tip);
     this.#effects.run(effects);
