@@ -1,5 +1,6 @@
 import { batch, signal } from '@preact/signals';
 import { sleep } from '../../actors/pocket/api/client/abort.ts';
+import { isProxyOutage } from '../../actors/pocket/api/client/errors.ts';
 import { subscribe } from '../../actors/pocket/api/client/subscribe.ts';
 import { type BlockSummary, listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
 import { getNodeHistory } from '../../actors/pocket/api/routes/diagnostics.ts';
@@ -108,12 +109,15 @@ function onTick(): void {
 
 /** The client resumes a subscription through an outage. One that the node refuses is requested again. */
 async function listen(events: readonly EventName[], signal: AbortSignal): Promise<void> {
+  const isDiagnostic = events.includes('node');
+  // A busy node's refusal counts as an outage, and the page must show it soon. Diagnostics have nothing to resume.
+  const maxOutageMs = isDiagnostic ? SILENCE_MS / 2 : undefined;
   while (!signal.aborted) {
     try {
-      for await (const event of subscribe(api, { events, signal })) onEvent(event);
-    } catch (error) {
-      const { data, message } = error as CodedError;
-      if (events.includes('node')) refusal.value = data?.status === undefined ? null : message;
+      for await (const event of subscribe(api, { events, maxOutageMs, signal })) onEvent(event);
+    } catch (thrown) {
+      const error = thrown as CodedError;
+      if (isDiagnostic) refusal.value = error.data?.status === undefined || isProxyOutage(error) ? null : error.message;
       await sleep(RESUBSCRIBE_MS, signal).catch(() => undefined);
     }
   }

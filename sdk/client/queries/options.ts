@@ -38,7 +38,7 @@ export interface SubscribeOptions<Name extends ChainEvent['event']> extends Abor
   readonly recipient?: Hex | undefined;
   /** Only transactions of this message type, such as `MessageSend`. */
   readonly type?: string | undefined;
-  /** How long to keep reconnecting to a node that has gone away. Default: two minutes. */
+  /** How long to keep trying while no node responds. Default: two minutes. */
   readonly maxOutageMs?: number | undefined;
 }
 

@@ -11,7 +11,12 @@ import type { Event, Subscriber } from './subscriber.ts';
 const SILENCE_MS = 45_000;
 /** A connection that brings nothing of the chain for this long is replaced, because its node may have fallen behind. */
 const STALL_MS = 15_000;
-const RECONNECT_MS = 1_000;
+export const RECONNECT_MS = 1_000;
+
+/** Whether to wait out an outage. If no URL has ever responded, they are probably wrong, and the user must learn that. */
+export function canReconnect(node: Connection, giveUpAtMs: number): boolean {
+  return node.hasResponded && performance.now() < giveUpAtMs;
+}
 
 /** One connection to /v1/subscribe, for several subscribers. It is open only while it has one. */
 export class Channel {
@@ -49,7 +54,7 @@ export class Channel {
       if (query.has('address') && hasCode(failure, 'INVALID_REQUEST')) this.#hasAddressFilter = false;
       else if (!isOutage(failure)) for (const one of this.#blamedFor(failure)) this.remove(one, failure);
       else {
-        for (const one of this.#subscribers) if (performance.now() >= one.giveUpAtMs) this.remove(one, failure);
+        for (const one of this.#subscribers) if (!canReconnect(this.#node, one.giveUpAtMs)) this.remove(one, failure);
         await sleep(RECONNECT_MS, signal).catch(() => undefined);
       }
     }

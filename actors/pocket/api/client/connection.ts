@@ -125,6 +125,11 @@ export class Connection {
     return this.#pool.name;
   }
 
+  /** True once any URL has responded, even with an error. */
+  get hasResponded(): boolean {
+    return this.#pool.hasResponded;
+  }
+
   /** Sends a request to a route of the table, and returns the validated response. */
   call<R extends Route>(
     route: R,

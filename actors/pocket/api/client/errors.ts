@@ -40,3 +40,8 @@ export function isOutage(error: unknown): boolean {
   // 429 comes from a proxy.
   return status >= 500 || status === 429 || OUTAGE_CODES.includes(error.code);
 }
+
+/** True if a proxy has responded in place of a node that is down. */
+export function isProxyOutage(error: CodedError): boolean {
+  return error.code === 'NODE_ANSWER' && isOutage(error);
+}

@@ -40,6 +40,10 @@ export class NodePool {
     return this.#height;
   }
 
+  get hasResponded(): boolean {
+    return [...this.#endpoints.values()].some(({ hasResponded }) => hasResponded);
+  }
+
   /** The endpoints, best first. @param probe returns an endpoint's position, and must end soon */
   async ranked(probe: (endpoint: Endpoint) => Promise<NodePosition>): Promise<Endpoint[]> {
     if (typeof this.#urls === 'function') this.#load(this.#urls());

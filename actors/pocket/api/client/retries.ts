@@ -1,7 +1,7 @@
 import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
 import type { CodedError } from '../../../../runtime/errors.ts';
 import type { Endpoint } from './endpoint.ts';
-import { isOutage, isTimeout } from './errors.ts';
+import { isOutage, isProxyOutage, isTimeout } from './errors.ts';
 
 /** The first retry is immediate. The pause before each later one doubles, from this. */
 const FIRST_PAUSE_MS = 200;
@@ -61,10 +61,6 @@ export class Retries {
     const endpoint = ranked.reduce((best, other) => (dueMs(other) < dueMs(best) ? other : best));
     return Number.isFinite(dueMs(endpoint)) ? { endpoint, pauseMs: dueMs(endpoint) - performance.now() } : null;
   }
-}
-
-function isProxyOutage(error: CodedError): boolean {
-  return error.code === 'NODE_ANSWER' && isOutage(error);
 }
 
 /** The header holds seconds or a date. */

@@ -65,9 +65,27 @@ test('each event arrives once across a broken connection, and an unknown one is 
   const events = subscribe(nodeAt(4, (from) => connections[from]).node, { events: TRANSACTIONS });
   assert.deepEqual(await take(events, 3), ['5/0', '6/0', '6/1']);
   await assert.rejects(events.next(), { code: 'HEIGHT_PRUNED' });
-  await assert.rejects(subscribe(nodeAt(4, () => undefined).node, { events: ['block'] }).next(), {
-    code: 'NODE_UNREACHABLE',
-  });
+});
+
+test('a subscription that begins during an outage waits for it, up to its limit, unless no URL has responded', async () => {
+  const badGateway = { status: 502, parts: ['Bad Gateway'] };
+  const first = (responses: Scripted[], maxOutageMs?: number) => {
+    const node = new Connection('http://a.invalid', {
+      retries: 0,
+      transport: scriptedTransport(() => responses.shift()),
+    });
+    const events = subscribe(node, { events: TRANSACTIONS, maxOutageMs });
+    return take(events, 1).finally(() => events.return());
+  };
+  const resumed = await Promise.all([
+    first([badGateway, atHeight(4), heights(5, 5)]),
+    first([atHeight(4), badGateway, heights(5, 5)]),
+    first([atHeight(4), { parts: ['retry: 10'] }, heights(5, 5)]),
+    assert.rejects(first([badGateway, badGateway], 1), { code: 'NODE_ANSWER' }),
+    assert.rejects(first([atHeight(4)], 1), { code: 'NODE_UNREACHABLE' }),
+    assert.rejects(first([undefined, atHeight(4), heights(5, 5)]), { code: 'NODE_UNREACHABLE' }),
+  ]);
+  assert.deepEqual(resumed.slice(0, 3), [['5/0'], ['5/0'], ['5/0']]);
 });
 
 test('subscriptions with different filters and heights share one connection, which the last one closes', async () => {

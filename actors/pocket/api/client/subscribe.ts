@@ -1,9 +1,9 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { type EventName, isChainEvent, subscribeEvents, type TransactionFilter } from '../routes/events.ts';
-import { type Abortable, abortedError } from './abort.ts';
-import { Channel } from './channel.ts';
+import { type Abortable, abortedError, type Signal, sleep } from './abort.ts';
+import { Channel, canReconnect, RECONNECT_MS } from './channel.ts';
 import type { Connection } from './connection.ts';
-import { checkTimeout } from './errors.ts';
+import { checkTimeout, isOutage } from './errors.ts';
 import { type Event, Subscriber } from './subscriber.ts';
 
 /** Long enough for a node to restart. */
@@ -15,7 +15,7 @@ export interface SubscriptionOptions<Name extends EventName> extends Abortable, 
   readonly events: readonly Name[];
   /** The first height, in the past or the future. Default: the next one. */
   readonly from?: bigint | number | undefined;
-  /** How long to keep reconnecting after a connection was lost. Default: two minutes. */
+  /** How long to keep trying while no node responds. Default: two minutes. */
   readonly maxOutageMs?: number | undefined;
 }
 
@@ -41,7 +41,7 @@ export async function* subscribe<Name extends EventName>(
   });
   if (error) throw new CodedError('INVALID_REQUEST', `${error.issues[0]!.path.join('.')}: ${error.issues[0]!.message}`);
   const isOfChain = query.events.some(isChainEvent);
-  let tip = isOfChain ? Number(await node.height({ signal })) : 0;
+  let tip = isOfChain ? await waitForTip(node, maxOutageMs, signal) : 0;
   const first = isOfChain ? Number(from ?? tip + 1) : Number.POSITIVE_INFINITY;
   const subscriber = new Subscriber(query.events, query, first, maxOutageMs);
   if (!channels.has(node)) channels.set(node, { live: new Channel(node), past: new Channel(node) });
@@ -64,5 +64,18 @@ export async function* subscribe<Name extends EventName>(
       leave();
     }
     tip = Number(await node.height({ signal }).catch(() => tip));
+  }
+}
+
+/** The latest height. A subscription that begins during an outage waits like one that is interrupted by it. */
+async function waitForTip(node: Connection, maxOutageMs: number, signal: Signal | undefined): Promise<number> {
+  const giveUpAtMs = performance.now() + maxOutageMs;
+  for (;;) {
+    try {
+      return Number(await node.height({ signal }));
+    } catch (error) {
+      if (!isOutage(error) || !canReconnect(node, giveUpAtMs)) throw error;
+    }
+    await sleep(RECONNECT_MS, signal);
   }
 }

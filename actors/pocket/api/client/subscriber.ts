@@ -22,8 +22,8 @@ export class Subscriber {
   height: number;
   /** It leaves its connection when this height is complete. */
   lastHeight = Number.POSITIVE_INFINITY;
-  /** When it gives up reconnecting. The first connection has only the retries of a request. */
-  giveUpAtMs = Number.NEGATIVE_INFINITY;
+  /** When it gives up connecting. */
+  giveUpAtMs: number;
   readonly #maxOutageMs: number;
   /** The events of `height` that were queued, and those that the current connection has sent. */
   #delivered = 0;
@@ -37,6 +37,7 @@ export class Subscriber {
     this.filter = filter;
     this.height = height;
     this.#maxOutageMs = maxOutageMs;
+    this.giveUpAtMs = performance.now() + maxOutageMs;
   }
 
   get wantsToLeave(): boolean {
