@@ -8,7 +8,7 @@ const SIZES = { short: { seconds: 10, cpuSeconds: 10, args: ['short'] }, full: {
 const BUILD = { name: 'build', command: [] };
 const TABLE: Scenario[] = [
   { name: 'core', summary: '', when: ['src/'], command: [], ...SIZES },
-  { name: 'chart', summary: '', when: ['deploy/', 'docs/chart.md'], command: [], prepare: [BUILD], ...SIZES },
+  { name: 'chart', summary: '', when: ['deploy/', 'manual/chart.md'], command: [], prepare: [BUILD], ...SIZES },
   { name: 'ibc', summary: '', when: ['src/ibc/'], command: [], prepare: [BUILD], short: SIZES.short },
   { name: 'long', summary: '', when: ['src/'], command: [], coveredBy: 'core', ...SIZES },
 ];
@@ -34,8 +34,8 @@ test('options and names select scenarios and sizes', () => {
 
 test('the most recent change comes first, and then the narrowest trigger', () => {
   assert.equal(namesOf(plan('--changed', ['src/ibc/a.ts', 'deploy/b.yaml'])), 'ibc core chart');
-  assert.equal(namesOf(plan('--changed', ['docs/chart.md', 'src/a.ts'])), 'chart core');
-  assert.equal(namesOf(plan('--changed', ['docs/other.md', 'other/deploy/a.ts'])), '');
+  assert.equal(namesOf(plan('--changed', ['manual/chart.md', 'src/a.ts'])), 'chart core');
+  assert.equal(namesOf(plan('--changed', ['manual/other.md', 'other/deploy/a.ts'])), '');
   assert.equal(namesOf(plan('--changed ibc', ['src/a.ts'])), 'ibc core');
   assert.equal(namesOf(plan('--changed', null)), 'core chart ibc');
 });

@@ -1,0 +1,46 @@
+/** Runs a copy of .ci/run in an empty directory, with programs that only print their arguments. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { describe, it } from 'node:test';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { ROOT } from '../support/pages.ts';
+
+const PROGRAM = '#!/bin/sh\ncall="$(basename "$0") $*"; echo "$call" >&2; [ "$call" != "$FAILING" ]\n';
+
+function runScript(variables: { CI?: string; FAILING?: string }) {
+  const root = temporaryDirectory();
+  const programs = join(root, '.ci');
+  for (const directory of [programs, join(root, 'operator')]) mkdirSync(directory);
+  copyFileSync(join(ROOT, '.ci', 'run'), join(programs, 'run'));
+  for (const name of ['install-programs', 'npm', 'node', 'gofmt']) {
+    writeFileSync(join(programs, name), PROGRAM, { mode: 0o755 });
+  }
+  const env = { PATH: [programs, process.env.PATH].join(delimiter), ...variables };
+  const { status, stdout, stderr } = spawnSync('bash', ['.ci/run'], { cwd: root, env, encoding: 'utf8' });
+  const [, budget, strict] = /e2e\/main.js --changed --all --budget (\d+)( --strict)?$/m.exec(stderr) ?? [];
+  const failed = [...stdout.matchAll(/^(\w+) +\d+:\d\d +\d+:\d\d +FAILED/gm)].map(([, phase]) => phase);
+  return { status, failed, minutes: budget && Math.ceil(Number(budget) / 60), isStrict: strict !== undefined };
+}
+
+describe('.ci/run', { skip: process.platform !== 'linux' }, () => {
+  it('is strict and has more time with CI=true', () => {
+    assert.deepEqual(runScript({}), { status: 0, failed: [], minutes: 24, isStrict: false });
+    assert.deepEqual(runScript({ CI: 'true' }), { status: 0, failed: [], minutes: 84, isStrict: true });
+  });
+
+  it('goes on after a failed phase, also one in the background, and fails at the end', () => {
+    for (const [FAILING, phase] of [
+      ['install-programs --all', 'programs'],
+      ['npm test', 'tests'],
+    ]) {
+      assert.deepEqual(runScript({ CI: 'true', FAILING }), { status: 1, failed: [phase], minutes: 84, isStrict: true });
+    }
+  });
+
+  it('ends if the build fails', () => {
+    const { status, failed, minutes } = runScript({ FAILING: 'npm run --silent build' });
+    assert.deepEqual({ status, failed, minutes }, { status: 1, failed: ['build'], minutes: undefined });
+  });
+});
