@@ -9,7 +9,7 @@ import { operatorScenario } from './scenarios/operator.ts';
 import { releasedScenario } from './scenarios/released.ts';
 import { sentriesScenario } from './scenarios/sentries.ts';
 
-/** The scenarios `kubernetes` and `operator`. See README.md. */
+/** The scenario `kubernetes`. See README.md. */
 
 const SCENARIOS: Readonly<Record<string, (cluster: Cluster) => Promise<void>>> = {
   chart: chartScenario,
@@ -28,5 +28,10 @@ await runScenario('k8s', async ({ directory, defer, onFailure }) => {
   const cluster = await step('start the control plane', () => startCluster(directory, values.released));
   defer(() => cluster.stop());
   onFailure(() => cluster.kubectl(['get', 'pods', '--all-namespaces']));
-  for (const name of names) await step(`scenario ${name}`, () => SCENARIOS[name]!(cluster));
+  const runInTurn = async (some: readonly string[]): Promise<void> => {
+    for (const name of some) await step(`scenario ${name}`, () => SCENARIOS[name]!(cluster));
+  };
+  // The operator mostly waits for blocks, and takes as long as the other parts together.
+  const lanes = [names.filter((name) => name === 'operator'), names.filter((name) => name !== 'operator')];
+  await Promise.all(lanes.map(runInTurn));
 });

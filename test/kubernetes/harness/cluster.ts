@@ -63,7 +63,7 @@ export async function startCluster(directory: string, released: string | undefin
     },
     async deleteNamespace(name) {
       await api.request('DELETE', `/api/v1/namespaces/${name}`);
-      const isEmpty = () => kubelet.running().every(({ namespace }) => namespace !== name);
+      const isEmpty = () => kubelet.running(name).length === 0;
       await until(`the end of the pods in ${name}`, isEmpty, DELETE_MS);
     },
     async stop() {

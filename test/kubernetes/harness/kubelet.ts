@@ -59,15 +59,18 @@ export class Kubelet {
     this.#find(namespace, pod).kill();
   }
 
-  /** The pods that have a live process, including those that are terminating. */
-  running(): RunningPod[] {
-    return [...this.#runners.values()].filter(({ hasProcess }) => hasProcess).map(({ pod }) => describe(pod));
+  /** The pods of a namespace that have a live process, including those that are terminating. */
+  running(namespace: string): RunningPod[] {
+    return [...this.#runners.values()]
+      .filter(({ hasProcess, pod }) => hasProcess && pod.metadata.namespace === namespace)
+      .map(({ pod }) => describe(pod));
   }
 
-  /** Calls the listener whenever a process has started. Returns a function that removes it. */
-  onStart(listener: (started: RunningPod) => void): () => void {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
+  /** Calls the listener whenever a process of a namespace has started. Returns a function that removes it. */
+  onStart(namespace: string, listener: (started: RunningPod) => void): () => void {
+    const filtered = (started: RunningPod) => started.namespace === namespace && listener(started);
+    this.#listeners.add(filtered);
+    return () => this.#listeners.delete(filtered);
   }
 
   async stop(): Promise<void> {

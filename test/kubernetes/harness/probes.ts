@@ -1,6 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Container, Probe } from './objects.ts';
 
+/** The period until a probe first passes, so that no step waits a whole period for a pod that is ready. */
+const FIRST_PERIOD_MS = 250;
+
 export interface ProbeListener {
   onStarted(): void;
   onReadiness(isReady: boolean): void;
@@ -17,10 +20,14 @@ export async function runProbes(
 ): Promise<void> {
   /** Yields true for a success, and false from the failure that reaches the threshold on. */
   async function* results(probe: Probe): AsyncGenerator<boolean> {
-    const wait = (seconds: number) => sleep(seconds * 1_000, true, { signal }).catch(() => false);
+    const wait = (delayMs: number) => sleep(delayMs, true, { signal }).catch(() => false);
+    const periodMs = probe.periodSeconds * 1_000;
+    let nextMs = FIRST_PERIOD_MS;
+    /** In periods, so that the quicker probes do not reach the threshold sooner. */
     let failures = 0;
-    for (let delay = probe.initialDelaySeconds ?? 0; await wait(delay); delay = probe.periodSeconds) {
-      failures = (await isPassing(container, ip, probe)) ? 0 : failures + 1;
+    for (let delayMs = (probe.initialDelaySeconds ?? 0) * 1_000; await wait(delayMs); delayMs = nextMs) {
+      if (await isPassing(container, ip, probe)) [failures, nextMs] = [0, periodMs];
+      else failures += nextMs / periodMs;
       if (!signal.aborted && (failures === 0 || failures >= probe.failureThreshold)) yield failures === 0;
     }
   }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
@@ -116,7 +117,7 @@ const MONITORING_CRDS = ['ServiceMonitor', 'PrometheusRule'].map((kind) => ({
 
 /** Writes the values to a file, and returns the option that passes it to Helm. */
 export function valuesOption({ directory }: Cluster, values: object): string {
-  const file = join(directory, 'values.json');
+  const file = join(directory, `values-${randomUUID()}.json`);
   writeFileSync(file, JSON.stringify(values));
   return `--values=${file}`;
 }
@@ -138,8 +139,9 @@ export async function checkValidValues(cluster: Cluster, namespace: string): Pro
   }
   let rendered = '';
   for (const values of [...documentedValues(), ...Object.values(VALID)]) {
-    await cluster.helm(['lint', '--strict', CHART, valuesOption(cluster, values)]);
-    rendered = await cluster.helm(['template', 'potoroo', CHART, '-n', namespace, valuesOption(cluster, values)]);
+    const option = valuesOption(cluster, values);
+    await cluster.helm(['lint', '--strict', CHART, option]);
+    rendered = await cluster.helm(['template', 'potoroo', CHART, '-n', namespace, option]);
     await cluster.kubectl(apply, rendered);
   }
   for (const peer of ['/dns/seed.example.org/tcp/42069', '/ip4/203.0.113.7/tcp/1', '/ip6/2001:db8::1/tcp/2']) {

@@ -68,7 +68,7 @@ async function checkBlocks(cluster: Cluster): Promise<void> {
 
 async function checkRelay(cluster: Cluster): Promise<void> {
   const { kubelet } = cluster;
-  const gateway = kubelet.running().find(({ name }) => name.startsWith('potoroo-gateway-'))!.name;
+  const gateway = kubelet.running(DEVNET).find(({ name }) => name.startsWith('potoroo-gateway-'))!.name;
   const before = await heightOf(cluster, DEVNET, FULL_NODE);
   const relayed = await fetchOk<{ height: number }>(`${kubelet.url(DEVNET, gateway, 8_800)}/v1/0001/v1/query/height`);
   assert.ok(relayed.height >= before);
@@ -85,7 +85,7 @@ async function checkRelay(cluster: Cluster): Promise<void> {
 }
 
 async function checkIsolation(cluster: Cluster): Promise<void> {
-  for (const { name, pod } of cluster.kubelet.running()) {
+  for (const { name, pod } of cluster.kubelet.running(DEVNET)) {
     const volumes = pod.spec.volumes!;
     const own = name === FULL_NODE ? [] : [pod.metadata.labels!['potoroo-workload']];
     assert.deepEqual(
@@ -172,7 +172,7 @@ async function checkMaintenance(cluster: Cluster): Promise<void> {
 }
 
 async function checkUpgrade(cluster: Cluster): Promise<void> {
-  const podUids = () => cluster.kubelet.running().map(({ uid }) => uid);
+  const podUids = () => cluster.kubelet.running(DEVNET).map(({ uid }) => uid);
   const before = { objects: await readGenerated(cluster), pods: podUids() };
   const { block_hash } = await awaitHeader(cluster, DEVNET, FULL_NODE, 3);
   await install(cluster, DEVNET, { image: { tag: 'next' }, config: { rpc: { page: false } } });
@@ -218,7 +218,7 @@ async function checkJoin(cluster: Cluster): Promise<void> {
     await awaitProposal(cluster, key.address);
     assert.ok(Number((await sql`select max(height) as height from v_blocks`)[0]!.height) > 0);
 
-    const validatorUid = () => kubelet.running().find(({ name }) => name === 'alice-0')?.uid;
+    const validatorUid = () => kubelet.running(JOINED).find(({ name }) => name === 'alice-0')?.uid;
     const before = validatorUid();
     const genesisFrom = `http://potoroo-rpc.${DEVNET}.svc:${RPC_PORT}`;
     await install(cluster, JOINED, { ...values, network: { ...network, genesisFrom } });
@@ -238,7 +238,7 @@ async function checkJoin(cluster: Cluster): Promise<void> {
 async function checkSecondPod({ kubectl, kubelet }: Cluster): Promise<void> {
   const name = 'potoroo-validator-1-1';
   let hasPod = false;
-  const stopListening = kubelet.onStart((started) => {
+  const stopListening = kubelet.onStart(DEVNET, (started) => {
     hasPod ||= started.name === name;
   });
   await kubectl(['scale', 'statefulset/potoroo-validator-1', '-n', DEVNET, '--replicas=2']);
@@ -257,7 +257,7 @@ async function checkReinstall(cluster: Cluster): Promise<void> {
   assert.equal(before.network_id, devnet.chainId);
   await cluster.helm(['uninstall', 'potoroo', '-n', namespace, '--wait', '--cascade=foreground']);
   // Helm can return while the pod is still terminating.
-  await until('the pod has ended', () => cluster.kubelet.running().every((one) => one.namespace !== namespace));
+  await until('the pod has ended', () => cluster.kubelet.running(namespace).length === 0);
   await install(cluster, namespace, values);
   assert.deepEqual(await awaitHeader(cluster, namespace, pod, 2), before);
   await awaitHeader(cluster, namespace, pod, (await heightOf(cluster, namespace, pod)) + 2);

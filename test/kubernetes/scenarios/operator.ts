@@ -39,7 +39,7 @@ export async function operatorScenario(cluster: Cluster): Promise<void> {
   await step('install it, with no rights beyond its namespace', () => install(cluster));
   await step('bad resources are rejected with the field and the fix', () => checkInvalidResources(cluster, NAMESPACE));
   const violations: string[] = [];
-  const stopWatching = cluster.kubelet.onStart((started) => violations.push(...findTwins(cluster, started)));
+  const stopWatching = cluster.kubelet.onStart(NAMESPACE, (started) => violations.push(...findTwins(cluster, started)));
   try {
     await step('a wrong parameter is reported in the conditions', () => checkWrongParameter(cluster));
     await withKills(cluster, 'create the network', () => create(cluster));
@@ -129,7 +129,7 @@ async function rollOut(cluster: Cluster): Promise<void> {
   const pausedAtStart = new Map<string, Promise<string[]>>();
   const budgetsAtStart: Promise<string>[] = [];
   const readBudget = () => kubectl(cluster, 'get', 'pdb', '-o', 'jsonpath={.items[0].spec.maxUnavailable}');
-  const stopWatching = cluster.kubelet.onStart((started) => {
+  const stopWatching = cluster.kubelet.onStart(NAMESPACE, (started) => {
     if (started.image !== image || pausedAtStart.has(started.name)) return;
     budgetsAtStart.push(readBudget().catch(String));
     const paused = client(cluster, started.name)
@@ -235,7 +235,7 @@ async function withKills(cluster: Cluster, title: string, run: () => Promise<voi
   const kill = async (): Promise<void> => {
     for (; !isDone; await sleep(WATCH_MS)) {
       const { reason = 'UpToDate' } = currentCondition(await readNetwork(cluster)) ?? {};
-      const operator = cluster.kubelet.running().find(({ image }) => image.startsWith('potoroo-operator'));
+      const operator = cluster.kubelet.running(NAMESPACE).find(({ image }) => image.startsWith('potoroo-operator'));
       if (reason === 'UpToDate' || reasons.has(reason) || operator === undefined) continue;
       reasons.add(reason);
       cluster.kubelet.kill(NAMESPACE, operator.name);
@@ -261,7 +261,7 @@ function findTwins(cluster: Cluster, started: RunningPod): string[] {
 }
 
 function validatorPods({ kubelet }: Cluster): RunningPod[] {
-  return kubelet.running().filter(({ namespace, name }) => namespace === NAMESPACE && name.startsWith(NAME));
+  return kubelet.running(NAMESPACE).filter(({ name }) => name.startsWith(NAME));
 }
 
 /** A client of the node that has been running longest. */

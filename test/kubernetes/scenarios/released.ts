@@ -16,10 +16,10 @@ export async function releasedScenario(cluster: Cluster): Promise<void> {
   const { kubelet, released } = cluster;
   assert.ok(released, 'pass --released with a built checkout of release 0.5.0');
   const apply = async (chart: string, values: object, ...options: string[]): Promise<void> => {
-    const before = kubelet.running().filter(({ namespace }) => namespace === NAMESPACE);
+    const before = kubelet.running(NAMESPACE);
     const release = ['potoroo', chart, '-n', NAMESPACE, valuesOption(cluster, values)];
     await cluster.helm(['upgrade', '--install', ...release, ...HELM_WAIT, ...options]);
-    const isReplaced = () => !kubelet.running().some(({ uid }) => before.some((old) => old.uid === uid));
+    const isReplaced = () => !kubelet.running(NAMESPACE).some(({ uid }) => before.some((old) => old.uid === uid));
     await until('the end of the old pods', isReplaced, WAIT_MS);
   };
   const retentionOf = (pod: string): unknown =>
