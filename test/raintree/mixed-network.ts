@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { freePort } from '../../actors/pocket/p2p/testing/network.ts';
 import { parseExposition } from '../../bench/support/exposition.ts';
+import { choosePorts, type NodePorts } from '../../local-network/ports.ts';
 import { BIN, until } from '../support/command.ts';
 import { RunningProcess } from '../support/running-command.ts';
 
@@ -23,7 +23,7 @@ interface Member {
   readonly bin: string;
   readonly home: string;
   readonly key: { readonly address: string; readonly public_key: string; readonly path: string };
-  readonly ports: { readonly p2p: number; readonly rpc: number; readonly metrics: number };
+  readonly ports: NodePorts;
 }
 
 /**
@@ -78,12 +78,12 @@ async function checkMembers(members: readonly Member[]): Promise<void> {
 }
 
 async function createHomes(directory: string, releasedBin: string): Promise<Member[]> {
+  const allPorts = await choosePorts(JOINING + 1, []);
   const members = await Promise.all(
-    Array.from({ length: JOINING + 1 }, async (_, index): Promise<Member> => {
+    allPorts.map(async (ports, index): Promise<Member> => {
       const home = join(directory, `node-${index + 1}`);
       const key = await command(releasedBin, 'keys', 'create', '--name', 'validator', '--home', home, '--unencrypted');
-      const [p2p, rpc, metrics] = await Promise.all([freePort(), freePort(), freePort()]);
-      return { bin: RELEASED.includes(index) ? releasedBin : BIN, home, key, ports: { p2p, rpc, metrics } };
+      return { bin: RELEASED.includes(index) ? releasedBin : BIN, home, key, ports };
     }),
   );
   const genesis = join(directory, 'genesis.json');
