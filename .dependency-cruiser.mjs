@@ -68,9 +68,9 @@ const rules = [
     },
   },
   {
-    name: 'wasm-imports-only-errors',
+    name: 'wasm-imports-only-errors-and-paths',
     from: { path: '^wasm/' },
-    to: { path: '^runtime/', pathNot: '^runtime/errors\\.ts$' },
+    to: { path: '^runtime/', pathNot: '^runtime/(errors|built)\\.ts$' },
   },
   {
     name: 'core-does-no-io',

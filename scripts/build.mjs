@@ -14,6 +14,7 @@ import { bundledPackages } from './bundled-packages.mjs';
 import { findCommit } from './commit.mjs';
 import { findDeclarations } from './declarations.mjs';
 import { licences } from './licences.mjs';
+import { checkNamedFiles } from './named-files.mjs';
 import { newestMs } from './newest.mjs';
 import { sbom } from './sbom.mjs';
 import { SOURCES } from './sources.mjs';
@@ -53,6 +54,7 @@ const BUILD = {
     const declared = compile('tsconfig.types.json');
     await buildKernels();
     const [threads, client, page] = await Promise.all([bundleThreads(dist), bundleClient(dist), bundlePage(dist)]);
+    checkNamedFiles(root, join(dist, 'threads'));
     // Earlier releases have the library at this path.
     writeFileSync(join(dist, 'threads', 'client.js'), "export * from '../client/index.js';\n");
     writeFileSync(join(dist, 'threads', 'LICENSES.txt'), licences(root, bundledPackages(threads)));

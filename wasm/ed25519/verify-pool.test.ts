@@ -8,7 +8,7 @@ import { hashMany } from '../hash/hash-many.ts';
 import { toArrays } from '../slices.ts';
 import { publicKeyOf, sign, verifyPacked } from './ed25519.ts';
 import { PackedSignatureWriter, type SignedMessage } from './verify-format.ts';
-import { VerifyPool } from './verify-pool.ts';
+import { VerifyPool, type VerifyPoolOptions } from './verify-pool.ts';
 
 const seed = new Uint8Array(32).fill(7);
 const publicKey = publicKeyOf(seed);
@@ -33,8 +33,8 @@ function pack(items: readonly SignedMessage[]): Uint8Array {
 const valid = (count: number): Uint8Array => pack(Array.from({ length: count }, (_, i) => signed(i)));
 const ones = (count: number): Uint8Array => new Uint8Array(count).fill(1);
 
-function poolFor(context: TestContext, worker?: URL): VerifyPool {
-  const pool = new VerifyPool(worker === undefined ? { threads: 2 } : { threads: 2, worker });
+function poolFor(context: TestContext, options: Partial<VerifyPoolOptions> = {}): VerifyPool {
+  const pool = new VerifyPool({ threads: 2, onFailure: assert.ifError, ...options });
   context.after(() => pool.close());
   return pool;
 }
@@ -84,33 +84,42 @@ test('a full queue rejects work, and signals this in advance', async (context) =
   await assert.rejects(pool.verify(valid(1)), { code: 'VERIFY_POOL_CLOSED' });
 });
 
-/** A worker whose thread exits during the first `deaths` tasks, counted across restarts. */
-function dyingWorker(context: TestContext, deaths: number): URL {
+/** A worker module with this text until `repair` is called, and the real one afterwards. */
+function faultyWorker(context: TestContext, source: string) {
   const directory = mkdtempSync(join(tmpdir(), 'verify-pool-'));
   context.after(() => rmSync(directory, { recursive: true }));
-  const source = `
-    import { mkdirSync } from 'node:fs';
-    import runTask from ${JSON.stringify(new URL('./verify-worker.js', import.meta.url).href)};
-    export default (task) => {
-      for (let i = 0; i < ${deaths}; i++) {
-        try { mkdirSync(${JSON.stringify(directory)} + '/death-' + i); } catch { continue; }
-        process.exit(1);
-      }
-      return runTask(task);
-    };`;
   const path = join(directory, 'worker.mjs');
   writeFileSync(path, source);
-  return pathToFileURL(path);
+  const real = JSON.stringify(new URL('./verify-worker.js', import.meta.url).href);
+  return { worker: pathToFileURL(path), repair: () => writeFileSync(path, `export { default } from ${real};`) };
 }
 
-test('a thread crash loses no signature', async (context) => {
-  const pool = poolFor(context, dyingWorker(context, 1));
-  assert.deepEqual(await pool.verify(valid(130)), ones(130));
-});
+/** The last two never report a failure, and are found by the deadline. */
+const FAULTY_WORKERS: [string, string, boolean?][] = [
+  ['cannot be loaded', 'import "./missing.js";'],
+  ['throws in a task', 'export default () => { throw new Error("broken"); };'],
+  ['exits in a task', 'export default () => process.exit(1);'],
+  ['exits while it starts', 'process.exit(1);', true],
+  ['hangs', 'export default () => { for (;;); };', true],
+];
 
-test('signatures that crash two threads are abandoned, and the pool keeps running', async (context) => {
-  const pool = poolFor(context, dyingWorker(context, 2));
-  await assert.rejects(pool.verify(valid(10)), { code: 'VERIFY_POOL_FAILED' });
-  assert.deepEqual(await pool.verify(valid(10)), ones(10));
-  assert.equal(pool.ready, true);
-});
+for (const [how, source, isSilent] of FAULTY_WORKERS) {
+  test(`if a thread ${how}, all pending work is rejected, and the pool works again after a pause`, async (context) => {
+    context.mock.timers.enable({ apis: ['setTimeout'] });
+    const { worker, repair } = faultyWorker(context, source);
+    const failures: string[] = [];
+    const pool = poolFor(context, { worker, onFailure: ({ code }) => failures.push(code) });
+    // More tasks than threads, so that some wait in a queue.
+    const work = [pool.verify(valid(130)), pool.hash('sha256', slices(5_000))];
+    const rejected = Promise.all(work.map((one) => assert.rejects(one, { code: 'VERIFY_POOL_FAILED' })));
+    if (isSilent) context.mock.timers.tick(10_000);
+    await rejected;
+    assert.deepEqual([pool.ready, failures], [false, ['VERIFY_POOL_FAILED']]);
+    await assert.rejects(pool.verify(valid(1)), { code: 'VERIFY_POOL_FAILED' });
+
+    repair();
+    context.mock.timers.tick(30_000);
+    assert.equal(pool.ready, true);
+    assert.deepEqual(await pool.verify(valid(130)), ones(130));
+  });
+}

@@ -1,6 +1,6 @@
-import { extname } from 'node:path';
 import { Piscina } from 'piscina';
-import { CodedError } from '../../runtime/errors.ts';
+import { EXTENSION } from '../../runtime/built.ts';
+import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
 import type { SliceAlgorithm } from '../hash/hash-slices.ts';
 import { concatBytes, type Slices } from '../slices.ts';
 import { packedOffsets } from './verify-format.ts';
@@ -20,47 +20,64 @@ const PENDING_BYTES_MAX = 32 * 1024 * 1024;
 /** Idle threads exit after this time, so a node without bursts has none. Starting one takes 50 ms. */
 const IDLE_MS = 30_000;
 
+/** A full queue takes one core about a second. Threads that need this long are stuck. */
+const DEADLINE_MS = 10_000;
+/** After a failure, no thread is started for this long. The cause, such as a limit of tasks, is likely to last. */
+const PAUSE_MS = 30_000;
+
+/** A task allocates little besides its buffers, which are freed only when the young generation is collected. */
+const YOUNG_HEAP_MB = 3;
+
 export interface VerifyPoolOptions {
   /** Maximum number of threads: the cores that the actors leave free. */
   readonly threads: number;
+  /** Called with VERIFY_POOL_FAILED when the pool pauses. */
+  readonly onFailure: (error: CodedError) => void;
   /** The worker module. Tests substitute one that fails. */
   readonly worker?: URL;
 }
 
 /**
+ * A piscina pool of one thread. A larger one starts threads from its own event handlers, where nobody can catch the
+ * error if that fails.
+ */
+interface Lane {
+  readonly pool: Piscina<PoolTask, Uint8Array>;
+  tasks: number;
+}
+
+/**
  * Verifies signatures, by the rule in ed25519/ed25519.ts, and hashes on worker threads. A task of any size costs the
  * caller 0.1 ms and adds 0.3 ms of latency, so small batches are better done in place. The queue is bounded.
+ *
+ * If a thread cannot start, dies or hangs, the pool ends all threads, rejects their work and pauses. The caller then
+ * does the work itself.
  */
 export class VerifyPool {
-  readonly #pool: Piscina<PoolTask, Uint8Array>;
-  readonly #threads: number;
+  readonly #options: VerifyPoolOptions;
+  #lanes: Lane[] = [];
   #pendingItems = 0;
   #pendingBytes = 0;
-  #closed = false;
+  /** Why the pool takes no work: it is paused or closed. */
+  #refusal: CodedError | null = null;
+  #pause: NodeJS.Timeout | undefined;
+  /** Rejects each unfinished batch. */
+  readonly #batches = new Set<(reason: CodedError) => void>();
 
   constructor(options: VerifyPoolOptions) {
-    // The worker is either compiled with this file, or run directly by a Node version that strips types.
-    const worker = options.worker ?? new URL(`./verify-worker${extname(import.meta.url)}`, import.meta.url);
-    this.#threads = Math.max(1, options.threads);
-    this.#pool = new Piscina({
-      filename: worker.href,
-      minThreads: 0,
-      maxThreads: this.#threads,
-      idleTimeout: IDLE_MS,
-      // A thread blocked in Atomics.wait does not notice its termination, and was slower in every measurement.
-      atomics: 'disabled',
-    });
+    this.#options = options;
+    this.#open();
   }
 
-  /** False while the queue is more than half full. */
+  /** False while the pool is paused, or its queue is more than half full. */
   get ready(): boolean {
+    if (this.#refusal !== null) return false;
     return this.#pendingItems < PENDING_ITEMS_MAX / 2 && this.#pendingBytes < PENDING_BYTES_MAX / 2;
   }
 
   /**
    * Like `verifyPacked`. Do not modify the input until the promise settles.
-   * @throws CodedError VERIFY_QUEUE_FULL (nothing was done), VERIFY_POOL_FAILED (a task killed two threads),
-   * VERIFY_POOL_CLOSED
+   * @throws CodedError VERIFY_QUEUE_FULL (nothing was done), VERIFY_POOL_FAILED, VERIFY_POOL_CLOSED
    */
   verify(packed: Uint8Array): Promise<Uint8Array> {
     const offsets = packedOffsets(packed);
@@ -83,9 +100,48 @@ export class VerifyPool {
   }
 
   /** Stops the threads. Unfinished tasks fail with VERIFY_POOL_CLOSED. */
-  async close(): Promise<void> {
-    this.#closed = true;
-    await this.#pool.destroy();
+  close(): Promise<void> {
+    clearTimeout(this.#pause);
+    return this.#shut(new CodedError('VERIFY_POOL_CLOSED', 'The signature verification pool is closed.'));
+  }
+
+  /** No thread starts before it has a task. */
+  #open(): void {
+    const { threads, worker = new URL(`./verify-worker${EXTENSION}`, import.meta.url) } = this.#options;
+    this.#refusal = null;
+    this.#lanes = Array.from({ length: threads }, () => {
+      const pool = new Piscina<PoolTask, Uint8Array>({
+        filename: worker.href,
+        minThreads: 0,
+        maxThreads: 1,
+        idleTimeout: IDLE_MS,
+        // A thread blocked in Atomics.wait does not notice its termination, and was slower in every measurement.
+        atomics: 'disabled',
+        recordTiming: false,
+        resourceLimits: { maxYoungGenerationSizeMb: YOUNG_HEAP_MB },
+      });
+      // A thread that fails while it starts has no task yet, so piscina reports it here.
+      pool.on('error', (error) => this.#fail(error));
+      return { pool, tasks: 0 };
+    });
+  }
+
+  /** Ends the threads, and rejects all unfinished work. */
+  async #shut(reason: CodedError): Promise<void> {
+    this.#refusal = reason;
+    for (const reject of this.#batches) reject(reason);
+    await Promise.allSettled(this.#lanes.splice(0).map(({ pool }) => pool.destroy()));
+  }
+
+  /** Pauses the pool, unless it is already paused or closed. Returns the error for the work that was lost. */
+  #fail(cause: unknown): CodedError {
+    if (this.#refusal !== null) return this.#refusal;
+    const message = `A thread that verifies signatures failed: ${toErrorRecord(cause).message}`;
+    const error = new CodedError('VERIFY_POOL_FAILED', message, { pause_ms: PAUSE_MS }, { cause });
+    void this.#shut(error);
+    this.#pause = setTimeout(() => this.#open(), PAUSE_MS).unref();
+    this.#options.onFailure(error);
+    return error;
   }
 
   /** Runs the items as tasks and concatenates their results. @param taskOf copies a range of the items */
@@ -95,17 +151,27 @@ export class VerifyPool {
     taskMin: number,
     taskOf: (from: number, to: number) => PoolTask,
   ): Promise<Uint8Array> {
-    if (this.#closed) throw closed();
+    if (this.#refusal !== null) throw this.#refusal;
     this.#reserve(items, bytes);
-    const size = Math.min(TASK_ITEMS_MAX, Math.max(taskMin, Math.ceil(items / this.#threads)));
-    const tasks: Promise<Uint8Array>[] = [];
-    for (let from = 0; from < items; from += size)
-      tasks.push(this.#run(() => taskOf(from, Math.min(items, from + size))));
-    // Wait for all tasks even if one fails, because running tasks still count as pending.
-    await Promise.allSettled(tasks);
-    this.#pendingItems -= items;
-    this.#pendingBytes -= bytes;
-    return concatBytes(await Promise.all(tasks));
+    const size = Math.min(TASK_ITEMS_MAX, Math.max(taskMin, Math.ceil(items / this.#lanes.length)));
+    const deadline = setTimeout(() => this.#fail(new Error(`no result within ${DEADLINE_MS} ms`)), DEADLINE_MS);
+    let abort!: (reason: CodedError) => void;
+    const aborted = new Promise<never>((_, reject) => {
+      abort = reject;
+    });
+    this.#batches.add(abort);
+    try {
+      const tasks: Promise<Uint8Array>[] = [];
+      for (let from = 0; from < items; from += size) tasks.push(this.#run(taskOf(from, Math.min(items, from + size))));
+      return concatBytes(await Promise.race([Promise.all(tasks), aborted]));
+    } catch (error) {
+      throw this.#fail(error);
+    } finally {
+      this.#batches.delete(abort);
+      clearTimeout(deadline);
+      this.#pendingItems -= items;
+      this.#pendingBytes -= bytes;
+    }
   }
 
   #reserve(items: number, bytes: number): void {
@@ -120,27 +186,19 @@ export class VerifyPool {
     this.#pendingBytes += bytes;
   }
 
-  /** A task fails only if its thread dies. It is then retried once on another thread. */
-  async #run(newTask: () => PoolTask): Promise<Uint8Array> {
+  /** Takes the first of the least busy lanes, so that a light load keeps only one thread alive. */
+  async #run(task: PoolTask): Promise<Uint8Array> {
+    if (this.#refusal !== null) throw this.#refusal;
+    const lane = this.#lanes.reduce((best, other) => (other.tasks < best.tasks ? other : best));
+    let result: Promise<Uint8Array>;
     try {
-      return await this.#runOnce(newTask());
-    } catch {
-      if (this.#closed) throw closed();
-    }
-    try {
-      return await this.#runOnce(newTask());
+      result = lane.pool.run(task, { transferList: [task.bytes.buffer as ArrayBuffer] });
     } catch (error) {
-      if (this.#closed) throw closed();
-      const message = 'Two threads crashed on the same batch of signatures. See the log for the reason.';
-      throw new CodedError('VERIFY_POOL_FAILED', message, {}, { cause: error });
+      // No thread could be created. Piscina keeps the task, and destroying it would reject a promise that nobody has.
+      this.#lanes.splice(this.#lanes.indexOf(lane), 1);
+      throw this.#fail(error);
     }
+    lane.tasks++;
+    return result.finally(() => lane.tasks--);
   }
-
-  #runOnce(task: PoolTask): Promise<Uint8Array> {
-    return this.#pool.run(task, { transferList: [task.bytes.buffer as ArrayBuffer] });
-  }
-}
-
-function closed(): CodedError {
-  return new CodedError('VERIFY_POOL_CLOSED', 'The signature verification pool is closed.');
 }

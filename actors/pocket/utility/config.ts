@@ -35,7 +35,7 @@ export const utilityConfigSchema = z.strictObject({
     .max(64)
     .optional()
     .describe(
-      'Worker threads for hashing and verifying large batches of transactions; 0 disables them. Default: the number of cores minus 4, up to 8',
+      'Worker threads for hashing and verifying large batches of transactions; 0 disables them. Default: the number of cores minus 4, up to 8, within the limits of a container',
     ),
 });
 

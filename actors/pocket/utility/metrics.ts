@@ -54,6 +54,10 @@ export function utilityMetrics(registry: Registry) {
       'Transaction signature checks, by result: known (cached), valid, invalid',
       'result',
     ),
+    pooledSignatures: counter(
+      'utility_pooled_signatures',
+      'Transaction signatures that were checked on the threads of utility.verify_threads',
+    ),
     verify_seconds: histogram(
       'utility_verify_seconds',
       'Time that the utility thread spends verifying one signature or one batch',

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { systemClock } from '../../../runtime/clock.ts';
 import { joinByteList, splitByteList } from '../chain/encoding/byte-list.ts';
@@ -19,7 +20,7 @@ for (const index of FORGED) transfers[index]![transfers[index]!.length - 20]! ^=
 for (const threads of [0, 2]) {
   test(`hashes and verification results are the same with ${threads} worker threads`, async (t) => {
     const metrics = utilityMetrics(new Registry());
-    const verifier = new Verifier(systemClock, metrics, NETWORK, threads);
+    const verifier = new Verifier({ clock: systemClock, log: pino({ level: 'silent' }) }, metrics, NETWORK, threads);
     t.after(() => verifier.stop());
     const batch = await verifier.hash(splitByteList(joinByteList(transfers)));
     await verifier.decode(batch, () => assert.fail('all can be decoded'));
@@ -37,5 +38,6 @@ for (const threads of [0, 2]) {
       metricName?.endsWith('_count'),
     );
     assert.equal(inPlace!.value, threads === 0 ? 1 : 0);
+    assert.equal((await metrics.pooledSignatures.get()).values[0]!.value, threads === 0 ? 0 : transfers.length);
   });
 }

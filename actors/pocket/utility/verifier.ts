@@ -1,6 +1,6 @@
-import { availableParallelism } from 'node:os';
+import type { Logger } from 'pino';
 import type { Clock } from '../../../runtime/clock.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { verifyPacked } from '../../../wasm/ed25519/ed25519.ts';
 import { VerifyPool } from '../../../wasm/ed25519/verify-pool.ts';
 import { hashSlices } from '../../../wasm/hash/hash-slices.ts';
@@ -27,15 +27,6 @@ const IN_POOL = 10_000;
 const MIN_POOLED_SIGNATURES = 16;
 const MIN_POOLED_HASHES = 512;
 
-/** Cores reserved for p2p, utility, persistence and the database. */
-const ACTOR_CORES = 4;
-/** More threads would only wait for this one. */
-const THREADS_MAX = 8;
-
-function spareCores(): number {
-  return Math.min(THREADS_MAX, Math.max(0, availableParallelism() - ACTOR_CORES));
-}
-
 /** Called for each transaction that fails a check, with its index. */
 type Refuse = (index: number, error: unknown) => void;
 
@@ -47,11 +38,18 @@ export class Verifier {
   /** Undefined if there are no spare cores. */
   readonly #pool: VerifyPool | undefined;
 
-  constructor(clock: Clock, metrics: UtilityMetrics, networkId: string, threads = spareCores()) {
+  constructor(
+    { clock, log }: { clock: Clock; log: Logger },
+    metrics: UtilityMetrics,
+    networkId: string,
+    threads: number,
+  ) {
     this.#clock = clock;
     this.#metrics = metrics;
     this.#networkId = networkId;
-    this.#pool = threads > 0 ? new VerifyPool({ threads }) : undefined;
+    const onFailure = (error: CodedError): void =>
+      log.warn({ error: toErrorRecord(error) }, 'verifying signatures without worker threads for a while');
+    this.#pool = threads > 0 ? new VerifyPool({ threads, onFailure }) : undefined;
   }
 
   async stop(): Promise<void> {
@@ -133,8 +131,10 @@ export class Verifier {
   }
 
   async #verify(packed: Uint8Array, isPooled: boolean): Promise<Uint8Array> {
-    const inPlace = (): Uint8Array => this.#timed(() => verifyPacked(packed));
-    return isPooled ? this.#pool!.verify(packed).catch(inPlace) : inPlace();
+    const verdicts = isPooled ? await this.#pool!.verify(packed).catch(() => null) : null;
+    if (verdicts === null) return this.#timed(() => verifyPacked(packed));
+    this.#metrics.pooledSignatures.inc({}, verdicts.length);
+    return verdicts;
   }
 
   /** @param work returns what it has cost */
