@@ -4,6 +4,8 @@ export const CONFIG_ERRORS = {
     'config.json or a POTOROO_ variable has an unknown key or an invalid value. The message says how to fix it.',
   CONFIG_UNREADABLE:
     'config.json or the file of a POTOROO_ variable cannot be read, or is not JSON (or YAML, for a Byron node).',
+  MEMORY_TOO_SMALL:
+    'The caches or buffers of the configuration are larger than the memory of the machine or container.',
   HOME_MISSING: 'The directory is not a node home: it has no config.json.',
   HOME_EXISTS: 'The directory is already a node home and will not be overwritten.',
   IBC_CONFIG_MISSING: "The IBC relayer's ibc.json does not exist. Create it with `potoroo ibc add-chain`.",

@@ -11,6 +11,8 @@ import { servicerConfigSchema } from '../actors/pocket/servicer/config.ts';
 import { signerConfigSchema } from '../actors/pocket/signer/config.ts';
 import { utilityConfigSchema } from '../actors/pocket/utility/config.ts';
 import { telemetryConfigSchema } from '../actors/telemetry/config.ts';
+import { thisMachine } from '../runtime/machine.ts';
+import { memoryLimits, USUAL_LIMIT_MB } from './machine-defaults.ts';
 
 const file = (standard: string, meaning: string) =>
   z.string().min(1).default(standard).describe(`${meaning}. Relative to the home`);
@@ -30,6 +32,15 @@ export const logSchema = z.strictObject({
     .describe('Log format. `auto` selects `text` on a terminal and `json` (one object per line) elsewhere'),
 });
 
+/** The references show the usual default, whatever machine generates them. */
+const memoryLimit = (key: 'max_heap_mb' | 'max_external_mb') =>
+  z
+    .int()
+    .min(64)
+    .max(65_536)
+    .default(() => memoryLimits(thisMachine().memory_mb)[key])
+    .meta({ default: USUAL_LIMIT_MB });
+
 export const supervisionSchema = z.strictObject({
   stall_timeout_ms: z
     .int()
@@ -37,22 +48,12 @@ export const supervisionSchema = z.strictObject({
     .max(600_000)
     .default(5_000)
     .describe('An actor whose event loop is blocked for this long is restarted'),
-  max_heap_mb: z
-    .int()
-    .min(64)
-    .max(65_536)
-    .default(1_024)
-    .describe(
-      'JavaScript heap limit per actor. An actor that reaches it is restarted. Typical use is tens of MB. Persistence also gets room for the state',
-    ),
-  max_external_mb: z
-    .int()
-    .min(64)
-    .max(65_536)
-    .default(1_024)
-    .describe(
-      'Limit per actor for buffers and WebAssembly memory, which are outside the heap. An actor that exceeds it is restarted. Persistence also gets room for the state',
-    ),
+  max_heap_mb: memoryLimit('max_heap_mb').describe(
+    'JavaScript heap limit per actor. An actor that exceeds it is restarted. Typical use is tens of MB. The default is at most a quarter of the memory. An actor gets more if its caches or the state need it',
+  ),
+  max_external_mb: memoryLimit('max_external_mb').describe(
+    'Limit per actor for buffers and WebAssembly memory, which are outside the heap. An actor that exceeds it is restarted. The default is at most half of the memory. An actor gets more if its buffers or the state need it',
+  ),
   max_restarts: z
     .int()
     .min(1)
@@ -61,7 +62,14 @@ export const supervisionSchema = z.strictObject({
     .describe(
       'Maximum number of crashes of an actor within restart_period_ms. Beyond it, the node exits (chain actors) or the group of the actor backs off',
     ),
-  restart_period_ms: z.int().min(1_000).max(3_600_000).default(60_000).describe('Time window for max_restarts'),
+  restart_period_ms: z
+    .int()
+    .min(1_000)
+    .max(3_600_000)
+    .default(60_000)
+    .describe(
+      'Time window for max_restarts. Only the time in which the actor ran counts, not its starts, stalls and backoff',
+    ),
 });
 
 const upgradeV2Schema = z.strictObject({

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CodedError } from '../runtime/errors.ts';
 import { homeLayout } from '../runtime/files/home-layout.ts';
+import { thisMachine } from '../runtime/machine.ts';
 import { NodeClient } from '../sdk/node/node-client.ts';
 import type { NodeCommand } from './control.ts';
 import { type LocalnetLayout, type LocalnetStatus, type NodeStatus, writeStatus } from './files.ts';
@@ -15,7 +15,7 @@ import { type ChainVerification, verifyNodes } from './verify.ts';
  * Nodes that start at the same time. More would bring each close to its start-up timeouts. Fewer would take longer,
  * because the nodes that are up use the CPU while they wait for the others.
  */
-const MAX_STARTING = 8 * availableParallelism();
+const STARTING_PER_CORE = 8;
 /** A network of this size starts within seconds, and needs no progress lines. */
 const SMALL_NETWORK = 4;
 /** Time for the slowest node to catch up with the fastest. */
@@ -104,7 +104,7 @@ export class Localnet {
         if (length > SMALL_NETWORK) this.#note(`node ${node.number} is up (${++started} of ${length})`);
       }
     };
-    await Promise.all(Array.from({ length: MAX_STARTING }, startNext));
+    await Promise.all(Array.from({ length: STARTING_PER_CORE * thisMachine().cores }, startNext));
   }
 
   /** Executes a `localnet node` command. @throws NODE_NUMBER, NODE_START_FAILED */

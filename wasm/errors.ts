@@ -13,7 +13,7 @@ export const WASM_ERRORS = {
   TRIE_VALUE_INVALID: 'The value of an imported leaf is not a digest.',
   TRIE_WEIGHT_INVALID: 'The weight of a leaf is not an unsigned 64-bit number.',
   VERIFY_POOL_CLOSED: 'Signatures were sent to a pool that is shutting down.',
-  VERIFY_POOL_FAILED: 
+  VERIFY_POOL_FAILED:
     'A thread that verifies signatures could not start, died or hung. Utility does the work itself, and tries the threads again after 30 s.',
   VERIFY_QUEUE_FULL: 'The queue of signatures waiting for verification is full.',
 } as const;

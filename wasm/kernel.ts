@@ -30,20 +30,23 @@ const MULTIPLIES_AND_ADDS = Uint8Array.from([
   0, 32, 0, 253, 20, 32, 1, 253, 20, 32, 2, 253, 20, 253, 135, 2, 253, 33, 0, 11,
 ]);
 
+/** The name under which `shareKernels` leaves its choice for this thread and those that it starts. */
+const CHOSEN_BUILD = 'potoroo:wasm:build';
+
 let simd: boolean | undefined;
 let relaxed: boolean | undefined;
 
 /** The best supported build for kernels that have no relaxed SIMD build. */
 export function vectorBuild(): 'plain' | 'simd' {
   simd ??= WebAssembly.validate(USES_SIMD);
-  return simd ? 'simd' : 'plain';
+  return simd && getEnvironmentData(CHOSEN_BUILD) !== 'plain' ? 'simd' : 'plain';
 }
 
-/**
- * The best supported build, including relaxed SIMD. If the parent thread shared the relaxed build, that one is used.
- */
+/** The best supported build, including relaxed SIMD. If the kernels were shared, it is the one chosen then. */
 export function bestBuild(): Build {
-  relaxed ??= getEnvironmentData(sharedAs('ed25519.relaxed.wasm')) !== undefined || fusesMultiplyAdd();
+  const chosen = getEnvironmentData(CHOSEN_BUILD) as Build | undefined;
+  if (chosen !== undefined) return chosen;
+  relaxed ??= fusesMultiplyAdd();
   return relaxed ? 'relaxed' : vectorBuild();
 }
 
@@ -108,40 +111,16 @@ function reporting(context: { kernel: string; build: Build; call: string }, call
 /**
  * Compiles all kernels for the threads that this one starts later. They share the code, including V8's optimizations,
  * so a restarted actor does not begin with slow code.
- * @throws CodedError KERNEL_MISSING, ADDRESS_SPACE_LIMIT
+ * @param fastest the build to use if it is supported. The result is the one that is used.
+ * @throws CodedError KERNEL_MISSING
  */
-export function shareKernels(): void {
-  requireAddressSpace();
-  compiledModule('ed25519', bestBuild());
+export function shareKernels(fastest: Build = 'relaxed'): Build {
+  const build = { plain: () => 'plain' as const, simd: vectorBuild, relaxed: bestBuild }[fastest]();
+  setEnvironmentData(CHOSEN_BUILD, build);
+  compiledModule('ed25519', build);
   compiledModule('hash', vectorBuild());
   compiledModule('trie', vectorBuild());
-}
-
-/**
- * V8 reserves 10 GB of address space for each kernel instance. A node has about six, and needs room for more when it
- * serves relays or restarts an actor.
- */
-const MIN_ADDRESS_SPACE_GB = 128;
-
-/**
- * Kernels are instantiated on first use, so under a tight limit a node could start and fail much later, or abort while
- * it starts a thread. @throws CodedError ADDRESS_SPACE_LIMIT
- */
-function requireAddressSpace(): void {
-  let limits: string;
-  try {
-    limits = readFileSync('/proc/self/limits', 'utf8');
-  } catch {
-    return;
-  }
-  const limitGb = Math.floor(Number(/^Max address space +(\d+)/m.exec(limits)?.[1] ?? Infinity) / 1e9);
-  if (limitGb >= MIN_ADDRESS_SPACE_GB) return;
-  throw new CodedError(
-    'ADDRESS_SPACE_LIMIT',
-    `The address space is limited to ${limitGb} GB, but a node needs ${MIN_ADDRESS_SPACE_GB} GB, of which it uses little. ` +
-      'Remove the limit (ulimit -v, LimitAS=) and limit resident memory instead (MemoryMax=, a container memory limit).',
-    { limit_gb: limitGb },
-  );
+  return build;
 }
 
 /** Threads started later find the module in their environment instead of compiling it again. */

@@ -1,7 +1,6 @@
 import type { ByronConfig } from '../../config/byron.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import type { GroupSpec } from '../../runtime/supervision/child-spec.ts';
-import { shareKernels } from '../../wasm/kernel.ts';
 import type { ForgeStart } from '../byron/forge/config.ts';
 import { readGenesisFile } from '../byron/genesis-file.ts';
 import type { LegacyStart } from '../byron/legacy/config.ts';
@@ -11,6 +10,7 @@ import type { StorageStart } from '../byron/storage/config.ts';
 import type { TelemetryStart } from '../telemetry/config.ts';
 import type { AdminTarget } from './admin.ts';
 import { backoffGroup, childSpec, restartIntensity } from './child-specs.ts';
+import { prepareMachine } from './machine.ts';
 import { createSupervisor, type ProcessContext, startUnlessStopped } from './supervisor.ts';
 
 /** Without a ledger snapshot, as with copied chunks, storage validates the whole chain before it is ready. */
@@ -37,7 +37,7 @@ export async function startByronNode(options: ByronNodeOptions): Promise<ByronNo
   if (config.ignoredKeys.length > 0) log.info({ keys: config.ignoredKeys }, 'these configuration keys have no effect');
   // Fail before the database is opened, which can take minutes.
   readTopologyFile(config);
-  shareKernels();
+  prepareMachine(log);
   const { text } = readGenesisFile(config.genesis_file, config.requiresMagic, config.genesis_hash);
   const supervisor = createSupervisor(groups(config, text), config, options);
   await startUnlessStopped(supervisor, stopping);

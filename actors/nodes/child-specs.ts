@@ -1,7 +1,6 @@
 import type { NodeConfig } from '../../config/schema.ts';
 import { BUILT, EXTENSION } from '../../runtime/built.ts';
 import type { ChildSpec, GroupSpec } from '../../runtime/supervision/child-spec.ts';
-import { LARGEST_STATE_BYTES } from '../pocket/chain/encoding/sizes.ts';
 
 /** Time for an actor to start and become ready. Persistence may have to wait for its database. */
 const START_TIMEOUT_MS = 120_000;
@@ -28,14 +27,6 @@ const YOUNG_HEAP_MB: Readonly<Record<string, number>> = {
   checkpointer: 3,
 };
 
-/** A heap limit is fixed at a thread's start, and governance can raise max_state_bytes. A limit costs no memory. */
-const STATE_HEAP_MB = Math.floor(Math.min(LARGEST_STATE_BYTES, containerMemoryBytes() / 2) / 2 ** 20);
-
-/** The memory limit of this process's container or service. A heap that outgrows it gets the process killed. */
-function containerMemoryBytes(): number {
-  return process.constrainedMemory() || Number.POSITIVE_INFINITY;
-}
-
 /** @param directory the actor's directory under `actors/` @param dependents those whose state derives from this one */
 export function childSpec(
   { stall_timeout_ms, max_heap_mb, max_external_mb }: NodeConfig['supervision'],
@@ -56,7 +47,7 @@ export function childSpec(
     startTimeoutMs: START_TIMEOUT_MS,
     shutdownMs: SHUTDOWN_MS,
     limits: {
-      maxHeapMb: max_heap_mb + (name === 'persistence' ? STATE_HEAP_MB : 0),
+      maxHeapMb: max_heap_mb,
       youngHeapMb: YOUNG_HEAP_MB[name],
       maxExternalMb: max_external_mb,
       stallMs: stall_timeout_ms,

@@ -1,7 +1,7 @@
 import type { IbcConfig } from '../../config/ibc.ts';
 import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
-import { shareKernels } from '../../wasm/kernel.ts';
 import { backoffGroup, childSpec } from './child-specs.ts';
+import { prepareMachine } from './machine.ts';
 import { createSupervisor, type ProcessContext } from './supervisor.ts';
 
 /**
@@ -15,7 +15,7 @@ export async function startIbcRelayer(
   context: ProcessContext,
 ): Promise<Pick<Supervisor, 'failed' | 'renewLog' | 'stop'>> {
   const { supervision, telemetry, chains, links, poll_interval_ms, max_packet_bytes } = config;
-  shareKernels();
+  prepareMachine(context.log);
   const relayer = childSpec(supervision, 'pocket/ibc-relayer', {
     chains,
     links,

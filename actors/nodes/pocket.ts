@@ -1,17 +1,18 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { PinnedGenesis } from '../../config/genesis-file.ts';
+import { verifyThreads } from '../../config/machine-defaults.ts';
 import { pinGenesisApart } from '../../config/pin-genesis-apart.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { withoutPassword } from '../../runtime/logging/secrets.ts';
+import { thisMachine } from '../../runtime/machine.ts';
 import { startEmbedded } from '../../runtime/postgres/embedded/embedded.ts';
 import { findDataDirectory } from '../../runtime/postgres/embedded/location.ts';
 import { SQL_ROWS_SETTINGS } from '../../runtime/postgres/embedded/settings.ts';
 import { clearLibpqEnvironment } from '../../runtime/postgres/parameters.ts';
 import type { ChildSpec, GroupSpec } from '../../runtime/supervision/child-spec.ts';
 import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
-import { shareKernels } from '../../wasm/kernel.ts';
 import { type Genesis, genesisValidators, maxValidators } from '../pocket/chain/genesis/genesis.ts';
 import { scheduleOf } from '../pocket/chain/governance/activation.ts';
 import { isIbcEnabled } from '../pocket/chain/governance/ibc-feature.ts';
@@ -29,9 +30,11 @@ import type { TelemetryConfig } from '../telemetry/config.ts';
 import type { AdminTarget } from './admin.ts';
 import { backoffGroup, childSpec, restartIntensity } from './child-specs.ts';
 import { HaltWatcher } from './halt-watcher.ts';
+import { prepareMachine } from './machine.ts';
+import { requireMemory, withMemoryNeeds } from './memory-needs.ts';
 import { PeerRequests } from './peer-requests.ts';
 import { withReadinessOf } from './readiness.ts';
-import { relayDrainMs, relayGroups, relayReloader } from './relays.ts';
+import { enabledRoles, relayDrainMs, relayGroups, relayReloader } from './relays.ts';
 import { createSupervisor, type ProcessContext, startUnlessStopped } from './supervisor.ts';
 
 export interface NodeOptions extends ProcessContext {
@@ -64,9 +67,10 @@ export interface RunningNode extends AdminTarget {
  */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { config, home, log } = options;
-  shareKernels();
+  prepareMachine(log);
   const genesisFile = await pinGenesisApart(config.genesis_file);
   // Checked before the database is started.
+  requireMemory(['persistence', 'utility', 'rpc', ...enabledRoles(config)], config, thisMachine());
   const schedule = scheduleOf(genesisFile.genesis, config);
   if (config.signer.remote === '') await checkKey(config.signer);
   const { url, programs, sql_rows } = config.database;
@@ -153,7 +157,8 @@ export function supervisionGroups(
   { config, home, version }: NodeOptions,
   { genesisFile: { source, genesis }, databaseUrl }: DerivedConfig,
 ): GroupSpec[] {
-  const { signer, p2p, consensus, utility, rpc, telemetry, supervision } = config;
+  const { signer, p2p, consensus, rpc, telemetry, supervision } = config;
+  const utility = { ...config.utility, verify_threads: config.utility.verify_threads ?? verifyThreads(thisMachine()) };
   const schedule = scheduleOf(genesis, config);
   const database = { ...config.database, url: databaseUrl };
   const dataDirectory = config.database.url === '' ? findDataDirectory(home) : undefined;
@@ -202,11 +207,12 @@ export function supervisionGroups(
   ];
   const ibc = [{ ...child<CheckpointerStart>('pocket/checkpointer', { networkId, txWindowBlocks }), isOnDemand: true }];
   const observation = [child<TelemetryConfig>('telemetry', telemetry)];
-  return [
+  const groups: GroupSpec[] = [
     { name: 'chain', children: chain, intensity: restartIntensity(supervision), exceeded: { action: 'escalate' } },
     backoffGroup(config, 'ibc', ibc),
     backoffGroup(config, 'api', api),
     ...relayGroups(config, home),
     backoffGroup(config, 'observation', observation),
   ];
+  return withMemoryNeeds(groups, config);
 }

@@ -1,9 +1,9 @@
 import type { NodeConfig } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
+import { thisMachine } from '../../runtime/machine.ts';
 import type { ChildSpec, GroupSpec } from '../../runtime/supervision/child-spec.ts';
 import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
-import { shareKernels } from '../../wasm/kernel.ts';
 import type { FishermanStart } from '../pocket/fisherman/config.ts';
 import { FISHERMAN_ERRORS } from '../pocket/fisherman/errors.ts';
 import type { GatewayStart } from '../pocket/gateway/config.ts';
@@ -13,6 +13,8 @@ import type { ServicerStart } from '../pocket/servicer/config.ts';
 import { servicerProtocol } from '../pocket/servicer/protocol.ts';
 import type { TelemetryConfig } from '../telemetry/config.ts';
 import { backoffGroup, childSpec } from './child-specs.ts';
+import { prepareMachine } from './machine.ts';
+import { requireMemory, withMemoryNeeds } from './memory-needs.ts';
 import { withReadinessOf } from './readiness.ts';
 import { createRoleReloader } from './relay-reload.ts';
 import { createSupervisor, type ProcessContext } from './supervisor.ts';
@@ -52,7 +54,7 @@ export function relayReloader(supervisor: Supervisor, options: RelayRoleOptions)
 }
 
 /** In start order. They stop in reverse, because each is a client of the one before it. */
-function enabledRoles(config: NodeConfig): RelayRole[] {
+export function enabledRoles(config: NodeConfig): RelayRole[] {
   return (['servicer', 'gateway', 'fisherman'] as const).filter((role) => config[role].enabled);
 }
 
@@ -118,7 +120,8 @@ export async function startRelayRole(role: RelayRole, options: RelayRoleOptions)
   if (role === 'fisherman' && config.fisherman.enabled) {
     throw new CodedError('FISHERMAN_ENABLED', FISHERMAN_ERRORS.FISHERMAN_ENABLED);
   }
-  shareKernels();
+  prepareMachine(options.log);
+  requireMemory([role], config, thisMachine());
   const metrics: TelemetryConfig = {
     ...config.telemetry,
     port: config[role].metrics_port,
@@ -126,7 +129,7 @@ export async function startRelayRole(role: RelayRole, options: RelayRoleOptions)
   };
   const observation = backoffGroup(config, 'observation', [childSpec(config.supervision, 'telemetry', metrics)]);
   const served = { servicer: servicerProtocol, gateway: gatewayProtocol, fisherman: undefined }[role];
-  const groups = [groupOf(role, false, config, layout), observation];
+  const groups = withMemoryNeeds([groupOf(role, false, config, layout), observation], config);
   const supervisor = createSupervisor(groups, config, options, served && withReadinessOf(served));
   await supervisor.start();
   const reloadRole = reloaderOf(role, false, supervisor, options);

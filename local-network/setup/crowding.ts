@@ -1,11 +1,11 @@
-import { availableParallelism } from 'node:os';
 import { type NodeConfigInput, nodeConfigSchema } from '../../config/schema.ts';
+import { thisMachine } from '../../runtime/machine.ts';
 
 /**
  * How many times slower than usual the nodes of a local network run, because they share the machine. It is 1 up to four
  * nodes per core, for which the default timeouts have enough margin.
  */
-export function slowdownOf(nodes: number, cores = availableParallelism()): number {
+export function slowdownOf(nodes: number, cores = thisMachine().cores): number {
   return nodes <= 4 * cores ? 1 : Math.ceil(nodes / (2 * cores));
 }
 

@@ -24,6 +24,9 @@ test('the build fails if a bundle names a file that the package lacks', () => {
   check('new URL(`./wor\\\nker#{EXTENSION2}`,\nmoduleUrl);new URL("threads/worker.js",BUILT);new URL(url,base)');
   assert.throws(() => check('new URL("./worker.cjs",import.meta.url)'), /names dist\/threads\/worker\.cjs/);
   assert.throws(() => check('new URL(given??"./other.js",moduleUrl)'), /names dist\/threads\/other\.js/);
-  assert.throws(() => check('new URL("cli/worker.js",BUILT)'), /names dist\/cli\/worker\.js, which is not in the package/);
+  assert.throws(
+    () => check('new URL("cli/worker.js",BUILT)'),
+    /names dist\/cli\/worker\.js, which is not in the package/,
+  );
   assert.throws(() => check('new URL(`./worker#{extname(moduleUrl)}`,moduleUrl)'), /computes the name of a file/);
 });

@@ -4,11 +4,12 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { CodedError, hasCode } from '../../errors.ts';
+import { thisMachine } from '../../machine.ts';
 import type { Binaries } from './binaries.ts';
 import type { ServerLocation } from './location.ts';
 import { type ProgramContext, readLastError, spawnProgram, waitForExit } from './program.ts';
 import { isServerOn, isSocketListening } from './server-process.ts';
-import { measureSharedMemory, serverSettings } from './settings.ts';
+import { serverSettings } from './settings.ts';
 import { readSmallFile, withHandle } from './untrusted-files.ts';
 
 /** Crash recovery replays at most max_wal_size of WAL, which takes seconds on a slow disk. */
@@ -57,9 +58,8 @@ export async function launch(context: ServerContext): Promise<ChildProcess> {
 
 function spawnServer(context: ServerContext): ChildProcess {
   const { binaries, location } = context;
-  const platform = { version: binaries.version, system: process.platform, sharedMemoryBytes: measureSharedMemory() };
   const settings = Object.entries({
-    ...serverSettings(platform),
+    ...serverSettings(binaries.version, thisMachine()),
     ...context.settings,
     unix_socket_directories: location.socket,
   });

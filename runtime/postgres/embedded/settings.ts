@@ -1,4 +1,4 @@
-import { accessSync, constants, statfsSync } from 'node:fs';
+import type { Machine } from '../../machine.ts';
 
 /** Small memory, short commits, no network. They are passed on the command line, so they follow the node's version. */
 const SETTINGS: Readonly<Record<string, string>> = {
@@ -30,38 +30,19 @@ const SETTINGS: Readonly<Record<string, string>> = {
 export const SQL_ROWS_SETTINGS: Readonly<Record<string, string>> = { shared_buffers: '256MB' };
 
 /** Parallel queries can exhaust the 64 MB that containers get by default. */
-const MIN_SHARED_MEMORY_BYTES = 256 * 2 ** 20;
+const MIN_SHARED_MEMORY_MB = 256;
 
-export interface ServerPlatform {
-  /** The major version of PostgreSQL. */
-  readonly version: number;
-  readonly system: NodeJS.Platform;
-  /** Free space in /dev/shm. */
-  readonly sharedMemoryBytes: number;
-}
-
-/** The settings of the embedded server. */
-export function serverSettings({ version, system, sharedMemoryBytes }: ServerPlatform): Record<string, string> {
+/** The settings of the embedded server. @param version the major version of PostgreSQL */
+export function serverSettings(version: number, { platform, shared_memory_mb }: Machine): Record<string, string> {
   return {
     ...SETTINGS,
     // Saves three worker processes per node; its reads hit the cache.
     ...(version >= 18 && { io_method: 'sync' }),
     // On macOS, fsync leaves the data in the cache of the drive.
-    ...(system === 'darwin' && { wal_sync_method: 'fsync_writethrough' }),
+    ...(platform === 'darwin' && { wal_sync_method: 'fsync_writethrough' }),
     // mmap uses files in the data directory instead of /dev/shm.
-    ...(system === 'linux' && {
-      dynamic_shared_memory_type: sharedMemoryBytes < MIN_SHARED_MEMORY_BYTES ? 'mmap' : 'posix',
+    ...(platform === 'linux' && {
+      dynamic_shared_memory_type: shared_memory_mb < MIN_SHARED_MEMORY_MB ? 'mmap' : 'posix',
     }),
   };
-}
-
-/** Free bytes in /dev/shm; 0 if it is missing or read-only. */
-export function measureSharedMemory(): number {
-  try {
-    accessSync('/dev/shm', constants.W_OK);
-    const { bavail, bsize } = statfsSync('/dev/shm');
-    return bavail * bsize;
-  } catch {
-    return 0;
-  }
 }

@@ -1,0 +1,37 @@
+/** The defaults of configuration keys that depend on the machine. docs/operate/machine.md lists them. */
+import type { Machine } from '../runtime/machine.ts';
+import { NODE_ADDRESS_SPACE_GB } from '../wasm/address-space.ts';
+
+/** Cores reserved for p2p, utility, persistence and the database. */
+const ACTOR_CORES = 4;
+/** More threads would only wait for utility. */
+const MAX_VERIFY_THREADS = 8;
+/** A thread takes about 15 MB, so the pool stays within an eighth of the memory. */
+const MEMORY_MB_PER_THREAD = 128;
+/** A thread has two kernel instances. */
+const ADDRESS_SPACE_GB_PER_THREAD = 22;
+
+/** The default of `utility.verify_threads`. */
+export function verifyThreads({ cores, memory_mb, address_space_gb }: Machine): number {
+  const spareGb = (address_space_gb ?? Infinity) - NODE_ADDRESS_SPACE_GB;
+  const fitting = Math.min(
+    cores - ACTOR_CORES,
+    memory_mb / MEMORY_MB_PER_THREAD,
+    spareGb / ADDRESS_SPACE_GB_PER_THREAD,
+  );
+  return Math.max(0, Math.min(MAX_VERIFY_THREADS, Math.floor(fitting)));
+}
+
+const MIN_LIMIT_MB = 64;
+/** The default of both limits from 4 GiB of memory on. */
+export const USUAL_LIMIT_MB = 1_024;
+
+/**
+ * The defaults of `supervision`. One actor may take three quarters of the memory, so that the supervisor restarts it
+ * before the kernel kills the node. The Helm chart has the same rule in templates/_config.tpl.
+ */
+export function memoryLimits(memoryMb: number): { max_external_mb: number; max_heap_mb: number } {
+  const share = (divisor: number): number =>
+    Math.min(USUAL_LIMIT_MB, Math.max(MIN_LIMIT_MB, Math.floor(memoryMb / divisor)));
+  return { max_external_mb: share(2), max_heap_mb: share(4) };
+}
