@@ -12,6 +12,7 @@ import { BIN, type Poll, retryUntil } from '../support/command.ts';
 import { type Fixture, startBackend } from '../support/relays/fixture.ts';
 import { RunningProcess } from '../support/running-command.ts';
 import { runScenario } from '../support/scenario.ts';
+import { step } from '../support/step.ts';
 
 const LIMIT_MS = 90_000;
 const BODIES = new Map([
@@ -72,9 +73,9 @@ async function run(fixture: Fixture, networkBin: string, gatewayBin: string): Pr
   await stop();
 }
 
-await runScenario('compatibility', async (fixture) => {
-  console.log('released gateway, current servicers');
-  await run(fixture, BIN, RELEASED);
-  console.log('current gateway, released servicers');
-  await run(fixture, RELEASED, BIN);
-});
+await runScenario('compatibility', (fixture) =>
+  Promise.all([
+    step('released gateway, current servicers', () => run(fixture, BIN, RELEASED)),
+    step('current gateway, released servicers', () => run(fixture, RELEASED, BIN)),
+  ]),
+);

@@ -1,4 +1,4 @@
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createKey, type KeyInfo } from '../../actors/pocket/keys/keystore.ts';
 import { chooseAdditionalPorts } from '../../local-network/ports.ts';
@@ -10,24 +10,45 @@ import { anvil } from './clients.ts';
 import { ManagedProcess } from './managed-process.ts';
 
 export const SERVICE = '0021';
+/** Everybody is staked for it, and it has no backend until a test configures one. */
+export const STREAM_SERVICE = '0022';
 /** The usual development accounts of Ethereum nodes. */
 export const MNEMONIC = 'test test test test test test test test test test test junk';
 const APPLICATION_STAKE_UPOKT = '1500000000000';
 const SERVICER_STAKE_UPOKT = '15000000000';
 /** The stake, and fees of claims and proofs. */
 const SERVICER_FUNDS_UPOKT = '15100000000';
-/** The session length. Its windows leave time for a servicer that is slow, or that is killed and restarted. */
-export const SESSION = 20;
+const SERVICERS = 3;
+export const BLOCK_MS = 500;
+/** The session length in blocks. Its windows leave ten seconds for a servicer that is killed and restarted. */
+export const SESSION = 24;
 /** The longest that a session may take on a busy machine. */
 export const SESSION_MS = 120_000;
-export const SESSION_PARAMS = {
-  blocks_per_session: String(SESSION),
-  claim_window_open_offset: '2',
-  claim_window_close_offset: String(SESSION - 3),
-  proof_window_close_offset: String(SESSION - 3),
-  // An unstaking actor stays until its last claim is settled.
-  app_unstaking_blocks: String(4 * SESSION),
-  servicer_unstaking_blocks: String(4 * SESSION),
+
+/** The parameters for sessions of this many blocks, with the longest windows that they allow. */
+export function sessionParams(blocks: number): Record<string, string> {
+  return {
+    blocks_per_session: String(blocks),
+    session_grace: '2',
+    claim_window_open_offset: '2',
+    claim_window_close_offset: String(blocks - 3),
+    proof_window_close_offset: String(blocks - 3),
+    // An unstaking actor stays until its last claim is settled.
+    app_unstaking_blocks: String(4 * blocks),
+    servicer_unstaking_blocks: String(4 * blocks),
+  };
+}
+
+const GENESIS = {
+  block_interval_ms: BLOCK_MS,
+  empty_block_interval_ms: BLOCK_MS,
+  params: {
+    ...sessionParams(SESSION),
+    // Every relay must be in a claim, whether its session has very many or only one.
+    target_num_relays: '1000000000',
+    message_claim_fee: '1',
+    message_proof_fee: '1',
+  },
 };
 
 export interface ServicerHome {
@@ -51,15 +72,6 @@ export interface Deployment {
   readonly gatewayHome: string;
 }
 
-interface DeploymentOptions {
-  readonly validators?: string;
-  readonly servicers?: number;
-  /** Further genesis parameters. */
-  readonly params?: Readonly<Record<string, string>>;
-  /** Further services of every servicer, by service ID. */
-  readonly services?: Readonly<Record<string, { readonly url: string }>>;
-}
-
 /** @param genesis replaces entries of a local network's genesis file. @param options of `potoroo localnet` */
 export async function startNetwork(fixture: Fixture, genesis: object, ...options: string[]): Promise<LocalNetwork> {
   const network = LocalNetwork.withGenesis(join(fixture.directory, 'net'), genesis, ...options);
@@ -69,20 +81,19 @@ export async function startNetwork(fixture: Fixture, genesis: object, ...options
   return network;
 }
 
-export async function createDeployment(fixture: Fixture, options: DeploymentOptions): Promise<Deployment> {
+/** Resolves once a relay has reached the backend. */
+export async function createDeployment(fixture: Fixture, validators: string): Promise<Deployment> {
   const { directory } = fixture;
-  // Every relay must be in a claim, even when a slow machine makes the sessions long.
-  const params = { ...SESSION_PARAMS, target_num_relays: '1000000000', ...options.params };
-  const network = await startNetwork(fixture, { params }, '--validators', options.validators ?? '1', '--no-fisherman');
+  const network = await startNetwork(fixture, GENESIS, '--validators', validators, '--no-relays');
   const [backendPort, gatewayPort, ...servicerPorts] = await chooseAdditionalPorts(
     network.nodes.map(({ ports }) => ports),
-    (options.servicers ?? 2) + 2,
+    SERVICERS + 2,
   );
   const backendUrl = `http://127.0.0.1:${backendPort}`;
   const command = [anvil(), '--port', String(backendPort), '--block-time', '1', '--mnemonic', MNEMONIC];
   const backend = new ManagedProcess(fixture, command, { log: join(directory, 'anvil.log'), url: backendUrl });
-  const services = { [SERVICE]: { url: backendUrl }, ...options.services };
-  const serviceIds = Object.keys(services).join(',');
+  const services = { [SERVICE]: { url: backendUrl } };
+  const serviceIds = `${SERVICE},${STREAM_SERVICE}`;
   const nodeUrl = network.node(1).rpc_url;
   const payers = listPayers(network);
 
@@ -93,22 +104,45 @@ export async function createDeployment(fixture: Fixture, options: DeploymentOpti
     await stakeServicer(network, payers[index]!, key, serviceIds, `http://127.0.0.1:${port}`, '--output', output);
     return { home, address: key.address, output };
   };
-  const homes = await Promise.all(servicerPorts.map(createServicer));
+  const gatewayHome = join(directory, 'gateway');
+  const payer = payers.at(-1)!;
+  const stakeApplication = async (): Promise<void> => {
+    const { address: delegate } = await createKey(homeLayout(gatewayHome).gatewayKeys, { unencrypted: true });
+    await submit(network, 'application', 'stake', payer, APPLICATION_STAKE_UPOKT, serviceIds);
+    await submit(network, 'application', 'delegate', payer, delegate);
+  };
+  const [homes] = await Promise.all([Promise.all(servicerPorts.map(createServicer)), stakeApplication()]);
   const servicers = homes.map(({ home }, index) =>
     createRole(fixture, 'servicer', home, { port: servicerPorts[index]!, node_url: nodeUrl, services }),
   );
-
-  const gatewayHome = join(directory, 'gateway');
-  const payer = payers.at(-1)!;
-  const { address: delegate } = await createKey(homeLayout(gatewayHome).gatewayKeys, { unencrypted: true });
-  await submit(network, 'application', 'stake', payer, APPLICATION_STAKE_UPOKT, serviceIds);
-  await submit(network, 'application', 'delegate', payer, delegate);
-  const applications = [{ address: /[0-9a-f]{40}/.exec(payer)![0] }];
+  const applications = [{ address: /[0-9a-f]{40}(?=\.json$)/.exec(payer)![0] }];
   const gateway = createRole(fixture, 'gateway', gatewayHome, { port: gatewayPort!, node_url: nodeUrl, applications });
 
+  // A stake counts only from the next session.
+  const firstSession = SESSION * (Math.floor((await network.height(1)) / SESSION) + 1);
   await Promise.all([backend, ...servicers, gateway].map((one) => one.start()));
+  await network.reaches(firstSession, [1]);
   const url = `http://127.0.0.1:${gatewayPort}/v1/${SERVICE}`;
+  const request = { method: 'POST', body: '{"jsonrpc":"2.0","id":1,"method":"eth_gasPrice"}' };
+  await until('the first relay', async () => (await fetch(url, request)).ok, SESSION_MS);
   return { network, backend, servicers, homes, gateway, url, backendUrl, gatewayHome };
+}
+
+/** Replaces the settings of one service, and reloads the process. @param role the gateway, or a servicer's index */
+export function configureService(deployment: Deployment, role: 'gateway' | number, id: string, settings: object): void {
+  const isGateway = role === 'gateway';
+  const file = homeLayout(isGateway ? deployment.gatewayHome : deployment.homes[role]!.home).config;
+  const config = JSON.parse(readFileSync(file, 'utf8'));
+  const section = isGateway ? config.gateway : config.servicer;
+  section.services = { ...section.services, [id]: settings };
+  writeFileSync(file, JSON.stringify(config));
+  (isGateway ? deployment.gateway : deployment.servicers[role]!).reload();
+}
+
+/** Changes a parameter as its owner, and returns the height of that transaction. */
+export async function changeParameter(network: LocalNetwork, name: string, value: string): Promise<number> {
+  const { owner } = network.status.governance!;
+  return (await network.json('governance', 'change-parameter', owner, name, value, '--wait')).height;
 }
 
 /** Writes the role's section to a home that has its keys. The process is not started yet. */
@@ -121,12 +155,6 @@ export function createRole(
   writeFileSync(homeLayout(home).config, JSON.stringify({ [role]: section }));
   const options = { log: `${home}.log`, url: `http://127.0.0.1:${section.port}/v1/health` };
   return new ManagedProcess(fixture, [process.execPath, BIN, role, 'start', '--home', home], options);
-}
-
-/** Waits until a relay reaches the backend. A stake counts only from the next session. */
-export async function waitForFirstSession({ url }: Deployment): Promise<void> {
-  const request = { method: 'POST', body: '{"jsonrpc":"2.0","id":1,"method":"eth_gasPrice"}' };
-  await until('the first session', async () => (await fetch(url, request)).ok, SESSION_MS);
 }
 
 /** The key files of the network's funded accounts. */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Random, seededRandom } from '../../runtime/random.ts';
-import { type Deployment, SESSION } from './deployment.ts';
+import { BLOCK_MS, type Deployment, SESSION } from './deployment.ts';
 import type { Failure } from './requests.ts';
 
 const KINDS = ['backend', 'servicer', 'gateway', 'node', 'stall'] as const;
@@ -13,10 +13,10 @@ export interface Outage {
   readonly toMs: number;
 }
 
-const LONGEST_PAUSE_MS = 4_000;
-const MAX_DOWNTIME_MS = 2_000;
+const LONGEST_PAUSE_MS = 4 * BLOCK_MS;
+const MAX_DOWNTIME_MS = 2 * BLOCK_MS;
 /** Long enough for claims to be made meanwhile, and shorter than the servicer's timeout. */
-const STALL_MS = 6_000;
+const STALL_MS = 7 * BLOCK_MS;
 
 /** Kills and restarts each part in turn, at seeded times. It also suspends the backend. */
 export async function injectFaults(deployment: Deployment, seed: number, count: number): Promise<Outage[]> {
@@ -61,7 +61,7 @@ async function killAndStart(deployment: Deployment, kind: Kind, random: Random):
 const EXPLAINS: Readonly<Record<Kind, (failure: Failure) => boolean>> = {
   gateway: ({ what }) => what.startsWith('connection: '),
   backend: ({ what }) => what.startsWith('502 ') && what.includes('GATEWAY_NO_ANSWER'),
-  // A read is retried on the other servicer.
+  // A read is retried on another servicer.
   servicer: ({ what, writes }) => writes && what.startsWith('502 ') && what.includes('GATEWAY_NO_ANSWER'),
   node: () => false,
   stall: () => false,

@@ -12,6 +12,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { readHistory } from '../../actors/pocket/fisherman/io/history-file.ts';
 import { LogChain, type TestCall } from '../../actors/pocket/gateway/testing/log-chain.ts';
+import type { Earning } from '../../actors/pocket/miner/core/earnings.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import { BIN, potoroo } from '../support/command.ts';
@@ -108,7 +109,12 @@ await runScenario('fisherman', async (fixture) => {
   await network.until('settled reports', () => readHistory(home.reports).totals.reports >= 9);
   await network.until('the card of the liar counts', () => readScore(network, servicers[2]!.address));
   const before = await readBalances();
-  await network.advances(2 * SESSION_BLOCKS);
+  const from = await network.height(1);
+  const isPaidSince = ({ service, state, settle_height }: Earning): boolean =>
+    service === SERVICE && state === 'paid' && Number(settle_height) > from;
+  await network.until('a settled claim of each servicer', () =>
+    network.nodes.every(({ number }) => readEarnings(network.home(number).relays).sessions.some(isPaidSince)),
+  );
   const pay = (await readBalances()).map((balance, i) => balance - before[i]!);
   const scores = await Promise.all(servicers.map(({ address }) => readScore(network, address)));
   const { totals, finished } = readHistory(home.reports);

@@ -16,7 +16,7 @@ import { potoroo } from '../support/command.ts';
 import { listenLocally } from '../support/http.ts';
 import { startBackend } from '../support/relays/fixture.ts';
 import { runScenario } from '../support/scenario.ts';
-import { createRole, listPayers, SERVICE, SESSION_PARAMS, stakeServicer, startNetwork } from './deployment.ts';
+import { createRole, listPayers, SERVICE, sessionParams, stakeServicer, startNetwork } from './deployment.ts';
 
 /** Two relayers of one servicer on Valkey, under load: the claiming one is killed, and then Valkey. See README.md. */
 
@@ -25,7 +25,7 @@ const CLIENTS = 4;
 const GENESIS = {
   block_interval_ms: 250,
   empty_block_interval_ms: 500,
-  params: { ...SESSION_PARAMS, proof_requirement_threshold: '1' },
+  params: { ...sessionParams(20), proof_requirement_threshold: '1' },
 };
 
 /** Hands each connection to the next port that accepts it. */

@@ -9,13 +9,12 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { callOf } from '../../actors/pocket/gateway/testing/three-servicers.ts';
 import { chooseAdditionalPorts } from '../../local-network/ports.ts';
 import { seededRandom } from '../../runtime/random.ts';
 import { postJson } from '../support/http.ts';
 import { RelayWorld } from '../support/relays/relay-world.ts';
 import { runScenario } from '../support/scenario.ts';
-import { anvil, installJavaScriptClients, startClient } from './clients.ts';
+import { anvil, callEthereum, installJavaScriptClients, startClient } from './clients.ts';
 import { ManagedProcess } from './managed-process.ts';
 
 const CONTRACT = `0x${'c'.repeat(40)}`;
@@ -68,10 +67,8 @@ class Backend {
     await world.servicer(number, url, { services: { '0021': { url, ws_url, backend_batch: 1 } } });
   }
 
-  async call(method: string, ...params: unknown[]) {
-    const { result, error } = await (await postJson(this.url, callOf(method, params))).json();
-    assert.equal(error, undefined, method);
-    return result;
+  call(method: string, ...params: unknown[]) {
+    return callEthereum(this.url, method, ...params);
   }
 
   follow(steps: readonly Step[], lag: number): Promise<void> {

@@ -1,77 +1,99 @@
-/** `npm run test:e2e -- subscriptions -- [--sessions 10]`: long connections across sessions. See README.md. */
+/** Checks long connections across sessions and killed servicers. See README.md. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import type { RequestListener } from 'node:http';
+import type { ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { until } from '../support/command.ts';
-import { startBackend } from '../support/relays/fixture.ts';
-import { runScenario } from '../support/scenario.ts';
-import { installJavaScriptClients, startClient } from './clients.ts';
-import { createDeployment, SERVICE, SESSION, SESSION_MS, waitForFirstSession } from './deployment.ts';
+import { fetchText } from '../support/http.ts';
+import { type Fixture, startBackend } from '../support/relays/fixture.ts';
+import { startClient } from './clients.ts';
+import {
+  changeParameter,
+  configureService,
+  type Deployment,
+  SESSION,
+  SESSION_MS,
+  STREAM_SERVICE,
+} from './deployment.ts';
 
-const STREAM_SERVICE = '0022';
-const STREAM_EVENTS = 60;
-const EVENT_INTERVAL_MS = 1_000;
+/** The gateway's timeout for a request, and a servicer's by default. A stream must outlive both. */
+const TIMEOUT_MS = 10_000;
+const STREAM_BLOCKS = 2 * SESSION;
+const EVENT_INTERVAL_MS = 500;
 /** Long enough for blocks to be missed if the gateway waited for the servicer's return. */
 const DOWNTIME_MS = 3_000;
+/** A session change can move the subscriptions to a servicer that has had its turn. */
+const MAX_KILLS = 9;
 
-const { values: flags } = parseArgs({ options: { sessions: { type: 'string', default: '10' } } });
+/** The backend sends each event only when the client has the one before, so a relay that buffers them never ends. */
+async function checkStream(fixture: Fixture, deployment: Deployment): Promise<void> {
+  let stream: ServerResponse | undefined;
+  const backendUrl = await startBackend(fixture, (request, response) => {
+    if (request.url !== '/events') return void response.end();
+    stream = response.writeHead(200, { 'content-type': 'text/event-stream' });
+    stream.write('data: 0\n\n');
+  });
+  for (const index of deployment.homes.keys()) configureService(deployment, index, STREAM_SERVICE, { url: backendUrl });
+  configureService(deployment, 'gateway', STREAM_SERVICE, { timeout_ms: TIMEOUT_MS });
+  const { network } = deployment;
+  const url = deployment.url.replace(/\w+$/, STREAM_SERVICE);
+  await until('the service of the stream', async () => (await fetch(url)).ok, SESSION_MS);
 
-/** Each event carries the time at which it was sent. */
-const sendEvents: RequestListener = async (request, response) => {
-  if (request.url !== '/events') return void response.end();
-  response.writeHead(200, { 'content-type': 'text/event-stream' });
-  for (let i = 0; i < STREAM_EVENTS; i++) {
-    response.write(`data: ${Date.now()}\n\n`);
-    await sleep(EVENT_INTERVAL_MS);
-  }
-  response.end();
-};
-
-async function readStream(url: string): Promise<void> {
-  const response = await fetch(url);
-  const delaysMs: number[] = [];
+  const last = (await network.height(1)) + STREAM_BLOCKS;
+  const response = await fetch(`${url}/events`, { signal: AbortSignal.timeout(2 * SESSION_MS) });
+  assert.equal(response.status, 200);
+  let [sent, received] = ['data: 0\n\n', ''];
+  let events = 1;
   for await (const chunk of response.body!.pipeThrough(new TextDecoderStream())) {
-    for (const [, sentMs] of chunk.matchAll(/data: (\d+)/g)) delaysMs.push(Date.now() - Number(sentMs));
+    received += chunk;
+    if (received !== sent) continue;
+    await sleep(EVENT_INTERVAL_MS);
+    if ((await network.height(1)) >= last) stream!.end();
+    else {
+      const event = `data: ${events++}\n\n`;
+      sent += event;
+      stream!.write(event);
+    }
   }
-  console.log(`stream: ${delaysMs.length} events, the slowest after ${Math.max(...delaysMs)} ms`);
-  assert.equal(delaysMs.length, STREAM_EVENTS);
-  assert.ok(Math.max(...delaysMs) < EVENT_INTERVAL_MS, 'an event waited for the next one');
+  assert.ok(stream!.writableEnded, 'the stream was cut off');
+  assert.equal(received, sent);
+  console.log(`stream: ${events} events, each before the next was sent`);
 }
 
-async function countMoves(gatewayHome: string, cause: string): Promise<number> {
+async function countMoves({ gatewayHome }: Deployment, cause: string): Promise<number> {
   const url = readFileSync(homeLayout(gatewayHome).partMetricsAddress('gateway'), 'utf8').trim();
-  const text = await (await fetch(`${url}/metrics`)).text();
+  const text = await fetchText(`${url}/metrics`);
   return Number(new RegExp(`subscription_moves_total\\{[^}]*cause="${cause}"[^}]*\\} (\\d+)`).exec(text)?.[1] ?? 0);
 }
 
-installJavaScriptClients();
-await runScenario('subscriptions', async (fixture) => {
-  const deployment = await createDeployment(fixture, {
-    servicers: 3,
-    params: { servicers_per_session: '2' },
-    services: { [STREAM_SERVICE]: { url: await startBackend(fixture, sendEvents) } },
-  });
-  const { network, servicers, url, backendUrl, gatewayHome } = deployment;
-  await waitForFirstSession(deployment);
+export async function checkSubscriptions(
+  fixture: Fixture,
+  deployment: Deployment,
+  { sessions }: { readonly sessions: number },
+): Promise<void> {
+  const { network, servicers, url, backendUrl } = deployment;
   const clients = startClient(fixture, [process.execPath, 'subscriptions.js', url.replace('http', 'ws'), backendUrl]);
   clients.child.stdout!.pipe(process.stdout);
-  await Promise.race([once(clients.child.stdout!, 'data'), clients.exit]);
-  const last = (await network.height(1)) + Number(flags.sessions) * SESSION;
-  await readStream(`${url.replace(SERVICE, STREAM_SERVICE)}/events`);
+  await Promise.all([
+    Promise.race([once(clients.child.stdout!, 'data'), clients.exit]),
+    // Three servicers share two seats, so that subscriptions must move at session changes.
+    changeParameter(network, 'servicers_per_session', '2'),
+  ]);
+  const last = (await network.height(1)) + sessions * SESSION;
+  await checkStream(fixture, deployment);
   // Which servicer has the subscriptions is not known, so each is killed in turn.
-  for (const servicer of servicers) {
+  for (let kills = 0; kills < servicers.length || (await countMoves(deployment, 'failure')) === 0; kills++) {
+    assert.ok(kills < MAX_KILLS, 'no kill hit a subscription');
+    const servicer = servicers[kills % servicers.length]!;
     await servicer.end('SIGKILL');
     await sleep(DOWNTIME_MS);
     await servicer.start();
   }
-  await until(`height ${last}`, async () => (await network.height(1)) >= last, Number(flags.sessions) * SESSION_MS);
+  await until(`height ${last}`, async () => (await network.height(1)) >= last, sessions * SESSION_MS);
   clients.child.stdin!.end();
   assert.equal(await clients.exit, 0);
-  const [session, failure] = [await countMoves(gatewayHome, 'session'), await countMoves(gatewayHome, 'failure')];
+  const [session, failure] = [await countMoves(deployment, 'session'), await countMoves(deployment, 'failure')];
   console.log(`the subscriptions moved ${session} times at a session change, and ${failure} times after a kill`);
-  assert.ok(failure > 0, 'no kill hit a subscription');
-});
+}

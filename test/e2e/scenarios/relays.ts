@@ -8,10 +8,10 @@ const WEB3_PY = preparation('web3-py', 'dist/test/relays/clients.js', 'installPy
 export const RELAY_SCENARIOS: readonly Scenario[] = [
   {
     name: 'relays',
-    summary: 'viem, ethers and web3.py call an Ethereum node through a gateway, while every part is killed',
+    summary: 'viem, ethers and web3.py use a gateway, with crashes, bad servicers, filters and subscriptions',
     when: [...RELAYS, ...pocket('miner/', 'utility/core/relays/')],
     command: ['dist/test/relays/main.js'],
-    short: { seconds: 180, cpuSeconds: 180, args: ['--sessions', '2', '--blows', '5', ...FIXED_SEED] },
+    short: { seconds: 220, cpuSeconds: 135, args: ['--sessions', '2', '--blows', '5', ...FIXED_SEED] },
     full: { seconds: 600 },
     needs: [python],
     prepare: [ETHEREUM_CLIENTS, WEB3_PY],
@@ -34,15 +34,6 @@ export const RELAY_SCENARIOS: readonly Scenario[] = [
     needs: [valkey],
   },
   {
-    name: 'subscriptions',
-    summary: 'Subscriptions and streams survive session changes and killed servicers',
-    when: RELAYS,
-    command: ['dist/test/relays/subscriptions.js'],
-    short: { seconds: 150, cpuSeconds: 150, args: ['--sessions', '3'] },
-    full: { seconds: 300 },
-    prepare: [ETHEREUM_CLIENTS],
-  },
-  {
     name: 'reorganizations',
     summary: 'Clients get exactly the canonical logs from Ethereum nodes that lag, reorganize and fail',
     when: RELAYS,
@@ -52,19 +43,12 @@ export const RELAY_SCENARIOS: readonly Scenario[] = [
     prepare: [ETHEREUM_CLIENTS],
   },
   {
-    name: 'quality',
-    summary: 'The gateway avoids a bad servicer, and filters survive a killed one',
-    when: RELAYS,
-    command: ['dist/test/relays/quality.js'],
-    short: { seconds: 180, cpuSeconds: 180 },
-    prepare: [ETHEREUM_CLIENTS],
-  },
-  {
     name: 'mining',
     summary: 'Relay mining logs a tenth of the relays, and pays for all',
     when: [...pocket('miner/', 'chain/relays/', 'utility/core/relays/'), 'test/relays/', 'test/support/relays/'],
     command: ['dist/test/relays/mining.js'],
-    short: { seconds: 320, cpuSeconds: 512 },
+    short: { seconds: 110, cpuSeconds: 55, args: ['--sessions', '12'] },
+    full: { seconds: 350 },
   },
   {
     name: 'fisherman',

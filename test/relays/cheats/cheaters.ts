@@ -97,7 +97,8 @@ export class Cheaters {
 
     await this.#reaches(windows.claimOpen);
     const claims: [Served, TestKey][] = [[truth, honest], ...lies.map(({ lie, key }): [Served, TestKey] => [lie, key])];
-    for (const [served, key] of claims) await this.#mustPass(claimOf(served, key), key, windows.claimClose);
+    // All at once, because on a busy machine the window could close before the last one's turn.
+    await Promise.all(claims.map(([served, key]) => this.#mustPass(claimOf(served, key), key, windows.claimClose)));
     const foreign = { ...truth, claimId: { ...truth.claimId, servicer: otherService.address } };
     await this.#mustFail(
       'a claim of another servicer',
@@ -111,9 +112,11 @@ export class Cheaters {
     await this.#reaches(windows.proofOpen);
     const seed = (await this.#chain.beacon(windows.proofOpen - 1n))!;
     await this.#mustPass(truth.prove(seed, honest), honest, windows.proofClose);
-    for (const { how, lie, key } of lies) {
-      await this.#mustFail(`the proof of a servicer that ${how}`, lie.prove(seed, key), key, windows.proofClose);
-    }
+    await Promise.all(
+      lies.map(({ how, lie, key }) =>
+        this.#mustFail(`the proof of a servicer that ${how}`, lie.prove(seed, key), key, windows.proofClose),
+      ),
+    );
     await this.#mustFail('a late claim', claimOf(truth, honest), honest, windows.proofClose);
     await this.#reaches(windows.lastSettlement);
     return splitPayment(priceOfUnits(units + 1n, this.#rules)).servicer;

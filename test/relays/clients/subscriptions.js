@@ -12,7 +12,11 @@ const CONTRACT = `0x${'c'.repeat(40)}`;
 /** PUSH1 1, PUSH0, PUSH0, LOG1: emits one log for every call. */
 const CODE = '0x60015f5fa1';
 const SEND_INTERVAL_MS = 200;
-const SETTLE_MS = 5_000;
+const SETTLE_MS = 30_000;
+
+async function settle(isDone) {
+  for (let waitedMs = 0; waitedMs < SETTLE_MS && !isDone(); waitedMs += SEND_INTERVAL_MS) await sleep(SEND_INTERVAL_MS);
+}
 
 const [gatewayUrl, backendUrl] = process.argv.slice(2);
 const backend = createPublicClient({ transport: http(backendUrl), cacheTime: 0 });
@@ -42,10 +46,13 @@ while (isSending) {
   await backend.request({ method: 'eth_sendTransaction', params: [{ from, to: CONTRACT }] });
   await sleep(SEND_INTERVAL_MS);
 }
-const head = Number(await backend.getBlockNumber());
-await sleep(SETTLE_MS);
+// The last transaction may be in the next block.
+const head = Number(await backend.getBlockNumber()) + 2;
+const isAtHead = () => Object.values(received).every(({ heads }) => heads.at(-1) >= head);
+await settle(isAtHead);
 
 const emitted = (await backend.getLogs({ address: CONTRACT, fromBlock: 0n })).map((log) => log.transactionHash);
+await settle(() => Object.values(received).every(({ logs }) => logs.length >= emitted.length));
 for (const [library, { heads, logs }] of Object.entries(received)) {
   const consecutive = heads.map((_, i) => heads[0] + i);
   assert.deepEqual(heads, consecutive, `${library} missed or repeated a head`);
