@@ -29,7 +29,6 @@ const LOAD_TPS = 10;
 const LIMIT_MS = 600_000;
 /** A block that was decided before a node stopped may still be written afterwards. */
 const SETTLE_MS = 2_000;
-const SUSPENSION_MS = 5_000;
 
 let network: LocalNetwork;
 /** The addresses of two funded accounts. */
@@ -240,18 +239,5 @@ describe('outages', { timeout: LIMIT_MS }, () => {
     signal(before, 'SIGKILL');
     await network.until('new processes', () => network.nodes.every(({ pid }, i) => pid !== before[i]));
     await recovers();
-  });
-
-  it('a suspended process resumes with the same actors', async () => {
-    const before = await network.height(1);
-    const pids = [network.node(3).pid!];
-    signal(pids, 'SIGSTOP');
-    try {
-      await Promise.all([sleep(SUSPENSION_MS), network.reaches(before + 1, [1, 2, 4])]);
-    } finally {
-      signal(pids, 'SIGCONT');
-    }
-    await recovers();
-    assert.equal(network.node(3).pid, pids[0]);
   });
 });

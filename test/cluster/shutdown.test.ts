@@ -13,7 +13,7 @@ import { LocalNetwork } from '../support/networks/local-network.ts';
 test('a local network stops on Ctrl-C, resumes where it stopped, and traces a transfer once a node records traces', {
   timeout: 600_000,
 }, async (t) => {
-  let network = LocalNetwork.quick(join(temporaryDirectory(), 'network'), '--no-relays');
+  let network = LocalNetwork.quick(join(temporaryDirectory(), 'network'), '--validators', '2', '--no-relays');
   t.after(() => network.end());
   await network.allRunning();
   await network.reaches(1);

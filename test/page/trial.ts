@@ -369,9 +369,12 @@ interface AxeResult {
 
 /** The serious and critical violations that axe finds. */
 async function findAccessibilityViolations(page: Page): Promise<string[]> {
-  // Injected through the debugger, because the page's Content Security Policy blocks other scripts.
-  await page.evaluate(axe);
-  const { violations } = (await page.evaluate('axe.run()')) as AxeResult;
+  // Injected through the debugger, because the page's Content Security Policy blocks other scripts. A change of view
+  // keeps it.
+  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe);
+  // Describing and transferring the elements that pass would take longer than the checks.
+  const run = "axe.run({ resultTypes: ['violations'] }).then(({ violations }) => ({ violations }))";
+  const { violations } = (await page.evaluate(run)) as AxeResult;
   return violations
     .filter(({ impact }) => impact === 'serious' || impact === 'critical')
     .map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`);

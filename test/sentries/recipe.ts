@@ -19,7 +19,7 @@ function blocksOf(language: string): string[] {
   );
 }
 
-test('a running validator is hidden as the manual says, and votes while either sentry is frozen or dead', async (t) => {
+test('a running validator is hidden as the manual says, and votes while a sentry is frozen', async (t) => {
   const directory = temporaryDirectory();
   const options = ['--validators', '2', '--full-nodes', '2', '--no-relays'];
   const network = LocalNetwork.quick(join(directory, 'network'), ...options);
@@ -60,18 +60,11 @@ test('a running validator is hidden as the manual says, and votes while either s
     assert.ok(!JSON.stringify(shown).includes(validatorId), `node ${number} shows the validator`);
   }
 
+  // Unlike the sentries that `generations` kills, a frozen one keeps its connections open.
   const frozen = network.node(SENTRY_A).pid!;
   process.kill(frozen, 'SIGSTOP');
   await makesBlocks().finally(() => process.kill(frozen, 'SIGCONT'));
   await network.until('the sentry is back', async () => (await reasons()) === '');
-
-  await network.control('kill', SENTRY_B);
-  await makesBlocks();
-  assert.equal(await reasons(), `route: SENTRY_UNREACHABLE ${addresses[1]}`);
-  await network.control('kill', SENTRY_A);
-  await network.until('the lost quorum', async () => /SENTRY_UNREACHABLE.*NO_QUORUM/.test(await reasons()));
-  await network.control('start', SENTRY_B);
-  await makesBlocks();
 });
 
 test('a new validator joins a local network behind a sentry as the manual says', async (t) => {

@@ -20,7 +20,7 @@ export const NETWORK_SCENARIOS: readonly Scenario[] = [
   },
   {
     name: 'sentries',
-    summary: 'A validator is hidden as the manual says, and votes while either sentry is frozen or dead',
+    summary: 'A validator is hidden as the manual says, and votes while a sentry is frozen',
     when: [...BROADCAST, 'test/sentries/', 'docs/operate/sentries.md'],
     command: [SPEC_REPORTER, 'dist/test/sentries/recipe.js'],
     short: { seconds: 80, cpuSeconds: 80 },
