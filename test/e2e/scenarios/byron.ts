@@ -17,18 +17,19 @@ const PYTHON_CARDANO = preparation('python-cardano', PEERS, 'installPythonCardan
 export const BYRON_SCENARIOS: readonly Scenario[] = [
   {
     name: 'byron-schedule',
-    summary: 'Byron leaders take their slots in turn',
+    summary: 'Byron leaders miss almost none of their slots, while one is down for an epoch',
     when: [...BYRON, 'test/storm/byron/'],
     command: ['dist/test/storm/byron/main.js', 'turns'],
     short: { seconds: 320, cpuSeconds: 65, args: ['--slots', '300'] },
     full: { seconds: 540, args: ['--nodes', '7'] },
+    coveredBy: 'byron-crashes',
   },
   {
     name: 'byron-crashes',
-    summary: 'Byron leaders are killed while they make blocks',
+    summary: 'Byron leaders are killed while they make blocks, and take their turns again',
     when: [...BYRON, 'test/storm/byron/'],
     command: ['dist/test/storm/byron/main.js', 'blows'],
-    short: { seconds: 30, cpuSeconds: 30, args: ['--blows', '5', ...FIXED_SEED] },
+    short: { seconds: 25, cpuSeconds: 18, args: ['--blows', '5', ...FIXED_SEED] },
     full: { seconds: 200 },
   },
   {

@@ -31,7 +31,8 @@ export interface StoppedNetwork {
 
 /**
  * Runs a new network for some slots. In the middle of each, it submits a transfer to the first node and calls `act`.
- * Finally every transfer must be committed, the chains must be equal, and each block must be by its slot's leader.
+ * It then goes on until every node has included a transfer in a block of its own. Finally every transfer must be
+ * committed, the chains must be equal, and each block must be by its slot's leader.
  */
 export async function runNetwork(
   directory: string,
@@ -51,6 +52,16 @@ export async function runNetwork(
       await pay(network, slot, report);
       await act(network, slot - first);
     }
+    const end = Number(network.slot);
+    const haveAllForged = async (): Promise<boolean> => {
+      const slot = Number(network.slot) + 1;
+      await untilMiddle(network, slot);
+      await pay(network, slot, report);
+      return network.members.every(({ node }) =>
+        forgedBlocks(node.status.log).some((block) => block.slot > end && block.items > 0 && block.level === 'info'),
+      );
+    };
+    await until('every node includes a transfer in its turn', haveAllForged, SETTLE_MS);
     const settled = async (): Promise<boolean> => {
       const [member] = network.current;
       if (member) await network.repeat(member).catch(() => undefined);
@@ -107,9 +118,15 @@ function genesisKeyOf({ node }: LocalnetNode, magic: number): string {
   return hashKey(readLeaderCredentials(forge!.key_file, forge!.certificate_file, magic).genesisKey);
 }
 
+/** The entries of a node's log about its own blocks. The level is `warn` if the node did not adopt the block. */
+function forgedBlocks(log: string): { slot: number; items: number; level: string }[] {
+  // The last line may be incomplete.
+  const lines = readFileSync(log, 'utf8').split('\n').slice(0, -1);
+  return lines.filter((line) => line.includes('"forged a block')).map((line) => JSON.parse(line));
+}
+
 /** The slots for which a node's log shows more than one forged block. */
 function signedTwice(log: string): string[] {
-  const lines = readFileSync(log, 'utf8').split('\n');
-  const slots = lines.filter((line) => line.includes('"forged a block')).map((line) => JSON.parse(line).slot as number);
+  const slots = forgedBlocks(log).map(({ slot }) => slot);
   return slots.filter((slot, index) => slots.indexOf(slot) < index).map((slot) => `slot ${slot} was signed for twice`);
 }
