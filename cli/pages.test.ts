@@ -15,8 +15,8 @@ function words(line: string): string[] {
 
 /** What is wrong with a command line; null if it could be run. */
 async function fault(line: string): Promise<string | null> {
-  let command: Command = await program();
   let rest = words(line).slice(1);
+  let command: Command = await program(rest[0]);
   for (;;) {
     const next: Command | undefined = command.commands.find((one) => one.name() === rest[0]);
     if (!next) break;

@@ -5,6 +5,7 @@ import { parseOptions } from './options.ts';
 import { type Job, planJobs } from './plan.ts';
 import { formatSummary } from './report.ts';
 import type { Scenario } from './scenario.ts';
+import { SCENARIOS } from './scenarios.ts';
 import { CAPACITY_PER_CORE, findFailures } from './schedule.ts';
 import { type Conditions, simulate } from './testing/virtual-machine.ts';
 
@@ -94,6 +95,12 @@ test('the run names what it had no time for, and fails if that is more than a qu
   assert.deepEqual(failures, ['2 of 4 scenarios were left out, which is more than a quarter']);
 });
 
+test('a long scenario does not take the time that the others need to keep the run within the quarter', async () => {
+  const rows: Row[] = [['long', 300, 2], ...busy('a', 'b', 'c')];
+  assert.equal((await play(rows, { budgetSeconds: 400 })).timeline, 'a 0-100, b 100-200, c 200-300');
+  assert.match((await play(rows, { budgetSeconds: 2_000 })).timeline, /^long 0-300, a 300-400/);
+});
+
 test('a failure that cannot be repeated in time stays a failure', async () => {
   for (const budgetSeconds of [100, 150]) {
     const { failures } = await play(busy('a'), { faults: { a: ['fail'] }, budgetSeconds });
@@ -161,5 +168,14 @@ test('any run keeps to its budget and its cores, repeats alone, and accounts for
       else if (outcome !== 'left out') assert.notDeepEqual(faults[job.name], []);
     }
   });
-  await fc.assert(property, { seed: Number(process.env.SEED ?? 1) });
+  await fc.assert(property);
+});
+
+test('a machine that takes half as long again accepts a good commit, also with cold caches', async () => {
+  // The phases before the scenarios take up to 15 of the 84 minutes there.
+  const conditions = { slowdown: 1.5, budgetSeconds: 69 * 60, preparationSeconds: 80 };
+  for (let rotation = 0; rotation < SCENARIOS.length; rotation++) {
+    const { results } = await simulate(planJobs(SCENARIOS, parseOptions([]), { changes: [], rotation }), conditions);
+    assert.deepEqual(findFailures(results, true), [], `rotation ${rotation}`);
+  }
 });

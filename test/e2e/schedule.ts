@@ -32,13 +32,17 @@ export interface Machine {
 export const CAPACITY_PER_CORE = 120;
 /** An idle network still takes memory, so this bounds how many run at once. */
 const MIN_LOAD = 40;
+/** The share of the scenarios that a strict run may leave out. */
+const MAX_LEFT_OUT = 1 / 4;
+/** A slow machine takes half as long again, and gaps in the schedule add to that. */
+const SLOW_PACE = 2;
 const NOT_RUN = { seconds: 0, cpuSeconds: 0 };
 
 /**
  * Runs the jobs and their preparations in order, as many at once as the cores allow.
- * @param repeatsFailures a task that fails runs once more, alone, before anything else
+ * @param isStrict a task that fails runs once more, alone, before anything else
  */
-export async function runJobs(jobs: readonly Job[], machine: Machine, repeatsFailures: boolean): Promise<Result[]> {
+export async function runJobs(jobs: readonly Job[], machine: Machine, isStrict: boolean): Promise<Result[]> {
   const capacity = CAPACITY_PER_CORE * machine.cores;
   const results = new Map<Task, Result>();
   const firstFailures = new Map<Task, Exit>();
@@ -58,7 +62,7 @@ export async function runJobs(jobs: readonly Job[], machine: Machine, repeatsFai
     firstFailures.delete(task);
     const { outcome, reason } = classify(exit, timeoutSeconds < task.limitSeconds);
     if (first === undefined) {
-      if (outcome === 'failed' && repeatsFailures) firstFailures.set(task, exit);
+      if (outcome === 'failed' && isStrict) firstFailures.set(task, exit);
       else finish(task, outcome, { ...exit, reason });
     } else if (outcome === 'passed') {
       finish(task, 'flaky', { ...exit, reason: `first run: ${first.reason}` });
@@ -86,11 +90,28 @@ export async function runJobs(jobs: readonly Job[], machine: Machine, repeatsFai
     return !results.has(task) && !running.has(task) && !firstFailures.has(task);
   }
 
+  function loadOf({ cpuSeconds, seconds }: Task): number {
+    return Math.min(Math.max(Math.round((100 * cpuSeconds) / seconds), MIN_LOAD), 100 * machine.cores);
+  }
+
+  /**
+   * The waiting jobs that may start. Near the deadline, one long job could take the time of many short ones, and a strict
+   * run would fail by their number. So it waits until enough short ones have started.
+   */
+  function findEligible(): Job[] {
+    const waiting = jobs.filter(isWaiting);
+    const leftOut = jobs.filter((job) => results.get(job)?.outcome === 'left out').length;
+    const neededCount = waiting.length + leftOut - Math.floor(MAX_LEFT_OUT * jobs.length);
+    if (!isStrict || neededCount <= 0) return waiting;
+    const costOf = (job: Job): number => (SLOW_PACE * job.seconds * loadOf(job)) / (100 * machine.cores);
+    const needed = waiting.toSorted((a, b) => costOf(a) - costOf(b)).slice(0, neededCount);
+    const spareSeconds = needed.reduce((left, job) => left - costOf(job), machine.secondsLeft());
+    return waiting.filter((job) => needed.includes(job) || costOf(job) <= spareSeconds);
+  }
+
   function startNext(): void {
     const repeats = [...firstFailures.keys()].filter((task) => !running.has(task));
-    const next = jobs.filter(isWaiting).map((job) => job.preparations.find((task) => !results.has(task)) ?? job);
-    const loadOf = ({ cpuSeconds, seconds }: Task): number =>
-      Math.min(Math.max(Math.round((100 * cpuSeconds) / seconds), MIN_LOAD), 100 * machine.cores);
+    const next = findEligible().map((job) => job.preparations.find((task) => !results.has(task)) ?? job);
     const waiting = [
       ...repeats.map((task) => ({ task, seconds: task.seconds, load: capacity })),
       ...[...new Set(next)].filter(isWaiting).map((task) => ({ task, seconds: task.seconds, load: loadOf(task) })),
@@ -129,7 +150,7 @@ export function findFailures(results: readonly Result[], isStrict: boolean): str
     .map(({ task, outcome, reason }) => `${task.name} ${outcome}: ${reason}`);
   const scenarios = results.filter(({ task }) => !task.isPreparation);
   const leftOut = scenarios.filter(({ outcome }) => outcome === 'left out').length;
-  if (isStrict && leftOut > scenarios.length / 4) {
+  if (isStrict && leftOut > MAX_LEFT_OUT * scenarios.length) {
     failures.push(`${leftOut} of ${scenarios.length} scenarios were left out, which is more than a quarter`);
   }
   return failures;

@@ -2,13 +2,15 @@ import type { Scenario } from '../scenario.ts';
 import { INSTALLATION, SLOW_FILES } from '../slow-files.ts';
 import { PRODUCT } from './common.ts';
 
+const MANUAL = 'test/cluster/manual.test.ts';
+
 export const FILE_SCENARIOS: readonly Scenario[] = [
   {
     name: 'modules',
     summary: 'The slow test files of single modules',
     when: [...PRODUCT, 'test/ibc/ledger.test.ts', 'test/raintree/', 'test/simulation/', 'test/sql/', 'test/upgrade/'],
     files: SLOW_FILES,
-    short: { seconds: 340, cpuSeconds: 544 },
+    short: { seconds: 370, cpuSeconds: 680 },
   },
   {
     name: 'node',
@@ -27,6 +29,21 @@ export const FILE_SCENARIOS: readonly Scenario[] = [
     ],
     files: ['test/node/'],
     except: INSTALLATION,
-    short: { seconds: 210, cpuSeconds: 336 },
+    short: { seconds: 210, cpuSeconds: 370 },
+  },
+  {
+    name: 'manual',
+    summary: 'The commands of the README and the manual, pasted into a shell beside a local network',
+    when: [
+      'cli/',
+      'local-network/',
+      MANUAL,
+      'README.md',
+      'docs/localnet.md',
+      'docs/operate/governance.md',
+      'docs/operate/validator.md',
+    ],
+    files: [MANUAL],
+    short: { seconds: 30, cpuSeconds: 47 },
   },
 ];
