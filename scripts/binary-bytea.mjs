@@ -30,6 +30,8 @@ export const BYTEA_EDITS = [
     columns.forEach(x => b.i16(x.type === 17 ? 1 : 0))
     return b.end()`,
   ],
+  // The driver stores each serialized value in place of the parameter, so a retry would turn `true` into 'f'.
+  ['parameters[i] = x =', 'x ='],
   // A copy, so that a value does not keep the socket's buffer in memory.
   [
     '? null\n        : query.isRaw === true',

@@ -17,3 +17,11 @@ test('bytea values survive the binary format, which a prepared statement uses fo
   await sql`set bytea_output = 'escape'`;
   await echo(large);
 });
+
+test('a statement that the driver repeats has the same parameters', async () => {
+  const sql = server.connect('public');
+  const echo = async () => ({ ...(await sql`select ${true}::bool as flag, ${sql.json({ a: 1 })}::jsonb as json`)[0] });
+  const first = await echo();
+  await sql`deallocate all`;
+  assert.deepEqual([first, await echo()], new Array(2).fill({ flag: true, json: { a: 1 } }));
+});
