@@ -1,8 +1,10 @@
+import { refuseDebugSignal } from '../runtime/debugger.ts';
 import { program } from './program.ts';
 import { reportError } from './terminal/terminal.ts';
 
 /** The entry point of the `potoroo` command. */
 
+refuseDebugSignal();
 // Some container runtimes start processes with a umask of 0. No file or directory of a node may be world-writable.
 process.umask(process.umask(0o077) | 0o002);
 // Errors outside the command's own promise chain also end in a coded line.

@@ -20,10 +20,10 @@ export async function pinGenesisApart(name: string): Promise<PinnedGenesis> {
     () => false,
   );
   // If the child fails, parsing here either succeeds or throws the error that explains it.
-  return (isLarge ? await pinInChild(name) : null) ?? pinGenesis(name);
+  return (isLarge ? await pinInChild(name).catch(() => null) : null) ?? pinGenesis(name);
 }
 
-function pinInChild(name: string): Promise<PinnedGenesis | null> {
+async function pinInChild(name: string): Promise<PinnedGenesis | null> {
   const child = fork(new URL(`./pin-genesis-process${EXTENSION}`, import.meta.url), [name], {
     execArgv: [],
     serialization: 'advanced',

@@ -1,4 +1,6 @@
 /** The entry point of the process that `pinGenesisApart` starts. Its argument is the file. */
+import { refuseDebugSignal } from '../runtime/debugger.ts';
 import { pinGenesis } from './genesis-file.ts';
 
+refuseDebugSignal();
 process.send!(pinGenesis(process.argv[2]!), () => process.disconnect());

@@ -2,6 +2,7 @@ import { createServer } from 'node:http';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { Logger } from 'pino';
 import manifest from '../package.json' with { type: 'json' };
+import { refuseDebugSignal } from '../runtime/debugger.ts';
 import { toErrorRecord } from '../runtime/errors.ts';
 import { listenHttp } from '../runtime/http/listen.ts';
 import { createLog, type LogLevel, logTo } from '../runtime/logging/logging.ts';
@@ -21,6 +22,7 @@ interface Flags {
 const MAX_HEALTH_CONNECTIONS = 32;
 
 async function run({ namespace, healthHost: host, healthPort: port, logLevel, json }: Flags): Promise<void> {
+  refuseDebugSignal();
   const log = json ? createLog('operator', { level: logLevel }) : textLog(logLevel);
   const cluster = new Cluster(namespace);
   const controller = new Controller(cluster, log);

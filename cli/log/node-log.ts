@@ -1,7 +1,8 @@
 import type { Logger } from 'pino';
 import type { NodeConfig } from '../../config/schema.ts';
+import { openLog } from '../../runtime/logging/destination.ts';
 import { LogForwarder } from '../../runtime/logging/log-forwarder.ts';
-import { createLog, type LogLevel, logTo, openLog, reopen, reopenLog } from '../../runtime/logging/logging.ts';
+import { createLog, type LogLevel, logTo, reopen, reopenLog, reportLoss } from '../../runtime/logging/logging.ts';
 import { colorize, plain } from './format-line.ts';
 import { TextLog } from './text-log.ts';
 
@@ -28,17 +29,17 @@ export function openNodeLog(config: LogConfig): NodeLog {
     const log = createLog('main', config.file === '' ? { level: config.level } : config);
     return { log, relay: undefined, renew: (level) => reopenLog(log, level), close: () => undefined };
   }
-  const destination = openLog(config.file || undefined);
+  const destination = openLog(config.file || undefined, (lines) => reportLoss(log, lines));
   // Node takes NO_COLOR and terminals without colour support into account.
   const hasColours = config.file === '' && process.stderr.isTTY === true && process.stderr.hasColors();
   const text = new TextLog((line) => destination.write(line), hasColours ? colorize : plain);
-  const log = logTo('main', config.level, { write: (line) => text.take(line) });
+  const log: Logger = logTo('main', config.level, { write: (line) => text.take(line) });
   return {
     log,
     relay: new LogForwarder((line, lost) => text.take(line, lost)),
     renew(level) {
       log.level = level;
-      if (config.file !== '') reopen(destination, log);
+      reopen(destination, log);
     },
     close: () => text.flush(),
   };

@@ -1,6 +1,6 @@
 /**
  * Handles SIGHUP in a server process without exiting. Log rotation sends the signal. So does a terminal that is
- * closed, after which writes to it fail and are ignored.
+ * closed, after which writes to it fail and are ignored. Scripts that were written for nginx send SIGUSR1 instead.
  */
 export function onHangup(renew: () => void): void {
   const ignore = (): void => undefined;
@@ -10,4 +10,5 @@ export function onHangup(renew: () => void): void {
     }
     renew();
   });
+  process.on('SIGUSR1', () => renew());
 }

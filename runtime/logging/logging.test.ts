@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { constants, existsSync, openSync, readFileSync, readSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setImmediate as turn } from 'node:timers/promises';
+import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { forwardedLog, LogForwarder } from './log-forwarder.ts';
 import { createLog, reopenLog } from './logging.ts';
@@ -30,6 +31,35 @@ test('while the disk is full, the log buffers the oldest megabyte and reports ho
   assert.ok(statSync(file).size < 1_100_000);
   assert.deepEqual([written[0].line, written.at(-2).msg], [0, 'there is room again']);
   assert.equal(written.at(-1).lines + written.length - 2, lines);
+});
+
+test('a reader that pauses costs the lines beyond the buffer, and gets the others whole without a further line', async () => {
+  const file = join(temporaryDirectory(), 'pipe');
+  execFileSync('mkfifo', [file]);
+  const logs = ['a', 'b'].map((actor) => createLog(actor, { level: 'info', file }));
+  const lines = 3_000;
+  for (let line = 0; line < lines; line++)
+    for (const log of logs) log.info({ line, text: 'é'.repeat(400) }, 'much to say');
+  const reader = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
+  const chunks: Buffer[] = [];
+  const readAll = (): string => Buffer.concat(chunks).toString();
+  for (let reports = 0; reports < logs.length; await sleep(5)) {
+    const chunk = Buffer.alloc(65_536);
+    try {
+      chunks.push(chunk.subarray(0, readSync(reader, chunk)));
+      reports = readAll().split('log lines were lost').length - 1;
+    } catch (error) {
+      assert.equal((error as NodeJS.ErrnoException).code, 'EAGAIN');
+    }
+  }
+  const written = readAll()
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  assert.equal(
+    written.reduce((sum, { lines: lost = 1 }) => sum + lost, 0),
+    logs.length * lines,
+  );
 });
 
 test('lines that the main thread cannot keep up with are dropped and counted', () => {
