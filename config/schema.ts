@@ -67,9 +67,7 @@ export const supervisionSchema = z.strictObject({
     .min(1_000)
     .max(3_600_000)
     .default(60_000)
-    .describe(
-      'Time window for max_restarts. Only the time in which the actor ran counts, not its starts, stalls and backoff',
-    ),
+    .describe('Time window for max_restarts. Time in which the actor was stalled or down does not count'),
 });
 
 const upgradeV2Schema = z.strictObject({

@@ -52,6 +52,7 @@ const statusSchema: z.ZodType<ActorStatus> = z.object({
   heap_bytes: figure,
   external_bytes: figure,
   // Nodes that run an older version do not report these.
+  live_heap_bytes: figure.default(null),
   delay_ms: figure.default(null),
   waiting: figure.default(null),
 });

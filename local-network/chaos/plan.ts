@@ -4,8 +4,8 @@ import type { Fault } from '../../runtime/supervision/child-spec.ts';
 
 /** The actors that chaos can kill. */
 export const CHAOS_ACTORS = ['signer', 'persistence', 'p2p', 'utility', 'consensus', 'rpc', 'telemetry'] as const;
-/** Faults that crash an actor from the inside, as a bug would. */
-export const ACTOR_FAULTS = ['throw', 'loop', 'memory', 'exit'] as const satisfies readonly Fault[];
+/** Faults that crash an actor as a bug or a limit of the machine would. */
+export const ACTOR_FAULTS = ['throw', 'loop', 'memory', 'heap', 'exit', 'start'] as const satisfies readonly Fault[];
 /** Signals that kill a node, suspend it for a few seconds, or shut it down gracefully. */
 export const NODE_FAULTS = ['SIGKILL', 'SIGSTOP', 'SIGTERM'] as const;
 export const CHAOS_MODES = ['actors', 'nodes', 'all'] as const;

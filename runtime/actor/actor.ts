@@ -54,7 +54,7 @@ export interface Context<P extends Protocol, C> {
   observe(): Promise<Observation[]>;
   /** Present only if tracing is enabled. */
   readonly tracer?: Tracer | undefined;
-  /** Sets how far this actor may exceed the supervisor's limit for buffers, for data whose size it bounds itself. */
+  /** Sets how far this actor may exceed the supervisor's memory limits, for data whose size it bounds itself. */
   reserveMemory?(bytes: number): void;
   /** Crashes this actor when its state cannot safely continue. It takes no further message, and is restarted. */
   fail(error: unknown): void;

@@ -2,7 +2,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { ErrorRecord } from '../errors.ts';
 import type { LogLevel, LogOptions } from '../logging/logging.ts';
 import type { Protocol } from '../messaging/protocol.ts';
-import type { Fault } from '../supervision/child-spec.ts';
+import type { ThreadFault } from '../supervision/child-spec.ts';
 import type { TracingOptions } from '../tracing/span.ts';
 import type { ActorDefinition } from './actor.ts';
 
@@ -28,6 +28,8 @@ export interface WorkerStart {
   readonly quarantine: readonly Quarantined[];
   /** The heartbeat interval of its event loop. */
   readonly beatMs: number;
+  /** The limit of its live heap. */
+  readonly maxHeapMb: number;
   /** Absent if tracing is disabled. */
   readonly tracing?: TracingOptions | undefined;
 }
@@ -113,8 +115,10 @@ export interface WorkerControl {
   /** Resolves when the other end has responded. It is not named `bind`, because comlink reserves that name. */
   connect(binding: PortBinding): Promise<Outcome<void>>;
   ready(): Promise<Outcome<void>>;
+  /** Records a heartbeat now. */
+  beat(): void;
   /** Makes the thread crash after it has responded. */
-  inject(fault: Exclude<Fault, 'terminate'>): Promise<Outcome<void>>;
+  inject(fault: ThreadFault): Promise<Outcome<void>>;
   /** Sets the log level and reopens the log file. */
   renewLog(level: LogLevel): Promise<Outcome<void>>;
   reconfigure(config: unknown): Promise<Outcome<void>>;

@@ -8,7 +8,7 @@ const message = (type: number, from = 'rpc') => ({ from, op: OP.ask, type, finge
 
 function boxed(): { memory: SharedArrayBuffer; box: FlightRecorder } {
   const memory = createRecorderMemory();
-  return { memory, box: new FlightRecorder(memory, NAMES) };
+  return { memory, box: new FlightRecorder(memory, NAMES, 1_024) };
 }
 
 test('actor statistics are available before the first heartbeat and after each one', () => {

@@ -22,8 +22,9 @@ const HEAD = {
   delayMs: 8,
   waiting: 9,
   reserved: 10,
+  liveHeap: 11,
 };
-const HEAD_FIELDS = 11;
+const HEAD_FIELDS = 12;
 
 /** Offsets within a slot. */
 const SLOT = { sequence: 0, atMs: 1, from: 2, op: 3, type: 4, fingerprint: 5, state: 6 };
@@ -66,8 +67,9 @@ export class FlightRecorder {
   #running = 0;
 
   /** @param names the names of all possible senders. The reader needs the same list. */
-  constructor(memory: SharedArrayBuffer, names: readonly string[]) {
+  constructor(memory: SharedArrayBuffer, names: readonly string[], maxHeapMb = Number.POSITIVE_INFINITY) {
     this.#box = new Float64Array(memory);
+    this.#box[HEAD.heapLimit] = maxHeapMb * 2 ** 20;
     this.#names = new Map(names.map((name, index) => [name, index]));
   }
 
@@ -77,13 +79,21 @@ export class FlightRecorder {
     const box = this.#box;
     box[HEAD.beatMs] = nowMs;
     box[HEAD.heap] = heap.used_heap_size;
-    box[HEAD.heapLimit] = heap.heap_size_limit;
     box[HEAD.external] = heap.external_memory;
     box[HEAD.cpuSeconds] = cpuSeconds;
     // The delay decays by half with each heartbeat, so a reader that polls less often still sees a long one.
     box[HEAD.delayMs] = Math.max(lateMs, box[HEAD.delayMs]! / 2);
     box[HEAD.waiting] = waiting;
     box[HEAD.beats]!++;
+  }
+
+  get heapLimitBytes(): number {
+    return heapLimitOf(this.#box);
+  }
+
+  /** Records the size of the heap after a full garbage collection. */
+  recordLiveHeap(bytes: number): void {
+    this.#box[HEAD.liveHeap] = bytes;
   }
 
   /** See `Context.reserveMemory`. */
@@ -155,9 +165,12 @@ export interface RecorderReading {
   /** The time of the last heartbeat, or 0 before the first. */
   readonly beatMs: number;
   readonly heapBytes: number;
+  /** The heap after the last full garbage collection, or 0 before the first. */
+  readonly liveHeapBytes: number;
+  /** The limit of the live heap, including what the actor has reserved. */
   readonly heapLimitBytes: number;
   readonly externalBytes: number;
-  /** What the actor may hold in addition to its configured limit. */
+  /** What the actor may hold in addition to each of its configured limits. */
   readonly reservedBytes: number;
   readonly cpuSeconds: number;
   /** The longest recent event loop delay. It decays over time. */
@@ -172,7 +185,8 @@ export function readThreadStats(memory: SharedArrayBuffer): RecorderReading {
     beats: box[HEAD.beats]!,
     beatMs: box[HEAD.beatMs]!,
     heapBytes: box[HEAD.heap]!,
-    heapLimitBytes: box[HEAD.heapLimit]!,
+    liveHeapBytes: box[HEAD.liveHeap]!,
+    heapLimitBytes: heapLimitOf(box),
     externalBytes: box[HEAD.external]!,
     reservedBytes: box[HEAD.reserved]!,
     cpuSeconds: box[HEAD.cpuSeconds]!,
@@ -211,6 +225,10 @@ export function readBlamed(
   const states = Array.from({ length: Math.min(begun, SLOTS) }, (_, back) => begun - back);
   const blamed = states.find((one) => box[slotAt(one) + SLOT.state] === STATE.running);
   return blamed === undefined ? null : messageAt(box, blamed, names);
+}
+
+function heapLimitOf(box: Float64Array): number {
+  return box[HEAD.heapLimit]! + box[HEAD.reserved]!;
 }
 
 function slotAt(sequence: number): number {

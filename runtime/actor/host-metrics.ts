@@ -3,6 +3,7 @@ import { getHeapStatistics } from 'node:v8';
 import type { Registry } from 'prom-client';
 import { LANES, type Lane } from '../messaging/protocol.ts';
 import { metricFactory, plainMetricFactory } from '../metric-factory.ts';
+import type { FlightRecorder } from './flight-recorder.ts';
 import type { LoopDelay } from './loop-delay.ts';
 
 /** The metrics that the runtime collects for one actor. Telemetry adds the label `actor`. */
@@ -60,7 +61,7 @@ export function threadCpuSeconds(): number {
 }
 
 /** Registers the resource metrics of a thread: CPU time, event loop delay and the memory of its isolate. */
-export function threadMetrics(registry: Registry, delay: LoopDelay): void {
+export function threadMetrics(registry: Registry, delay: LoopDelay, box?: FlightRecorder): void {
   const { collected, observed } = metricFactory(registry, 'potoroo_thread');
   collected(
     'event_loop_lag_seconds',
@@ -84,7 +85,7 @@ export function threadMetrics(registry: Registry, delay: LoopDelay): void {
     (gauge) => {
       const heap = getHeapStatistics();
       gauge.set({ kind: 'heap_used' }, heap.used_heap_size);
-      gauge.set({ kind: 'heap_limit' }, heap.heap_size_limit);
+      gauge.set({ kind: 'heap_limit' }, box?.heapLimitBytes ?? heap.heap_size_limit);
       gauge.set({ kind: 'external' }, heap.external_memory);
     },
   );

@@ -41,7 +41,7 @@ export const mainProtocol = defineProtocol('main', {
     ['name', 'phase', 'reason', 'restarts'],
     [
       ...['name', 'group', 'dependents', 'phase', 'up', 'incarnation', 'restarts', 'uptime_ms', 'recovery_ms'],
-      ...['lastDeath', 'silent_ms', 'cpu_s', 'heap_bytes', 'external_bytes', 'delay_ms', 'waiting'],
+      ...['lastDeath', 'silent_ms', 'cpu_s', 'heap_bytes', 'live_heap_bytes', 'external_bytes', 'delay_ms', 'waiting'],
     ],
     ['at_ms', 'code', 'message', 'selfInflicted', 'report'],
   ],

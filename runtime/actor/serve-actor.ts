@@ -14,6 +14,7 @@ import type { Protocol } from '../messaging/protocol.ts';
 import { systemRandom } from '../random.ts';
 import type { SpanRecorder } from '../tracing/recorder.ts';
 import type { ActorDefinition } from './actor.ts';
+import { Collector } from './collector.ts';
 import { declaredActor, type Notice, type Outcome, type WorkerControl, type WorkerStart } from './control.ts';
 import { injectFault } from './fault.ts';
 import { FlightRecorder } from './flight-recorder.ts';
@@ -51,12 +52,12 @@ export function serveActor(load: Load, started: () => void = () => undefined): v
   const start = workerData as WorkerStart;
   nameThread(start.name);
   const log = logOf(start);
-  const box = new FlightRecorder(start.box, start.names);
+  const box = new FlightRecorder(start.box, start.names, start.maxHeapMb);
   // The supervisor is notified of the crash, but only this thread has the full stack trace.
   process.on('uncaughtExceptionMonitor', (error, origin) => log.fatal({ err: error, origin }, 'actor died'));
   const thread: Thread = { log, box, delay: new LoopDelay(), host: undefined, isReady: false };
-  keepBeating(thread, start.beatMs);
-  expose(control(start, { load, started }, thread), nodeEndpoint(parentPort!));
+  const beat = keepBeating(thread, start.beatMs);
+  expose({ ...control(start, { load, started }, thread), beat } satisfies WorkerControl, nodeEndpoint(parentPort!));
 }
 
 /** Names the thread, so that `top -H`, `ps -L` and debuggers can tell the actors apart. */
@@ -78,21 +79,28 @@ function notify(notice: Notice): void {
   parentPort!.postMessage(notice);
 }
 
-function keepBeating(thread: Thread, beatMs: number): void {
+/** Starts the heartbeats, and returns a function that adds one. */
+function keepBeating(thread: Thread, beatMs: number): () => void {
+  const collector = new Collector(thread.box, systemClock.monotonicMs());
   let beats = 0;
   let cpuSeconds = 0;
   let dueMs = Number.POSITIVE_INFINITY;
-  const beat = (): void => {
+  const beat = (lateMs = 0): void => {
+    collector.check(systemClock.monotonicMs());
+    thread.box.beat(systemClock.monotonicMs(), cpuSeconds, { lateMs, waiting: thread.host?.waiting ?? 0 });
+  };
+  const tick = (): void => {
     if (beats++ % BEATS_PER_CPU_READING === 0) cpuSeconds = threadCpuSeconds();
     const nowMs = systemClock.monotonicMs();
     const lateMs = Math.max(0, nowMs - dueMs);
-    thread.box.beat(nowMs, cpuSeconds, { lateMs, waiting: thread.host?.waiting ?? 0 });
+    beat(lateMs);
     // It is normal that the thread is blocked while the actor starts.
     if (thread.isReady) thread.delay.record(lateMs);
     dueMs = nowMs + beatMs;
   };
-  beat();
-  setInterval(beat, beatMs).unref();
+  tick();
+  setInterval(tick, beatMs).unref();
+  return beat;
 }
 
 async function outcome<T>(work: () => T | Promise<T>): Promise<Outcome<T>> {
@@ -103,7 +111,7 @@ async function outcome<T>(work: () => T | Promise<T>): Promise<Outcome<T>> {
   }
 }
 
-function control(start: WorkerStart, entry: Entry, thread: Thread): WorkerControl {
+function control(start: WorkerStart, entry: Entry, thread: Thread): Omit<WorkerControl, 'beat'> {
   const { log, box } = thread;
   const hosted = (): ActorHost => {
     if (!thread.host) throw new Error(`${start.name}: a control call came before load`);
@@ -166,6 +174,6 @@ function createHost(
     thread: { box, quarantine, notify },
     recorder,
   });
-  threadMetrics(host.registry, delay);
+  threadMetrics(host.registry, delay, box);
   return host;
 }

@@ -3,7 +3,7 @@
 /** When an actor is restarted: `permanent` always, `transient` unless it exited with code 0, `temporary` never. */
 export type RestartPolicy = 'permanent' | 'transient' | 'temporary';
 
-/** The restart intensity: an actor may crash at most `restarts` times within the period. */
+/** The restart intensity: an actor may crash at most `restarts` times within this much run time. */
 export interface Intensity {
   readonly restarts: number;
   readonly periodMs: number;
@@ -11,7 +11,7 @@ export interface Intensity {
 
 /** A thread that exceeds one of these limits is restarted. */
 export interface ThreadLimits {
-  /** V8 heap, old generation, MB. */
+  /** The V8 heap after a garbage collection, in MB. */
   readonly maxHeapMb: number;
   /** The V8 young generation, in MB. Raise it for an actor with thousands of operations in flight. */
   readonly youngHeapMb?: number | undefined;
@@ -32,7 +32,7 @@ export interface ChildSpec {
   readonly restart: RestartPolicy;
   /** If true, it has no thread and is not listed until `Supervisor.setActive` starts it. */
   readonly isOnDemand?: boolean;
-  /** Actors that hold state derived from this one and restart with it. */
+  /** Actors of the same group that hold state derived from this one, and restart with it. */
   readonly dependents: readonly string[];
   /** The timeout of `start`, and separately of `ready`. */
   readonly startTimeoutMs: number;
@@ -42,7 +42,7 @@ export interface ChildSpec {
 }
 
 /**
- * A nested supervisor. When one of its actors crashes too often, `escalate` stops the whole node, and `cool-down` stops
+ * A nested supervisor. It restarts its actors without waiting for any other group. When one of its actors crashes too often, `escalate` stops the whole node, and `cool-down` stops
  * only this group and starts it again after `cooldownMs`.
  */
 export interface GroupSpec {
@@ -53,9 +53,14 @@ export interface GroupSpec {
   readonly exceeded: { readonly action: 'escalate' } | { readonly action: 'cool-down'; readonly cooldownMs: number };
 }
 
-/** The faults that operators can inject to test a node. `terminate` ends the thread from outside. */
-export const FAULTS = ['terminate', 'throw', 'reject', 'loop', 'memory', 'exit'] as const;
+/**
+ * The faults that operators can inject to test a node. `terminate` ends the thread from outside. `memory` leaks buffers,
+ * and `heap` objects. `start` is a crash after which the first new thread cannot be created.
+ */
+export const FAULTS = ['terminate', 'throw', 'reject', 'loop', 'memory', 'heap', 'exit', 'start'] as const;
 export type Fault = (typeof FAULTS)[number];
+/** The faults that a thread causes itself. */
+export type ThreadFault = Exclude<Fault, 'terminate' | 'start'>;
 
 /** `waiting`: in its own backoff. `resting`: its group is in backoff. `ended`: it will not be restarted. */
 export type ActorPhase = 'starting' | 'readying' | 'running' | 'waiting' | 'resting' | 'down' | 'ended';
@@ -89,6 +94,8 @@ export interface ActorStatus {
   readonly silent_ms: number | null;
   readonly cpu_s: number | null;
   readonly heap_bytes: number | null;
+  /** The heap after its last full garbage collection. Null before the first. */
+  readonly live_heap_bytes: number | null;
   readonly external_bytes: number | null;
   /** The longest event loop delay in the last few seconds. */
   readonly delay_ms: number | null;

@@ -4,7 +4,7 @@ import type { Random } from '../random.ts';
 import type { ActorPhase, ActorStatus, ChildSpec, GroupSpec, LastDeath } from './child-spec.ts';
 import { RestartBudget } from './restart-budget.ts';
 import type { ActorThread } from './thread.ts';
-import { Watchdog } from './watchdog.ts';
+import { Watchdog, watchIntervalMs } from './watchdog.ts';
 
 /** One actor of the node, across all its incarnations. */
 export interface Child {
@@ -17,6 +17,10 @@ export interface Child {
   thread: ActorThread | undefined;
   /** Settles when the previous thread has exited, which can be some time after it was told to. */
   ended: Promise<unknown>;
+  /** True once its thread has started the actor, which can then be connected to others. */
+  isStarted: boolean;
+  /** An injected fault: its next thread cannot be created. */
+  failsNextStart: boolean;
   declared: DeclaredActor;
   watchdog: Watchdog;
   phase: ActorPhase;
@@ -26,6 +30,8 @@ export interface Child {
   cancelWait: () => void;
   /** When the current incarnation started. */
   bornMs: number;
+  /** The time for which earlier incarnations were alive and responsive. */
+  ranMs: number;
   /** When the actor last stopped running. Several incarnations can fail before one runs again. */
   lostMs: number | null;
   recoveryMs: number | null;
@@ -48,12 +54,15 @@ export function createChild(spec: ChildSpec, group: GroupSpec, random: Random): 
     incarnation: 0,
     thread: undefined,
     ended: Promise.resolve(),
+    isStarted: false,
+    failsNextStart: false,
     declared: NOTHING_DECLARED,
     watchdog: new Watchdog(spec.name, spec.limits),
     phase: spec.isOnDemand ? 'ended' : 'down',
     isActive: !spec.isOnDemand,
     cancelWait: () => undefined,
     bornMs: 0,
+    ranMs: 0,
     lostMs: null,
     recoveryMs: null,
     lastDeath: null,
@@ -65,8 +74,13 @@ export function detach(child: Child, nowMs: number): ActorThread | undefined {
   const { thread } = child;
   child.cancelWait();
   if (child.phase === 'running') child.lostMs = nowMs;
-  if (thread) child.ended = thread.died;
+  if (thread) {
+    const responsiveUntilMs = Math.min(nowMs, readThreadStats(thread.box).beatMs + watchIntervalMs(child.spec.limits));
+    child.ranMs += Math.max(0, responsiveUntilMs - child.bornMs);
+    child.ended = thread.died;
+  }
   child.thread = undefined;
+  child.isStarted = false;
   child.phase = 'down';
   return thread;
 }
@@ -95,6 +109,7 @@ export function statusOf(child: Child, nowMs: number): ActorStatus {
     silent_ms: figures && figures.beats > 0 ? Math.max(0, nowMs - figures.beatMs) : null,
     cpu_s: figures?.cpuSeconds ?? null,
     heap_bytes: figures?.heapBytes ?? null,
+    live_heap_bytes: figures?.liveHeapBytes || null,
     external_bytes: figures?.externalBytes ?? null,
     delay_ms: figures?.delayMs ?? null,
     waiting: figures?.waiting ?? null,

@@ -17,6 +17,14 @@ export interface ConnectionEnd extends Party {
   bind(binding: PortBinding): Promise<void>;
 }
 
+/** A connection that is being made. */
+export interface Binding {
+  /** The one of the two actors that is later in the start order. */
+  readonly later: Child;
+  /** Can reject with BindFailure. */
+  readonly made: Promise<void>;
+}
+
 /** A connection failed because of this incarnation of an actor. */
 export class BindFailure extends Error {
   readonly culprit: Incarnation;
@@ -39,13 +47,14 @@ export class ConnectionManager {
     this.#children = children;
   }
 
-  /** Connects the given actors to all their peers. Returns one promise per pair, which can reject with BindFailure. */
-  connect(fresh: ReadonlySet<string>): Promise<void>[] {
+  /** Connects the given actors to all their peers that have started. */
+  connect(fresh: ReadonlySet<string>): Binding[] {
     const ends = this.#ends();
-    const bindings: Promise<void>[] = [];
+    const bindings: Binding[] = [];
     ends.forEach((a, position) => {
       for (const b of ends.slice(position + 1)) {
-        if ((fresh.has(a.name) || fresh.has(b.name)) && areLinked(a, b)) bindings.push(this.#bindPair(a, b));
+        if (!(fresh.has(a.name) || fresh.has(b.name)) || !areLinked(a, b)) continue;
+        bindings.push({ later: b.instance!.child, made: this.#bindPair(a, b) });
       }
     });
     return bindings;
@@ -91,7 +100,7 @@ export class ConnectionManager {
 
 function childEnd(child: Child): ConnectionEnd[] {
   const { spec, incarnation, declared, thread } = child;
-  if (!thread) return [];
+  if (!thread || !child.isStarted) return [];
   const bind = (binding: PortBinding): Promise<void> => thread.bind(binding, BIND_CALL_MS);
   return [{ name: spec.name, instance: { child, thread }, incarnation, peers: declared satisfies DeclaredPeers, bind }];
 }

@@ -12,11 +12,11 @@ export type Decision = { readonly description: string } & (
 );
 
 /** Applies the restart policy of the actor and its group. Only crashes count towards the restart intensity. */
-export function decide(child: Child, death: Death, nowMs: number): Decision {
+export function decide(child: Child, death: Death): Decision {
   const { spec, group, budget } = child;
   if (!isRestarted(spec.restart, death)) return { action: 'leave', description: `not restarted (${spec.restart})` };
   if (!death.selfInflicted) return { action: 'replace', waitMs: 0, description: 'restarted immediately' };
-  const { deaths, exceeded, waitMs } = budget.count(nowMs);
+  const { deaths, exceeded, waitMs } = budget.count(child.ranMs);
   if (!exceeded) {
     const when = waitMs === 0 ? 'immediately' : `after ${waitMs} ms`;
     return { action: 'replace', waitMs, description: `restarted ${when}: crash ${deaths} within the period` };
@@ -44,7 +44,7 @@ function tooMany({ spec, group }: Child, deaths: number, { reason }: Death): Cod
   const { periodMs } = group.intensity;
   return new CodedError(
     'INTENSITY_EXCEEDED',
-    `${spec.name} died ${deaths} times within ${periodMs} ms, most recently with ${reason.code}: ${reason.message}`,
+    `${spec.name} died ${deaths} times within ${periodMs} ms of run time, most recently with ${reason.code}: ${reason.message}`,
     { actor: spec.name, deaths, period_ms: periodMs },
   );
 }

@@ -30,9 +30,13 @@ export class RestartBudget {
     this.#random = random;
   }
 
-  count(nowMs: number): BudgetResult {
+  /**
+   * @param ranMs the time for which the actor has run in all, without stalls and backoff. On the clock, an actor that
+   * always stalls would crash too slowly ever to exceed its intensity.
+   */
+  count(ranMs: number): BudgetResult {
     const { restarts, periodMs } = this.#intensity;
-    this.#deaths = [...this.#deaths.filter((time) => time > nowMs - periodMs), nowMs];
+    this.#deaths = [...this.#deaths.filter((time) => time > ranMs - periodMs), ranMs];
     const deaths = this.#deaths.length;
     const exceeded = deaths > restarts;
     if (exceeded) this.#deaths.shift();

@@ -3,6 +3,7 @@ import type { Child } from './child.ts';
 /**
  * The actors to restart together, in start order: this one, any others that are down, and all their dependents.
  * Actors that they call and that are in backoff are included, because they could not become ready without them.
+ * @param children the members of its group
  */
 export function restartSet(children: readonly Child[], child: Child): Child[] {
   const down = children.filter(({ phase }) => phase === 'down');

@@ -20,7 +20,7 @@ import { type ChildSpec, FAULTS } from './child-spec.ts';
 import type { CrashReport } from './crash-report.ts';
 import type { DeadLetter } from './dead-letters.ts';
 import { Supervisor, type SupervisorOptions } from './supervisor.ts';
-import { type ThreadFactory, WorkerThread } from './thread.ts';
+import { type Threads, WorkerThread } from './thread.ts';
 import { WATCH_MS } from './watchdog.ts';
 
 function child(name: string, options: Partial<ChildSpec> = {}): ChildSpec {
@@ -211,7 +211,7 @@ test('a stop does not wait for a start that hangs', async () => {
 });
 
 test('a failed start reports a thread that it could not terminate', async () => {
-  const threads: ThreadFactory = (begin, options) => {
+  const create: Threads['create'] = (begin, options) => {
     const thread = new WorkerThread(begin, options);
     const end = thread.terminate.bind(thread);
     thread.terminate = async (verdict) => {
@@ -221,7 +221,7 @@ test('a failed start reports a thread that it could not terminate', async () => 
     return thread;
   };
   const late = child('caller', { config: { late: true }, startTimeoutMs: 3_000 });
-  await assert.rejects(start([child('echo'), late], { threads }), {
+  await assert.rejects(start([child('echo'), late], { threads: { create } }), {
     code: 'THREAD_STUCK',
     message: /^CONTROL_TIMEOUT: caller did not ready within 3000 ms; and the thread of (echo|caller) cannot be ended$/,
   });
@@ -290,6 +290,8 @@ const limited = (how: string): ChildSpec[] => [
 const detected: [string, string][] = [
   ['hang', 'ACTOR_STALLED'],
   ['heap', 'ERR_WORKER_OUT_OF_MEMORY'],
+  ['map', 'ERR_WORKER_OUT_OF_MEMORY'],
+  ['array', 'ERR_WORKER_OUT_OF_MEMORY'],
   ['buffers', 'ACTOR_OUT_OF_MEMORY'],
   ['trap', 'KERNEL_TRAP'],
   ['die', 'ECHO_DIED'],
@@ -300,6 +302,11 @@ for (const [how, code] of detected) {
     const crashes = temporaryDirectory();
     const { caller, context, supervisor } = await start(limited(how), { crashes });
     await caller.ask('provoke', { how });
+    // Another request would become the last message of the report.
+    await until(
+      async () => restarts(supervisor)[0],
+      (count) => count === 1,
+    );
     await until(say(caller), (answer) => answer.code === '' && answer.incarnation === 2);
     assert.deepEqual(await reasons(context), { [code]: 1 });
     const [file, ...others] = readdirSync(crashes);
@@ -320,10 +327,24 @@ for (const fault of FAULTS.filter((one) => one !== 'terminate')) {
   test(`an operator can inject a fault into an actor: ${fault}`, async () => {
     const { caller, supervisor } = await start(limited(fault));
     await supervisor.kill('echo', fault);
-    assert.equal((await until(say(caller), ({ incarnation }) => incarnation === 2)).code, '');
+    const next = fault === 'start' ? 3 : 2;
+    assert.equal((await until(say(caller), ({ incarnation }) => incarnation === next)).code, '');
     assert.equal(supervisor.status()[0]?.lastDeath?.selfInflicted, true);
+    assert.deepEqual(restarts(supervisor), [next - 1, 0]);
   });
 }
+
+test('garbage does not count towards the heap limit', async () => {
+  const { caller, supervisor } = await start([
+    child('echo', { limits: { maxHeapMb: 64, maxExternalMb: 1_024, stallMs: 60_000 } }),
+    child('caller'),
+  ]);
+  await caller.ask('provoke', { how: 'garbage' });
+  const echo = async () => supervisor.status()[0]!;
+  const { live_heap_bytes } = await until(echo, ({ uptime_ms }) => uptime_ms! > 3 * WATCH_MS);
+  assert.ok(live_heap_bytes! > 0);
+  assert.deepEqual(restarts(supervisor), [0, 0]);
+});
 
 test('a request that crashes its actor twice is saved in full as a dead letter, and rejected from then on', async () => {
   const deadLetters = temporaryDirectory();
@@ -365,7 +386,7 @@ test('a broken connection between two live actors is re-established', async () =
       return super.bind({ ...binding, port: port2 }, timeoutMs);
     }
   }
-  const threads: ThreadFactory = (given, options) => new RelayedThread(given, options);
+  const threads: Threads = { create: (given, options) => new RelayedThread(given, options) };
   const { caller, supervisor } = await start(undefined, { threads });
   await say(caller)();
   for (const relay of relays.splice(0)) relay.close();

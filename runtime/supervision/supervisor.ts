@@ -1,24 +1,26 @@
 import type { Logger } from 'pino';
 import type { Notice } from '../actor/control.ts';
-import { readThreadStats } from '../actor/flight-recorder.ts';
 import { mainProtocol } from '../actor/main-protocol.ts';
 import type { Clock } from '../clock.ts';
 import { CodedError, toErrorRecord } from '../errors.ts';
 import type { LogLevel, LogOptions } from '../logging/logging.ts';
 import type { Random } from '../random.ts';
-import { SerialQueue } from '../serial-queue.ts';
 import type { TracingOptions } from '../tracing/span.ts';
-import { type Child, createChild, detach, markRunning, statusOf } from './child.ts';
+import { type Child, detach, markRunning, statusOf } from './child.ts';
 import type { ActorStatus, Fault, GroupSpec } from './child-spec.ts';
 import { BindFailure, ConnectionManager } from './connections.ts';
 import { DeathRecords } from './death-records.ts';
 import { type Decision, decide } from './decision.ts';
+import { createGroup, type Group } from './group.ts';
 import { attributeFailure, failureOf, type Incarnation, StartFailure } from './incarnation.ts';
 import { MainActor, type MainPart } from './main-actor.ts';
 import { type SupervisorMetrics, supervisorMetrics } from './metrics.ts';
+import { monitorThreads } from './monitor.ts';
 import { restartSet } from './restart-set.ts';
-import { type ActorThread, type Death, type ThreadFactory, WorkerThread, whileStarting } from './thread.ts';
-import { WATCH_MS, Watchdog, watchIntervalMs } from './watchdog.ts';
+import { type ActorThread, type Death, type Threads, workerThreads } from './thread.ts';
+import { unstartedThread } from './unstarted-thread.ts';
+import { Watchdog, watchIntervalMs } from './watchdog.ts';
+import { whileStarting } from './worker-process.ts';
 
 export interface SupervisorOptions {
   /** In start order. Groups are stopped in reverse order. */
@@ -37,11 +39,9 @@ export interface SupervisorOptions {
   readonly main?: MainPart;
   /** Tracing is disabled if this is absent. */
   readonly tracing?: TracingOptions | undefined;
-  /** Creates the threads that actors run on. Defaults to worker threads, and tests substitute simulated ones. */
-  readonly threads?: ThreadFactory;
+  /** Defaults to worker threads, and tests substitute simulated ones. */
+  readonly threads?: Threads;
 }
-
-const onWorkerThread: ThreadFactory = (start, options) => new WorkerThread(start, options);
 
 const NO_MAIN_PART: MainPart = { uses: [], observes: false, started: () => undefined };
 
@@ -50,6 +50,9 @@ const TERMINATE_SHUTDOWNS = 4;
 
 /** A port closes just before its owner's death is reported. It counts as broken only after this grace period. */
 const PORT_GRACE_MS = 1_000;
+
+/** How long a start waits for an actor of a later group to acknowledge a connection. That actor may be blocked. */
+const LATER_GROUP_WAIT_MS = 500;
 
 /** A requested restart may take this many start timeouts: one to start and one to become ready. */
 const RESTART_STARTS = 2;
@@ -60,12 +63,15 @@ const COMMAND_TIMEOUT_MS = 5_000;
 
 /**
  * Starts the actors of a node on their threads, connects and monitors them, and restarts those that die together with
- * their declared dependents. Changes are applied one at a time, in the order in which their causes were observed.
+ * their declared dependents. Each group applies its changes one at a time, in the order in which their causes were
+ * observed, and never waits for another group.
  */
 export class Supervisor {
   /** Resolves with the reason if the supervisor gives up. Otherwise it stays pending. */
   readonly failed: Promise<CodedError>;
   readonly #options: SupervisorOptions;
+  readonly #threads: Threads;
+  readonly #groups: readonly Group[];
   readonly #children: readonly Child[];
   readonly #names: readonly string[];
   readonly #main: MainActor;
@@ -73,7 +79,6 @@ export class Supervisor {
   readonly #metrics: SupervisorMetrics;
   readonly #records: DeathRecords;
   #giveUp!: (reason: CodedError) => void;
-  readonly #changes = new SerialQueue();
   #stopping = false;
   #logOptions: LogOptions;
   /** Set if a thread cannot be terminated. The process must then be killed, whatever else has failed. */
@@ -82,16 +87,14 @@ export class Supervisor {
   readonly #stopped: Promise<void>;
   #endWaits!: () => void;
   #cancelWatch: () => void = () => undefined;
-  /** Cancels the timer that ends a group's backoff, by group. */
-  readonly #wakes = new Map<GroupSpec, () => void>();
-  /** Aborts the start that is in progress, which might otherwise wait forever. */
-  #interrupt: (reason: Error) => void = () => undefined;
 
   constructor(options: SupervisorOptions) {
-    const { clock, random, log, groups, main = NO_MAIN_PART } = options;
+    const { clock, random, log, groups, main = NO_MAIN_PART, threads = workerThreads } = options;
     this.#options = options;
     this.#logOptions = options.logOptions;
-    this.#children = groups.flatMap((group) => group.children.map((spec) => createChild(spec, group, random)));
+    this.#threads = threads;
+    this.#groups = groups.map((spec) => createGroup(spec, random));
+    this.#children = this.#groups.flatMap(({ children }) => children);
     this.#names = [mainProtocol.name, ...this.#children.map(({ spec }) => spec.name)];
     this.failed = new Promise((resolve) => {
       this.#giveUp = resolve;
@@ -116,8 +119,11 @@ export class Supervisor {
     await this.#main.host.start();
     await this.#main.host.ready();
     try {
-      await this.#changes.run(() => this.#bringUp(this.#active(), (incarnations) => this.#allReady(incarnations)));
-      this.#watch();
+      await this.#inAllGroups(() => {
+        if (this.#stopping) throw stopped();
+        this.#cancelWatch = monitorThreads(this.#children, this.#threads, this.#options.clock, this.#main.delay);
+        return this.#bringUp(this.#groups, this.#active(), (incarnations) => this.#allReady(incarnations));
+      });
     } catch (error) {
       await this.stop();
       const reason = error instanceof StartFailure ? error.death.reason : error;
@@ -130,7 +136,7 @@ export class Supervisor {
   /** Stops all actors in reverse order, each within its shutdown time. Aborts a start that is in progress. */
   async stop(): Promise<void> {
     this.#cease(stopped());
-    await this.#changes.run(() => this.#takeDown(this.#children));
+    await this.#inAllGroups(() => this.#takeDown(this.#children));
     await this.#main.host.stop();
   }
 
@@ -141,10 +147,12 @@ export class Supervisor {
    * @throws ACTOR_UNKNOWN, ACTOR_DOWN
    */
   async kill(name: string, by: Fault = 'terminate'): Promise<void> {
-    const { thread } = this.#child(name);
+    const child = this.#child(name);
+    const { thread } = child;
     if (!thread) throw new CodedError('ACTOR_DOWN', `${name} is currently down. Retry shortly.`, { name });
     if (by === 'terminate') return thread.terminate();
-    await thread.inject(by, COMMAND_TIMEOUT_MS);
+    if (by === 'start') child.failsNextStart = true;
+    await thread.inject(by === 'start' ? 'throw' : by, COMMAND_TIMEOUT_MS);
   }
 
   /**
@@ -156,8 +164,9 @@ export class Supervisor {
   async restart(name: string, config?: unknown): Promise<void> {
     const child = this.#child(name);
     child.config = config ?? child.config;
-    const affected = restartSet(this.#children, child);
-    await this.#changes.run(() => this.#replace(child, 'ORDERED'));
+    const { children, changes } = this.#groupOf(child);
+    const affected = restartSet(children, child);
+    await changes.run(() => this.#replace(child, 'ORDERED'));
     const { clock } = this.#options;
     const untilMs = clock.monotonicMs() + RESTART_STARTS * child.spec.startTimeoutMs;
     while (affected.some(({ phase }) => phase !== 'running')) {
@@ -175,7 +184,7 @@ export class Supervisor {
    */
   async reconfigure(name: string, config: unknown): Promise<void> {
     const child = this.#child(name);
-    await this.#changes.run(async () => {
+    await this.#groupOf(child).changes.run(async () => {
       await child.thread?.reconfigure(config, child.spec.startTimeoutMs);
       child.config = config;
     });
@@ -187,10 +196,10 @@ export class Supervisor {
    */
   setActive(name: string, isActive: boolean): void {
     const child = this.#child(name, [...this.#children]);
-    this.#change(async () => {
+    this.#change(child, async () => {
       if (this.#stopping || child.isActive === isActive) return;
       child.isActive = isActive;
-      if (isActive) return this.#revive([child]);
+      if (isActive) return this.#revive(this.#groupOf(child), [child]);
       await this.#takeDown([child]);
       child.phase = 'ended';
       child.lostMs = null;
@@ -221,14 +230,30 @@ export class Supervisor {
     throw new CodedError('ACTOR_UNKNOWN', `there is no actor ${name}: the node has ${names}`, { name });
   }
 
+  #groupOf({ group }: Child): Group {
+    return this.#groups.find(({ spec }) => spec === group)!;
+  }
+
+  /** Runs the work as a change of every group. */
+  #inAllGroups(work: () => Promise<void>): Promise<void> {
+    return this.#groups.reduceRight(
+      (inner, { changes }) =>
+        () =>
+          changes.run(inner),
+      work,
+    )();
+  }
+
   /** Stops starting and restarting actors. */
   #cease(reason: CodedError): void {
     this.#stopping = true;
     this.#endWaits();
     this.#cancelWatch();
-    for (const cancel of this.#wakes.values()) cancel();
     for (const child of this.#children) child.cancelWait();
-    this.#interrupt(reason);
+    for (const group of this.#groups) {
+      group.cancelWake?.();
+      group.interrupt?.(reason);
+    }
   }
 
   #fail(reason: CodedError): void {
@@ -236,43 +261,34 @@ export class Supervisor {
     this.#giveUp(reason);
   }
 
-  /** Queues a change that no caller awaits. An unexpected error is fatal, so that actors never stay down unnoticed. */
-  #change(work: () => Promise<void>): void {
-    this.#changes.run(work).catch((error: unknown) => {
-      if (!this.#stopping) this.#fail(new CodedError('SUPERVISOR_FAILED', toErrorRecord(error).message));
-    });
-  }
-
-  /** Periodically runs the watchdog of every running actor. */
-  #watch(): void {
-    const { clock } = this.#options;
-    const intervalMs = Math.min(WATCH_MS, ...this.#children.map(({ spec }) => watchIntervalMs(spec.limits)));
-    const dueMs = clock.monotonicMs() + intervalMs;
-    this.#cancelWatch = clock.after(intervalMs, () => {
-      const nowMs = clock.monotonicMs();
-      this.#main.delay.record(nowMs - dueMs);
-      for (const { phase, thread, watchdog } of this.#children) {
-        // An actor that is still starting is covered by its start timeout instead.
-        if (phase !== 'running' || !thread) continue;
-        const verdict = watchdog.check(readThreadStats(thread.box), nowMs);
-        if (verdict) void thread.terminate(verdict);
-      }
-      this.#watch();
-    });
+  /**
+   * Queues a change in the child's group that no caller awaits. An unexpected error is fatal, so that actors never stay
+   * down unnoticed.
+   */
+  #change(child: Child, work: () => Promise<void>): void {
+    this.#groupOf(child)
+      .changes.run(work)
+      .catch((error: unknown) => {
+        if (!this.#stopping) this.#fail(new CodedError('SUPERVISOR_FAILED', toErrorRecord(error).message));
+      });
   }
 
   /**
    * Starts the given actors in order, connects them, then runs `last`. On failure, all of them are stopped again.
    * @throws StartFailure with the actor that caused the failure
    */
-  async #bringUp(children: readonly Child[], last: (incarnations: Incarnation[]) => Promise<void>): Promise<void> {
+  async #bringUp(
+    groups: readonly Group[],
+    children: readonly Child[],
+    last: (incarnations: Incarnation[]) => Promise<void>,
+  ): Promise<void> {
     if (this.#stopping) throw stopped();
     for (const child of children) {
       child.cancelWait();
       child.phase = 'starting';
     }
     const interrupted = new Promise<never>((_, reject) => {
-      this.#interrupt = reject;
+      for (const group of groups) group.interrupt = reject;
     });
     try {
       await Promise.race([Promise.all(children.map(({ ended }) => ended)), interrupted]);
@@ -281,7 +297,7 @@ export class Supervisor {
       await Promise.all(children.map((child) => this.#detach(child)?.terminate()));
       throw error;
     } finally {
-      this.#interrupt = () => undefined;
+      for (const group of groups) group.interrupt = null;
     }
   }
 
@@ -298,8 +314,9 @@ export class Supervisor {
     );
     for (const incarnation of incarnations)
       await attributeFailure(incarnation, () => incarnation.thread.start(incarnation.child.spec.startTimeoutMs));
-    await this.#connect(incarnations);
-    if (incarnations.some(({ child, thread }) => child.thread !== thread)) throw stopped();
+    const isInterrupted = (): boolean => incarnations.some(({ child, thread }) => child.thread !== thread);
+    if (!isInterrupted()) await this.#connect(children);
+    if (isInterrupted()) throw stopped();
     return incarnations;
   }
 
@@ -329,7 +346,7 @@ export class Supervisor {
         await thread.ready(child.spec.startTimeoutMs);
         if (child.thread === thread) this.#serves(child);
       } catch (error) {
-        this.#change(() => this.#end(incarnation, failureOf(error)));
+        this.#change(child, () => this.#end(incarnation, failureOf(error)));
       }
     }
   }
@@ -360,13 +377,28 @@ export class Supervisor {
     return detach(child, this.#options.clock.monotonicMs());
   }
 
+  /** A thread that cannot be created counts as one that died at once. */
   #spawn(child: Child): ActorThread {
     const { spec } = child;
-    const { clock, threads = onWorkerThread } = this.#options;
     child.incarnation++;
-    child.bornMs = clock.monotonicMs();
+    child.bornMs = this.#options.clock.monotonicMs();
     child.watchdog = new Watchdog(spec.name, spec.limits);
-    const thread = threads(
+    let thread: ActorThread;
+    try {
+      if (child.failsNextStart) throw new CodedError('FAULT_INJECTED', 'fault injected by an operator');
+      thread = this.#createThread(child);
+    } catch (error) {
+      child.failsNextStart = false;
+      thread = unstartedThread(spec.name, error);
+    }
+    child.thread = thread;
+    void thread.died.then((death) => this.#onDeath(child, thread, death));
+    return thread;
+  }
+
+  #createThread(child: Child): ActorThread {
+    const { spec } = child;
+    const thread = this.#threads.create(
       {
         name: spec.name,
         incarnation: child.incarnation,
@@ -376,12 +408,12 @@ export class Supervisor {
         names: this.#names,
         quarantine: this.#records.quarantine(spec.name),
         beatMs: watchIntervalMs(spec.limits),
+        maxHeapMb: spec.limits.maxHeapMb,
         tracing: this.#options.tracing,
       },
       {
         entry: spec.bundle,
-        clock,
-        maxHeapMb: spec.limits.maxHeapMb,
+        clock: this.#options.clock,
         youngHeapMb: spec.limits.youngHeapMb,
         terminateMs: TERMINATE_SHUTDOWNS * spec.shutdownMs,
         onStuck: (reason) => {
@@ -395,23 +427,32 @@ export class Supervisor {
         },
       },
     );
-    child.thread = thread;
-    void thread.died.then((death) => this.#onDeath(child, thread, death));
     return thread;
   }
 
-  async #connect(incarnations: readonly Incarnation[]): Promise<void> {
-    const fresh = new Set(incarnations.map(({ child }) => child));
-    const bindings = this.#connections.connect(new Set(incarnations.map(({ child }) => child.spec.name)));
-    await Promise.all(bindings.map((binding) => binding.catch((error: unknown) => this.#notBound(fresh, error))));
+  /** Actors of two groups that start at the same time are connected by the group that gets here last. */
+  async #connect(children: readonly Child[]): Promise<void> {
+    const { clock } = this.#options;
+    for (const child of children) child.isStarted = true;
+    const lastGroup = Math.max(...children.map((child) => this.#groups.indexOf(this.#groupOf(child))));
+    const bindings = this.#connections.connect(new Set(children.map(({ spec }) => spec.name)));
+    const waits = bindings.map(({ later, made }) => {
+      const settled = made.catch((error: unknown) => this.#notBound(children, error));
+      if (this.#groups.indexOf(this.#groupOf(later)) <= lastGroup) return settled;
+      return Promise.race([settled, new Promise<void>((resolve) => clock.after(LATER_GROUP_WAIT_MS, resolve))]);
+    });
+    await Promise.all(waits);
   }
 
-  /** A running peer that does not acknowledge a connection is stuck or dead. It is restarted and connected then. */
-  async #notBound(fresh: ReadonlySet<Child>, error: unknown): Promise<void> {
+  /**
+   * An actor that does not acknowledge a connection is stuck or dead. It is restarted and connected then.
+   * @param starting the actors whose start fails if one of them is that actor
+   */
+  #notBound(starting: readonly Child[], error: unknown): void {
     if (!(error instanceof BindFailure)) throw error;
     const { culprit, cause } = error;
-    if (fresh.has(culprit.child)) throw new StartFailure(culprit, failureOf(cause));
-    await this.#end(culprit, failureOf(cause));
+    this.#change(culprit.child, () => this.#end(culprit, failureOf(cause)));
+    if (starting.includes(culprit.child)) throw new StartFailure(culprit, failureOf(cause));
   }
 
   #onNotice(child: Child, notice: Exclude<Notice, { notice: 'log' }>): void {
@@ -426,15 +467,12 @@ export class Supervisor {
   #onPortClosed(a: string, b: string): void {
     const generation = this.#connections.generation(a, b);
     this.#options.clock.after(PORT_GRACE_MS, () => {
-      this.#change(async () => {
-        if (this.#stopping || this.#connections.generation(a, b) !== generation) return;
-        const ends = this.#children.filter(({ spec }) => spec.name === a || spec.name === b);
-        if (ends.some(({ thread }) => !thread)) return;
-        this.#options.log.warn({ between: [a, b] }, 'connection between two actors broke: reconnecting');
-        this.#metrics.rebinds.inc();
-        const made = this.#connections.reconnect(a, b).catch((error: unknown) => this.#notBound(new Set(), error));
-        await Promise.race([made, this.#stopped]);
-      });
+      if (this.#stopping || this.#connections.generation(a, b) !== generation) return;
+      const ends = this.#children.filter(({ spec }) => spec.name === a || spec.name === b);
+      if (!ends.every(({ isStarted }) => isStarted)) return;
+      this.#options.log.warn({ between: [a, b] }, 'connection between two actors broke: reconnecting');
+      this.#metrics.rebinds.inc();
+      this.#connections.reconnect(a, b).catch((error: unknown) => this.#notBound([], error));
     });
   }
 
@@ -442,7 +480,7 @@ export class Supervisor {
     // A thread that was stopped deliberately has already been detached from the child.
     if (child.thread !== thread || this.#stopping) return;
     if (child.phase === 'starting') {
-      this.#interrupt(new StartFailure({ child, thread }, death));
+      this.#groupOf(child).interrupt?.(new StartFailure({ child, thread }, death));
       return;
     }
     this.#detach(child);
@@ -453,7 +491,7 @@ export class Supervisor {
   #dead(incarnation: Incarnation, death: Death): void {
     const { child } = incarnation;
     const { log } = this.#options;
-    const decision = decide(child, death, this.#options.clock.monotonicMs());
+    const decision = decide(child, death);
     child.lastDeath = this.#records.record(incarnation, death, decision.description);
     const { code, message } = death.reason;
     const { report } = child.lastDeath;
@@ -470,7 +508,7 @@ export class Supervisor {
         this.#replaceAfter(child, decision.waitMs, code);
         return;
       case 'cool-down':
-        this.#change(() => this.#coolDown(child.group, decision.cooldownMs, code));
+        this.#change(child, () => this.#coolDown(this.#groupOf(child), decision.cooldownMs, code));
         return;
       case 'leave':
         child.phase = 'ended';
@@ -483,7 +521,7 @@ export class Supervisor {
   #replaceAfter(child: Child, waitMs: number, code: string): void {
     const replace = (): void => {
       child.phase = 'down';
-      this.#change(() => this.#replace(child, code));
+      this.#change(child, () => this.#replace(child, code));
     };
     if (waitMs === 0) {
       replace();
@@ -494,53 +532,49 @@ export class Supervisor {
   }
 
   /** Stops a group and starts it again after its backoff. */
-  async #coolDown(group: GroupSpec, cooldownMs: number, code: string): Promise<void> {
+  async #coolDown(group: Group, cooldownMs: number, code: string): Promise<void> {
     if (this.#stopping) return;
-    const members = this.#children.filter((child) => child.group === group && child.phase !== 'ended');
+    const members = group.children.filter(({ phase }) => phase !== 'ended');
     await this.#takeDown(members);
+    if (this.#stopping) return;
     for (const child of members) {
       child.budget.reset();
       child.phase = 'resting';
     }
     this.#main.emitChanges(this.#active());
-    this.#metrics.resting.set({ group: group.name }, 1);
-    this.#wakes.get(group)?.();
-    this.#wakes.set(
-      group,
-      this.#options.clock.after(cooldownMs, () => {
-        this.#awake(group);
-        const cooledDown = members.find(({ phase }) => phase === 'down');
-        if (cooledDown) this.#change(() => this.#replace(cooledDown, code));
-      }),
-    );
+    this.#metrics.resting.set({ group: group.spec.name }, 1);
+    group.cancelWake?.();
+    group.cancelWake = this.#options.clock.after(cooldownMs, () => {
+      this.#awake(group);
+      const cooledDown = members.find(({ phase }) => phase === 'down');
+      if (cooledDown) this.#change(cooledDown, () => this.#replace(cooledDown, code));
+    });
   }
 
   /** Ends the backoff of a group, because one of its actors is being started. */
-  #awake(group: GroupSpec): void {
-    this.#wakes.get(group)?.();
-    this.#wakes.delete(group);
-    this.#metrics.resting.set({ group: group.name }, 0);
-    for (const child of this.#children) if (child.group === group && child.phase === 'resting') child.phase = 'down';
+  #awake(group: Group): void {
+    group.cancelWake?.();
+    group.cancelWake = null;
+    this.#metrics.resting.set({ group: group.spec.name }, 0);
+    for (const child of group.children) if (child.phase === 'resting') child.phase = 'down';
   }
 
-  /** Restarts an actor, its dependents and any other actor that is down, group by group. */
+  /** Restarts an actor, its dependents and any other actor of its group that is down. */
   async #replace(child: Child, code: string): Promise<void> {
     if (this.#stopping || !child.isActive || (code !== 'ORDERED' && child.phase !== 'down')) return;
-    if (this.#wakes.has(child.group)) this.#awake(child.group);
-    const affected = restartSet(this.#children, child);
+    const group = this.#groupOf(child);
+    if (group.cancelWake) this.#awake(group);
+    const affected = restartSet(group.children, child);
     await this.#takeDown(affected);
     this.#main.emitChanges(this.#active());
     for (const { spec } of affected) this.#metrics.restarts.inc({ actor: spec.name, reason: code });
-    for (const group of this.#options.groups) {
-      const members = affected.filter((one) => one.group === group);
-      if (members.length > 0) await this.#revive(members);
-    }
+    await this.#revive(group, affected);
   }
 
-  /** Restarts the members of one group. A group that fails to start does not block the others. */
-  async #revive(members: readonly Child[]): Promise<void> {
+  /** Starts members of a group again. If one of them fails, that counts as its crash. */
+  async #revive(group: Group, members: readonly Child[]): Promise<void> {
     try {
-      await this.#bringUp(members, async (incarnations) => {
+      await this.#bringUp([group], members, async (incarnations) => {
         for (const incarnation of incarnations) incarnation.child.phase = 'readying';
         void this.#getReady(incarnations);
       });
@@ -551,7 +585,7 @@ export class Supervisor {
       this.#dead(error.incarnation, error.death);
       const other = members.find(({ phase }) => phase === 'down');
       if (error.incarnation.child.phase === 'ended' && other)
-        this.#change(() => this.#replace(other, error.death.reason.code));
+        this.#change(other, () => this.#replace(other, error.death.reason.code));
     }
   }
 }

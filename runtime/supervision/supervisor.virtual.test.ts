@@ -168,7 +168,7 @@ test('crashes up to the limit are tolerated; one more stops the node with the re
     await node.advance(1_000);
   }
   assert.equal(node.failure?.code, 'INTENSITY_EXCEEDED');
-  assert.match(node.failure!.message, /^a died 4 times within 60000 ms, most recently with TEST_4/);
+  assert.match(node.failure!.message, /^a died 4 times within 60000 ms of run time, most recently with TEST_4/);
 });
 
 test('crashes further apart than the period are not summed, nor are requested kills', async () => {
@@ -187,13 +187,13 @@ test('a group restarts after its cooldown; the others are unaffected', async () 
     name: 'side',
     exceeded: { action: 'cool-down', cooldownMs: 30_000 },
   });
-  const node = await started(new VirtualNode([virtualGroup([virtualChild('a', { dependents: ['d'] })]), side]));
+  const node = await started(new VirtualNode([virtualGroup([virtualChild('a')]), side], { d: ['a'] }));
   await node.crash('c', 1_000, 4);
   assert.deepEqual([node.phase('c'), node.phase('d')], ['resting', 'resting']);
   await node.supervisor.kill('a');
   await node.advance(10_000);
   assert.equal(node.phase('a'), 'running');
-  assert.equal(node.phase('d'), 'resting', 'a restart of its dependency does not end its cooldown');
+  assert.equal(node.phase('d'), 'resting', 'a restart of an actor that it calls does not end its cooldown');
   await node.advance(30_000);
   assert.deepEqual([node.phase('c'), node.phase('d')], ['running', 'running']);
   assert.equal(node.failure, null);
@@ -201,19 +201,63 @@ test('a group restarts after its cooldown; the others are unaffected', async () 
   assert.equal(node.phase('c'), 'running', 'the crash count was reset');
 });
 
-test('a group that cannot be started does not keep another one down', async () => {
-  const side = virtualGroup([virtualChild('d')], {
-    name: 'side',
-    exceeded: { action: 'cool-down', cooldownMs: 30_000 },
+const BACKS_OFF = { name: 'side', exceeded: { action: 'cool-down', cooldownMs: 30_000 } } as const;
+
+/** What the gateway is doing when consensus crashes: its first and second incarnation, and what begins it. */
+const DISTRACTIONS: [string, Record<string, Script>, (node: VirtualNode) => unknown][] = [
+  ['drains for a restart', { 'gateway 1': { stop: { ends: 'never' } } }, restartGateway],
+  ['is slow to end', { 'gateway 1': { endsMs: 20_000 } }, restartGateway],
+  ['hangs in its start', { 'gateway 2': { start: { ends: 'never' } } }, restartGateway],
+  ['is blocked', {}, (node) => node.thread('gateway')!.hang()],
+  ['drains for a cooldown', { 'gateway 1': { stop: { ends: 'never' } } }, (node) => node.crash('cache', 500, 4)],
+];
+
+function restartGateway(node: VirtualNode): void {
+  node.supervisor.restart('gateway').catch(() => undefined);
+}
+
+for (const [what, given, begin] of DISTRACTIONS) {
+  test(`an actor is restarted within a second while one of another group ${what}`, async () => {
+    const side = virtualGroup([virtualChild('cache'), virtualChild('gateway', { shutdownMs: 20_000 })], BACKS_OFF);
+    const node = new VirtualNode([virtualGroup([virtualChild('consensus')]), side], { gateway: ['consensus'] });
+    node.script = scripts(given);
+    await begin(await started(node));
+    await node.advance(100);
+    await node.crash('consensus', 1_000);
+    assert.deepEqual([node.phase('consensus'), node.incarnation('consensus')], ['running', 2]);
+    await node.advance(60_000);
+    assert.deepEqual([node.phase('gateway'), node.incarnation('consensus'), node.doubles], ['running', 2, []]);
   });
-  const node = new VirtualNode([virtualGroup([virtualChild('a', { dependents: ['d'] })]), side]);
-  node.script = (name, incarnation) => (name === 'd' && incarnation > 1 ? { start: { ends: 'error' } } : {});
-  await started(node);
-  await node.supervisor.kill('a');
-  await node.advance(20_000);
-  assert.equal(node.phase('a'), 'running');
-  assert.equal(node.incarnation('a'), 2);
-  assert.equal(node.phase('d'), 'resting');
+}
+
+test('a thread that cannot be created is a crash of its actor, whose group backs off and tries again', async () => {
+  const node = await started(
+    new VirtualNode([virtualGroup([virtualChild('a')]), virtualGroup([virtualChild('b')], BACKS_OFF)]),
+  );
+  node.script = () => ({ isRefused: true });
+  await node.crash('b', 10_000);
+  assert.deepEqual([node.phase('a'), node.phase('b'), node.failure], ['running', 'resting', null]);
+  const { code, message } = node.supervisor.status()[1]!.lastDeath!;
+  assert.match(`${code} ${message}`, /^THREAD_UNAVAILABLE no thread could be created for b \(EAGAIN\)/);
+  node.script = () => ({});
+  await node.advance(30_000);
+  assert.equal(node.phase('b'), 'running');
+});
+
+test('an actor that never works exceeds its intensity, however long its stalls and backoff are', async () => {
+  for (const [restarts, fault] of [
+    [10, 'hang'],
+    [100, 'crash'],
+  ] as const) {
+    const node = await started(
+      new VirtualNode([virtualGroup([virtualChild('a')], { intensity: { restarts, periodMs: 60_000 } })]),
+    );
+    for (let step = 0; step < 2_000 && node.failure === null; step++) {
+      if (node.phase('a') === 'running') await perform(node, { act: fault, name: 'a' });
+      await node.advance(500);
+    }
+    assert.deepEqual([node.failure?.code, node.incarnation('a')], ['INTENSITY_EXCEEDED', restarts + 1]);
+  }
 });
 
 test('an actor that does not stop in time is terminated, and the next one is asked to stop', async () => {
@@ -366,6 +410,7 @@ const outcome: fc.Arbitrary<StepOutcome> = fc.record({
   afterMs: fc.nat(800),
 });
 const script: fc.Arbitrary<Script> = fc.record({
+  isRefused: fc.constantFrom(false, false, false, true),
   load: outcome,
   start: outcome,
   bind: outcome,
@@ -385,17 +430,23 @@ const dependents = fc.record(
   >,
 );
 
-test('in any scenario: one instance at a time, dependents are never older, and all are eventually ready', async () => {
+test('in any scenario: one instance at a time, dependents are never older, and all end up ready and connected', async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(act, { maxLength: 25 }),
       fc.array(script, { maxLength: 12 }),
       dependents,
+      fc.constantFrom(['abcd'], ['ab', 'cd'], ['a', 'bc', 'd'], NAMES),
       fc.bigInt(),
-      async (acts, faults, dependentsOf, seed) => {
-        const children = NAMES.map((one) => virtualChild(one, { dependents: dependentsOf[one]! }));
+      async (acts, faults, dependentsOf, grouping, seed) => {
         const intensity = { restarts: 1_000, periodMs: 60_000 };
-        const node = new VirtualNode([virtualGroup(children, { intensity })], USES, seed & 0xffffn);
+        const groups = grouping.map((names) => {
+          const member = (one: string) =>
+            virtualChild(one, { dependents: dependentsOf[one]!.filter((other) => names.includes(other)) });
+          return virtualGroup([...names].map(member), { name: names, intensity });
+        });
+        const children = groups.flatMap((group) => group.children);
+        const node = new VirtualNode(groups, USES, seed & 0xffffn);
         await started(node);
         const pending = [...faults];
         node.script = () => pending.pop() ?? {};
@@ -407,6 +458,10 @@ test('in any scenario: one instance at a time, dependents are never older, and a
         for (const { name: parent, dependents: theirs } of children) {
           assert.equal(status.get(parent)!.phase, 'running', parent);
           assert.equal(node.living(parent).length, 1);
+          for (const used of node.usedBy(parent)) {
+            assert.equal(node.thread(parent)!.peers.get(used), node.incarnation(used), `${parent} reaches ${used}`);
+            assert.equal(node.thread(used)!.peers.get(parent), node.incarnation(parent), `${used} reaches ${parent}`);
+          }
           for (const dependent of theirs) {
             assert.ok(
               status.get(dependent)!.uptime_ms! <= status.get(parent)!.uptime_ms!,

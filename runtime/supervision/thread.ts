@@ -1,4 +1,3 @@
-import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import { type Remote, transfer, wrap } from 'comlink';
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
@@ -16,7 +15,8 @@ import { EXTENSION } from '../built.ts';
 import { afterAwake, type Clock } from '../clock.ts';
 import { CodedError, fromErrorRecord, toErrorRecord } from '../errors.ts';
 import type { LogLevel } from '../logging/logging.ts';
-import type { Fault } from './child-spec.ts';
+import type { ThreadFault } from './child-spec.ts';
+import { leaveDeletedDirectory, residentBytes } from './worker-process.ts';
 
 /**
  * The young generation size of a thread. With seven threads at maximum load, 24 MB instead of V8's default of 48 saves
@@ -25,27 +25,10 @@ import type { Fault } from './child-spec.ts';
 const YOUNG_GENERATION_MB = 24;
 
 /**
- * The percentage by which an old generation grows before it is collected. Actor heaps are small, and V8 also counts the
- * frames and blocks that they hold, so by default it would collect every other second. This value relies on the single
- * malloc arena that the launcher sets, which reuses the memory of the collected buffers.
+ * How far V8's own heap limit is above the actor's. V8's must never be reached: a single large allocation there, such as
+ * that of a growing Map, aborts the whole process. This leaves room for what the actor reserves. A limit costs no memory.
  */
-const HEAP_GROWTH = 250;
-
-/** The number of thread starts in progress in this process. */
-let starts = 0;
-
-/**
- * Runs `start` with V8's default flags, and applies HEAP_GROWTH afterwards. With changed flags, V8 rejects its code
- * cache and a start takes 50% longer.
- */
-export async function whileStarting<T>(start: () => Promise<T>): Promise<T> {
-  if (starts++ === 0) setFlagsFromString('--heap-growing-percent=0');
-  try {
-    return await start();
-  } finally {
-    if (--starts === 0) setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH}`);
-  }
-}
+const HEAP_HEADROOM_MB = 12_288;
 
 /** How a thread ended. */
 export interface Death {
@@ -67,7 +50,6 @@ export interface ThreadOptions {
   /** The URL of a bundle that loads the actor. Defaults to a worker that imports the module. */
   readonly entry?: string | undefined;
   readonly clock: Clock;
-  readonly maxHeapMb: number;
   readonly youngHeapMb?: number | undefined;
   /** How long a thread may take to terminate. */
   readonly terminateMs: number;
@@ -87,7 +69,9 @@ export interface ActorThread {
   bind(binding: PortBinding, timeoutMs: number): Promise<void>;
   ready(timeoutMs: number): Promise<void>;
   /** Injects a fatal fault. Resolves before the fault takes effect. */
-  inject(fault: Exclude<Fault, 'terminate'>, timeoutMs: number): Promise<void>;
+  inject(fault: ThreadFault, timeoutMs: number): Promise<void>;
+  /** Asks for a heartbeat now. */
+  probe(): void;
   /** Sets the log level and reopens the log file. */
   renewLog(level: LogLevel, timeoutMs: number): Promise<void>;
   /** Passes a new configuration to the actor. Rejects with the actor's error. */
@@ -101,7 +85,24 @@ export interface ActorThread {
   terminate(verdict?: CodedError): Promise<void>;
 }
 
-export type ThreadFactory = (start: ThreadStart, options: ThreadOptions) => ActorThread;
+/** What actors run on. */
+export interface Threads {
+  /** @throws if the system cannot create a thread */
+  create(start: ThreadStart, options: ThreadOptions): ActorThread;
+  /** Called periodically, because actors also start threads of their own. */
+  keepStartable?(): void;
+  /** The memory of all threads together. */
+  residentBytes?(): number;
+}
+
+export const workerThreads: Threads = {
+  create(start, options) {
+    leaveDeletedDirectory();
+    return new WorkerThread(start, options);
+  },
+  keepStartable: leaveDeletedDirectory,
+  residentBytes,
+};
 
 /** A worker thread with its control calls, each raced against death and a deadline. */
 export class WorkerThread implements ActorThread {
@@ -125,7 +126,7 @@ export class WorkerThread implements ActorThread {
       name: start.name,
       workerData,
       resourceLimits: {
-        maxOldGenerationSizeMb: options.maxHeapMb,
+        maxOldGenerationSizeMb: start.maxHeapMb + HEAP_HEADROOM_MB,
         maxYoungGenerationSizeMb: options.youngHeapMb ?? YOUNG_GENERATION_MB,
       },
     });
@@ -153,8 +154,12 @@ export class WorkerThread implements ActorThread {
     return this.#call('ready', () => this.#control.ready(), timeoutMs);
   }
 
-  inject(fault: Exclude<Fault, 'terminate'>, timeoutMs: number): Promise<void> {
+  inject(fault: ThreadFault, timeoutMs: number): Promise<void> {
     return this.#call('inject', () => this.#control.inject(fault), timeoutMs);
+  }
+
+  probe(): void {
+    void this.#control.beat();
   }
 
   renewLog(level: LogLevel, timeoutMs: number): Promise<void> {

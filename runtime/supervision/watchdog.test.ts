@@ -18,6 +18,7 @@ function watch(
       beats: beatsAt(nowMs),
       beatMs: 0,
       heapBytes: 0,
+      liveHeapBytes: 0,
       heapLimitBytes: 0,
       externalBytes,
       reservedBytes: (options.reservedMb ?? 0) * 2 ** 20,

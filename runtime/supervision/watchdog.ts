@@ -46,6 +46,32 @@ export class Watchdog {
       return outOfMemory(this.#actor, externalBytes, maxExternalMb);
     return null;
   }
+
+  /** A thread collects its garbage before it reports a heap above the limit, so both sizes are then the live one. */
+  checkHeap({ heapBytes, liveHeapBytes, heapLimitBytes }: RecorderReading): CodedError | null {
+    if (Math.min(heapBytes, liveHeapBytes) <= heapLimitBytes) return null;
+    const [usedMb, limitMb] = [toMb(liveHeapBytes), toMb(heapLimitBytes)];
+    return new CodedError(
+      'ERR_WORKER_OUT_OF_MEMORY',
+      `${this.#actor} holds ${usedMb} MiB in its heap, more than the ${limitMb} MiB that supervision.max_heap_mb allows it`,
+      { actor: this.#actor, heap_bytes: liveHeapBytes, limit_mb: limitMb },
+    );
+  }
+
+  /** @param grownBytes the growth of the process while the thread has been blocked. It may be heap or buffers. */
+  checkGrowth({ reservedBytes }: RecorderReading, grownBytes: number): CodedError | null {
+    const limitMb = Math.max(this.#limits.maxHeapMb, this.#limits.maxExternalMb) + toMb(reservedBytes);
+    if (toMb(grownBytes) <= limitMb) return null;
+    return new CodedError(
+      'ERR_WORKER_OUT_OF_MEMORY',
+      `the process grew by ${toMb(grownBytes)} MiB while the event loop of ${this.#actor} was blocked, more than the ${limitMb} MiB that supervision.max_heap_mb or max_external_mb allows it`,
+      { actor: this.#actor, grown_bytes: grownBytes, limit_mb: limitMb },
+    );
+  }
+}
+
+function toMb(bytes: number): number {
+  return Math.round(bytes / 2 ** 20);
 }
 
 function stalled(actor: string, stallMs: number): CodedError {
@@ -56,7 +82,7 @@ function stalled(actor: string, stallMs: number): CodedError {
 }
 
 function outOfMemory(actor: string, externalBytes: number, limitMb: number): CodedError {
-  const usedMb = Math.round(externalBytes / 2 ** 20);
+  const usedMb = toMb(externalBytes);
   return new CodedError(
     'ACTOR_OUT_OF_MEMORY',
     `${actor} holds ${usedMb} MiB in buffers, more than the ${limitMb} MiB that supervision.max_external_mb allows it`,

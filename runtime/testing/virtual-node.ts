@@ -6,17 +6,13 @@ import { CodedError } from '../errors.ts';
 import { seededRandom } from '../random.ts';
 import type { ChildSpec, GroupSpec } from '../supervision/child-spec.ts';
 import { Supervisor } from '../supervision/supervisor.ts';
-import {
-  type ActorThread,
-  type Death,
-  raceWithDeath,
-  type ThreadFactory,
-  type ThreadStart,
-} from '../supervision/thread.ts';
+import { type ActorThread, type Death, raceWithDeath, type ThreadStart } from '../supervision/thread.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
 /** The scripted behaviour of one incarnation. By default, every step succeeds immediately. */
 export interface Script {
+  /** Its thread cannot be created. */
+  readonly isRefused?: boolean;
   readonly load?: StepOutcome;
   readonly bind?: StepOutcome;
   readonly start?: StepOutcome;
@@ -46,6 +42,8 @@ export interface LifecycleEvent {
 class VirtualThread implements ActorThread {
   readonly died: Promise<Death>;
   readonly box = createRecorderMemory();
+  /** The incarnation of each peer that it was last connected to. */
+  readonly peers = new Map<string, number>();
   readonly #start: ThreadStart;
   readonly #world: VirtualNode;
   readonly #script: Script;
@@ -84,8 +82,9 @@ class VirtualThread implements ActorThread {
     return this.#step('start', timeoutMs);
   }
 
-  bind({ port }: PortBinding, timeoutMs: number): Promise<void> {
+  bind({ port, peer, incarnation }: PortBinding, timeoutMs: number): Promise<void> {
     port.close();
+    this.peers.set(peer, incarnation);
     return this.#step('bind', timeoutMs);
   }
 
@@ -96,6 +95,8 @@ class VirtualThread implements ActorThread {
   async inject(): Promise<void> {
     this.crash('FAULT_INJECTED');
   }
+
+  probe(): void {}
 
   async renewLog(): Promise<void> {}
 
@@ -195,7 +196,6 @@ export class VirtualNode {
   /** @param uses the actors that each actor calls, by name */
   constructor(groups: readonly GroupSpec[], uses: Readonly<Record<string, readonly string[]>> = {}, seed = 1n) {
     this.#uses = uses;
-    const threads: ThreadFactory = (start) => this.#spawn(start);
     this.supervisor = new Supervisor({
       groups,
       clock: this.clock,
@@ -208,7 +208,7 @@ export class VirtualNode {
           this.metrics = metrics;
         },
       },
-      threads,
+      threads: { create: (start) => this.#spawn(start) },
     });
     void this.supervisor.failed.then((reason) => {
       this.failure = reason;
@@ -279,7 +279,9 @@ export class VirtualNode {
 
   #spawn(start: ThreadStart): ActorThread {
     this.note('spawn', start.name, start.incarnation);
-    const thread = new VirtualThread(start, this, this.script(start.name, start.incarnation));
+    const script = this.script(start.name, start.incarnation);
+    if (script.isRefused) throw new Error('EAGAIN');
+    const thread = new VirtualThread(start, this, script);
     if (this.living(start.name).length > 0) this.doubles.push(start.name);
     const incarnations = this.#threads.get(start.name) ?? [];
     this.#threads.set(start.name, [...incarnations, thread]);

@@ -8,7 +8,7 @@ import { potorooWithin } from '../support/command.ts';
 /** A real node under load. Chaos kills every actor, uses every fault, and sends the node every signal. */
 
 /** This plan has only one endless loop, as each costs a watchdog timeout. Set the variable for other plans. */
-const SEED = process.env.POTOROO_CHAOS_SEED ?? '673';
+const SEED = process.env.POTOROO_CHAOS_SEED ?? '656';
 /** It takes a minute; a loaded machine of two cores needs several times as long. */
 const TIMEOUT_MS = 480_000;
 

@@ -7,6 +7,7 @@ test('the reserve follows the largest state so far, and covers both states of a 
   const memory = new MemoryReserve((bytes) => {
     reserved = bytes;
   });
+  assert.equal(reserved, 2 ** 33, 'the state that is being loaded may be the largest');
   memory.follow(300);
   memory.follow(stateBytes);
   assert.equal(reserved, 600);

@@ -64,6 +64,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
   const sharedTip = new SharedTip(config.sharedTip);
   sharedTip.hide();
   const metrics = persistenceMetrics(context.metrics);
+  const memory = new MemoryReserve((bytes) => context.reserveMemory?.(bytes));
   const connect = (poolSize: number): Database =>
     new Database({ url, schema, poolSize, clock, log, onRetry: () => metrics.retries.inc() });
   const { ineffective } = parseDatabaseUrl(url);
@@ -145,7 +146,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
       relays,
       proofs,
       metrics,
-      memory: new MemoryReserve((bytes) => context.reserveMemory?.(bytes)),
+      memory,
     };
     updateGauges(store);
     return store;

@@ -365,6 +365,7 @@ test('an operator sees the actors of the node and their crash reasons, but no se
     silent_ms: 1,
     cpu_s: 5,
     heap_bytes: 100,
+    live_heap_bytes: 5,
     external_bytes: 20,
     delay_ms: 4.4,
     waiting: 3,

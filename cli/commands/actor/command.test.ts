@@ -36,6 +36,7 @@ const ALIVE: ActorStatus = {
   silent_ms: 4,
   cpu_s: 1.25,
   heap_bytes: 34e6,
+  live_heap_bytes: null,
   external_bytes: 1.2e6,
   delay_ms: 2,
   waiting: 0,

@@ -82,6 +82,7 @@ class StandInActor {
       silent_ms: null,
       cpu_s: null,
       heap_bytes: null,
+      live_heap_bytes: null,
       external_bytes: null,
     };
     return {

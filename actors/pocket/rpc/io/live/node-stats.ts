@@ -96,6 +96,7 @@ export class NodeStats {
       cpu: isKnown ? this.#cpuUsage.record({ name, incarnation, uptimeMs: uptime_ms, atMs, cpuSeconds: cpu_s }) : null,
       memory_bytes: heap_bytes === null ? null : heap_bytes + (external_bytes ?? 0),
       heap_bytes,
+      live_heap_bytes: actor.live_heap_bytes,
       external_bytes,
     };
   }
