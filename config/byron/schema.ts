@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { networkConfigSchema } from '../../actors/byron/network/config.ts';
+import { USUAL_LIMIT_MB } from '../machine-defaults.ts';
 import { logSchema, section, supervisionSchema } from '../schema.ts';
 import { loggingKeys, onOff } from './logging.ts';
 
@@ -88,7 +89,15 @@ export const byronConfigSchema = z.object({
   ...cardanoKeys,
   database: file('Database directory (default: db)'),
   log: section(logSchema.omit({ level: true })),
-  supervision: section(supervisionSchema),
+  // The ledger is in the heap, and needs the same room on every machine.
+  supervision: section(
+    supervisionSchema.extend({
+      max_heap_mb: supervisionSchema.shape.max_heap_mb
+        .unwrap()
+        .default(USUAL_LIMIT_MB)
+        .describe('JavaScript heap limit per actor'),
+    }),
+  ),
   network: section(
     networkConfigSchema.extend({
       socket: z

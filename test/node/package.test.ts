@@ -7,6 +7,7 @@ import { after, before, describe, it } from 'node:test';
 import { localnetLayout, readStatus } from '../../local-network/files.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { closeHttp } from '../../runtime/http/listen.ts';
+import { environmentOf, LARGE_MACHINE } from '../../runtime/testing/machines.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { FileSet } from '../../scripts/docs/testing/links.ts';
 import {
@@ -20,6 +21,7 @@ import {
   toHex,
 } from '../../sdk/client.ts';
 import { collectErrors, launchBrowser, skip } from '../page/browser.ts';
+import { BATCH_TRANSFERS, commitBatch } from '../support/checks/signature-pool.ts';
 import { outputOf, until } from '../support/command.ts';
 import { withExtraCertificates } from '../support/environment.ts';
 import { listenLocally } from '../support/http.ts';
@@ -152,7 +154,7 @@ describe('the package', () => {
 
     before(async () => {
       siteUrl = await listenLocally(site);
-      const env = { ...process.env, POTOROO_RPC__CORS_ORIGINS: siteUrl };
+      const env = { ...process.env, ...environmentOf(LARGE_MACHINE), POTOROO_RPC__CORS_ORIGINS: siteUrl };
       const command = ['npx', 'potoroo', 'localnet', '--validators', '1', '--json'];
       network = new RunningProcess(command, { cwd: installed, env, detached: true });
       writeFileSync(join(installed, 'program.ts'), PROGRAM);
@@ -275,6 +277,10 @@ potoroo() { if [ "$2" = sign ]; then command potoroo "$@" --yes --dir localnet 2
       const trust = await client.trustGenesis(account[1]!);
       await assert.rejects(client.verifiedBalance(address, trust, { minHeight: 1e9 }), { code: 'PROOF_STALE' });
       await assert.rejects(client.trustGenesis('00'.repeat(32)), { code: 'GENESIS_HASH' });
+    });
+
+    it('verifies signatures on threads, as on a large machine', async () => {
+      assert.ok((await commitBatch(readStatus(layout).nodes[0]!, seedsIn(layout.accounts)[2]!)) >= BATCH_TRANSFERS);
     });
 
     it('runs it on the newest Node', async () => {

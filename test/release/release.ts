@@ -8,9 +8,15 @@ import { after, before, describe, it } from 'node:test';
 import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
 import { version } from '../../cli/version.ts';
 import { devnetGenesis, newDevnetKey } from '../../config/devnet.ts';
+import { localnetLayout, readStatus } from '../../local-network/files.ts';
+import { environmentOf, LARGE_MACHINE } from '../../runtime/testing/machines.ts';
+import { BATCH_TRANSFERS, commitBatch } from '../support/checks/signature-pool.ts';
+import { retryUntil } from '../support/command.ts';
 import { withExtraCertificates } from '../support/environment.ts';
+import { seedsIn } from '../support/networks/account-seeds.ts';
 import { ROOT } from '../support/pages.ts';
 import { findProgram } from '../support/programs.ts';
+import { RunningProcess } from '../support/running-command.ts';
 
 const RELEASE = join(ROOT, 'release');
 const SUFFIX = `${version()}-${process.platform}-${process.arch}`;
@@ -32,14 +38,21 @@ describe('the release', () => {
     assert.equal(checked.match(/: OK$/gm)?.length, process.platform === 'linux' ? 4 : 2);
   });
 
-  it('runs the local network through a link, without Node.js or npm on the PATH', () => {
+  it('runs the local network through a link, without Node.js or npm on the PATH, on a large machine', async (t) => {
     execFileSync('tar', ['-xzf', join(RELEASE, `potoroo-${SUFFIX}.tar.gz`), '-C', scratch]);
     const path = join(scratch, 'bin');
     mkdirSync(path);
     for (const program of ['dirname', 'readlink', 'rm']) symlinkSync(findProgram(program)!, join(path, program));
     symlinkSync(join(scratch, `potoroo-${SUFFIX}/bin/potoroo`), join(path, 'potoroo'));
-    const run = spawnSync('potoroo', ['localnet', '--blocks', '3'], { ...OPTIONS, cwd: scratch, env: { PATH: path } });
-    assert.equal(run.status, 0, run.stdout + run.stderr);
+    const env = { PATH: path, ...environmentOf(LARGE_MACHINE) };
+    const network = new RunningProcess(['potoroo', 'localnet', '--json'], { cwd: scratch, env });
+    t.after(() => network.end());
+    const layout = localnetLayout(join(scratch, 'localnet'));
+    const allRun = () => readStatus(layout).nodes.every(({ state }) => state === 'running');
+    await retryUntil('all nodes run', allRun, OPTIONS.timeout, () => network.assertRunning());
+    assert.ok((await commitBatch(readStatus(layout).nodes[0]!, seedsIn(layout.accounts)[0]!)) >= BATCH_TRANSFERS);
+    assert.equal(await network.end('SIGINT'), 0, network.output);
+    assert.equal(JSON.parse(network.stdout).actor_restarts, 0);
   });
 });
 

@@ -20,7 +20,7 @@ export async function commitBatch({ rpc_url, metrics_url }: NodeUrls, seed: Uint
   const [client, signer] = [new Client(rpc_url), signerFromKey(seed)];
   const transfer = messages.send({ from: signer.address, to: 'ab'.repeat(20), amount: 1n });
   const signed = await Promise.all(Array.from({ length: BATCH_TRANSFERS }, () => client.sign(signer, transfer)));
-  const raw_hex_bytes = signed.map(({ bytes }) => Buffer.from(bytes).toString('hex'));
+  const raw_hex_bytes = signed.map(({ bytes }) => bytes);
   const answer = JSON.stringify(await fetchJson(`${rpc_url}/v1/client/broadcast_txs_sync`, { raw_hex_bytes }));
   assert.equal(answer.match(/"code":0\b/g)?.length, BATCH_TRANSFERS, answer);
   for (const { hash } of signed) await client.waitForCommit(hash);
