@@ -74,7 +74,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: potoroo-operator:0.6.0
+          image: potoroo-operator:0.7.0
           args: [--namespace, $(POD_NAMESPACE), --health-host, $(POD_IP)]
           env:
             - name: POD_NAMESPACE
