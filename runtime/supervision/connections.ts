@@ -1,13 +1,23 @@
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import type { Logger } from 'pino';
 import type { DeclaredPeers, PortBinding } from '../actor/control.ts';
 import { BIND_DEADLINE_MS } from '../actor/host.ts';
+import type { Clock } from '../clock.ts';
 import { hasCode } from '../errors.ts';
 import { areLinked, type Party, protocolsBetween } from '../messaging/topology.ts';
 import type { Child } from './child.ts';
-import type { Incarnation } from './incarnation.ts';
+import { failureOf, type Incarnation, StartFailure } from './incarnation.ts';
+import type { SupervisorMetrics } from './metrics.ts';
+import type { Death } from './thread.ts';
 
 /** Longer than the host's own deadline, so that the host's BIND_TIMEOUT is the error that gets reported. */
 const BIND_CALL_MS = BIND_DEADLINE_MS + 1_000;
+
+/** How long a start waits for an actor of a later group to acknowledge a connection. That actor may be blocked. */
+const LATER_GROUP_WAIT_MS = 500;
+
+/** A port closes just before its owner's death is reported. It counts as broken only after this grace period. */
+const PORT_GRACE_MS = 1_000;
 
 /** One side of a connection. */
 export interface ConnectionEnd extends Party {
@@ -17,66 +27,82 @@ export interface ConnectionEnd extends Party {
   bind(binding: PortBinding): Promise<void>;
 }
 
-/** A connection that is being made. */
-export interface Binding {
-  /** The one of the two actors that is later in the start order. */
-  readonly later: Child;
-  /** Can reject with BindFailure. */
-  readonly made: Promise<void>;
-}
-
-/** A connection failed because of this incarnation of an actor. */
-export class BindFailure extends Error {
-  readonly culprit: Incarnation;
-
-  constructor(culprit: Incarnation, cause: unknown) {
-    super('a connection could not be made', { cause });
-    this.culprit = culprit;
-  }
+interface ConnectionOptions {
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly metrics: SupervisorMetrics;
+  isStopping(): boolean;
+  /** An actor did not acknowledge a connection, so it is stuck or dead. It is connected when it has been restarted. */
+  onUnresponsive(culprit: Incarnation, death: Death): void;
 }
 
 /** Creates a channel between every two actors that communicate, and a new one when either restarts. */
 export class ConnectionManager {
   readonly #main: ConnectionEnd;
   readonly #children: readonly Child[];
+  readonly #options: ConnectionOptions;
   /** How often each pair has been connected. This distinguishes a broken connection from one that was replaced. */
   readonly #connections = new Map<string, number>();
 
-  constructor(main: ConnectionEnd, children: readonly Child[]) {
+  /** @param children in start order */
+  constructor(main: ConnectionEnd, children: readonly Child[], options: ConnectionOptions) {
     this.#main = main;
     this.#children = children;
+    this.#options = options;
   }
 
-  /** Connects the given actors to all their peers that have started. */
-  connect(fresh: ReadonlySet<string>): Binding[] {
+  /**
+   * Connects actors that have just started to all their peers that have. So of two groups that start at the same time,
+   * the slower one makes the connections between them.
+   * @param fresh in start order
+   * @throws StartFailure if one of them does not acknowledge a connection
+   */
+  async connect(fresh: readonly Child[]): Promise<void> {
+    for (const child of fresh) child.isStarted = true;
+    const isFresh = ({ instance }: ConnectionEnd): boolean => instance !== undefined && fresh.includes(instance.child);
+    const laterGroups = this.#children.slice(
+      this.#children.findLastIndex(({ group }) => group === fresh.at(-1)?.group) + 1,
+    );
     const ends = this.#ends();
-    const bindings: Binding[] = [];
-    ends.forEach((a, position) => {
-      for (const b of ends.slice(position + 1)) {
-        if (!(fresh.has(a.name) || fresh.has(b.name)) || !areLinked(a, b)) continue;
-        bindings.push({ later: b.instance!.child, made: this.#bindPair(a, b) });
-      }
-    });
-    return bindings;
+    const pairs = ends.flatMap((a, position) => ends.slice(position + 1).map((b) => [a, b] as const));
+    const connectPair = async ([a, b]: (typeof pairs)[number]): Promise<void> => {
+      const bound = this.#bindPair(a, b);
+      const failure = await (laterGroups.includes(b.instance!.child)
+        ? Promise.race([bound, this.#laterGroupTimeout()])
+        : bound);
+      if (failure && fresh.includes(failure.incarnation.child)) throw failure;
+    };
+    await Promise.all(pairs.filter(([a, b]) => (isFresh(a) || isFresh(b)) && areLinked(a, b)).map(connectPair));
   }
 
-  /** How often the two have been connected. */
-  generation(a: string, b: string): number {
+  /** Reconnects two actors whose port has closed, unless one of them has ended or that has already happened. */
+  repair(a: string, b: string): void {
+    const { clock, log, metrics, isStopping } = this.#options;
+    const generation = this.#generation(a, b);
+    clock.after(PORT_GRACE_MS, () => {
+      const [first, second] = this.#ends().filter(({ name }) => name === a || name === b);
+      if (isStopping() || this.#generation(a, b) !== generation || !first || !second) return;
+      log.warn({ between: [a, b] }, 'connection between two actors broke: reconnecting');
+      metrics.rebinds.inc();
+      void this.#bindPair(first, second);
+    });
+  }
+
+  #generation(a: string, b: string): number {
     return this.#connections.get(pairName(a, b)) ?? 0;
   }
 
-  /** Reconnects two running actors. @throws BindFailure */
-  async reconnect(a: string, b: string): Promise<void> {
-    const ends = this.#ends().filter(({ name }) => name === a || name === b);
-    if (ends.length === 2) await this.#bindPair(ends[0]!, ends[1]!);
+  #laterGroupTimeout(): Promise<null> {
+    return new Promise((resolve) => this.#options.clock.after(LATER_GROUP_WAIT_MS, () => resolve(null)));
   }
 
   #ends(): ConnectionEnd[] {
     return [this.#main, ...this.#children.flatMap(childEnd)];
   }
 
-  async #bindPair(a: ConnectionEnd, b: ConnectionEnd): Promise<void> {
-    this.#connections.set(pairName(a.name, b.name), this.generation(a.name, b.name) + 1);
+  /** Resolves with the first failure, which it has reported, or with null. */
+  #bindPair(a: ConnectionEnd, b: ConnectionEnd): Promise<StartFailure | null> {
+    this.#connections.set(pairName(a.name, b.name), this.#generation(a.name, b.name) + 1);
     const { port1, port2 } = new MessageChannel();
     const protocolNames = protocolsBetween(a, b);
     const bind = (own: ConnectionEnd, other: ConnectionEnd, port: MessagePort): Promise<void> =>
@@ -92,9 +118,15 @@ export class ConnectionManager {
           // On a timeout, blame the side that did not respond. The main thread is never blamed: it is only busy, and
           // the actor retries in its next incarnation.
           const [first, second] = hasCode(error, 'BIND_TIMEOUT') ? [other, own] : [own, other];
-          throw new BindFailure((first.instance ?? second.instance)!, error);
+          throw new StartFailure((first.instance ?? second.instance)!, failureOf(error));
         });
-    await Promise.all([bind(a, b, port1), bind(b, a, port2)]);
+    return Promise.all([bind(a, b, port1), bind(b, a, port2)]).then(
+      () => null,
+      (failure: StartFailure) => {
+        this.#options.onUnresponsive(failure.incarnation, failure.death);
+        return failure;
+      },
+    );
   }
 }
 

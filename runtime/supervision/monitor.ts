@@ -39,7 +39,12 @@ export function monitorThreads(
   };
 }
 
-function endRunaway(children: readonly Child[], detector: RunawayDetector<ActorThread>, residentBytes: number): void {
+function endRunaway(
+  children: readonly Child[],
+  detector: RunawayDetector<ActorThread>,
+  residentBytes: number | null,
+): void {
+  if (residentBytes === null) return;
   const readings = new Map(
     children.flatMap(({ thread }) => (thread ? [[thread, readThreadStats(thread.box)] as const] : [])),
   );

@@ -8,14 +8,14 @@ import type { Random } from '../random.ts';
 import type { TracingOptions } from '../tracing/span.ts';
 import { type Child, detach, markRunning, statusOf } from './child.ts';
 import type { ActorStatus, Fault, GroupSpec } from './child-spec.ts';
-import { BindFailure, ConnectionManager } from './connections.ts';
-import { DeathRecords } from './death-records.ts';
+import { ConnectionManager } from './connections.ts';
 import { type Decision, decide } from './decision.ts';
 import { createGroup, type Group } from './group.ts';
 import { attributeFailure, failureOf, type Incarnation, StartFailure } from './incarnation.ts';
 import { MainActor, type MainPart } from './main-actor.ts';
 import { type SupervisorMetrics, supervisorMetrics } from './metrics.ts';
 import { monitorThreads } from './monitor.ts';
+import { DeathRecords } from './records/death-records.ts';
 import { restartSet } from './restart-set.ts';
 import { type ActorThread, type Death, type Threads, workerThreads } from './thread.ts';
 import { unstartedThread } from './unstarted-thread.ts';
@@ -47,12 +47,6 @@ const NO_MAIN_PART: MainPart = { uses: [], observes: false, started: () => undef
 
 /** How long termination may take, as a multiple of the shutdown time. A system call may be waiting for a slow disk. */
 const TERMINATE_SHUTDOWNS = 4;
-
-/** A port closes just before its owner's death is reported. It counts as broken only after this grace period. */
-const PORT_GRACE_MS = 1_000;
-
-/** How long a start waits for an actor of a later group to acknowledge a connection. That actor may be blocked. */
-const LATER_GROUP_WAIT_MS = 500;
 
 /** A requested restart may take this many start timeouts: one to start and one to become ready. */
 const RESTART_STARTS = 2;
@@ -111,7 +105,13 @@ export class Supervisor {
     });
     this.#metrics = supervisorMetrics(this.#main.host.registry);
     this.#records = new DeathRecords(options, this.#names, this.#metrics);
-    this.#connections = new ConnectionManager(this.#main.connectionEnd, this.#children);
+    this.#connections = new ConnectionManager(this.#main.connectionEnd, this.#children, {
+      clock,
+      log,
+      metrics: this.#metrics,
+      isStopping: () => this.#stopping,
+      onUnresponsive: (culprit, death) => this.#change(culprit.child, () => this.#end(culprit, death)),
+    });
   }
 
   /** Starts all actors. On failure, stops those that have started. @throws the first actor's error, THREAD_STUCK */
@@ -315,7 +315,7 @@ export class Supervisor {
     for (const incarnation of incarnations)
       await attributeFailure(incarnation, () => incarnation.thread.start(incarnation.child.spec.startTimeoutMs));
     const isInterrupted = (): boolean => incarnations.some(({ child, thread }) => child.thread !== thread);
-    if (!isInterrupted()) await this.#connect(children);
+    if (!isInterrupted()) await this.#connections.connect(children);
     if (isInterrupted()) throw stopped();
     return incarnations;
   }
@@ -430,50 +430,12 @@ export class Supervisor {
     return thread;
   }
 
-  /** Actors of two groups that start at the same time are connected by the group that gets here last. */
-  async #connect(children: readonly Child[]): Promise<void> {
-    const { clock } = this.#options;
-    for (const child of children) child.isStarted = true;
-    const lastGroup = Math.max(...children.map((child) => this.#groups.indexOf(this.#groupOf(child))));
-    const bindings = this.#connections.connect(new Set(children.map(({ spec }) => spec.name)));
-    const waits = bindings.map(({ later, made }) => {
-      const settled = made.catch((error: unknown) => this.#notBound(children, error));
-      if (this.#groups.indexOf(this.#groupOf(later)) <= lastGroup) return settled;
-      return Promise.race([settled, new Promise<void>((resolve) => clock.after(LATER_GROUP_WAIT_MS, resolve))]);
-    });
-    await Promise.all(waits);
-  }
-
-  /**
-   * An actor that does not acknowledge a connection is stuck or dead. It is restarted and connected then.
-   * @param starting the actors whose start fails if one of them is that actor
-   */
-  #notBound(starting: readonly Child[], error: unknown): void {
-    if (!(error instanceof BindFailure)) throw error;
-    const { culprit, cause } = error;
-    this.#change(culprit.child, () => this.#end(culprit, failureOf(cause)));
-    if (starting.includes(culprit.child)) throw new StartFailure(culprit, failureOf(cause));
-  }
-
   #onNotice(child: Child, notice: Exclude<Notice, { notice: 'log' }>): void {
     if (notice.notice === 'portClosed') {
       const peer = this.#children.find(({ spec }) => spec.name === notice.peer);
       // Ignore the closed port of an earlier incarnation.
-      if (!peer || peer.incarnation === notice.incarnation) this.#onPortClosed(child.spec.name, notice.peer);
+      if (!peer || peer.incarnation === notice.incarnation) this.#connections.repair(child.spec.name, notice.peer);
     } else this.#records.complete(child.spec.name, notice);
-  }
-
-  /** Reconnects two running actors, unless that has already happened. */
-  #onPortClosed(a: string, b: string): void {
-    const generation = this.#connections.generation(a, b);
-    this.#options.clock.after(PORT_GRACE_MS, () => {
-      if (this.#stopping || this.#connections.generation(a, b) !== generation) return;
-      const ends = this.#children.filter(({ spec }) => spec.name === a || spec.name === b);
-      if (!ends.every(({ isStarted }) => isStarted)) return;
-      this.#options.log.warn({ between: [a, b] }, 'connection between two actors broke: reconnecting');
-      this.#metrics.rebinds.inc();
-      this.#connections.reconnect(a, b).catch((error: unknown) => this.#notBound([], error));
-    });
   }
 
   #onDeath(child: Child, thread: ActorThread, death: Death): void {

@@ -92,7 +92,7 @@ export interface Threads {
   /** Called periodically, because actors also start threads of their own. */
   keepStartable?(): void;
   /** The memory of all threads together. */
-  residentBytes?(): number;
+  residentBytes?(): number | null;
 }
 
 export const workerThreads: Threads = {

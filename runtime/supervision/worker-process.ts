@@ -38,11 +38,11 @@ export function leaveDeletedDirectory(): void {
   }
 }
 
-/** The resident memory of this process, or 0 while it has no descriptor left with which to read that. */
-export function residentBytes(): number {
+/** The resident memory of this process, or null while it has no descriptor left with which to read that. */
+export function residentBytes(): number | null {
   try {
     return process.memoryUsage.rss();
   } catch {
-    return 0;
+    return null;
   }
 }

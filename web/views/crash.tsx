@@ -1,5 +1,5 @@
 import { getCrash } from '../../actors/pocket/api/routes/diagnostics.ts';
-import type { CrashReport } from '../../runtime/supervision/crash-report.ts';
+import type { CrashReport } from '../../runtime/supervision/records/crash-report.ts';
 import { Properties } from '../components/properties.tsx';
 import { QueryResult } from '../components/query-result.tsx';
 import { type Column, Table } from '../components/table.tsx';

@@ -7,7 +7,7 @@ import type { ControlServer } from '../../../runtime/control-socket.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
 import type { ActorStatus, Fault } from '../../../runtime/supervision/child-spec.ts';
-import type { CrashReport } from '../../../runtime/supervision/crash-report.ts';
+import type { CrashReport } from '../../../runtime/supervision/records/crash-report.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { potoroo } from '../../../test/support/command.ts';
 

@@ -5,7 +5,7 @@ import {
   readRecord,
   readRecords,
   type StoredEntry,
-} from '../../../runtime/supervision/records.ts';
+} from '../../../runtime/supervision/records/files.ts';
 import { type CommonFlags, resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { CodedError, hasCode, toErrorRecord } from '../errors.ts';
+import { CodedError, hasCode, toErrorRecord } from '../../errors.ts';
 import type { CrashReport } from './crash-report.ts';
 import type { DeadLetter } from './dead-letters.ts';
 

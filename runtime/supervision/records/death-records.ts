@@ -1,12 +1,12 @@
 import type { Logger } from 'pino';
-import type { Notice, Quarantined } from '../actor/control.ts';
-import type { Clock } from '../clock.ts';
-import type { LastDeath } from './child-spec.ts';
+import type { Notice, Quarantined } from '../../actor/control.ts';
+import type { Clock } from '../../clock.ts';
+import type { LastDeath } from '../child-spec.ts';
+import type { Incarnation } from '../incarnation.ts';
+import type { SupervisorMetrics } from '../metrics.ts';
+import type { Death } from '../thread.ts';
 import { buildCrashReport, CrashReports } from './crash-reports.ts';
 import { DeadLetters, type FatalRequest } from './dead-letters.ts';
-import type { Incarnation } from './incarnation.ts';
-import type { SupervisorMetrics } from './metrics.ts';
-import type { Death } from './thread.ts';
 
 interface RecordOptions {
   readonly clock: Clock;
