@@ -55,7 +55,7 @@ export const RELAY_SCENARIOS: readonly Scenario[] = [
     summary: 'A fisherman that is killed in every session finds the lying servicer',
     when: [...RELAYS, ...pocket('fisherman/'), 'cli/commands/fisherman/'],
     command: ['dist/test/relays/fisherman.js'],
-    short: { seconds: 120, cpuSeconds: 120 },
+    short: { seconds: 60, cpuSeconds: 55 },
   },
   {
     name: 'relay-compatibility',
@@ -70,7 +70,7 @@ export const RELAY_SCENARIOS: readonly Scenario[] = [
     summary: 'A program that is killed pays exactly once, through a balancer whose nodes lag, restart and prune',
     when: [...API, ...pocket('utility/core/mempool/'), 'sdk/', 'test/payments/', 'docs/develop/client.md'],
     command: ['dist/test/payments/main.js'],
-    short: { seconds: 90, cpuSeconds: 90, args: FIXED_SEED },
+    short: { seconds: 70, cpuSeconds: 75, args: ['--payments', '120', ...FIXED_SEED] },
     full: { seconds: 400, args: ['--payments', '600'] },
   },
   {
