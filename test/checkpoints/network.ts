@@ -30,9 +30,11 @@ import { step } from '../support/step.ts';
 
 const ALL = [1, 2, 3, 4];
 const WINDOW = 64;
+/** Ten seconds, in which a command on a busy machine has committed its transaction. */
+const NOTICE_BLOCKS = 40;
 const GENESIS = {
-  block_interval_ms: 150,
-  empty_block_interval_ms: 150,
+  block_interval_ms: 250,
+  empty_block_interval_ms: 250,
   params: { validator_maximum_missed_blocks: '100000', validator_minimum_stake: '1' },
 };
 
@@ -96,7 +98,7 @@ async function stored(nodes: number[], from: number, to = from): Promise<void> {
 
 async function switchFeature(state: 'on' | 'off'): Promise<number> {
   // A feature switches at the start of a session.
-  const height = 10 * Math.ceil((await network.height(1)) / 10) + 100;
+  const height = 10 * Math.ceil((await network.height(1)) / 10) + NOTICE_BLOCKS;
   const owner = localnetLayout(network.directory).ownerKey;
   await network.json('governance', 'feature', owner, 'ibc', state, String(height), '--wait');
   return height;

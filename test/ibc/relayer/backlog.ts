@@ -19,15 +19,16 @@ import { PotorooNode } from '../support/potoroo-node.ts';
 import { startCosmosProxy, startPotorooProxy } from './proxy.ts';
 import type { Setup } from './setup.ts';
 
-/** In each direction. Each moves one token. */
-const PACKETS = 300;
 /** They fit into a block of the Cosmos chain, and into one account's share of Potoroo's mempool. */
 const TRANSFERS_AT_ONCE = 15;
 const KEPT_BLOCKS = 60;
 /** The chain asks for twice the relayer's `gas_price`, and a block has too little gas for a full batch. */
 const CHAIN_FLAGS = ['--min-gas-price', '0.05stake', '--max-gas', '2000000'];
 
-export async function testBacklog({ network, program, keyFile, relayerAddress, directory }: Setup): Promise<void> {
+/** @param packets in each direction. Each moves one token */
+export async function testBacklog(setup: Setup, packets: number): Promise<void> {
+  assert.ok(packets > 0 && packets % TRANSFERS_AT_ONCE === 0, `--packets must be a multiple of ${TRANSFERS_AT_ONCE}`);
+  const { network, program, keyFile, relayerAddress, directory } = setup;
   const peer = await startCosmosPeer(program, 'public-1', [relayerAddress], CHAIN_FLAGS);
   const proxies = [await startPotorooProxy(network.url), await startCosmosProxy(peer.url, KEPT_BLOCKS)] as const;
   const node = new PotorooNode(network.url);
@@ -43,8 +44,10 @@ export async function testBacklog({ network, program, keyFile, relayerAddress, d
   const legs = [outbound(link.from(potoroo.user)), outbound(link.from(cosmos.user))] as const;
   const direct = { potoroo: node, cosmos: peer };
 
-  await step(`backlog: send ${PACKETS} transfers in each direction`, async () => {
-    await Promise.all([sendFromPotoroo(node, await loadKey(key.path), legs[0]), sendFromCosmos(peer, legs[1])]);
+  await step(`backlog: send ${packets} transfers in each direction`, async () => {
+    const sender = await loadKey(key.path);
+    for (let sent = 0; sent < packets; sent += TRANSFERS_AT_ONCE)
+      await Promise.all([sendFromPotoroo(node, sender, legs[0]), sendFromCosmos(peer, legs[1])]);
   });
   for (const proxy of proxies) proxy.isFaulty = true;
   // A broken endpoint comes first.
@@ -62,19 +65,21 @@ export async function testBacklog({ network, program, keyFile, relayerAddress, d
   });
 
   await link.withRelayer(async () => {
-    await step('backlog: it clears through endpoints that limit, drop and prune', () => untilCleared(direct, legs));
+    await step('backlog: it clears through endpoints that limit, drop and prune', () =>
+      untilCleared(direct, legs, packets),
+    );
     console.log(`       faults: ${JSON.stringify({ potoroo: proxies[0].faults, cosmos: proxies[1].faults })}`);
     for (const [fault, count] of Object.entries(proxies[1].faults)) assert.ok(count > 0, `no request was ${fault}`);
     assert.ok(proxies[0].faults.dropped > 0 && proxies[0].faults.limited > 0);
-    await step("backlog: each escrow equals the other side's supply", () => assertTotals(direct, legs, PACKETS));
+    await step("backlog: each escrow equals the other side's supply", () => assertTotals(direct, legs, packets));
 
     await step(
       'backlog: the link survives a change of the Cosmos validators that the endpoint then prunes',
       async () => {
         await untilHidden(peer, await replaceValidator(peer));
         await Promise.all(legs.map((leg) => send(leg, 1n)));
-        await untilCleared(direct, legs);
-        await assertTotals(direct, legs, PACKETS + 1);
+        await untilCleared(direct, legs, packets);
+        await assertTotals(direct, legs, packets + 1);
       },
     );
   });
@@ -99,13 +104,12 @@ async function sendFromPotoroo(node: PotorooNode, { address, seed }: LoadedKey, 
     await node.submit(signed);
     assert.equal((await until('a receipt', () => node.receipt(signed), WAIT_LIMIT_MS))?.code, 0);
   };
-  for (let i = 0; i < PACKETS; i += TRANSFERS_AT_ONCE)
-    await Promise.all(Array.from({ length: TRANSFERS_AT_ONCE }, sendOne));
+  await Promise.all(Array.from({ length: TRANSFERS_AT_ONCE }, sendOne));
 }
 
 async function sendFromCosmos(peer: CosmosPeer, { from, to, sent }: Leg): Promise<void> {
   const transfer = { channel: from.channel, receiver: to.user.address, denom: sent.denom, amount: 1n };
-  for (let i = 0; i < PACKETS; i += TRANSFERS_AT_ONCE) await peer.transfer(...Array(TRANSFERS_AT_ONCE).fill(transfer));
+  await peer.transfer(...Array(TRANSFERS_AT_ONCE).fill(transfer));
 }
 
 /** Waits until the proxy no longer serves this height. */
@@ -115,9 +119,9 @@ async function untilHidden({ chain }: CosmosPeer, height: bigint): Promise<void>
 }
 
 /** The time limit starts again whenever a packet is settled, so it does not depend on the speed of the machine. */
-async function untilCleared({ potoroo, cosmos }: Direct, [there, back]: readonly [Leg, Leg]): Promise<void> {
+async function untilCleared({ potoroo, cosmos }: Direct, [there, back]: readonly [Leg, Leg], packets: number) {
   const countOpen = async (): Promise<number> =>
-    (await cosmos.chain.commitments(back.from.channel, null, PACKETS)).items.length +
+    (await cosmos.chain.commitments(back.from.channel, null, packets)).items.length +
     (await potoroo.entries(`commitments/ports/transfer/channels/${there.from.channel}/`)).size;
   for (let open = await countOpen(); open > 0; open = await countOpen()) {
     await until(`fewer than ${open} packets are open`, async () => (await countOpen()) < open, WAIT_LIMIT_MS);

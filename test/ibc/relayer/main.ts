@@ -1,6 +1,7 @@
-/** `npm run test:e2e -- ibc-relayer -- [PART…]`. See ../README.md. */
+/** `npm run test:e2e -- ibc-relayer -- [PART…] [--packets 300]`. See ../README.md. */
 
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { chooseParts, runScenario } from '../../support/scenario.ts';
 import { step } from '../../support/step.ts';
 import { cli } from '../cosmos/cli.ts';
@@ -12,14 +13,19 @@ import { testChecks } from './checks.ts';
 import { testRecoveryManual } from './recovery-manual.ts';
 import type { Setup } from './setup.ts';
 
+const { positionals, values: flags } = parseArgs({
+  allowPositionals: true,
+  options: { packets: { type: 'string', default: '300' } },
+});
+
 /** They run at the same time, each with a Cosmos chain of its own. */
 const PARTS: Record<string, (setup: Setup) => Promise<void>> = {
   checks: testChecks,
-  backlog: testBacklog,
+  backlog: (setup) => testBacklog(setup, Number(flags.packets)),
   recovery: testRecoveryManual,
 };
 
-const chosen = chooseParts(Object.keys(PARTS));
+const chosen = chooseParts(Object.keys(PARTS), positionals);
 const program = buildProgram('chain10');
 
 async function runParts(network: Network, directory: string): Promise<void> {
