@@ -10,7 +10,7 @@ export interface Group {
   readonly children: readonly Child[];
   /** Its starts, stops and reconfigurations. */
   readonly changes: SerialQueue;
-  /** Aborts the start that is in progress, which might otherwise wait forever. */
+  /** Aborts the start or termination that is in progress, which might otherwise wait forever. */
   interrupt: ((reason: Error) => void) | null;
   /** Set during its backoff: cancels the timer that ends it. */
   cancelWake: (() => void) | null;

@@ -77,9 +77,6 @@ export class Supervisor {
   #logOptions: LogOptions;
   /** Set if a thread cannot be terminated. The process must then be killed, whatever else has failed. */
   #stuck: CodedError | undefined;
-  /** Resolves when the supervisor stops starting actors, which releases everything that is waiting for one. */
-  readonly #stopped: Promise<void>;
-  #endWaits!: () => void;
   #cancelWatch: () => void = () => undefined;
 
   constructor(options: SupervisorOptions) {
@@ -92,9 +89,6 @@ export class Supervisor {
     this.#names = [mainProtocol.name, ...this.#children.map(({ spec }) => spec.name)];
     this.failed = new Promise((resolve) => {
       this.#giveUp = resolve;
-    });
-    this.#stopped = new Promise((resolve) => {
-      this.#endWaits = resolve;
     });
     this.#main = new MainActor(main, {
       clock,
@@ -247,7 +241,6 @@ export class Supervisor {
   /** Stops starting and restarting actors. */
   #cease(reason: CodedError): void {
     this.#stopping = true;
-    this.#endWaits();
     this.#cancelWatch();
     for (const child of this.#children) child.cancelWait();
     for (const group of this.#groups) {
@@ -365,7 +358,12 @@ export class Supervisor {
   /** Terminates an incarnation that failed to start or connect, unless its death was already handled. */
   async #end(incarnation: Incarnation, death: Death): Promise<void> {
     if (incarnation.child.thread !== incarnation.thread || this.#stopping) return;
-    await Promise.race([this.#detach(incarnation.child)?.terminate(), this.#stopped]);
+    const group = this.#groupOf(incarnation.child);
+    await new Promise<unknown>((resolve) => {
+      group.interrupt = resolve;
+      void this.#detach(incarnation.child)?.terminate().then(resolve);
+    });
+    group.interrupt = null;
     if (!this.#stopping) this.#dead(incarnation, death);
   }
 

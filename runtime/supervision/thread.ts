@@ -16,6 +16,7 @@ import { afterAwake, type Clock } from '../clock.ts';
 import { CodedError, fromErrorRecord, toErrorRecord } from '../errors.ts';
 import type { LogLevel } from '../logging/logging.ts';
 import type { ThreadFault } from './child-spec.ts';
+import { ControlCalls } from './control-calls.ts';
 import { leaveDeletedDirectory, residentBytes } from './worker-process.ts';
 
 /**
@@ -109,7 +110,7 @@ export class WorkerThread implements ActorThread {
   readonly died: Promise<Death>;
   readonly box = createRecorderMemory();
   readonly #name: string;
-  readonly #clock: Clock;
+  readonly #calls: ControlCalls;
   readonly #worker: Worker;
   readonly #control: Remote<WorkerControl>;
   readonly #options: ThreadOptions;
@@ -119,7 +120,6 @@ export class WorkerThread implements ActorThread {
 
   constructor(start: ThreadStart, options: ThreadOptions) {
     this.#name = start.name;
-    this.#clock = options.clock;
     this.#options = options;
     const workerData: WorkerStart = { ...start, box: this.box };
     this.#worker = new Worker(new URL(options.entry ?? `../worker${EXTENSION}`, import.meta.url), {
@@ -136,6 +136,7 @@ export class WorkerThread implements ActorThread {
       if (isNotice(message)) options.onNotice(message);
     });
     this.died = this.#death();
+    this.#calls = new ControlCalls(start.name, options.clock, this.died);
   }
 
   load(timeoutMs: number): Promise<DeclaredActor> {
@@ -232,47 +233,8 @@ export class WorkerThread implements ActorThread {
   }
 
   async #call<T>(what: string, call: () => Promise<Outcome<T>>, timeoutMs: number): Promise<T> {
-    const limit = { actor: this.#name, what, timeoutMs, clock: this.#clock, died: this.died };
-    const outcome = await raceWithDeath(call, limit);
+    const outcome = await this.#calls.run(what, call, timeoutMs);
     if (!outcome.ok) throw fromErrorRecord(outcome.error);
     return outcome.value;
-  }
-}
-
-/** What a control call is raced against. */
-interface CallLimit {
-  readonly actor: string;
-  /** The name of the call for the error message, such as `start` or `stop`. */
-  readonly what: string;
-  readonly timeoutMs: number;
-  readonly clock: Clock;
-  readonly died: Promise<Death>;
-}
-
-/**
- * Races a comlink call against the thread's death and a deadline, because a call to a dead thread never settles.
- * @throws CONTROL_TIMEOUT, or the reason why the thread died
- */
-export async function raceWithDeath<T>(call: () => Promise<T>, limit: CallLimit): Promise<T> {
-  const { actor, what, timeoutMs, clock, died } = limit;
-  let cancel = (): void => undefined;
-  const late = new Promise<never>((_, reject) => {
-    cancel = afterAwake(clock, timeoutMs, () =>
-      reject(
-        new CodedError('CONTROL_TIMEOUT', `${actor} did not ${what} within ${timeoutMs} ms`, {
-          actor,
-          what,
-          timeout_ms: timeoutMs,
-        }),
-      ),
-    );
-  });
-  const dead = died.then(({ reason }): never => {
-    throw reason;
-  });
-  try {
-    return await Promise.race([call(), dead, late]);
-  } finally {
-    cancel();
   }
 }

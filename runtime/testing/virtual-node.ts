@@ -5,8 +5,9 @@ import { createRecorderMemory, FlightRecorder } from '../actor/flight-recorder.t
 import { CodedError } from '../errors.ts';
 import { seededRandom } from '../random.ts';
 import type { ChildSpec, GroupSpec } from '../supervision/child-spec.ts';
+import { ControlCalls } from '../supervision/control-calls.ts';
 import { Supervisor } from '../supervision/supervisor.ts';
-import { type ActorThread, type Death, raceWithDeath, type ThreadStart } from '../supervision/thread.ts';
+import type { ActorThread, Death, ThreadStart } from '../supervision/thread.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
 /** The scripted behaviour of one incarnation. By default, every step succeeds immediately. */
@@ -48,6 +49,7 @@ class VirtualThread implements ActorThread {
   readonly #world: VirtualNode;
   readonly #script: Script;
   readonly #writer: FlightRecorder;
+  readonly #calls: ControlCalls;
   #die!: (death: Death) => void;
   #isAlive = true;
   #hangs = false;
@@ -61,6 +63,7 @@ class VirtualThread implements ActorThread {
     this.died = new Promise((resolve) => {
       this.#die = resolve;
     });
+    this.#calls = new ControlCalls(start.name, world.clock, this.died);
     this.#beat();
   }
 
@@ -146,7 +149,7 @@ class VirtualThread implements ActorThread {
           else resolve();
         });
       });
-    return raceWithDeath(call, { actor: name, what, timeoutMs, clock, died: this.died });
+    return this.#calls.run(what, call, timeoutMs);
   }
 
   #end(verdict: CodedError | undefined, orderly: boolean): void {
