@@ -110,6 +110,7 @@ export class SessionCache {
   async #fetchAndCache(key: SessionKey, cacheKey: string): Promise<ServedSession> {
     try {
       const session = await this.#fetch(key);
+      this.#dropEndedBefore(key.sessionHeight);
       this.#cached.set(cacheKey, session);
       return session;
     } catch (error) {
@@ -119,6 +120,15 @@ export class SessionCache {
       throw error;
     } finally {
       this.#pending.delete(cacheKey);
+    }
+  }
+
+  /** A session with batches in progress stays, because the miner waits for those. */
+  #dropEndedBefore(height: bigint): void {
+    for (const [cacheKey, { lastHeight, underWay }] of this.#cached) {
+      // Sessions are cached in about the order in which they end.
+      if (lastHeight >= height) return;
+      if (underWay === 0) this.#cached.delete(cacheKey);
     }
   }
 
