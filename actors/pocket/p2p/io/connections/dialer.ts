@@ -17,6 +17,8 @@ const BANNED_MS = 1_000;
 const CONNECTED_MS = 30_000;
 /** The failure count that selects the maximum backoff, used after a refusal. */
 const MAX_BACKOFF_FAILURES = 16;
+/** A peer that starts together with this node, or restarts, is unreachable for some seconds. Longer is a warning. */
+const WARN_AFTER_MS = 30_000;
 
 interface Target {
   readonly address: Multiaddr;
@@ -24,6 +26,8 @@ interface Target {
   peerId: string | undefined;
   /** Attempts since the peer last accepted our handshake. */
   failures: number;
+  /** Monotonic time from which a failed dial is a warning. Null if none is due, as after that warning. */
+  warnAtMs: number | null;
   /** True while it is queued or being dialled. */
   dialling: boolean;
   /** True while it needs no dial because it is connected. */
@@ -186,10 +190,21 @@ export class Dialer {
         return false;
       }
       metrics.dials.inc({ outcome: 'failed' });
-      const level = one.failures === 1 ? 'warn' : 'debug';
-      log[level]({ address: one.address.toString(), reason: (error as Error).message }, 'could not reach peer');
+      const fields = { address: one.address.toString(), reason: (error as Error).message };
+      log[this.#levelOfFailure(one)](fields, 'could not reach peer');
       return true;
     }
+  }
+
+  #levelOfFailure(one: Target): 'debug' | 'info' | 'warn' {
+    const nowMs = this.#options.clock.monotonicMs();
+    if (one.failures === 1) {
+      one.warnAtMs = nowMs + WARN_AFTER_MS;
+      return 'info';
+    }
+    if (one.warnAtMs === null || nowMs < one.warnAtMs) return 'debug';
+    one.warnAtMs = null;
+    return 'warn';
   }
 
   #wait(one: Target): void {
@@ -207,7 +222,15 @@ function describe({ address, peerId }: Target): PersistentPeer {
 
 function target(text: string): Target {
   const address = multiaddr(text);
-  return { address, peerId: peerIdOf(address), failures: 0, dialling: false, isIdle: false, cancel: () => undefined };
+  return {
+    address,
+    peerId: peerIdOf(address),
+    failures: 0,
+    warnAtMs: null,
+    dialling: false,
+    isIdle: false,
+    cancel: () => undefined,
+  };
 }
 
 /** libp2p reports a self-dial only in the message, inside an AggregateError if it tried several addresses. */
