@@ -53,6 +53,11 @@ export function isConnectionError(error: unknown): boolean {
   return isLostConnection(error) || RETRY_CODES.has(errorCode(error));
 }
 
+/** Repeated attempts to lock a table without waiting have failed. It counts as a lock timeout. */
+export class TableBusy extends Error {
+  readonly code = LOCK_NOT_AVAILABLE;
+}
+
 /** True if a statement gave up waiting for another session. */
 export function isLockTimeout(error: unknown): boolean {
   return errorCode(error) === LOCK_NOT_AVAILABLE;

@@ -1,5 +1,5 @@
 import type { Transaction } from '../database.ts';
-import { isLockTimeout } from '../database-errors.ts';
+import { TableBusy } from '../database-errors.ts';
 import type { Sql } from '../pool.ts';
 import { lockSchema } from '../schema-lock.ts';
 import { readTableSizes } from './disk-usage.ts';
@@ -120,11 +120,11 @@ async function moveBatch(
   table: string,
   { from, to, before }: { from: number; to: number; before: string },
 ): Promise<number> {
-  const move = async (tx: Transaction): Promise<number> => {
+  const move = async (tx: Transaction): Promise<number | null> => {
     await lockSchema(tx);
     // A crash may undo the move, which loses nothing.
     await tx()`set local synchronous_commit = off`;
-    await tx()`lock table ${tx()(table)} in share row exclusive mode nowait`;
+    if (!(await tryLockTable(tx, table))) return null;
     const { count } = await tx()`
       with moved as (
         delete from ${tx()(table)} where ctid >= ${`(${from},0)`}::text::tid and ctid < ${`(${to},0)`}::text::tid
@@ -133,13 +133,22 @@ async function moveBatch(
     return count;
   };
   for (let attempt = 1; ; attempt++) {
-    try {
-      return await database.longTransaction(move);
-    } catch (error) {
-      if (!isLockTimeout(error) || attempt === MAX_LOCK_ATTEMPTS) throw error;
-      await (attempt % ATTEMPTS_PER_VACUUM === 0 ? vacuum(sql, table) : pause(LOCK_RETRY_MS));
-    }
+    const moved = await database.longTransaction(move);
+    if (moved !== null) return moved;
+    if (attempt === MAX_LOCK_ATTEMPTS) throw new TableBusy(`another session keeps writing to table ${table}`);
+    await (attempt % ATTEMPTS_PER_VACUUM === 0 ? vacuum(sql, table) : pause(LOCK_RETRY_MS));
   }
+}
+
+/** The server catches the refusal. As an error, it would be in its log, and `Database` would take it for an outage. */
+async function tryLockTable(tx: Transaction, table: string): Promise<boolean> {
+  await tx().unsafe(`
+    do $$ begin lock table "${table}" in share row exclusive mode nowait;
+    exception when lock_not_available then null; end $$`);
+  const held = await tx()`
+    select from pg_locks
+    where pid = pg_backend_pid() and relation = quote_ident(${table})::regclass and mode = 'ShareRowExclusiveLock'`;
+  return held.length > 0;
 }
 
 /** Not `reindex table`: only a superuser could drop what that leaves of an out-of-line index after an interruption. */
