@@ -14,6 +14,7 @@ const BENCHMARKS: Readonly<Record<string, readonly [summary: string, run: () => 
   sql: ['time of the obvious SQL queries on a long chain, and the cost of their rows', () => import('./sql.ts')],
   restarts: ['recovery time of each actor after a crash', () => import('./restarts.ts')],
   soak: ['growth of memory, threads, descriptors and files over an hour', () => import('./soak.ts')],
+  endurance: ['growth of each actor, table and file in an hour of mixed load', () => import('./endurance.ts')],
   relays: ['CPU cost of a relay, compared with a plain HTTP proxy', () => import('./relays.ts')],
   subscribers: ['effect of event subscribers on block intervals', () => import('./subscribers.ts')],
   siege: ['effect of flooding one validator on block intervals and memory', () => import('./siege.ts')],

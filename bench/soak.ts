@@ -2,9 +2,8 @@
  * Runs a local network for an hour, optionally with chaos, and watches for growth in memory, threads, descriptors,
  * ports, files and restarts. Samples are written immediately, so they survive an interrupted run.
  */
-import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { LocalNetwork } from '../test/support/networks/local-network.ts';
 import { memoryChart } from './soak/chart.ts';
 import { formatSoakReport, type SoakResult } from './soak/markdown.ts';
@@ -12,6 +11,7 @@ import { type Sample, takeSample } from './soak/sample.ts';
 import { summarize } from './soak/summary.ts';
 import { withLocalnet, writeResult } from './support/measure.ts';
 import { parseOptions } from './support/options.ts';
+import { readSamples, recordSamples } from './support/sample-file.ts';
 
 const flags = parseOptions({
   seconds: '3600',
@@ -42,23 +42,18 @@ const parameters = [
 ];
 const command = `potoroo localnet ${parameters.join(' ')}`;
 
-async function watch(network: LocalNetwork, file: string): Promise<void> {
-  const beganMs = performance.now();
-  const over = network.exit.then(() => 'over' as const);
-  for (let count = 1; ; count++) {
-    const atSeconds = Math.round((performance.now() - beganMs) / 100) / 10;
-    const sample = await takeSample(network, atSeconds).catch((error) => {
+function watch(network: LocalNetwork, file: string): Promise<void> {
+  const over = new AbortController();
+  void network.exit.then(() => over.abort());
+  return recordSamples(file, flags.every, over.signal, (atSeconds) =>
+    takeSample(network, atSeconds).catch((error) => {
       process.stderr.write(`no sample at ${atSeconds} s: ${error}\n`);
-    });
-    if (sample !== undefined) appendFileSync(file, `${JSON.stringify(sample)}\n`);
-    const waitMs = Math.max(0, beganMs + count * flags.every * 1_000 - performance.now());
-    if ((await Promise.race([over, sleep(waitMs)])) === 'over') return;
-  }
+    }),
+  );
 }
 
 function conclude(file: string, report: SoakResult['report']): void {
-  const lines = readFileSync(file, 'utf8').trim().split('\n');
-  const samples = lines.map((line) => JSON.parse(line) as Sample);
+  const samples = readSamples<Sample>(file);
   const summary = summarize(samples, flags.storm);
   const result = { command, every_s: flags.every, storm_per_minute: flags.storm, report, summary };
   writeResult(flags.out, 'soak', result, formatSoakReport(result, 'soak.svg'));
@@ -73,8 +68,6 @@ function reportBeside(samples: string): SoakResult['report'] {
 
 async function soak(): Promise<number> {
   const file = join(flags.out, 'soak.jsonl');
-  mkdirSync(dirname(file), { recursive: true });
-  rmSync(file, { force: true });
   process.stderr.write(`${command}\nsamples: ${file}\n`);
   return withLocalnet([...parameters, '--json'], async (network) => {
     // An interrupted run still writes its report.

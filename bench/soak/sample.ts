@@ -1,11 +1,11 @@
-import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeStatus } from '../../local-network/files.ts';
 import { sumMetric } from '../../local-network/node-observer.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { findDataDirectory } from '../../runtime/postgres/embedded/location.ts';
 import type { LocalNetwork } from '../../test/support/networks/local-network.ts';
-import { ProcessTable, unlessGone } from '../support/processes.ts';
+import { measureFiles, namesIn } from '../support/files.ts';
+import { ProcessTable } from '../support/processes.ts';
 import { type Listeners, listeners, type ResourceUsage, readResourceUsage, sumUsage } from './resource-usage.ts';
 
 /** A node that is being killed does not respond. The next sample will include it. */
@@ -64,7 +64,8 @@ export async function takeSample(network: LocalNetwork, atSeconds: number): Prom
   };
 }
 
-function processSample(
+/** Empty if the processes have exited. */
+export function processSample(
   name: string,
   pids: readonly number[],
   table: ProcessTable,
@@ -78,7 +79,7 @@ function processSample(
 }
 
 /** The newest server of a node first, then its backends. */
-function serverOf(node: NodeStatus, table: ProcessTable): number[] {
+export function serverOf(node: NodeStatus, table: ProcessTable): number[] {
   const pids = table.workingIn(dataOf(node));
   const age = (pid: number): number => table.ageOf(pid) ?? Number.POSITIVE_INFINITY;
   const server = rootsOf(pids, table).sort((a, b) => age(a) - age(b))[0];
@@ -90,7 +91,7 @@ function rootsOf(pids: readonly number[], table: ProcessTable): number[] {
   return pids.filter((pid) => !pids.includes(table.parentOf(pid) ?? 0));
 }
 
-function dataOf({ home }: NodeStatus): string {
+export function dataOf({ home }: NodeStatus): string {
   return findDataDirectory(home) ?? join(home, 'database');
 }
 
@@ -122,17 +123,6 @@ async function textFrom(url: string): Promise<string | null> {
   }
 }
 
-function namesIn(directory: string): string[] {
-  return unlessGone(() => readdirSync(directory), []);
-}
-
 function megabytesIn(directory: string): number {
-  return Math.round(bytesIn(directory) / 1e5) / 10;
-}
-
-/** Files may be created or removed during the scan. */
-function bytesIn(path: string): number {
-  const status = lstatSync(path, { throwIfNoEntry: false });
-  if (status === undefined || !status.isDirectory()) return status?.size ?? 0;
-  return namesIn(path).reduce((sum, name) => sum + bytesIn(join(path, name)), 0);
+  return Math.round(measureFiles(directory).bytes / 1e5) / 10;
 }

@@ -30,14 +30,17 @@ export class TransactionSource {
     this.#window = window > 2n * WINDOW_MARGIN_BLOCKS ? window - WINDOW_MARGIN_BLOCKS : (window + 1n) / 2n;
   }
 
-  /** @param height the latest known committed height */
-  next(height: bigint): SignedTransaction {
+  /**
+   * @param height the latest known committed height
+   * @param recipient replaces the next load account
+   */
+  next(height: bigint, recipient?: Uint8Array): SignedTransaction {
     const index = this.#count++;
     const from = this.#accounts[index % this.#accounts.length]!;
-    const to = this.#accounts[(index + 1) % this.#accounts.length]!;
+    const to = recipient ?? this.#accounts[(index + 1) % this.#accounts.length]!.address;
     const { bytes, hash } = signTransaction(
       {
-        message: { type: 'utility.MessageSend', from: from.address, to: to.address, amount: 1n },
+        message: { type: 'utility.MessageSend', from: from.address, to, amount: 1n },
         nonce: `${this.#run}-${index}`,
         networkId: this.#networkId,
         validUntilHeight: height + this.#window,

@@ -1,0 +1,67 @@
+/** Runs a network for an hour under a mixed load, and fails if anything grows without a stated limit. */
+import { join } from 'node:path';
+import { formatReport } from './endurance/markdown.ts';
+import { runEndurance } from './endurance/run.ts';
+import type { Sample } from './endurance/sample.ts';
+import { judge } from './endurance/verdict.ts';
+import { writeResult } from './support/measure.ts';
+import { parseOptions } from './support/options.ts';
+import { readSamples } from './support/sample-file.ts';
+
+/** In a shorter run, caches are still filling in the second half. */
+const COMPLETE_SECONDS = 3_600;
+const PROGRESS_SECONDS = 60;
+
+const { out, from, ...settings } = parseOptions({
+  seconds: COMPLETE_SECONDS,
+  validators: 4,
+  /** The block interval in ms. */
+  interval: 200,
+  /** Seconds between samples. */
+  every: 10,
+  /** Build the report from an existing sample file instead of running a network. */
+  from: undefined,
+});
+
+const shownProblems = new Set<string>();
+let nextProgressSeconds = 0;
+
+function printProgress({ at_s, work, problems }: Sample): void {
+  const print = (text: string): void => void process.stderr.write(`${at_s.toFixed(0)} s: ${text}\n`);
+  for (const { what, detail } of problems) {
+    if (!shownProblems.has(what)) print(`FAULT ${what}: ${detail}`);
+    shownProblems.add(what);
+  }
+  if (at_s < nextProgressSeconds) return;
+  nextProgressSeconds += PROGRESS_SECONDS;
+  const totals = Object.entries(work).map(([part, total]) => `${part} ${total}`);
+  print(totals.join(', '));
+}
+
+/** @returns the exit code */
+function conclude(file: string): number {
+  const samples = readSamples<Sample>(file);
+  if (samples.length === 0) throw new Error(`${file} has no samples`);
+  const recorded = samples[0]!.settings;
+  const verdict = judge(samples);
+  const text = formatReport(recorded, verdict);
+  const isFinished = verdict.length_s >= recorded.seconds;
+  if (isFinished && recorded.seconds >= COMPLETE_SECONDS) {
+    writeResult(out, 'endurance', { settings: recorded, ...verdict }, text);
+  } else {
+    process.stdout.write(text);
+    process.stderr.write(`The run was ${isFinished ? 'shorter than an hour' : 'interrupted'}, so it has no result.\n`);
+  }
+  process.stderr.write(`faults: ${verdict.faults.length}\n`);
+  return isFinished && verdict.faults.length === 0 ? 0 : 1;
+}
+
+const file = from ?? join(out, 'endurance.jsonl');
+if (from === undefined) {
+  const stop = new AbortController();
+  // An interrupted run still prints its report.
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stop.abort());
+  process.stderr.write(`samples: ${file}\n`);
+  await runEndurance(settings, file, stop, printProgress);
+}
+process.exitCode = conclude(file);
