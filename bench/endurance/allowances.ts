@@ -86,7 +86,7 @@ export const ALLOWANCES: readonly Allowance[] = [
     kind: 'descriptors',
     name: 'database',
     limit: 1_500,
-    reason: 'Each connection keeps the files open that it has used. The schema has about 150',
+    reason: 'Each connection keeps the files of the tables, indexes and catalogs that it has used open',
   },
   {
     kind: 'files',
