@@ -47,6 +47,13 @@ export const ALLOWANCES: readonly Allowance[] = [
     reason: `${ACCOUNTS}, which counts this much for each`,
   },
   {
+    kind: 'external',
+    name: 'miner',
+    limit: 64,
+    reason:
+      'Each claim leaves buffers until the next garbage collection, so the floor depends on the time of the samples',
+  },
+  {
     kind: 'heap',
     name: 'servicer',
     rate: { bytes: 32, per: 'relays' },

@@ -29,6 +29,7 @@ const RECENT_BLOCKS = 20n;
 /** More than the gateway's `finality_depth`, so that it caches the block. */
 const FINAL_BLOCKS = 80;
 const COMMIT_POLL_MS = 400;
+const BACKEND_BLOCK_MS = 500;
 
 /** The clients of the validators and of the gateway. Each checks the answers that it gets. */
 export class MixedLoad {
@@ -56,6 +57,8 @@ export class MixedLoad {
   /** Resolves after the tally's signal has ended it. */
   async run(): Promise<void> {
     const tally = this.#tally;
+    // The last subscription needs blocks after the signal.
+    const mining = setInterval(() => this.#backend.advanceTo(this.#backend.head + 1), BACKEND_BLOCK_MS);
     await Promise.all([
       tally.repeat('A transfer to a new account', 1_000, (turn) => this.#createAccounts(turn)),
       tally.repeat('An expiring transfer', 1_000, (turn) => this.#sendExpiring(turn)),
@@ -65,8 +68,8 @@ export class MixedLoad {
       tally.repeat('A subscription', 500, (turn) => this.#subscribe(turn)),
       tally.repeat('An event stream', 1_000, (turn) => this.#stream(turn)),
       tally.repeat('A relayed subscription', 1_000, (turn) => this.#subscribeToBackend(turn)),
-      tally.repeat('The backend', 500, async () => this.#backend.advanceTo(this.#backend.head + 1)),
     ]);
+    clearInterval(mining);
     for (const client of this.#clients) client.close();
   }
 
