@@ -96,9 +96,9 @@ test('the run names what it had no time for, and fails if that is more than a qu
 });
 
 test('a long scenario does not take the time that the others need to keep the run within the quarter', async () => {
-  const rows: Row[] = [['long', 300, 2], ...busy('a', 'b', 'c')];
-  assert.equal((await play(rows, { budgetSeconds: 400 })).timeline, 'a 0-100, b 100-200, c 200-300');
-  assert.match((await play(rows, { budgetSeconds: 2_000 })).timeline, /^long 0-300, a 300-400/);
+  const rows: Row[] = [['long', 300, 2], ...busy(...'abcdefg')];
+  assert.match((await play(rows, { budgetSeconds: 750 })).timeline, /^a 0-100, .*, g 600-700$/);
+  assert.match((await play(rows, { budgetSeconds: 3_000 })).timeline, /^long 0-300, a 300-400/);
 });
 
 test('a failure that cannot be repeated in time stays a failure', async () => {

@@ -34,6 +34,8 @@ export const CAPACITY_PER_CORE = 120;
 const MIN_LOAD = 40;
 /** The share of the scenarios that a strict run may leave out. */
 const MAX_LEFT_OUT = 1 / 4;
+/** The share that the schedule aims at. The difference allows for cold caches and for jobs that the deadline stops. */
+const PLANNED_LEFT_OUT = 1 / 8;
 /** A slow machine takes half as long again, and gaps in the schedule add to that. */
 const SLOW_PACE = 2;
 const NOT_RUN = { seconds: 0, cpuSeconds: 0 };
@@ -101,7 +103,7 @@ export async function runJobs(jobs: readonly Job[], machine: Machine, isStrict: 
   function findEligible(): Job[] {
     const waiting = jobs.filter(isWaiting);
     const leftOut = jobs.filter((job) => results.get(job)?.outcome === 'left out').length;
-    const neededCount = waiting.length + leftOut - Math.floor(MAX_LEFT_OUT * jobs.length);
+    const neededCount = waiting.length + leftOut - Math.floor(PLANNED_LEFT_OUT * jobs.length);
     if (!isStrict || neededCount <= 0) return waiting;
     const costOf = (job: Job): number => (SLOW_PACE * job.seconds * loadOf(job)) / (100 * machine.cores);
     const needed = waiting.toSorted((a, b) => costOf(a) - costOf(b)).slice(0, neededCount);
