@@ -88,7 +88,8 @@ const rules = [
     from: { path: '^web/' },
     to: {
       path: '^(actors|runtime|config)/',
-      pathNot: '^actors/pocket/(chain/|api/|rpc/core/advice\\.ts$)|^runtime/(errors|supervision/crash-report)\\.ts$',
+      pathNot:
+        '^actors/pocket/(chain/|api/|rpc/core/advice\\.ts$)|^runtime/(errors|supervision/records/crash-report)\\.ts$',
     },
   },
   { name: 'no-cycles', from: {}, to: { circular: true } },
