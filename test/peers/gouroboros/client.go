@@ -20,7 +20,6 @@ func follow(address string, magic uint32, count int) {
 	last := make(chan common.Point, 1)
 	left := count
 	config := chainsync.NewConfig(
-		chainsync.WithByronSlotsPerEpoch(500),
 		chainsync.WithRollBackwardFunc(func(chainsync.CallbackContext, common.Point, chainsync.Tip) error { return nil }),
 		chainsync.WithRollForwardFunc(func(_ chainsync.CallbackContext, _ uint, item any, _ chainsync.Tip) error {
 			header := item.(ledger.BlockHeader)

@@ -83,7 +83,8 @@ func (s *story) next(context chainsync.CallbackContext) error {
 	if len(step.block) == 0 {
 		return context.Server.RollBackward(step.tip.Point, s.tip)
 	}
-	return context.Server.RollForward(step.kind, step.block, s.tip)
+	// Server.RollForward knows no Byron block types in this version of the library.
+	return context.Server.SendMessage(must(chainsync.NewMsgRollForwardNtN(byron, step.kind, step.block, s.tip)))
 }
 
 // send gives the blocks from one point to another, which follow one another in the story.
