@@ -45,7 +45,7 @@ export const BYRON_SCENARIOS: readonly Scenario[] = [
     summary: 'A Byron node with programs built on gouroboros and pallas',
     when: ['actors/byron/network/', 'test/peers/'],
     command: ['dist/test/peers/run.js'],
-    short: { seconds: 30, cpuSeconds: 20 },
+    short: { seconds: 10, cpuSeconds: 5 },
     needs: [goFor('test/peers/gouroboros'), programs('cargo')],
     prepare: [GOUROBOROS, PALLAS],
   },
