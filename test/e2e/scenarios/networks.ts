@@ -16,13 +16,13 @@ export const NETWORK_SCENARIOS: readonly Scenario[] = [
     when: [...NODE, ...CONSENSUS, ...LEDGER, ...pocket('p2p/', 'rpc/'), 'local-network/', 'test/cluster/'],
     files: ['test/cluster/'],
     except: ['test/cluster/manual.test.ts'],
-    short: { seconds: 200, cpuSeconds: 320 },
+    short: { seconds: 190, cpuSeconds: 260 },
   },
   {
     name: 'sentries',
     summary: 'A validator is hidden as the manual says, and votes while a sentry is frozen',
     when: [...BROADCAST, 'test/sentries/', 'docs/operate/sentries.md'],
     command: [SPEC_REPORTER, 'dist/test/sentries/recipe.js'],
-    short: { seconds: 80, cpuSeconds: 80 },
+    short: { seconds: 50, cpuSeconds: 45 },
   },
 ];
