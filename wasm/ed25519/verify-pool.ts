@@ -120,8 +120,8 @@ export class VerifyPool {
         recordTiming: false,
         resourceLimits: { maxYoungGenerationSizeMb: YOUNG_HEAP_MB },
       });
-      // A thread that fails while it starts has no task yet, so piscina reports it here.
-      pool.on('error', (error) => this.#fail(error));
+      // A thread that fails while it starts has no task yet, so piscina reports it here, even after `destroy`.
+      pool.on('error', (error) => this.#lanes.some((lane) => lane.pool === pool) && this.#fail(error));
       return { pool, tasks: 0 };
     });
   }
