@@ -29,7 +29,7 @@ export const BYRON_SCENARIOS: readonly Scenario[] = [
     summary: 'Byron leaders are killed while they make blocks, and take their turns again',
     when: [...BYRON, 'test/storm/byron/'],
     command: ['dist/test/storm/byron/main.js', 'blows'],
-    short: { seconds: 25, cpuSeconds: 18, args: ['--blows', '5', ...FIXED_SEED] },
+    short: { seconds: 25, cpuSeconds: 20, args: ['--blows', '5', ...FIXED_SEED] },
     full: { seconds: 200 },
   },
   {
@@ -54,7 +54,7 @@ export const BYRON_SCENARIOS: readonly Scenario[] = [
     summary: 'The Byron proxy with the legacy transport of python-cardano',
     when: ['actors/byron/legacy/', 'test/peers/'],
     command: ['dist/test/peers/legacy.js'],
-    short: { seconds: 45, cpuSeconds: 30 },
+    short: { seconds: 35, cpuSeconds: 30 },
     needs: [python, programs('cc'), byronFixtures],
     prepare: [PYTHON_CARDANO],
   },

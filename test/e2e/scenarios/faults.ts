@@ -16,7 +16,7 @@ export const FAULT_SCENARIOS: readonly Scenario[] = [
     summary: 'Nodes and databases are killed, rolled back and pruned under load',
     when: [...NODE, ...STORAGE, ...CONSENSUS, 'test/storm/'],
     command: ['dist/test/storm/main.js'],
-    short: { seconds: 75, cpuSeconds: 75, args: ['--blows', '5', ...FIXED_SEED] },
+    short: { seconds: 50, cpuSeconds: 60, args: ['--blows', '5', ...FIXED_SEED] },
     full: { seconds: 1_200, args: ['--blows', '200'] },
   },
   {
@@ -24,7 +24,7 @@ export const FAULT_SCENARIOS: readonly Scenario[] = [
     summary: 'The crash test, with all nodes on one badly configured PostgreSQL server',
     when: [...STORAGE, 'test/storm/'],
     command: ['dist/test/storm/main.js', '--own'],
-    short: { seconds: 75, cpuSeconds: 75, args: ['--blows', '5', ...FIXED_SEED] },
+    short: { seconds: 40, cpuSeconds: 50, args: ['--blows', '5', ...FIXED_SEED] },
     full: { seconds: 1_200, args: ['--blows', '200'] },
   },
   {
@@ -40,7 +40,7 @@ export const FAULT_SCENARIOS: readonly Scenario[] = [
     summary: 'A node is killed at each step of storing, and loses no acknowledged transaction',
     when: [...STORAGE, 'test/killsweep/'],
     command: ['dist/test/killsweep/main.js', '--storage'],
-    short: { seconds: 40, cpuSeconds: 40, args: ['--points', '5', ...FIXED_SEED] },
+    short: { seconds: 25, cpuSeconds: 25, args: ['--points', '5', ...FIXED_SEED] },
     full: { seconds: 180, args: ['--points', '30'] },
   },
   {
@@ -55,7 +55,7 @@ export const FAULT_SCENARIOS: readonly Scenario[] = [
     summary: 'A node stops before its disk is full, is pruned on a full one, and resumes',
     when: [...pocket('persistence/'), 'test/full-disk/'],
     command: ['dist/test/full-disk/main.js'],
-    short: { seconds: 50, cpuSeconds: 50 },
+    short: { seconds: 50, cpuSeconds: 35 },
     needs: [mountNamespace],
   },
   {
@@ -63,7 +63,7 @@ export const FAULT_SCENARIOS: readonly Scenario[] = [
     summary: 'Broadcasts among real hosts, floods, and in the full size up to 10,000 simulated nodes',
     when: [...BROADCAST, 'test/raintree/'],
     command: ['--expose-gc', 'dist/test/raintree/main.js'],
-    short: { seconds: 40, cpuSeconds: 40, args: ['sockets', 'floods'] },
+    short: { seconds: 40, cpuSeconds: 20, args: ['sockets', 'floods'] },
     full: { seconds: 300, args: ['targets', 'sockets', 'floods'] },
   },
 ];

@@ -10,7 +10,7 @@ export const FILE_SCENARIOS: readonly Scenario[] = [
     summary: 'The slow test files of single modules',
     when: [...PRODUCT, 'test/ibc/ledger.test.ts', 'test/raintree/', 'test/simulation/', 'test/sql/', 'test/upgrade/'],
     files: SLOW_FILES,
-    short: { seconds: 370, cpuSeconds: 680 },
+    short: { seconds: 345, cpuSeconds: 640 },
   },
   {
     name: 'node',
@@ -29,7 +29,7 @@ export const FILE_SCENARIOS: readonly Scenario[] = [
     ],
     files: ['test/node/'],
     except: INSTALLATION,
-    short: { seconds: 210, cpuSeconds: 370 },
+    short: { seconds: 160, cpuSeconds: 275 },
   },
   {
     name: 'manual',
@@ -44,6 +44,6 @@ export const FILE_SCENARIOS: readonly Scenario[] = [
       'docs/operate/validator.md',
     ],
     files: [MANUAL],
-    short: { seconds: 30, cpuSeconds: 47 },
+    short: { seconds: 30, cpuSeconds: 50 },
   },
 ];

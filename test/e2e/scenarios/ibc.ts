@@ -19,7 +19,7 @@ export const IBC_SCENARIOS: readonly Scenario[] = [
     summary: 'IBC checkpoints through crashes, a change of validators and false votes',
     when: [...pocket('checkpointer/', 'utility/core/checkpoints/', 'persistence/io/checkpoints/'), 'test/checkpoints/'],
     command: [SPEC_REPORTER, 'dist/test/checkpoints/network.js'],
-    short: { seconds: 130, cpuSeconds: 175 },
+    short: { seconds: 120, cpuSeconds: 150 },
   },
   {
     name: 'ibc',
@@ -36,7 +36,7 @@ export const IBC_SCENARIOS: readonly Scenario[] = [
     summary: 'The relayer clears a backlog through faulty endpoints, and a client on ibc-go 10 is recovered',
     when: [...IBC, 'test/ibc/relayer/', 'test/ibc/cosmos/', 'test/ibc/go/', 'docs/ibc/recovery.md'],
     command: ['dist/test/ibc/relayer/main.js'],
-    short: { seconds: 145, cpuSeconds: 100, args: ['--packets', '120'] },
+    short: { seconds: 145, cpuSeconds: 95, args: ['--packets', '120'] },
     full: { seconds: 180 },
     needs: [programs('go')],
     prepare: [ibcGo('chain10')],

@@ -49,7 +49,7 @@ export const RELEASE_SCENARIOS: readonly Scenario[] = [
       'A network of an earlier release crosses every later protocol version, skips a feature, halts and is exported',
     when: [...LEDGER, ...pocket('persistence/'), 'test/upgrade/'],
     command: ['dist/test/upgrade/main.js'],
-    short: { seconds: 200, cpuSeconds: 240, args: [RELEASE_0_5] },
+    short: { seconds: 165, cpuSeconds: 195, args: [RELEASE_0_5] },
     full: { seconds: 240, args: [RELEASE_0_1] },
   },
   {
@@ -57,6 +57,6 @@ export const RELEASE_SCENARIOS: readonly Scenario[] = [
     summary: 'Seven validators make blocks, two of which run an earlier release',
     when: [...BROADCAST, ...CONSENSUS, 'test/raintree/'],
     command: ['dist/test/raintree/main.js', 'mixed'],
-    short: { seconds: 100, cpuSeconds: 140, args: [RELEASE_0_1] },
+    short: { seconds: 85, cpuSeconds: 75, args: [RELEASE_0_1] },
   },
 ];
