@@ -426,10 +426,11 @@ function copyProduct(): string {
   return copy;
 }
 
-/** The compiled modules of the embedded server in a directory without packages. */
+/** The compiled modules of the embedded server in a directory without its package. */
 function copyCode(): string {
   const directory = realpathSync(temporaryDirectory());
   cpSync(join(DIST, 'runtime'), join(directory, 'dist', 'runtime'), { recursive: true });
+  cpSync(join(DIST, '..', 'node_modules', 'zod'), join(directory, 'node_modules', 'zod'), { recursive: true });
   writeFileSync(join(directory, 'package.json'), '{"type":"module"}');
   const script = readFileSync(OWNER, 'utf8')
     .replace(/^import \{ pino \}.*$/m, 'const pino = () => ({ debug() {}, info() {}, warn() {}, error() {} });')
