@@ -25,7 +25,7 @@ export class UsageError extends Error {}
 const MAX_NODES = 200;
 const ELECTIONS: readonly LeaderElection[] = ['round_robin', 'sortition'];
 const MAX_TIME_MS = 600_000;
-const MAX_JOBS = 256;
+export const MAX_JOBS = 256;
 /** A block takes eight one-way delays, and simulated rounds end after 5 s. */
 const MAX_RTT_MS = 1_000;
 const MAX_KBIT_PER_SECOND = 100_000_000;
@@ -102,7 +102,7 @@ function usualFaults(rules: BrokenRulesName | null): readonly Fault[] {
 }
 
 /** `7` or `4..10`. */
-function range(option: string, text: string, [least, most]: Range): Range {
+export function range(option: string, text: string, [least, most]: Range): Range {
   const match = /^(\d+)(?:\.\.(\d+))?$/.exec(text);
   const [from, to] = [Number(match?.[1]), Number(match?.[2] ?? match?.[1])];
   if (!match || from > to || from < least || to > most) {

@@ -50,7 +50,7 @@ function meanIntervalMs({ elapsedMs, blocks }: Tally): number {
 }
 
 export function formatProgress(
-  { seeds, failures }: Tally,
+  { seeds, failures }: { readonly seeds: number; readonly failures: readonly unknown[] },
   [first, last]: readonly [number, number],
   seconds: number,
 ): string {
@@ -58,7 +58,7 @@ export function formatProgress(
   return `${seeds} of ${counted(last - first + 1, 'seed')}, ${rate} seeds/s, ${counted(failures.length, 'violation')}`;
 }
 
-function counted(count: number, what: string): string {
+export function counted(count: number, what: string): string {
   return `${count} ${what}${count === 1 ? '' : 's'}`;
 }
 

@@ -61,7 +61,7 @@ export interface Snapshot {
 }
 
 /** The IBC state of persistence, without a database. */
-class IbcSource {
+export class IbcSource {
   readonly values: Record<IbcTree, Map<string, Uint8Array>> = { ibc: new Map(), token: new Map() };
   readonly #state = new IbcState();
 
