@@ -1,6 +1,6 @@
 import type { Peer } from '../../../runtime/actor/actor.ts';
-import type { GroupView, PersistenceProtocol } from '../persistence/protocol.ts';
-import { groupRequest } from './core/groups/group-view.ts';
+import type { PersistenceProtocol } from '../persistence/protocol.ts';
+import { type GroupsRead, groupRequest } from './core/groups/group-view.ts';
 import type { PreparedTransaction } from './core/prepared-transaction.ts';
 import type { LedgerRules } from './core/rules.ts';
 
@@ -10,7 +10,7 @@ export async function readGroups(
   at: Uint8Array | null,
   transactions: readonly PreparedTransaction[],
   rules: LedgerRules,
-): Promise<GroupView | undefined> {
+): Promise<GroupsRead | undefined> {
   const request = groupRequest(transactions, rules);
-  return request === null ? undefined : persistence.ask('groups', { at, ...request });
+  return request === null ? undefined : { request, found: await persistence.ask('groups', { at, ...request }) };
 }

@@ -1,5 +1,6 @@
 import { fromHex } from '../../chain/encoding/hex.ts';
 import type { AccountRow } from '../../persistence/protocol.ts';
+import { ALL_KEYS, missedRead, type ReadKeys } from './overlay.ts';
 
 /** Balances during a block, by hex address. */
 export interface Funds {
@@ -16,14 +17,17 @@ export interface Accounts extends Funds {
 /** A block's changes to a few balances, overlaid on the parent's state. */
 export class Balances implements Accounts {
   readonly #parent: ReadonlyMap<string, bigint>;
+  readonly #read: ReadKeys;
   readonly #written = new Map<string, bigint>();
   readonly #created = new Set<string>();
 
-  constructor(parent: ReadonlyMap<string, bigint>) {
+  constructor(parent: ReadonlyMap<string, bigint>, read = ALL_KEYS) {
     this.#parent = parent;
+    this.#read = read;
   }
 
   get(address: string): bigint {
+    if (!this.#read.has(address)) throw missedRead(`the balance of ${address}`);
     return this.#written.get(address) ?? this.#parent.get(address) ?? 0n;
   }
 

@@ -42,6 +42,7 @@ import { WriteJournal } from './growth/write-journal.ts';
 import { applyIbcMessage } from './ibc/messages.ts';
 import { IbcOverlay } from './ibc/overlay.ts';
 import { accountPrice, maxFeeError } from './max-fee.ts';
+import { ALL_KEYS } from './overlay.ts';
 import { checkStatelessRules, ibcBytesOf, type PreparedTransaction } from './prepared-transaction.ts';
 import { RecordedAccounts } from './recorded-accounts.ts';
 import { delegate, undelegate } from './relays/delegation.ts';
@@ -54,7 +55,7 @@ import { toResult } from './result-codes.ts';
 import { feeOf, type LedgerRules, relaysAt } from './rules.ts';
 import { countMissedBlocks, requireSlashable, slash } from './slashing.ts';
 import { editStake, pause, payIntoPool, payOutStakes, stake, unpause, unstake, unstakeLongPaused } from './staking.ts';
-import type { StateView } from './state-view.ts';
+import { type StateView, touchedPools } from './state-view.ts';
 
 const FEES = toHex(POOL_FEE_COLLECTOR);
 const DAO = toHex(POOL_DAO);
@@ -94,7 +95,7 @@ export class BlockLedger {
     const journal = new WriteJournal();
     this.budget = new GrowthBudget(rules.space);
     this.#accounts = accounts;
-    this.#pools = new Balances(view.pools);
+    this.#pools = new Balances(view.pools, new Set(touchedPools(relays !== null, view.ibc !== undefined).map(toHex)));
     this.#state = {
       rules,
       height,
@@ -103,7 +104,7 @@ export class BlockLedger {
       journal,
       accounts: new RecordedAccounts(journaledAccounts(accounts, journal), journal),
       pools: journaledPools(this.#pools, journal),
-      validators: new ActorOverlay(view.validators, view.validators.size, journal),
+      validators: new ActorOverlay(view.validators, ALL_KEYS, view.validators.size, journal),
       signers: parentSigners,
       relays: relays && new RelayOverlay(view.relays!, relays, height, journal),
       ibc: view.ibc ? new IbcOverlay(view.ibc, journal) : null,

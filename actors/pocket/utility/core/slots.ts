@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import { isInvalidData } from '../../chain/encoding/invalid-data.ts';
 import { isEvidence, isReportOrProof, offenceOf } from '../../chain/transactions/messages.ts';
 import type { CheckpointRecord } from './checkpoints/record.ts';
 import { getOffence, type PreparedTransaction } from './prepared-transaction.ts';
@@ -77,7 +78,7 @@ export function isSuperseded(prepared: PreparedTransaction, view: SlotView, vers
     requireOpenSlot(prepared, view, version);
     return false;
   } catch (error) {
-    if (error instanceof CodedError) return true;
+    if (isInvalidData(error)) return true;
     throw error;
   }
 }

@@ -12,8 +12,9 @@ import {
   POOL_SERVICER_STAKE,
   POOL_VALIDATOR_STAKE,
 } from '../../chain/state/pools.ts';
-import type { AccountRow, GroupView } from '../../persistence/protocol.ts';
+import type { AccountRow } from '../../persistence/protocol.ts';
 import type { CheckpointView } from './checkpoints/record.ts';
+import type { GroupsRead } from './groups/group-view.ts';
 import type { IbcView } from './ibc/overlay.ts';
 import type { RelayView } from './relays/relay-overlay.ts';
 
@@ -35,7 +36,7 @@ export interface StateView {
   /** Null before relays begin. */
   readonly relays: RelayView | null;
   /** Absent for a block without group messages. */
-  readonly groups?: GroupView | undefined;
+  readonly groups?: GroupsRead | undefined;
   /** Absent for a block without IBC transactions. */
   readonly ibc?: IbcView | undefined;
   /** Absent while the feature `ibc` is off. */

@@ -201,12 +201,12 @@ export class TestChain {
     return { block, view, result: applyBlock(view, block, this.rules) };
   }
 
-  /** Only the pools that a node would read, so that a payment to any other shows up as lost funds. */
+  /** Only the pools that a node would read. */
   #viewFor(block: LedgerBlock): MapState {
     const relays = this.#relaysFor(block);
     const ibc = this.#ibcFor(block);
     const request = groupRequest(block.transactions, this.rules);
-    const groups = request === null ? undefined : this.#relays!.groups(request);
+    const groups = request === null ? undefined : { request, found: this.#relays!.groups(request) };
     const pools = touchedPools(relays !== null, ibc !== undefined).map(toHex);
     return {
       ...this.view,

@@ -65,7 +65,7 @@ export function touchedAccounts(transactions: readonly PreparedTransaction[], pr
   return unreadOf(new BlockBalances(batchOf(transactions), proposer));
 }
 
-/** Applies a block as a node does. A payment to an account that a node would not read shows as lost funds. */
+/** Applies a block as a node does. Using an account that a node would not read is an error. */
 export function applyBlock(state: MapState, block: LedgerBlock, rules: LedgerRules): BlockRows {
   return applyBatch(state, batchOf(block.transactions, rules.networkId), block, rules);
 }

@@ -1,4 +1,4 @@
-import { fitted, KeyTable } from '../../../../../wasm/key-table.ts';
+import { ABSENT, fitted, KeyTable } from '../../../../../wasm/key-table.ts';
 import { copyBytes, equalRanges, viewOf } from '../../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { fromHex } from '../../../chain/encoding/hex.ts';
@@ -13,6 +13,7 @@ import {
 import { effectiveMessage, groupOf, isMemberMessage } from '../../../chain/transactions/group-messages.ts';
 import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
 import type { Accounts } from '../balances.ts';
+import { missedRead } from '../overlay.ts';
 import type { TransactionBatch } from './transaction-batch.ts';
 
 /** Room for the proposer and a few payouts. */
@@ -132,10 +133,10 @@ export class BlockBalances implements Accounts {
     return addresses;
   }
 
-  /** An account that was not read is empty. */
+  /** @throws INTERNAL_ERROR if the account was not read */
   #entryOf(address: string): number {
-    const entry = this.#accounts.add(fromHex(address));
-    this.#fit();
+    const entry = this.#accounts.find(fromHex(address));
+    if (entry === ABSENT || entry >= this.#loaded) throw missedRead(`the balance of ${address}`);
     return entry;
   }
 

@@ -16,13 +16,21 @@ export interface GroupOverlay {
   readonly proposals: RecordOverlay<'proposal'>;
 }
 
+/** A request for groups and proposals, and those of them that exist. */
+export interface GroupsRead {
+  readonly request: GroupRequest;
+  readonly found: GroupView;
+}
+
+const NONE = { groups: [], proposals: [] };
+
 export function groupOverlay(
-  { groups, proposals }: GroupView = { groups: [], proposals: [] },
+  { request, found }: GroupsRead = { request: NONE, found: NONE },
   journal?: WriteJournal,
 ): GroupOverlay {
   return {
-    groups: new RecordOverlay('group', groups, journal),
-    proposals: new RecordOverlay('proposal', proposals, journal),
+    groups: new RecordOverlay('group', found.groups, new Set(request.groups.map(toHex)), journal),
+    proposals: new RecordOverlay('proposal', found.proposals, new Set(request.proposals.map(toHex)), journal),
   };
 }
 

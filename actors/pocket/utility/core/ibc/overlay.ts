@@ -1,8 +1,8 @@
-import { CodedError, INTERNAL_ERROR } from '../../../../../runtime/errors.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import type { IbcChange, IbcTree } from '../../../chain/ibc/entries.ts';
 import { ibcEntryBytes } from '../../../chain/state/state-size.ts';
 import type { WriteJournal } from '../growth/write-journal.ts';
+import { missedRead } from '../overlay.ts';
 
 /** The values that were read, by key. Null means that the key was read and is absent. */
 export type TrieView = ReadonlyMap<string, Uint8Array | null>;
@@ -113,9 +113,4 @@ export class IbcOverlay {
     this.#heights.set(clientId, heights);
     return heights;
   }
-}
-
-/** A bug in reads.ts. It has no result code, because treating the key as absent could create tokens. */
-function missedRead(what: string): CodedError {
-  return new CodedError(INTERNAL_ERROR, `The ledger needs IBC state that was not read: ${what}.`);
 }

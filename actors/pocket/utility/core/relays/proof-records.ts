@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
+import { isInvalidData } from '../../../chain/encoding/invalid-data.ts';
 import { type RecordTerms, type VerifiedRecord, verifyRecord } from '../../../chain/relays/counted-relay.ts';
 import { lowestPrice } from '../../../chain/relays/price.ts';
 import { verifyRelaySecret } from '../../../chain/relays/relay-secret.ts';
@@ -47,12 +48,12 @@ export function verifyProofRecord(
   return shown;
 }
 
-/** Runs the checks of a proof, and reports any coded error as PROOF_INVALID. */
+/** Runs the checks of a proof, and reports invalid data as PROOF_INVALID. */
 export function checkProof(key: string, check: () => void): void {
   try {
     check();
   } catch (cause) {
-    if (!(cause instanceof CodedError)) throw cause;
+    if (!isInvalidData(cause)) throw cause;
     throw new CodedError('PROOF_INVALID', `the proof is invalid: ${cause.code}: ${cause.message}`, { key }, { cause });
   }
 }

@@ -23,12 +23,17 @@ import type { ChangeSet, ValueChange } from '../../../persistence/protocol.ts';
 import { ActorOverlay } from '../actor-overlay.ts';
 import type { Quota } from '../block-space.ts';
 import type { WriteJournal } from '../growth/write-journal.ts';
+import type { ReadKeys } from '../overlay.ts';
 import { RecordOverlay } from './record-overlay.ts';
 
 /** The part of the parent's relay state that a block needs. */
 export interface RelayView {
   /** The actors that the block touches, by type and hex address. Every type that can be staked has an entry. */
   readonly actors: ReadonlyMap<number, ReadonlyMap<string, Actor>>;
+  /** The keys that were looked up, whether or not they have a value. Those of actors are by type. */
+  readonly read: Record<'claims' | 'reports' | 'services' | 'cards', ReadKeys> & {
+    readonly actors: ReadonlyMap<number, ReadKeys>;
+  };
   /** How many are staked, by type. */
   readonly staked: ReadonlyMap<number, number>;
   /** All open sessions, oldest first. */
@@ -75,13 +80,16 @@ export class RelayOverlay {
     this.rules = rules;
     this.#view = view;
     this.actors = new Map(
-      [...view.actors].map(([type, actors]) => [type, new ActorOverlay(actors, view.staked.get(type) ?? 0, journal)]),
+      [...view.actors].map(([type, actors]) => [
+        type,
+        new ActorOverlay(actors, view.read.actors.get(type)!, view.staked.get(type) ?? 0, journal),
+      ]),
     );
     this.#sessions = new Map(view.sessions.map((one) => [one.height, one]));
-    this.claims = new RecordOverlay('claim', view.claims);
-    this.reports = new RecordOverlay('report', view.reports);
-    this.services = new RecordOverlay('service', view.services, journal);
-    this.cards = new RecordOverlay('card', view.cards);
+    this.claims = new RecordOverlay('claim', view.claims, view.read.claims);
+    this.reports = new RecordOverlay('report', view.reports, view.read.reports);
+    this.services = new RecordOverlay('service', view.services, view.read.services, journal);
+    this.cards = new RecordOverlay('card', view.cards, view.read.cards);
     const started = sessionStartedAt(height, view.beacon, view.sessions.at(-1), rules);
     this.startsSession = started !== null;
     if (started !== null) this.#putSession(started);

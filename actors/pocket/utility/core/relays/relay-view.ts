@@ -2,10 +2,12 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR, type Actor, termAt } from '../../../chain/state/actor.ts';
 import { claimIdOf, claimKey } from '../../../chain/state/claim.ts';
 import { reportIdOf, reportKey } from '../../../chain/state/report.ts';
+import { datedCardsKey } from '../../../chain/state/report-cards.ts';
+import { serviceKey } from '../../../chain/state/service.ts';
 import { effectiveMessage } from '../../../chain/transactions/group-messages.ts';
 import { actorsOf } from '../../../chain/transactions/message-codecs.ts';
 import { isClaimOrProof, isReportOrProof } from '../../../chain/transactions/messages.ts';
-import type { RelayRequest, RelayStateReply } from '../../../persistence/protocol.ts';
+import type { ActorKey, RelayRequest, RelayStateReply } from '../../../persistence/protocol.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import type { LedgerRules } from '../rules.ts';
 import { dueActors } from '../staking.ts';
@@ -32,17 +34,15 @@ export function relayRequest(
   };
 }
 
-export function relayView(
-  { claims: asked, reports }: RelayRequest,
-  answer: RelayStateReply,
-  { staking }: LedgerRules,
-): RelayView {
+export function relayView(request: RelayRequest, answer: RelayStateReply, { staking }: LedgerRules): RelayView {
+  const { claims: asked, reports } = request;
   const byType = (type: number): [number, ReadonlyMap<string, Actor>] => {
     const actors = answer.actors.filter((actor) => actor.type === type);
     return [type, new Map(actors.map((actor) => [toHex(actor.address), actor]))];
   };
   return {
     actors: new Map(relayTypes(staking).map(byType)),
+    read: readKeys(request, answer, relayTypes(staking)),
     staked: new Map(answer.staked.map(({ type, count }) => [type, count])),
     sessions: answer.sessions,
     claims: answer.claims,
@@ -54,6 +54,21 @@ export function relayView(
     reportSeats: new Set(reports.filter((_, i) => answer.reportSeats[i]).map((id) => toHex(reportKey(id)))),
     seats: new Map(asked.map((claimId, i) => [toHex(claimKey(claimId)), answer.seats[i]!])),
     beacon: answer.beacon,
+  };
+}
+
+/** Beside what is requested, persistence looks up the service of each claim and the cards of each servicer. */
+function readKeys(request: RelayRequest, answer: RelayStateReply, types: readonly number[]): RelayView['read'] {
+  const keys = (list: readonly Uint8Array[]): Set<string> => new Set(list.map(toHex));
+  const addresses = (actors: readonly ActorKey[], type: number): Uint8Array[] =>
+    actors.filter((actor) => actor.type === type).map(({ address }) => address);
+  const claimed = [...request.claims, ...answer.claims].map(({ service }) => service);
+  return {
+    actors: new Map(types.map((type) => [type, keys(addresses(request.actors, type))])),
+    claims: keys(request.claims.map(claimKey)),
+    reports: keys(request.reports.map(reportKey)),
+    services: keys([...new Set([...request.services, ...claimed])].map(serviceKey)),
+    cards: keys(addresses(answer.actors, ACTOR_SERVICER).flatMap((address) => [address, datedCardsKey(address)])),
   };
 }
 
