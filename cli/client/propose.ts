@@ -39,7 +39,8 @@ export async function toProposal(
   member: string,
 ): Promise<Message> {
   const { threshold, delayBlocks } = await readGroup(client, address);
-  const activation = 'height' in message ? message.height : 0n;
+  const isScheduled = message.type === 'utility.MessageUpgrade' || message.type === 'utility.MessageFeature';
+  const activation = isScheduled ? message.height : 0n;
   const earliest = (await client.height()) + 1n + delayBlocks;
   if (activation !== 0n && activation <= earliest) {
     throw usageError(
@@ -51,7 +52,7 @@ export async function toProposal(
       `this proposes the message. It needs ${threshold} approvals, including this one, and then ${delayBlocks} blocks`,
     );
     if (activation !== 0n) note(`it must be executed before height ${activation}`);
-    if ('timeoutNs' in message) {
+    if (message.type === 'utility.MessageTransfer') {
       note(
         `it must be executed and relayed before ${new Date(Number(message.timeoutNs / NS_PER_MS)).toISOString()} (--timeout)`,
       );

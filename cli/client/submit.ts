@@ -1,6 +1,12 @@
 import { Option } from 'commander';
 import { ACTOR_VALIDATOR } from '../../actors/pocket/chain/state/actor.ts';
-import type { Message, MessageEditStake, MessageStake } from '../../actors/pocket/chain/transactions/messages.ts';
+import { paidRecipientOf } from '../../actors/pocket/chain/transactions/message-codecs.ts';
+import {
+  isStakeOrEdit,
+  type Message,
+  type MessageEditStake,
+  type MessageStake,
+} from '../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
 import type { CommittedTransaction } from '../../sdk/client/queries/types.ts';
@@ -101,7 +107,7 @@ export async function submitMessage(
   const sender = key ?? (await findSender(wanted, flags));
   await withReadyNode(node, flags, async (client) => {
     const made = await make(group === null ? sender : groupSender(group), client);
-    if (group !== null && flags.memo && 'to' in made.message) throw groupMemoError();
+    if (group !== null && flags.memo && paidRecipientOf(made.message) !== null) throw groupMemoError();
     const message = group === null ? made.message : await toProposal(client, group, made.message, sender.address);
     const shown = group === null ? made.shown : { ...made.shown, group };
     const params = await client.params();
@@ -177,8 +183,7 @@ function withCommandAdvice(error: unknown, wait: boolean): unknown {
 }
 
 function stakesValidator(message: Message): message is MessageStake | MessageEditStake {
-  const setsStake = message.type === 'utility.MessageStake' || message.type === 'utility.MessageEditStake';
-  return setsStake && message.actorType === ACTOR_VALIDATOR;
+  return isStakeOrEdit(message) && message.actorType === ACTOR_VALIDATOR;
 }
 
 async function broadcast(

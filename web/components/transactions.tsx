@@ -1,5 +1,5 @@
-import type { TxMessage } from '../../actors/pocket/api/routes/messages.ts';
 import type { CommittedTx } from '../../actors/pocket/api/routes/transactions.ts';
+import { executedBy, messageOf, tokensOf } from '../data/message.ts';
 import { UNKNOWN } from '../text/format.ts';
 import { messageName } from '../text/message.ts';
 import { type Column, Table } from './table.tsx';
@@ -41,13 +41,14 @@ export function Result({ code }: { code: number }) {
 }
 
 function Sum({ transaction, of }: { transaction: CommittedTx; of: string | undefined }) {
-  const { message, payee } = movedBy(transaction);
-  const tokens = 'voucher' in message ? message.voucher : message;
-  if (!('amount' in tokens)) return <span class="soft">{UNKNOWN}</span>;
-  const amount = <Amount value={tokens.amount} denom={'denom' in tokens ? tokens.denom : undefined} />;
+  const executed = executedBy(transaction);
+  const payee = executed === null ? transaction.recipient_addr : payeeOf(transaction);
+  const tokens = tokensOf(executed ?? messageOf(transaction));
+  if (tokens === null) return <span class="soft">{UNKNOWN}</span>;
+  const amount = <Amount value={tokens.amount} denom={tokens.denom} />;
   if (transaction.result_code !== 0) return <s>{amount}</s>;
   const isReceived = of !== undefined && payee === of && transaction.signer_addr !== of;
-  const isSent = 'from_addr' in message && message.from_addr === of && payee !== of;
+  const isSent = of !== undefined && tokens.from_addr === of && payee !== of;
   return (
     <span class={isReceived ? 'received' : undefined}>
       {isReceived && '+'}
@@ -57,14 +58,7 @@ function Sum({ transaction, of }: { transaction: CommittedTx; of: string | undef
   );
 }
 
-/** The message that moves funds, and who receives them. A group's message counts once it is executed. */
-function movedBy({ tx, created = [], recipient_addr }: CommittedTx): {
-  message: TxMessage;
-  payee: string | undefined;
-} {
-  const { message } = tx.txMsg;
-  if (!('message' in message && created.some((id) => id.startsWith('execution-'))))
-    return { message, payee: recipient_addr };
-  const payee = created.find((id) => id.startsWith('payee-'))?.slice('payee-'.length);
-  return { message: message.message as unknown as typeof message, payee };
+/** Who receives the funds of a group's executed message. */
+function payeeOf({ created = [] }: CommittedTx): string | undefined {
+  return created.find((id) => id.startsWith('payee-'))?.slice('payee-'.length);
 }

@@ -8,6 +8,7 @@ import { Result } from '../components/transactions.tsx';
 import { Amount, ChainText, Height, Hex, Time } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { refreshCount } from '../data/live.ts';
+import { messageOf, tokensOf } from '../data/message.ts';
 import type { Route } from '../data/route.ts';
 import { formatNumber } from '../text/format.ts';
 import { fieldName, messageName } from '../text/message.ts';
@@ -30,12 +31,12 @@ export function Transaction({ id }: Route) {
 
 function Contents({ transaction }: { transaction: CommittedTx }) {
   const { height, index, timestamp_ms, result_code, error, created, tx } = transaction;
-  const { fee, max_fee, memo, message, nonce, signature, valid_until_height } = tx.txMsg;
-  const shown = 'voucher' in message ? { ...message, ...message.voucher } : message;
-  const denom = 'denom' in shown ? shown.denom : undefined;
+  const { fee, max_fee, memo, nonce, signature, valid_until_height } = tx.txMsg;
+  const message = messageOf(transaction);
+  const tokens = tokensOf(message);
   // An amount is shown with its unit, but the name of a voucher is shortened there.
-  const fields = Object.entries(shown).filter(
-    ([field]) => field !== 'messages' && field !== 'voucher' && (field !== 'denom' || denom !== 'upokt'),
+  const fields = Object.entries({ ...message.fields, ...tokens }).filter(
+    ([field]) => field !== 'messages' && field !== 'voucher' && (field !== 'denom' || tokens?.denom !== 'upokt'),
   );
   return (
     <>
@@ -50,10 +51,10 @@ function Contents({ transaction }: { transaction: CommittedTx }) {
       <Properties
         entries={fields.map(([field, value]) => [
           fieldName(field),
-          <Field key={field} name={field} value={value} denom={denom} />,
+          <Field key={field} name={field} value={value} denom={tokens?.denom} />,
         ])}
       />
-      {'messages' in message && <IbcMessages messages={message.messages} />}
+      {message.type === 'utility.MessageIbc' && <IbcMessages messages={message.fields.messages} />}
       <section>
         <h2>Details</h2>
         <Properties

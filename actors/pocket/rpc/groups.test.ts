@@ -4,7 +4,8 @@ import { pruneAll, type RealLedger } from '../../../test/support/real-ledger.ts'
 import { toBech32 } from '../chain/encoding/address-text.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { parseStateProof } from '../chain/state/proofs/parse-state-proof.ts';
-import { type Message, signerOf } from '../chain/transactions/messages.ts';
+import { signerOf } from '../chain/transactions/message-codecs.ts';
+import type { Message } from '../chain/transactions/messages.ts';
 import { connect } from '../persistence/testing/harness.ts';
 import { genesisText, SHORT_SESSIONS, type TestKey, testKey } from '../utility/testing/fixtures.ts';
 import { approve, execute, policyOf, propose, revoke, TestGroup } from '../utility/testing/groups.ts';

@@ -2,7 +2,7 @@ import type { Peer } from '../../../runtime/actor/actor.ts';
 import { concatBytes } from '../../../wasm/slices.ts';
 import { decodeTokenAmount } from '../chain/ibc/values.ts';
 import { POOL_DAO } from '../chain/state/pools.ts';
-import { isGovernanceMessage } from '../chain/transactions/governance-messages.ts';
+import { isGovernanceMessage } from '../chain/transactions/message-kinds.ts';
 import type { PersistenceProtocol } from '../persistence/protocol.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
 import { CheckpointRecord } from './core/checkpoints/record.ts';

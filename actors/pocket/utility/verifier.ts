@@ -9,7 +9,8 @@ import { toHex } from '../chain/encoding/hex.ts';
 import { verifyCheckpointVote } from '../chain/ibc/checkpoint-vote.ts';
 import type { Actor } from '../chain/state/actor.ts';
 import { verifyEvidence } from '../chain/transactions/evidence.ts';
-import { isEvidence, offenceOf } from '../chain/transactions/messages.ts';
+import { isEvidence } from '../chain/transactions/message-kinds.ts';
+import { offenceOf } from '../chain/transactions/messages.ts';
 import { TransactionBatch } from './core/batch/transaction-batch.ts';
 import type { RelayOverlay } from './core/relays/relay-overlay.ts';
 import { preverifyRecord } from './core/relays/submissions.ts';
@@ -107,7 +108,7 @@ export class Verifier {
       // An address has only one key, so the result can be cached.
       if (offender === undefined || prepared.isProven) return 0;
       prepared.isProven = this.#timed(() =>
-        'vote' in evidence
+        evidence.type === 'utility.MessageFalseCheckpoint'
           ? verifyCheckpointVote(evidence.vote, offender.publicKey, networkId)
           : verifyEvidence(evidence, offender.publicKey, networkId),
       );

@@ -6,7 +6,8 @@ import {
   normalizeAddress,
 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { type Message, signerOf as messageSigner } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { signerOf as messageSigner } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { Proposal } from '../../../sdk/client/queries/types.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';

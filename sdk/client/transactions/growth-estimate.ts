@@ -1,7 +1,10 @@
 import { ENTRY_BYTES } from '../../../actors/pocket/chain/state/state-size.ts';
-import { isGovernanceMessage } from '../../../actors/pocket/chain/transactions/governance-messages.ts';
-import { isMemberMessage } from '../../../actors/pocket/chain/transactions/group-messages.ts';
 import { encodeMessage } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import {
+  isGovernanceMessage,
+  isMemberMessage,
+  isSubmission,
+} from '../../../actors/pocket/chain/transactions/message-kinds.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 
 /** The fixed sizes of the entries that one message adds, such as an actor with its terms. */
@@ -18,7 +21,7 @@ const EXPANSIONS: Partial<Record<Message['type'], number>> = {
 /** A generous estimate of the bytes of state that a message pays for. The real number depends on the state. */
 export function estimateGrowth(message: Message): number {
   if (message.type === 'utility.MessageSend') return ENTRY_BYTES;
-  if (isGovernanceMessage(message) || 'sessionHeight' in message) return 0;
+  if (isGovernanceMessage(message) || isSubmission(message)) return 0;
   const own = FIXED_BYTES + (EXPANSIONS[message.type] ?? USUAL_EXPANSION) * encodeMessage(message).length;
   // A member's message either stores something about the proposal or executes it.
   return isMemberMessage(message) ? Math.max(own, estimateGrowth(message.message)) : own;

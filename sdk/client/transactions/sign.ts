@@ -1,5 +1,5 @@
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { signerOf } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import * as chain from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type Hex, toBytes } from '../arguments.ts';

@@ -17,46 +17,58 @@ const MAX_LIST_ENTRIES = 8;
  */
 export function checkIbcMessageForm(message: IbcMessage): void {
   ensureForm(message.signer === '', 'signer must be empty: the signer of the transaction counts');
-  ensureForm(
-    !('consensusHeight' in message) || isZeroHeight(message.consensusHeight),
-    'consensus_height must be empty',
-  );
-  if ('clientId' in message) checkId('client_id', message.clientId);
-  if ('connectionId' in message) checkId('connection_id', message.connectionId);
-  if ('channelId' in message) checkId('channel_id', message.channelId);
-  if ('portId' in message) checkPort('port_id', message.portId);
-  if ('version' in message && message.version) checkVersions([message.version]);
-  if ('counterpartyVersions' in message) checkVersions(message.counterpartyVersions);
   switch (message.$typeName) {
+    case 'ibc.core.client.v1.MsgCreateClient':
+      return;
+    case 'ibc.core.client.v1.MsgUpdateClient':
+      checkId('client_id', message.clientId);
+      return;
     case 'ibc.core.client.v1.MsgRecoverClient':
       checkId('subject_client_id', message.subjectClientId);
       checkId('substitute_client_id', message.substituteClientId);
       return;
     case 'ibc.core.connection.v1.MsgConnectionOpenInit':
+      checkId('client_id', message.clientId);
+      if (message.version) checkVersions([message.version]);
       checkCounterparty(message.counterparty);
       ensureForm(message.counterparty.connectionId === '', 'counterparty.connection_id must be empty');
       return;
     case 'ibc.core.connection.v1.MsgConnectionOpenTry':
+      ensureForm(isZeroHeight(message.consensusHeight), 'consensus_height must be empty');
+      checkId('client_id', message.clientId);
+      checkVersions(message.counterpartyVersions);
       checkCounterparty(message.counterparty);
       checkId('counterparty.connection_id', message.counterparty.connectionId);
       return;
     case 'ibc.core.connection.v1.MsgConnectionOpenAck':
+      ensureForm(isZeroHeight(message.consensusHeight), 'consensus_height must be empty');
+      checkId('connection_id', message.connectionId);
+      if (message.version) checkVersions([message.version]);
       checkId('counterparty_connection_id', message.counterpartyConnectionId);
       return;
+    case 'ibc.core.connection.v1.MsgConnectionOpenConfirm':
+      checkId('connection_id', message.connectionId);
+      return;
     case 'ibc.core.channel.v1.MsgChannelOpenInit':
+      checkPort('port_id', message.portId);
       checkChannel(message.channel);
       ensureForm(message.channel.counterparty!.channelId === '', 'channel.counterparty.channel_id must be empty');
       return;
     case 'ibc.core.channel.v1.MsgChannelOpenTry':
+      checkPort('port_id', message.portId);
       checkChannel(message.channel);
       checkId('channel.counterparty.channel_id', message.channel.counterparty!.channelId);
       return;
     case 'ibc.core.channel.v1.MsgChannelOpenAck':
+      checkId('channel_id', message.channelId);
+      checkPort('port_id', message.portId);
       checkId('counterparty_channel_id', message.counterpartyChannelId);
       return;
-    case 'ibc.core.channel.v1.MsgRecvPacket':
-    case 'ibc.core.channel.v1.MsgAcknowledgement':
-    case 'ibc.core.channel.v1.MsgTimeout':
+    case 'ibc.core.channel.v1.MsgChannelOpenConfirm':
+      checkId('channel_id', message.channelId);
+      checkPort('port_id', message.portId);
+      return;
+    default:
       checkPacket(message.packet);
   }
 }

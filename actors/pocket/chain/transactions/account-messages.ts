@@ -68,12 +68,5 @@ interface MessageOnGateway<T extends string> {
 export type MessageDelegate = MessageOnGateway<'utility.MessageDelegate'>;
 export type MessageUndelegate = MessageOnGateway<'utility.MessageUndelegate'>;
 
-export type AccountMessage =
-  | MessageSend
-  | MessageStake
-  | MessageEditStake
-  | MessageUnstake
-  | MessagePause
-  | MessageUnpause
-  | MessageDelegate
-  | MessageUndelegate;
+export type StakingMessage = MessageStake | MessageEditStake | MessageUnstake | MessagePause | MessageUnpause;
+export type AccountMessage = MessageSend | StakingMessage | MessageDelegate | MessageUndelegate;

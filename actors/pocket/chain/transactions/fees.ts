@@ -1,9 +1,9 @@
 import { DEFAULT_ADDRESS_PREFIX, toBech32 } from '../encoding/address-text.ts';
 import { toHex } from '../encoding/hex.ts';
 import { encodeTransferData } from '../ibc/packet.ts';
-import { executableBy } from './group-messages.ts';
 import { encodeMessage, feeParam } from './message-codecs.ts';
-import { isEvidence, isMeteredBySize, type Message } from './messages.ts';
+import { executableBy, isEvidence, isSubmission } from './message-kinds.ts';
+import { isMeteredBySize, isReportOrProof, type Message } from './messages.ts';
 
 export const IBC_BYTE_FEE_PARAM = 'ibc_fee_per_byte';
 /** From protocol version 4 on. A network that has it also has the other fee rules of that version. */
@@ -26,7 +26,7 @@ type FeeParams = ReadonlyMap<string, bigint | string>;
  */
 export function transactionFee(message: Message, bytes: number, params: FeeParams): bigint {
   // Proofs and evidence are valid or in no block, so nobody can pad them. A MessageIbc has its own rule.
-  const isExempt = 'sessionHeight' in message || isEvidence(message) || message.type === 'utility.MessageIbc';
+  const isExempt = isSubmission(message) || isEvidence(message) || message.type === 'utility.MessageIbc';
   const extraBytes = isExempt ? 0 : Math.max(0, bytes - COVERED_BYTES);
   return messageFee(message, bytes, params) + BigInt(params.get(BYTE_FEE_PARAM) ?? 0n) * BigInt(extraBytes);
 }
@@ -42,9 +42,9 @@ export function submissionFees(kind: 'claim' | 'report', params: FeeParams): { s
 }
 
 function messageFee(message: Message, bytes: number, params: FeeParams): bigint {
-  if ('sessionHeight' in message) {
-    const { submission, proof } = submissionFees('fisherman' in message ? 'report' : 'claim', params);
-    return 'record' in message ? proof : submission;
+  if (isSubmission(message)) {
+    const { submission, proof } = submissionFees(isReportOrProof(message) ? 'report' : 'claim', params);
+    return message.type === 'utility.MessageClaim' || message.type === 'utility.MessageReport' ? submission : proof;
   }
   const price = (name: string | null): bigint => BigInt(params.get(name ?? '') ?? 0n);
   const fee = price(feeParam(message));

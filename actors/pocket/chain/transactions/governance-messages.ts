@@ -58,15 +58,3 @@ export type GovernanceMessage =
   | MessageFeature
   | MessageDaoTreasury
   | MessageRateLimit;
-
-const TYPES: ReadonlySet<string> = new Set<GovernanceMessage['type']>([
-  'utility.MessageChangeParameter',
-  'utility.MessageUpgrade',
-  'utility.MessageFeature',
-  'utility.MessageDaoTreasury',
-  'utility.MessageRateLimit',
-]);
-
-export function isGovernanceMessage(message: { type: string }): message is GovernanceMessage {
-  return TYPES.has(message.type);
-}

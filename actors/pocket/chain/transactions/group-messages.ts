@@ -1,6 +1,6 @@
 import type { GroupPolicy } from '../state/groups/group.ts';
 import type { AccountMessage } from './account-messages.ts';
-import { type GovernanceMessage, isGovernanceMessage } from './governance-messages.ts';
+import type { GovernanceMessage } from './governance-messages.ts';
 import type { IbcTransactionMessage } from './ibc-messages.ts';
 import type { MessageRevenueShare, MessageService } from './service-messages.ts';
 
@@ -59,36 +59,3 @@ export type MessageGroupExecute = MessageOnProposal<'utility.MessageGroupExecute
 
 /** The messages that members send. */
 export type MemberMessage = MessageGroupPropose | MessageGroupApprove | MessageGroupRevoke | MessageGroupExecute;
-export type GroupMessage = MessageGroupCreate | MessageGroupUpdate | MemberMessage;
-
-interface Typed {
-  readonly type: string;
-}
-
-export function isMemberMessage(message: Typed): message is MemberMessage {
-  return 'message' in message;
-}
-
-/** The group that a member acts for. */
-export function groupOf({ message }: Pick<MemberMessage, 'message'>): Uint8Array {
-  return 'from' in message ? message.from : message.signer;
-}
-
-/** The proposed message, if this one may execute it. Without a delay, the last approval executes a proposal. */
-export function executableBy(message: Typed): ProposedMessage | null {
-  return isMemberMessage(message) && message.type !== 'utility.MessageGroupRevoke' ? message.message : null;
-}
-
-/** The message whose handler may run in a transaction: the proposed one, or else the transaction's own. */
-export function effectiveMessage<M extends Typed>(message: M): M | ProposedMessage {
-  return executableBy(message) ?? message;
-}
-
-/**
- * The governance message that this one is, or that it proposes, approves, revokes or executes. Its `signer` is the
- * address that must be the owner.
- */
-export function governanceOf(message: Typed): GovernanceMessage | null {
-  const inner = isMemberMessage(message) ? message.message : message;
-  return isGovernanceMessage(inner) ? inner : null;
-}

@@ -1,9 +1,10 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import type { Message } from './messages.ts';
+import { equalBytes } from '../encoding/hex.ts';
+import type { Message, MessageKind } from './messages.ts';
 import { EVIDENCE_ROWS } from './rows/evidence.ts';
 import { GROUP_ROWS, PROPOSABLE_ROWS } from './rows/groups.ts';
 import { CLAIM_ROWS } from './rows/relays.ts';
-import type { ActorRef, MessageRow, Requirement } from './rows/row.ts';
+import type { MessageRow, Reads, Requirement } from './rows/row.ts';
 import { REPORT_ROWS } from './rows/services.ts';
 
 /** The table of message types. A new type needs a row here, and a handler in the ledger. */
@@ -13,6 +14,11 @@ type Row = (typeof ROWS)[number];
 
 /** A message as the API shows it. */
 export type MessageJson = ReturnType<Row['json']>;
+
+/** The same beside its `message_type`, so that a test of the type tells the fields. */
+export type TypedMessageJson = {
+  [R in Row as R['type']]: { type: R['type']; fields: ReturnType<R['json']> };
+}[Row['type']];
 
 const ROWS_BY_TYPE: ReadonlyMap<Row['type'], Row> = new Map(ROWS.map((row) => [row.type, row]));
 
@@ -33,9 +39,19 @@ export function checkMessage(message: Message): void {
   rowOf(message).check(message);
 }
 
-/** What the network must have for the message to be valid. */
-export function requirementOf(message: Message): Requirement | null {
-  return rowOf(message).requires ?? null;
+export function kindOf(message: Message): MessageKind {
+  return rowOf(message).kind;
+}
+
+/** The 20-byte address that signs and pays. Null for evidence. */
+export function signerOf(message: Message): Uint8Array | null {
+  return rowOf(message).signer(message);
+}
+
+/** What the network must have for the message's fields and its type to be valid. */
+export function requirementsOf(message: Message): Requirement[] {
+  const row = rowOf(message);
+  return [...(row.fieldsRequire?.(message) ?? []), row.requires];
 }
 
 /** The name of the parameter that holds the message's fee. Null if it is free. */
@@ -43,9 +59,9 @@ export function feeParam(message: Message): string | null {
   return rowOf(message).fee(message);
 }
 
-/** The actors that a message refers to. */
-export function actorsOf(message: Message): ActorRef[] {
-  return rowOf(message).actors?.(message) ?? [];
+/** One part of the state that must be loaded for a message, and for a proposed one that it may execute. */
+export function readsOf<K extends keyof Reads>(message: Message, part: K): Reads[K][number][] {
+  return rowOf(message).reads(message)[part] ?? [];
 }
 
 /** The addresses that a message pays, now or later. */
@@ -56,6 +72,17 @@ export function payeesOf(message: Message): Uint8Array[] {
 /** The second address that a transaction is indexed by: the recipient, the offender or the group. May be empty. */
 export function recipientOf(message: Message): Uint8Array {
   return rowOf(message).recipient?.(message) ?? new Uint8Array();
+}
+
+/** The recipient, if the message is a payment to it. */
+export function paidRecipientOf(message: Message): Uint8Array | null {
+  const recipient = recipientOf(message);
+  return payeesOf(message).some((payee) => equalBytes(payee, recipient)) ? recipient : null;
+}
+
+/** In uPOKT, unless the message moves a voucher. */
+export function amountOf(message: Message): bigint | null {
+  return rowOf(message).amount?.(message) ?? null;
 }
 
 export function messageJson(message: Message): MessageJson {

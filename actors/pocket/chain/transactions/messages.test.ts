@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { toHex } from '../encoding/hex.ts';
 import { DEFAULT_PARAMS } from '../state/params.ts';
-import { encodeMessage, feeParam } from './message-codecs.ts';
-import { type Message, type MessageEditStake, type MessageStake, type MessageUnstake, signerOf } from './messages.ts';
+import { encodeMessage, feeParam, signerOf } from './message-codecs.ts';
+import type { Message, MessageEditStake, MessageStake, MessageUnstake } from './messages.ts';
 import { decodeTransaction, encodeTransaction, type Transaction } from './transaction.ts';
 
 const bytesOf = (length: number, byte: number) => new Uint8Array(length).fill(byte);

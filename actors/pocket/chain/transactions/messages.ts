@@ -1,12 +1,19 @@
 import { NATIVE_DENOM } from '../ibc/packet.ts';
 import type { CheckpointVote } from '../ibc/vote-types.ts';
 import type { ClaimId } from '../state/claim.ts';
-import type { AccountMessage } from './account-messages.ts';
+import type {
+  MessageDelegate,
+  MessageEditStake,
+  MessageSend,
+  MessageStake,
+  MessageUndelegate,
+  StakingMessage,
+} from './account-messages.ts';
 import type { Evidence } from './evidence.ts';
 import type { GovernanceMessage } from './governance-messages.ts';
-import type { GroupMessage } from './group-messages.ts';
+import type { MemberMessage, MessageGroupCreate, MessageGroupUpdate } from './group-messages.ts';
 import type { IbcTransactionMessage, MessageIbc, MessageTransfer } from './ibc-messages.ts';
-import type { MessageReport, MessageReportProof, ServiceMessage } from './service-messages.ts';
+import type { MessageReport, MessageReportProof, MessageRevenueShare, MessageService } from './service-messages.ts';
 
 export type * from './account-messages.ts';
 
@@ -59,29 +66,38 @@ export interface Offence {
   readonly height: bigint;
 }
 
-/** The payload of a transaction. `type` is the full protobuf name. */
-export type Message =
-  | AccountMessage
-  | MessageClaim
-  | MessageProof
-  | ServiceMessage
-  | GovernanceMessage
-  | IbcTransactionMessage
-  | GroupMessage
-  | EvidenceMessage;
+export type Submission = MessageClaim | MessageProof | MessageReport | MessageReportProof;
 
-export function isEvidence(message: Message): message is EvidenceMessage {
-  return message.type === 'utility.MessageDoubleSign' || message.type === 'utility.MessageFalseCheckpoint';
+/** Every message type has one kind. Its row states the same one, or does not compile. */
+export interface MessagesByKind {
+  send: MessageSend;
+  staking: StakingMessage;
+  /** Sets who may relay, at what price, or who is paid for it. */
+  relayTerms: MessageDelegate | MessageUndelegate | MessageService | MessageRevenueShare;
+  /** Bound to a window of a session. It has no memo, and pays for neither its size nor the state's growth. */
+  submission: Submission;
+  /** Succeeds only for an owner. */
+  governance: GovernanceMessage;
+  ibc: IbcTransactionMessage;
+  groupPolicy: MessageGroupCreate | MessageGroupUpdate;
+  /** Carries a message whose signer is a group. */
+  member: MemberMessage;
+  /** Has no signer and no fee. */
+  evidence: EvidenceMessage;
 }
+
+export type MessageKind = keyof MessagesByKind;
+
+/** The payload of a transaction. `type` is the full protobuf name. */
+export type Message = MessagesByKind[MessageKind];
 
 export function offenceOf(evidence: EvidenceMessage): Offence {
-  return 'vote' in evidence ? evidence.vote : { address: evidence.address, height: evidence.first.height };
+  if (evidence.type === 'utility.MessageFalseCheckpoint') return evidence.vote;
+  return { address: evidence.address, height: evidence.first.height };
 }
 
-/** The 20-byte address that signs and pays. Null for evidence. */
-export function signerOf(message: Message): Uint8Array | null {
-  if ('from' in message) return message.from;
-  return isEvidence(message) ? null : message.signer;
+export function isStakeOrEdit(message: Message): message is MessageStake | MessageEditStake {
+  return message.type === 'utility.MessageStake' || message.type === 'utility.MessageEditStake';
 }
 
 /** A claim, or the proof of one. */
@@ -97,10 +113,6 @@ export function isReportOrProof(message: Message): message is MessageReport | Me
 /** True for the message types that pay for their size, and share `ibc_bytes_per_block`. */
 export function isMeteredBySize(message: Message): message is MessageIbc | MessageTransfer {
   return message.type === 'utility.MessageIbc' || message.type === 'utility.MessageTransfer';
-}
-
-export function needsIbc(message: Message): message is IbcTransactionMessage {
-  return message.type === 'utility.MessageVoucherSend' || isMeteredBySize(message);
 }
 
 /** The voucher that a message moves. Null if its amount, if any, is in uPOKT. */

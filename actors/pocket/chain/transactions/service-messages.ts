@@ -41,5 +41,3 @@ export interface MessageReportProof extends ReportId {
   /** Operator or output of the fisherman. */
   signer: Uint8Array;
 }
-
-export type ServiceMessage = MessageService | MessageRevenueShare | MessageReport | MessageReportProof;

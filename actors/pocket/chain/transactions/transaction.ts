@@ -8,8 +8,9 @@ import { TransactionSchema } from '../gen/transaction_pb.ts';
 import type { CheckpointVote } from '../ibc/vote-types.ts';
 import type { Evidence } from './evidence.ts';
 import { isValidMemo, MAX_MEMO_BYTES } from './memo.ts';
-import { checkMessage, decodeMessage, encodeMessage } from './message-codecs.ts';
-import { type Message, signerOf } from './messages.ts';
+import { checkMessage, decodeMessage, encodeMessage, signerOf } from './message-codecs.ts';
+import { isSubmission } from './message-kinds.ts';
+import type { Message } from './messages.ts';
 import { maxTransactionBytes } from './size-limit.ts';
 
 export { MAX_TRANSACTION_BYTES };
@@ -213,7 +214,7 @@ function checkMemo({ message, memo = '' }: UnsignedTransaction): void {
     `a memo must be at most ${MAX_MEMO_BYTES} bytes of UTF-8, without control characters`,
   );
   // They pay no fee for their size, and go first in a block.
-  check(!('sessionHeight' in message), 'TX_MEMO_INVALID', 'a claim, report or proof cannot have a memo');
+  check(!isSubmission(message), 'TX_MEMO_INVALID', 'a claim, report or proof cannot have a memo');
 }
 
 /** The wire has 0 for no limit, so a caller's 0 must not be encoded. */

@@ -1,5 +1,4 @@
-import { recipientOf } from '../../chain/transactions/message-codecs.ts';
-import { signerOf } from '../../chain/transactions/messages.ts';
+import { recipientOf, signerOf } from '../../chain/transactions/message-codecs.ts';
 import { decodeTransaction, replayKey, transactionHash } from '../../chain/transactions/transaction.ts';
 import type { ReceiptRow } from '../protocol.ts';
 

@@ -4,23 +4,19 @@ import { isStorableText } from '../../chain/encoding/text.ts';
 import { hasFeature } from '../../chain/governance/protocol-state.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import { type BalanceChange, NO_TRANSACTION } from '../../chain/state/balance-changes.ts';
-import type { Claim, ClaimId } from '../../chain/state/claim.ts';
+import type { Claim } from '../../chain/state/claim.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
 import type { Report } from '../../chain/state/report.ts';
 import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
-import {
-  isMemberMessage,
-  type MemberMessage,
-  type MessageGroupUpdate,
-} from '../../chain/transactions/group-messages.ts';
+import type { MemberMessage, MessageGroupUpdate } from '../../chain/transactions/group-messages.ts';
 import type { IbcTransactionMessage } from '../../chain/transactions/ibc-messages.ts';
 import { recipientOf } from '../../chain/transactions/message-codecs.ts';
+import { isEvidence, isMemberMessage, needsIbc } from '../../chain/transactions/message-kinds.ts';
 import {
-  isEvidence,
   type Message,
   type MessageSend,
-  needsIbc,
   offenceOf,
+  type Submission,
   voucherOf,
 } from '../../chain/transactions/messages.ts';
 import { formatCreated } from '../../chain/transactions/receipts.ts';
@@ -294,7 +290,7 @@ function runMessage(state: BlockState, message: Message): string[] {
  * error code becomes the transaction's result.
  */
 const HANDLERS: {
-  readonly [T in Exclude<Message, ClaimId | IbcTransactionMessage | MemberMessage | MessageGroupUpdate>['type']]: (
+  readonly [T in Exclude<Message, Submission | IbcTransactionMessage | MemberMessage | MessageGroupUpdate>['type']]: (
     state: BlockState,
     message: Extract<Message, { type: T }>,
   ) => void;

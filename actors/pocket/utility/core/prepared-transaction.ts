@@ -10,20 +10,26 @@ import { claimKey } from '../../chain/state/claim.ts';
 import { isGroupAddress } from '../../chain/state/groups/group.ts';
 import { reportKey } from '../../chain/state/report.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
-import { effectiveMessage, executableBy } from '../../chain/transactions/group-messages.ts';
-import { payeesOf, requirementOf } from '../../chain/transactions/message-codecs.ts';
+import { payeesOf, requirementsOf, signerOf } from '../../chain/transactions/message-codecs.ts';
+import {
+  effectiveMessage,
+  executableBy,
+  isEvidence,
+  isStakingMessage,
+  isSubmission,
+} from '../../chain/transactions/message-kinds.ts';
 import {
   isClaimOrProof,
-  isEvidence,
   isMeteredBySize,
   isReportOrProof,
+  isStakeOrEdit,
   type Message,
   type MessageEditStake,
   type MessageStake,
   type Offence,
   offenceOf,
-  signerOf,
 } from '../../chain/transactions/messages.ts';
+import type { Requirement } from '../../chain/transactions/rows/row.ts';
 import {
   decodeTransaction,
   signedPart,
@@ -128,7 +134,7 @@ export function checkStatelessRules(prepared: PreparedTransaction, rules: Ledger
 /** @throws CodedError TX_SERVICE_URL_INVALID */
 export function requirePrintableUrl({ transaction }: PreparedTransaction): void {
   const message = effectiveMessage(transaction.message);
-  if (!('serviceUrl' in message && hasControlCharacter(message.serviceUrl))) return;
+  if (!(isStakeOrEdit(message) && hasControlCharacter(message.serviceUrl))) return;
   throw new CodedError('TX_SERVICE_URL_INVALID', 'The service URL contains a control character. Remove it.');
 }
 
@@ -139,19 +145,16 @@ export function requireBoundClaim({ transaction, claim }: PreparedTransaction): 
 }
 
 function checkMessageTerms({ message, validUntilHeight }: Transaction, rules: LedgerRules, height: bigint): void {
-  if ('geoZone' in message) requireRule(rules, 'geoZones', 'A geo zone');
-  if ('vrfProof' in message) requireRule(rules, 'relayMining', 'A VRF proof');
-  checkRequirement(message, rules, height);
+  for (const requirement of requirementsOf(message)) checkRequirement(requirement, message, rules, height);
   for (const address of payeesOf(message)) requireNoPool(address, rules, height);
-  if ('chains' in message) checkStakeTerms(message, rules, height);
-  else if ('actorType' in message) stakeableAt(rules, height, message.actorType);
+  if (isStakeOrEdit(message)) checkStakeTerms(message, rules, height);
+  else if (isStakingMessage(message)) stakeableAt(rules, height, message.actorType);
   if (message.type === 'utility.MessageStake') checkStakeSigner(message);
   if (message.type === 'utility.MessageDoubleSign') checkEvidenceTerms(message, validUntilHeight, rules, height);
 }
 
 /** @throws CodedError TX_UNKNOWN_MESSAGE */
-function checkRequirement(message: Message, rules: LedgerRules, height: bigint): void {
-  const requirement = requirementOf(message);
+function checkRequirement(requirement: Requirement, message: Message, rules: LedgerRules, height: bigint): void {
   if (requirement === 'ibc') {
     if (rules.ibc !== null) return;
     throw new CodedError('TX_UNKNOWN_MESSAGE', 'The feature ibc is not enabled on this network at this height.');
@@ -162,7 +165,7 @@ function checkRequirement(message: Message, rules: LedgerRules, height: bigint):
       type: message.type,
     });
   }
-  if (requirement !== null) requireRule(rules, requirement.rule, requirement.what);
+  if (requirement !== 'nothing') requireRule(rules, requirement.rule, requirement.what);
 }
 
 /** @throws CodedError TX_UNKNOWN_MESSAGE */
@@ -250,7 +253,7 @@ function checkBinding(transaction: Transaction, rules: LedgerRules, height: bigi
   // Each has a limit of its own: the age of the evidence, or the end of the window.
   const isExempt =
     (message.type === 'utility.MessageDoubleSign' && hasRule(rules.version, 'promptEvidence')) ||
-    ('sessionHeight' in message && hasRule(rules.version, 'wholeWindows'));
+    (isSubmission(message) && hasRule(rules.version, 'wholeWindows'));
   if (validUntilHeight > last && !isExempt) {
     throw new CodedError('TX_TOO_FAR', `valid_until_height is too far ahead. The current maximum is ${last}.`, {
       height,

@@ -10,7 +10,8 @@ import { ACTOR_VALIDATOR, type Actor, isActive } from '../../chain/state/actor.t
 import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
 import { testMessage } from '../../chain/testing/fixtures.ts';
 import { evidenceOf } from '../../chain/transactions/evidence.ts';
-import { type Message, type MessageEditStake, type MessageStake, signerOf } from '../../chain/transactions/messages.ts';
+import { signerOf } from '../../chain/transactions/message-codecs.ts';
+import type { Message, MessageEditStake, MessageStake } from '../../chain/transactions/messages.ts';
 import { evidenceTransaction, type UnsignedTransaction } from '../../chain/transactions/transaction.ts';
 import { sizeOfActors } from '../../persistence/core/state-size.ts';
 import type {

@@ -10,9 +10,12 @@ import {
 import { type CheckpointVote, findVoteProblem, readCheckpointVote } from '../../ibc/checkpoint-vote.ts';
 import { type Evidence, findEvidenceProblem, type Statement } from '../evidence.ts';
 import type { MessageFalseCheckpoint } from '../messages.ts';
-import { row } from './row.ts';
+import { readsNothing, row } from './row.ts';
 
 const falseCheckpoint = row('utility.MessageFalseCheckpoint', MessageFalseCheckpointSchema, {
+  kind: 'evidence',
+  signer: () => null,
+  reads: readsNothing,
   requires: 'ibc',
   fee: () => null,
   recipient: ({ vote }) => vote.address,
@@ -29,6 +32,10 @@ const falseCheckpoint = row('utility.MessageFalseCheckpoint', MessageFalseCheckp
 });
 
 const doubleSign = row('utility.MessageDoubleSign', MessageDoubleSignSchema, {
+  kind: 'evidence',
+  requires: 'nothing',
+  signer: () => null,
+  reads: readsNothing,
   fee: () => null,
   recipient: ({ address }) => address,
   json: evidenceJson,

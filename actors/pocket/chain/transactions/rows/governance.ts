@@ -10,7 +10,7 @@ import {
 import { MAX_PARAM_CHARACTERS } from '../../governance/param-value.ts';
 import { FEATURE_NAME } from '../../governance/protocol-state.ts';
 import type { MessageDaoTreasury } from '../governance-messages.ts';
-import { checkAddress, checkAmount, readAmount, row, upokt } from './row.ts';
+import { bySigner, checkAddress, checkAmount, readAmount, readsNothing, row, upokt } from './row.ts';
 
 const MAX_VERSION = 65_535;
 /** Heights are JSON numbers in the API. */
@@ -19,6 +19,9 @@ const MAX_HEIGHT = BigInt(Number.MAX_SAFE_INTEGER);
 const requires = { rule: 'governance', what: 'Governance' } as const;
 
 const changeParameter = row('utility.MessageChangeParameter', MessageChangeParameterSchema, {
+  kind: 'governance',
+  signer: bySigner,
+  reads: readsNothing,
   requires,
   fee: () => 'message_change_parameter_fee',
   json: ({ name, value, signer }) => ({ parameter_name: name, parameter_value: value, signer: toHex(signer) }),
@@ -36,6 +39,9 @@ const changeParameter = row('utility.MessageChangeParameter', MessageChangeParam
 });
 
 const upgrade = row('utility.MessageUpgrade', MessageUpgradeSchema, {
+  kind: 'governance',
+  signer: bySigner,
+  reads: readsNothing,
   requires,
   fee: () => 'message_upgrade_fee',
   json: ({ version, height, signer }) => ({ version, height: Number(height), signer: toHex(signer) }),
@@ -49,6 +55,9 @@ const upgrade = row('utility.MessageUpgrade', MessageUpgradeSchema, {
 });
 
 const feature = row('utility.MessageFeature', MessageFeatureSchema, {
+  kind: 'governance',
+  signer: bySigner,
+  reads: readsNothing,
   requires,
   fee: () => 'message_feature_fee',
   json: ({ name, enabled, height, signer }) => ({
@@ -71,10 +80,14 @@ const feature = row('utility.MessageFeature', MessageFeatureSchema, {
 });
 
 const daoTreasury = row('utility.MessageDaoTreasury', MessageDaoTreasurySchema, {
+  kind: 'governance',
+  signer: bySigner,
+  reads: (message) => ({ accounts: treasuryPayees(message) }),
+  amount: ({ amount }) => amount,
   requires,
   fee: () => 'message_dao_treasury_fee',
   recipient: ({ to }) => to,
-  payees: ({ action, to }) => (action === 'send' ? [to] : []),
+  payees: treasuryPayees,
   json: ({ action, to, amount, signer }) => ({ action, to_addr: toHex(to), ...upokt(amount), signer: toHex(signer) }),
   wire: ({ signer, action, to, amount }) => ({ signer, action, toAddress: to, amount: formatAmount(amount) }),
   read: ({ signer, action, toAddress, amount }) => ({
@@ -97,6 +110,10 @@ const daoTreasury = row('utility.MessageDaoTreasury', MessageDaoTreasurySchema, 
 });
 
 export const GOVERNANCE_ROWS = [changeParameter, upgrade, feature, daoTreasury];
+
+function treasuryPayees({ action, to }: MessageDaoTreasury): Uint8Array[] {
+  return action === 'send' ? [to] : [];
+}
 
 function checkHeight(height: bigint): void {
   check(height >= 0n && height <= MAX_HEIGHT, 'ACTIVATION_HEIGHT_INVALID', `a height is at most ${MAX_HEIGHT}`);

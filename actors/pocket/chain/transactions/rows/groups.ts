@@ -17,18 +17,18 @@ import {
   isGroupAddress,
 } from '../../state/groups/group.ts';
 import { policyJson } from '../../state/groups/group-json.ts';
-import {
-  groupOf,
-  type MessageGroupApprove,
-  type MessageGroupExecute,
-  type MessageGroupPropose,
-  type MessageGroupRevoke,
-  type ProposedMessage,
+import { proposalKey } from '../../state/groups/proposal.ts';
+import type {
+  MessageGroupApprove,
+  MessageGroupExecute,
+  MessageGroupPropose,
+  MessageGroupRevoke,
+  ProposedMessage,
 } from '../group-messages.ts';
 import { GOVERNANCE_ROWS } from './governance.ts';
 import { IBC_ROWS } from './ibc.ts';
 import { DELEGATION_ROWS } from './relays.ts';
-import { checkAddress, type MessageRow, row } from './row.ts';
+import { bySigner, checkAddress, type MessageRow, type Reads, readsNothing, row } from './row.ts';
 import { SEND_ROW } from './send.ts';
 import { SERVICE_ROWS } from './services.ts';
 import { STAKING_ROWS } from './staking.ts';
@@ -41,6 +41,9 @@ const MAX_PROPOSAL_ID = BigInt(Number.MAX_SAFE_INTEGER);
 const requires = { rule: 'groups', what: 'A group account' } as const;
 
 const create = row('utility.MessageGroupCreate', MessageGroupCreateSchema, {
+  kind: 'groupPolicy',
+  signer: bySigner,
+  reads: ({ signer, policy, salt }) => ({ groups: [groupAddress(signer, policy, salt)] }),
   requires,
   fee: () => 'message_group_create_fee',
   recipient: ({ signer, policy, salt }) => groupAddress(signer, policy, salt),
@@ -60,6 +63,9 @@ const create = row('utility.MessageGroupCreate', MessageGroupCreateSchema, {
 });
 
 const update = row('utility.MessageGroupUpdate', MessageGroupUpdateSchema, {
+  kind: 'groupPolicy',
+  signer: bySigner,
+  reads: readsNothing,
   requires,
   fee: () => 'message_group_update_fee',
   json: ({ signer, policy }) => ({ ...policyJson(policy), signer: toHex(signer) }),
@@ -88,6 +94,9 @@ type Proposing = Omit<MessageGroupPropose, 'type'>;
 type OnProposal = Omit<MessageGroupApprove | MessageGroupRevoke | MessageGroupExecute, 'type'>;
 
 const propose = row('utility.MessageGroupPropose', MessageGroupProposeSchema, {
+  kind: 'member',
+  signer: bySigner,
+  reads: executionReads,
   requires,
   fee: () => 'message_group_propose_fee',
   recipient: groupOf,
@@ -100,14 +109,28 @@ const propose = row('utility.MessageGroupPropose', MessageGroupProposeSchema, {
 export const GROUP_ROWS = [
   create,
   propose,
-  row('utility.MessageGroupApprove', MessageGroupApproveSchema, onProposal('message_group_approve_fee')),
-  row('utility.MessageGroupRevoke', MessageGroupRevokeSchema, onProposal('message_group_revoke_fee')),
-  row('utility.MessageGroupExecute', MessageGroupExecuteSchema, onProposal('message_group_execute_fee')),
+  row(
+    'utility.MessageGroupApprove',
+    MessageGroupApproveSchema,
+    onProposal('message_group_approve_fee', executionReads),
+  ),
+  row('utility.MessageGroupRevoke', MessageGroupRevokeSchema, onProposal('message_group_revoke_fee', groupReads)),
+  row(
+    'utility.MessageGroupExecute',
+    MessageGroupExecuteSchema,
+    onProposal('message_group_execute_fee', executionReads),
+  ),
 ];
 
 /** The definition of a message that names an open proposal. */
-function onProposal(fee: string) {
+function onProposal(fee: string, reads: (fields: Proposing) => Partial<Reads>) {
   return {
+    kind: 'member' as const,
+    signer: bySigner,
+    reads: (fields: OnProposal) => ({
+      ...reads(fields),
+      proposals: [proposalKey({ group: groupOf(fields), id: fields.proposal })],
+    }),
     requires,
     fee: () => fee,
     recipient: groupOf,
@@ -128,6 +151,21 @@ function onProposal(fee: string) {
       );
     },
   };
+}
+
+function groupOf({ message }: Pick<Proposing, 'message'>): Uint8Array {
+  return proposableRow(message.type).signer(message)!;
+}
+
+function groupReads(fields: Proposing): Partial<Reads> {
+  return { groups: [groupOf(fields)] };
+}
+
+/** The group, and all that the proposed message would read in a transaction that the group signed. */
+function executionReads({ message }: Proposing): Partial<Reads> {
+  const group = groupOf({ message });
+  const { accounts = [], groups = [], ...others } = proposableRow(message.type).reads(message);
+  return { ...others, accounts: [group, ...accounts], groups: [group, ...groups] };
 }
 
 /** The proposed message is nested, so that its amount cannot be mistaken for a payment by the member. */

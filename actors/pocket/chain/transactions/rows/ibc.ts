@@ -15,7 +15,7 @@ import { NATIVE_DENOM, parseTransferData, VOUCHER_DENOM } from '../../ibc/packet
 import { isWindow } from '../../ibc/rate-limit.ts';
 import { MAX_IBC_MESSAGES } from '../ibc-messages.ts';
 import { SEND_FEE_PARAM } from '../messages.ts';
-import { checkAddress, checkAmount, readAmount, row } from './row.ts';
+import { bySigner, checkAddress, checkAmount, readAmount, readsNothing, row } from './row.ts';
 
 /** ibc-go's limit. */
 const MAX_RECEIVER_BYTES = 2_048;
@@ -23,6 +23,9 @@ const MAX_RECEIVER_BYTES = 2_048;
 const MAX_MEMO_BYTES = 8_192;
 
 const ibc = row('utility.MessageIbc', MessageIbcSchema, {
+  kind: 'ibc',
+  signer: bySigner,
+  reads: readsNothing,
   requires: 'ibc',
   fee: () => 'message_ibc_fee',
   json: ({ messages, signer }) => ({ messages: messages.map(innerJson), signer: toHex(signer) }),
@@ -40,6 +43,10 @@ const ibc = row('utility.MessageIbc', MessageIbcSchema, {
 });
 
 const transfer = row('utility.MessageTransfer', MessageTransferSchema, {
+  kind: 'ibc',
+  signer: ({ from }) => from,
+  reads: readsNothing,
+  amount: ({ amount }) => amount,
   requires: 'ibc',
   fee: () => 'message_transfer_fee',
   json: ({ from, channel, amount, denom, receiver, timeoutNs, memo }) => ({
@@ -74,6 +81,10 @@ const transfer = row('utility.MessageTransfer', MessageTransferSchema, {
 });
 
 const voucherSend = row('utility.MessageVoucherSend', MessageVoucherSendSchema, {
+  kind: 'ibc',
+  signer: ({ from }) => from,
+  reads: ({ to }) => ({ accounts: [to] }),
+  amount: ({ amount }) => amount,
   requires: 'ibc',
   fee: () => SEND_FEE_PARAM,
   recipient: ({ to }) => to,
@@ -94,6 +105,9 @@ const voucherSend = row('utility.MessageVoucherSend', MessageVoucherSendSchema, 
 });
 
 const rateLimit = row('utility.MessageRateLimit', MessageRateLimitSchema, {
+  kind: 'governance',
+  signer: bySigner,
+  reads: readsNothing,
   requires: { rule: 'rateLimits', what: 'A rate limit' },
   fee: () => 'message_change_parameter_fee',
   json: ({ channel, denom, maxInflow, maxOutflow, windowMs, signer }) => ({
@@ -131,20 +145,31 @@ export const IBC_ROWS = [ibc, transfer, voucherSend, rateLimit];
 
 function innerJson(message: IbcMessage) {
   const { typeUrl, value } = packIbcMessage(message);
-  const id = idOf(message);
-  return {
-    type_url: typeUrl,
-    value: toHex(value),
-    ...(id !== null && { id }),
-    ...('packet' in message && message.packet && { packet: packetJson(message.packet) }),
-  };
+  return { type_url: typeUrl, value: toHex(value), ...subjectJson(message) };
 }
 
-function idOf(message: IbcMessage): string | null {
-  if ('clientId' in message) return message.clientId;
-  if ('subjectClientId' in message) return message.subjectClientId;
-  if ('connectionId' in message) return message.connectionId;
-  return 'channelId' in message ? message.channelId : null;
+/** The existing client, connection or channel that a message names, or its packet. */
+function subjectJson(message: IbcMessage): { id?: string; packet?: ReturnType<typeof packetJson> } {
+  switch (message.$typeName) {
+    case 'ibc.core.client.v1.MsgCreateClient':
+    case 'ibc.core.channel.v1.MsgChannelOpenInit':
+    case 'ibc.core.channel.v1.MsgChannelOpenTry':
+      return {};
+    case 'ibc.core.client.v1.MsgUpdateClient':
+    case 'ibc.core.connection.v1.MsgConnectionOpenInit':
+    case 'ibc.core.connection.v1.MsgConnectionOpenTry':
+      return { id: message.clientId };
+    case 'ibc.core.client.v1.MsgRecoverClient':
+      return { id: message.subjectClientId };
+    case 'ibc.core.connection.v1.MsgConnectionOpenAck':
+    case 'ibc.core.connection.v1.MsgConnectionOpenConfirm':
+      return { id: message.connectionId };
+    case 'ibc.core.channel.v1.MsgChannelOpenAck':
+    case 'ibc.core.channel.v1.MsgChannelOpenConfirm':
+      return { id: message.channelId };
+    default:
+      return message.packet ? { packet: packetJson(message.packet) } : {};
+  }
 }
 
 function packetJson({ sequence, sourceChannel, destinationChannel, data }: Packet) {

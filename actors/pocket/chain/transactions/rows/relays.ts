@@ -10,13 +10,15 @@ import {
 import { ACTOR_APP, ACTOR_SERVICER } from '../../state/actor.ts';
 import { CLAIM_ROOT_BYTES, type ClaimId, claimIdOf } from '../../state/claim.ts';
 import type { MessageDelegate } from '../messages.ts';
-import { type ActorRef, checkAddress, checkOnClaim, row, sameFields } from './row.ts';
+import { bySigner, checkAddress, checkOnClaim, type Reads, row, sameFields } from './row.ts';
 
 type OnGateway = Omit<MessageDelegate, 'type'>;
 
 const onGateway = {
+  kind: 'relayTerms' as const,
+  signer: bySigner,
+  reads: ({ application }: OnGateway) => ({ actors: [{ type: ACTOR_APP, address: application }] }),
   requires: 'relays' as const,
-  actors: ({ application }: OnGateway) => [{ type: ACTOR_APP, address: application }],
   json: ({ application, gateway, signer }: OnGateway) => ({
     application: toHex(application),
     gateway: toHex(gateway),
@@ -31,9 +33,11 @@ const onGateway = {
 };
 
 const claim = row('utility.MessageClaim', MessageClaimSchema, {
+  kind: 'submission',
+  signer: bySigner,
+  reads: claimReads,
   requires: 'relays',
   fee: () => 'message_claim_fee',
-  actors: claimActors,
   json: (message) => ({ ...claimIdJson(message), root: toHex(message.root), signer: toHex(message.signer) }),
   wire: ({ type: _, ...fields }) => fields,
   read: (wire) => ({ ...claimIdOf(wire), root: wire.root, signer: wire.signer }),
@@ -47,9 +51,12 @@ const claim = row('utility.MessageClaim', MessageClaimSchema, {
 });
 
 const proof = row('utility.MessageProof', MessageProofSchema, {
+  kind: 'submission',
+  signer: bySigner,
+  reads: claimReads,
   requires: 'relays',
+  fieldsRequire: ({ vrfProof }) => (vrfProof ? [{ rule: 'relayMining', what: 'A VRF proof' }] : []),
   fee: () => 'message_proof_fee',
-  actors: claimActors,
   json: (message) => ({ ...claimIdJson(message), record: toHex(message.record), signer: toHex(message.signer) }),
   wire: ({ type: _, ...fields }) => fields,
   read: ({ vrfProof, record, path, signer, ...id }) => {
@@ -76,11 +83,12 @@ export const DELEGATION_ROWS = [
 ];
 export const CLAIM_ROWS = [claim, proof];
 
-function claimActors({ application, servicer }: ClaimId): ActorRef[] {
-  return [
-    { type: ACTOR_APP, address: application },
-    { type: ACTOR_SERVICER, address: servicer },
+function claimReads(id: ClaimId): Partial<Reads> {
+  const actors = [
+    { type: ACTOR_APP, address: id.application },
+    { type: ACTOR_SERVICER, address: id.servicer },
   ];
+  return { actors, claims: [claimIdOf(id)] };
 }
 
 function claimIdJson({ servicer, application, service, sessionHeight }: ClaimId) {

@@ -7,25 +7,57 @@ import { MAX_TRANSACTION_BYTES } from '../../encoding/sizes.ts';
 import { SERVICE_ID } from '../../encoding/text.ts';
 import type { ProtocolRule } from '../../governance/versions.ts';
 import type { ClaimId } from '../../state/claim.ts';
-import type { Message } from '../messages.ts';
+import type { ReportId } from '../../state/report.ts';
+import type { Message, MessageKind, MessagesByKind } from '../messages.ts';
 
-/** What a network must have for a message type to be valid. `what` names the message in the error. */
-export type Requirement = { readonly rule: ProtocolRule; readonly what: string } | 'relays' | 'ibc';
+/** The rule of a protocol version. `what` names the message or field in the error. */
+export interface RuleRequirement {
+  readonly rule: ProtocolRule;
+  readonly what: string;
+}
+
+/** The types that are valid from block 1 of every chain. One more would fork from the nodes that do not know it. */
+type OriginalType = `utility.Message${'Send' | 'Stake' | 'EditStake' | 'Unstake' | 'Pause' | 'Unpause' | 'DoubleSign'}`;
+
+/** What a network must have for a message type to be valid. */
+export type Requirement = RuleRequirement | 'relays' | 'ibc' | 'nothing';
 
 /** A staked actor that a message refers to. */
-export interface ActorRef {
+interface ActorRef {
   readonly type: number;
   readonly address: Uint8Array;
 }
 
+/**
+ * The state that is loaded for a message before its block runs. The signer's account, the pools, the parameters and the
+ * validators always are. IBC's keys depend on the state, so the ledger follows them itself.
+ */
+export interface Reads {
+  accounts: Uint8Array[];
+  actors: ActorRef[];
+  services: string[];
+  claims: ClaimId[];
+  reports: ReportId[];
+  groups: Uint8Array[];
+  /** As `proposalKey` gives them. */
+  proposals: Uint8Array[];
+}
+
+type KindOf<T> = { [K in MessageKind]: T extends MessagesByKind[K]['type'] ? K : never }[MessageKind];
+
 /** What the ledger and the API need to know about a message type, apart from its effect. */
 export interface MessageTraits<M, J> {
-  /** Absent if the type is valid on every network. */
-  readonly requires?: Requirement;
+  readonly kind: MessageKind;
+  readonly requires: Requirement;
+  /** The rules that its optional fields need, for those that are set and came after the type. */
+  fieldsRequire?(message: M): RuleRequirement[];
+  /** The address that signs and pays. Null for evidence. */
+  signer(message: M): Uint8Array | null;
+  reads(message: M): Partial<Reads>;
   /** The parameter that holds its fee. Null if it is free. */
   fee(message: M): string | null;
-  /** The actors that the ledger must load for it. */
-  actors?(message: M): ActorRef[];
+  /** The amount in its event, in uPOKT unless it moves a voucher. */
+  amount?(message: M): bigint;
   /** The addresses that it pays, now or later. None may be a pool. */
   payees?(message: M): Uint8Array[];
   /** The second address that its transaction is indexed by, beside the signer. */
@@ -48,6 +80,8 @@ export function row<T extends Message['type'], D extends DescMessage, J>(
   type: T,
   schema: D,
   definition: MessageTraits<MessageOf<T>, J> & {
+    kind: KindOf<NoInfer<T>>;
+    requires: NoInfer<T> extends OriginalType ? 'nothing' : Exclude<Requirement, 'nothing'>;
     limits?: Pick<Format<D>, 'maxBytes' | 'mustBeSparse'>;
     wire(message: MessageOf<T>): MessageInitShape<D>;
     read(wire: MessageShape<D>): Omit<MessageOf<T>, 'type'>;
@@ -74,6 +108,14 @@ export type Fields<M> = Omit<M, 'type'>;
 /** For a message with the same fields on the wire and in the code: one function copies them in both directions. */
 export function sameFields<M, W>(copy: (message: M) => W) {
   return { wire: copy, read: copy };
+}
+
+export function bySigner({ signer }: { signer: Uint8Array }): Uint8Array {
+  return signer;
+}
+
+export function readsNothing(): Partial<Reads> {
+  return {};
 }
 
 export function upokt(amount: bigint): { amount: string; denom: 'upokt' } {

@@ -5,6 +5,11 @@ import { SEND_FEE_PARAM } from '../messages.ts';
 import { checkAddress, checkAmount, readAmount, row, upokt } from './row.ts';
 
 export const SEND_ROW = row('utility.MessageSend', MessageSendSchema, {
+  kind: 'send',
+  requires: 'nothing',
+  signer: ({ from }) => from,
+  reads: ({ to }) => ({ accounts: [to] }),
+  amount: ({ amount }) => amount,
   fee: () => SEND_FEE_PARAM,
   recipient: ({ to }) => to,
   payees: ({ to }) => [to],

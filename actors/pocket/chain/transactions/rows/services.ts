@@ -14,9 +14,12 @@ import { measurementsJson, pricesJson, reportIdJson } from '../../state/record-j
 import { findMeasurementsProblem, reportedFields, reportIdOf } from '../../state/report.ts';
 import { isServiceName, SERVICE_NAME_FIX } from '../../state/service.ts';
 import type { MessageReport, MessageReportProof, MessageRevenueShare, MessageService } from '../service-messages.ts';
-import { type ActorRef, checkAddress, checkOnClaim, type Fields, row, sameFields } from './row.ts';
+import { bySigner, checkAddress, checkOnClaim, type Fields, type Reads, row, sameFields } from './row.ts';
 
 const service = row('utility.MessageService', MessageServiceSchema, {
+  kind: 'relayTerms',
+  signer: bySigner,
+  reads: ({ id }) => ({ services: [id] }),
   requires: { rule: 'services', what: 'Adding a service' },
   fee: () => 'message_service_fee',
   json: (message) => ({ id: message.id, name: message.name, ...pricesJson(message), signer: toHex(message.signer) }),
@@ -36,9 +39,11 @@ const service = row('utility.MessageService', MessageServiceSchema, {
 });
 
 const revenueShare = row('utility.MessageRevenueShare', MessageRevenueShareSchema, {
+  kind: 'relayTerms',
+  signer: bySigner,
+  reads: ({ servicer }) => ({ actors: [{ type: ACTOR_SERVICER, address: servicer }] }),
   requires: { rule: 'revenueShare', what: 'A revenue share' },
   fee: () => 'message_revenue_share_fee',
-  actors: ({ servicer }) => [{ type: ACTOR_SERVICER, address: servicer }],
   payees: ({ shares }) => shares.map(({ address }) => address),
   json: ({ servicer, shares, signer }) => ({
     servicer: toHex(servicer),
@@ -59,9 +64,11 @@ const revenueShare = row('utility.MessageRevenueShare', MessageRevenueShareSchem
 });
 
 const report = row('utility.MessageReport', MessageReportSchema, {
+  kind: 'submission',
+  signer: bySigner,
+  reads: reportReads,
   requires: { rule: 'reports', what: 'A report' },
   fee: () => 'message_report_fee',
-  actors: reportActors,
   json: (message) => ({ ...reportIdJson(message), ...measurementsJson(message), signer: toHex(message.signer) }),
   ...sameFields((message: Fields<MessageReport>) => ({ ...reportedFields(message), signer: message.signer })),
   check(message) {
@@ -72,9 +79,11 @@ const report = row('utility.MessageReport', MessageReportSchema, {
 });
 
 const reportProof = row('utility.MessageReportProof', MessageReportProofSchema, {
+  kind: 'submission',
+  signer: bySigner,
+  reads: reportReads,
   requires: { rule: 'reports', what: 'A report' },
   fee: () => 'message_report_proof_fee',
-  actors: reportActors,
   json: (message) => ({ ...reportIdJson(message), record: toHex(message.record), signer: toHex(message.signer) }),
   ...sameFields(({ record, path, signer, ...id }: Fields<MessageReportProof>) => ({
     ...reportIdOf(id),
@@ -88,12 +97,13 @@ const reportProof = row('utility.MessageReportProof', MessageReportProofSchema, 
 export const SERVICE_ROWS = [service, revenueShare];
 export const REPORT_ROWS = [report, reportProof];
 
-function reportActors({ fisherman, application, servicer }: MessageReport | MessageReportProof): ActorRef[] {
-  return [
-    { type: ACTOR_FISHERMAN, address: fisherman },
-    { type: ACTOR_APP, address: application },
-    { type: ACTOR_SERVICER, address: servicer },
+function reportReads(message: MessageReport | MessageReportProof): Partial<Reads> {
+  const actors = [
+    { type: ACTOR_FISHERMAN, address: message.fisherman },
+    { type: ACTOR_APP, address: message.application },
+    { type: ACTOR_SERVICER, address: message.servicer },
   ];
+  return { actors, reports: [reportIdOf(message)] };
 }
 
 function checkOnReport(message: MessageReport | MessageReportProof): void {

@@ -14,16 +14,32 @@ import { ACTOR_APP, ACTOR_GATEWAY, ACTOR_TYPE_NAMES, ACTOR_VALIDATOR } from '../
 import { actorOptions, actorOptionsJson, GEO_ZONE_FIX, isGeoZone } from '../../state/actor-options.ts';
 import type { MessageEditStake, MessageStake, MessageUnstake } from '../messages.ts';
 import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../service-url.ts';
-import { type ActorRef, checkAddress, checkAmount, checkChain, readAmount, row, sameFields, upokt } from './row.ts';
+import {
+  bySigner,
+  checkAddress,
+  checkAmount,
+  checkChain,
+  type Reads,
+  type RuleRequirement,
+  readAmount,
+  row,
+  sameFields,
+  upokt,
+} from './row.ts';
 
 /** Names of the actor types in parameters, by type. */
 const ACTOR_PARAM_NAMES = ['', 'app', 'servicer', 'fisherman', 'validator', 'gateway'] as const;
 
 type OnActor = Omit<MessageUnstake, 'type'>;
 
+const staking = { kind: 'staking', requires: 'nothing', signer: bySigner } as const;
+
 const stake = row('utility.MessageStake', MessageStakeSchema, {
+  ...staking,
+  fieldsRequire: zoneRequires,
+  reads: ({ actorType, publicKey }) => ({ actors: [{ type: actorType, address: addressOf(publicKey) }] }),
+  amount: ({ amount }) => amount,
   fee: actorFee('stake'),
-  actors: ({ actorType, publicKey }) => [{ type: actorType, address: addressOf(publicKey) }],
   payees: ({ output }) => [output],
   json: (message) => ({
     public_key: toHex(message.publicKey),
@@ -52,8 +68,11 @@ const stake = row('utility.MessageStake', MessageStakeSchema, {
 });
 
 const editStake = row('utility.MessageEditStake', MessageEditStakeSchema, {
+  ...staking,
+  fieldsRequire: zoneRequires,
+  reads: namedActor,
+  amount: ({ amount }) => amount,
   fee: actorFee('edit_stake'),
-  actors: namedActor,
   json: (message) => ({ address: toHex(message.address), ...stakeJson(message) }),
   wire: ({ amount, ...rest }) => ({ ...rest, amount: formatAmount(amount) }),
   read: ({ actorType, address, chains, amount, serviceUrl, signer, geoZone }) => ({
@@ -82,8 +101,9 @@ export const STAKING_ROWS = [
 /** The definition of a message that only names an actor. */
 function onActor(verb: string) {
   return {
+    ...staking,
+    reads: namedActor,
     fee: actorFee(verb),
-    actors: namedActor,
     json: ({ actorType, address, signer }: OnActor) => ({
       actor_type: ACTOR_TYPE_NAMES[actorType] ?? '',
       address: toHex(address),
@@ -98,8 +118,12 @@ function actorFee(verb: string): (message: { actorType: number }) => string {
   return ({ actorType }) => `message_${verb}_${ACTOR_PARAM_NAMES[actorType]}_fee`;
 }
 
-function namedActor({ actorType, address }: OnActor): ActorRef[] {
-  return [{ type: actorType, address }];
+function namedActor({ actorType, address }: OnActor): Partial<Reads> {
+  return { actors: [{ type: actorType, address }] };
+}
+
+function zoneRequires({ geoZone }: MessageStake | MessageEditStake): RuleRequirement[] {
+  return geoZone ? [{ rule: 'geoZones', what: 'A geo zone' }] : [];
 }
 
 function stakeJson({ actorType, chains, serviceUrl, signer, amount, geoZone }: MessageStake | MessageEditStake) {

@@ -7,6 +7,7 @@ import {
   type ValidatorsEvent,
 } from '../../../api/routes/events.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
+import { amountOf } from '../../../chain/transactions/message-codecs.ts';
 import { voucherOf } from '../../../chain/transactions/messages.ts';
 import { decodeTransaction } from '../../../chain/transactions/transaction.ts';
 import { cached } from '../../core/cached.ts';
@@ -108,7 +109,7 @@ function transactionEvent(row: IndexedTransaction): Serializable<TransactionEven
     type: row.messageType,
     sender: toHex(row.signer),
     recipient: toHex(row.recipient),
-    amount: 'amount' in message && voucher === null ? message.amount.toString() : null,
+    amount: voucher === null ? (amountOf(message)?.toString() ?? null) : null,
     ...(voucher && { voucher: { denom: voucher.denom, amount: voucher.amount.toString() } }),
     ...(memo !== undefined && { memo }),
     code: row.code,

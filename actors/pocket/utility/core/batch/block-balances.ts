@@ -10,7 +10,7 @@ import {
   type BalanceList,
   setAmount,
 } from '../../../chain/state/balance-list.ts';
-import { effectiveMessage, groupOf, isMemberMessage } from '../../../chain/transactions/group-messages.ts';
+import { readsOf } from '../../../chain/transactions/message-codecs.ts';
 import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
 import type { Accounts } from '../balances.ts';
 import { missedRead } from '../overlay.ts';
@@ -50,9 +50,7 @@ export class BlockBalances implements Accounts {
     }
     for (const { payer, transaction } of batch.decodeOthers()) {
       if (payer !== null) this.touch(payer);
-      if (isMemberMessage(transaction.message)) this.touch(groupOf(transaction.message));
-      const message = effectiveMessage(transaction.message);
-      if ('to' in message && message.to.length > 0) this.touch(message.to);
+      for (const address of readsOf(transaction.message, 'accounts')) this.touch(address);
     }
   }
 

@@ -1,7 +1,7 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { Params } from '../../../chain/governance/protocol-state.ts';
 import { DEFAULT_OWNER, isOwnerParam } from '../../../chain/state/params.ts';
-import { governanceOf, isMemberMessage } from '../../../chain/transactions/group-messages.ts';
+import { governanceOf, isMemberMessage } from '../../../chain/transactions/message-kinds.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 
 /** The hex addresses that can govern. */

@@ -1,9 +1,10 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
-import { type Group, groupAddress, isMember } from '../../../chain/state/groups/group.ts';
-import { proposalKey } from '../../../chain/state/groups/proposal.ts';
-import { groupOf, isMemberMessage, type MemberMessage } from '../../../chain/transactions/group-messages.ts';
+import { type Group, isMember } from '../../../chain/state/groups/group.ts';
+import type { MemberMessage } from '../../../chain/transactions/group-messages.ts';
+import { readsOf } from '../../../chain/transactions/message-codecs.ts';
+import { groupOf } from '../../../chain/transactions/message-kinds.ts';
 import type { GroupRequest, GroupView } from '../../../persistence/protocol.ts';
 import type { WriteJournal } from '../growth/write-journal.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
@@ -40,16 +41,10 @@ export function groupRequest(
   { version }: LedgerRules,
 ): GroupRequest | null {
   if (!hasRule(version, 'groups')) return null;
-  const request: GroupRequest = { groups: [], proposals: [] };
-  for (const { message } of transactions.map(({ transaction }) => transaction)) {
-    if (message.type === 'utility.MessageGroupCreate') {
-      request.groups.push(groupAddress(message.signer, message.policy, message.salt));
-    }
-    if (!isMemberMessage(message)) continue;
-    const group = groupOf(message);
-    request.groups.push(group);
-    if ('proposal' in message) request.proposals.push(proposalKey({ group, id: message.proposal }));
-  }
+  const request: GroupRequest = {
+    groups: transactions.flatMap(({ transaction }) => readsOf(transaction.message, 'groups')),
+    proposals: transactions.flatMap(({ transaction }) => readsOf(transaction.message, 'proposals')),
+  };
   return request.groups.length === 0 ? null : request;
 }
 

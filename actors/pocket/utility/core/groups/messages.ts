@@ -10,7 +10,6 @@ import {
   type ProposalSummary,
 } from '../../../chain/state/groups/group.ts';
 import { type Proposal, proposalKey } from '../../../chain/state/groups/proposal.ts';
-import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
 import type {
   MemberMessage,
   MessageGroupCreate,
@@ -18,7 +17,8 @@ import type {
   MessageGroupUpdate,
   ProposedMessage,
 } from '../../../chain/transactions/group-messages.ts';
-import { encodeMessage } from '../../../chain/transactions/message-codecs.ts';
+import { encodeMessage, paidRecipientOf } from '../../../chain/transactions/message-codecs.ts';
+import { isGovernanceMessage } from '../../../chain/transactions/message-kinds.ts';
 import { payeeId } from '../../../chain/transactions/receipts.ts';
 import type { BlockState } from '../block-state.ts';
 import { checkAuthority } from '../governance/messages.ts';
@@ -63,7 +63,8 @@ export function applyMemberMessage(state: BlockState, message: MemberMessage, ru
 /** The proposal as the message leaves it. */
 function nextProposal(state: BlockState, group: Group, message: MemberMessage): { proposal: Proposal; ids: string[] } {
   const { signer } = message;
-  const before = 'proposal' in message ? findProposal(state, group, message) : newProposal(state, group, message);
+  const isNew = message.type === 'utility.MessageGroupPropose';
+  const before = isNew ? newProposal(state, group, message) : findProposal(state, group, message);
   if (message.type === 'utility.MessageGroupExecute') return { proposal: before, ids: [] };
   const others = before.approvals.filter((member) => !equalBytes(member, signer));
   const hasApproved = others.length < before.approvals.length;
@@ -75,7 +76,7 @@ function nextProposal(state: BlockState, group: Group, message: MemberMessage): 
   if (hasApproved) throw refuse('APPROVAL_EXISTS', id, `already has the approval of ${toHex(signer)}`);
   return {
     proposal: withApprovals(before, [...others, signer].sort(compareBytes), group, state.height),
-    ids: ['proposal' in message ? `approval-${id}` : `proposal-${id}`],
+    ids: [isNew ? `proposal-${id}` : `approval-${id}`],
   };
 }
 
@@ -128,7 +129,8 @@ function execute(state: BlockState, group: Group, proposal: Proposal, message: P
     return [execution, ...cancelled, ...keepProposals(state, { ...group, policy: message.policy }, proposal, [])];
   }
   const created = run(message);
-  const payees = 'to' in message && message.to.length > 0 ? [payeeId(message.to)] : [];
+  const payee = paidRecipientOf(message);
+  const payees = payee === null ? [] : [payeeId(payee)];
   return [execution, ...payees, ...created, ...close(state, group, proposal)];
 }
 

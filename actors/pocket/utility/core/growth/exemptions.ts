@@ -1,7 +1,7 @@
 import { withChanges } from '../../../chain/governance/activation.ts';
 import type { Params } from '../../../chain/governance/protocol-state.ts';
-import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
-import { isMemberMessage, type ProposedMessage } from '../../../chain/transactions/group-messages.ts';
+import type { ProposedMessage } from '../../../chain/transactions/group-messages.ts';
+import { isGovernanceMessage, isMemberMessage } from '../../../chain/transactions/message-kinds.ts';
 import type { BlockState } from '../block-state.ts';
 import { isGovernanceByOwner, ownersIn } from '../governance/owners.ts';
 import { canRecover } from '../ibc/clients.ts';

@@ -63,7 +63,6 @@ export function reachOf(message: ReachingMessage, rules: LedgerRules, canRecover
 }
 
 function reachOfInner(message: IbcMessage, rules: LedgerRules, canRecover: boolean): Reach | Reach[] {
-  const height = 'proofHeight' in message ? message.proofHeight : undefined;
   switch (message.$typeName) {
     case 'ibc.core.client.v1.MsgCreateClient':
       return { keys: counterKeys('client') };
@@ -76,17 +75,23 @@ function reachOfInner(message: IbcMessage, rules: LedgerRules, canRecover: boole
       if (!canRecover) return [];
       return [{ clientId: message.subjectClientId }, { clientId: message.substituteClientId, isSubstitute: true }];
     case 'ibc.core.connection.v1.MsgConnectionOpenInit':
+      return { keys: counterKeys('connection'), clientId: message.clientId };
     case 'ibc.core.connection.v1.MsgConnectionOpenTry':
-      return { keys: counterKeys('connection'), clientId: message.clientId, height };
+      return { keys: counterKeys('connection'), clientId: message.clientId, height: message.proofHeight };
     case 'ibc.core.connection.v1.MsgConnectionOpenAck':
     case 'ibc.core.connection.v1.MsgConnectionOpenConfirm':
-      return { connectionId: message.connectionId, height };
+      return { connectionId: message.connectionId, height: message.proofHeight };
     case 'ibc.core.channel.v1.MsgChannelOpenInit':
+      return { keys: counterKeys('channel'), connectionId: message.channel!.connectionHops[0]! };
     case 'ibc.core.channel.v1.MsgChannelOpenTry':
-      return { keys: counterKeys('channel'), connectionId: message.channel!.connectionHops[0]!, height };
+      return {
+        keys: counterKeys('channel'),
+        connectionId: message.channel!.connectionHops[0]!,
+        height: message.proofHeight,
+      };
     case 'ibc.core.channel.v1.MsgChannelOpenAck':
     case 'ibc.core.channel.v1.MsgChannelOpenConfirm':
-      return { channelKey: channelKey(message), height };
+      return { channelKey: channelKey(message), height: message.proofHeight };
     default:
       return reachOfPacket(message, rules);
   }

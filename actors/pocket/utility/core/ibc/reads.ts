@@ -8,8 +8,8 @@ import {
   substituteKey,
 } from '../../../chain/ibc/paths.ts';
 import { decodeChannel, decodeClientState, decodeConnection } from '../../../chain/ibc/values.ts';
-import { effectiveMessage } from '../../../chain/transactions/group-messages.ts';
-import { type Message, needsIbc } from '../../../chain/transactions/messages.ts';
+import { effectiveMessage, needsIbc } from '../../../chain/transactions/message-kinds.ts';
+import type { Message } from '../../../chain/transactions/messages.ts';
 import type { IbcRequest, IbcSeries } from '../../../persistence/protocol.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import type { LedgerRules } from '../rules.ts';
@@ -40,7 +40,9 @@ export class IbcReader {
     const messages = transactions.map(({ transaction }) => effectiveMessage(transaction.message)).filter(isReaching);
     if (messages.length === 0) return null;
     return new IbcReader(
-      messages.flatMap((one) => reachOf(one, rules, 'signer' in one && canRecover(rules.params, one.signer))),
+      messages.flatMap((one) =>
+        reachOf(one, rules, one.type === 'utility.MessageIbc' && canRecover(rules.params, one.signer)),
+      ),
     );
   }
 

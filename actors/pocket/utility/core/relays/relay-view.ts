@@ -1,12 +1,10 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_FISHERMAN, ACTOR_SERVICER, ACTOR_VALIDATOR, type Actor, termAt } from '../../../chain/state/actor.ts';
-import { claimIdOf, claimKey } from '../../../chain/state/claim.ts';
-import { reportIdOf, reportKey } from '../../../chain/state/report.ts';
+import { claimKey } from '../../../chain/state/claim.ts';
+import { reportKey } from '../../../chain/state/report.ts';
 import { datedCardsKey } from '../../../chain/state/report-cards.ts';
 import { serviceKey } from '../../../chain/state/service.ts';
-import { effectiveMessage } from '../../../chain/transactions/group-messages.ts';
-import { actorsOf } from '../../../chain/transactions/message-codecs.ts';
-import { isClaimOrProof, isReportOrProof } from '../../../chain/transactions/messages.ts';
+import { readsOf } from '../../../chain/transactions/message-codecs.ts';
 import type { ActorKey, RelayRequest, RelayStateReply } from '../../../persistence/protocol.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import type { LedgerRules } from '../rules.ts';
@@ -19,7 +17,7 @@ export function relayRequest(
   { staking }: LedgerRules,
   height: bigint,
 ): RelayRequest {
-  const messages = transactions.map(({ transaction }) => effectiveMessage(transaction.message));
+  const messages = transactions.map(({ transaction }) => transaction.message);
   const pausedSince = relayTypes(staking).map((type) => ({
     type,
     height: height - staking.get(type)!.maxPauseBlocks - 1n,
@@ -27,10 +25,10 @@ export function relayRequest(
   return {
     height,
     pausedSince: pausedSince.filter((one) => one.height >= 0n),
-    actors: messages.flatMap(actorsOf),
-    claims: messages.filter(isClaimOrProof).map(claimIdOf),
-    reports: messages.filter(isReportOrProof).map(reportIdOf),
-    services: messages.flatMap((message) => (message.type === 'utility.MessageService' ? message.id : [])),
+    actors: messages.flatMap((message) => readsOf(message, 'actors')),
+    claims: messages.flatMap((message) => readsOf(message, 'claims')),
+    reports: messages.flatMap((message) => readsOf(message, 'reports')),
+    services: messages.flatMap((message) => readsOf(message, 'services')),
   };
 }
 

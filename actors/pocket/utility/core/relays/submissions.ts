@@ -3,8 +3,7 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_APP, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
 import type { Claim } from '../../../chain/state/claim.ts';
 import type { Report } from '../../../chain/state/report.ts';
-import type { MessageClaim, MessageProof } from '../../../chain/transactions/messages.ts';
-import type { MessageReport, MessageReportProof } from '../../../chain/transactions/service-messages.ts';
+import type { Submission } from '../../../chain/transactions/messages.ts';
 import { quotaOf } from '../block-space.ts';
 import type { BlockState } from '../block-state.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
@@ -18,7 +17,6 @@ import { reserve } from './settlement.ts';
  * Submissions are claims, reports and their proofs. Like evidence, an invalid one makes its block invalid, so failing
  * ones cannot use up a block's quota.
  */
-type Submission = MessageClaim | MessageProof | MessageReport | MessageReportProof;
 
 /**
  * Validates a submission for a block at this height, and returns the resulting claim or report.

@@ -8,14 +8,18 @@ import {
   ACTOR_VALIDATOR,
 } from '../../../chain/state/actor.ts';
 import type { ClaimId } from '../../../chain/state/claim.ts';
-import { isGovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
-import { effectiveMessage, executableBy, isMemberMessage } from '../../../chain/transactions/group-messages.ts';
 import {
-  type EvidenceMessage,
-  type Message,
-  type MessageDoubleSign,
-  type MessageStake,
+  effectiveMessage,
+  executableBy,
+  isGovernanceMessage,
+  isMemberMessage,
   needsIbc,
+} from '../../../chain/transactions/message-kinds.ts';
+import type {
+  EvidenceMessage,
+  Message,
+  MessageDoubleSign,
+  MessageStake,
 } from '../../../chain/transactions/messages.ts';
 import type { MessageService } from '../../../chain/transactions/service-messages.ts';
 import type { OptionalFields } from '../chain.ts';
