@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { addressOf } from '../actors/pocket/chain/encoding/address.ts';
 import { fromHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
 import { genesisJson } from '../actors/pocket/chain/genesis/genesis.ts';
-import { LATEST_VERSION } from '../actors/pocket/chain/governance/versions.ts';
+import { hasRule, LATEST_VERSION } from '../actors/pocket/chain/governance/versions.ts';
 import { POOL_DAO } from '../actors/pocket/chain/state/pools.ts';
 import { publicKeyOf } from '../wasm/ed25519/ed25519.ts';
 import { parseGenesisFile } from './genesis-file.ts';
@@ -40,6 +40,8 @@ const V2_PARAMS = {
   fisherman_unstaking_blocks: '30',
   gateway_unstaking_blocks: '30',
 } as const;
+/** A new validator leads within a minute. Such short epochs are not safe on an open network. */
+const V5_PARAMS = { validator_epoch_blocks: '20' } as const;
 /** Claim and proof fees are minimal, so that a single relay is worth claiming. */
 const RELAY_PARAMS = { message_claim_fee: '1', message_proof_fee: '1' } as const;
 
@@ -101,6 +103,7 @@ export function devnetGenesis(plan: DevnetPlan, source = 'genesis'): string {
   const { owner, entries = {}, validatorStake = MINIMUM_STAKE_UPOKT } = plan;
   const { accounts = [], params, ...staked } = plan.relays ? relayEntries(plan.relays) : {};
   const funded = [...plan.funded, ...(owner === undefined ? [] : [owner])];
+  const version = plan.version ?? LATEST_VERSION;
   const file = {
     genesis_time: new Date().toISOString(),
     chain_id: plan.chainId,
@@ -109,12 +112,13 @@ export function devnetGenesis(plan: DevnetPlan, source = 'genesis'): string {
     validators: plan.validators.map((one) => genesisActor(one.publicKey, one.serviceUrl, validatorStake.toString())),
     relays_from_height: 0,
     vote_weight: 'stake',
-    protocol_version: plan.version ?? LATEST_VERSION,
+    protocol_version: version,
     ...(owner && { pools: [{ address: toHex(POOL_DAO), amount: BALANCE_UPOKT }] }),
     ...entries,
     params: {
       ...PARAMS,
       ...(owner && { ...V2_PARAMS, acl_owner: owner }),
+      ...(hasRule(Number(entries.protocol_version ?? version), 'epochs') && V5_PARAMS),
       ...params,
       ...(entries.params as object | undefined),
     },

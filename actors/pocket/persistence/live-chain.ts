@@ -1,3 +1,4 @@
+import { firstEpoch } from '../chain/consensus/epochs.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { beaconOf } from '../chain/blocks/beacon.ts';
 import { paramsAt, type Schedule } from '../chain/governance/activation.ts';
@@ -30,6 +31,8 @@ export class LiveChain {
 
   get tip(): Tip {
     const { header, hash, commitQc, voters, validators, params } = this.#state.tip;
+    const next = paramsAt(params, header.height + 1n, this.#schedule);
+    const hasEpochs = hasRule(protocolVersion(next), 'epochs');
     return {
       height: header.height,
       blockHash: hash,
@@ -39,8 +42,9 @@ export class LiveChain {
       voters: [...voters.list],
       validators: [...validators.active.list],
       beacon: header.beacon && beaconOf(header),
-      hasIbc: isIbcEnabled(paramsAt(params, header.height + 1n, this.#schedule), this.#network),
+      hasIbc: isIbcEnabled(next, this.#network),
       missedBlocks: hasRule(protocolVersion(params), 'weightedLeaders') ? validators.missedBlocks : undefined,
+      epoch: hasEpochs ? (validators.epoch ?? firstEpoch(header.height + 1n, validators.active.list)) : undefined,
     };
   }
 

@@ -6,7 +6,9 @@ import type { IbcChange, IbcEntry, IbcKey } from '../chain/ibc/entries.ts';
 import type { Actor } from '../chain/state/actor.ts';
 import type { AccountHistory } from '../chain/state/balance-changes.ts';
 import type { AmountList, BalanceList } from '../chain/state/balance-list.ts';
+import type { Bond } from '../chain/state/bond.ts';
 import type { Claim, ClaimId } from '../chain/state/claim.ts';
+import type { Epoch } from '../chain/state/epoch.ts';
 import type { Group } from '../chain/state/groups/group.ts';
 import type { Proposal } from '../chain/state/groups/proposal.ts';
 import type { StateProof } from '../chain/state/proofs/state-proof.ts';
@@ -62,6 +64,16 @@ export interface ActorKey {
   type: number;
   /** 20 bytes. */
   address: Uint8Array;
+}
+
+export interface ValidatorsReply {
+  /** In address order. */
+  actors: Actor[];
+  /** The addresses of those that decide the block whose state this is. */
+  voters: Uint8Array[];
+  /** Present from protocol version 5. */
+  epoch?: Epoch | undefined;
+  bonds: Bond[];
 }
 
 /** The relay state and non-validator actors that a block needs. */
@@ -192,6 +204,8 @@ export interface Tip {
    * where it determines the leaders and headers can carry late votes.
    */
   missedBlocks?: number[] | undefined;
+  /** The epoch of the next height, if that height has protocol version 5 or later. */
+  epoch?: Epoch | undefined;
 }
 
 const TIP_FIELDS = [
@@ -205,10 +219,11 @@ const TIP_FIELDS = [
   'beacon',
   'hasIbc',
   'missedBlocks',
+  'epoch',
 ] as const;
 
 /** What consensus learns about the next height from a commit. */
-export type NextHeight = Pick<Tip, 'validators' | 'hasIbc' | 'missedBlocks'>;
+export type NextHeight = Pick<Tip, 'validators' | 'hasIbc' | 'missedBlocks' | 'epoch'>;
 
 /** The key and height to prove. */
 export interface ProofRequest extends Pick<StateProof, 'tree' | 'key'> {
@@ -278,16 +293,12 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['at', 'accounts', 'pools', 'replayKeys'],
       ['height', 'timestamp_ms', 'stateHash', 'stateBytes', 'amounts', 'stored', 'pools', 'replayed'],
     ),
-    /**
-     * All validators at the tip (`at` is null) or a staged block, in address order, and the addresses of those that
-     * decide that block.
-     * @throws PARENT_UNKNOWN
-     */
-    validators: request<{ at: Uint8Array | null }, { actors: Actor[]; voters: Uint8Array[] }>(
+    /** All validators at the tip (`at` is null) or a staged block. @throws PARENT_UNKNOWN */
+    validators: request<{ at: Uint8Array | null }, ValidatorsReply>(
       'consensus',
       10_000,
       ['at'],
-      ['actors', 'voters'],
+      ['actors', 'voters', 'epoch', 'bonds'],
     ),
     /**
      * The parameters and protocol state at the tip (`at` is null) or a staged block, with that block's height and
@@ -384,7 +395,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       'consensus',
       30_000,
       ['blockHash', 'commitQc'],
-      ['height', 'validators', 'hasIbc', 'missedBlocks'],
+      ['height', 'validators', 'hasIbc', 'missedBlocks', 'epoch'],
     ),
     /** A staged or committed block by hash; null if unknown. */
     block: request<{ blockHash: Uint8Array }, { block: Uint8Array | null }>('sync', 10_000, ['blockHash'], ['block']),
@@ -588,6 +599,9 @@ export const persistenceProtocol = defineProtocol('persistence', {
     ['height', 'number', 'blocks', 'seed', 'proofSeed', 'params'],
     ['name', 'value'],
     ['address', 'publicKey', 'serviceUrl', 'power'],
+    ['number', 'lastHeight', 'seed', 'leaders', 'nextLeaders', 'delegated'],
+    ['address', 'weight'],
+    ['validator', 'tokens', 'slashes'],
     ['block', 'commitQc'],
     ['after', 'before'],
     ['header', 'commitQc', 'validators'],

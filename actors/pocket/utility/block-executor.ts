@@ -37,8 +37,8 @@ import { RelayOverlay, type RelayView } from './core/relays/relay-overlay.ts';
 import { relayPayees, relayRequest, relayView } from './core/relays/relay-view.ts';
 import { type LedgerRules, relaysAt } from './core/rules.ts';
 import { RulesCache } from './core/rules-cache.ts';
-import { dueActors } from './core/staking.ts';
-import { stateView, touchedPools } from './core/state-view.ts';
+import { dueActors, rewardAddress } from './core/staking.ts';
+import { type StateView, stateView, touchedPools } from './core/state-view.ts';
 import type { GossipIntake } from './gossip-intake.ts';
 import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
 import type { UtilityMetrics } from './metrics.ts';
@@ -70,6 +70,8 @@ export class BlockExecutor {
   readonly #blockSize = new AdaptiveBlockSize();
   /** The open sessions at the latest read. Each has its own limits for claims and proofs. */
   #sessions: readonly SessionStart[] = [];
+  /** The validators at the latest read. They name the proposer's output address, which saves a second read. */
+  #validators: StateView['validators'] = new Map();
   /** Resolves when the latest block in progress is done. */
   #inProgress: Promise<void> | null = null;
 
@@ -267,7 +269,7 @@ export class BlockExecutor {
   ): Promise<{ parent: Parent; view: BatchView; rules: LedgerRules }> {
     const persistence = this.#persistence;
     const withRelays = relaysAt(rules, height) !== null;
-    const accounts = new BlockBalances(batch, proposer);
+    const accounts = new BlockBalances(batch, rewardAddress(rules, this.#validators, proposer));
     const ibcReader = IbcReader.of(batch.decodeOthers(), rules);
     for (const payee of ibcReader?.accounts() ?? []) accounts.touch(payee);
     const pools = touchedPools(withRelays, ibcReader !== null);
@@ -281,20 +283,16 @@ export class BlockExecutor {
       readGroups(persistence, at, batch.decodeOthers(), rules),
     ]);
     accounts.load(read);
+    const state = stateView(read.pools, validators, relays);
+    this.#validators = state.validators;
+    accounts.touch(rewardAddress(rules, state.validators, proposer));
     // The recipients of end-of-block payouts are known only now. Most blocks have none.
     for (const { output } of dueActors(validators.actors, height)) accounts.touch(output);
     for (const payee of relays === null ? [] : relayPayees(relays, height)) accounts.touch(payee);
     const paidOut = { at, accounts: accounts.unread(), pools: [], replayKeys: new Uint8Array() };
     if (paidOut.accounts.length > 0) accounts.load(await persistence.ask('read', paidOut, { trace }));
-    const view = {
-      ...stateView(read.pools, validators, relays),
-      ibc,
-      checkpoints,
-      groups,
-      accounts,
-      replayed: read.replayed,
-    };
-    const parent = { ...read, validators: view.validators };
+    const view = { ...state, ibc, checkpoints, groups, accounts, replayed: read.replayed };
+    const parent = { ...read, validators: view.validators, epoch: view.epoch };
     return { parent, view, rules: this.#rules.rulesAt(params, height, read.stateBytes) };
   }
 

@@ -22,6 +22,8 @@ export const UTILITY_ERRORS = {
     'The account has too many pending transactions, or the same claim, proof or offence is already pending. Retry later.',
   TX_CHAINS_TOO_MANY: 'The actor lists more relay chains than its type allows. Validators cannot list any.',
   STAKE_BELOW_MINIMUM: 'The stake is below the minimum for this actor type.',
+  VALIDATOR_SLASHED:
+    'A stake cannot be raised for 100,000 blocks after a slash for evidence. Wait, or stake a new key.',
   STAKE_LOWERED: 'A stake cannot be lowered. Unstake to withdraw it.',
   ACTOR_EXISTS: 'An actor of this type is already staked with this key.',
   ACTOR_UNKNOWN: 'No actor of this type is staked at this address.',

@@ -37,9 +37,9 @@ export async function readTip(
   const readsRecipients = accountPrice(rules) > 0n;
   const accounts = readsRecipients ? concatBytes([batch.payers(), batch.recipients()]) : batch.payers();
   const keys = { accounts, pools: governs ? [POOL_DAO] : [], replayKeys: batch.replayKeys };
-  const [read, { actors }, relays, vouchers, checkpoints, groups] = await Promise.all([
+  const [read, staked, relays, vouchers, checkpoints, groups] = await Promise.all([
     persistence.ask('read', { at: null, ...keys }),
-    needsValidators || governs ? persistence.ask('validators', { at: null }) : { actors: [] },
+    needsValidators || governs ? persistence.ask('validators', { at: null }) : null,
     claims.length > 0 || governs ? readRelays(persistence, claims, rules, nextHeight) : null,
     readVouchers(persistence, prepared),
     prepared.some((one) => getFalseVote(one) !== null) ? readCheckpoints(persistence, null, prepared) : undefined,
@@ -52,7 +52,9 @@ export async function readTip(
     balances: read.amounts,
     hasRecipient: readsRecipients ? read.stored.subarray(batch.count) : undefined,
     replayed: new Set(read.replayed),
-    validators: validatorsByAddress(actors),
+    validators: validatorsByAddress(staked?.actors ?? []),
+    epoch: staked?.epoch,
+    bonds: staked?.bonds,
     relays: hasAdvanced ? await readRelays(persistence, claims, rules, read.height + 1n) : relays,
     daoBalance: read.pools[0]?.amount ?? 0n,
     vouchers,

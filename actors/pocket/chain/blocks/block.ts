@@ -26,7 +26,7 @@ export const BLOCK_VERSION = 1;
 /** The header version that adds the beacon. */
 export const BEACON_BLOCK_VERSION = 2;
 
-/** There are 17 trees; the bound leaves room. */
+/** There are 22 trees; the bound leaves room. */
 const MAX_STATE_TREES = 32;
 /** Last millisecond of the year 9999, the end of a protobuf timestamp. */
 const MAX_TIMESTAMP_MS = 253_402_300_799_999n;

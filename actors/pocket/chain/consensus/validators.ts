@@ -6,6 +6,7 @@ import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../encod
 import { compareBytes, equalBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { ValidatorSetSchema } from '../gen/state_pb.ts';
 import { ACTOR_VALIDATOR, type Actor, isActive } from '../state/actor.ts';
+import type { Weight } from '../state/epoch.ts';
 
 /** Bounds a QC: about 110 bytes for each signer. */
 export const MAX_VALIDATORS = 1_000;
@@ -84,21 +85,27 @@ function isEqual(a: Validator, b: Validator): boolean {
  * the largest stakes if there are too many. If votes are weighted by stake and all stakes are zero, each gets one vote,
  * or the chain would halt.
  * @param limit the maximum size of the set
+ * @param delegated the epoch's amounts, which count as stake
  */
-export function activeValidators(actors: Iterable<Actor>, weight: VoteWeight, limit: number): Validator[] {
-  const active = [...actors].filter((actor) => actor.type === ACTOR_VALIDATOR && isActive(actor));
+export function activeValidators(
+  actors: Iterable<Actor>,
+  weight: VoteWeight,
+  limit: number,
+  delegated: readonly Weight[] = [],
+): Validator[] {
+  const added = new Map(delegated.map((one) => [toHex(one.address), one.weight]));
+  const active = [...actors]
+    .filter((actor) => actor.type === ACTOR_VALIDATOR && isActive(actor))
+    .map(({ address, publicKey, serviceUrl, stakedAmount }) => {
+      return { address, publicKey, serviceUrl, power: stakedAmount + (added.get(toHex(address)) ?? 0n) };
+    });
   active.sort((a, b) => {
-    if (a.stakedAmount !== b.stakedAmount) return a.stakedAmount > b.stakedAmount ? -1 : 1;
+    if (a.power !== b.power) return a.power > b.power ? -1 : 1;
     return compareBytes(a.address, b.address);
   });
   const chosen = active.slice(0, limit);
-  const isByStake = weight === 'stake' && chosen.some(({ stakedAmount }) => stakedAmount > 0n);
-  return chosen.map(({ address, publicKey, serviceUrl, stakedAmount }) => ({
-    address,
-    publicKey,
-    serviceUrl,
-    power: isByStake ? stakedAmount : 1n,
-  }));
+  const isByStake = weight === 'stake' && chosen.some(({ power }) => power > 0n);
+  return isByStake ? chosen : chosen.map((validator) => ({ ...validator, power: 1n }));
 }
 
 /** True if the voters hold more than two thirds of the power. Duplicates and non-members are ignored. */

@@ -10,7 +10,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file state.proto.
  */
 export const file_state: GenFile = /*@__PURE__*/
-  fileDesc("CgtzdGF0ZS5wcm90bxIEY29yZSIqCgdBY2NvdW50Eg8KB2FkZHJlc3MYASABKAkSDgoGYW1vdW50GAIgASgJItgCCgVBY3RvchISCgphY3Rvcl90eXBlGAEgASgNEg8KB2FkZHJlc3MYAiABKAkSEgoKcHVibGljX2tleRgDIAEoCRIOCgZjaGFpbnMYBCADKAkSEwoLc2VydmljZV91cmwYBSABKAkSFQoNc3Rha2VkX2Ftb3VudBgGIAEoCRIVCg1wYXVzZWRfaGVpZ2h0GAcgASgDEhgKEHVuc3Rha2luZ19oZWlnaHQYCCABKAMSDgoGb3V0cHV0GAkgASgJEhUKDW1pc3NlZF9ibG9ja3MYCiABKAQSFwoPcHVuaXNoZWRfaGVpZ2h0GAsgASgEEhAKCGdlb196b25lGAwgASgJEhkKBXRlcm1zGA0gAygLMgouY29yZS5UZXJtEhAKCGdhdGV3YXlzGA4gAygMEioKDnJldmVudWVfc2hhcmVzGA8gAygLMhIuY29yZS5SZXZlbnVlU2hhcmUihAEKBFRlcm0SDQoFdW50aWwYASABKAQSDgoGY2hhaW5zGAIgAygJEg0KBXN0YWtlGAMgASgJEhAKCGdhdGV3YXlzGAQgAygMEhAKCGdlb196b25lGAUgASgJEioKDnJldmVudWVfc2hhcmVzGAYgAygLMhIuY29yZS5SZXZlbnVlU2hhcmUiNQoMUmV2ZW51ZVNoYXJlEg8KB2FkZHJlc3MYASABKAwSFAoMYmFzaXNfcG9pbnRzGAIgASgNIn0KDFNlc3Npb25TdGFydBIOCgZoZWlnaHQYASABKAQSDgoGbnVtYmVyGAIgASgEEg4KBmJsb2NrcxgDIAEoBBIMCgRzZWVkGAQgASgMEhsKBnBhcmFtcxgFIAMoCzILLmNvcmUuUGFyYW0SEgoKcHJvb2Zfc2VlZBgGIAEoDCKcAQoFQ2xhaW0SEAoIc2VydmljZXIYASABKAwSEwoLYXBwbGljYXRpb24YAiABKAwSDwoHc2VydmljZRgDIAEoCRIWCg5zZXNzaW9uX2hlaWdodBgEIAEoBBIMCgRyb290GAUgASgMEg4KBmFtb3VudBgGIAEoCRIOCgZwcm92ZWQYByABKAgSFQoNc2V0dGxlX2hlaWdodBgIIAEoBCKTAQoHU2VydmljZRIKCgJpZBgBIAEoCRIMCgRuYW1lGAIgASgJEg0KBW93bmVyGAMgASgMEh4KA25vdxgEIAEoCzIRLmNvcmUuU2VydmljZVRlcm0SIAoFdGVybXMYBSADKAsyES5jb3JlLlNlcnZpY2VUZXJtEg8KB2F2ZXJhZ2UYBiABKAQSDAoEcGFpZBgHIAEoCSJnCgtTZXJ2aWNlVGVybRINCgV1bnRpbBgBIAEoBBIVCg1jb21wdXRlX3VuaXRzGAIgASgEEiIKB21ldGhvZHMYAyADKAsyES5jb3JlLk1ldGhvZFVuaXRzEg4KBnRhcmdldBgEIAEoDCIqCgtNZXRob2RVbml0cxIMCgRuYW1lGAEgASgJEg0KBXVuaXRzGAIgASgEIoQCCgZSZXBvcnQSEQoJZmlzaGVybWFuGAEgASgMEhAKCHNlcnZpY2VyGAIgASgMEhMKC2FwcGxpY2F0aW9uGAMgASgMEg8KB3NlcnZpY2UYBCABKAkSFgoOc2Vzc2lvbl9oZWlnaHQYBSABKAQSDwoHc2FtcGxlcxgGIAEoDRIQCghhbnN3ZXJlZBgHIAEoDRIPCgdjb3JyZWN0GAggASgNEhYKDmxhdGVuY3lfcDUwX21zGAkgASgNEhYKDmxhdGVuY3lfcDkwX21zGAogASgNEgwKBHJvb3QYCyABKAwSDgoGcHJvdmVkGAwgASgIEhUKDXNldHRsZV9oZWlnaHQYDSABKAQiQAoLUmVwb3J0Q2FyZHMSEAoIc2VydmljZXIYASABKAwSHwoFY2FyZHMYAiADKAsyEC5jb3JlLlJlcG9ydENhcmQiQgoKUmVwb3J0Q2FyZBIPCgdzZXJ2aWNlGAEgASgJEiMKB3JlcG9ydHMYAiADKAsyEi5jb3JlLlJlcG9ydFJlc3VsdCJACgxSZXBvcnRSZXN1bHQSDwoHc2FtcGxlcxgBIAEoDRIPCgdjb3JyZWN0GAIgASgNEg4KBmV4cGlyeRgDIAEoBCI0CgVQYXJhbRIMCgRuYW1lGAEgASgJEg0KBXZhbHVlGAIgASgJEg4KBmhlaWdodBgDIAEoBCJLChFWYWxpZGF0b3JJZGVudGl0eRIPCgdhZGRyZXNzGAEgASgJEg8KB3B1Yl9rZXkYAiABKAkSFAoMdm90aW5nX3Bvd2VyGAMgASgJIjsKDFZhbGlkYXRvclNldBIrCgp2YWxpZGF0b3JzGAEgAygLMhcuY29yZS5WYWxpZGF0b3JJZGVudGl0eWIGcHJvdG8z");
+  fileDesc("CgtzdGF0ZS5wcm90bxIEY29yZSIqCgdBY2NvdW50Eg8KB2FkZHJlc3MYASABKAkSDgoGYW1vdW50GAIgASgJItgCCgVBY3RvchISCgphY3Rvcl90eXBlGAEgASgNEg8KB2FkZHJlc3MYAiABKAkSEgoKcHVibGljX2tleRgDIAEoCRIOCgZjaGFpbnMYBCADKAkSEwoLc2VydmljZV91cmwYBSABKAkSFQoNc3Rha2VkX2Ftb3VudBgGIAEoCRIVCg1wYXVzZWRfaGVpZ2h0GAcgASgDEhgKEHVuc3Rha2luZ19oZWlnaHQYCCABKAMSDgoGb3V0cHV0GAkgASgJEhUKDW1pc3NlZF9ibG9ja3MYCiABKAQSFwoPcHVuaXNoZWRfaGVpZ2h0GAsgASgEEhAKCGdlb196b25lGAwgASgJEhkKBXRlcm1zGA0gAygLMgouY29yZS5UZXJtEhAKCGdhdGV3YXlzGA4gAygMEioKDnJldmVudWVfc2hhcmVzGA8gAygLMhIuY29yZS5SZXZlbnVlU2hhcmUihAEKBFRlcm0SDQoFdW50aWwYASABKAQSDgoGY2hhaW5zGAIgAygJEg0KBXN0YWtlGAMgASgJEhAKCGdhdGV3YXlzGAQgAygMEhAKCGdlb196b25lGAUgASgJEioKDnJldmVudWVfc2hhcmVzGAYgAygLMhIuY29yZS5SZXZlbnVlU2hhcmUiNQoMUmV2ZW51ZVNoYXJlEg8KB2FkZHJlc3MYASABKAwSFAoMYmFzaXNfcG9pbnRzGAIgASgNIn0KDFNlc3Npb25TdGFydBIOCgZoZWlnaHQYASABKAQSDgoGbnVtYmVyGAIgASgEEg4KBmJsb2NrcxgDIAEoBBIMCgRzZWVkGAQgASgMEhsKBnBhcmFtcxgFIAMoCzILLmNvcmUuUGFyYW0SEgoKcHJvb2Zfc2VlZBgGIAEoDCKcAQoFQ2xhaW0SEAoIc2VydmljZXIYASABKAwSEwoLYXBwbGljYXRpb24YAiABKAwSDwoHc2VydmljZRgDIAEoCRIWCg5zZXNzaW9uX2hlaWdodBgEIAEoBBIMCgRyb290GAUgASgMEg4KBmFtb3VudBgGIAEoCRIOCgZwcm92ZWQYByABKAgSFQoNc2V0dGxlX2hlaWdodBgIIAEoBCKTAQoHU2VydmljZRIKCgJpZBgBIAEoCRIMCgRuYW1lGAIgASgJEg0KBW93bmVyGAMgASgMEh4KA25vdxgEIAEoCzIRLmNvcmUuU2VydmljZVRlcm0SIAoFdGVybXMYBSADKAsyES5jb3JlLlNlcnZpY2VUZXJtEg8KB2F2ZXJhZ2UYBiABKAQSDAoEcGFpZBgHIAEoCSJnCgtTZXJ2aWNlVGVybRINCgV1bnRpbBgBIAEoBBIVCg1jb21wdXRlX3VuaXRzGAIgASgEEiIKB21ldGhvZHMYAyADKAsyES5jb3JlLk1ldGhvZFVuaXRzEg4KBnRhcmdldBgEIAEoDCIqCgtNZXRob2RVbml0cxIMCgRuYW1lGAEgASgJEg0KBXVuaXRzGAIgASgEIoQCCgZSZXBvcnQSEQoJZmlzaGVybWFuGAEgASgMEhAKCHNlcnZpY2VyGAIgASgMEhMKC2FwcGxpY2F0aW9uGAMgASgMEg8KB3NlcnZpY2UYBCABKAkSFgoOc2Vzc2lvbl9oZWlnaHQYBSABKAQSDwoHc2FtcGxlcxgGIAEoDRIQCghhbnN3ZXJlZBgHIAEoDRIPCgdjb3JyZWN0GAggASgNEhYKDmxhdGVuY3lfcDUwX21zGAkgASgNEhYKDmxhdGVuY3lfcDkwX21zGAogASgNEgwKBHJvb3QYCyABKAwSDgoGcHJvdmVkGAwgASgIEhUKDXNldHRsZV9oZWlnaHQYDSABKAQiQAoLUmVwb3J0Q2FyZHMSEAoIc2VydmljZXIYASABKAwSHwoFY2FyZHMYAiADKAsyEC5jb3JlLlJlcG9ydENhcmQiQgoKUmVwb3J0Q2FyZBIPCgdzZXJ2aWNlGAEgASgJEiMKB3JlcG9ydHMYAiADKAsyEi5jb3JlLlJlcG9ydFJlc3VsdCJACgxSZXBvcnRSZXN1bHQSDwoHc2FtcGxlcxgBIAEoDRIPCgdjb3JyZWN0GAIgASgNEg4KBmV4cGlyeRgDIAEoBCI0CgVQYXJhbRIMCgRuYW1lGAEgASgJEg0KBXZhbHVlGAIgASgJEg4KBmhlaWdodBgDIAEoBCJLChFWYWxpZGF0b3JJZGVudGl0eRIPCgdhZGRyZXNzGAEgASgJEg8KB3B1Yl9rZXkYAiABKAkSFAoMdm90aW5nX3Bvd2VyGAMgASgJIjsKDFZhbGlkYXRvclNldBIrCgp2YWxpZGF0b3JzGAEgAygLMhcuY29yZS5WYWxpZGF0b3JJZGVudGl0eSKeAQoFRXBvY2gSDgoGbnVtYmVyGAEgASgEEhMKC2xhc3RfaGVpZ2h0GAIgASgEEgwKBHNlZWQYAyABKAwSHQoHbGVhZGVycxgEIAMoCzIMLmNvcmUuV2VpZ2h0EiIKDG5leHRfbGVhZGVycxgFIAMoCzIMLmNvcmUuV2VpZ2h0Eh8KCWRlbGVnYXRlZBgGIAMoCzIMLmNvcmUuV2VpZ2h0IikKBldlaWdodBIPCgdhZGRyZXNzGAEgASgMEg4KBndlaWdodBgCIAEoCSJHCgRCb25kEhEKCXZhbGlkYXRvchgBIAEoDBIOCgZ0b2tlbnMYAiABKAkSHAoHc2xhc2hlcxgDIAMoCzILLmNvcmUuU2xhc2giFwoFU2xhc2gSDgoGaGVpZ2h0GAEgASgEYgZwcm90bzM");
 
 /**
  * The values of the state tries. Addresses and keys are lower-case hex, amounts base-10.
@@ -662,4 +662,128 @@ export type ValidatorSet = Message<"core.ValidatorSet"> & {
  */
 export const ValidatorSetSchema: GenMessage<ValidatorSet> = /*@__PURE__*/
   messageDesc(file_state, 15);
+
+/**
+ * Who leads, from protocol version 5. Each list is ordered by address, and has no zeros.
+ *
+ * @generated from message core.Epoch
+ */
+export type Epoch = Message<"core.Epoch"> & {
+  /**
+   * @generated from field: uint64 number = 1;
+   */
+  number: bigint;
+
+  /**
+   * @generated from field: uint64 last_height = 2;
+   */
+  lastHeight: bigint;
+
+  /**
+   * Empty in epoch 0, like the leaders.
+   *
+   * @generated from field: bytes seed = 3;
+   */
+  seed: Uint8Array;
+
+  /**
+   * @generated from field: repeated core.Weight leaders = 4;
+   */
+  leaders: Weight[];
+
+  /**
+   * @generated from field: repeated core.Weight next_leaders = 5;
+   */
+  nextLeaders: Weight[];
+
+  /**
+   * The tokens that count towards each validator's stake, beside its own.
+   *
+   * @generated from field: repeated core.Weight delegated = 6;
+   */
+  delegated: Weight[];
+};
+
+/**
+ * Describes the message core.Epoch.
+ * Use `create(EpochSchema)` to create a new message.
+ */
+export const EpochSchema: GenMessage<Epoch> = /*@__PURE__*/
+  messageDesc(file_state, 16);
+
+/**
+ * @generated from message core.Weight
+ */
+export type Weight = Message<"core.Weight"> & {
+  /**
+   * @generated from field: bytes address = 1;
+   */
+  address: Uint8Array;
+
+  /**
+   * Base-10.
+   *
+   * @generated from field: string weight = 2;
+   */
+  weight: string;
+};
+
+/**
+ * Describes the message core.Weight.
+ * Use `create(WeightSchema)` to create a new message.
+ */
+export const WeightSchema: GenMessage<Weight> = /*@__PURE__*/
+  messageDesc(file_state, 17);
+
+/**
+ * What the state holds about a validator beside its actor, from protocol version 5.
+ *
+ * @generated from message core.Bond
+ */
+export type Bond = Message<"core.Bond"> & {
+  /**
+   * @generated from field: bytes validator = 1;
+   */
+  validator: Uint8Array;
+
+  /**
+   * Base-10.
+   *
+   * @generated from field: string tokens = 2;
+   */
+  tokens: string;
+
+  /**
+   * Oldest first.
+   *
+   * @generated from field: repeated core.Slash slashes = 3;
+   */
+  slashes: Slash[];
+};
+
+/**
+ * Describes the message core.Bond.
+ * Use `create(BondSchema)` to create a new message.
+ */
+export const BondSchema: GenMessage<Bond> = /*@__PURE__*/
+  messageDesc(file_state, 18);
+
+/**
+ * A slash for evidence.
+ *
+ * @generated from message core.Slash
+ */
+export type Slash = Message<"core.Slash"> & {
+  /**
+   * @generated from field: uint64 height = 1;
+   */
+  height: bigint;
+};
+
+/**
+ * Describes the message core.Slash.
+ * Use `create(SlashSchema)` to create a new message.
+ */
+export const SlashSchema: GenMessage<Slash> = /*@__PURE__*/
+  messageDesc(file_state, 19);
 

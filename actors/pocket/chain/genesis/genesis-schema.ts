@@ -20,7 +20,7 @@ import {
   NO_HEIGHT,
 } from '../state/actor.ts';
 import { actorOptions } from '../state/actor-options.ts';
-import { IBC_PARAMS, isOwnerParam, RELAY_PARAMS, V2_PARAMS, V4_PARAMS } from '../state/params.ts';
+import { isOwnerParam, paramSince, RELAY_PARAMS } from '../state/params.ts';
 import { IBC_POOLS } from '../state/pools.ts';
 import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../transactions/service-url.ts';
 import { AMOUNT, address, amount, whole } from './genesis-fields.ts';
@@ -142,7 +142,7 @@ const params = z
   });
 
 function paramFix(name: string, value: string): string | null {
-  if (![V2_PARAMS, V4_PARAMS, IBC_PARAMS].some((params) => params.has(name))) return 'remove it: unknown parameter';
+  if (paramSince(name) === undefined) return 'remove it: unknown parameter';
   if (isOwnerParam(name)) return HEX_ADDRESS.test(value) ? null : 'expected an address: 40 hex digits';
   // Existing networks may have older parameters outside the ranges that governance must keep to.
   if (!RELAY_PARAMS.has(name)) return checkParamValue(name, value);

@@ -32,9 +32,10 @@ import {
   DEFAULT_PARAMS,
   IBC_PARAMS,
   isOwnerParam,
+  laterParams,
+  paramSince,
   RELAY_PARAMS,
   V2_PARAMS,
-  V4_PARAMS,
 } from '../state/params.ts';
 import {
   ALL_POOLS,
@@ -289,12 +290,15 @@ function v2Params(file: GenesisFile): Params {
   const owner = params[ACL_OWNER] ?? DEFAULT_OWNER;
   const defaults = new Map([
     ...V2_PARAMS,
-    ...(hasRule(version, 'publicParams') ? V4_PARAMS : []),
+    ...laterParams(version),
     ...(features.includes('ibc') || hasEscrow(file) ? IBC_PARAMS : []),
   ]);
   const foreign = Object.keys(params).find((name) => !defaults.has(name));
-  if (foreign !== undefined)
-    throw invalid(`params.${foreign}`, params[foreign], V4_PARAMS.has(foreign) ? NOT_V4 : NO_IBC);
+  if (foreign !== undefined) {
+    const since = paramSince(foreign);
+    const fix = since === 'ibc' ? NO_IBC : `remove it, or set protocol_version to ${since}`;
+    throw invalid(`params.${foreign}`, params[foreign], fix);
+  }
   return new Map([
     ...[...defaults].map(([name, value]) => [name, params[name] ?? (isOwnerParam(name) ? owner : value)] as const),
     [PROTOCOL_VERSION, String(version)],

@@ -6,9 +6,9 @@ import {
   decodeParam,
   IBC_PARAMS,
   isOwnerParam,
+  laterParams,
   missingParams,
   V2_PARAMS,
-  V4_PARAMS,
 } from '../state/params.ts';
 import type { Param } from '../state/state-values.ts';
 import { findOversizedTerms } from './conditions.ts';
@@ -100,7 +100,7 @@ function activations(parent: Params, height: bigint): [string, string][] {
   const upgrade = pendingUpgrade(parent);
   if (upgrade?.height === height) {
     entries.push([PROTOCOL_VERSION, String(upgrade.version)], ...upgradeEntries(null));
-    if (hasRule(upgrade.version, 'publicParams')) entries.push(...missingParams(parent, V4_PARAMS));
+    entries.push(...missingParams(parent, laterParams(upgrade.version)));
   }
   for (const { name, isEnabled, switchHeight } of listFeatures(parent)) {
     if (switchHeight !== height) continue;

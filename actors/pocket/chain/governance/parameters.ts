@@ -8,7 +8,7 @@ export interface ParamSpec {
   /** The values that governance may set. */
   readonly type: ParamType;
   /** Which networks have it: all, or those with relays, with at least a protocol version, or that have had IBC. */
-  readonly since: 'genesis' | 'relays' | 2 | 4 | 'ibc';
+  readonly since: 'genesis' | 'relays' | 2 | 4 | 5 | 'ibc';
   /** When a change takes effect. A session keeps the `session` parameters that it began with. */
   readonly applies: 'block' | 'session';
 }
@@ -130,6 +130,8 @@ export const PARAM_SPECS: ReadonlyMap<string, ParamSpec> = new Map(
       ['report_card_sessions', '96', integer(1n, LONGEST)],
       ['message_byte_fee', '40', integer(0n, 1_000n)],
     ]),
+    // The epoch in progress keeps its length.
+    ...group(5, 'block', [['validator_epoch_blocks', '1200', integer(4n, 100_000n)]]),
     ...group('ibc', 'block', [
       ...feeRows(['ibc', 'transfer']),
       ['ibc_fee_per_byte', '1', integer(0n, 10_000n)],

@@ -1,5 +1,5 @@
 /** The highest protocol version that this software implements. */
-export const LATEST_VERSION = 4;
+export const LATEST_VERSION = 5;
 
 /** The protocol version from which each rule holds. Code asks `hasRule` and never compares versions itself. */
 export const RULES_SINCE = {
@@ -54,6 +54,20 @@ export const RULES_SINCE = {
   bech32Packets: 4,
   /** Governance can limit the flow of a token through an IBC channel. */
   rateLimits: 4,
+  /** Leaders are drawn from weights that were fixed before the epoch's seed. Applies from the version's second block. */
+  epochs: 5,
+  /** No validator is slashed for fewer than 500 missed blocks, whatever the parameter says. */
+  downtimeFloor: 5,
+  /** A slash for evidence covers the offences of the next 100,000 blocks, during which the stake cannot be raised. */
+  slashCover: 5,
+  /** A proposer's rewards go to its output address. */
+  outputRewards: 5,
+  /** While an allow list is in force, a validator's stake needs the consent of its key or of the list's owner. */
+  keyProofs: 5,
+  /** An owner with the prefix of a group must exist. */
+  existingOwners: 5,
+  /** One message sets all owners. */
+  setOwners: 5,
 } as const;
 
 export type ProtocolRule = keyof typeof RULES_SINCE;

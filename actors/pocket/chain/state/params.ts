@@ -2,6 +2,7 @@ import { decodeCanonical, defineFormat, encodeCanonical, ensure, isUint64 } from
 import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
 import { ParamSchema } from '../gen/state_pb.ts';
 import { PARAM_SPECS, type ParamSpec } from '../governance/parameters.ts';
+import { hasRule } from '../governance/versions.ts';
 
 /** The default owner of parameters. It is a test account with a published private key, so it can never govern. */
 export const DEFAULT_OWNER = 'da034209758b78eaea06dd99c07909ab54c99b45';
@@ -25,8 +26,19 @@ export const V2_PARAMS: ReadonlyMap<string, string> = byName([...RELAY_PARAMS, .
 /** The parameters that a network gains when the feature `ibc` is first turned on. */
 export const IBC_PARAMS: ReadonlyMap<string, string> = byName(defaults('ibc'));
 
-/** The parameters that protocol version 4 adds. */
-export const V4_PARAMS: ReadonlyMap<string, string> = byName(defaults(4));
+/** The parameters that a protocol version has beyond those of version 2. */
+export function laterParams(version: number): ReadonlyMap<string, string> {
+  return byName([
+    ...(hasRule(version, 'publicParams') ? defaults(4) : []),
+    ...(hasRule(version, 'epochs') ? defaults(5) : []),
+  ]);
+}
+
+/** The first networks that have a parameter or its owner. Undefined for any other name. */
+export function paramSince(name: string): ParamSpec['since'] | undefined {
+  if (name === ACL_OWNER) return 'genesis';
+  return (PARAM_SPECS.get(name) ?? [...PARAM_SPECS.values()].find((spec) => ownerOf(spec.name) === name))?.since;
+}
 
 /** Those of the added parameters that a network lacks, with their defaults. `acl_owner` owns them. */
 export function missingParams(

@@ -1,11 +1,13 @@
 import { toHex } from '../encoding/hex.ts';
 import type { Prices } from '../relays/price.ts';
 import { decodeTarget, relayProbability } from '../relays/relay-mining.ts';
+import type { Bond } from './bond.ts';
+import type { Epoch, Weight } from './epoch.ts';
 import type { Measurements, Report, ReportId } from './report.ts';
 import { cardScore, cardTotals, payFactor, type ReportCards } from './report-cards.ts';
 import type { Service, ServiceSettings } from './service.ts';
 
-/** Services, reports and report cards as the API, state proofs and SQL views show them. Bytes are hex. */
+/** Records as the API, state proofs and SQL views show them. Bytes are hex. */
 
 export interface PricesJson {
   compute_units: number;
@@ -48,6 +50,45 @@ export interface ReportJson {
 export interface ReportCardsJson {
   servicer: string;
   cards: { service: string; reports: number; samples: number; correct: number; score_ppm: number; pay_ppm: number }[];
+}
+
+interface WeightJson {
+  address: string;
+  weight: string;
+}
+
+export interface EpochJson {
+  number: number;
+  last_height: number;
+  seed: string;
+  leaders: WeightJson[];
+  next_leaders: WeightJson[];
+  delegated: WeightJson[];
+}
+
+export interface BondJson {
+  validator: string;
+  tokens: string;
+  slashes: number[];
+}
+
+export function epochJson({ number, lastHeight, seed, leaders, nextLeaders, delegated }: Epoch): EpochJson {
+  return {
+    number: Number(number),
+    last_height: Number(lastHeight),
+    seed: toHex(seed),
+    leaders: leaders.map(weightJson),
+    next_leaders: nextLeaders.map(weightJson),
+    delegated: delegated.map(weightJson),
+  };
+}
+
+function weightJson({ address, weight }: Weight): WeightJson {
+  return { address: toHex(address), weight: weight.toString() };
+}
+
+export function bondJson({ validator, tokens, slashes }: Bond): BondJson {
+  return { validator: toHex(validator), tokens: tokens.toString(), slashes: slashes.map(Number) };
 }
 
 export function pricesJson({ computeUnits, methods }: Prices): PricesJson {

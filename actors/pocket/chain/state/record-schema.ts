@@ -4,6 +4,23 @@ import * as z from 'zod';
 
 const hex = (what: string) => z.string().describe(`${what} Hex.`);
 const count = (what: string) => z.int().min(0).describe(what);
+const weights = (what: string) =>
+  z.array(z.strictObject({ address: hex('A validator.'), weight: z.string().describe('Base 10.') })).describe(what);
+
+export const epochSchema = z.strictObject({
+  number: count('Epoch 0 is the first block of protocol version 5.'),
+  last_height: count('Height of its last block.'),
+  seed: hex('Seeds the draws of its leaders. Empty in epoch 0.'),
+  leaders: weights('The weights that its leaders are drawn by. Empty in epoch 0.'),
+  next_leaders: weights('The weights of the next epoch.'),
+  delegated: weights("The uPOKT that count towards each validator's stake, beside its own."),
+});
+
+export const bondSchema = z.strictObject({
+  validator: hex('Its address.'),
+  tokens: z.string().describe('The uPOKT that are staked with it beside its own, in base 10.'),
+  slashes: z.array(count('A height.')).describe('Its slashes for evidence, oldest first.'),
+});
 
 export const pricesSchema = z.strictObject({
   compute_units: count('Price of a call whose method is not listed.'),

@@ -1,4 +1,6 @@
+import { type Bond, decodeBond, encodeBond } from './bond.ts';
 import { type Claim, claimKey, decodeClaim, encodeClaim } from './claim.ts';
+import { decodeEpoch, EPOCH_KEY, type Epoch, encodeEpoch } from './epoch.ts';
 import { decodeGroup, encodeGroup, type Group } from './groups/group.ts';
 import { decodeProposal, encodeProposal, type Proposal, proposalKey } from './groups/proposal.ts';
 import { decodeReport, encodeReport, type Report, reportKey } from './report.ts';
@@ -12,8 +14,10 @@ import { decodeService, encodeService, type Service, serviceKey } from './servic
 
 /** The value of each record trie. */
 export interface RecordTypes {
+  bond: Bond;
   card: ReportCards;
   claim: Claim;
+  epoch: Epoch;
   group: Group;
   proposal: Proposal;
   report: Report;
@@ -34,8 +38,10 @@ export interface RecordKind<T> {
 const settleHeightOf = ({ settleHeight }: Claim | Report): bigint => settleHeight;
 
 export const RECORD_KINDS: { readonly [T in RecordTree]: RecordKind<RecordTypes[T]> } = {
+  bond: { encode: encodeBond, decode: decodeBond, key: ({ validator }) => validator },
   card: { encode: encodeReportCards, decode: decodeReportCards, key: reportCardsKey },
   claim: { encode: encodeClaim, decode: decodeClaim, key: claimKey, goneHeight: settleHeightOf },
+  epoch: { encode: encodeEpoch, decode: decodeEpoch, key: () => EPOCH_KEY },
   group: { encode: encodeGroup, decode: decodeGroup, key: ({ address }) => address },
   proposal: { encode: encodeProposal, decode: decodeProposal, key: proposalKey },
   report: { encode: encodeReport, decode: decodeReport, key: reportKey, goneHeight: settleHeightOf },

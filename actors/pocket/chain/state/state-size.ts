@@ -26,6 +26,8 @@ const SERVICE_ID_BYTES = 64;
 /** A decoded record takes this much, plus a multiple of its encoding. */
 const RECORD_BYTES = 1_024;
 const RECORD_EXPANSION = 8;
+/** Fixed, because a slash adds to a bond and cannot be refused. */
+const BOND_BYTES = 4_096;
 /** The default windows keep this many sessions open. */
 const RESERVED_TERMS = 4;
 
@@ -71,10 +73,11 @@ function listBytes({ chains, gateways, revenueShares = [] }: Omit<Term, 'until' 
   return OBJECT_BYTES * (1 + gateways.length + 2 * revenueShares.length) + SERVICE_ID_BYTES * chains.length;
 }
 
-/** Claims and reports do not count. They expire, and each block has a quota for them. */
+/** Claims and reports do not count. They expire, and each block has a quota for them. Nor does the one epoch. */
 export function recordBytes<T extends RecordTree>(tree: T, record: RecordTypes[T] | null | undefined): number {
   const kind = RECORD_KINDS[tree];
-  if (!record || kind.goneHeight !== undefined) return 0;
+  if (!record || kind.goneHeight !== undefined || tree === 'epoch') return 0;
+  if (tree === 'bond') return BOND_BYTES;
   const encoded = tree === 'service' ? serviceBytes(record as Service) : kind.encode(record).length;
   return RECORD_BYTES + RECORD_EXPANSION * encoded;
 }

@@ -10,7 +10,9 @@ import {
   type Actor,
   decodeActor,
 } from './actor.ts';
+import { type Bond, decodeBond } from './bond.ts';
 import { type Claim, decodeClaim } from './claim.ts';
+import { decodeEpoch, type Epoch } from './epoch.ts';
 import { decodeGroup, type Group } from './groups/group.ts';
 import { decodeProposal, type Proposal } from './groups/proposal.ts';
 import { decodeParam } from './params.ts';
@@ -24,8 +26,10 @@ import { decodeSessionStart, type SessionStart } from './session-start.ts';
 export const PROVABLE_TREES = [
   'account',
   'app',
+  'bond',
   'card',
   'claim',
+  'epoch',
   'fish',
   'gateway',
   'group',
@@ -58,14 +62,18 @@ export type StateValue =
   | { readonly tree: 'report'; readonly report: Report }
   | { readonly tree: 'group'; readonly group: Group }
   | { readonly tree: 'proposal'; readonly proposal: Proposal }
+  | { readonly tree: 'epoch'; readonly epoch: Epoch }
+  | { readonly tree: 'bond'; readonly bond: Bond }
   | { readonly tree: 'card'; readonly cards: ReportCards };
 
 type ActorTree = Exclude<ProvableTree, 'account' | 'params' | 'session' | RecordTree>;
 
 /** Tries that a header lists only while they are not empty, so the state hashes of older networks do not change. */
 export const OPTIONAL_TREES: ReadonlySet<string> = new Set([
+  'bond',
   'card',
   'claim',
+  'epoch',
   'gateway',
   'group',
   'proposal',
@@ -97,6 +105,11 @@ export function trieKeyOf(tree: ProvableTree, key: Uint8Array): Uint8Array {
   return tree === 'params' ? sha3_256(key) : key;
 }
 
+/** True for a trie whose keys are shown as text. The others are shown in hex. */
+export function hasTextKeys(tree: ProvableTree): boolean {
+  return tree === 'params' || tree === 'epoch';
+}
+
 /**
  * Reads the value that a state trie holds.
  * @throws STATE_*, ADDRESS_INVALID, AMOUNT_INVALID, HEX_INVALID
@@ -111,5 +124,7 @@ export function decodeStateValue(tree: ProvableTree, bytes: Uint8Array): StateVa
   if (tree === 'card') return { tree, cards: decodeReportCards(bytes) };
   if (tree === 'group') return { tree, group: decodeGroup(bytes) };
   if (tree === 'proposal') return { tree, proposal: decodeProposal(bytes) };
+  if (tree === 'epoch') return { tree, epoch: decodeEpoch(bytes) };
+  if (tree === 'bond') return { tree, bond: decodeBond(bytes) };
   return { tree, actor: decodeActor(bytes) };
 }

@@ -34,8 +34,8 @@ export async function commitBranch(
     return { block, commitQc: path[index + 1]?.header.quorumCertificate ?? commitQc, isSaved: store.saved.has(block) };
   });
   if (decided.length > 0) await write(store, decided, envelope);
-  const { height, validators, hasIbc, missedBlocks } = chain.tip;
-  return { height, validators, hasIbc, missedBlocks };
+  const { height, validators, hasIbc, missedBlocks, epoch } = chain.tip;
+  return { height, validators, hasIbc, missedBlocks, epoch };
 }
 
 async function write(store: Store, decided: readonly DecidedBlock[], { deadlineMs, trace }: Envelope): Promise<void> {

@@ -13,7 +13,8 @@ const RELAY_ACTOR_TYPES = [ACTOR_APP, ACTOR_SERVICER, ACTOR_FISHERMAN, ACTOR_GAT
 
 export function getValidators({ chain }: Store, { at }: Request<'validators'>): Reply<'validators'> {
   const { validators, voters } = chain.state.view(at);
-  return { actors: validators.actors, voters: voters.list.map(({ address }) => address) };
+  const { actors, epoch, bonds } = validators;
+  return { actors, voters: voters.list.map(({ address }) => address), epoch, bonds };
 }
 
 export function getParams({ chain }: Store, { at }: Request<'params'>): Reply<'params'> {

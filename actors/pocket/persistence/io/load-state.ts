@@ -98,7 +98,7 @@ export async function loadState(tx: Transaction, genesis: Genesis): Promise<Load
     const relays = new RelayState();
     relays.apply(buildRelayLayer({ actors, removedActors: [], values }));
     const byName = new Map(params.map(({ name, value }) => [name, value]));
-    const validators = Validators.of(rules, actors, byName);
+    const validators = Validators.of(rules, actors, byName, values);
     const stateBytes = bytes + sizeOfActors(actors) + sizeOfRecords(relays.records);
     const tip = {
       header,
@@ -178,7 +178,8 @@ export async function readValidators(sql: Sql, height: bigint, rules: ValidatorR
   const weight = await sql<{ name: string; value: string }[]>`
     select name, value from param where name = ${VOTE_WEIGHT_IN_FORCE} and height <= ${height} order by height desc limit 1`;
   const params = new Map(weight.map(({ name, value }) => [name, value]));
-  return Validators.of(rules, await actorsAt(sql, height, ACTOR_VALIDATOR), params);
+  const values = [...(await readValuesAt(sql, 'epoch', height)), ...(await readValuesAt(sql, 'bond', height))];
+  return Validators.of(rules, await actorsAt(sql, height, ACTOR_VALIDATOR), params, values);
 }
 
 function requireEqual(header: TipState['header'], tries: StateTries): void {

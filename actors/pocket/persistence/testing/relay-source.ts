@@ -1,6 +1,6 @@
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { relayRulesOf } from '../../chain/relays/relay-rules.ts';
-import { genesisRecords, listedActors } from '../core/genesis/genesis-state.ts';
+import { genesisEpoch, genesisRecords, listedActors } from '../core/genesis/genesis-state.ts';
 import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';
 import { RelayView } from '../core/relays/relay-view.ts';
@@ -24,11 +24,18 @@ export class RelaySource {
     const parsed = parseGenesis(genesis);
     this.#rules = relayRulesOf(parsed, relaysFrom)!;
     const actors = listedActors(parsed);
-    this.#state.apply(buildRelayLayer({ actors, removedActors: [], values: genesisRecords(parsed) }));
+    this.#state.apply(
+      buildRelayLayer({ actors, removedActors: [], values: [...genesisEpoch(parsed), ...genesisRecords(parsed)] }),
+    );
   }
 
   get stateBytes(): number {
     return sizeOfActors(this.state.actors.values()) + sizeOfRecords(this.state.records);
+  }
+
+  get validatorRecords() {
+    const { epoch, bond } = this.#state.records;
+    return { epoch: [...epoch.values()][0], bonds: [...bond.values()] };
   }
 
   answer(request: RelayRequest, beacon: Uint8Array): RelayStateReply {

@@ -1,4 +1,5 @@
 import { ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
+import type { Epoch } from '../../chain/state/epoch.ts';
 import type { ActorOverlay } from './actor-overlay.ts';
 import type { Funds } from './balances.ts';
 import type { CheckpointRecord } from './checkpoints/record.ts';
@@ -6,6 +7,7 @@ import type { GroupOverlay } from './groups/group-view.ts';
 import type { WriteJournal } from './growth/write-journal.ts';
 import type { IbcOverlay } from './ibc/overlay.ts';
 import type { RecordedAccounts } from './recorded-accounts.ts';
+import type { RecordOverlay } from './relays/record-overlay.ts';
 import type { RelayOverlay } from './relays/relay-overlay.ts';
 import type { LedgerRules } from './rules.ts';
 
@@ -21,6 +23,9 @@ export interface BlockState {
   readonly accounts: RecordedAccounts;
   readonly pools: Funds;
   readonly validators: ActorOverlay;
+  readonly bonds: RecordOverlay<'bond'>;
+  /** As the block began. Null before protocol version 5. */
+  readonly epoch: Epoch | null;
   /** The hex addresses of the validators that the header proves present. Null at height 1. */
   readonly signers: ReadonlySet<string> | null;
   /** Null before relays begin. */

@@ -16,7 +16,7 @@ import { type LedgerRules, MAX_BLOCK_TRANSACTIONS } from './rules.ts';
 import type { StateView } from './state-view.ts';
 
 /** What a header is validated against: its parent, and the validators in the parent's state. */
-export interface Parent extends Pick<StateView, 'validators'> {
+export interface Parent extends Pick<StateView, 'validators' | 'epoch'> {
   readonly height: bigint;
   readonly timestamp_ms: bigint;
   readonly stateHash: Uint8Array;
@@ -126,8 +126,8 @@ function beaconRule({ version }: LedgerRules): string {
 }
 
 /** True for a member of the validator set of the height after the parent. */
-function isActive(address: Uint8Array, { validators }: Parent, { validatorLimit }: LedgerRules): boolean {
-  const active = activeValidators(validators.values(), 'validator', validatorLimit);
+function isActive(address: Uint8Array, { validators, epoch }: Parent, { validatorLimit }: LedgerRules): boolean {
+  const active = activeValidators(validators.values(), 'validator', validatorLimit, epoch?.delegated);
   return active.some((validator) => equalBytes(validator.address, address));
 }
 

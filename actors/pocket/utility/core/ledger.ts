@@ -26,6 +26,7 @@ import { ActorOverlay } from './actor-overlay.ts';
 import { type Accounts, Balances } from './balances.ts';
 import type { BlockState } from './block-state.ts';
 import { CheckpointRecord } from './checkpoints/record.ts';
+import { epochChanges, epochOfBlock } from './epoch.ts';
 import { applyGovernanceMessage } from './governance/messages.ts';
 import { paramChanges } from './governance/param-changes.ts';
 import { applyVotingChange } from './governance/voting.ts';
@@ -42,6 +43,7 @@ import { ALL_KEYS } from './overlay.ts';
 import { checkStatelessRules, ibcBytesOf, type PreparedTransaction } from './prepared-transaction.ts';
 import { RecordedAccounts } from './recorded-accounts.ts';
 import { delegate, undelegate } from './relays/delegation.ts';
+import { RecordOverlay } from './relays/record-overlay.ts';
 import { RelayOverlay } from './relays/relay-overlay.ts';
 import { setRevenueShares } from './relays/revenue-shares.ts';
 import { putService, retargetServices } from './relays/services.ts';
@@ -50,7 +52,17 @@ import { applySubmission, validateSubmission } from './relays/submissions.ts';
 import { toResult } from './result-codes.ts';
 import { feeOf, type LedgerRules, relaysAt } from './rules.ts';
 import { countMissedBlocks, requireSlashable, slash } from './slashing.ts';
-import { editStake, pause, payIntoPool, payOutStakes, stake, unpause, unstake, unstakeLongPaused } from './staking.ts';
+import {
+  editStake,
+  pause,
+  payIntoPool,
+  payOutStakes,
+  rewardAddress,
+  stake,
+  unpause,
+  unstake,
+  unstakeLongPaused,
+} from './staking.ts';
 import { type StateView, touchedPools } from './state-view.ts';
 
 const FEES = toHex(POOL_FEE_COLLECTOR);
@@ -101,6 +113,8 @@ export class BlockLedger {
       accounts: new RecordedAccounts(journaledAccounts(accounts, journal), journal),
       pools: journaledPools(this.#pools, journal),
       validators: new ActorOverlay(view.validators, ALL_KEYS, view.validators.size, journal),
+      bonds: new RecordOverlay('bond', view.bonds ?? [], ALL_KEYS, journal),
+      epoch: epochOfBlock(view, rules, height),
       signers: parentSigners,
       relays: relays && new RelayOverlay(view.relays!, relays, height, journal),
       ibc: view.ibc ? new IbcOverlay(view.ibc, journal) : null,
@@ -140,6 +154,7 @@ export class BlockLedger {
       // Evidence against a validator that staked in this block has not been verified.
       requireSlashable(
         this.#verified.has(offender) ? validators.get(offender) : undefined,
+        this.#state.bonds.get(offender),
         message,
         this.#state.checkpoints,
         rules.version,
@@ -234,7 +249,7 @@ export class BlockLedger {
 
   /**
    * Ends the block: splits the fees between the proposer (rounded down) and the DAO, settles due reports and claims,
-   * pays out due stakes, and unstakes actors that have been paused too long.
+   * pays out due stakes, unstakes actors that have been paused too long, and changes the voting rules and the epoch.
    * @throws CodedError TX_SERVICE_URL_INVALID
    */
   end(proposer: Uint8Array): LedgerChanges {
@@ -244,9 +259,10 @@ export class BlockLedger {
     const reward = (fees * rules.proposerPercentage) / 100n;
     pools.add(FEES, -fees);
     if (!hasFeature(rules.params, 'burn_fees')) pools.add(DAO, fees - reward);
-    accounts.add(toHex(proposer), reward, { reason: 'block_reward' });
+    const payee = toHex(rewardAddress(rules, validators, proposer));
+    accounts.add(payee, reward, { reason: 'block_reward' });
     if (relays !== null) {
-      rewardProposer(this.#state, relays, toHex(proposer));
+      rewardProposer(this.#state, relays, payee);
       settleDue(this.#state, relays);
     }
     payOutStakes(this.#state);
@@ -270,6 +286,8 @@ export class BlockLedger {
         ...groups.groups.changes(),
         ...groups.proposals.changes(),
         ...paramChanges(this.#state),
+        ...this.#state.bonds.changes(),
+        ...epochChanges(this.#state),
       ],
       ...(ibc.length > 0 && { ibc }),
     };

@@ -115,6 +115,7 @@ const RESULT_CODES: Readonly<Record<string, number>> = {
   TX_MEMO_INVALID: 330,
   MAX_FEE_EXCEEDED: RESULT_MAX_FEE_EXCEEDED,
   STATE_FULL: 420,
+  VALIDATOR_SLASHED: 431,
 };
 
 /** The result code and message for a rejection. Other errors (a bug, a failed actor) are rethrown. */

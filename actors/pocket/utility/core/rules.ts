@@ -4,6 +4,7 @@ import { min } from '../../chain/encoding/bigint.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type Genesis, maxValidators } from '../../chain/genesis/genesis.ts';
 import { activatedAt, type Schedule, withChanges } from '../../chain/governance/activation.ts';
+import { missedBlocksLimit } from '../../chain/governance/downtime.ts';
 import { isIbcEnabled } from '../../chain/governance/ibc-feature.ts';
 import { integerParam } from '../../chain/governance/param-value.ts';
 import { type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
@@ -197,7 +198,10 @@ function governedRules(params: Params, relays: RelayRules | null) {
         (row) => [row.type, laterStakingRulesOf(params, row)] as const,
       ),
     ]),
-    maximumMissedBlocks: whole(params, 'validator_maximum_missed_blocks', { min: 1n }),
+    maximumMissedBlocks: missedBlocksLimit(
+      protocolVersion(params),
+      whole(params, 'validator_maximum_missed_blocks', { min: 1n }),
+    ),
     missedBlocksBurnPercentage: whole(params, 'missed_blocks_burn_percentage', { max: 100n }),
     doubleSignBurnPercentage: whole(params, 'double_sign_burn_percentage', { max: 100n }),
     maxEvidenceAge,

@@ -2,7 +2,8 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
 import { type Actor, isActive, NO_HEIGHT } from '../../chain/state/actor.ts';
-import { type EvidenceMessage, offenceOf } from '../../chain/transactions/messages.ts';
+import { type Bond, coveredUntil } from '../../chain/state/bond.ts';
+import { type EvidenceMessage, type MessageFalseCheckpoint, offenceOf } from '../../chain/transactions/messages.ts';
 import type { BlockState } from './block-state.ts';
 import type { CheckpointRecord } from './checkpoints/record.ts';
 import type { Offence } from './recorded-accounts.ts';
@@ -42,6 +43,7 @@ function miss(state: BlockState, actor: Actor): void {
  */
 export function requireSlashable(
   offender: Actor | undefined,
+  bond: Bond | undefined,
   evidence: EvidenceMessage,
   record: CheckpointRecord | null,
   version: number,
@@ -51,14 +53,16 @@ export function requireSlashable(
   if (offender === undefined) {
     throw new CodedError('EVIDENCE_OFFENDER_UNKNOWN', 'The offender is not a staked validator.', data);
   }
-  if ('vote' in evidence) record!.requireFalse(evidence.vote);
+  if (isFalseCheckpoint(evidence)) record!.requireFalse(evidence.vote);
   // An abandoned branch may be longer than the chain, and its checkpoints would each count as a new offence.
   const isServingSlash = offender.pausedHeight !== NO_HEIGHT && offender.pausedHeight <= offender.punishedHeight;
-  const isCovered = 'vote' in evidence && isServingSlash && hasRule(version, 'singleSlash');
-  if (!isCovered && offender.punishedHeight < offenceHeight(evidence, record)) return;
+  const cover = coveredUntil(bond);
+  const isCoveredByPause = cover !== null || (isFalseCheckpoint(evidence) && hasRule(version, 'singleSlash'));
+  const last = cover ?? offender.punishedHeight;
+  if (!(isServingSlash && isCoveredByPause) && last < offenceHeight(evidence, record)) return;
   throw new CodedError(
     'EVIDENCE_PUNISHED',
-    `The validator was already slashed for height ${offender.punishedHeight}. Offences up to that height no longer count.`,
+    `The validator was already slashed for height ${offender.punishedHeight}. Offences up to height ${last} no longer count.`,
     data,
   );
 }
@@ -66,13 +70,17 @@ export function requireSlashable(
 /** Slashes for evidence that passed requireSlashable. Paused and unstaking validators are slashed too. */
 export function slash(state: BlockState, evidence: EvidenceMessage): void {
   const offender = state.validators.get(toHex(offenceOf(evidence).address))!;
-  if ('vote' in evidence) state.checkpoints!.markSlashed(evidence.vote);
+  if (isFalseCheckpoint(evidence)) state.checkpoints!.markSlashed(evidence.vote);
   const { height, rules } = state;
-  const offence = 'vote' in evidence ? 'false_checkpoint' : 'double_sign';
+  const offence = isFalseCheckpoint(evidence) ? 'false_checkpoint' : 'double_sign';
   if (!hasRule(rules.version, 'singleSlash')) {
     const punishedHeight = offenceHeight(evidence, state.checkpoints);
     punish(state, { ...offender, punishedHeight }, rules.doubleSignBurnPercentage, offence);
     return;
+  }
+  if (hasRule(rules.version, 'slashCover')) {
+    const bond = state.bonds.get(toHex(offender.address)) ?? { validator: offender.address, tokens: 0n, slashes: [] };
+    state.bonds.put({ ...bond, slashes: [...bond.slashes, height] });
   }
   // An unstaking validator is paused too, which marks it as serving this slash.
   const isUnstakingOnly = offender.unstakingHeight !== NO_HEIGHT && offender.pausedHeight === NO_HEIGHT;
@@ -80,10 +88,14 @@ export function slash(state: BlockState, evidence: EvidenceMessage): void {
   punish(state, { ...offender, punishedHeight: height, pausedHeight }, rules.doubleSignBurnPercentage, offence);
 }
 
+function isFalseCheckpoint(evidence: EvidenceMessage): evidence is MessageFalseCheckpoint {
+  return evidence.type === 'utility.MessageFalseCheckpoint';
+}
+
 /** A vote for a future height counts as an offence in this block, or one slash would excuse all until then. */
 function offenceHeight(evidence: EvidenceMessage, record: CheckpointRecord | null): bigint {
   const { height } = offenceOf(evidence);
-  return 'vote' in evidence && height > record!.height ? record!.height : height;
+  return isFalseCheckpoint(evidence) && height > record!.height ? record!.height : height;
 }
 
 /**
@@ -99,9 +111,20 @@ function punish(state: BlockState, actor: Actor, percentage: bigint, offence: Of
   const stakedAmount = actor.stakedAmount - burned;
   state.pools.add(pool, -burned);
   state.accounts.recordSlash(toHex(actor.address), burned, offence);
+  burnBond(state, actor, percentage, offence);
   const pausedHeight = isLast || !isActive(actor) ? actor.pausedHeight : state.height;
   const punished = { ...actor, stakedAmount, pausedHeight };
   state.validators.put(punished);
   const leaves = !isLast && stakedAmount < minimumStake && actor.unstakingHeight === NO_HEIGHT;
   if (leaves) beginUnstaking(state, punished);
+}
+
+/** Rounds up, so that no bond is too small to be slashed. */
+function burnBond(state: BlockState, { type, address }: Actor, percentage: bigint, offence: Offence): void {
+  const bond = state.bonds.get(toHex(address));
+  if (bond === undefined || bond.tokens === 0n) return;
+  const burned = (bond.tokens * percentage + 99n) / 100n;
+  state.bonds.put({ ...bond, tokens: bond.tokens - burned });
+  state.pools.add(stakingRules(state.rules, type).pool, -burned);
+  state.accounts.recordSlash(toHex(address), burned, offence);
 }

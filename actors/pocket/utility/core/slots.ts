@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { isInvalidData } from '../../chain/encoding/invalid-data.ts';
 import { isEvidence } from '../../chain/transactions/message-kinds.ts';
 import { isReportOrProof, offenceOf } from '../../chain/transactions/messages.ts';
@@ -23,7 +23,7 @@ export interface FilledSlots {
 }
 
 /** The part of the state that shows which slots are filled. */
-interface SlotView extends Pick<StateView, 'validators'> {
+interface SlotView extends Pick<StateView, 'validators' | 'bonds'> {
   /** Null if no claim or proof was asked about. */
   readonly relays: RelayOverlay | null;
   /** Absent if no false checkpoint was asked about. */
@@ -53,12 +53,9 @@ export function slotsFilledBy(transactions: readonly PreparedTransaction[]): Fil
 export function requireOpenSlot(prepared: PreparedTransaction, view: SlotView, version: number): void {
   const { message } = prepared.transaction;
   if (isEvidence(message)) {
-    requireSlashable(
-      view.validators.get(toHex(offenceOf(message).address)),
-      message,
-      view.checkpoints ?? null,
-      version,
-    );
+    const { address } = offenceOf(message);
+    const bond = view.bonds?.find(({ validator }) => equalBytes(validator, address));
+    requireSlashable(view.validators.get(toHex(address)), bond, message, view.checkpoints ?? null, version);
   }
   const key = prepared.claim;
   if (key === null) return;

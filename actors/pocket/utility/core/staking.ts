@@ -15,6 +15,7 @@ import {
 } from '../../chain/state/actor.ts';
 import { actorOptions } from '../../chain/state/actor-options.ts';
 import type { BalanceCause } from '../../chain/state/balance-changes.ts';
+import { coveredUntil } from '../../chain/state/bond.ts';
 import type {
   MessageEditStake,
   MessagePause,
@@ -27,7 +28,7 @@ import type { ActorOverlay } from './actor-overlay.ts';
 import { actorsOfType, allActorOverlays, type BlockState } from './block-state.ts';
 import { requirePermitted } from './governance/voting.ts';
 import { removeCards } from './relays/cards.ts';
-import { stakingRules } from './rules.ts';
+import { type LedgerRules, stakingRules } from './rules.ts';
 
 /**
  * The handlers of staking messages. Each does all its checks before it writes. An error becomes the transaction's
@@ -78,12 +79,13 @@ export function stake(state: BlockState, message: MessageStake): void {
   });
 }
 
-/** @throws INSUFFICIENT_FUNDS, STAKE_LOWERED, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
+/** @throws INSUFFICIENT_FUNDS, STAKE_LOWERED, VALIDATOR_SLASHED, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
 export function editStake(state: BlockState, message: MessageEditStake): void {
   const actor = requireEditableActor(state, message);
   if (message.amount < actor.stakedAmount) {
     throw refuse('STAKE_LOWERED', actor, `has staked ${actor.stakedAmount} uPOKT, and a stake cannot be lowered`);
   }
+  if (actor.type === ACTOR_VALIDATOR && message.amount > actor.stakedAmount) requireUncovered(state, actor);
   const { pool } = stakingRules(state.rules, actor.type);
   payIntoPool(state, pool, message.signer, message.amount - actor.stakedAmount, stakeCause('stake', actor));
   const { chains, serviceUrl, amount, geoZone } = message;
@@ -94,6 +96,13 @@ export function editStake(state: BlockState, message: MessageEditStake): void {
     stakedAmount: amount,
     ...(geoZone === actor.geoZone ? {} : { geoZone }),
   });
+}
+
+/** Otherwise the slash of a small stake would buy cover for a large one. @throws VALIDATOR_SLASHED */
+function requireUncovered({ bonds, height }: BlockState, validator: Actor): void {
+  const last = coveredUntil(bonds.get(toHex(validator.address)));
+  if (last === null || height > last) return;
+  throw refuse('VALIDATOR_SLASHED', validator, `was slashed. Its stake cannot be raised before height ${last + 1n}`);
 }
 
 /** @throws LAST_VALIDATOR, ACTOR_UNKNOWN, ACTOR_STATUS, TX_SIGNER_INVALID */
@@ -139,7 +148,7 @@ function openSettlements({ rules, relays }: BlockState, { type }: Actor): bigint
   return relays!.sessions.map((session) => relays!.windowsOf(session).lastSettlement);
 }
 
-/** At the end of a block, pays due stakes to their output addresses. A servicer's report cards go with it. */
+/** At the end of a block, pays due stakes to their output addresses. Report cards and bonds go with their actor. */
 export function payOutStakes(state: BlockState): void {
   for (const actors of allActorOverlays(state)) {
     for (const actor of dueActors(actors.list(), state.height)) {
@@ -148,8 +157,19 @@ export function payOutStakes(state: BlockState): void {
       state.accounts.add(toHex(actor.output), actor.stakedAmount, stakeCause('stake_payout', actor));
       actors.remove(actor.address);
       if (actor.type === ACTOR_SERVICER) removeCards(state.relays!.cards, actor.address);
+      const bond = actor.type === ACTOR_VALIDATOR && state.bonds.get(toHex(actor.address));
+      if (bond) state.bonds.remove(bond);
     }
   }
+}
+
+/** The account that gets a proposer's rewards. A block whose proposer is not among the validators is invalid. */
+export function rewardAddress(
+  { version }: LedgerRules,
+  validators: Pick<ActorOverlay, 'get'>,
+  proposer: Uint8Array,
+): Uint8Array {
+  return (hasRule(version, 'outputRewards') && validators.get(toHex(proposer))?.output) || proposer;
 }
 
 /** The actors whose stakes are paid out at the end of this height. */

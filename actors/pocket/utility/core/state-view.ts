@@ -1,6 +1,8 @@
 import { toHex } from '../../chain/encoding/hex.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
+import type { Bond } from '../../chain/state/bond.ts';
+import type { Epoch } from '../../chain/state/epoch.ts';
 import {
   POOL_APP_STAKE,
   POOL_DAO,
@@ -12,7 +14,7 @@ import {
   POOL_SERVICER_STAKE,
   POOL_VALIDATOR_STAKE,
 } from '../../chain/state/pools.ts';
-import type { AccountRow } from '../../persistence/protocol.ts';
+import type { AccountRow, ValidatorsReply } from '../../persistence/protocol.ts';
 import type { CheckpointView } from './checkpoints/record.ts';
 import type { GroupsRead } from './groups/group-view.ts';
 import type { IbcView } from './ibc/overlay.ts';
@@ -33,6 +35,10 @@ export interface StateView {
   readonly validators: ReadonlyMap<string, Actor>;
   /** Hex addresses of the parent's validator set, ascending. */
   readonly voters: readonly string[];
+  /** Absent before protocol version 5. */
+  readonly epoch?: Epoch | undefined;
+  /** All that exist. */
+  readonly bonds?: readonly Bond[] | undefined;
   /** Null before relays begin. */
   readonly relays: RelayView | null;
   /** Absent for a block without group messages. */
@@ -56,13 +62,15 @@ export function touchedPools(withRelays: boolean, withIbc = false): Uint8Array[]
 /** Builds the view from what persistence read. */
 export function stateView(
   pools: readonly AccountRow[],
-  { actors, voters }: { actors: readonly Actor[]; voters: readonly Uint8Array[] },
+  { actors, voters, epoch, bonds }: ValidatorsReply,
   relays: RelayView | null,
 ): StateView {
   return {
     pools: amountsByAddress(pools),
     validators: validatorsByAddress(actors),
     voters: voters.map(toHex).sort(),
+    epoch,
+    bonds,
     relays,
   };
 }

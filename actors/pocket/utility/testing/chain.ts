@@ -49,6 +49,7 @@ export interface TestBlock {
 export interface RelayStore {
   readonly stateBytes: number;
   answer(request: RelayRequest, beacon: Uint8Array): RelayStateReply;
+  readonly validatorRecords: Pick<MapState, 'epoch' | 'bonds'>;
   groups(request: GroupRequest): GroupView;
   apply(changes: ChangeSet): void;
 }
@@ -88,6 +89,7 @@ export class TestChain {
       validators: validatorsByAddress(validators),
       voters: [],
       relays: null,
+      ...relays?.validatorRecords,
     };
   }
 
@@ -170,6 +172,7 @@ export class TestChain {
       voters: this.active.sort(),
       relays: null,
       validators,
+      ...this.#relays?.validatorRecords,
     };
     this.height = block.height;
     this.timestamp_ms = block.timestamp_ms;

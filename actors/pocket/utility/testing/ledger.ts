@@ -23,7 +23,7 @@ import { BlockLedger, type BlockTerms } from '../core/ledger.ts';
 import type { PreparedTransaction } from '../core/prepared-transaction.ts';
 import { relayPayees } from '../core/relays/relay-view.ts';
 import { feeOf, type LedgerRules } from '../core/rules.ts';
-import { dueActors } from '../core/staking.ts';
+import { dueActors, rewardAddress } from '../core/staking.ts';
 import type { StateView } from '../core/state-view.ts';
 import { NETWORK } from './fixtures.ts';
 
@@ -98,6 +98,10 @@ function assertFundsBacked(state: MapState, { accounts, pools, actors, removedAc
     const before = state.relays?.claims.find((claim) => equalBytes(keyOf(claim), key));
     add(ACTOR_APP, (value ? decode(value).amount : 0n) - (before?.amount ?? 0n));
   }
+  for (const { key, value } of values.filter(({ tree }) => tree === 'bond')) {
+    const before = state.bonds?.find(({ validator }) => equalBytes(validator, key));
+    add(ACTOR_VALIDATOR, (value ? RECORD_KINDS.bond.decode(value).tokens : 0n) - (before?.tokens ?? 0n));
+  }
   const staked = pools.filter(({ address }) => [...STAKE_POOLS.values()].some((pool) => equalBytes(pool, address)));
   assert.deepEqual(staked, expected.changes(), 'the stake pools hold the stakes');
 }
@@ -162,7 +166,7 @@ export function attempt(apply: () => BlockRows): BlockRows | string {
 }
 
 function ledgerOf(state: MapState, batch: TransactionBatch, terms: BlockTerms, rules: LedgerRules): BatchLedger {
-  const accounts = new BlockBalances(batch, terms.proposer);
+  const accounts = new BlockBalances(batch, rewardAddress(rules, state.validators, terms.proposer));
   for (const { output } of dueActors(state.validators.values(), terms.height)) accounts.touch(output);
   for (const payee of state.relays === null ? [] : relayPayees(state.relays, terms.height)) accounts.touch(payee);
   for (const payee of IbcReader.of(batch.decodeOthers(), rules)?.accounts() ?? []) accounts.touch(payee);

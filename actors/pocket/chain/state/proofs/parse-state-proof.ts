@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { fromHex } from '../../encoding/hex.ts';
-import type { ProvableTree } from '../state-values.ts';
+import { hasTextKeys, type ProvableTree } from '../state-values.ts';
 import type { StateProof, Voter } from './state-proof.ts';
 import { type StateProofJson, stateProofJson } from './state-proof-json.ts';
 import { stateProofJsonSchema } from './state-proof-schema.ts';
@@ -59,7 +59,7 @@ const KEY_DIGITS: Partial<Record<ProvableTree, number>> = {
 };
 
 function keyBytes(tree: ProvableTree, key: string): Uint8Array {
-  if (tree === 'params') return new TextEncoder().encode(key);
+  if (hasTextKeys(tree)) return new TextEncoder().encode(key);
   const digits = KEY_DIGITS[tree] ?? 40;
   if (key.length === digits && /^[0-9a-f]+$/.test(key)) return fromHex(key);
   throw new CodedError('PROOF_MALFORMED', `key: must be ${digits} lower-case hex digits in the tree ${tree}`, {

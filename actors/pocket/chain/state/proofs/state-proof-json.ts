@@ -5,6 +5,10 @@ import { type ActorOptionsJson, actorOptionsJson } from '../actor-options.ts';
 import type { Claim } from '../claim.ts';
 import { type GroupJson, groupJson, type ProposalJson, proposalJson } from '../groups/group-json.ts';
 import {
+  type BondJson,
+  bondJson,
+  type EpochJson,
+  epochJson,
   type ReportCardsJson,
   type ReportJson,
   reportCardsJson,
@@ -13,7 +17,7 @@ import {
   serviceJson,
 } from '../record-json.ts';
 import type { SessionStart } from '../session-start.ts';
-import { ACTOR_KINDS, decodeStateValue, type ProvableTree, type StateValue } from '../state-values.ts';
+import { ACTOR_KINDS, decodeStateValue, hasTextKeys, type ProvableTree, type StateValue } from '../state-values.ts';
 import type { StateProof } from './state-proof.ts';
 
 /** The first field of a proof file. An incompatible format gets a new number. */
@@ -89,6 +93,8 @@ export interface StateProofJson {
     | ReportCardsJson
     | GroupJson
     | ProposalJson
+    | EpochJson
+    | BondJson
     | null;
   proof: string;
   header: string;
@@ -134,6 +140,8 @@ export function stateValueJson(value: StateValue): NonNullable<StateProofJson['d
   if ('cards' in value) return reportCardsJson(value.cards);
   if ('group' in value) return groupJson(value.group);
   if ('proposal' in value) return proposalJson(value.proposal);
+  if ('epoch' in value) return epochJson(value.epoch);
+  if ('bond' in value) return bondJson(value.bond);
   const { name, value: text, height: changed } = value.param;
   return { parameter_name: name, parameter_value: text, height: Number(changed) };
 }
@@ -192,5 +200,5 @@ function termText({ until, chains, stake, gateways, ...options }: Term) {
 
 /** The text form of a key: a parameter's name, or otherwise hex. */
 export function keyText(tree: ProvableTree, key: Uint8Array): string {
-  return tree === 'params' ? new TextDecoder().decode(key) : toHex(key);
+  return hasTextKeys(tree) ? new TextDecoder().decode(key) : toHex(key);
 }

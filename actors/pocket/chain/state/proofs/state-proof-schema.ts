@@ -1,7 +1,14 @@
 import * as z from 'zod';
 import { MAX_VALIDATORS } from '../../consensus/validators.ts';
 import { groupSchema, proposalSchema } from '../groups/group-schema.ts';
-import { actorOptionsSchema, reportCardsSchema, reportSchema, serviceSchema } from '../record-schema.ts';
+import {
+  actorOptionsSchema,
+  bondSchema,
+  epochSchema,
+  reportCardsSchema,
+  reportSchema,
+  serviceSchema,
+} from '../record-schema.ts';
 import { ACTOR_KINDS, PROVABLE_TREES } from '../state-values.ts';
 
 const hex = (what: string) =>
@@ -97,7 +104,7 @@ export const stateProofJsonSchema = z
       .string()
       .min(1)
       .max(256)
-      .describe('An address (40 hex digits), a parameter name, or another trie key in hex.'),
+      .describe('An address (40 hex digits), a parameter name, "current" for the epoch, or another trie key in hex.'),
     value: hex('Canonical bytes of the value.').nullable().describe('Null if the key is absent.'),
     decoded: z
       .union([
@@ -111,6 +118,8 @@ export const stateProofJsonSchema = z
         reportCardsSchema,
         groupSchema,
         proposalSchema,
+        epochSchema,
+        bondSchema,
       ])
       .nullable()
       .describe('The decoded value.'),

@@ -6,6 +6,7 @@ import { SparseMerkleTrie } from '../../../../../wasm/trie/trie.ts';
 import { blockHash, encodeHeader, type Header } from '../../blocks/block.ts';
 import { trustHeader } from '../../blocks/light-client.ts';
 import { STEP_PRECOMMIT } from '../../consensus/consensus.ts';
+import { firstEpoch } from '../../consensus/epochs.ts';
 import { validatorSet, validatorSetHash } from '../../consensus/validators.ts';
 import { compareBytes, toHex } from '../../encoding/hex.ts';
 import { genesisJson } from '../../genesis/genesis.ts';
@@ -13,7 +14,9 @@ import { parseGenesis } from '../../genesis/parse-genesis.ts';
 import { TEST_NETWORK, testGenesis, testHeader, testHeaderQc, testValidators } from '../../testing/fixtures.ts';
 import { encodeAccount } from '../account.ts';
 import { encodeActor } from '../actor.ts';
+import { encodeBond } from '../bond.ts';
 import { claimKey, encodeClaim } from '../claim.ts';
+import { EPOCH_KEY, encodeEpoch } from '../epoch.ts';
 import { encodeGroup, groupAddress, newGroup } from '../groups/group.ts';
 import { encodeProposal, proposalKey } from '../groups/proposal.ts';
 import { encodeParam } from '../params.ts';
@@ -85,6 +88,8 @@ const values: Record<ProvableTree, [Uint8Array, Uint8Array][]> = {
     return [account.address, encodeAccount(account)];
   }),
   app: [],
+  bond: [[address(1), encodeBond({ validator: address(1), tokens: 0n, slashes: [5n] })]],
+  epoch: [[EPOCH_KEY, encodeEpoch(firstEpoch(1n, [{ ...validators[0]!, power: 2n }]))]],
   claim: [[claimKey(claim), encodeClaim(claim)]],
   fish: [],
   gateway: [],
@@ -153,6 +158,7 @@ describe('a state proof', () => {
       const hash = new Uint8Array(32);
       const keys = {
         params: name('no_such_param'),
+        epoch: name('other'),
         session: sessionKey(7n),
         claim: hash,
         report: hash,

@@ -31,8 +31,10 @@ export const MAX_SNAPSHOT_MANIFEST_BYTES = MAX_SNAPSHOT_CHUNKS * 80 + 4 * MAX_QC
 export const SNAPSHOT_TREES = [
   'account',
   'app',
+  'bond',
   'card',
   'claim',
+  'epoch',
   'fish',
   'gateway',
   'group',

@@ -1,7 +1,10 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
+import { firstEpoch } from '../../../chain/consensus/epochs.ts';
 import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
-import { type Genesis, type GenesisLists, STAKE_POOLS } from '../../../chain/genesis/genesis.ts';
+import { type Genesis, type GenesisLists, genesisValidators, STAKE_POOLS } from '../../../chain/genesis/genesis.ts';
+import { protocolVersion } from '../../../chain/governance/protocol-state.ts';
+import { hasRule } from '../../../chain/governance/versions.ts';
 import { sumAmounts } from '../../../chain/state/account.ts';
 import { ACTOR_TYPE_NAMES, type Actor } from '../../../chain/state/actor.ts';
 import { POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
@@ -33,6 +36,7 @@ export class GenesisState {
       pool: accountEntries(genesis.pools),
       params: paramEntries(genesisParams(genesis)),
       ...actorEntries({ actors: genesis.validators, removedActors: [] }),
+      ...valueEntries(genesisEpoch(genesis)),
     });
   }
 
@@ -89,6 +93,12 @@ export class GenesisState {
 
 export function genesisParams({ params }: Genesis): ParamRow[] {
   return [...params].map(([name, value]) => ({ name, value, height: 0n }));
+}
+
+/** Epoch 0 as a trie value, if the network begins with epochs. */
+export function genesisEpoch(genesis: Genesis): GenesisRecord[] {
+  if (!hasRule(protocolVersion(genesis.params), 'epochs')) return [];
+  return encodeRecords('epoch', [firstEpoch(1n, genesisValidators(genesis).list)]);
 }
 
 /** All actors but the validators. */

@@ -9,8 +9,10 @@ export type RecordMaps<Absent = never> = { readonly [T in RecordTree]: Map<strin
 
 export function emptyRecordMaps<Absent = never>(): RecordMaps<Absent> {
   return {
+    bond: new Map(),
     card: new Map(),
     claim: new Map(),
+    epoch: new Map(),
     group: new Map(),
     proposal: new Map(),
     report: new Map(),

@@ -8,6 +8,9 @@ import { emptyRecordMaps, type RelayLayer } from './layer.ts';
 /** The number of cached rankings: of servicers and fishermen, for all claimable sessions however short. */
 const REMEMBERED_LINES = 32;
 
+/** The records that are looked up only by key. */
+const UNINDEXED_TREES = ['bond', 'card', 'epoch', 'group', 'proposal'] as const;
+
 /** Addresses by service, and by service and zone (see `lineName`). Each list is in ascending order of rank. */
 export type Lines = ReadonlyMap<string, readonly Uint8Array[]>;
 
@@ -47,9 +50,9 @@ export class RelayState {
     for (const [height, session] of sessions) put(this.sessions, height, session);
     applySettling(this.records.claim, records.claim, this.settling.claim);
     applySettling(this.records.report, records.report, this.settling.report);
-    for (const [key, cards] of records.card) put(this.records.card, key, cards);
-    for (const [key, group] of records.group) put(this.records.group, key, group);
-    for (const [key, proposal] of records.proposal) put(this.records.proposal, key, proposal);
+    for (const tree of UNINDEXED_TREES) {
+      for (const [key, record] of records[tree]) put<string, unknown>(this.records[tree], key, record);
+    }
     for (const [key, service] of records.service) {
       if (service !== null && needsRetarget(service)) this.retargeting.add(key);
       else this.retargeting.delete(key);

@@ -2,7 +2,13 @@ import { genesisStatePath } from '../../../../../runtime/files/home-layout.ts';
 import type { FullGenesis, GenesisLists } from '../../../chain/genesis/genesis.ts';
 import { packBalances } from '../../../chain/state/balance-list.ts';
 import { genesisBlock } from '../../core/genesis/genesis-block.ts';
-import { GenesisState, genesisParams, genesisRecords, listedActors } from '../../core/genesis/genesis-state.ts';
+import {
+  GenesisState,
+  genesisEpoch,
+  genesisParams,
+  genesisRecords,
+  listedActors,
+} from '../../core/genesis/genesis-state.ts';
 import { LatestBalances, withHeight } from '../../core/history/balance-pages.ts';
 import { recordRow } from '../../core/relays/value-rows.ts';
 import type { Transaction } from '../database.ts';
@@ -23,6 +29,8 @@ export async function writeGenesis(tx: Transaction, genesis: FullGenesis, file: 
     await writeRows(tx, 0n, { table: 'pool', rows: genesis.pools });
     await writeRows(tx, 0n, { table: 'param', rows: genesisParams(genesis) });
     await writeRows(tx, 0n, { table: 'actor', rows: genesis.validators });
+    const epoch = genesisEpoch(genesis).map(({ tree, value }) => recordRow(tree, value));
+    await writeRows(tx, 0n, { table: 'state_value', rows: epoch });
     for await (const lists of partsOf(genesis, file)) {
       state.add(lists);
       balances.add(withHeight(packBalances(lists.accounts), 0n));

@@ -12,6 +12,7 @@ import {
   VOTE_WEIGHT,
 } from '../../../chain/governance/voting-rules.ts';
 import { ACTOR_VALIDATOR, type Actor, isActive } from '../../../chain/state/actor.ts';
+import type { Epoch } from '../../../chain/state/epoch.ts';
 import type { ActorKey } from '../../../persistence/protocol.ts';
 import type { BlockState } from '../block-state.ts';
 
@@ -19,21 +20,23 @@ import type { BlockState } from '../block-state.ts';
 export interface Electorate {
   /** All staked validators. */
   readonly validators: readonly Actor[];
+  /** Its delegated amounts count as stake. */
+  readonly epoch: Epoch | null;
   /** The maximum size of the validator set. */
   readonly limit: number;
   /** The hex addresses that the header proves present. If null, validators that missed no block count. */
   readonly signers: ReadonlySet<string> | null;
 }
 
-export function electorateOf({ validators, rules, signers }: BlockState): Electorate {
-  return { validators: validators.list(), limit: rules.validatorLimit, signers };
+export function electorateOf({ validators, epoch, rules, signers }: BlockState): Electorate {
+  return { validators: validators.list(), epoch, limit: rules.validatorLimit, signers };
 }
 
 /** True if the validators that are signing would be a quorum under the voting parameters in `params`. */
-export function keepsQuorum(params: Params, { validators, limit, signers }: Electorate): boolean {
+export function keepsQuorum(params: Params, { validators, epoch, limit, signers }: Electorate): boolean {
   const allowList = params.get(VALIDATOR_ALLOW_LIST)!;
   const permitted = validators.filter(({ address }) => isPermitted(allowList, address));
-  const members = activeValidators(permitted, params.get(VOTE_WEIGHT) as VoteWeight, limit);
+  const members = activeValidators(permitted, params.get(VOTE_WEIGHT) as VoteWeight, limit, epoch?.delegated);
   const signing = permitted.filter(({ address, missedBlocks }) => signers?.has(toHex(address)) ?? missedBlocks === 0n);
   return members.length > 0 && isQuorumOf(validatorSet(members), signing);
 }

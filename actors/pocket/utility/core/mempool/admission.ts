@@ -33,7 +33,7 @@ import { voucherSpending } from './pending-vouchers.ts';
 export type Source = 'submit' | 'gossip' | 'journal';
 
 /** The committed state that a batch is validated against. */
-export interface TipView extends Pick<StateView, 'validators'> {
+export interface TipView extends Pick<StateView, 'validators' | 'epoch' | 'bonds'> {
   readonly height: bigint;
   /** The balance of each transaction's payer. */
   readonly balances: AmountList;
@@ -171,7 +171,12 @@ export class Admission {
       this.#source === 'submit' &&
       this.#mempool.pendingOf(this.batch, index) === 0n
     ) {
-      const electorate = () => ({ validators: [...tip.validators.values()], limit: validatorLimit, signers: null });
+      const electorate = () => ({
+        validators: [...tip.validators.values()],
+        epoch: tip.epoch ?? null,
+        limit: validatorLimit,
+        signers: null,
+      });
       checkGovernanceMessage(message, {
         height,
         params,

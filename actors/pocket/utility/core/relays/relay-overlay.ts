@@ -112,6 +112,11 @@ export class RelayOverlay {
     return [...this.#sessions.values()];
   }
 
+  /** The `prev_beacon` of this block's header. */
+  get parentBeacon(): Uint8Array {
+    return this.#view.beacon;
+  }
+
   rulesOf(session: SessionStart): RelayRules {
     return sessionRules(session, this.rules);
   }

@@ -36,10 +36,10 @@ export function reserve(state: BlockState, { application, amount }: Claim): void
 }
 
 /** At the end of a block, pays the proposer its share of the reward pool. */
-export function rewardProposer(state: BlockState, relays: RelayOverlay, proposer: string): void {
+export function rewardProposer(state: BlockState, relays: RelayOverlay, payee: string): void {
   const reward = state.pools.get(REWARDS) / relays.sessions.at(-1)!.blocks;
   state.pools.add(REWARDS, -reward);
-  state.accounts.add(proposer, reward, { reason: 'relay_reward' });
+  state.accounts.add(payee, reward, { reason: 'relay_reward' });
 }
 
 /** At the end of a block, settles due reports and claims. Reports go first, so they affect these claims. */
