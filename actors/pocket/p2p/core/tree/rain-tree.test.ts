@@ -128,6 +128,17 @@ describe('a member of a tree', () => {
     assert.equal(served().length, 4 * CHILDREN.length);
   });
 
+  it('forwards the next block of a leader that has two heights in a row, before it learns of the second', () => {
+    const { tree, wait, sent, served } = setUp();
+    tree.onView(1n, 0, ['leader', 'leader']);
+    for (const id of ['prepare', 'precommit', 'commit', 'decide', 'next prepare']) {
+      tree.receive('leader', announce(id));
+      tree.receive('parent', bodyOf(id));
+      wait(3 * STEP_MS);
+    }
+    assert.deepEqual([served().length, sent('want')], [5 * CHILDREN.length, []]);
+  });
+
   it("keeps 16 broadcasts and 4 early bodies under a flood, and among them the leader's", () => {
     const { tree, delivered, served, counted } = setUp();
     tree.receive('leader', announce('m'));

@@ -119,7 +119,9 @@ export class RainTree {
   /** Counts one message of a leader in this view. @returns false for another author, or beyond the limit */
   #spend(author: string): boolean {
     const spent = this.#spent.get(author) ?? 0;
-    if (!this.#leaders.includes(author) || spent >= MAX_PER_AUTHOR) return false;
+    // If it also leads the next height, that block can arrive before consensus reports the new view.
+    const turns = this.#leaders.filter((leader) => leader === author).length;
+    if (spent >= turns * MAX_PER_AUTHOR) return false;
     this.#spent.set(author, spent + 1);
     return true;
   }
