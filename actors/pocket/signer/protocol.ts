@@ -71,7 +71,7 @@ export const signerProtocol = defineProtocol('signer', {
     ),
     /**
      * Computes this validator's VRF proof (80 bytes, RFC 9381) for the leader election of a round. A proof is not a
-     * commitment, so it is not recorded.
+     * commitment, so it is not recorded. From protocol version 5, `parentHash` carries the epoch's seed.
      * @throws SORTITION_INVALID
      */
     prove: request<{ height: bigint; round: number; parentHash: Uint8Array }, { proof: Uint8Array }>(

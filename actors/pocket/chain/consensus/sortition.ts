@@ -49,9 +49,9 @@ export interface Candidate {
 /**
  * The VRF input for a round: the canonical encoding of domain, network, height, round and parent.
  *
- * The parent is known only one block ahead, so an attacker cannot identify future leaders early. Its proposer knows it
- * first and can grind: each attempt gives it another draw for the next height, at the cost of rebuilding the block.
- * @param election parentHash: 32 bytes, the hash of the block at height - 1
+ * Before protocol version 5, the parent's proposer can grind: each attempt gives it another draw for the next height,
+ * at the cost of rebuilding the block. From then on, the epoch's seed takes the parent's place.
+ * @param election parentHash: 32 bytes, the epoch's seed or the hash of the block at height - 1
  * @throws CodedError SORTITION_INVALID
  */
 export function electionInput(election: {

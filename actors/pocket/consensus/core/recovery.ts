@@ -16,6 +16,7 @@ type DerivedField =
   | 'selfHex'
   | 'voters'
   | 'validators'
+  | 'leaders'
   | 'isValidator'
   | 'tip'
   | 'verified'
@@ -66,7 +67,8 @@ export type RecoveryFailure = 'other_tip' | 'diverged' | 'record_ahead';
 
 /** Takes a checkpoint. It shares objects with the state, so encode it before the next input. */
 export function takeCheckpoint(s: State): Checkpoint {
-  const { settings, rules, selfHex, voters, validators, isValidator, tip, verified, due, out, ...journaled } = s;
+  const { settings, rules, selfHex, voters, validators, leaders, isValidator, tip, verified, due, out, ...journaled } =
+    s;
   const { verificationsBySender: proofs, forwarding, ...own } = journaled;
   const { lead, ownMessages: said, lastSignedPosition: place, ...rest } = s.view;
   const blocks = new Map([...s.blocks].map(([key, block]) => [key, bare(block)]));

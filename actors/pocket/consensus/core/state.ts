@@ -14,6 +14,7 @@ import type { TimerName } from './input.ts';
 import type { ForwardingState, ReceivedMessage } from './messages/forwarding-state.ts';
 import type { Rules, VerifiedQc } from './rules.ts';
 import type { Sync } from './sync/state.ts';
+import type { LeaderTables } from './voting/leader-tables.ts';
 
 /** Fixed for the lifetime of the actor. */
 export interface Settings {
@@ -157,6 +158,7 @@ export interface State {
   voters: ValidatorSet;
   /** The validator set of the current height. */
   validators: ValidatorSet;
+  leaders: LeaderTables;
   isValidator: boolean;
   /** Monotonic time, for measuring durations. Use `wallClockMs` for the wall-clock time. */
   nowMs: number;

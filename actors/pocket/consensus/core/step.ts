@@ -33,6 +33,7 @@ import { newSync } from './sync/state.ts';
 import { measureProgress, onSyncResponse, synchronize } from './sync/sync.ts';
 import { verifyCertificate } from './voting/certificates.ts';
 import { advanceLeader, onBlockBuilt } from './voting/leader.ts';
+import { buildLeaderTables } from './voting/leader-tables.ts';
 import {
   enterView,
   joinHigherRound,
@@ -90,12 +91,14 @@ export function initialState(start: Start, nowMs: number): State {
   const height = tip.height + 1n;
   const selfHex = toHex(settings.self);
   const validators = validatorSet(tip.validators);
+  const leaders = buildLeaderTables(tip, validators);
   return {
     settings,
     rules,
     selfHex,
     voters: validatorSet(tip.voters),
     validators,
+    leaders,
     isValidator: validators.byAddress(selfHex) !== undefined,
     nowMs,
     setBackMs: 0,
@@ -109,7 +112,7 @@ export function initialState(start: Start, nowMs: number): State {
     timers: new Map(),
     tip,
     height,
-    view: newView({ settings, validators, tip, selfHex, height, nowMs }, 0),
+    view: newView({ settings, validators, leaders, tip, selfHex, height, nowMs }, 0),
     prepareQc: null,
     lockedQc: null,
     decided: null,

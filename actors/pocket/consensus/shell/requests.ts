@@ -144,15 +144,11 @@ async function restore({ persistence }: Peers, id: number, ask: RestoreRequest):
   return { kind: 'stored', id };
 }
 
-/** @returns the validator set of the next height */
+/** @returns the terms of the next height */
 async function commit(peers: Peers, ask: Extract<CoreRequest, { kind: 'commit' }>, trace: string): Promise<NextHeight> {
   const { blockHash, commitQc } = ask;
-  const { validators, hasIbc, missedBlocks } = await peers.persistence.ask(
-    'commit',
-    { blockHash, commitQc },
-    { trace },
-  );
-  return { validators, hasIbc, missedBlocks };
+  const { height: _, ...next } = await peers.persistence.ask('commit', { blockHash, commitQc }, { trace });
+  return next;
 }
 
 /** The timeout for fetching the block of a round from one validator. After that, the next validator is asked. */

@@ -72,8 +72,14 @@ export function onCommitted(s: State, after: readonly DecidedBlock[], next: Next
   const voters = [...s.validators.list];
   const beacon = header.beacon && { beacon: beaconOf(header) };
   const tip = { height, blockHash: qc.blockHash, stateHash, timestamp_ms, commitQc, voters, ...beacon };
-  const { validators, hasIbc, missedBlocks } = next;
-  enterHeight(s, { ...tip, validators, ...(hasIbc && { hasIbc }), ...(missedBlocks && { missedBlocks }) });
+  const { validators, hasIbc, missedBlocks, epoch } = next;
+  enterHeight(s, {
+    ...tip,
+    validators,
+    ...(hasIbc && { hasIbc }),
+    ...(missedBlocks && { missedBlocks }),
+    ...(epoch && { epoch }),
+  });
 }
 
 export function onCommitFailed(s: State, code: string) {

@@ -10,7 +10,7 @@ import {
 } from '../../../chain/consensus/sortition.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { ask, canRequest, drop, report, type State } from '../state.ts';
-import { absentValidators, expectedLeader } from './schedule.ts';
+import { expectedLeader } from './schedule.ts';
 
 /**
  * Leader election (section 2.3 of the Pocket consensus specification). The genesis file selects the method.
@@ -54,8 +54,9 @@ export function applyProof(s: State, { address, proof }: ConsensusMessage) {
   if (s.settings.election === 'round_robin' || !proof || !validator || view.drawn.has(sender)) return;
   const output = s.rules.draw(validator, inputOf(s, view.round), proof);
   if (!output) return drop(s, 'proof_invalid');
-  const power = barredValidators(s).has(sender) ? 0n : validator.power;
-  const weight = candidateWeight(output, power, validators.totalPower, EXPECTED_CANDIDATES);
+  // The total includes those that have left the set, so leaving does not change anybody else's draw.
+  const total = s.leaders.current.draws?.totalWeight ?? validators.totalPower;
+  const weight = candidateWeight(output, stakeInDraw(s, sender), total, EXPECTED_CANDIDATES);
   view.drawn.set(sender, weight > 0 ? { address, value: candidateValue(output, weight) } : null);
   elect(s);
 }
@@ -64,14 +65,17 @@ export function applyProof(s: State, { address, proof }: ConsensusMessage) {
 export function candidatesWaitMs(s: State): number {
   const { view, settings, validators, nowMs } = s;
   if (settings.election === 'round_robin') return 0;
-  const accounted = new Set([...barredValidators(s), ...view.newRounds.map(({ address }) => toHex(address))]);
-  if (accounted.size >= validators.list.length) return 0;
-  return Math.max(0, (view.lead.quorumMs ?? nowMs) + CANDIDATES_WAIT_MS - nowMs);
+  const waitMs = (view.lead.quorumMs ?? nowMs) + CANDIDATES_WAIT_MS - nowMs;
+  const isAwaited = (hex: string): boolean => !view.drawn.has(hex) && stakeInDraw(s, hex) > 0n;
+  return waitMs > 0 && validators.list.some(({ address }) => isAwaited(toHex(address))) ? waitMs : 0;
 }
 
-/** The validators that cannot be candidates in this view. */
-function barredValidators(s: State): ReadonlySet<string> {
-  return s.view.round < FIRST_OPEN_ROUND ? absentValidators(s) : new Set();
+/** The stake with which a member of the set takes part in this view's sortition. With 0, it cannot be a candidate. */
+function stakeInDraw(s: State, hex: string): bigint {
+  const { draws, absent } = s.leaders.current;
+  const isBarred = s.view.round < FIRST_OPEN_ROUND ? absent.has(hex) : draws?.isOutgrown;
+  if (isBarred) return 0n;
+  return draws ? draws.weightOf(hex) : s.validators.byAddress(hex)!.power;
 }
 
 function elect(s: State) {
@@ -90,6 +94,7 @@ function inputOf(s: State, round: number): Uint8Array {
   return electionInput({ networkId: s.settings.networkId, ...drawOf(s), round });
 }
 
+/** With epochs, the seed takes the place of the parent's hash, which its proposer can choose. */
 function drawOf(s: State): { height: bigint; round: number; parentHash: Uint8Array } {
-  return { height: s.height, round: s.view.round, parentHash: s.tip.blockHash };
+  return { height: s.height, round: s.view.round, parentHash: s.leaders.current.draws?.seed ?? s.tip.blockHash };
 }

@@ -58,13 +58,15 @@ export function sendCommitVote(s: State, message: ConsensusMessage, informed: re
 }
 
 /**
- * A new validator set has other leaders than those that got the vote for the tip, so it is sent again.
+ * A new validator set or protocol version can have other leaders than those that got the vote for the tip, so it is
+ * sent again.
  * @param ownMessages this validator's messages in the view that it has left
+ * @param expected the validator that was expected to lead this height
  */
-export function redirectCommitVote(s: State, ownMessages: View['ownMessages']) {
+export function redirectCommitVote(s: State, ownMessages: View['ownMessages'], expected: Uint8Array) {
   const message = ownMessages.get(positionOf({ type: MESSAGE_VOTE, step: STEP_COMMIT }));
-  if (message?.height !== s.tip.height || s.validators === s.voters || s.settings.election === 'sortition') return;
-  sendToLeaders(s, message, []);
+  if (message?.height !== s.tip.height || s.settings.election === 'sortition') return;
+  if (s.validators !== s.voters || !equalBytes(expected, s.view.leader.address)) sendToLeaders(s, message, []);
 }
 
 function sendToLeaders(s: State, message: ConsensusMessage, informed: readonly Uint8Array[]) {

@@ -16,9 +16,10 @@ import {
 } from '../state.ts';
 import { pruneStatements } from './evidence.ts';
 import { pruneCommitVotes, redirectCommitVote } from './late-votes.ts';
+import { buildLeaderTables } from './leader-tables.ts';
 import { currentBudget, measureOwnBlock, nextBudget } from './link-budget.ts';
 import { isLeaderOnlyView } from './new-round.ts';
-import { firstLeader, proposalTimeMs } from './schedule.ts';
+import { expectedLeader, firstLeader, proposalTimeMs, type ScheduleState } from './schedule.ts';
 
 /** Each round is 50% longer than the one before. */
 const TIMEOUT_GROWTH = 1.5;
@@ -28,10 +29,7 @@ const PACE_ROOM = 2;
 const MAX_EXPONENT = 40;
 
 /** Creates the initial state of a view. */
-export function newView(
-  context: Pick<State, 'settings' | 'validators' | 'tip' | 'selfHex' | 'height' | 'nowMs'>,
-  round: number,
-): View {
+export function newView(context: ScheduleState & Pick<State, 'selfHex' | 'height' | 'nowMs'>, round: number): View {
   const { selfHex, height, nowMs } = context;
   const leader = firstLeader(context, height, round);
   return {
@@ -80,11 +78,13 @@ export function enterHeight(s: State, tip: Tip) {
   s.owesDecide = s.lastDecide === null && s.view.leads && s.view.certificates.has(STEP_COMMIT);
   const { ownMessages, round, proposals } = s.view;
   const isInStep = proposals.size > 0 && s.decided?.qc.round === round && tip.height === s.height && !s.catchup;
+  const expected = expectedLeader(s, s.height + 1n, 0);
   s.previousCommitQc = s.tip.commitQc;
   s.tip = tip;
   s.height = tip.height + 1n;
   s.voters = nextValidatorSet(s.validators, tip.voters);
   s.validators = nextValidatorSet(s.voters, tip.validators);
+  s.leaders = buildLeaderTables(tip, s.validators);
   s.isValidator = s.validators.byAddress(s.selfHex) !== undefined;
   s.prepareQc = null;
   s.lockedQc = null;
@@ -99,7 +99,7 @@ export function enterHeight(s: State, tip: Tip) {
   enterView(s, 0, 'height');
   s.view.started = !s.manual && s.catchup === null;
   s.view.isInStep = isInStep;
-  redirectCommitVote(s, ownMessages);
+  redirectCommitVote(s, ownMessages, expected.address);
 }
 
 /** Rebuilds `rounds` from the buffered messages of the new height, and drops messages from former validators. */

@@ -1,47 +1,61 @@
+import { beaconOf } from '../../../chain/blocks/beacon.ts';
 import { presentValidators } from '../../../chain/blocks/late-votes.ts';
 import { STEP_PREPARE } from '../../../chain/consensus/consensus.ts';
-import { ABSENT_AFTER_BLOCKS, scheduledLeader } from '../../../chain/consensus/leader-schedule.ts';
+import { drawLeader, epochSchedule } from '../../../chain/consensus/epoch-schedule.ts';
+import { scheduledLeader } from '../../../chain/consensus/leader-schedule.ts';
 import { weightedRoundRobin } from '../../../chain/consensus/sortition.ts';
 import { leaderOf, type Validator } from '../../../chain/consensus/validators.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
+import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
-import { getKnownBlock, type State } from '../state.ts';
+import { getKnownBlock, type KnownBlock, type State } from '../state.ts';
+import type { LeaderTable } from './leader-tables.ts';
 
 /** The leader schedule and the proposal times, under the tip's protocol version. */
 
-type ScheduleState = Pick<State, 'settings' | 'validators' | 'tip'>;
+export type ScheduleState = Pick<State, 'settings' | 'validators' | 'tip' | 'leaders'>;
 
-/**
- * The leader of a view before any sortition candidate is known.
- * @param absent hex addresses; by default, those that are absent at the current height
- */
-export function firstLeader(s: ScheduleState, height: bigint, round: number, absent = absentValidators(s)): Validator {
+/** The leader of a view before any sortition candidate is known. */
+export function firstLeader(s: ScheduleState, height: bigint, round: number, table = s.leaders.current): Validator {
   const { settings, validators, tip } = s;
-  if (tip.missedBlocks) return scheduledLeader(validators, absent, height, round);
+  if (table.draws) return drawLeader(table.draws, table.absent, height, round);
+  if (tip.missedBlocks) return scheduledLeader(validators, table.absent, height, round);
   if (settings.election === 'round_robin') return leaderOf(validators, height, round);
   const entries = validators.list.map((validator) => ({ ...validator, stake: validator.power }));
   return validators.byAddress(toHex(weightedRoundRobin(entries, height, round).address))!;
 }
 
-/** Like `firstLeader`, for this or a later height. It is exact at the next one, unless the set changes. */
+/** Like `firstLeader`, for this height or one of the next two. It is exact at the next one, unless the set changes. */
 export function expectedLeader(s: State, height: bigint, round: number): Validator {
-  return firstLeader(s, height, round, height > s.height ? absentAfterBlock(s) : absentValidators(s));
-}
-
-/** The hex addresses of the validators that have missed at least this many blocks. Empty before protocol version 4. */
-export function absentValidators({ tip }: ScheduleState, blocks = ABSENT_AFTER_BLOCKS): Set<string> {
-  const absent = tip.validators.filter((_, index) => (tip.missedBlocks?.[index] ?? 0) >= blocks);
-  return new Set(absent.map(({ address }) => toHex(address)));
+  if (height <= s.height) return firstLeader(s, height, round);
+  return firstLeader(s, height, round, height === s.height + 1n ? nextTable(s) : tableAfterNext(s));
 }
 
 /** The header of this height's block shows who will be absent after it, before the block is committed. */
-function absentAfterBlock(s: State): Set<string> {
-  const doubtful = absentValidators(s, ABSENT_AFTER_BLOCKS - 1);
-  if (doubtful.size === 0) return doubtful;
+function nextTable(s: State): LeaderTable {
+  const { next, doubtful, afterBlock } = s.leaders;
+  const found = doubtful.size > 0 && likelyBlock(s);
+  if (!found) return next;
+  if (afterBlock && equalBytes(afterBlock.hash, found.hash)) return afterBlock.table;
+  const present = nullIfInvalid(() => presentValidators(found.block.header));
+  const table = present ? { ...next, absent: new Set([...doubtful].filter((one) => !present.has(one))) } : next;
+  s.leaders.afterBlock = { hash: found.hash, table };
+  return table;
+}
+
+/** If the next block ends the epoch, the beacon of this height's block is the seed after it. */
+function tableAfterNext(s: State): LeaderTable {
+  const { epoch } = s.tip;
+  const table = nextTable(s);
+  if (epoch?.lastHeight !== s.height + 1n) return table;
+  const header = likelyBlock(s)?.block.header;
+  const seed = header && nullIfInvalid(() => beaconOf(header));
+  return seed ? { ...table, draws: epochSchedule({ seed, leaders: epoch.nextLeaders }, s.validators) } : table;
+}
+
+/** The block that is closest to being decided at this height. */
+function likelyBlock(s: State): KnownBlock | undefined {
   const hash = s.decided?.qc.blockHash ?? s.lockedQc?.qc.blockHash ?? s.view.proposals.get(STEP_PREPARE)?.blockHash;
-  const header = hash && getKnownBlock(s, hash)?.block.header;
-  const present = header && nullIfInvalid(() => presentValidators(header));
-  return present ? new Set([...doubtful].filter((address) => !present.has(address))) : absentValidators(s);
+  return hash && getKnownBlock(s, hash);
 }
 
 /**
