@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
+import { versionWithCommit } from '../runtime/version.ts';
 import { setOutputField, usageText } from './terminal/terminal.ts';
-import { versionWithCommit } from './version.ts';
 
 /** Flags that need no command to be loaded. */
 const VERSION = ['-V', '--version'];

@@ -3,13 +3,13 @@ import { loadConfig } from '../../config/load.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
 import { acquireLock } from '../../runtime/files/file-lock.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { version } from '../../runtime/version.ts';
 import { openNodeLog } from '../log/node-log.ts';
 import { warnAboutEnvironment } from '../process/environment-warnings.ts';
 import { onHangup } from '../process/hangup.ts';
 import { createReloader } from '../process/reload.ts';
 import { watchInterrupt } from '../process/signals.ts';
 import { EXIT_OK, reportError } from '../terminal/terminal.ts';
-import { version } from '../version.ts';
 
 /**
  * Runs a home's servicer, gateway or fisherman as this process. It reloads on SIGHUP, shuts down gracefully on other

@@ -2,11 +2,11 @@ import { dirname, resolve } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
 import { type ByronConfig, type ByronOverrides, loadByronConfig } from '../../../config/byron.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
+import { version } from '../../../runtime/version.ts';
 import type { Command } from '../../command.ts';
 import { runNodeProcess } from '../../process/node-process.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { usageError } from '../../terminal/terminal.ts';
-import { version } from '../../version.ts';
 import { byronEndpoints } from './endpoints.ts';
 
 export interface NodeFlags extends ByronOverrides {

@@ -14,11 +14,11 @@ import { completeLinks, linkedChains, Relayer } from '../../../actors/pocket/ibc
 import { type IbcConfig, loadIbcConfig } from '../../../config/ibc.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import { version } from '../../../runtime/version.ts';
 import { openNodeLog } from '../../log/node-log.ts';
 import { onHangup } from '../../process/hangup.ts';
 import { ShutdownTrigger } from '../../process/shutdown.ts';
 import { EXIT_OK, print, printJson, reportError } from '../../terminal/terminal.ts';
-import { version } from '../../version.ts';
 import { withChains } from './link.ts';
 
 /** Runs the supervised relayer as this process, until a signal or its parent stops it. SIGHUP reopens the log. */

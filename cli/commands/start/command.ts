@@ -1,10 +1,10 @@
 import { Option } from 'commander';
+import { version } from '../../../runtime/version.ts';
 import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { runNodeProcess } from '../../process/node-process.ts';
 import { pocketNode } from '../../process/pocket-node.ts';
 import { usageError } from '../../terminal/terminal.ts';
-import { version } from '../../version.ts';
 import { isInMaintenance, MAINTENANCE_VARIABLE, stopForMaintenance, waitInMaintenance } from './maintenance.ts';
 
 interface Flags extends TargetFlags {

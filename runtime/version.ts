@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { buildCommit } from '../runtime/build-commit.ts';
+import { buildCommit } from './build-commit.ts';
 
 /** The version of this software, from the package.json above this file (two directories up when compiled). */
 export function version(): string {
