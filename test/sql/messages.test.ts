@@ -54,6 +54,6 @@ test('SQL decodes every field of every message type', async () => {
     const [fields, json] = sampleOf(schema);
     const [row] =
       await sql`select message_json(${schema.typeName}, ${toBinary(schema, create(schema, fields))}) as json`;
-    assert.deepEqual(row!.json, json, `${schema.typeName} needs a migration that replaces message_json`);
+    assert.deepEqual(row!.json, json, `${schema.typeName} is not decoded: see io/schema/message-formats.ts`);
   }
 });

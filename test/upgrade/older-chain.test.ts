@@ -18,6 +18,7 @@ import { exportChain } from '../../actors/pocket/persistence/io/genesis/export-c
 import { MIGRATIONS } from '../../actors/pocket/persistence/io/migrations/index.ts';
 import { checkChain } from '../../actors/pocket/persistence/io/repair/check-chain.ts';
 import { rollBack } from '../../actors/pocket/persistence/io/repair/rollback.ts';
+import { DEFINITIONS_SQL } from '../../actors/pocket/persistence/io/schema/index.ts';
 import { migrateSchema, openDatabase, withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
 import { connect, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { healthyPeers, startNode } from '../../actors/pocket/rpc/testing/node.ts';
@@ -331,6 +332,7 @@ test('migrations after 0.5.0 scan no table of a long chain, because SQL readers 
     select n, sha256(int8send(n)), '', '', '', '', n, 0, 0 from generate_series(100, ${LONG_CHAIN_BLOCKS}::bigint) n`;
   await sql.unsafe('begin; set local enable_seqscan = off');
   for (const migration of MIGRATIONS.slice(SCHEMA_OF_0_5)) await sql.unsafe(migration.sql);
+  await sql.unsafe(DEFINITIONS_SQL);
   const scanned = await sql`
     select relname from pg_stat_xact_user_tables
     where case when relname = 'block' then seq_tup_read + idx_tup_fetch > ${LONG_CHAIN_BLOCKS / 2}

@@ -52,7 +52,7 @@ export const PERSISTENCE_ERRORS = {
   DATABASE_DIVERGED:
     'The last block in the database is not the one the node committed, for example after a failover. The node reloads and syncs.',
   DATABASE_SCHEMA_IN_USE:
-    'A migration must drop a table that your own view, function or foreign key uses. Drop or rewrite that object.',
+    'A migration must drop a table that your own view, function or foreign key uses, or your object has the name of a new view or function. Drop, rewrite or rename it.',
   DATABASE_SCHEMA_MISPLACED: 'The configured schema is empty, but an earlier version wrote a chain into schema public.',
   DATABASE_SCHEMA_NEWER: 'The schema was written by a newer version of Potoroo.',
   DATABASE_SCHEMA_OLDER:

@@ -245,8 +245,8 @@ test('a reader keeps its access when a migration re-creates objects, and gets th
     create function notes_at(at bigint) returns setof text language sql stable begin atomic select text from note; end;
     drop view v_features; create view v_features as select * from notes_at(0)`;
   const migrations = [...MIGRATIONS, { version: MIGRATIONS.length + 1, name: 'later', sql }];
-  const options = { schema, deadlineMs: Number.POSITIVE_INFINITY, log: silent, migrations };
-  await withDatabase(server.url, schema, (database) => migrate(database, options));
+  const options = { schema, deadlineMs: Number.POSITIVE_INFINITY, log: silent };
+  await withDatabase(server.url, schema, (database) => migrate(database, options, { migrations }));
   assert.deepEqual(await rowsOf('select *, (select latest from v_extent) from v_features, notes_at(1) n', early), [
     `new new ${BLOCKS}`,
   ]);

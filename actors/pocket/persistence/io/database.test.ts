@@ -76,17 +76,17 @@ describe('database', () => {
     const sql = server.connect('twice');
     assert.equal((await sql`select * from migration`).length, MIGRATIONS.length);
     const next = { version: MIGRATIONS.length + 1, name: 'next', sql: 'create table added (id int)' };
-    await migrate(one, { ...options, migrations: [...MIGRATIONS, next] });
+    await migrate(one, options, { migrations: [...MIGRATIONS, next] });
     assert.equal((await sql`select * from added`).length, 0);
     await assert.rejects(migrate(other, options), { code: 'DATABASE_SCHEMA_NEWER' });
     const changed = [...MIGRATIONS, { ...next, sql: 'create table other (id int)' }];
-    await assert.rejects(migrate(other, { ...options, migrations: changed }), { code: 'DATABASE_SCHEMA_CHANGED' });
+    await assert.rejects(migrate(other, options, { migrations: changed }), { code: 'DATABASE_SCHEMA_CHANGED' });
     const broken = [
       ...MIGRATIONS,
       next,
       { version: next.version + 1, name: 'broken', sql: 'create table half (id int); no' },
     ];
-    await assert.rejects(migrate(one, { ...options, migrations: broken }));
+    await assert.rejects(migrate(one, options, { migrations: broken }));
     assert.equal((await sql`select to_regclass('half') as half`)[0]?.half, null);
   });
 

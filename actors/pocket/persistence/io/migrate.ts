@@ -1,13 +1,15 @@
-import { createHash } from 'node:crypto';
 import type { Logger } from 'pino';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { QUERY_CANCELED } from '../../../../runtime/postgres/errors.ts';
+import { version as softwareVersion } from '../../../../runtime/version.ts';
 import type { Database, Transaction } from './database.ts';
 import { transactionWithLockRetries } from './migration-locks.ts';
 import { MIGRATIONS } from './migrations/index.ts';
-import type { Migration } from './migrations/migration.ts';
+import { checksumOf, type Migration } from './migrations/migration.ts';
 import type { Sql } from './pool.ts';
 import { withReaderSchemaRebuilt } from './reader/reader-schema.ts';
+import { applyDefinitions, type Definitions, hasDefinitions } from './schema/apply.ts';
+import { DEFINITIONS_SQL } from './schema/index.ts';
 import { lockSchema } from './schema-lock.ts';
 
 /** Required settings that a session cannot change. */
@@ -41,6 +43,12 @@ export interface AppliedMigration {
   readonly checksum: string;
 }
 
+/** The schema of one release. Up to 0.6.0, the migrations also defined the views and functions. */
+export interface SchemaTarget {
+  readonly migrations: readonly Migration[];
+  readonly definitions?: Definitions;
+}
+
 /** What earlier transactions of one run have done and found. */
 interface Run {
   readonly schema: string;
@@ -51,21 +59,20 @@ interface Run {
 
 /**
  * Brings the schema to the version of this program, one node at a time. Migrations share a transaction, unless one has
- * stored rows to convert or turns out to be slow.
+ * stored rows to convert or turns out to be slow. The views and functions are replaced in the last transaction.
  * @throws DATABASE_SCHEMA_NEWER, DATABASE_SCHEMA_CHANGED, DATABASE_SCHEMA_IN_USE, DATABASE_SCHEMA_MISPLACED,
  * DATABASE_SETTING
  */
 export async function migrate(
   database: Database,
-  options: { schema: string; deadlineMs: number; log: Logger; migrations?: readonly Migration[] },
+  options: { schema: string; deadlineMs: number; log: Logger },
+  target: SchemaTarget = { migrations: MIGRATIONS, definitions: { release: softwareVersion(), sql: DEFINITIONS_SQL } },
 ): Promise<void> {
-  const { schema, log, migrations = MIGRATIONS } = options;
+  const { schema, log } = options;
   const run: Run = { schema, log, prepared: new Set(), slow: new Set() };
   for (let { deadlineMs } = options; ; deadlineMs = Number.POSITIVE_INFINITY) {
     try {
-      const next = await transactionWithLockRetries(database, { deadlineMs, log }, (tx) =>
-        applyBatch(tx, migrations, run),
-      );
+      const next = await transactionWithLockRetries(database, { deadlineMs, log }, (tx) => applyBatch(tx, target, run));
       if (next === undefined) return;
       if (!run.prepared.has(next)) await next.prepare?.(database, log);
       run.prepared.add(next);
@@ -77,7 +84,8 @@ export async function migrate(
 }
 
 /**
- * Builds an empty schema as another database had it, in the caller's transaction.
+ * Builds an empty schema as another database had it, in the caller's transaction. The release that opens it applies its
+ * own views and functions.
  * @throws DATABASE_SCHEMA_NEWER, DATABASE_SCHEMA_CHANGED, DATABASE_NOT_EMPTY, DATABASE_SETTING
  */
 export async function createSchemaLike(
@@ -107,7 +115,11 @@ class SlowMigration extends Error {
 }
 
 /** Applies the pending migrations that can share a transaction. @returns the first one that is left */
-async function applyBatch(tx: Transaction, migrations: readonly Migration[], run: Run): Promise<Migration | undefined> {
+async function applyBatch(
+  tx: Transaction,
+  { migrations, definitions }: SchemaTarget,
+  run: Run,
+): Promise<Migration | undefined> {
   const { schema, log, prepared, slow } = run;
   const applied = await openSchema(tx, schema);
   check(applied, migrations, schema);
@@ -120,13 +132,20 @@ async function applyBatch(tx: Transaction, migrations: readonly Migration[], run
       (index > 0 && (slow.has(migration) || slow.has(pending[0]!))),
   );
   const batch = end < 0 ? pending : pending.slice(0, end);
-  if (batch.length === 0) return pending[0];
+  const next = pending[batch.length];
+  // After a migration they are applied even if they are unchanged, because it may have dropped some to alter a table.
+  const needsDefinitions =
+    definitions !== undefined &&
+    next === undefined &&
+    (batch.length > 0 || !(await hasDefinitions(tx, definitions, schema)));
+  if (batch.length === 0 && !needsDefinitions) return next;
   await withReaderSchemaRebuilt(tx, schema, async () => {
     for (const migration of batch) {
       await (isNew || slow.has(migration) ? apply(tx, migration, log) : applyQuickly(tx, migration, log));
     }
+    if (needsDefinitions) await applyDefinitions(tx, definitions, log);
   });
-  return pending[batch.length];
+  return next;
 }
 
 /** @throws SlowMigration */
@@ -207,7 +226,7 @@ function check(applied: readonly AppliedMigration[], migrations: readonly Migrat
   }
   for (const [index, { version, checksum }] of applied.entries()) {
     const migration = migrations[index];
-    if (migration?.version === version && checksumOf(migration) === checksum) continue;
+    if (migration?.version === version && checksumOf(migration.sql) === checksum) continue;
     throw new CodedError(
       'DATABASE_SCHEMA_CHANGED',
       `schema ${schema} was built with a different migration ${version}, ` +
@@ -230,9 +249,5 @@ async function apply(tx: Transaction, migration: Migration, log: Logger): Promis
   }
   await tx()`
     insert into migration (version, name, checksum)
-    values (${migration.version}, ${migration.name}, ${checksumOf(migration)})`;
-}
-
-function checksumOf(migration: Migration): string {
-  return createHash('sha256').update(migration.sql).digest('hex');
+    values (${migration.version}, ${migration.name}, ${checksumOf(migration.sql)})`;
 }

@@ -16,7 +16,7 @@ const server = await suiteServer();
 async function run(schema: string, statements: readonly string[], log = silent): Promise<void> {
   const migrations = statements.map((sql, index): Migration => ({ version: index + 1, name: 'test', sql }));
   const database = new Database({ url: server.url, schema, poolSize: 2, clock: systemClock, log, onRetry() {} });
-  await migrate(database, { schema, deadlineMs: Infinity, log, migrations }).finally(() => database.close());
+  await migrate(database, { schema, deadlineMs: Infinity, log }, { migrations }).finally(() => database.close());
 }
 
 test('a migration names the session that it waits for, lets other readers pass, and finishes when that session does', async () => {

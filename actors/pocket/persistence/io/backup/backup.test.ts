@@ -40,7 +40,8 @@ describe('backups', () => {
   });
 
   it("restore every row of the node's tables, and name the operator's that they leave out", async () => {
-    const tables = await sql`select tablename from pg_tables where schemaname = 'potoroo' and tablename <> 'migration'`;
+    const tables =
+      await sql`select tablename from pg_tables where schemaname = 'potoroo' and tablename not in ('migration', 'definitions')`;
     await sql.unsafe('create table mine (id int); create table "My notes" ("a,b" int)');
     await actor.stop();
     const directory = join(server.home, 'tables');

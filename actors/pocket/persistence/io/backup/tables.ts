@@ -9,13 +9,15 @@ export interface TableLayout {
 
 /**
  * The tables that may be the node's, at the version that the schema has. They come from the catalog, so that none is
- * missed. An operator's table is among them unless another role owns it or its names need quotes.
+ * missed. An operator's table is among them unless another role owns it or its names need quotes. The two tables
+ * that describe the schema are not, because a restore builds the schema again.
  */
 export async function listTables(sql: Sql): Promise<TableLayout[]> {
   const rows = await sql<{ name: string; columns: string }[]>`
     select c.relname as name, string_agg(a.attname, ',' order by a.attnum) as columns
     from pg_class m join pg_class c using (relnamespace, relowner) join pg_attribute a on a.attrelid = c.oid
-    where m.oid = 'migration'::regclass and c.oid <> m.oid and c.relkind in ('r', 'p') and not c.relispartition
+    where m.oid = 'migration'::regclass and c.relname not in ('migration', 'definitions')
+      and c.relkind in ('r', 'p') and not c.relispartition
       and a.attnum > 0 and not a.attisdropped and a.attgenerated = ''
     group by 1 having bool_and(c.relname ~ ${IDENTIFIER.source} and a.attname ~ ${IDENTIFIER.source}) order by 1`;
   return rows.map(({ name, columns }) => ({ name, columns: columns.split(',') }));

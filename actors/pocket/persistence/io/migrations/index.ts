@@ -25,6 +25,7 @@ import { memos } from './024-memos.ts';
 import { messages } from './025-messages.ts';
 import { accountHistory } from './026-account-history.ts';
 import { sqlRows } from './027-sql-rows.ts';
+import { definitions } from './028-definitions.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -56,4 +57,5 @@ export const MIGRATIONS: readonly Migration[] = [
   messages,
   accountHistory,
   sqlRows,
+  definitions,
 ];

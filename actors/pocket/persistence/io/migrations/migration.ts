@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import type { Logger } from 'pino';
 import type { Database } from '../database.ts';
 
@@ -13,4 +14,8 @@ export interface Migration {
   readonly sql: string;
   /** Converts stored rows before `sql` runs, in transactions of its own. It continues where an earlier run stopped. */
   prepare?(database: Database, log: Logger): Promise<void>;
+}
+
+export function checksumOf(sql: string): string {
+  return createHash('sha256').update(sql).digest('hex');
 }

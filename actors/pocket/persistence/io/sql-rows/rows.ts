@@ -1,7 +1,8 @@
 import type { Transaction } from '../database.ts';
 import { isLockTimeout } from '../database-errors.ts';
-import { SEND } from '../migrations/026-account-history.ts';
 import type { Sql } from '../pool.ts';
+import { SEND } from '../schema/fragments.ts';
+import { type ViewSource, viewsOn } from '../schema/switched-views.ts';
 import { Statement } from '../sql/statement.ts';
 
 /**
@@ -16,14 +17,6 @@ const STEP_TRANSACTIONS = 5_000;
 const STEP_BLOCKS = 2_000;
 /** New queries of a view wait this long at most while it is switched. */
 const SWITCH_WAIT_MS = 50;
-
-/** The public views, and the names of their sources without the ending `_pages` or `_rows`. */
-const SOURCES = {
-  v_transactions: 'transaction',
-  v_account_transactions: 'account_transaction',
-  v_balance_changes: 'balance_change',
-  v_accounts: 'account',
-} as const;
 
 /** The rows of `tx_row`, from the pages. */
 const TRANSACTIONS = `
@@ -119,12 +112,9 @@ export function dropRows(sql: Sql): Promise<boolean> {
 }
 
 /** The statements of one message are one transaction. A replaced view keeps its grants, and what depends on it. */
-async function switchViews(sql: Sql, source: 'pages' | 'rows', statements: string): Promise<boolean> {
-  const views = Object.entries(SOURCES).map(
-    ([view, name]) => `create or replace view ${view} as select * from ${name}_${source};`,
-  );
+async function switchViews(sql: Sql, source: ViewSource, statements: string): Promise<boolean> {
   try {
-    await sql.unsafe(`set local lock_timeout = ${SWITCH_WAIT_MS}; ${views.join(' ')} ${statements}`);
+    await sql.unsafe(`set local lock_timeout = ${SWITCH_WAIT_MS}; ${viewsOn(source)} ${statements}`);
     return true;
   } catch (error) {
     if (isLockTimeout(error)) return false;

@@ -1,0 +1,35 @@
+/** Blocks, and the range of heights that the node has. */
+export const BLOCKS = `
+create or replace view v_blocks as
+  select height, encode(hash, 'hex') as hash, encode(state_hash, 'hex') as state_hash,
+    encode(parent_hash, 'hex') as parent_hash, encode(proposer, 'hex') as proposer,
+    to_timestamp(timestamp_ms / 1000.0) as time, timestamp_ms, transactions, size_bytes, header, commit_qc,
+    encode(beacon, 'hex') as beacon
+  from block;
+
+create or replace function block_by_hash(block_hash text) returns setof v_blocks language sql stable begin atomic
+  select v.* from v_blocks v where v.height = (select b.height from block b where b.hash = decode(block_hash, 'hex'));
+end;
+
+create or replace view v_extent as
+  select coalesce(b.height, 0) as state_from, coalesce(b.height + 1, 0) as blocks_from, t.height as latest
+  from (select max(height) as height from block) t left join beginning b on true;
+
+create or replace view v_retention as
+  select e.state_from > 0 as pruned, e.*, coalesce((select not pruned from beginning), false) as from_snapshot from v_extent e;
+
+create or replace function raise_pruned(height bigint, first bigint) returns boolean language plpgsql stable parallel safe
+  set search_path = pg_catalog as $$
+begin
+  raise exception using errcode = 'PT410', message = format(
+    'HEIGHT_PRUNED: height %s is pruned: this node has data from height %s on. Use an archive node', height, first);
+end $$;
+
+-- True, or an error. As part of a query they see its snapshot, so pruning cannot come between the check and the read.
+-- They run as their owner, so that existing readers need no new grants.
+create or replace function require_state(wanted bigint) returns boolean language sql stable parallel safe security definer
+  return coalesce((select raise_pruned(wanted, b.height) from beginning b where wanted < b.height), true);
+
+create or replace function require_block(wanted bigint) returns boolean language sql stable parallel safe security definer
+  return coalesce((select raise_pruned(wanted, b.height + 1) from beginning b where wanted <= b.height), true);
+`;

@@ -1,0 +1,23 @@
+import { ACTOR_TYPE_NAMES } from '../../../chain/state/actor.ts';
+
+/** The greatest `bigint`. */
+export const ANY_HEIGHT = '9223372036854775807';
+export const TIP = '(select max(b.height) from block b)';
+export const SEND = `'utility.MessageSend'`;
+
+/** The names of the actor types. An SQL array counts from 1, as they do. */
+export const ACTOR_TYPES = `array['${ACTOR_TYPE_NAMES.slice(1).join(`', '`)}']`;
+
+export const hex = (column: string): string => `encode(${column}, 'hex')`;
+
+export const timeAt = (height: string): string => `(select b.time from v_blocks b where b.height = ${height})`;
+
+/** The key of a hex address in the packed index. */
+export const addressKey = (address: string): string => `'\\x01'::bytea || decode(${address}, 'hex')`;
+
+/** The body of a function that fails if the node no longer has the state of its parameter `at`. */
+export const unlessPruned = (query: string): string => `select * from (${query}) kept where require_state(at)`;
+
+/** The heights `h` above one of the columns of `sql_rows`. */
+export const heightsAbove = (column: string): string =>
+  `heights_between((select ${column} + 1 from sql_rows), (select max(height) from block)) h`;

@@ -1,0 +1,32 @@
+import { ACCOUNT_HISTORY } from './account-history.ts';
+import { ACTORS } from './actors.ts';
+import { BALANCES } from './balances.ts';
+import { BLOCKS } from './blocks.ts';
+import { FEES } from './fees.ts';
+import { GOVERNANCE } from './governance.ts';
+import { GROUPS } from './groups.ts';
+import { IBC } from './ibc.ts';
+import { MESSAGES } from './messages.ts';
+import { PAGES } from './pages.ts';
+import { RELAYS } from './relays.ts';
+import { STATE_VALUES } from './state-values.ts';
+import { TRANSACTION_PAGES } from './transaction-pages.ts';
+import { TRANSACTIONS } from './transactions.ts';
+
+/** The statements that create or replace all views and functions. Each uses only tables and what stands before it. */
+export const DEFINITIONS_SQL: string = [
+  BLOCKS,
+  PAGES,
+  GOVERNANCE,
+  MESSAGES,
+  FEES,
+  TRANSACTION_PAGES,
+  TRANSACTIONS,
+  BALANCES,
+  ACCOUNT_HISTORY,
+  ACTORS,
+  STATE_VALUES,
+  RELAYS,
+  GROUPS,
+  IBC,
+].join('');
