@@ -17,6 +17,7 @@ const NAMES: Readonly<Record<string, string>> = {
   DoubleSign: 'Double-sign evidence',
   FalseCheckpoint: 'False-checkpoint evidence',
   ChangeParameter: 'Parameter change',
+  Owners: 'Change of all owners',
   Upgrade: 'Protocol upgrade',
   Feature: 'Feature switch',
   DaoTreasury: 'DAO treasury',

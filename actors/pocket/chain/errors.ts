@@ -104,6 +104,8 @@ export const CHAIN_ERRORS = {
     'The next block needs a protocol version or feature that this software lacks. Install a release that has it.',
   HALT_HEIGHT_REACHED: 'The node has committed the block of its halt height and shuts down. The exit code is 0.',
   NOT_OWNER: 'The signer does not own the parameter, or is not acl_owner. The built-in default owner can never govern.',
+  KEY_PROOF_INVALID:
+    "The key proof of a validator's stake is malformed, or is needed and is missing, expired or wrong.",
   PARAM_UNKNOWN: 'The network has no parameter of this name.',
   PARAM_VALUE_INVALID: 'The value has the wrong type or is out of range. The message gives the range.',
   PARAM_CONFLICT:

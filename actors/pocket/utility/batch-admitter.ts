@@ -61,6 +61,10 @@ export class BatchAdmitter {
     await this.#verifier.decode(batch, refuse);
     admission.precheck(mempoolSync.rules, mempoolSync.nextHeight);
     for (const index of await this.#verifier.findForged(batch, admission.remaining())) refuse(index, FORGED);
+    if (source !== 'journal') {
+      const { rules, nextHeight } = mempoolSync;
+      await this.#verifier.verifyKeyProofs(batch, admission.remainingOthers(), rules, nextHeight, refuse);
+    }
     if (admission.codes.includes(RESULT_OK)) {
       await mempoolSync.withTip(batch, admission.remainingOthers(), {
         prepare: async ({ validators, relays }) => {

@@ -9,11 +9,13 @@ import { toHex } from '../chain/encoding/hex.ts';
 import { verifyCheckpointVote } from '../chain/ibc/checkpoint-vote.ts';
 import type { Actor } from '../chain/state/actor.ts';
 import { verifyEvidence } from '../chain/transactions/evidence.ts';
-import { isEvidence } from '../chain/transactions/message-kinds.ts';
+import { needsKeyProof, requireKeyProof } from '../chain/transactions/key-proof.ts';
+import { effectiveMessage, isEvidence } from '../chain/transactions/message-kinds.ts';
 import { offenceOf } from '../chain/transactions/messages.ts';
 import { TransactionBatch } from './core/batch/transaction-batch.ts';
 import type { RelayOverlay } from './core/relays/relay-overlay.ts';
 import { preverifyRecord } from './core/relays/submissions.ts';
+import type { LedgerRules } from './core/rules.ts';
 import type { UtilityMetrics } from './metrics.ts';
 
 /** Work on decoded transactions before the thread yields, in single signature verifications of 80 µs: about 3 ms. */
@@ -115,6 +117,26 @@ export class Verifier {
       this.#count(1, prepared.isProven ? 0 : 1);
       const message = `A signature in evidence ${prepared.hashHex} was not made by the accused validator.`;
       if (!prepared.isProven) refuse(index, new CodedError('EVIDENCE_SIGNATURE_INVALID', message));
+      return 2;
+    });
+  }
+
+  /** Refuses the stakes, also proposed ones, that would fail at this height for their key proof. */
+  verifyKeyProofs(
+    batch: TransactionBatch,
+    indexes: readonly number[],
+    { params, networkId }: LedgerRules,
+    height: bigint,
+    refuse: Refuse,
+  ): Promise<void> {
+    return this.#forEachSliced(indexes, (index) => {
+      const message = effectiveMessage(batch.decode(index).transaction.message);
+      if (message.type !== 'utility.MessageStake' || !needsKeyProof(message, params)) return 0;
+      try {
+        requireKeyProof(message, networkId, height);
+      } catch (error) {
+        refuse(index, error);
+      }
       return 2;
     });
   }

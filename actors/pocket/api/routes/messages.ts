@@ -28,6 +28,8 @@ const ofStake = z.strictObject({
   public_key: hex('Public key of the operator, 32 bytes.'),
   output_address: hex('Address that receives the stake after unstaking.'),
   ...stakeFields,
+  key_proof: hex("Validators only: the key's consent to this stake, 64 bytes.").optional(),
+  key_proof_height: z.int().optional().describe('The last height at which key_proof is valid.'),
 });
 const ofEditStake = z.strictObject({ address: hex('The actor.'), ...stakeFields });
 const onActor = z.strictObject({ actor_type: actorType, address: hex('The actor.'), signer });
@@ -73,6 +75,7 @@ const ofFalseCheckpoint = z.strictObject({
 
 const governanceMessages = [
   z.strictObject({ parameter_name: z.string(), parameter_value: z.string(), signer: z.string() }),
+  z.strictObject({ owner: hex('The new owner of everything.'), signer }),
   z.strictObject({ version: z.int(), height: z.int().describe('0 cancels.'), signer: z.string() }),
   z.strictObject({
     feature: z.string(),
@@ -175,7 +178,7 @@ export const knownMessage = z
     ...groupMessages,
   ])
   .describe(
-    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageService; MessageRevenueShare; MessageReport; MessageReportProof; MessageDoubleSign; MessageFalseCheckpoint; MessageChangeParameter; MessageUpgrade; MessageFeature; MessageDaoTreasury; MessageIbc; MessageTransfer; MessageVoucherSend; MessageRateLimit; MessageGroupCreate; MessageGroupUpdate; MessageGroupPropose, MessageGroupApprove, MessageGroupRevoke, MessageGroupExecute.',
+    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageService; MessageRevenueShare; MessageReport; MessageReportProof; MessageDoubleSign; MessageFalseCheckpoint; MessageChangeParameter; MessageOwners; MessageUpgrade; MessageFeature; MessageDaoTreasury; MessageIbc; MessageTransfer; MessageVoucherSend; MessageRateLimit; MessageGroupCreate; MessageGroupUpdate; MessageGroupPropose, MessageGroupApprove, MessageGroupRevoke, MessageGroupExecute.',
   );
 export type TxMessage = z.infer<typeof knownMessage>;
 

@@ -10,7 +10,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file governance.proto.
  */
 export const file_governance: GenFile = /*@__PURE__*/
-  fileDesc("ChBnb3Zlcm5hbmNlLnByb3RvEgd1dGlsaXR5IkUKFk1lc3NhZ2VDaGFuZ2VQYXJhbWV0ZXISDgoGc2lnbmVyGAEgASgMEgwKBG5hbWUYAyABKAkSDQoFdmFsdWUYBSABKAkiQQoOTWVzc2FnZVVwZ3JhZGUSDgoGc2lnbmVyGAEgASgMEg8KB3ZlcnNpb24YAiABKA0SDgoGaGVpZ2h0GAMgASgEIk8KDk1lc3NhZ2VGZWF0dXJlEg4KBnNpZ25lchgBIAEoDBIMCgRuYW1lGAIgASgJEg8KB2VuYWJsZWQYAyABKAgSDgoGaGVpZ2h0GAQgASgEIlgKEk1lc3NhZ2VEYW9UcmVhc3VyeRIOCgZzaWduZXIYASABKAwSDgoGYWN0aW9uGAIgASgJEhIKCnRvX2FkZHJlc3MYAyABKAwSDgoGYW1vdW50GAQgASgJYgZwcm90bzM");
+  fileDesc("ChBnb3Zlcm5hbmNlLnByb3RvEgd1dGlsaXR5IkUKFk1lc3NhZ2VDaGFuZ2VQYXJhbWV0ZXISDgoGc2lnbmVyGAEgASgMEgwKBG5hbWUYAyABKAkSDQoFdmFsdWUYBSABKAkiQQoOTWVzc2FnZVVwZ3JhZGUSDgoGc2lnbmVyGAEgASgMEg8KB3ZlcnNpb24YAiABKA0SDgoGaGVpZ2h0GAMgASgEIk8KDk1lc3NhZ2VGZWF0dXJlEg4KBnNpZ25lchgBIAEoDBIMCgRuYW1lGAIgASgJEg8KB2VuYWJsZWQYAyABKAgSDgoGaGVpZ2h0GAQgASgEIlgKEk1lc3NhZ2VEYW9UcmVhc3VyeRIOCgZzaWduZXIYASABKAwSDgoGYWN0aW9uGAIgASgJEhIKCnRvX2FkZHJlc3MYAyABKAwSDgoGYW1vdW50GAQgASgJIi4KDU1lc3NhZ2VPd25lcnMSDgoGc2lnbmVyGAEgASgMEg0KBW93bmVyGAIgASgMYgZwcm90bzM");
 
 /**
  * Fields 2 (owner) and 4 (a typed value) of the published message are not used: the state knows the owner and the type.
@@ -141,4 +141,28 @@ export type MessageDaoTreasury = Message<"utility.MessageDaoTreasury"> & {
  */
 export const MessageDaoTreasurySchema: GenMessage<MessageDaoTreasury> = /*@__PURE__*/
   messageDesc(file_governance, 3);
+
+/**
+ * Sets every owner. It needs protocol version 5.
+ *
+ * @generated from message utility.MessageOwners
+ */
+export type MessageOwners = Message<"utility.MessageOwners"> & {
+  /**
+   * @generated from field: bytes signer = 1;
+   */
+  signer: Uint8Array;
+
+  /**
+   * @generated from field: bytes owner = 2;
+   */
+  owner: Uint8Array;
+};
+
+/**
+ * Describes the message utility.MessageOwners.
+ * Use `create(MessageOwnersSchema)` to create a new message.
+ */
+export const MessageOwnersSchema: GenMessage<MessageOwners> = /*@__PURE__*/
+  messageDesc(file_governance, 4);
 

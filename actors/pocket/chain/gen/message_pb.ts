@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file message.proto.
  */
 export const file_message: GenFile = /*@__PURE__*/
-  fileDesc("Cg1tZXNzYWdlLnByb3RvEgd1dGlsaXR5IkcKC01lc3NhZ2VTZW5kEhQKDGZyb21fYWRkcmVzcxgBIAEoDBISCgp0b19hZGRyZXNzGAIgASgMEg4KBmFtb3VudBgDIAEoCSKlAQoMTWVzc2FnZVN0YWtlEhIKCmFjdG9yX3R5cGUYASABKA0SEgoKcHVibGljX2tleRgCIAEoDBIOCgZjaGFpbnMYAyADKAkSDgoGYW1vdW50GAQgASgJEhMKC3NlcnZpY2VfdXJsGAUgASgJEhYKDm91dHB1dF9hZGRyZXNzGAYgASgMEg4KBnNpZ25lchgHIAEoDBIQCghnZW9fem9uZRgIIAEoCSKOAQoQTWVzc2FnZUVkaXRTdGFrZRISCgphY3Rvcl90eXBlGAEgASgNEg8KB2FkZHJlc3MYAiABKAwSDgoGY2hhaW5zGAMgAygJEg4KBmFtb3VudBgEIAEoCRITCgtzZXJ2aWNlX3VybBgFIAEoCRIOCgZzaWduZXIYBiABKAwSEAoIZ2VvX3pvbmUYByABKAkiRQoOTWVzc2FnZVVuc3Rha2USEgoKYWN0b3JfdHlwZRgBIAEoDRIPCgdhZGRyZXNzGAIgASgMEg4KBnNpZ25lchgDIAEoDCJDCgxNZXNzYWdlUGF1c2USEgoKYWN0b3JfdHlwZRgBIAEoDRIPCgdhZGRyZXNzGAIgASgMEg4KBnNpZ25lchgDIAEoDCJFCg5NZXNzYWdlVW5wYXVzZRISCgphY3Rvcl90eXBlGAEgASgNEg8KB2FkZHJlc3MYAiABKAwSDgoGc2lnbmVyGAMgASgMImsKEU1lc3NhZ2VEb3VibGVTaWduEiEKBWZpcnN0GAEgASgLMhIudXRpbGl0eS5TdGF0ZW1lbnQSIgoGc2Vjb25kGAIgASgLMhIudXRpbGl0eS5TdGF0ZW1lbnQSDwoHYWRkcmVzcxgDIAEoDCJBChZNZXNzYWdlRmFsc2VDaGVja3BvaW50EicKBHZvdGUYASABKAsyGS5jb25zZW5zdXMuQ2hlY2twb2ludFZvdGUigwEKCVN0YXRlbWVudBIMCgR0eXBlGAEgASgNEg4KBmhlaWdodBgCIAEoBBINCgVyb3VuZBgDIAEoDRIMCgRzdGVwGAQgASgNEhIKCmJsb2NrX2hhc2gYBSABKAwSFAoManVzdGlmeV9oYXNoGAYgASgMEhEKCXNpZ25hdHVyZRgHIAEoDCJHCg9NZXNzYWdlRGVsZWdhdGUSEwoLYXBwbGljYXRpb24YASABKAwSDwoHZ2F0ZXdheRgCIAEoDBIOCgZzaWduZXIYAyABKAwiSQoRTWVzc2FnZVVuZGVsZWdhdGUSEwoLYXBwbGljYXRpb24YASABKAwSDwoHZ2F0ZXdheRgCIAEoDBIOCgZzaWduZXIYAyABKAwifAoMTWVzc2FnZUNsYWltEhAKCHNlcnZpY2VyGAEgASgMEhMKC2FwcGxpY2F0aW9uGAIgASgMEg8KB3NlcnZpY2UYAyABKAkSFgoOc2Vzc2lvbl9oZWlnaHQYBCABKAQSDAoEcm9vdBgFIAEoDBIOCgZzaWduZXIYBiABKAwisAEKDE1lc3NhZ2VQcm9vZhIQCghzZXJ2aWNlchgBIAEoDBITCgthcHBsaWNhdGlvbhgCIAEoDBIPCgdzZXJ2aWNlGAMgASgJEhYKDnNlc3Npb25faGVpZ2h0GAQgASgEEhEKCXZyZl9wcm9vZhgFIAEoDBIOCgZyZWNvcmQYBiABKAwSHQoEcGF0aBgHIAEoCzIPLmNvcmUuVHJpZVByb29mEg4KBnNpZ25lchgIIAEoDGIGcHJvdG8z", [file_consensus, file_proof]);
+  fileDesc("Cg1tZXNzYWdlLnByb3RvEgd1dGlsaXR5IkcKC01lc3NhZ2VTZW5kEhQKDGZyb21fYWRkcmVzcxgBIAEoDBISCgp0b19hZGRyZXNzGAIgASgMEg4KBmFtb3VudBgDIAEoCSLSAQoMTWVzc2FnZVN0YWtlEhIKCmFjdG9yX3R5cGUYASABKA0SEgoKcHVibGljX2tleRgCIAEoDBIOCgZjaGFpbnMYAyADKAkSDgoGYW1vdW50GAQgASgJEhMKC3NlcnZpY2VfdXJsGAUgASgJEhYKDm91dHB1dF9hZGRyZXNzGAYgASgMEg4KBnNpZ25lchgHIAEoDBIQCghnZW9fem9uZRgIIAEoCRIRCglrZXlfcHJvb2YYCSABKAwSGAoQa2V5X3Byb29mX2hlaWdodBgKIAEoBCJdCg1LZXlQcm9vZlRlcm1zEg4KBmRvbWFpbhgBIAEoCRISCgpuZXR3b3JrX2lkGAIgASgJEg4KBm91dHB1dBgDIAEoDBIYChBrZXlfcHJvb2ZfaGVpZ2h0GAQgASgEIo4BChBNZXNzYWdlRWRpdFN0YWtlEhIKCmFjdG9yX3R5cGUYASABKA0SDwoHYWRkcmVzcxgCIAEoDBIOCgZjaGFpbnMYAyADKAkSDgoGYW1vdW50GAQgASgJEhMKC3NlcnZpY2VfdXJsGAUgASgJEg4KBnNpZ25lchgGIAEoDBIQCghnZW9fem9uZRgHIAEoCSJFCg5NZXNzYWdlVW5zdGFrZRISCgphY3Rvcl90eXBlGAEgASgNEg8KB2FkZHJlc3MYAiABKAwSDgoGc2lnbmVyGAMgASgMIkMKDE1lc3NhZ2VQYXVzZRISCgphY3Rvcl90eXBlGAEgASgNEg8KB2FkZHJlc3MYAiABKAwSDgoGc2lnbmVyGAMgASgMIkUKDk1lc3NhZ2VVbnBhdXNlEhIKCmFjdG9yX3R5cGUYASABKA0SDwoHYWRkcmVzcxgCIAEoDBIOCgZzaWduZXIYAyABKAwiawoRTWVzc2FnZURvdWJsZVNpZ24SIQoFZmlyc3QYASABKAsyEi51dGlsaXR5LlN0YXRlbWVudBIiCgZzZWNvbmQYAiABKAsyEi51dGlsaXR5LlN0YXRlbWVudBIPCgdhZGRyZXNzGAMgASgMIkEKFk1lc3NhZ2VGYWxzZUNoZWNrcG9pbnQSJwoEdm90ZRgBIAEoCzIZLmNvbnNlbnN1cy5DaGVja3BvaW50Vm90ZSKDAQoJU3RhdGVtZW50EgwKBHR5cGUYASABKA0SDgoGaGVpZ2h0GAIgASgEEg0KBXJvdW5kGAMgASgNEgwKBHN0ZXAYBCABKA0SEgoKYmxvY2tfaGFzaBgFIAEoDBIUCgxqdXN0aWZ5X2hhc2gYBiABKAwSEQoJc2lnbmF0dXJlGAcgASgMIkcKD01lc3NhZ2VEZWxlZ2F0ZRITCgthcHBsaWNhdGlvbhgBIAEoDBIPCgdnYXRld2F5GAIgASgMEg4KBnNpZ25lchgDIAEoDCJJChFNZXNzYWdlVW5kZWxlZ2F0ZRITCgthcHBsaWNhdGlvbhgBIAEoDBIPCgdnYXRld2F5GAIgASgMEg4KBnNpZ25lchgDIAEoDCJ8CgxNZXNzYWdlQ2xhaW0SEAoIc2VydmljZXIYASABKAwSEwoLYXBwbGljYXRpb24YAiABKAwSDwoHc2VydmljZRgDIAEoCRIWCg5zZXNzaW9uX2hlaWdodBgEIAEoBBIMCgRyb290GAUgASgMEg4KBnNpZ25lchgGIAEoDCKwAQoMTWVzc2FnZVByb29mEhAKCHNlcnZpY2VyGAEgASgMEhMKC2FwcGxpY2F0aW9uGAIgASgMEg8KB3NlcnZpY2UYAyABKAkSFgoOc2Vzc2lvbl9oZWlnaHQYBCABKAQSEQoJdnJmX3Byb29mGAUgASgMEg4KBnJlY29yZBgGIAEoDBIdCgRwYXRoGAcgASgLMg8uY29yZS5UcmllUHJvb2YSDgoGc2lnbmVyGAggASgMYgZwcm90bzM", [file_consensus, file_proof]);
 
 /**
  * The Any type URL of a message is type.googleapis.com/ with its full name, e.g. utility.MessageSend.
@@ -94,6 +94,20 @@ export type MessageStake = Message<"utility.MessageStake"> & {
    * @generated from field: string geo_zone = 8;
    */
   geoZone: string;
+
+  /**
+   * For validators, from protocol version 5: the signature of public_key over KeyProofTerms.
+   *
+   * @generated from field: bytes key_proof = 9;
+   */
+  keyProof: Uint8Array;
+
+  /**
+   * The last height at which key_proof is valid.
+   *
+   * @generated from field: uint64 key_proof_height = 10;
+   */
+  keyProofHeight: bigint;
 };
 
 /**
@@ -102,6 +116,42 @@ export type MessageStake = Message<"utility.MessageStake"> & {
  */
 export const MessageStakeSchema: GenMessage<MessageStake> = /*@__PURE__*/
   messageDesc(file_message, 1);
+
+/**
+ * What a validator's key signs to consent to being staked.
+ *
+ * @generated from message utility.KeyProofTerms
+ */
+export type KeyProofTerms = Message<"utility.KeyProofTerms"> & {
+  /**
+   * "potoroo/stake/1"
+   *
+   * @generated from field: string domain = 1;
+   */
+  domain: string;
+
+  /**
+   * @generated from field: string network_id = 2;
+   */
+  networkId: string;
+
+  /**
+   * @generated from field: bytes output = 3;
+   */
+  output: Uint8Array;
+
+  /**
+   * @generated from field: uint64 key_proof_height = 4;
+   */
+  keyProofHeight: bigint;
+};
+
+/**
+ * Describes the message utility.KeyProofTerms.
+ * Use `create(KeyProofTermsSchema)` to create a new message.
+ */
+export const KeyProofTermsSchema: GenMessage<KeyProofTerms> = /*@__PURE__*/
+  messageDesc(file_message, 2);
 
 /**
  * @generated from message utility.MessageEditStake
@@ -150,7 +200,7 @@ export type MessageEditStake = Message<"utility.MessageEditStake"> & {
  * Use `create(MessageEditStakeSchema)` to create a new message.
  */
 export const MessageEditStakeSchema: GenMessage<MessageEditStake> = /*@__PURE__*/
-  messageDesc(file_message, 2);
+  messageDesc(file_message, 3);
 
 /**
  * @generated from message utility.MessageUnstake
@@ -177,7 +227,7 @@ export type MessageUnstake = Message<"utility.MessageUnstake"> & {
  * Use `create(MessageUnstakeSchema)` to create a new message.
  */
 export const MessageUnstakeSchema: GenMessage<MessageUnstake> = /*@__PURE__*/
-  messageDesc(file_message, 3);
+  messageDesc(file_message, 4);
 
 /**
  * @generated from message utility.MessagePause
@@ -204,7 +254,7 @@ export type MessagePause = Message<"utility.MessagePause"> & {
  * Use `create(MessagePauseSchema)` to create a new message.
  */
 export const MessagePauseSchema: GenMessage<MessagePause> = /*@__PURE__*/
-  messageDesc(file_message, 4);
+  messageDesc(file_message, 5);
 
 /**
  * @generated from message utility.MessageUnpause
@@ -231,7 +281,7 @@ export type MessageUnpause = Message<"utility.MessageUnpause"> & {
  * Use `create(MessageUnpauseSchema)` to create a new message.
  */
 export const MessageUnpauseSchema: GenMessage<MessageUnpause> = /*@__PURE__*/
-  messageDesc(file_message, 5);
+  messageDesc(file_message, 6);
 
 /**
  * Two messages of one validator that exclude each other. Nobody signs or pays for the transaction: it proves itself.
@@ -264,7 +314,7 @@ export type MessageDoubleSign = Message<"utility.MessageDoubleSign"> & {
  * Use `create(MessageDoubleSignSchema)` to create a new message.
  */
 export const MessageDoubleSignSchema: GenMessage<MessageDoubleSign> = /*@__PURE__*/
-  messageDesc(file_message, 6);
+  messageDesc(file_message, 7);
 
 /**
  * A validator's vote for a checkpoint that is not the true one of its height. Nobody signs or pays for the transaction.
@@ -283,7 +333,7 @@ export type MessageFalseCheckpoint = Message<"utility.MessageFalseCheckpoint"> &
  * Use `create(MessageFalseCheckpointSchema)` to create a new message.
  */
 export const MessageFalseCheckpointSchema: GenMessage<MessageFalseCheckpoint> = /*@__PURE__*/
-  messageDesc(file_message, 7);
+  messageDesc(file_message, 8);
 
 /**
  * What a validator has signed, without the domain and the network, which are those of the transaction.
@@ -334,7 +384,7 @@ export type Statement = Message<"utility.Statement"> & {
  * Use `create(StatementSchema)` to create a new message.
  */
 export const StatementSchema: GenMessage<Statement> = /*@__PURE__*/
-  messageDesc(file_message, 8);
+  messageDesc(file_message, 9);
 
 /**
  * Lets a gateway sign relays for an application.
@@ -363,7 +413,7 @@ export type MessageDelegate = Message<"utility.MessageDelegate"> & {
  * Use `create(MessageDelegateSchema)` to create a new message.
  */
 export const MessageDelegateSchema: GenMessage<MessageDelegate> = /*@__PURE__*/
-  messageDesc(file_message, 9);
+  messageDesc(file_message, 10);
 
 /**
  * @generated from message utility.MessageUndelegate
@@ -390,7 +440,7 @@ export type MessageUndelegate = Message<"utility.MessageUndelegate"> & {
  * Use `create(MessageUndelegateSchema)` to create a new message.
  */
 export const MessageUndelegateSchema: GenMessage<MessageUndelegate> = /*@__PURE__*/
-  messageDesc(file_message, 10);
+  messageDesc(file_message, 11);
 
 /**
  * What a servicer has served in a session; the fields of core.Claim.
@@ -434,7 +484,7 @@ export type MessageClaim = Message<"utility.MessageClaim"> & {
  * Use `create(MessageClaimSchema)` to create a new message.
  */
 export const MessageClaimSchema: GenMessage<MessageClaim> = /*@__PURE__*/
-  messageDesc(file_message, 11);
+  messageDesc(file_message, 12);
 
 /**
  * The relay of a claim that was drawn.
@@ -494,5 +544,5 @@ export type MessageProof = Message<"utility.MessageProof"> & {
  * Use `create(MessageProofSchema)` to create a new message.
  */
 export const MessageProofSchema: GenMessage<MessageProof> = /*@__PURE__*/
-  messageDesc(file_message, 12);
+  messageDesc(file_message, 13);
 

@@ -1,7 +1,9 @@
 import type { VoteWeight } from '../consensus/validators.ts';
 import { toHex } from '../encoding/hex.ts';
+import { DEFAULT_OWNER, ownerOf } from '../state/params.ts';
 import { splitAddresses } from './param-value.ts';
-import { IN_FORCE_PREFIX, type Params } from './protocol-state.ts';
+import { IN_FORCE_PREFIX, type Params, protocolVersion } from './protocol-state.ts';
+import { hasRule } from './versions.ts';
 
 /**
  * Who may validate, and what a vote weighs. From protocol version 4, governance sets both as parameters. They take
@@ -26,6 +28,15 @@ export function allowListInForce(params: Params): string {
 
 export function isPermitted(allowList: string, address: Uint8Array): boolean {
   return allowList === '' || splitAddresses(allowList).includes(toHex(address));
+}
+
+/**
+ * True if this hex address needs no key proof to stake a validator. The list's owner could as well list a dead key of its
+ * own, and without a list anyone could stake one.
+ */
+export function canStakeAnyKey(params: Params, signer: string): boolean {
+  if (!hasRule(protocolVersion(params), 'keyProofs') || allowListInForce(params) === '') return true;
+  return signer === params.get(ownerOf(VALIDATOR_ALLOW_LIST)) && signer !== DEFAULT_OWNER;
 }
 
 /** The entries that put the voting parameters into force. Empty if they already are. */

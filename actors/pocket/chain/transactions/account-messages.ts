@@ -28,6 +28,16 @@ export interface MessageStake {
   signer: Uint8Array;
   /** As in Actor. */
   geoZone?: string;
+  /** For validators, from protocol version 5 on. */
+  keyProof?: KeyProof;
+}
+
+/** The consent of a validator's key to a stake with one output address, on one network. */
+export interface KeyProof {
+  /** 64 bytes. */
+  signature: Uint8Array;
+  /** The last height at which it is valid. */
+  height: bigint;
 }
 
 /** Raises a stake, and replaces chains, service URL and geo zone. */

@@ -7,6 +7,14 @@ export interface MessageChangeParameter {
   signer: Uint8Array;
 }
 
+/** Sets every owner, `acl_owner` included. */
+export interface MessageOwners {
+  type: 'utility.MessageOwners';
+  /** 20 bytes. */
+  owner: Uint8Array;
+  signer: Uint8Array;
+}
+
 /** Schedules a protocol version, replacing any pending upgrade. */
 export interface MessageUpgrade {
   type: 'utility.MessageUpgrade';
@@ -54,6 +62,7 @@ export interface MessageRateLimit {
 
 export type GovernanceMessage =
   | MessageChangeParameter
+  | MessageOwners
   | MessageUpgrade
   | MessageFeature
   | MessageDaoTreasury

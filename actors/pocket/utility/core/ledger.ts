@@ -326,6 +326,7 @@ const HANDLERS: {
   'utility.MessageDoubleSign': slash,
   'utility.MessageFalseCheckpoint': slash,
   'utility.MessageChangeParameter': applyGovernanceMessage,
+  'utility.MessageOwners': applyGovernanceMessage,
   'utility.MessageUpgrade': applyGovernanceMessage,
   'utility.MessageFeature': applyGovernanceMessage,
   'utility.MessageDaoTreasury': applyGovernanceMessage,

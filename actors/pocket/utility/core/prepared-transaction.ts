@@ -15,6 +15,7 @@ import {
   effectiveMessage,
   executableBy,
   isEvidence,
+  isMemberMessage,
   isStakingMessage,
   isSubmission,
 } from '../../chain/transactions/message-kinds.ts';
@@ -129,6 +130,17 @@ export function checkStatelessRules(prepared: PreparedTransaction, rules: Ledger
   checkMessageTerms(transaction, rules, height);
   const proposed = executableBy(transaction.message);
   if (proposed !== null) checkMessageTerms({ ...transaction, message: proposed }, rules, height);
+  else if (isMemberMessage(transaction.message)) requireKnownFormat(transaction.message.message, rules);
+}
+
+/**
+ * A revoked message need not be valid any more. But the nodes of this protocol version must be able to decode it, or they
+ * would refuse a block that later releases accept.
+ */
+function requireKnownFormat(message: Message, rules: LedgerRules): void {
+  for (const requirement of requirementsOf(message)) {
+    if (typeof requirement === 'object') requireRule(rules, requirement.rule, requirement.what);
+  }
 }
 
 /** @throws CodedError TX_SERVICE_URL_INVALID */

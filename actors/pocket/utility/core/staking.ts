@@ -2,6 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { max } from '../../chain/encoding/bigint.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { withChanges } from '../../chain/governance/activation.ts';
 import { listsAddress } from '../../chain/governance/param-value.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
 import {
@@ -16,6 +17,7 @@ import {
 import { actorOptions } from '../../chain/state/actor-options.ts';
 import type { BalanceCause } from '../../chain/state/balance-changes.ts';
 import { coveredUntil } from '../../chain/state/bond.ts';
+import { needsKeyProof, requireKeyProof } from '../../chain/transactions/key-proof.ts';
 import type {
   MessageEditStake,
   MessagePause,
@@ -37,7 +39,7 @@ import { type LedgerRules, stakingRules } from './rules.ts';
 
 /**
  * @throws INSUFFICIENT_FUNDS, STAKE_BELOW_MINIMUM, ACTOR_EXISTS, ACTORS_FULL, FISHERMAN_NOT_LISTED,
- * VALIDATOR_NOT_LISTED
+ * VALIDATOR_NOT_LISTED, KEY_PROOF_INVALID
  */
 export function stake(state: BlockState, message: MessageStake): void {
   const rules = stakingRules(state.rules, message.actorType);
@@ -64,6 +66,9 @@ export function stake(state: BlockState, message: MessageStake): void {
       actor,
       `cannot stake: the limit of ${rules.maxActors} actors is reached. Retry after one has unstaked`,
     );
+  }
+  if (needsKeyProof(message, withChanges(state.rules.params, state.changedParams))) {
+    requireKeyProof(message, state.rules.networkId, state.height);
   }
   payIntoPool(state, rules.pool, message.signer, message.amount, stakeCause('stake', actor));
   const { publicKey, chains, serviceUrl, amount, output, geoZone } = message;

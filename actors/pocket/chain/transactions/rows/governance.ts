@@ -5,23 +5,33 @@ import {
   MessageChangeParameterSchema,
   MessageDaoTreasurySchema,
   MessageFeatureSchema,
+  MessageOwnersSchema,
   MessageUpgradeSchema,
 } from '../../gen/governance_pb.ts';
 import { MAX_PARAM_CHARACTERS } from '../../governance/param-value.ts';
 import { FEATURE_NAME } from '../../governance/protocol-state.ts';
-import type { MessageDaoTreasury } from '../governance-messages.ts';
-import { bySigner, checkAddress, checkAmount, readAmount, readsNothing, row, upokt } from './row.ts';
+import type { GovernanceMessage, MessageDaoTreasury } from '../governance-messages.ts';
+import { newOwnerGroupOf } from '../new-owner.ts';
+import {
+  bySigner,
+  checkAddress,
+  checkAmount,
+  MAX_HEIGHT,
+  type Reads,
+  readAmount,
+  readsNothing,
+  row,
+  upokt,
+} from './row.ts';
 
 const MAX_VERSION = 65_535;
-/** Heights are JSON numbers in the API. */
-const MAX_HEIGHT = BigInt(Number.MAX_SAFE_INTEGER);
 
 const requires = { rule: 'governance', what: 'Governance' } as const;
 
 const changeParameter = row('utility.MessageChangeParameter', MessageChangeParameterSchema, {
   kind: 'governance',
   signer: bySigner,
-  reads: readsNothing,
+  reads: ownerReads,
   requires,
   fee: () => 'message_change_parameter_fee',
   json: ({ name, value, signer }) => ({ parameter_name: name, parameter_value: value, signer: toHex(signer) }),
@@ -109,7 +119,27 @@ const daoTreasury = row('utility.MessageDaoTreasury', MessageDaoTreasurySchema, 
   },
 });
 
-export const GOVERNANCE_ROWS = [changeParameter, upgrade, feature, daoTreasury];
+const owners = row('utility.MessageOwners', MessageOwnersSchema, {
+  kind: 'governance',
+  signer: bySigner,
+  reads: ownerReads,
+  requires: { rule: 'setOwners', what: 'Setting all owners' },
+  fee: () => 'message_change_parameter_fee',
+  json: ({ owner, signer }) => ({ owner: toHex(owner), signer: toHex(signer) }),
+  wire: ({ signer, owner }) => ({ signer, owner }),
+  read: ({ signer, owner }) => ({ signer, owner }),
+  check({ signer, owner }) {
+    checkAddress('signer', signer);
+    checkAddress('owner', owner);
+  },
+});
+
+export const GOVERNANCE_ROWS = [changeParameter, upgrade, feature, daoTreasury, owners];
+
+function ownerReads(message: GovernanceMessage): Partial<Reads> {
+  const group = newOwnerGroupOf(message);
+  return group === null ? {} : { groups: [group] };
+}
 
 function treasuryPayees({ action, to }: MessageDaoTreasury): Uint8Array[] {
   return action === 'send' ? [to] : [];

@@ -10,6 +10,9 @@ import type { ClaimId } from '../../state/claim.ts';
 import type { ReportId } from '../../state/report.ts';
 import type { Message, MessageKind, MessagesByKind } from '../messages.ts';
 
+/** Heights are JSON numbers in the API. */
+export const MAX_HEIGHT = BigInt(Number.MAX_SAFE_INTEGER);
+
 /** The rule of a protocol version. `what` names the message or field in the error. */
 export interface RuleRequirement {
   readonly rule: ProtocolRule;

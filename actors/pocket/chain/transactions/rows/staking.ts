@@ -2,7 +2,7 @@ import { addressOf } from '../../encoding/address.ts';
 import { formatAmount } from '../../encoding/amounts.ts';
 import { check } from '../../encoding/canonical.ts';
 import { toHex } from '../../encoding/hex.ts';
-import { PUBLIC_KEY_BYTES } from '../../encoding/sizes.ts';
+import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../../encoding/sizes.ts';
 import {
   MessageEditStakeSchema,
   MessagePauseSchema,
@@ -19,6 +19,7 @@ import {
   checkAddress,
   checkAmount,
   checkChain,
+  MAX_HEIGHT,
   type Reads,
   type RuleRequirement,
   readAmount,
@@ -30,13 +31,15 @@ import {
 /** Names of the actor types in parameters, by type. */
 const ACTOR_PARAM_NAMES = ['', 'app', 'servicer', 'fisherman', 'validator', 'gateway'] as const;
 
+const KEY_PROOFS: RuleRequirement = { rule: 'keyProofs', what: 'A key proof' };
+
 type OnActor = Omit<MessageUnstake, 'type'>;
 
 const staking = { kind: 'staking', requires: 'nothing', signer: bySigner } as const;
 
 const stake = row('utility.MessageStake', MessageStakeSchema, {
   ...staking,
-  fieldsRequire: zoneRequires,
+  fieldsRequire: (message) => [...zoneRequires(message), ...(message.keyProof ? [KEY_PROOFS] : [])],
   reads: ({ actorType, publicKey }) => ({ actors: [{ type: actorType, address: addressOf(publicKey) }] }),
   amount: ({ amount }) => amount,
   fee: actorFee('stake'),
@@ -45,9 +48,29 @@ const stake = row('utility.MessageStake', MessageStakeSchema, {
     public_key: toHex(message.publicKey),
     output_address: toHex(message.output),
     ...stakeJson(message),
+    ...(message.keyProof && {
+      key_proof: toHex(message.keyProof.signature),
+      key_proof_height: Number(message.keyProof.height),
+    }),
   }),
-  wire: ({ output, amount, ...rest }) => ({ ...rest, amount: formatAmount(amount), outputAddress: output }),
-  read: ({ actorType, publicKey, chains, amount, serviceUrl, outputAddress, signer, geoZone }) => ({
+  wire: ({ output, amount, keyProof, ...rest }) => ({
+    ...rest,
+    amount: formatAmount(amount),
+    outputAddress: output,
+    ...(keyProof && { keyProof: keyProof.signature, keyProofHeight: keyProof.height }),
+  }),
+  read: ({
+    actorType,
+    publicKey,
+    chains,
+    amount,
+    serviceUrl,
+    outputAddress,
+    signer,
+    geoZone,
+    keyProof,
+    keyProofHeight,
+  }) => ({
     actorType,
     publicKey,
     chains,
@@ -56,6 +79,7 @@ const stake = row('utility.MessageStake', MessageStakeSchema, {
     ...actorOptions({ geoZone }),
     amount: readAmount(amount),
     output: outputAddress,
+    ...((keyProof.length > 0 || keyProofHeight > 0n) && { keyProof: { signature: keyProof, height: keyProofHeight } }),
   }),
   check(message) {
     check(message.publicKey.length === PUBLIC_KEY_BYTES, 'TX_PUBLIC_KEY_LENGTH', 'an ed25519 public key is 32 bytes', {
@@ -64,6 +88,7 @@ const stake = row('utility.MessageStake', MessageStakeSchema, {
     checkAddress('output', message.output);
     checkAddress('signer', message.signer);
     checkStake(message);
+    checkKeyProofForm(message);
   },
 });
 
@@ -157,6 +182,17 @@ function checkStake(message: MessageStake | MessageEditStake): void {
   });
   check(isGeoZone(geoZone), 'TX_GEO_ZONE_INVALID', GEO_ZONE_FIX);
   check(actorType !== ACTOR_VALIDATOR || geoZone === '', 'TX_GEO_ZONE_INVALID', 'a validator has no geo zone');
+}
+
+function checkKeyProofForm({ actorType, keyProof }: MessageStake): void {
+  if (keyProof === undefined) return;
+  const { signature, height } = keyProof;
+  check(actorType === ACTOR_VALIDATOR, 'KEY_PROOF_INVALID', 'only the stake of a validator has a key proof');
+  check(
+    signature.length === SIGNATURE_BYTES && height > 0n && height <= MAX_HEIGHT,
+    'KEY_PROOF_INVALID',
+    `a key proof has a signature of ${SIGNATURE_BYTES} bytes, and a height from 1 to ${MAX_HEIGHT}`,
+  );
 }
 
 function checkActorType(type: number): void {

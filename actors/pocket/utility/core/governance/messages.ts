@@ -26,6 +26,7 @@ import type {
 import type { BlockState } from '../block-state.ts';
 import { ibcContextOf } from '../ibc/context.ts';
 import { setRateLimit } from '../ibc/rate-limits.ts';
+import { ownerParamsIn, requireExistingOwner } from './owners.ts';
 import { type Electorate, electorateOf, keepsQuorum } from './voting.ts';
 
 /** The most features that the state can name. Entries are never removed, and every node keeps them in memory. */
@@ -58,7 +59,9 @@ export function applyGovernanceMessage(state: BlockState, message: GovernanceMes
     daoBalance: pools.get(DAO),
     electorate: () => electorateOf(state),
   };
-  for (const [name, value] of checkGovernanceMessage(message, view)) changedParams.set(name, value);
+  const entries = checkGovernanceMessage(message, view);
+  if (hasRule(rules.version, 'existingOwners')) requireExistingOwner(state.groups, message);
+  for (const [name, value] of entries) changedParams.set(name, value);
   if (message.type === 'utility.MessageRateLimit') setRateLimit(ibcContextOf(state), message);
   if (message.type !== 'utility.MessageDaoTreasury') return;
   pools.add(DAO, -message.amount);
@@ -73,6 +76,8 @@ export function applyGovernanceMessage(state: BlockState, message: GovernanceMes
 export function checkGovernanceMessage(message: GovernanceMessage, view: GovernanceView): Entries {
   checkAuthority(message, view.params);
   if (message.type === 'utility.MessageChangeParameter') return checkChange(message, view);
+  if (message.type === 'utility.MessageOwners')
+    return ownerParamsIn(view.params).map((name) => [name, toHex(message.owner)]);
   if (message.type === 'utility.MessageUpgrade') return checkUpgrade(message, view);
   if (message.type === 'utility.MessageFeature') return checkFeature(message, view);
   if (message.type === 'utility.MessageRateLimit') return [];
@@ -97,10 +102,12 @@ function requireOwner(params: Params, owner: string, signer: Uint8Array): void {
  */
 export function checkAuthority(message: GovernanceMessage, params: Params): void {
   if (message.type === 'utility.MessageChangeParameter') checkValue(message, params);
+  else if (message.type === 'utility.MessageOwners')
+    checkValue({ name: ACL_OWNER, value: toHex(message.owner), signer: message.signer }, params);
   else requireOwner(params, ACL_OWNER, message.signer);
 }
 
-function checkValue({ name, value, signer }: MessageChangeParameter, params: Params): void {
+function checkValue({ name, value, signer }: Omit<MessageChangeParameter, 'type'>, params: Params): void {
   if (!params.has(name) || isProtocolState(name)) {
     throw new CodedError('PARAM_UNKNOWN', `There is no parameter ${name}. List them with \`potoroo query params\`.`, {
       name,

@@ -1,5 +1,6 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { GovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
+import type { PlainGroups } from './plain-groups.ts';
 import { numberIn, type PlainState, windowsOf } from './plain-state.ts';
 import type { PlainVoting } from './plain-voting.ts';
 
@@ -10,8 +11,10 @@ export class PlainGovernance {
   #upgradeHeight: bigint | null = null;
   readonly #state: PlainState;
   readonly #voting: PlainVoting;
+  readonly #groups: PlainGroups;
 
-  constructor(state: PlainState, voting: PlainVoting) {
+  constructor(state: PlainState, voting: PlainVoting, groups: PlainGroups) {
+    this.#groups = groups;
     this.#voting = voting;
     this.#state = state;
   }
@@ -28,7 +31,13 @@ export class PlainGovernance {
     const isOwned = message.type === 'utility.MessageChangeParameter' && !message.name.endsWith('_owner');
     if (state.params.get(isOwned ? `${message.name}_owner` : 'acl_owner') !== toHex(message.signer)) return false;
     switch (message.type) {
+      case 'utility.MessageOwners':
+        if (this.#isMissing(toHex(message.owner))) return false;
+        for (const name of state.params.keys())
+          if (name.endsWith('_owner')) state.params.set(name, toHex(message.owner));
+        return true;
       case 'utility.MessageChangeParameter':
+        if (!isOwned && this.#isMissing(message.value)) return false;
         if (!this.#isConsistent(message.name, new Map(state.params).set(message.name, message.value))) return false;
         state.params.set(message.name, message.value);
         return true;
@@ -53,6 +62,12 @@ export class PlainGovernance {
         return true;
       }
     }
+  }
+
+  #isMissing(owner: string): boolean {
+    return (
+      this.#state.isVersion5 && owner.startsWith(Buffer.from('Group:').toString('hex')) && !this.#groups.all.has(owner)
+    );
   }
 
   #isStart(height: bigint, params: ReadonlyMap<string, string> = this.#state.params): boolean {

@@ -103,7 +103,8 @@ export class PlainGroups {
 
   #mayPropose(message: ProposedMessage): boolean {
     if (!isGovernanceMessage(message)) return true;
-    return this.#state.params.get('name' in message ? `${message.name}_owner` : 'acl_owner') === toHex(message.signer);
+    const isOwned = 'value' in message && !message.name.endsWith('_owner');
+    return this.#state.params.get(isOwned ? `${message.name}_owner` : 'acl_owner') === toHex(message.signer);
   }
 }
 

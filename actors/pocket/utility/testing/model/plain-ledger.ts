@@ -52,8 +52,8 @@ export class PlainLedger {
     this.state = new PlainState(params);
     this.#growth = new PlainGrowth(this.state);
     this.#voting = new PlainVoting(this.state);
-    this.#governance = new PlainGovernance(this.state, this.#voting);
     this.groups = new PlainGroups(this.state);
+    this.#governance = new PlainGovernance(this.state, this.#voting, this.groups);
     for (const { address, policy } of groups) this.groups.add(address, policy);
     this.#keys = new Map(keys.map((key) => [toHex(key.publicKey), key]));
     for (const { address, amount } of accounts) this.state.balances.set(toHex(address), amount);
@@ -85,6 +85,7 @@ export class PlainLedger {
     if (message.type === 'utility.MessageFalseCheckpoint') return 'invalid';
     if (!state.isVersion4 && (memo !== undefined || maxFee !== undefined)) return 'invalid';
     if (!state.isVersion2 && needsVersion2(message)) return 'invalid';
+    if (!state.isVersion5 && needsVersion5(message)) return 'invalid';
     if (isMemberMessage(message) && !this.groups.isMember(message)) return 'invalid';
     const effective = effectiveMessage(message);
     if ('chains' in effective && effective.chains.length > 0) {
@@ -214,6 +215,7 @@ export class PlainLedger {
     if (state.actor(type, key.address) !== undefined || amount < state.param(`${TYPE_NAMES[type]}_minimum_stake`))
       return false;
     if (!this.#voting.permits(type, key.hex)) return false;
+    if (!this.#voting.hasConsent(message, key)) return false;
     if (type === ACTOR_FISHERMAN && !state.inForce.get('fisherman_allow_list')!.includes(key.hex)) return false;
     if (!this.#growth.stake(signer, STAKE_POOLS[type]!, message)) return false;
     this.#add(message);
@@ -287,6 +289,11 @@ function needsVersion2(message: Message): boolean {
   return isGovernanceMessage(message) || /Service|Share|Report/.test(message.type);
 }
 
+function needsVersion5(message: Message): boolean {
+  if (isMemberMessage(message)) return needsVersion5(message.message);
+  return message.type === 'utility.MessageOwners' || 'keyProof' in message;
+}
+
 function feeIn(state: PlainState, message: Message): bigint {
   const fee = state.param(feeName(message));
   if (!state.isVersion4 || !('sessionHeight' in message)) return fee;
@@ -295,6 +302,7 @@ function feeIn(state: PlainState, message: Message): bigint {
 }
 
 function feeName(message: Message): string {
+  if (message.type === 'utility.MessageOwners') return 'message_change_parameter_fee';
   const words = message.type.slice('utility.Message'.length).split(/(?=[A-Z])/);
   if ('actorType' in message) words.push(TYPE_NAMES[message.actorType]!);
   return `message_${words.join('_').toLowerCase()}_fee`;

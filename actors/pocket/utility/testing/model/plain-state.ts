@@ -89,6 +89,10 @@ export class PlainState {
     return this.inForce.has('report_card_sessions');
   }
 
+  get isVersion5(): boolean {
+    return this.inForce.has('validator_epoch_blocks');
+  }
+
   param(name: string): bigint {
     return numberIn(this.inForce, name);
   }

@@ -1,4 +1,8 @@
+import { toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
+import { signKeyProof } from '../../../chain/transactions/key-proof.ts';
+import type { MessageStake } from '../../../chain/transactions/messages.ts';
+import { NETWORK, type TestKey } from '../fixtures.ts';
 import { isActive, type PlainActor, type PlainState, windowsOf } from './plain-state.ts';
 
 /** The vote weight and the validator allow list in the plain model. Every member of a validator set signs its block. */
@@ -19,6 +23,16 @@ export class PlainVoting {
 
   permits(type: number, hex: string): boolean {
     return type !== ACTOR_VALIDATOR || lists(this.#state.inForce.get('in_force.validator_allow_list'), hex);
+  }
+
+  /** Ed25519 is deterministic, so the model signs again where the ledger verifies. */
+  hasConsent({ actorType, signer, output, keyProof }: MessageStake, key: TestKey): boolean {
+    const { isVersion5, params, height } = this.#state;
+    if (!isVersion5 || actorType !== ACTOR_VALIDATOR || !params.get('in_force.validator_allow_list')) return true;
+    if ([key.hex, params.get('validator_allow_list_owner')].includes(toHex(signer))) return true;
+    if (keyProof === undefined || keyProof.height < height) return false;
+    const { signature } = signKeyProof(key.seed, { networkId: NETWORK, output, height: keyProof.height });
+    return toHex(signature) === toHex(keyProof.signature);
   }
 
   keepsQuorum(params: ReadonlyMap<string, string>): boolean {

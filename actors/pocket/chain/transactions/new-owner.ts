@@ -1,0 +1,23 @@
+import { CodedError } from '../../../../runtime/errors.ts';
+import { HEX_ADDRESS } from '../encoding/address-text.ts';
+import { fromHex } from '../encoding/hex.ts';
+import { isGroupAddress } from '../state/groups/group.ts';
+import { isOwnerParam } from '../state/params.ts';
+import type { Message } from './messages.ts';
+
+/** The group address that a message makes an owner, if any. Unlike a key, a group can be shown not to exist. */
+export function newOwnerGroupOf(message: Message): Uint8Array | null {
+  const owner = newOwnerOf(message);
+  return owner !== null && isGroupAddress(owner) ? owner : null;
+}
+
+export function missingOwnerError(group: string): CodedError {
+  const text = `There is no group ${group}, so it could never govern. Create it first, or find its address with \`potoroo group list\`.`;
+  return new CodedError('PARAM_VALUE_INVALID', text, { group });
+}
+
+function newOwnerOf(message: Message): Uint8Array | null {
+  if (message.type === 'utility.MessageOwners') return message.owner;
+  const setsOwner = message.type === 'utility.MessageChangeParameter' && isOwnerParam(message.name);
+  return setsOwner && HEX_ADDRESS.test(message.value) ? fromHex(message.value) : null;
+}
