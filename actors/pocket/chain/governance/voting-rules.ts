@@ -1,3 +1,4 @@
+import { SAFE_EPOCH_BLOCKS } from '../consensus/epochs.ts';
 import type { VoteWeight } from '../consensus/validators.ts';
 import { toHex } from '../encoding/hex.ts';
 import { DEFAULT_OWNER, ownerOf } from '../state/params.ts';
@@ -68,4 +69,11 @@ export function openNetworkWarning(params: Params, validators: number): string |
     ? `Set ${VOTE_WEIGHT} to stake, or set ${VALIDATOR_ALLOW_LIST}`
     : `Set ${VOTE_WEIGHT} to stake in a new genesis file, or by governance from protocol version 4`;
   return `each validator has one vote and anyone can stake. A third of the votes, enough to halt the chain, costs ${cost} uPOKT (${stakes}). ${fix}.`;
+}
+
+/** A warning for a network whose epochs are too short for fair leaders, or null. */
+export function shortEpochWarning(params: Params): string | null {
+  const blocks = Number(params.get('validator_epoch_blocks') ?? SAFE_EPOCH_BLOCKS);
+  if (blocks >= SAFE_EPOCH_BLOCKS) return null;
+  return `epochs have only ${blocks} blocks, so a large holder can win more than its share of turns. Set validator_epoch_blocks to at least ${SAFE_EPOCH_BLOCKS}.`;
 }
