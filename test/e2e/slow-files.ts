@@ -64,6 +64,7 @@ export const SLOW_FILES: readonly string[] = [
   'test/simulation/cases.test.ts',
   'test/simulation/direct-votes.test.ts',
   'test/simulation/election.test.ts',
+  'test/simulation/epochs.test.ts',
   'test/simulation/journal.test.ts',
   'test/simulation/leaders.test.ts',
   'test/simulation/lives.test.ts',

@@ -9,20 +9,21 @@ import {
   STEP_PRECOMMIT,
   STEP_PREPARE,
 } from '../../actors/pocket/chain/consensus/consensus.ts';
-import { leaderOf } from '../../actors/pocket/chain/consensus/validators.ts';
+import { drawLeader, epochSchedule } from '../../actors/pocket/chain/consensus/epoch-schedule.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { Effect } from '../../actors/pocket/consensus/core/effect.ts';
 import { eventsOf } from '../../actors/pocket/consensus/testing/events.ts';
 import { modelKeys } from './node/keys.ts';
 import { leaves } from './node/ledger.ts';
 import type { SimulatedNode } from './node/node.ts';
+import type { Protocol } from './node/protocol.ts';
 import { reach } from './testing.ts';
 import { World } from './world/world.ts';
 
 const STEPS = [STEP_NEWROUND, STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT, STEP_DECIDE];
 
-function network(validators: number, options: { manual?: boolean; protocolVersion?: number } = {}): World {
-  const world = new World(modelKeys(validators), 3, {}, options.protocolVersion);
+function network(validators: number, options: { manual?: boolean; protocol?: Partial<Protocol> } = {}): World {
+  const world = new World(modelKeys(validators), 3, {}, options.protocol);
   return world.addValidators(() => ({ manual: options.manual ?? false })).start();
 }
 
@@ -58,7 +59,7 @@ test('seven validators in a line topology make progress, although three that app
 
 for (const step of STEPS) {
   // Version 4 sends no NEWROUND in a healthy network.
-  const options = step === STEP_NEWROUND ? { protocolVersion: 3 } : {};
+  const options = step === STEP_NEWROUND ? { protocol: { version: 3 } } : {};
 
   test(`the leader crashes while sending step ${step}: the others continue without it, and it catches up`, () => {
     const world = network(4, options);
@@ -99,9 +100,11 @@ test('blocks are committed at the interval, in round 0, and nothing is refused o
   }
 });
 
-/** The node that leads round 0 of a height. */
+/** The node that leads round 0 of a height of epoch 1, whose seed is the genesis hash. Call it before block 1. */
 function leaderAt(world: World, at: bigint): SimulatedNode {
-  return world.nodesOf(leaderOf(world.keys.validators, at, 0).address)[0]!;
+  const { blockHash: seed, epoch } = world.nodes[0]!.disk.tip();
+  const schedule = epochSchedule({ seed, leaders: epoch!.nextLeaders }, world.keys.validators);
+  return world.nodesOf(drawLeader(schedule, new Set(), at, 0).address)[0]!;
 }
 
 function intervalsMs(node: SimulatedNode): number[] {
@@ -158,7 +161,7 @@ test('an offline leader costs one timeout, although replicas do not hear of each
   const world = network(7);
   const dead = leaderAt(world, 3n);
   dead.crash();
-  const other = leaderAt(world, 4n);
+  const other = leaderAt(world, 2n);
   assert.ok(world.run(60_000, () => other.height === 3));
   const { emptyBlockIntervalMs, timeoutMs } = world.settings;
   const tookMs = intervalsMs(other)[1]!;

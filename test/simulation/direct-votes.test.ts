@@ -8,6 +8,7 @@ import {
   STEP_PREPARE,
 } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { MIN_BUDGET_BYTES } from '../../actors/pocket/consensus/core/voting/link-budget.ts';
 import { modelKeys } from './node/keys.ts';
 import { World } from './world/world.ts';
@@ -21,10 +22,16 @@ interface Options {
 }
 
 /** A network that has committed two blocks. */
-function network({ rttMs, validators = 4, older = 0, protocolVersion = 4, intervalMs = 1 }: Options): World {
+function network({
+  rttMs,
+  validators = 4,
+  older = 0,
+  protocolVersion = LATEST_VERSION,
+  intervalMs = 1,
+}: Options): World {
   const keys = modelKeys(validators);
   const settings = { blockIntervalMs: intervalMs, emptyBlockIntervalMs: intervalMs };
-  const world = new World(keys, 3, settings, protocolVersion);
+  const world = new World(keys, 3, settings, { version: protocolVersion });
   world.network.spread(1, { rttMs: [rttMs, rttMs], kbitPerSecond: null });
   world.addValidators((index) => ({ isOlderRelease: index < older })).start();
   advance(world, 2);

@@ -26,6 +26,8 @@ export type Invariant =
   | 'lock'
   /** Honest nodes have one state at one height. */
   | 'state'
+  /** Honest nodes find the same scheduled leader for a view, whether they voted, synced or restarted. */
+  | 'leader'
   /** An honest node accuses only Byzantine nodes, because the accused is disconnected. */
   | 'accusation'
   /** After the faults, all honest nodes make progress, and the validators among them vote. */
@@ -53,6 +55,13 @@ interface CheckedNode {
   readonly disk: { readonly committed: readonly Committed[] };
 }
 
+/** A view, and the hex address of the validator that the schedule names for it. */
+export interface LedView {
+  readonly height: bigint;
+  readonly round: number;
+  readonly leader: string;
+}
+
 interface Lock {
   readonly height: bigint;
   readonly round: number;
@@ -74,6 +83,7 @@ export class InvariantChecker {
   readonly #locks = new Map<CheckedNode, Lock>();
   /** The height of each node's last vote. */
   readonly #voted = new Map<CheckedNode, bigint>();
+  readonly #leaders = new Map<string, string>();
   readonly #blocks: string[] = [];
   readonly #states: string[] = [];
 
@@ -111,6 +121,16 @@ export class InvariantChecker {
     this.#voted.set(node, height);
     if (step === STEP_PREPARE) this.#checkLock(node, { height, round, blockHash });
     if (step === STEP_COMMIT) this.#locks.set(node, { height, round, blockHash });
+  }
+
+  /** Checks a view that a node has entered. */
+  entered(node: CheckedNode, { height, round, leader }: LedView) {
+    if (node.options.liar) return;
+    const view = `${height}/${round}`;
+    const known = this.#leaders.get(view) ?? leader;
+    if (known !== leader)
+      throw new Violation('leader', `${node.name} follows ${short(leader)} in ${view}, others ${short(known)}`);
+    this.#leaders.set(view, leader);
   }
 
   /** True if the node has voted above this height, or is not a validator now. */

@@ -74,10 +74,11 @@ async function count(
   return wanted.reduce((sum, { value }) => sum + value, 0);
 }
 
-/** The state without its caches and last effects. Validator sets become lists, because they contain functions. */
-function comparable({ verified, due, out, voters, validators, forwarding, ...own }: State) {
+/** The state without its caches and last effects. Sets and schedules contain functions, so they become lists. */
+function comparable({ verified, due, out, voters, validators, leaders, forwarding, ...own }: State) {
   const sync = { ...own.sync, set: null, setHash: null };
-  return { ...own, sync, wanted: forwarding.wanted, voters: voters.list, validators: validators.list };
+  const tables = [leaders.current, leaders.next].map(({ draws, absent }) => [draws?.seed, draws?.table, absent]);
+  return { ...own, sync, tables, wanted: forwarding.wanted, voters: voters.list, validators: validators.list };
 }
 
 function injectFaults(world: World) {
@@ -329,7 +330,7 @@ test('a journal that fails in the middle of a height resumes at the next one, wi
 test('a syncing node keeps no journal, and resumes it once it has caught up', async () => {
   const { world, first } = running();
   first.node.crash();
-  advance(world, 40, 60_000, world.nodes.slice(1));
+  advance(world, 40, 90_000, world.nodes.slice(1));
   first.node.start();
   assert.ok(world.run(10_000, () => first.node.state!.catchup !== null));
   world.run(1);

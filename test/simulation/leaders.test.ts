@@ -1,57 +1,36 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeQc, encodeQc, MESSAGE_VOTE, STEP_COMMIT } from '../../actors/pocket/chain/consensus/consensus.ts';
+import { EPOCH_ABSENT_AFTER_BLOCKS } from '../../actors/pocket/chain/consensus/epoch-schedule.ts';
 import { ABSENT_AFTER_BLOCKS } from '../../actors/pocket/chain/consensus/leader-schedule.ts';
-import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { isCommitVote } from '../../actors/pocket/consensus/core/voting/late-votes.ts';
 import { eventsOf } from '../../actors/pocket/consensus/testing/events.ts';
-import type { Committed } from './node/disk.ts';
 import { type Keys, modelKeys } from './node/keys.ts';
 import type { SimulatedNode } from './node/node.ts';
+import { extend, failedRounds, missedBy, startUnderLoad, turnsOf } from './testing.ts';
 import type { WorldSettings } from './world/settings.ts';
 import { World } from './world/world.ts';
+
+/** Leaders and absence in protocol version 4, unless a test names another. epochs.test.ts covers version 5. */
 
 const ELECTIONS = ['round_robin', 'sortition'] as const;
 /** In POKT. */
 const [MINIMUM_STAKE, LARGE_STAKE] = [15_000n, 1_000_000n];
 
 function network(keys: Keys, settings: Partial<WorldSettings> = {}, protocolVersion = 4): World {
-  return new World(keys, 3, settings, protocolVersion).addValidators();
+  return new World(keys, 3, settings, { version: protocolVersion }).addValidators();
 }
 
-/** Starts the nodes under load. @returns the chain of the first */
-function start(nodes: readonly SimulatedNode[]): Committed[] {
-  for (const node of nodes) {
-    node.start();
-    node.input({ kind: 'mempool', transactions: 1 });
-  }
-  return nodes[0]!.disk.committed;
-}
-
-function reach(world: World, chain: readonly Committed[], height: number): void {
-  assert.ok(
-    world.run(600_000, () => chain.length >= height),
-    `stopped at ${chain.length}`,
-  );
-}
-
-function missedBy({ options }: SimulatedNode, blocks: readonly Committed[]): number[] {
-  return blocks.map(({ state }) => state.missed.get(toHex(options.address)) ?? 0);
-}
-
-function turnsOf({ options }: SimulatedNode, blocks: readonly Committed[]): number {
-  return blocks.filter(({ block }) => equalBytes(block.header.proposerAddress, options.address)).length;
-}
-
-function failedRounds(blocks: readonly Committed[]): number {
-  return blocks.reduce((sum, { commitQc }) => sum + decodeQc(commitQc).round, 0);
-}
-
-/** The time that 100 blocks take when only the four large validators run. */
-function elapsedMs(absent: number, settings: Partial<WorldSettings>): number {
+/** The time until height 100 when only the four large validators run. */
+function elapsedMs(absent: number, settings: Partial<WorldSettings>, version: number): number {
   const keys = modelKeys(4 + absent, { powerOf: (index) => (index < 4 ? LARGE_STAKE : MINIMUM_STAKE) });
-  const world = network(keys, settings);
+  const world = network(keys, settings, version);
+  const chain = startUnderLoad(world.nodes.filter((_, at) => keys.all[at]!.power === LARGE_STAKE));
+  // In version 5 the others keep their turns for a third of these blocks, which is not timed.
+  if (version === 5) extend(world, chain, EPOCH_ABSENT_AFTER_BLOCKS + 1);
   const startMs = world.nowMs;
-  reach(world, start(world.nodes.filter((_, at) => keys.all[at]!.power === LARGE_STAKE)), 100);
+  extend(world, chain, 100);
   return world.nowMs - startMs;
 }
 
@@ -71,28 +50,37 @@ function distantNetwork(
   return { world, far };
 }
 
-for (const election of ELECTIONS) {
-  test(`${election}: 20 absent minimum stakes beside four large ones lengthen the block interval by less than a tenth`, (t) => {
-    const [alone, beside] = [elapsedMs(0, { election }), elapsedMs(20, { election })];
-    t.diagnostic(`100 blocks take ${alone} ms without them and ${beside} ms with them`);
+for (const [election, version] of ELECTIONS.flatMap((one) => [[one, 4] as const, [one, 5] as const])) {
+  test(`${election}, version ${version}: 20 absent minimum stakes beside four large ones lengthen the block interval by less than a tenth`, (t) => {
+    const [alone, beside] = [elapsedMs(0, { election }, version), elapsedMs(20, { election }, version)];
+    t.diagnostic(`the blocks take ${alone} ms without them and ${beside} ms with them`);
     assert.ok(beside < 1.1 * alone);
   });
 
-  test(`${election}: a validator 300 ms from all others is present for every block that it votes for`, () => {
-    const { world, far } = distantNetwork({ election }, 4);
-    const chain = start(world.nodes);
-    reach(world, chain, 40);
-    // Block 2 cannot carry a late vote, because nobody votes for genesis.
+  test(`${election}, version ${version}: a validator 300 ms from all others is present for every block that it votes for`, () => {
+    const { world, far } = distantNetwork({ election }, version);
+    const voted = new Set<number>();
+    world.filterSent = (node, outbound) => {
+      for (const { message } of outbound) if (node === far && isCommitVote(message)) voted.add(Number(message.height));
+      return outbound;
+    };
+    const chain = startUnderLoad(world.nodes);
+    extend(world, chain, 40);
     // Under sortition it does not vote when it has the best proof and the others have not waited for that.
-    assert.ok(Math.max(...missedBy(far, chain.slice(2))) <= (election === 'sortition' ? 1 : 0));
+    assert.ok(voted.size >= (election === 'sortition' ? 30 : 39));
+    // A vote is in the header after next at the latest.
+    const missed = missedBy(far, chain);
+    for (const height of voted) assert.ok(height > 38 || missed[height] === 0 || missed[height + 1] === 0, `${height}`);
+    // Block 2 cannot carry a late vote, because nobody votes for genesis.
+    if (election === 'round_robin') assert.equal(Math.max(...missed.slice(2)), 0);
     assert.ok(chain.some(({ block }) => block.header.lateVotes));
   });
 }
 
 test('before version 4, a distant validator stays below the built-in limit of five missed blocks', () => {
   const { world, far } = distantNetwork({}, 3);
-  const chain = start(world.nodes);
-  reach(world, chain, 40);
+  const chain = startUnderLoad(world.nodes);
+  extend(world, chain, 40);
   assert.ok(Math.max(...missedBy(far, chain.slice(3))) <= 2);
   assert.ok(chain.every(({ block }) => block.header.lateVotes === undefined));
 });
@@ -100,15 +88,15 @@ test('before version 4, a distant validator stays below the built-in limit of fi
 test('an offline validator stops costing rounds, also after the others restart, and leads again once it signs', () => {
   const world = network(modelKeys(4, { powerOf: (index) => BigInt(10 + index) }));
   const [offline, ...others] = world.nodes as [SimulatedNode, ...SimulatedNode[]];
-  const chain = start(others);
-  reach(world, chain, ABSENT_AFTER_BLOCKS + 2);
+  const chain = startUnderLoad(others);
+  extend(world, chain, ABSENT_AFTER_BLOCKS + 2);
   assert.ok(failedRounds(chain) > 0);
   others[1]!.crash();
   others[1]!.start();
-  reach(world, chain, 35);
+  extend(world, chain, 35);
   assert.equal(failedRounds(chain.slice(ABSENT_AFTER_BLOCKS + 4)), 0);
   offline.start();
-  reach(world, chain, 60);
+  extend(world, chain, 60);
   assert.ok(turnsOf(offline, chain.slice(35)) > 0);
 });
 
@@ -124,8 +112,8 @@ test('COMMIT votes go to the next leader, even in the block that changes who is 
       }
       return true;
     };
-    const chain = start(running);
-    reach(world, chain, ABSENT_AFTER_BLOCKS + 4);
+    const chain = startUnderLoad(running);
+    extend(world, chain, ABSENT_AFTER_BLOCKS + 4);
     for (const { block } of chain.slice(ABSENT_AFTER_BLOCKS + 1)) {
       assert.ok(recipients.has(`${block.header.height - 1n} ${toHex(block.header.proposerAddress)}`));
     }
@@ -141,8 +129,8 @@ test('if the validators that may lead do not propose, an absent one gets a turn'
     // Its own proposals would contain its vote.
     return (node === absent) === effect.ask.height > 15n;
   };
-  const chain = start([...others, absent]);
-  reach(world, chain, 16);
+  const chain = startUnderLoad([...others, absent]);
+  extend(world, chain, 16);
   assert.ok(missedBy(absent, chain)[14]! >= ABSENT_AFTER_BLOCKS);
   assert.equal(turnsOf(absent, chain.slice(15)), 1);
 });
@@ -152,8 +140,8 @@ test("proposers with a third of the power that leave out a validator's votes do 
   const [censors, victim] = [world.nodes.slice(0, 3), world.nodes[3]!];
   world.network.filter = (from, to, { type }) =>
     from !== victim || !censors.some((one) => one === to) || type !== MESSAGE_VOTE;
-  const chain = start(world.nodes);
-  reach(world, chain, 30);
+  const chain = startUnderLoad(world.nodes);
+  extend(world, chain, 30);
   assert.ok(Math.max(...missedBy(victim, chain)) > 0);
   assert.equal(turnsOf(victim, chain.slice(0, 30)), 3);
 });
@@ -161,7 +149,7 @@ test("proposers with a third of the power that leave out a validator's votes do 
 test('a block with a forged late vote is rejected', () => {
   const world = network(modelKeys(4));
   const [offline, forger, ...others] = world.nodes as [SimulatedNode, SimulatedNode, ...SimulatedNode[]];
-  const chain = start([...others, forger]);
+  const chain = startUnderLoad([...others, forger]);
   world.intercept = (node, effect) => {
     if (node !== forger || effect.kind !== 'ask' || effect.ask.kind !== 'propose' || effect.ask.height < 3n)
       return true;
@@ -170,7 +158,7 @@ test('a block with a forged late vote is rejected', () => {
     effect.ask.lateVotes = encodeQc({ ...grandparent, signatures });
     return true;
   };
-  reach(world, chain, 8);
+  extend(world, chain, 8);
   assert.equal(turnsOf(forger, chain.slice(2)), 0);
   assert.ok(eventsOf(others[0]!, 'rejected').some(({ reason }) => reason === 'block_invalid'));
 });

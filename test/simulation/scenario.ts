@@ -1,12 +1,13 @@
 import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { LeaderElection } from '../../actors/pocket/chain/genesis/genesis.ts';
-import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
+import { LATEST_VERSION, RULES_SINCE } from '../../actors/pocket/chain/governance/versions.ts';
 import { TEST_SETTINGS } from '../../actors/pocket/consensus/testing/settings.ts';
 import { type BrokenRules, type BrokenRulesName, brokenRules } from './broken-rules.ts';
 import { ALL_FAULTS, addCounts, type Fault, type FaultCounts } from './faults/faults.ts';
 import { FaultInjector } from './faults/injector.ts';
 import { Violation } from './invariants.ts';
 import { type Membership, modelKeys, realKeys } from './node/keys.ts';
+import type { Protocol } from './node/protocol.ts';
 import { populate } from './world/population.ts';
 import { RandomSource } from './world/random-source.ts';
 import type { WorldSettings } from './world/settings.ts';
@@ -20,6 +21,8 @@ const BLOCKS_AFTER = 3;
 const RECOVERY_MS = 90_000;
 /** A node that is still behind after this many more blocks is stuck. */
 const BLOCKS_BEHIND = 60;
+/** The share of runs in which the fault `upgrade` happens. */
+const UPGRADE_SHARE = 0.3;
 /** The share of runs in which the fault `wan` happens. */
 const WAN_SHARE = 0.25;
 /** One continent, the whole world, and a mix of nearby and distant nodes. */
@@ -122,7 +125,8 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
   };
   const faults = new Set(drawn.faults);
   const keys = (real ? realKeys : modelKeys)(nodes, drawMembership(own, faults));
-  const world = new World(keys, seed, settings, drawn.protocolVersion);
+  const protocol = drawProtocol(seed, faults, drawn.protocolVersion);
+  const world = new World(keys, seed, settings, protocol);
   world.paddingBytes = 1_000 * drawn.blockKb;
   const beganMs = world.nowMs;
   try {
@@ -139,6 +143,7 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
     if (!broken) checkAccusations(world);
     addCounts(counts, injector.counts);
     if (wideArea) addCounts(counts, { wan: 1 });
+    if (protocol.upgrade && world.checker.height > protocol.upgrade.height) addCounts(counts, { upgrade: 1 });
     return {
       height: world.checker.height,
       steps: world.steps,
@@ -162,6 +167,15 @@ function drawMembership(random: RandomSource, faults: ReadonlySet<Fault>): Membe
     waiting: faults.has('validators') ? waiting : 0,
     powerOf: (index) => (weighted ? (powers[index % powers.length] ?? 1n) : 1n),
   };
+}
+
+/** A run has about ten blocks, so epochs are short and the upgrade comes early. */
+function drawProtocol(seed: number, faults: ReadonlySet<Fault>, version: number): Protocol {
+  const random = RandomSource.of(seed, 'protocol');
+  const protocol = { version, epochBlocks: BigInt(random.between(4, 7)) };
+  const oldest = RULES_SINCE.governance;
+  if (!faults.has('upgrade') || version <= oldest || !random.happens(UPGRADE_SHARE)) return protocol;
+  return { ...protocol, upgrade: { from: random.between(oldest, version), height: BigInt(random.between(2, 7)) } };
 }
 
 function drawWideArea(seed: number, faults: ReadonlySet<Fault>, isFlooded: boolean): WideAreaProfile | null {

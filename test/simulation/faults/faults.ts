@@ -17,6 +17,7 @@ export const FAULTS = {
   'slow-disk': 'fsync is slow',
   trouble: 'actors respond with unexpected errors',
   validators: 'validators join and leave',
+  upgrade: 'the chain starts at an earlier protocol version, from 2 on, and switches within its first blocks',
   mixed: 'some validators broadcast every NEWROUND and send votes only to leaders, as earlier releases do',
   lie: 'byzantine: reports and builds on stale certificates, serves wrong ones, claims false heights and invents their blocks',
   equivocate: 'byzantine: proposes two blocks, votes for everything',
@@ -38,7 +39,7 @@ export const FAULT_GROUPS: Readonly<Record<string, readonly Fault[]>> = {
   none: [],
   network: ['loss', 'delay', 'duplication', 'reordering', 'partition', 'links', 'one-way', 'wan'],
   clocks: ['skew', 'drift'],
-  chain: ['validators', 'mixed'],
+  chain: ['validators', 'upgrade', 'mixed'],
   machines: ['crash', 'power', 'slow-disk', 'trouble'],
   byzantine: [...(Object.keys(BEHAVIOURS) as BehaviourName[]), 'siege', 'twins'],
 };

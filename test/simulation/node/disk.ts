@@ -10,16 +10,16 @@ import {
 import type { Validator, ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../actors/pocket/chain/encoding/invalid-data.ts';
-import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
 import { NETWORK_ID } from '../../../actors/pocket/consensus/testing/settings.ts';
-import type { Tip } from '../../../actors/pocket/persistence/protocol.ts';
+import type { NextHeight, Tip } from '../../../actors/pocket/persistence/protocol.ts';
 import { type SafetyState, UNSIGNED_STATE } from '../../../actors/pocket/signer/core/rules.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { memoize } from '../memoize.ts';
 import { Durable } from './durable.ts';
 import type { HeaderRules } from './header-rules.ts';
-import { applyBlock, type LedgerState, setHash } from './ledger.ts';
+import { applyBlock, genesisState, type LedgerState, type LedgerTerms, setHash } from './ledger.ts';
+import { DEFAULT_PROTOCOL, hasRuleAt } from './protocol.ts';
 
 const GENESIS_HASH = sha256(new TextEncoder().encode('genesis'));
 /** Time zero of every run, in ms of the virtual clock. */
@@ -64,17 +64,17 @@ export class Disk {
   /** The staged blocks that are only in memory. */
   readonly #volatile = new Set<string>();
   readonly #genesis: LedgerState;
-  /** All possible validators, by ascending address. */
-  readonly #keys: readonly Validator[];
+  readonly #terms: LedgerTerms;
   readonly #headers: HeaderRules | null;
   /** Pending transactions, in order. */
   #open: (() => void)[] = [];
 
   /** @param keys all possible validators, including the genesis set @param headers null for protocol version 1 */
   constructor(genesis: ValidatorSet, keys: readonly Validator[] = genesis.list, headers: HeaderRules | null = null) {
-    this.#genesis = { hash: GENESIS_HASH, validators: genesis, voters: genesis, missed: new Map() };
+    const protocol = headers?.protocol ?? { ...DEFAULT_PROTOCOL, version: 1 };
+    this.#genesis = genesisState(GENESIS_HASH, genesis, protocol);
     this.#headers = headers;
-    this.#keys = keys;
+    this.#terms = { keys, protocol };
   }
 
   /** After the last committed block. */
@@ -87,16 +87,20 @@ export class Disk {
     return this.committed[Number(height) - 1]?.voters ?? this.state.validators;
   }
 
+  nextHeight(): NextHeight {
+    const { missed, epoch } = this.state;
+    const validators = [...this.state.validators.list];
+    const hasCounts = hasRuleAt(this.#terms.protocol, BigInt(this.committed.length), 'weightedLeaders');
+    const missedBlocks = hasCounts && validators.map(({ address }) => missed.get(toHex(address)) ?? 0);
+    return { validators, ...(missedBlocks && { missedBlocks }), ...(epoch && { epoch }) };
+  }
+
   tip(): Tip {
     const last = this.committed.at(-1);
-    const validators = [...this.state.validators.list];
-    const hasSchedule = hasRule(this.#headers?.version ?? 1, 'weightedLeaders');
-    const missed = hasSchedule && {
-      missedBlocks: validators.map(({ address }) => this.state.missed.get(toHex(address)) ?? 0),
-    };
+    const next = this.nextHeight();
     if (!last) {
       const block = { height: 0n, blockHash: GENESIS_HASH, stateHash: GENESIS_HASH, timestamp_ms: BigInt(GENESIS_MS) };
-      return { ...block, commitQc: null, voters: validators, validators, ...missed };
+      return { ...block, commitQc: null, voters: next.validators, ...next };
     }
     const { hash, commitQc, state } = last;
     const { height, timestamp_ms } = last.block.header;
@@ -109,16 +113,16 @@ export class Disk {
       timestamp_ms,
       commitQc,
       voters,
-      validators,
       ...beacon,
-      ...missed,
+      ...next,
     };
   }
 
   /** A block on our tip, or on a staged one. @throws PARENT_UNKNOWN */
   build(plan: Plan, transactions: Uint8Array[]): Uint8Array {
     const before = this.#stateAfter(plan.parent);
-    const after = applyBlock(before, { header: plan, transactions }, this.#keys);
+    const beaconFields = this.#headers?.beaconFields(plan, this.#headerOf(plan.parent)) ?? { version: 1 };
+    const after = applyBlock(before, { header: { ...plan, ...beaconFields }, transactions }, this.#terms);
     const header: Header = {
       height: plan.height,
       networkId: NETWORK_ID,
@@ -131,7 +135,7 @@ export class Disk {
       stateTreeHashes: [{ name: 'account', root: after.hash }],
       valSetHash: setHash(before.validators),
       nextValSetHash: setHash(after.validators),
-      ...(this.#headers?.beaconFields(plan, this.#headerOf(plan.parent)) ?? { version: 1 }),
+      ...beaconFields,
       parentHash: plan.parent,
       bodyRoot: bodyRoot(transactions),
     };
@@ -143,7 +147,7 @@ export class Disk {
     const { header, transactions } = read(bytes).block;
     const before = this.#stateAfter(header.parentHash);
     this.#headers?.check(header, this.#headerOf(header.parentHash), before);
-    const after = applyBlock(before, { header, transactions }, this.#keys);
+    const after = applyBlock(before, { header, transactions }, this.#terms);
     if (!equalBytes(header.stateHash, after.hash)) throw new CodedError('BLOCK_INVALID', 'the state hash differs');
     if (!equalBytes(header.nextValSetHash, setHash(after.validators))) {
       throw new CodedError('BLOCK_INVALID', 'the next validators differ');
@@ -163,7 +167,7 @@ export class Disk {
     const path = this.committable(hash);
     for (const [index, stored] of path.entries()) {
       const { state } = this;
-      const after = applyBlock(state, stored.block, this.#keys);
+      const after = applyBlock(state, stored.block, this.#terms);
       const proof = path[index + 1]?.block.header.quorumCertificate ?? commitQc;
       this.committed.push({ ...stored, commitQc: proof, voters: state.validators, state: after });
     }
@@ -232,7 +236,7 @@ export class Disk {
     if (equalBytes(hash, this.#tipHash)) return this.state;
     const staged = this.#staged.get(toHex(hash));
     if (!staged) throw new CodedError('PARENT_UNKNOWN', 'neither our tip nor staged');
-    return applyBlock(this.#stateAfter(staged.block.header.parentHash), staged.block, this.#keys);
+    return applyBlock(this.#stateAfter(staged.block.header.parentHash), staged.block, this.#terms);
   }
 
   /** The header of a staged block, or else of the tip. Null for genesis. */

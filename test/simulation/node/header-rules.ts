@@ -3,19 +3,19 @@ import { BEACON_BLOCK_VERSION, BLOCK_VERSION, type Header } from '../../../actor
 import { verifyLateVotes } from '../../../actors/pocket/chain/blocks/late-votes.ts';
 import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { nullIfInvalid } from '../../../actors/pocket/chain/encoding/invalid-data.ts';
-import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { Keys } from './keys.ts';
+import { hasRuleAt, type Protocol } from './protocol.ts';
 
 /** The parts of a header that depend on the protocol version: the beacon and the late votes. */
 export class HeaderRules {
-  readonly version: number;
+  readonly protocol: Protocol;
   readonly #keys: Keys;
   /** All nodes of a world execute the same header object. */
   readonly #valid = new WeakSet<Header>();
 
-  constructor(version: number, keys: Keys) {
-    this.version = version;
+  constructor(protocol: Protocol, keys: Keys) {
+    this.protocol = protocol;
     this.#keys = keys;
   }
 
@@ -24,7 +24,7 @@ export class HeaderRules {
     { proposer, height, parent: parentHash }: { proposer: Uint8Array; height: bigint; parent: Uint8Array },
     parent: Header | null,
   ): Pick<Header, 'version' | 'beacon'> {
-    if (!hasRule(this.version, 'beacon')) return { version: BLOCK_VERSION };
+    if (!hasRuleAt(this.protocol, height, 'beacon')) return { version: BLOCK_VERSION };
     const previous = parent ? beaconOf(parent) : parentHash;
     return {
       version: BEACON_BLOCK_VERSION,
@@ -36,12 +36,12 @@ export class HeaderRules {
   check(header: Header, parent: Header | null, sets: { validators: ValidatorSet; voters: ValidatorSet }): void {
     if (this.#valid.has(header)) return;
     const hasBeacon =
-      hasRule(this.version, 'beacon') === (header.beacon !== undefined) &&
+      hasRuleAt(this.protocol, header.height, 'beacon') === (header.beacon !== undefined) &&
       (parent === null || continuesBeacon(header, parent)) &&
       this.#keys.hasValidBeaconProof(header, sets.validators);
     if (!hasBeacon) throw new CodedError('BLOCK_INVALID', 'the beacon is wrong');
     if (header.lateVotes) {
-      const isAllowed = parent !== null && hasRule(this.version, 'lateVotes');
+      const isAllowed = parent !== null && hasRuleAt(this.protocol, header.height, 'lateVotes');
       if (
         !isAllowed ||
         nullIfInvalid(() => verifyLateVotes(header, parent, sets.voters, this.#keys.verifyVotes)) === null

@@ -114,6 +114,9 @@ export function realKeys(count: number, membership: Membership = {}): Keys {
   };
 }
 
+/** A model beacon is one of this many values, because each needs a curve point. */
+const BEACON_VALUES = 64;
+
 /** Signatures by a keyed hash. They are unforgeable within the simulation, and a hundred times faster. */
 export function modelKeys(count: number, membership: Membership = {}): Keys {
   const { all, validators, seeds } = members(count, membership);
@@ -124,8 +127,9 @@ export function modelKeys(count: number, membership: Membership = {}): Keys {
   // The core derives the beacon from the proof, so it must decode: a curve point, 16 bytes of challenge, and a scalar.
   const beaconProof: Keys['proveBeacon'] = (address, height, previous) => {
     const proof = new Uint8Array(VRF_PROOF_BYTES);
-    proof.set(all[Number(height) % all.length]!.publicKey);
-    proof.set(signatureOf(address, Buffer.concat([Buffer.from(`beacon ${height}`), previous])).subarray(0, 16), 32);
+    const signature = signatureOf(address, Buffer.concat([Buffer.from(`beacon ${height}`), previous]));
+    proof.set(keysOf(BEACON_VALUES).validators.list[signature[0]! % BEACON_VALUES]!.publicKey);
+    proof.set(signature.subarray(0, 16), 32);
     return proof;
   };
   return {

@@ -1,5 +1,7 @@
+import type { Header } from '../../../actors/pocket/chain/blocks/block.ts';
 import type { HeaderCertificates } from '../../../actors/pocket/chain/blocks/header-certificates.ts';
 import { presentValidators } from '../../../actors/pocket/chain/blocks/late-votes.ts';
+import { firstEpoch, nextEpoch } from '../../../actors/pocket/chain/consensus/epochs.ts';
 import {
   type Validator,
   type ValidatorSet,
@@ -7,8 +9,10 @@ import {
   validatorSetHash,
 } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { Epoch } from '../../../actors/pocket/chain/state/epoch.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { memoize } from '../memoize.ts';
+import { hasRuleAt, type Protocol } from './protocol.ts';
 
 /** The first byte of a transaction that adds or removes a validator. The second byte is the index of its key. */
 const JOINS = 0xa0;
@@ -22,6 +26,21 @@ export interface LedgerState {
   readonly voters: ValidatorSet;
   /** Consecutive missed blocks by hex address, of those that have any. */
   readonly missed: ReadonlyMap<string, number>;
+  /** The epoch of the next block, if its protocol version has epochs. */
+  readonly epoch: Epoch | undefined;
+}
+
+/** What is fixed for a model chain. */
+export interface LedgerTerms {
+  /** All possible validators, by ascending address. */
+  readonly keys: readonly Validator[];
+  readonly protocol: Protocol;
+}
+
+type LedgerHeader = HeaderCertificates & Pick<Header, 'height' | 'beacon'>;
+
+export function genesisState(hash: Uint8Array, validators: ValidatorSet, protocol: Protocol): LedgerState {
+  return { hash, validators, voters: validators, missed: new Map(), epoch: epochFrom(1n, validators, protocol) };
 }
 
 export function joins(index: number): Uint8Array {
@@ -32,14 +51,11 @@ export function leaves(index: number): Uint8Array {
   return Uint8Array.of(LEAVES, index);
 }
 
-/**
- * Executes a block. A transaction that would leave no validator has no effect.
- * @param keys all possible validators, by ascending address
- */
+/** Executes a block. A transaction that would leave no validator has no effect. */
 export function applyBlock(
   state: LedgerState,
-  { header, transactions }: { header: HeaderCertificates; transactions: readonly Uint8Array[] },
-  keys: readonly Validator[],
+  { header, transactions }: { header: LedgerHeader; transactions: readonly Uint8Array[] },
+  { keys, protocol }: LedgerTerms,
 ): LedgerState {
   const members = new Map(state.validators.list.map((one) => [toHex(one.address), one]));
   let changed = false;
@@ -53,7 +69,20 @@ export function applyBlock(
   }
   const validators = changed ? validatorSet([...members.values()]) : state.validators;
   const hash = sha256(Buffer.concat([state.hash, ...transactions.map(framed)]));
-  return { hash, validators, voters: state.validators, missed: countMissedBlocks(state, header) };
+  const epoch =
+    state.epoch?.lastHeight === header.height
+      ? nextEpoch(state.epoch, {
+          seed: header.beacon!.previous,
+          validators: validators.list,
+          blocks: protocol.epochBlocks,
+        })
+      : (state.epoch ?? epochFrom(header.height + 1n, validators, protocol));
+  return { hash, validators, voters: state.validators, missed: countMissedBlocks(state, header), epoch };
+}
+
+/** Epoch 0, if the block at this height has epochs. */
+function epochFrom(height: bigint, validators: ValidatorSet, protocol: Protocol): Epoch | undefined {
+  return hasRuleAt(protocol, height, 'epochs') ? firstEpoch(height, validators.list) : undefined;
 }
 
 const presentIn = memoize(presentValidators);

@@ -26,7 +26,7 @@ import { NETWORK_ID } from '../../../actors/pocket/consensus/testing/settings.ts
 import type { SafetyState } from '../../../actors/pocket/signer/core/rules.ts';
 import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
 import { InvariantError } from '../../../runtime/errors.ts';
-import { Violation } from '../invariants.ts';
+import { type LedView, Violation } from '../invariants.ts';
 import type { RandomSource } from '../world/random-source.ts';
 import type { WorldSettings } from '../world/settings.ts';
 import { Disk, GENESIS_MS } from './disk.ts';
@@ -109,6 +109,7 @@ export interface NodeEnvironment {
   fetch(from: SimulatedNode, exchange: SyncExchange): void;
   /** A signature left its signer. */
   released(node: SimulatedNode, request: SignRequest): void;
+  entered(node: SimulatedNode, view: LedView): void;
   committed(node: SimulatedNode, height: number): void;
   stepped(node: SimulatedNode, what: string, message: ConsensusMessage | null): void;
 }
@@ -310,6 +311,8 @@ export class SimulatedNode {
         return;
       case 'event':
         this.events.push(effect.event);
+        // A recovered view may already have a leader by sortition.
+        if (effect.event.fact === 'view' && effect.event.cause !== 'recovery') world.entered(this, effect.event);
         return;
       case 'fatal':
         throw new Error(`${this.name}: ${effect.code} ${effect.message}`);
@@ -376,10 +379,7 @@ export class SimulatedNode {
           disk.commit(ask.blockHash, ask.commitQc);
           for (let height = length + 1; height <= disk.committed.length; height++) this.#world.committed(this, height);
         };
-        return this.#transaction(change, () => {
-          const { validators, missedBlocks } = disk.tip();
-          return { kind: 'committed', id, validators, ...(missedBlocks && { missedBlocks }) };
-        });
+        return this.#transaction(change, () => ({ kind: 'committed', id, ...disk.nextHeight() }));
       }
       case 'load':
         return fixed({ kind: 'block', id, block: disk.find(ask.blockHash) });

@@ -4,7 +4,7 @@ import {
   type SignedView,
 } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { hasRule, LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
+import { hasRule } from '../../../actors/pocket/chain/governance/versions.ts';
 import type { Effect } from '../../../actors/pocket/consensus/core/effect.ts';
 import { TEST_SETTINGS } from '../../../actors/pocket/consensus/testing/settings.ts';
 import { MIN_OFFERED_BYTES, OFFER_BYTES } from '../../../actors/pocket/p2p/core/offers.ts';
@@ -12,7 +12,7 @@ import { DISTANT_MS } from '../../../actors/pocket/p2p/protocol.ts';
 import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
 import { InvariantError } from '../../../runtime/errors.ts';
 import { seededRandom } from '../../../runtime/random.ts';
-import { InvariantChecker, Violation } from '../invariants.ts';
+import { InvariantChecker, type LedView, Violation } from '../invariants.ts';
 import { memoize } from '../memoize.ts';
 import { HeaderRules } from '../node/header-rules.ts';
 import { authenticator, encodedSize, type Keys, rulesWith } from '../node/keys.ts';
@@ -23,6 +23,7 @@ import {
   SimulatedNode,
   type SyncExchange,
 } from '../node/node.ts';
+import { DEFAULT_PROTOCOL, type Protocol } from '../node/protocol.ts';
 import { safeSigner } from '../node/signer.ts';
 import { announceBlock } from './announcements.ts';
 import { Mesh } from './mesh.ts';
@@ -67,15 +68,16 @@ export class World implements NodeEnvironment {
   paddingBytes = 0;
   #transactions = 0;
 
-  constructor(keys: Keys, seed: number, settings: Partial<WorldSettings> = {}, protocolVersion = LATEST_VERSION) {
+  constructor(keys: Keys, seed: number, settings: Partial<WorldSettings> = {}, given: Partial<Protocol> = {}) {
+    const protocol = { ...DEFAULT_PROTOCOL, ...given };
     this.keys = keys;
     this.random = new RandomSource(seededRandom(BigInt(seed)));
     this.network = new Network(this.#timeline, this.random);
     this.mesh = new Mesh(this.network);
     this.checker = new InvariantChecker(keys.validators);
     this.isAuthentic = authenticator(keys);
-    this.headers = new HeaderRules(protocolVersion, keys);
-    this.settings = { ...TEST_SETTINGS, beaconFrom: hasRule(protocolVersion, 'beacon') ? 1n : null, ...settings };
+    this.headers = new HeaderRules(protocol, keys);
+    this.settings = { ...TEST_SETTINGS, beaconFrom: hasRule(protocol.version, 'beacon') ? 1n : null, ...settings };
   }
 
   get nowMs(): number {
@@ -219,6 +221,10 @@ export class World implements NodeEnvironment {
 
   released(node: SimulatedNode, request: SignRequest) {
     this.checker.released(node, request);
+  }
+
+  entered(node: SimulatedNode, view: LedView) {
+    this.checker.entered(node, view);
   }
 
   committed(node: SimulatedNode, height: number) {
