@@ -93,7 +93,12 @@ export function reachHeight(
 
 async function createHomes(layout: LocalnetLayout, plan: NetworkPlan): Promise<Pick<Network, 'sites' | 'signer'>> {
   // CometBFT has no equivalent of relays.
-  const { nodes } = await prepareNetwork(layout, { validators: VALIDATORS, databaseUrl: undefined, relays: false });
+  const { nodes } = await prepareNetwork(layout, {
+    validators: VALIDATORS,
+    databaseUrl: undefined,
+    relays: false,
+    protocolVersion: plan.system.protocolVersion,
+  });
   const hostOf = (number: number): Host => plan.hosts?.[number - 1] ?? LOOPBACK;
   // A local network is on loopback, where the port identifies the validator. This covers `host:port` and multiaddrs.
   const readRelocated = (file: string): unknown => {

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { goProgram } from '../support/go-program.ts';
 import { ROOT } from '../support/measure.ts';
 import { choices, wholeNumber } from '../support/options.ts';
@@ -10,20 +11,27 @@ import { type Build, cometBft, potoroo, type System } from './validator.ts';
 export const BASELINE = 'CometBFT';
 
 /** The options that choose what a benchmark compares. bench/README.md describes them. */
-export const SYSTEM_OPTIONS = { systems: 'potoroo,cometbft', node: process.execPath, builds: undefined };
+export const SYSTEM_OPTIONS = {
+  systems: 'potoroo,cometbft',
+  node: process.execPath,
+  builds: undefined,
+  'protocol-version': LATEST_VERSION,
+};
 
 /** Potoroo on each runtime, and then CometBFT if it is available, by name. */
 export function chooseSystems(flags: {
   systems: string;
   node: string;
   builds: string | undefined;
+  'protocol-version': number;
 }): Map<string, System> {
   const wanted = choices('systems', flags.systems, ['potoroo', 'cometbft']);
   const systems = new Map<string, System>();
   for (const node of wanted.includes('potoroo') ? flags.node.split(',') : []) {
     const builds = flags.builds === undefined ? [findBuild(ROOT, node)] : parseBuilds(flags.builds, node);
     const versions = new Set(builds.map(({ version }) => version));
-    systems.set(`Potoroo on Node.js ${[...versions].join(' and ')}`, potoroo(builds));
+    const system = Object.assign(potoroo(builds), { protocolVersion: flags['protocol-version'] });
+    systems.set(`Potoroo on Node.js ${[...versions].join(' and ')}`, system);
   }
   const program = wanted.includes('cometbft') ? goProgram('cometbft', BASELINE) : null;
   if (program !== null) systems.set(BASELINE, cometBft(program));
@@ -32,11 +40,12 @@ export function chooseSystems(flags: {
 
 /** Only a complete run writes a result, and it measures three times by default. Partial runs are for development. */
 export function planRuns(
-  flags: { runs: string | undefined; builds: string | undefined },
+  flags: { runs: string | undefined; builds: string | undefined; 'protocol-version': number },
   systems: ReadonlyMap<string, System>,
   hasAllWorkloads: boolean,
 ): { isComplete: boolean; runCount: number } {
-  const isComplete = hasAllWorkloads && systems.has(BASELINE) && systems.size > 1 && flags.builds === undefined;
+  const isCurrent = flags.builds === undefined && flags['protocol-version'] === LATEST_VERSION;
+  const isComplete = hasAllWorkloads && systems.has(BASELINE) && systems.size > 1 && isCurrent;
   return { isComplete, runCount: wholeNumber('runs', flags.runs ?? (isComplete ? '3' : '1')) };
 }
 

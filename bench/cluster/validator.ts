@@ -45,7 +45,11 @@ export interface Validator {
 }
 
 /** Creates the validator at one site of a network. */
-export type System = (site: Site, all: readonly Site[]) => Validator;
+export interface System {
+  (site: Site, all: readonly Site[]): Validator;
+  /** Of its genesis file. The default is the latest. */
+  readonly protocolVersion?: number;
+}
 
 /** A built checkout, and the Node.js binary that runs it. */
 export interface Build {

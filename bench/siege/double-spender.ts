@@ -20,8 +20,8 @@ const answerSchema = z.object({ results: z.array(z.object({ code: z.int() })) })
 
 /**
  * Double-spends by sending many transfers to one node, and a transfer of the whole balance to another. It does so just
- * after the first node has proposed. The next block, from another node, then spends the balance and invalidates the
- * many transfers.
+ * after the first node has proposed. The next block is usually another node's, which spends the balance and
+ * invalidates the many transfers.
  */
 export class DoubleSpender {
   readonly #networkId: string;

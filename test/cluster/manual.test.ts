@@ -45,7 +45,7 @@ ${[...commands.values()].join('\n')}`;
   it('govern the network as in docs/operate/governance.md', async () => {
     const [script] = shellBlocks(join('docs', 'operate', 'governance.md'));
     const stdout = await pasteIntoShell(directory, script!);
-    assert.match(stdout, /^protocol_version +4$/m);
+    assert.match(stdout, /^protocol_version +5$/m);
     assert.match(stdout, /^value +20000$/m);
     assert.equal(stdout.match(/committed at height/g)?.length, 3);
     assert.equal(network.status.governance?.owner, join(network.directory, 'owner.json'));

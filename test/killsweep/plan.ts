@@ -21,7 +21,7 @@ export const LOST_AFTER = ['after', 'lost'] as const;
 export const LOST_TORN = ['torn', 'lost'] as const;
 export const SCATTERED = ['after', 'scattered'] as const;
 
-/** One of four validators signs this often in four heights: four times as a replica, and eight times as the leader. */
+/** The signatures of three heights as a replica (four each) and one as the leader (eight). Leaders are drawn at random. */
 const TURN = 20;
 
 /** The creation of the record. The order matters, because only the last sites leave a record behind. */
