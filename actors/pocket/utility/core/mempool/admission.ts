@@ -4,6 +4,7 @@ import { viewOf } from '../../../../../wasm/slices.ts';
 import type { HashList } from '../../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { findIbcObstacle } from '../../../chain/governance/ibc-feature.ts';
+import { hasRule } from '../../../chain/governance/versions.ts';
 import { AMOUNT_BYTES, type AmountList, amountAt } from '../../../chain/state/balance-list.ts';
 import { effectiveMessage, isGovernanceMessage, isMemberMessage } from '../../../chain/transactions/message-kinds.ts';
 import { RESULT_OK } from '../../../chain/transactions/submission-codes.ts';
@@ -12,6 +13,7 @@ import type { TransactionBatch } from '../batch/transaction-batch.ts';
 import { TransferRules } from '../batch/transfer-rules.ts';
 import type { CheckpointRecord } from '../checkpoints/record.ts';
 import { checkGovernanceMessage } from '../governance/messages.ts';
+import { requireExistingOwner } from '../governance/owners.ts';
 import { type GroupOverlay, requireMember } from '../groups/group-view.ts';
 import { costOf } from '../ledger.ts';
 import { accountPrice, maxFeeError } from '../max-fee.ts';
@@ -186,6 +188,8 @@ export class Admission {
       });
     }
     if (isMemberMessage(message)) requireMember(tip.groups, message);
+    // A block of protocol version 4 would accept a missing owner, and nothing could undo that.
+    if (hasRule(version, 'groups')) requireExistingOwner(tip.groups, effectiveMessage(message));
     // A journaled claim was in its window when it was accepted, and its last valid height expires it.
     if (prepared.claim !== null && this.#source !== 'journal') validateSubmission(tip.relays!, prepared, height);
     if (this.#source !== 'journal') this.#requireVouchers(prepared, tip);
