@@ -14,12 +14,13 @@ import { ALL_POOLS } from '../../../chain/state/pools.ts';
 import { cardScore, completeCards } from '../../../chain/state/report-cards.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { evidenceTransaction } from '../../../chain/transactions/transaction.ts';
-import type { OptionalFields } from '../../testing/chain.ts';
+import { type OptionalFields, stakeOf } from '../../testing/chain.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from '../../testing/fixtures.ts';
 import { policyOf, TestGroup } from '../../testing/groups.ts';
 import { PlainLedger, type Verdict } from '../../testing/model/plain-ledger.ts';
 import { scoreOf } from '../../testing/model/plain-relays.ts';
 import { STAKE_POOLS, TYPE_NAMES } from '../../testing/model/plain-state.ts';
+import { RandomAuthority } from '../../testing/model/random-authority.ts';
 import { randomFields } from '../../testing/model/random-fields.ts';
 import { GROUP_OWNED_PARAM, RandomGroups } from '../../testing/model/random-groups.ts';
 import { type Action, RandomMessages, SERVICES } from '../../testing/model/random-messages.ts';
@@ -29,12 +30,12 @@ import { type PreparedTransaction, prepareTransaction } from '../prepared-transa
 const KEYS = [1, 2, 3, 4, 5, 6].map(testKey);
 const FIRST_STAKES = [ACTOR_APP, ACTOR_APP, ACTOR_SERVICER, ACTOR_SERVICER, ACTOR_SERVICER, ACTOR_FISHERMAN];
 const BLOCKS = 70;
-/** In protocol version 4, every block ends with this many group messages. */
+/** From protocol version 4 on, every block ends with this many group messages. */
 const GROUP_MESSAGES = 3;
 const COUNCIL = new TestGroup(KEYS[0]!, policyOf(KEYS.slice(0, 3), 2, 2n));
 
 /** Sessions of four blocks, short pauses and small stakes, so that everything happens within a few dozen blocks. */
-function genesisOf(version: 1 | 2 | 4, more: object = {}): string {
+function genesisOf(version: 1 | 2 | 4 | 5, more: object = {}): string {
   const types = TYPE_NAMES.slice(1, version === 1 ? 5 : 6);
   const staking = {
     minimum_stake: '1000000',
@@ -66,8 +67,8 @@ function genesisOf(version: 1 | 2 | 4, more: object = {}): string {
       .sort()
       .join(),
   };
-  const groups = version === 4 ? [COUNCIL.entry] : [];
-  const groupOwned = version === 4 ? { [`${GROUP_OWNED_PARAM}_owner`]: COUNCIL.hex } : {};
+  const groups = version >= 4 ? [COUNCIL.entry] : [];
+  const groupOwned = version >= 4 ? { [`${GROUP_OWNED_PARAM}_owner`]: COUNCIL.hex } : {};
   const rest =
     version === 1
       ? { relays_from_height: 0, params }
@@ -78,7 +79,7 @@ function genesisOf(version: 1 | 2 | 4, more: object = {}): string {
             ...params,
             ...governed,
             ...groupOwned,
-            ...(version === 4 && { report_card_sessions: '3' }),
+            ...(version >= 4 && { report_card_sessions: '3' }),
             ...more,
           },
         };
@@ -106,9 +107,14 @@ class Pair {
   }
 
   /** Executes one block with those of the actions that are valid in it. */
-  next(count: number, actionAt: (index: number) => Action): void {
+  next(count: number, actionAt: (index: number) => Action, absent: readonly TestKey[] = []): void {
     const height = this.#chain.height + 1n;
-    this.plain.begin(height, this.#chain.hashOf(height - 1n), this.#chain.stateBytes);
+    this.plain.begin(
+      height,
+      this.#chain.hashOf(height - 1n),
+      this.#chain.stateBytes,
+      absent.map(({ hex }) => hex),
+    );
     const chosen: PreparedTransaction[] = [];
     const expected: Verdict[] = [];
     for (let index = 0; index < count; index++) {
@@ -120,6 +126,7 @@ class Pair {
       const verdict = this.plain.apply(message, isSound, fields);
       for (const field of Object.keys(fields)) this.#count(`${field} ${verdict}`);
       this.#count(`${message.type.slice('utility.Message'.length)} ${verdict}`);
+      if ('keyProof' in message) this.#count(`keyProof ${verdict}`);
       if (verdict === 'invalid') {
         const transactions = [...chosen, transaction];
         assert.throws(() => this.#chain.execute({ transactions }), CodedError, `${message.type} at ${height}`);
@@ -130,7 +137,7 @@ class Pair {
       if (verdict === 'done') onDone?.();
       if (verdict === 'done' && 'vrfProof' in message) this.#count('mined Proof done');
     }
-    const receipts = this.#chain.next({ transactions: chosen });
+    const receipts = this.#chain.next({ transactions: chosen, absent });
     for (const { code, error } of receipts) if (code !== 0) this.#count(error.split(':')[0]!);
     const verdicts = receipts.map(({ code }) => (code === 0 ? 'done' : 'failed'));
     assert.deepEqual(
@@ -288,7 +295,7 @@ function lines(rows: readonly (readonly unknown[])[]): string[] {
 }
 
 /** @returns how often each message type had each outcome */
-function compareWithModel(version: 1 | 2 | 4, numRuns: number): Map<string, number> {
+function compareWithModel(version: 1 | 2 | 4 | 5, numRuns: number): Map<string, number> {
   const seen = new Map<string, number>();
   const genesis = genesisOf(version);
   const run = (seed: bigint): void => {
@@ -301,7 +308,7 @@ function compareWithModel(version: 1 | 2 | 4, numRuns: number): Map<string, numb
     const groups = new RandomGroups(seededRandom(seed + 1n), pair.plain.groups, KEYS, messages);
     for (let block = 1; block < BLOCKS; block++) {
       const others = block % 10;
-      pair.next(others + (version === 4 ? GROUP_MESSAGES : 0), (i) =>
+      pair.next(others + (version >= 4 ? GROUP_MESSAGES : 0), (i) =>
         i < others ? messages.next() : { message: groups.next(), isSound: true },
       );
     }
@@ -321,12 +328,13 @@ function requireSeen(seen: ReadonlyMap<string, number>, types: readonly string[]
 }
 
 test('the ledger equals a plain model under random orders of all messages and parameter changes, and supply adds up', () => {
-  const seen = compareWithModel(4, 6);
+  const seen = compareWithModel(5, 6);
   const staking = ['Send', 'Stake', 'EditStake', 'Unstake', 'Pause', 'Unpause', 'Delegate', 'Undelegate'];
   const others = ['Service', 'RevenueShare', 'ChangeParameter', 'DaoTreasury', 'Feature', 'Upgrade'];
   requireSeen(seen, [...staking, ...others], ['done', 'failed']);
   requireSeen(seen, ['Claim', 'Proof', 'Report', 'ReportProof', 'DoubleSign'], ['done', 'invalid']);
   requireSeen(seen, ['memo', 'maxFee'], ['done', 'failed', 'invalid']);
+  assert.ok(seen.has('VALIDATOR_SLASHED'));
   requireSeen(seen, ['mined Proof'], ['done']);
   requireSeen(seen, ['GroupCreate'], ['done', 'failed']);
   requireSeen(seen, ['GroupPropose', 'GroupApprove', 'GroupRevoke', 'GroupExecute'], ['done', 'failed', 'invalid']);
@@ -353,8 +361,37 @@ test('it equals the model while the state fills up, and claims settle meanwhile'
   assert.ok(seen.has('STATE_FULL') && seen.has('MAX_FEE_EXCEEDED'));
 });
 
-test('in protocol version 2 it equals the model too', () => {
-  requireSeen(compareWithModel(2, 2), ['Stake', 'Claim', 'ChangeParameter'], ['done']);
+test('it equals the model under random key proofs and changes of owners, which version 4 refuses', () => {
+  const run = (version: 4 | 5, blocks: number): Map<string, number> => {
+    const seen = new Map<string, number>();
+    const pair = new Pair(genesisOf(version, { validator_unstaking_blocks: '8' }), seen);
+    const messages = new RandomAuthority(seededRandom(1n), pair.plain.state, KEYS);
+    for (let block = 0; block < blocks; block++) pair.next(4, () => ({ message: messages.next(), isSound: true }));
+    return seen;
+  };
+  const seen = run(5, 2 * BLOCKS);
+  requireSeen(seen, ['keyProof', 'Owners', 'GroupPropose'], ['done', 'failed']);
+  assert.ok(seen.has('KEY_PROOF_INVALID') && seen.has('PARAM_VALUE_INVALID'));
+  requireSeen(run(4, BLOCKS), ['keyProof', 'Owners', 'GroupRevoke'], ['invalid']);
+});
+
+test('it equals the model while a validator is down, up to its slash', () => {
+  const down = KEYS[1]!;
+  for (const [version, misses] of [
+    [4, 5],
+    [5, 500],
+  ] as const) {
+    const pair = new Pair(genesisOf(version), new Map());
+    const stake = (): Action => ({ message: stakeOf(down, 9_000_000n), isSound: true });
+    // It joins the set of block 2, whose certificate is in block 3.
+    for (let height = 1; height <= misses + 2; height++) pair.next(height === 1 ? 1 : 0, stake, [down]);
+    assert.equal(pair.plain.state.actor(ACTOR_VALIDATOR, down.address)!.paused, BigInt(misses + 2));
+  }
+});
+
+test('in protocol versions 2 and 4 it equals the model too', () => {
+  for (const version of [2, 4] as const)
+    requireSeen(compareWithModel(version, 2), ['Stake', 'Claim', 'ChangeParameter'], ['done']);
 });
 
 test('in protocol version 1 it equals the model too, and the later messages make a block invalid', () => {

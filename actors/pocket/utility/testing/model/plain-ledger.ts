@@ -8,6 +8,7 @@ import {
   ACTOR_VALIDATOR,
 } from '../../../chain/state/actor.ts';
 import type { ClaimId } from '../../../chain/state/claim.ts';
+import { encodeMessage } from '../../../chain/transactions/message-codecs.ts';
 import {
   effectiveMessage,
   executableBy,
@@ -34,7 +35,7 @@ import { PlainVoting } from './plain-voting.ts';
 /** A transaction either invalidates its block, fails and pays its fee, or succeeds. */
 export type Verdict = 'invalid' | 'failed' | 'done';
 
-const NEW_ACTOR = { paused: null, leaves: null, punished: 0n, gateways: [], shares: [] };
+const NEW_ACTOR = { paused: null, leaves: null, punished: 0n, covered: 0n, missed: 0n, gateways: [], shares: [] };
 
 /** The rules of the ledger, written as plainly as possible. The model test compares the real ledger with it. */
 export class PlainLedger {
@@ -65,14 +66,20 @@ export class PlainLedger {
     );
   }
 
-  begin(height: bigint, beacon: Uint8Array, stateBytes: number): void {
+  begin(height: bigint, beacon: Uint8Array, stateBytes: number, absent: readonly string[]): void {
     const { state } = this;
     state.height = height;
     state.inForce = new Map(state.params);
     state.before = new Map([...state.actors].map(([name, actor]) => [name, { ...actor }]));
     this.#taken.clear();
     this.#governance.begin();
-    this.#voting.begin();
+    for (const voter of this.#voting.begin(absent)) {
+      voter.missed = absent.includes(voter.key.hex) ? voter.missed + 1n : 0n;
+      if (voter.missed < state.param('validator_maximum_missed_blocks') || (state.isVersion5 && voter.missed < 500n))
+        continue;
+      voter.missed = 0n;
+      this.#punish(voter, 'missed_blocks_burn_percentage');
+    }
     this.#growth.begin(stateBytes);
     beginSessions(state, beacon);
   }
@@ -93,8 +100,8 @@ export class PlainLedger {
     }
     const signer = toHex('from' in message ? message.from : message.signer);
     const proposed = executableBy(message);
-    // No proposed message of the model has more than 256 bytes.
-    const fee = feeIn(state, message) + (proposed === null ? 0n : feeIn(state, proposed));
+    const steps = message.type === 'utility.MessageGroupPropose' ? encodeMessage(message.message).length / 256 : 1;
+    const fee = feeIn(state, message) * BigInt(Math.ceil(steps)) + (proposed === null ? 0n : feeIn(state, proposed));
     if (state.balance(signer) < fee) return 'invalid';
     const accountPrice = message.type === 'utility.MessageSend' ? this.#growth.accountPrice(toHex(message.to)) : 0n;
     if (maxFee !== undefined && fee + accountPrice > maxFee) return 'invalid';
@@ -107,7 +114,8 @@ export class PlainLedger {
   end(): void {
     const { state } = this;
     const validators = [...state.before.values()].filter((one) => one.type === ACTOR_VALIDATOR && isActive(one));
-    const proposer = validators.map(({ key }) => key.hex).sort()[0]!;
+    const leader = validators.sort((a, b) => a.key.hex.localeCompare(b.key.hex))[0]!;
+    const proposer = state.isVersion5 ? leader.output : leader.key.hex;
     state.move(
       'FeeCollector',
       proposer,
@@ -176,6 +184,7 @@ export class PlainLedger {
     switch (message.type) {
       case 'utility.MessageEditStake': {
         const { amount: stake, chains, geoZone: zone = '' } = message;
+        if (stake > actor.stake && state.height <= actor.covered) return false;
         return change(stake >= actor.stake && state.move(signer, STAKE_POOLS[type]!, stake - actor.stake), {
           stake,
           chains,
@@ -191,7 +200,7 @@ export class PlainLedger {
       case 'utility.MessageUnpause': {
         if (!this.#voting.permits(type, actor.key.hex)) return false;
         const blocks = state.param(`${TYPE_NAMES[type]}_minimum_pause_blocks`);
-        return change(actor.paused !== null && state.height >= actor.paused + blocks, { paused: null });
+        return change(actor.paused !== null && state.height >= actor.paused + blocks, { paused: null, missed: 0n });
       }
       case 'utility.MessageRevenueShare':
         return change(signer === actor.output, {
@@ -266,15 +275,23 @@ export class PlainLedger {
       actor.punished >= first.height
     )
       return false;
-    const burned = (actor.stake * state.param('double_sign_burn_percentage')) / 100n;
+    const isServing = actor.covered > 0n && actor.paused !== null && actor.paused <= actor.punished;
+    if (first.height <= actor.covered || isServing) return false;
+    actor.punished = state.isVersion4 ? state.height : first.height;
+    if (state.isVersion5) actor.covered = state.height + 100_000n;
+    if (state.isVersion4 && actor.leaves !== null) actor.paused ??= state.height;
+    this.#punish(actor, 'double_sign_burn_percentage');
+    return true;
+  }
+
+  #punish(actor: PlainActor, percentage: string): void {
+    const { state } = this;
+    const burned = (actor.stake * state.param(percentage)) / 100n;
     state.move('ValidatorStakePool', null, burned);
     actor.stake -= burned;
-    actor.punished = state.isVersion4 ? state.height : first.height;
-    if (state.isVersion4 && actor.leaves !== null) actor.paused ??= state.height;
-    if (this.#isLastValidator(actor)) return true;
+    if (this.#isLastValidator(actor)) return;
     if (isActive(actor)) actor.paused = state.height;
     if (actor.leaves === null && actor.stake < state.param('validator_minimum_stake')) state.unstake(actor);
-    return true;
   }
 
   #isLastValidator(actor: PlainActor): boolean {

@@ -26,6 +26,9 @@ export interface PlainActor {
   paused: bigint | null;
   leaves: bigint | null;
   punished: bigint;
+  /** The last height that its slash for evidence covers, from version 5 on. 0 without one. */
+  covered: bigint;
+  missed: bigint;
 }
 
 export interface PlainService {

@@ -5,7 +5,7 @@ import type { MessageStake } from '../../../chain/transactions/messages.ts';
 import { NETWORK, type TestKey } from '../fixtures.ts';
 import { isActive, type PlainActor, type PlainState, windowsOf } from './plain-state.ts';
 
-/** The vote weight and the validator allow list in the plain model. Every member of a validator set signs its block. */
+/** The vote weight and the validator allow list in the plain model. */
 export class PlainVoting {
   readonly #state: PlainState;
   /** The hex addresses of the validators that signed the parent, and of those that decide this block. */
@@ -16,9 +16,12 @@ export class PlainVoting {
     this.#state = state;
   }
 
-  begin(): void {
-    this.#signers = this.#deciders;
+  /** @param absent did not sign the parent @returns the validators of the parent's set that are still active */
+  begin(absent: readonly string[]): PlainActor[] {
+    const voters = this.#active.filter(({ key }) => this.#deciders?.includes(key.hex));
+    this.#signers = this.#deciders?.filter((hex) => !absent.includes(hex)) ?? null;
     this.#deciders = this.#active.map(({ key }) => key.hex);
+    return voters;
   }
 
   permits(type: number, hex: string): boolean {

@@ -221,7 +221,7 @@ export class RandomMessages {
       },
       {
         type: 'utility.MessageUpgrade',
-        version: this.#pick([2, 5, 5]),
+        version: this.#pick([2, 9, 9]),
         height: this.#pick([far, far + 1n, 0n]),
         signer,
       },
