@@ -7,7 +7,7 @@ export type { ResponseSchema } from '../actors/pocket/api/routes/route.ts';
 export { fromHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
 export { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
 export { type Trust, trustGenesis } from '../actors/pocket/chain/state/proofs/state-proof.ts';
-export type { Message } from '../actors/pocket/chain/transactions/messages.ts';
+export type { KeyProof, Message } from '../actors/pocket/chain/transactions/messages.ts';
 export { decodeSignBytes, type UnsignedTransaction } from '../actors/pocket/chain/transactions/transaction.ts';
 export { createMnemonic, type MnemonicOptions } from '../actors/pocket/keys/mnemonic.ts';
 export { CodedError, hasCode } from '../runtime/errors.ts';
@@ -35,6 +35,7 @@ export {
 export * as messages from './client/transactions/messages.ts';
 export type { CommitOptions, PendingTransaction, StoredTransaction } from './client/transactions/pending.ts';
 export type { PrepareOptions } from './client/transactions/prepare.ts';
+export { proveKey } from './client/transactions/prove-key.ts';
 export type { ReadinessOptions } from './client/transactions/readiness.ts';
 export { decodeTransaction, type SignedTransaction, signTransaction } from './client/transactions/sign.ts';
 export {

@@ -8,6 +8,7 @@ import { packIbcMessage } from '../../actors/pocket/chain/ibc/messages.ts';
 import { signBatch } from '../../actors/pocket/chain/relays/batch-signature.ts';
 import * as relay from '../../actors/pocket/chain/relays/relay.ts';
 import { encodeMetas } from '../../actors/pocket/chain/relays/relay-leaves.ts';
+import { signKeyProof } from '../../actors/pocket/chain/transactions/key-proof.ts';
 import * as chain from '../../actors/pocket/chain/transactions/transaction.ts';
 import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
@@ -61,6 +62,7 @@ describe('messages', () => {
     report: () => messages.report({ ...report, ...measured }),
     reportProof: () => messages.reportProof({ ...report, record: '05', path: [root] }),
     changeParameter: () => messages.changeParameter({ signer, name: 'message_send_fee', value: '1' }),
+    setOwners: () => messages.setOwners({ signer, owner: group }),
     upgrade: () => messages.upgrade({ signer, version: 3, height: 100n }),
     feature: () => messages.feature({ signer, name: 'ibc', enabled: true, height: 100n }),
     daoSend: () => messages.daoSend({ signer, to: other, amount: 1n }),
@@ -83,6 +85,20 @@ describe('messages', () => {
       const signed = copy(await sdk.signTransaction(copy(transaction), key));
       assert.ok(sdk.isSigned(signed));
       assert.equal(toHex(signed.bytes), toHex(chain.signTransaction(transaction, seed).bytes), name);
+    }
+  });
+
+  it('carry the key proof that OpenSSL makes', async () => {
+    const terms = { networkId: 'test', output: signer, height: 9n };
+    const keyProof = await sdk.proveKey(key, terms);
+    const message = messages.stake({ ...stake, actorType: 'validator', publicKey: key.publicKey, keyProof });
+    const { signature } = signKeyProof(seed, { ...terms, output: sdk.fromHex(signer) });
+    assert.deepEqual(sdk.toTransactionFile(unsigned(message)).message.key_proof, {
+      signature: toHex(signature),
+      height: '9',
+    });
+    for (const bad of [{ height: 0n }, { height: 9 as never }, { networkId: '' }]) {
+      await assert.rejects(sdk.proveKey(key, { ...terms, ...bad }), { code: 'ARGUMENT_INVALID' });
     }
   });
 

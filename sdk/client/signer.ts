@@ -12,6 +12,7 @@ const KEY_BYTES = 32;
 /** What a signature is for. A wallet that does not trust its caller decodes the bytes with `decodeSignBytes`. */
 export type SignRequest =
   | { readonly kind: 'transaction'; readonly transaction: UnsignedTransaction }
+  | { readonly kind: 'keyProof'; readonly networkId: string; readonly output: string; readonly height: bigint }
   | { readonly kind: 'relay'; readonly service: string; readonly request: HttpRequest; readonly computeUnits: bigint };
 
 /** Holds an Ed25519 key. Implement it to sign with a wallet, a hardware device or a key service. */

@@ -6,9 +6,11 @@ import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { sessionStartFrom } from '../../../actors/pocket/chain/governance/conditions.ts';
 import { normalizeParamValue } from '../../../actors/pocket/chain/governance/param-value.ts';
 import { FEATURES } from '../../../actors/pocket/chain/governance/versions.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { missingOwnerError, newOwnerGroupOf } from '../../../actors/pocket/chain/transactions/new-owner.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
-import { ADDRESS_FORMS, prefixFor, resolveAddress } from '../../client/address.ts';
+import { ADDRESS_FORMS, EXAMPLE_ADDRESS, prefixFor, resolveAddress } from '../../client/address.ts';
 import { type SubmitFlags, submitMessage } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
@@ -28,6 +30,7 @@ export function governanceCommand(): Command {
     .description('Change parameters, schedule upgrades and features, spend DAO funds, and limit IBC channels')
     .examples('potoroo governance change-parameter owner message_send_fee 20000 --wait')
     .addCommand(changeParameterCommand())
+    .addCommand(setOwnersCommand())
     .addCommand(upgradeCommand())
     .addCommand(featureCommand())
     .addCommand(daoSendCommand())
@@ -46,11 +49,33 @@ function changeParameterCommand(): Command {
     .action(async (wanted: string, name: string, text: string, flags: SubmitFlags) => {
       const prefix = await prefixFor([text], flags);
       const value = normalizeParamValue(name, text.trim(), (one) => convertIfBech32(one, prefix));
-      return submitMessage(wanted, flags, (key) => ({
-        message: messages.changeParameter({ name, value, signer: key.address }),
+      return submitMessage(wanted, flags, async (key, client) => ({
+        message: await withExistingOwner(client, messages.changeParameter({ name, value, signer: key.address })),
         shown: { name, value },
       }));
     });
+}
+
+function setOwnersCommand(): Command {
+  return signedCommand('set-owners', 'Give every parameter, upgrades and the treasury to one owner', [
+    `owner ${EXAMPLE_ADDRESS} --wait`,
+  ])
+    .argument('<owner>', `address of a group or key: ${ADDRESS_FORMS}`)
+    .notes('acl_owner signs, and is replaced too. It needs protocol version 5.')
+    .action(async (wanted: string, given: string, flags: SubmitFlags) => {
+      const owner = await resolveAddress(given, flags);
+      return submitMessage(wanted, flags, async (key, client) => ({
+        message: await withExistingOwner(client, messages.setOwners({ owner, signer: key.address })),
+        shown: { owner },
+      }));
+    });
+}
+
+/** Nodes of earlier releases accept a missing group as an owner. @throws PARAM_VALUE_INVALID */
+async function withExistingOwner(client: NodeClient, message: Message): Promise<Message> {
+  const group = newOwnerGroupOf(message);
+  if (group !== null && (await client.group(group)) === null) throw missingOwnerError(toHex(group));
+  return message;
 }
 
 function upgradeCommand(): Command {

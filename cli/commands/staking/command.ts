@@ -3,7 +3,7 @@ import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { SERVICE_ID } from '../../../actors/pocket/chain/encoding/text.ts';
 import { stakesItself } from '../../../actors/pocket/chain/state/actor.ts';
 import { GEO_ZONE_FIX, isGeoZone } from '../../../actors/pocket/chain/state/actor-options.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { KeyProof, Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { isServiceUrl, SERVICE_URL_FIX } from '../../../actors/pocket/chain/transactions/service-url.ts';
 import { addressOfKey } from '../../../sdk/client/signer.ts';
 import {
@@ -27,6 +27,8 @@ import { parseHex32 } from '../../terminal/arguments.ts';
 import { usageError } from '../../terminal/terminal.ts';
 import { type ActorType, APPLICATION, SERVICER, VALIDATOR } from './actor-types.ts';
 import { readHomeServiceUrl, readHomeValidatorKey } from './home.ts';
+import { parseKeyProof, withKeyProof } from './key-proof.ts';
+import { proveKeyCommand } from './prove-key-command.ts';
 import { reportCardsCommand } from './report-cards-command.ts';
 import { revenueShareCommand } from './revenue-share-command.ts';
 import { listCommand, statusCommand } from './show-commands.ts';
@@ -57,7 +59,7 @@ export function servicerCommand(): Command {
 }
 
 export function validatorCommand(): Command {
-  return stakingCommand(VALIDATOR);
+  return stakingCommand(VALIDATOR).addCommand(proveKeyCommand());
 }
 
 /** The staking commands for one actor type. */
@@ -107,6 +109,7 @@ function a({ name }: ActorType): string {
 
 interface StakeFlags extends SubmitFlags {
   operator?: string;
+  keyProof?: KeyProof;
   output?: string;
   geoZone?: string;
 }
@@ -126,6 +129,12 @@ function stakeCommand(kind: ActorType): Command {
   const standard = isOfHome ? 'the validator key of the home' : '<key>';
   if (!stakesItself(kind.type))
     command.option('--operator <public-key>', `public key of the ${name}, 64 hex digits (default: ${standard})`);
+  if (isOfHome)
+    command.option(
+      '--key-proof <proof>',
+      'consent of a validator key that is elsewhere, from `potoroo validator prove-key`',
+      parseKeyProof,
+    );
   return command
     .option('--output <address>', 'address that receives the stake after unstaking (default: <key>)')
     .addHelpText('after', isOfHome ? VALIDATOR_HELP : helpOf(kind))
@@ -139,6 +148,7 @@ function stakeCommand(kind: ActorType): Command {
 const VALIDATOR_HELP = `
 <key> pays the stake and receives it back. The validator is the key of the home, which needs no funds. If you pass a service
 URL without --home or --operator, <key> itself becomes the validator.
+While a validator allow list is in force, the validator key must consent. The command signs a key proof if it has that key.
 Stake well above validator_minimum_stake: a validator that is slashed below it is unstaked.
 
 Examples:
@@ -178,12 +188,13 @@ async function stake(
   const serviceUrl = urlHelp === null ? '' : (url ?? readHomeServiceUrl(flags.home));
   const isOfHome = name === VALIDATOR.name && operator === null && (url === undefined || flags.home !== undefined);
   const own = isOfHome ? await readHomeValidatorKey(flags.home) : null;
-  await submitMessage(wanted, flags, (key) => {
+  await submitMessage(wanted, flags, async (key, client) => {
     const signer = key.address;
     const publicKey = operator ?? (own ?? key).publicKey;
     const fields = { signer, output: output ?? signer, amount: staked };
+    const terms = { actorType: name, publicKey, chains, serviceUrl, geoZone, keyProof: flags.keyProof };
     return {
-      message: buildStake({ actorType: name, publicKey, chains, serviceUrl, geoZone, ...fields }),
+      message: await withKeyProof(buildStake({ ...terms, ...fields }), client, flags),
       shown: { [name]: addressOfKey(publicKey), ...fields },
     };
   });

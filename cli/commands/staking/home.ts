@@ -1,11 +1,11 @@
-import { type KeyInfo, readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
+import { type KeyInfo, type LoadedKey, readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { resolveHome } from '../../client/resolve-node.ts';
+import { openKey, resolveHome, type TargetFlags } from '../../client/resolve-node.ts';
 import { hostAndPort, isLocalAddress } from '../init/peers.ts';
 
 /** The validator key of this home, or of the default one. @throws HOME_MISSING, SIGNER_ELSEWHERE, KEY_FILE_* */
-export function readHomeValidatorKey(home: string | undefined): Promise<KeyInfo> {
+export async function readHomeValidatorKey(home: string | undefined): Promise<KeyInfo> {
   const { remote, key_file } = loadConfig(resolveHome({ home }).home).signer;
   if (remote === '') return readKeyInfo(key_file);
   throw new CodedError(
@@ -13,6 +13,13 @@ export function readHomeValidatorKey(home: string | undefined): Promise<KeyInfo>
     `this node uses a remote signer at ${remote}, so its validator key is not here. Name the validator explicitly`,
     { remote },
   );
+}
+
+/** Opens that key with the signer's password file, if it has one. @throws as readHomeValidatorKey, KEY_PASSWORD_* */
+export async function openHomeValidatorKey({ home, passwordFile }: TargetFlags): Promise<LoadedKey> {
+  const { path } = await readHomeValidatorKey(home);
+  const file = loadConfig(resolveHome({ home }).home).signer.password_file || passwordFile;
+  return openKey(path, file === undefined ? {} : { passwordFile: file });
 }
 
 /**

@@ -125,13 +125,25 @@ export function ibc(fields: Signed & { messages: readonly { typeUrl: string; val
   return buildSigned(fields, () => ({ type: 'utility.MessageIbc', messages: inner }));
 }
 
-/** Stakes the actor with this public key. `output` receives the stake after unstaking, and defaults to the signer. */
-export function stake(fields: Stake & { publicKey: Hex; output?: Hex }): Message {
+/**
+ * Stakes the actor with this public key. `output` receives the stake after unstaking, and defaults to the signer.
+ * `keyProof` is from `proveKey`.
+ */
+export function stake(
+  fields: Stake & { publicKey: Hex; output?: Hex; keyProof?: { signature: Hex; height: bigint } | undefined },
+): Message {
+  const { keyProof } = fields;
   return build(fields, (address) => ({
     type: 'utility.MessageStake',
     ...stakeFields(fields, address),
     publicKey: toBytes('publicKey', fields.publicKey),
     output: address(fields.output ?? fields.signer),
+    ...(keyProof && {
+      keyProof: {
+        signature: toBytes('keyProof.signature', keyProof.signature),
+        height: big('keyProof.height', keyProof.height),
+      },
+    }),
   }));
 }
 
@@ -258,6 +270,11 @@ export function changeParameter(fields: Signed & { name: string; value: string }
     name,
     value: paramValue(name, value, address),
   }));
+}
+
+/** Gives every parameter to one owner, `acl_owner` included, which signs. From protocol version 5 on. */
+export function setOwners(fields: Signed & { owner: Hex }): Message {
+  return buildSigned(fields, (address) => ({ type: 'utility.MessageOwners', owner: address(fields.owner) }));
 }
 
 /** Schedules a protocol version for a future session start. Height 0 cancels the pending upgrade. */

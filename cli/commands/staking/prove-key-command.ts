@@ -1,0 +1,78 @@
+import { normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
+import { fetchNetworkId } from '../../../sdk/client/transactions/prepare.ts';
+import { proveKey } from '../../../sdk/client/transactions/prove-key.ts';
+import { withClient } from '../../../sdk/node/node-client.ts';
+import { ADDRESS_FORMS, EXAMPLE_ADDRESS, resolveAddress } from '../../client/address.ts';
+import {
+  addressPrefixOption,
+  type CommonFlags,
+  localAddressPrefix,
+  openKey,
+  resolveNodeUrl,
+  withKeysDirectory,
+  withNode,
+} from '../../client/resolve-node.ts';
+import { signerOf } from '../../client/sender.ts';
+import { Command } from '../../command.ts';
+import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
+import { openHomeValidatorKey } from './home.ts';
+import { formatKeyProof } from './key-proof.ts';
+
+/** One to two days: time to carry the proof to another machine or person. */
+const VALID_BLOCKS = 172_800n;
+
+interface ProveKeyFlags extends CommonFlags {
+  key?: string;
+  networkId?: string;
+  validUntil?: string;
+}
+
+export function proveKeyCommand(): Command {
+  return withKeysDirectory(withNode(new Command('prove-key')))
+    .description('Let an account stake this validator key on a network with a validator allow list')
+    .argument('<output>', `account or group that pays the stake and controls the validator: ${ADDRESS_FORMS}`)
+    .option('--key <key>', 'name, address, or path of a key file (default: the validator key of the home)')
+    .option('--password-file <file>', 'file with the key password on its first line')
+    .option('--network-id <id>', 'network ID to sign for (default: the network of the node)')
+    .option('--valid-until <height>', `last height of the stake (default: in ${VALID_BLOCKS} blocks)`)
+    .addOption(addressPrefixOption())
+    .jsonOption()
+    .notes('It sends nothing. With --network-id and --valid-until, it needs no node.')
+    .examples(
+      `potoroo validator prove-key ${EXAMPLE_ADDRESS}`,
+      `potoroo validator prove-key ${EXAMPLE_ADDRESS} --key ./validator.json --network-id mainnet-1 --valid-until 900000`,
+    )
+    .action(async (given: string, flags: ProveKeyFlags) => {
+      const terms = await resolveTerms(given, flags);
+      const key = await (flags.key === undefined ? openHomeValidatorKey(flags) : openKey(flags.key, flags));
+      const proof = formatKeyProof(await proveKey(signerOf(key), terms));
+      const { output, networkId, height } = terms;
+      note(`${output} can stake validator ${key.address} on ${networkId} up to height ${height}`);
+      if (!flags.json) return print(`--operator ${key.publicKey} --key-proof ${proof}`);
+      printJson({
+        public_key: key.publicKey,
+        output,
+        network_id: networkId,
+        valid_until_height: height,
+        key_proof: proof,
+      });
+    });
+}
+
+/** Asks a node only for what the options leave open. @throws USAGE, ADDRESS_INVALID, and the node's errors */
+async function resolveTerms(
+  output: string,
+  flags: ProveKeyFlags,
+): Promise<{ output: string; networkId: string; height: bigint }> {
+  const { networkId, validUntil } = flags;
+  if (validUntil !== undefined && !/^[1-9]\d{0,14}$/.test(validUntil))
+    throw usageError('--valid-until must be a height above 0');
+  if (networkId !== undefined && validUntil !== undefined) {
+    return { output: normalizeAddress(output, await localAddressPrefix(flags)), networkId, height: BigInt(validUntil) };
+  }
+  return withClient(resolveNodeUrl(flags), async (client) => ({
+    output: await resolveAddress(output, flags),
+    networkId: networkId ?? (await fetchNetworkId(client)),
+    height: BigInt(validUntil ?? (await client.height()) + VALID_BLOCKS),
+  }));
+}

@@ -1,0 +1,36 @@
+import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
+import { NETWORK_ID } from '../../../actors/pocket/chain/encoding/canonical.ts';
+import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { keyProofBytes } from '../../../actors/pocket/chain/transactions/key-proof.ts';
+import type { KeyProof } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { MAX_HEIGHT } from '../../../actors/pocket/chain/transactions/rows/row.ts';
+import { addressToHex } from '../address.ts';
+import { type Hex, toBytes } from '../arguments.ts';
+import type { Signer } from '../signer.ts';
+import type { Prefixed } from './build.ts';
+
+/**
+ * Lets the account `output` stake a validator's key up to `height`, on a network with a validator allow list. Pass the
+ * result to `messages.stake`. It needs no network.
+ * @throws ARGUMENT_INVALID, ADDRESS_INVALID, and what the signer throws
+ */
+export async function proveKey(
+  validator: Signer,
+  terms: Prefixed & { networkId: string; output: Hex; height: bigint },
+): Promise<KeyProof> {
+  const { networkId, height } = terms;
+  checkArgument(
+    typeof networkId === 'string' && NETWORK_ID.test(networkId),
+    'networkId',
+    '1 to 64 printable ASCII characters',
+  );
+  checkArgument(
+    typeof height === 'bigint' && height > 0n && height <= MAX_HEIGHT,
+    'height',
+    `a bigint from 1 to ${MAX_HEIGHT}`,
+  );
+  const output = addressToHex(terms.output, terms.addressPrefix);
+  const bytes = keyProofBytes({ networkId, output: fromHex(output), height });
+  const signature = await validator.sign(bytes, { kind: 'keyProof', networkId, output, height });
+  return { signature: toBytes('the signature', signature), height };
+}
