@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import { toErrorRecord } from '../../../runtime/errors.ts';
+import { orNull, toErrorRecord } from '../../../runtime/errors.ts';
 import { readAllPages } from '../api/client/paging.ts';
 import { listReports } from '../api/routes/services.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
@@ -12,7 +12,7 @@ import type { MessageReport } from '../chain/transactions/service-messages.ts';
 import { FeeBudget } from '../node-api/fee-budget.ts';
 import { type NodeApi, PINNED } from '../node-api/node-api.ts';
 import { type ChainTip, type SessionTerms, termsFinder } from '../node-api/session-terms.ts';
-import { type SignedSubmission, Submitter } from '../node-api/submitter.ts';
+import { type Submission, Submitter } from '../node-api/submitter.ts';
 import { type History, isFinished, keyOf, NO_HISTORY, type ReportEntry, withFinished } from './core/history.ts';
 import { readHistory, writeHistory } from './io/history-file.ts';
 import type { SampleStore, SessionSamples } from './io/sample-store.ts';
@@ -36,6 +36,8 @@ interface PendingReport {
   entry: ReportEntry;
   /** True once this process has submitted it. */
   isSent?: boolean;
+  /** The report when this process last saw it in the state. */
+  seen?: ReportJson;
 }
 
 /**
@@ -115,15 +117,16 @@ export class Reporter {
     if (open === undefined) {
       if (height >= claimClose) return this.#settle(report, terms);
       report.isSent ||= await this.#canProve(report, budget);
-      if (report.isSent) await this.#send(report, await this.#signReport(report, terms));
+      if (report.isSent) await this.#send(report, this.#reportOf(report, terms), height);
       return;
     }
     report.entry = { ...report.entry, state: open.proved ? 'proved' : 'reported', reason: '' };
     if (open.root !== toHex(report.message.root)) return this.#note(report, 'another process reported with this key');
+    report.seen = open;
     // The beacon of the block before the proof window decides the draw.
     if (open.proved || height < proofOpen - 1n || height >= proofClose) return;
-    const proof = await this.#signProof(report, terms);
-    if (proof !== null) await this.#send(report, proof);
+    const proof = await this.#proofOf(report, terms);
+    if (proof !== null) await this.#send(report, proof, height);
   }
 
   /** False if the report would be fined for lack of a proof. One that only lacks the fees is retried next block. */
@@ -143,34 +146,45 @@ export class Reporter {
 
   /** The report is not in the state and can no longer enter it. Works out what became of it. */
   async #settle(report: PendingReport, terms: SessionTerms): Promise<void> {
-    const { claimOpen, claimClose, proofOpen, proofClose } = terms.windows;
-    const { hash } = await this.#signReport(report, terms);
-    if ((await this.#submitter.heightOf(hash, claimOpen, claimClose)) === null) {
+    // What this process saw counts first, because the node may have pruned that state.
+    const { seen } = report;
+    if (seen === undefined && !(await this.#wasCommitted(report, this.#reportOf(report, terms)))) {
       const reason = report.entry.reason || 'the report was not committed before its window closed';
       return this.#finish(report, { state: 'missed', upokt: '0', reason });
     }
     const pay = reportPay(report.message);
-    const proof = await this.#signProof(report, terms);
-    if (proof === null || (await this.#submitter.heightOf(proof.hash, proofOpen, proofClose)) !== null) {
+    const proof = seen?.proved ? null : await this.#proofOf(report, terms);
+    if (proof === null || (await this.#wasCommitted(report, proof))) {
       return this.#finish(report, { state: 'paid', upokt: String(pay), reason: '' });
     }
     const reason = report.entry.reason || 'the proof was not committed before its window closed';
     this.#finish(report, { state: 'fined', upokt: String(missingProofFine(pay, terms.rules)), reason });
   }
 
-  #signReport({ message, entry }: PendingReport, { windows }: SessionTerms): Promise<SignedSubmission> {
-    return this.#submitter.sign(message, `report ${entry.session_height}`, windows.claimClose, this.#seedOf(entry));
+  /** True if the report or its proof is in a block of its window, which has closed. */
+  async #wasCommitted({ entry, message }: PendingReport, submission: Submission): Promise<boolean> {
+    if ((await this.#submitter.heightInWindow(submission)) !== null) return true;
+    const filter = { fisherman: entry.fisherman, servicer: entry.servicer, height: submission.lastHeight - 1n };
+    const listed = readAllPages(this.#options.api, listReports, filter, (page) => page.reports, PINNED);
+    const past = (await orNull(listed, 'HEIGHT_PRUNED'))?.find((one) => keyOf(one) === keyOf(entry));
+    return past?.root === toHex(message.root) && (past.proved || submission.message === message);
+  }
+
+  #reportOf({ message, entry }: PendingReport, { windows }: SessionTerms): Submission {
+    const heights = { firstHeight: windows.claimOpen, lastHeight: windows.claimClose };
+    return { message, nonce: `report ${entry.session_height}`, seed: this.#seedOf(entry), ...heights };
   }
 
   /** Null if the report needs no proof, or if the node started from a snapshot after the draw. */
-  async #signProof(
+  async #proofOf(
     { session, message, entry }: PendingReport,
     { rules, windows }: SessionTerms,
-  ): Promise<SignedSubmission | null> {
+  ): Promise<Submission | null> {
     const beacon = await this.#submitter.beacon(windows.proofOpen - 1n);
     if (beacon === null || !needsReportProof(message, beacon, rules)) return null;
     const proof = buildReportProof(message, session.samplesOf(entry.servicer), beacon, message.fisherman);
-    return this.#submitter.sign(proof, `proof ${entry.session_height}`, windows.proofClose, this.#seedOf(entry));
+    const heights = { firstHeight: windows.proofOpen, lastHeight: windows.proofClose };
+    return { message: proof, nonce: `proof ${entry.session_height}`, seed: this.#seedOf(entry), ...heights };
   }
 
   #seedOf({ fisherman }: ReportEntry): Uint8Array {
@@ -179,8 +193,8 @@ export class Reporter {
     return seed;
   }
 
-  async #send(report: PendingReport, { bytes }: SignedSubmission): Promise<void> {
-    const refused = await this.#submitter.submit(bytes);
+  async #send(report: PendingReport, submission: Submission, height: bigint): Promise<void> {
+    const refused = await this.#submitter.submitInWindow(submission, height + 1n);
     if (refused === null) return;
     this.#options.metrics.refused.inc({ code: String(refused.code) });
     this.#note(report, `rejected with code ${refused.code}: ${refused.message}`);

@@ -5,14 +5,14 @@ import { hasRule } from '../chain/governance/versions.ts';
 import { computeDraw, drawnPosition, needsProof } from '../chain/relays/claim-draw.ts';
 import { missingProofFine, priceOfUnits, splitPayment } from '../chain/relays/payment.ts';
 import { proveRelaySecret } from '../chain/relays/relay-secret.ts';
-import { type SessionWindows, settlementHeight } from '../chain/relays/windows.ts';
+import { canDelayClaim, type SessionWindows, settlementHeight } from '../chain/relays/windows.ts';
 import { claimKey } from '../chain/state/claim.ts';
 import { FULL_SCORE } from '../chain/state/report-cards.ts';
 import { submissionFees } from '../chain/transactions/fees.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { FeeBudget } from '../node-api/fee-budget.ts';
 import { type ChainTip, type SessionTerms, termsFinder } from '../node-api/session-terms.ts';
-import type { SignedSubmission } from '../node-api/submitter.ts';
+import type { Submission } from '../node-api/submitter.ts';
 import type { Earning } from './core/earnings.ts';
 import type { ChainApi, OpenClaim } from './io/chain-api.ts';
 import { ClaimTrie } from './io/claim-trie.ts';
@@ -36,8 +36,8 @@ export interface ClaimerOptions {
   readonly settled: (earning: Earning, claimed: bigint, id: RelayLogId) => Promise<void>;
 }
 
-/** A transaction derived only from the log, so rebuilding it gives the same bytes. */
-interface Sent extends SignedSubmission {
+/** It derives only from the log, so it is the same after a restart. */
+interface Sent extends Submission {
   readonly kind: 'claim' | 'proof';
 }
 
@@ -127,24 +127,19 @@ export class Claimer {
       );
     }
     if (tip.height < windows.claimClose) {
-      // Wait for relays that a slow backend is still processing, for up to half of the window.
-      const isEarly = 2n * tip.height < windows.claimOpen + windows.claimClose;
-      if (!work.isClosed && isEarly && (await this.#options.isServing(work.id))) return;
+      if (!work.isClosed && canDelayClaim(tip.height, windows) && (await this.#options.isServing(work.id))) return;
       if (!this.#sent.has(work) && !(await this.#canProve(work, budget))) return;
-      return this.#send(await this.#claimOf(work, windows), work);
+      return this.#send(await this.#claimOf(work, windows), work, tip);
     }
     // The claim may have been committed and settled while this process was down.
-    const { api } = this.#options;
-    const { hash } = await this.#claimOf(work, windows);
-    const claimedAt = await api.heightOf(hash, windows.claimOpen, windows.claimClose);
-    if (claimedAt === null) return this.#lose(work, 'the claim was not committed before its window closed');
-    const settleHeight = settlementHeight(claimedAt, windows);
+    const claimedAt = await this.#options.api.heightInWindow(await this.#claimOf(work, windows));
+    const past = await this.#claimAt(work, windows.claimClose);
+    const settleHeight = claimedAt === null ? past?.settle_height : settlementHeight(claimedAt, windows);
+    if (settleHeight === undefined) return this.#lose(work, 'the claim was not committed before its window closed');
     // Still open: a node of version 0.1 lists the claims of its own height, which may be lower.
     if (tip.height < settleHeight) return;
-    const { servicer, application } = work.earning;
-    const past = await api.pastClaims({ servicer, application }, claimedAt);
     // The chain may have capped the amount.
-    work.claimed = past.find((one) => keyOf(one) === keyOf(work.earning))?.amount ?? worth;
+    work.claimed = past?.amount ?? worth;
     work.earning = {
       ...work.earning,
       state: 'claimed',
@@ -152,6 +147,13 @@ export class Claimer {
       settle_height: String(settleHeight),
     };
     await this.#settle(work, step);
+  }
+
+  /** The claim in the state of a past height. Undefined if it was not open, or the node cannot tell. */
+  async #claimAt({ earning }: PendingClaim, height: bigint): Promise<OpenClaim | undefined> {
+    const { servicer, application } = earning;
+    const past = await this.#options.api.pastClaims({ servicer, application }, height);
+    return past.find((one) => keyOf(one) === keyOf(earning));
   }
 
   /** False if the claim would be fined for lack of a proof. One that only lacks the fees is retried next block. */
@@ -181,7 +183,7 @@ export class Claimer {
     const draw = await this.#drawOf(work, windows);
     if (draw === null || !needsProof(amount, draw, rules)) return;
     work.earning = { ...work.earning, proof_needed: true };
-    await this.#send(await this.#proofOf(work, windows, draw), work);
+    await this.#send(await this.#proofOf(work, windows, draw), work, tip);
   }
 
   /** Null if the node started from a snapshot after the draw. */
@@ -190,8 +192,8 @@ export class Claimer {
     return beacon && computeDraw({ ...work.id, root: await this.#rootOf(work) }, beacon);
   }
 
-  #claimOf(work: PendingClaim, { claimClose }: SessionWindows): Promise<Sent> {
-    return this.#transaction(work, 'claim', claimClose, async () => {
+  #claimOf(work: PendingClaim, { claimOpen, claimClose }: SessionWindows): Promise<Sent> {
+    return this.#submission(work, 'claim', [claimOpen, claimClose], async () => {
       work.isClosed = true;
       await work.log.sync();
       return {
@@ -203,8 +205,8 @@ export class Claimer {
     });
   }
 
-  #proofOf(work: PendingClaim, { proofClose }: SessionWindows, draw: Uint8Array): Promise<Sent> {
-    return this.#transaction(work, 'proof', proofClose, async () => {
+  #proofOf(work: PendingClaim, { proofOpen, proofClose }: SessionWindows, draw: Uint8Array): Promise<Sent> {
+    return this.#submission(work, 'proof', [proofOpen, proofClose], async () => {
       const mined = await this.#secretOf(work);
       const trie = await ClaimTrie.build(work.log, mined?.secret);
       const shown = await trie.show(drawnPosition(draw, trie.units));
@@ -240,24 +242,24 @@ export class Claimer {
     return seed;
   }
 
-  async #transaction(
+  async #submission(
     work: PendingClaim,
     kind: Sent['kind'],
-    last: bigint,
+    [firstHeight, lastHeight]: [bigint, bigint],
     make: () => Promise<Message>,
   ): Promise<Sent> {
     const before = this.#sent.get(work);
     if (before?.kind === kind) return before;
     const seed = this.#seedOf(work);
     const nonce = `${kind} ${work.earning.session_height}`;
-    const sent = { kind, ...(await this.#options.api.sign(await make(), nonce, last, seed)) };
+    const sent = { kind, message: await make(), nonce, seed, firstHeight, lastHeight };
     this.#sent.set(work, sent);
     return sent;
   }
 
   /** Called at every height until the state shows the transaction. */
-  async #send({ kind, bytes }: Sent, work: PendingClaim): Promise<void> {
-    const refused = await this.#options.api.submit(bytes);
+  async #send({ kind, ...submission }: Sent, work: PendingClaim, tip: ChainTip): Promise<void> {
+    const refused = await this.#options.api.submitInWindow(submission, tip.height + 1n);
     if (refused === null) return;
     const { code, message } = refused;
     this.#options.metrics.refused.inc({ code: String(code) });
@@ -291,8 +293,8 @@ export class Claimer {
     if (draw !== null && needsProof(work.claimed, draw, rules)) {
       work.earning = { ...work.earning, proof_needed: true };
       // The proof may have been committed while this process was down.
-      const { hash } = await this.#proofOf(work, windows, draw);
-      if ((await api.heightOf(hash, windows.proofOpen, windows.proofClose)) !== null) return null;
+      if ((await api.heightInWindow(await this.#proofOf(work, windows, draw))) !== null) return null;
+      if ((await this.#claimAt(work, windows.proofClose - 1n))?.proved) return null;
       fines.set(block, fined + fine);
       return 'the proof was not committed before its window closed';
     }

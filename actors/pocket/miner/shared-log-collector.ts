@@ -2,7 +2,7 @@ import type { Logger } from 'pino';
 import { hasCode, toErrorRecord } from '../../../runtime/errors.ts';
 import { max } from '../chain/encoding/bigint.ts';
 import { fromHex } from '../chain/encoding/hex.ts';
-import type { SessionWindows } from '../chain/relays/windows.ts';
+import { canDelayClaim, type SessionWindows } from '../chain/relays/windows.ts';
 import { logName, type RelayLogId } from '../relay-wire/log-name.ts';
 import type { SharedLogs } from '../shared-log/shared-logs.ts';
 import { type Earning, isSameSession, isSettled, newEarning } from './core/earnings.ts';
@@ -85,18 +85,13 @@ export class SharedLogCollector {
   }
 
   /** Returns the session's earnings so far if its log stays open. */
-  async #collect(
-    id: RelayLogId,
-    height: bigint,
-    { claimOpen, claimClose }: SessionWindows,
-  ): Promise<Earning | undefined> {
+  async #collect(id: RelayLogId, height: bigint, windows: SessionWindows): Promise<Earning | undefined> {
     const { shared, logs, sessions } = this.#options;
     const status = await shared.status(id);
     if (status === null || logs.find(logName(id))?.isClosed) return undefined;
     const earning = newEarning(id, status);
-    // Like the claimer, wait for relays in progress for up to half of the window.
-    const isWaiting = status.isBusy && 2n * height < claimOpen + claimClose;
-    if (!status.isClosed && (height < claimOpen || isWaiting)) return earning;
+    const isWaiting = status.isBusy && canDelayClaim(height, windows);
+    if (!status.isClosed && (height < windows.claimOpen || isWaiting)) return earning;
     if (sessions().some((one) => isSettled(one) && isSameSession(one, earning))) await this.settle(id);
     else await logs.adopt(id, shared.closeAndRead(id));
     return undefined;

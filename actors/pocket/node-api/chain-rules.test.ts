@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { findOversizedTerms } from '../chain/governance/conditions.ts';
 import { hashParams } from '../chain/governance/params-hash.ts';
+import { readRelayRules } from '../chain/relays/relay-rules.ts';
 import { V2_PARAMS } from '../chain/state/params.ts';
 import { ChainRules } from './chain-rules.ts';
 
@@ -40,4 +42,18 @@ test('parameters follow the hash in health, and each session keeps its own rules
   params.set('message_claim_fee', '7');
   await rules.update(121n, announced);
   assert.equal(rules.params?.get('message_claim_fee'), '7', 'the parameters of a node that was behind are not kept');
+});
+
+test('the oldest open session keeps its rules under the longest windows that a genesis file allows', async () => {
+  const params = new Map(V2_PARAMS).set('protocol_version', '2');
+  const allows = (sessions: number): boolean =>
+    findOversizedTerms(readRelayRules(new Map(params).set('proof_window_close_offset', `${60 * sessions}`), 0n)) ===
+    null;
+  const sessions: object[] = [];
+  while (allows(sessions.length)) sessions.push({ session_height: 60 * sessions.length, params: {} });
+  const list = [...params].map(([parameter_name, parameter_value]) => ({ parameter_name, parameter_value }));
+  const call = async ({ path }: { path: string }) => (path === '/v1/query/sessions' ? { sessions } : list);
+  const rules = new ChainRules({ call: call as never });
+  await rules.update(BigInt(60 * sessions.length), hashParams(params));
+  assert.notEqual(rules.ofSession(0n), undefined);
 });

@@ -8,8 +8,8 @@ import type { Caller } from './node-api.ts';
 
 /** A network that predates relays has this parameter only from the height at which relays begin. */
 const RELAYS_MARKER_PARAM = 'session_grace';
-/** Four times the most that can be open, so a session is still known for a while after it is settled. */
-const REMEMBERED_SESSIONS = 64;
+/** A genesis file can keep about 100 sessions open, and a session must be known for a while after it is settled. */
+const REMEMBERED_SESSIONS = 256;
 
 /** A client's copy of the parameters, and of the rules that each recent session began with. */
 export class ChainRules {

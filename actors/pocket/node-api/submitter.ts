@@ -7,7 +7,7 @@ import { getHealth } from '../api/routes/node.ts';
 import { getTx } from '../api/routes/transactions.ts';
 import { equalBytes, fromHex, toHex } from '../chain/encoding/hex.ts';
 import type { Message } from '../chain/transactions/messages.ts';
-import { isAccepted } from '../chain/transactions/submission-codes.ts';
+import { isAccepted, RESULT_SENDER_LIMIT, RESULT_TOO_FAR } from '../chain/transactions/submission-codes.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import { fetchBalance } from './fee-budget.ts';
 import { type Caller, convertAnswer } from './node-api.ts';
@@ -21,6 +21,20 @@ const COMMITTED_RANGE = { isBehind: (result: unknown) => Array.isArray(result) &
 export interface SignedSubmission {
   readonly bytes: Uint8Array;
   readonly hash: Uint8Array;
+}
+
+/** A claim, report or proof, with the blocks that can contain it. */
+export interface Submission {
+  readonly message: Message;
+  readonly nonce: string;
+  readonly seed: Uint8Array;
+  readonly firstHeight: bigint;
+  readonly lastHeight: bigint;
+}
+
+interface Refusal {
+  readonly code: number;
+  readonly message: string;
 }
 
 /** Signs, submits and finds transactions. All methods throw the errors of NodeApi. */
@@ -86,8 +100,30 @@ export class Submitter {
     return typeof scan === 'bigint' ? scan : null;
   }
 
+  /**
+   * Submits a transaction that is valid until its window closes. Before protocol version 4, `tx_window_blocks` can
+   * forbid that. Only the genesis file has this limit, so the lifetime is halved until the node accepts it: at most 20
+   * times for the longest window. Call it at every height, because a shortened transaction can expire.
+   * @returns null if the node has this transaction or an earlier one for the same seat, and the reason otherwise
+   */
+  async submitInWindow({ message, nonce, seed, lastHeight }: Submission, nextHeight: bigint): Promise<Refusal | null> {
+    for (let blocks = lastHeight - nextHeight; ; blocks /= 2n) {
+      const refusal = await this.submit((await this.sign(message, nonce, nextHeight + blocks, seed)).bytes);
+      if (refusal?.code === RESULT_SENDER_LIMIT) return null;
+      if (refusal?.code !== RESULT_TOO_FAR || blocks === 0n) return refusal;
+    }
+  }
+
+  /**
+   * As `heightOf`, once the window has closed. It does not find a shortened transaction, which has another hash. That
+   * one is never in the window's last block, so the state before that block shows its effect.
+   */
+  async heightInWindow({ message, nonce, seed, firstHeight, lastHeight }: Submission): Promise<bigint | null> {
+    return this.heightOf((await this.sign(message, nonce, lastHeight, seed)).hash, firstHeight, lastHeight);
+  }
+
   /** Returns null if the node accepts the transaction, and the reason otherwise. */
-  async submit(transaction: Uint8Array): Promise<{ code: number; message: string } | null> {
+  async submit(transaction: Uint8Array): Promise<Refusal | null> {
     const { code, message } = await this.#api.call(broadcastTxSync, { raw_hex_bytes: toHex(transaction) });
     return isAccepted(code) ? null : { code, message: printable(message) };
   }

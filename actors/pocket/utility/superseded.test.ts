@@ -87,6 +87,16 @@ test('claims that the ledger rejects take no room, even before the mempool learn
   await until('the rejected claims to be dropped', async () => (await a.pending()) === 1);
 });
 
+test("a sender's pending transfers do not keep out its proof", async () => {
+  const { a, served, claim } = await network();
+  await accept(a, claim(honest, 'a'));
+  for (let height = 11; height <= 16; height++) await a.decide();
+  const { blockHash } = await a.persistence.ask('tip', {});
+  const proof = sign(served.get(honest)!.prove(blockHash, honest), honest, 'a', 21n);
+  await accept(a, send(honest, app.address, BALANCE - 11_000n, 'all', { validUntilHeight: 20n }), proof);
+  assert.deepEqual(await a.decide(), [proof]);
+});
+
 test('a superseded claim is not restored from the journal', async () => {
   const { a, b, schema, claim } = await network();
   await accept(a, claim(twice[0]!, 'a'), claim(honest, 'a'));

@@ -43,3 +43,8 @@ export function sessionWindows(
 export function settlementHeight(height: bigint, { claimOpen, proofClose }: SessionWindows): bigint {
   return height + proofClose - claimOpen;
 }
+
+/** True if a claim can wait another block for relays in progress: for up to half of its window. */
+export function canDelayClaim(height: bigint, { claimOpen, claimClose }: SessionWindows): boolean {
+  return 2n * (height + 1n) <= claimOpen + claimClose;
+}

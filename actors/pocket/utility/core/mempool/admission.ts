@@ -11,6 +11,7 @@ import { RESULT_OK } from '../../../chain/transactions/submission-codes.ts';
 import type { Refusal, SubmitReply } from '../../protocol.ts';
 import type { TransactionBatch } from '../batch/transaction-batch.ts';
 import { TransferRules } from '../batch/transfer-rules.ts';
+import { isProof } from '../block-space.ts';
 import type { CheckpointRecord } from '../checkpoints/record.ts';
 import { checkGovernanceMessage } from '../governance/messages.ts';
 import { requireExistingOwner } from '../governance/owners.ts';
@@ -209,7 +210,8 @@ export class Admission {
 
   /** @throws CodedError INSUFFICIENT_FUNDS */
   #requireFunds(index: number, cost: bigint, balance: bigint): void {
-    const needed = this.#mempool.pendingOf(this.batch, index) + cost;
+    // A proof goes ahead in the block, so what else its sender has pending must not keep it out.
+    const needed = isProof(this.batch.other(index)) ? cost : this.#mempool.pendingOf(this.batch, index) + cost;
     if (balance >= needed) return;
     const message = `The account has ${balance} uPOKT; this transaction and its pending ones need ${needed}.`;
     throw new CodedError('INSUFFICIENT_FUNDS', message, { balance, needed });

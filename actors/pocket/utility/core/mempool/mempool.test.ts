@@ -180,8 +180,8 @@ test("claims and proofs have reserved capacity, one per seat, and precede transf
   for (const one of claims) mempool.admit(one);
   assert.throws(() => mempool.checkRoom(claim(0, 'Claim', '2')), { code: 'SENDER_LIMIT' });
   assert.throws(() => mempool.checkRoom(tx(1, 0)), { code: 'MEMPOOL_FULL' });
-  assert.deepEqual(mempool.candidates(limitsOf(100_000, 9, 0, 9)), [...claims, payment]);
-  assert.deepEqual(mempool.candidates(limitsOf(100_000, 9, 0, 1)), [claims[0], claims[2], payment]);
+  assert.deepEqual(mempool.candidates(limitsOf(100_000, 9, 0, 9)), [claims[2], claims[0], claims[1], payment]);
+  assert.deepEqual(mempool.candidates(limitsOf(100_000, 9, 0, 1)), [claims[2], claims[0], payment]);
   const noProofs = { ...limitsOf(100_000, 9, 0, 2), proofs: 0 };
   assert.deepEqual(mempool.candidates(noProofs), [claims[0], claims[1], payment], 'proofs have their own limit');
   mempool.dropUnpayable(keys[0]!.hex, 0n, () => 0n);

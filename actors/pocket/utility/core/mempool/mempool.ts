@@ -279,7 +279,7 @@ export class Mempool {
   }
 
   /**
-   * The candidates for a proposal: evidence and the owners' governance, then claims and proofs, then the oldest of the
+   * The candidates for a proposal: evidence and the owners' governance, then proofs and claims, then the oldest of the
    * rest. A transaction that its sender cannot pay at the tip uses none of the limits.
    * @param excluded transactions that the ledger has already rejected for this proposal
    */

@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
+import { isProof } from '../block-space.ts';
 import { getOffence, type PreparedTransaction } from '../prepared-transaction.ts';
 import { claimSlotOf, type FilledSlots } from '../slots.ts';
 import type { Entry } from './entry-store.ts';
@@ -15,7 +16,7 @@ const MAX_EVIDENCE_PER_OFFENDER = 16;
 export class SlotIndex {
   /** By hex offender, then by the height of the offence. */
   readonly #evidence = new Map<string, Map<bigint, Entry>>();
-  readonly #claims = new Map<string, { readonly entry: Entry; readonly hash: string }>();
+  readonly #claims = new Map<string, { readonly entry: Entry; readonly prepared: PreparedTransaction }>();
   #claimBytes = 0;
 
   get isEmpty(): boolean {
@@ -31,9 +32,11 @@ export class SlotIndex {
     return this.#claimBytes;
   }
 
-  /** The claims, reports and proofs. */
+  /** The proofs, and then the claims and reports. Only a missing proof is fined. */
   submissions(): Entry[] {
-    return [...this.#claims.values()].map(({ entry }) => entry);
+    const [proofs, rest]: [Entry[], Entry[]] = [[], []];
+    for (const { entry, prepared } of this.#claims.values()) (isProof(prepared) ? proofs : rest).push(entry);
+    return proofs.concat(rest);
   }
 
   evidence(): Entry[] {
@@ -44,7 +47,7 @@ export class SlotIndex {
   checkRoom(prepared: PreparedTransaction): void {
     const offence = getOffence(prepared);
     if (offence === null) {
-      const hash = this.#claims.get(claimSlotOf(prepared))?.hash;
+      const hash = this.#claims.get(claimSlotOf(prepared))?.prepared.hashHex;
       if (hash === undefined) return;
       const message = `Transaction ${hash} is already pending for this claim. Retry only if it expires.`;
       throw new CodedError('SENDER_LIMIT', message, { hash });
@@ -62,7 +65,7 @@ export class SlotIndex {
   add(prepared: PreparedTransaction, entry: Entry): void {
     const offence = getOffence(prepared);
     if (offence === null) {
-      this.#claims.set(claimSlotOf(prepared), { entry, hash: prepared.hashHex });
+      this.#claims.set(claimSlotOf(prepared), { entry, prepared });
       this.#claimBytes += prepared.bytes.length;
     } else {
       const offender = toHex(offence.address);
