@@ -71,7 +71,7 @@ export class Intake {
     });
   }
 
-  /** Rechecks the whole mempool before admitting more. Call when events may be lost, or prices have risen. */
+  /** Rechecks the whole mempool before admitting more. Call when events may be lost, or prices have changed. */
   reconcile(): void {
     this.#mustReconcile = true;
     this.wake();

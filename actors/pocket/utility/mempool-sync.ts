@@ -10,7 +10,6 @@ import type { HashList } from '../chain/encoding/hash-list.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { HASH_BYTES } from '../chain/encoding/sizes.ts';
 import type { Params } from '../chain/governance/protocol-state.ts';
-import { hasRule } from '../chain/governance/versions.ts';
 import { AMOUNT_BYTES, BALANCE_BYTES } from '../chain/state/balance-list.ts';
 import { PARTIES_BYTES } from '../chain/transactions/receipts.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
@@ -18,11 +17,12 @@ import type { UtilityStart } from './config.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
 import type { BlockLimits } from './core/block-space.ts';
 import { accountPrice } from './core/max-fee.ts';
-import { dropOutdated, maxFeeErrorAt, type TipView } from './core/mempool/admission.ts';
+import { dropOutdated, type TipView } from './core/mempool/admission.ts';
 import type { Entry } from './core/mempool/entry-store.ts';
 import { GossipQueue } from './core/mempool/gossip-queue.ts';
 import { type Dropped, Mempool } from './core/mempool/mempool.ts';
 import type { BlockLoad } from './core/mempool/offer-schedule.ts';
+import { BatchPricing } from './core/mempool/pricing.ts';
 import { feeOf, type LedgerRules, rulesAt, transferFee } from './core/rules.ts';
 import { type FilledSlots, hasSlot, isSuperseded, slotsFilledBy } from './core/slots.ts';
 import { DeliveryMonitor } from './delivery-monitor.ts';
@@ -138,10 +138,10 @@ export class MempoolSync {
     // A vote that was in the future when it was admitted may have turned out to be true.
     this.recheck(this.mempool.falseVotesUpTo(event.height));
     this.announce();
-    return missed || (staged === undefined && this.mempool.hasSlotted) || hasPriceRisen(before, this.#rules);
+    return missed || (staged === undefined && this.mempool.hasSlotted) || hasPriceChanged(before, this.#rules);
   }
 
-  /** Checks the whole mempool against the tip. Used when events may have been lost, and when prices have risen. */
+  /** Checks the whole mempool against the tip. Used when events may have been lost, and when prices have changed. */
   async reconcile(): Promise<void> {
     const { height, params, stateBytes } = await this.#context.peer(persistenceProtocol).ask('params', { at: null });
     if (height >= this.#height) this.#moveTo(height, new Map(params), stateBytes);
@@ -196,9 +196,12 @@ export class MempoolSync {
     this.#drop('superseded', batch, superseded);
     const amounts = viewOf(tip.balances);
     const aboveMaxFee: number[] = [];
+    const pricing = new BatchPricing(batch, this.#rules, tip.hasRecipient);
     for (let index = 0; index < batch.count; index++) {
+      const entry = mempool.store.find(batch.replayKeys, index);
+      if (entry !== ABSENT) mempool.setCost(entry, pricing.cost(index));
       mempool.setBalance(batch.parties, index * PARTIES_BYTES, amounts, index * AMOUNT_BYTES);
-      if (maxFeeErrorAt(tip, batch, index, this.#rules) !== null) aboveMaxFee.push(index);
+      if (pricing.maxFeeError(index) !== null) aboveMaxFee.push(index);
     }
     this.#drop('max_fee', batch, aboveMaxFee);
     this.#dropUnpayable();
@@ -259,11 +262,8 @@ export class MempoolSync {
   }
 }
 
-/** True if a pending transaction may now cost more than its maximum fee. */
-function hasPriceRisen(before: LedgerRules, after: LedgerRules): boolean {
-  if (!hasRule(before.version, 'memoAndMaxFee')) return false;
-  return (
-    accountPrice(after) > accountPrice(before) ||
-    [...after.fees].some(([name, fee]) => fee > (before.fees.get(name) ?? 0n))
-  );
+/** True if a pending transaction may now have another cost. */
+function hasPriceChanged(before: LedgerRules, after: LedgerRules): boolean {
+  if (accountPrice(after) !== accountPrice(before)) return true;
+  return after.fees !== before.fees && [...after.fees].some(([name, fee]) => fee !== before.fees.get(name));
 }

@@ -168,8 +168,7 @@ export class BlockLedger {
         `Its IBC transactions exceed ibc_bytes_per_block (${rules.ibc.bytesPerBlock}).`,
       );
     }
-    const createsAccount = message.type === 'utility.MessageSend' && !this.#accounts.exists(toHex(message.to));
-    this.#requireMaxFee(prepared, createsAccount ? accountPrice(rules) : 0n);
+    this.#requireMaxFee(prepared, this.#accountPriceOf(message));
     const fee = feeOf(rules, prepared);
     const balance = accounts.get(prepared.sender);
     if (balance < fee) {
@@ -181,6 +180,17 @@ export class BlockLedger {
     }
     if (isUnbound(prepared)) this.budget.quote(ENTRY_BYTES);
     this.#submission = prepared.claim === null ? null : validateSubmission(relays!, prepared, height);
+  }
+
+  /** True if the sender can pay the fee, the amount and a new recipient's account. Only proposers require this. */
+  canPayInFull(prepared: PreparedTransaction): boolean {
+    const cost = costOf(prepared, this.#state.rules) + this.#accountPriceOf(prepared.transaction.message);
+    return this.#accounts.get(prepared.sender) >= cost;
+  }
+
+  #accountPriceOf(message: Message): bigint {
+    const createsAccount = message.type === 'utility.MessageSend' && !this.#accounts.exists(toHex(message.to));
+    return createsAccount ? accountPrice(this.#state.rules) : 0n;
   }
 
   /**

@@ -11,7 +11,7 @@ import {
   type ReceiptDetail,
 } from '../../../chain/transactions/receipts.ts';
 import { type BlockLimits, BlockSpace } from '../block-space.ts';
-import { BlockLedger, type BlockTerms, costOf, type LedgerChanges } from '../ledger.ts';
+import { BlockLedger, type BlockTerms, type LedgerChanges } from '../ledger.ts';
 import type { LedgerRules } from '../rules.ts';
 import type { StateView } from '../state-view.ts';
 import type { BlockBalances } from './block-balances.ts';
@@ -40,7 +40,6 @@ export interface BlockOutcome {
  */
 export class BatchLedger {
   readonly #batch: TransactionBatch;
-  readonly #rules: LedgerRules;
   readonly #proposer: Uint8Array;
   readonly #accounts: BlockBalances;
   readonly #general: BlockLedger;
@@ -52,7 +51,6 @@ export class BatchLedger {
 
   constructor(batch: TransactionBatch, view: BatchView, rules: LedgerRules, terms: BlockTerms) {
     this.#batch = batch;
-    this.#rules = rules;
     this.#proposer = terms.proposer;
     this.#accounts = view.accounts;
     this.#general = new BlockLedger(view, view.accounts, rules, terms);
@@ -130,7 +128,7 @@ export class BatchLedger {
   /** Applies a transaction if it is valid at this point of the block and its sender can pay for it in full. */
   #tryGeneral(index: number): boolean {
     const prepared = this.#batch.decode(index);
-    if (prepared.payer !== null && this.#accounts.get(prepared.sender) < costOf(prepared, this.#rules)) return false;
+    if (prepared.payer !== null && !this.#general.canPayInFull(prepared)) return false;
     try {
       this.#general.admit(prepared, this.#isReplay(index));
     } catch (error) {

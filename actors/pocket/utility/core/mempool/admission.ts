@@ -16,8 +16,6 @@ import type { CheckpointRecord } from '../checkpoints/record.ts';
 import { checkGovernanceMessage } from '../governance/messages.ts';
 import { requireExistingOwner } from '../governance/owners.ts';
 import { type GroupOverlay, requireMember } from '../groups/group-view.ts';
-import { costOf } from '../ledger.ts';
-import { accountPrice, maxFeeError } from '../max-fee.ts';
 import {
   checkStatelessRules,
   type PreparedTransaction,
@@ -27,11 +25,12 @@ import {
 import type { RelayOverlay } from '../relays/relay-overlay.ts';
 import { validateSubmission } from '../relays/submissions.ts';
 import { toResult } from '../result-codes.ts';
-import { type LedgerRules, transferFee } from '../rules.ts';
+import type { LedgerRules } from '../rules.ts';
 import { hasSlot, requireOpenSlot } from '../slots.ts';
 import type { StateView } from '../state-view.ts';
 import type { Dropped, Mempool } from './mempool.ts';
 import { voucherSpending } from './pending-vouchers.ts';
+import { BatchPricing } from './pricing.ts';
 
 export type Source = 'submit' | 'gossip' | 'journal';
 
@@ -118,18 +117,17 @@ export class Admission {
 
   /** Adds the remaining transactions that the state allows to the mempool, in order. */
   admit(tip: TipView, rules: LedgerRules): void {
-    const fee = transferFee(rules);
+    const pricing = new BatchPricing(this.batch, rules, tip.hasRecipient);
     const balances = viewOf(tip.balances);
     for (const index of this.remaining()) {
       try {
         if (tip.replayed.has(index)) throw COMMITTED;
         this.#checkDuplicate(index);
-        const feeError = maxFeeErrorAt(tip, this.batch, index, rules);
+        const feeError = pricing.maxFeeError(index);
         if (feeError !== null) throw feeError;
         const other = this.batch.other(index);
         if (other !== null) this.#checkMessage(index, other, tip, rules);
-        const cost = other === null ? fee + this.batch.amountOf(index) : costOf(other, rules);
-        this.#add(index, cost, amountAt(balances, index * AMOUNT_BYTES));
+        this.#add(index, pricing, amountAt(balances, index * AMOUNT_BYTES));
       } catch (error) {
         this.refuse(index, error);
       }
@@ -137,11 +135,12 @@ export class Admission {
   }
 
   /** A journaled transaction was already accepted, so it waits for funds or expires as without a restart. */
-  #add(index: number, cost: bigint, balance: bigint): void {
+  #add(index: number, pricing: BatchPricing, balance: bigint): void {
     const other = this.batch.other(index);
+    const cost = pricing.cost(index);
     const isJournaled = this.#source === 'journal';
     if (!isJournaled || (other !== null && hasSlot(other))) this.#mempool.checkRoom(this.batch, index);
-    if (!isJournaled && other?.payer !== null) this.#requireFunds(index, cost, balance);
+    if (!isJournaled && other?.payer !== null) this.#requireFunds(index, cost, balance, pricing);
     const entry = this.#mempool.add(this.batch, index, cost, balance);
     if (isJournaled) this.#mempool.markJournaled(entry);
   }
@@ -209,28 +208,16 @@ export class Admission {
   }
 
   /** @throws CodedError INSUFFICIENT_FUNDS */
-  #requireFunds(index: number, cost: bigint, balance: bigint): void {
-    // A proof goes ahead in the block, so what else its sender has pending must not keep it out.
-    const needed = isProof(this.batch.other(index)) ? cost : this.#mempool.pendingOf(this.batch, index) + cost;
+  #requireFunds(index: number, cost: bigint, balance: bigint, pricing: BatchPricing): void {
+    const needed = this.#mempool.pendingOf(this.batch, index) + cost;
     if (balance >= needed) return;
-    const message = `The account has ${balance} uPOKT; this transaction and its pending ones need ${needed}.`;
+    // A proof goes ahead in the block, so what else its sender has pending must not keep it out.
+    if (balance >= cost && isProof(this.batch.other(index))) return;
+    const price = pricing.accountPrice(index);
+    const growth = price === 0n ? '' : `, including ${price} for the recipient's new account`;
+    const message = `The account has ${balance} uPOKT; this transaction and its pending ones need ${needed}${growth}.`;
     throw new CodedError('INSUFFICIENT_FUNDS', message, { balance, needed });
   }
-}
-
-/** Null unless the next block cannot contain the transaction because of its maximum fee. */
-export function maxFeeErrorAt(
-  tip: TipView,
-  batch: TransactionBatch,
-  index: number,
-  rules: LedgerRules,
-): CodedError | null {
-  const other = batch.other(index);
-  if (other === null && !batch.hasOptionalFields(index)) return null;
-  const isSend = other === null || other.transaction.message.type === 'utility.MessageSend';
-  const growthPrice = isSend && tip.hasRecipient?.[index] === 0 ? accountPrice(rules) : 0n;
-  if (other === null && batch.allowsFee(index, transferFee(rules) + growthPrice)) return null;
-  return maxFeeError(batch.decode(index), rules, growthPrice);
 }
 
 /**

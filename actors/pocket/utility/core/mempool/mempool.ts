@@ -55,7 +55,7 @@ export class Mempool {
   #ibcBytes = 0;
   /** ABSENT for evidence. */
   #senderOf = new Int32Array();
-  /** Amount plus fee, as an AmountList. */
+  /** See `BatchPricing.cost`. It is an AmountList. */
   #costs = viewOf(new Uint8Array());
   /** 0 never expires. */
   #lastHeights = new Float64Array();
@@ -189,6 +189,14 @@ export class Mempool {
     this.offers.onAdded(entry, other, other !== null && this.governance.add(other, entry));
     setAmount(this.#costs, entry * AMOUNT_BYTES, cost);
     return entry;
+  }
+
+  /** Replaces what an entry costs its sender, after a price has changed. */
+  setCost(entry: Entry, fullCost: bigint): void {
+    const sender = this.#senderOf[entry]!;
+    const cost = min(fullCost, MAX_AMOUNT);
+    if (sender !== ABSENT) this.#senders.addPending(sender, cost - amountAt(this.#costs, entry * AMOUNT_BYTES));
+    setAmount(this.#costs, entry * AMOUNT_BYTES, cost);
   }
 
   /** Removes a committed transaction, even if the block has it with a different signature. */

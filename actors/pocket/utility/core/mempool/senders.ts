@@ -51,6 +51,10 @@ export class Senders {
     return sender;
   }
 
+  addPending(sender: Sender, amount: bigint): void {
+    this.#pending[sender]! += amount;
+  }
+
   remove(sender: Sender, cost: bigint, isClaim: boolean): void {
     if (isClaim) this.#claims[sender]!--;
     if (--this.#transactions[sender]! === 0) this.#addresses.deleteEntry(sender);

@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { until } from '../../../test/support/command.ts';
+import { LATEST_VERSION } from '../chain/governance/versions.ts';
+import { accountPrice } from './core/max-fee.ts';
+import { testDatabase } from './testing/database.ts';
+import { changeOf, genesisText, send, sendOf, signMessage, testKeys } from './testing/fixtures.ts';
+import { selectTransactions } from './testing/ledger.ts';
+import { blockLimits } from './testing/mempool.ts';
+import { MessageChain } from './testing/service-chain.ts';
+
+const FEE = 10_000n;
+const [VALIDATOR, OWNER, ALICE, NEW, OTHER] = testKeys(1, 2, 3, 4, 5);
+/** A transfer of the second is too large for the fast path. */
+const BALANCES = [10n ** 9n, 10n ** 18n];
+
+/** The state is above half of its limit. */
+function genesisWith(balance: bigint, version = LATEST_VERSION): string {
+  const params = { acl_owner: OWNER.hex, max_state_bytes: '7000' };
+  return genesisText(
+    [VALIDATOR],
+    [
+      [OWNER, 10n ** 9n],
+      [ALICE, balance],
+    ],
+    { protocol_version: version, params },
+  );
+}
+
+const PRICE = accountPrice(new MessageChain(genesisWith(1n)).rules);
+const database = await testDatabase();
+
+test('a proposer takes exactly the transfers that succeed, although a block may contain the others', () => {
+  const transfer = fc.record({
+    to: fc.constantFrom(OWNER, NEW, OTHER),
+    spare: fc.constantFrom(0n, PRICE - 1n, PRICE, PRICE + 1n),
+  });
+  const pairs = fc.tuple(transfer, transfer);
+  const property = fc.property(
+    fc.constantFrom(4, LATEST_VERSION),
+    fc.constantFrom(...BALANCES),
+    pairs,
+    (version, balance, pair) => {
+      const chain = new MessageChain(genesisWith(balance, version));
+      const transactions = pair.map(({ to, spare }) =>
+        chain.signed(sendOf(ALICE, to.address, balance / 2n - FEE - spare)),
+      );
+      const { block, view, result } = chain.execute({ transactions });
+      const succeeded = transactions.filter((_, index) => result.receipts[index]!.code === 0);
+      assert.deepEqual(selectTransactions(view, transactions, chain.rules, block, blockLimits()), succeeded);
+    },
+  );
+  assert.ok(PRICE > 0n);
+  fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 40 });
+});
+
+for (const balance of BALANCES) {
+  test(`a new account counts towards what a sender of ${balance} uPOKT needs and has pending`, async () => {
+    const node = await database.startNode(`admission_${balance}`, genesisWith(balance));
+    const most = balance - FEE - PRICE;
+    const transfers = [
+      send(ALICE, NEW.address, most + 1n, 'a'),
+      send(ALICE, NEW.address, most, 'b'),
+      send(ALICE, OWNER.address, 1n, 'c'),
+    ];
+    const results = await node.submit(...transfers);
+    assert.deepEqual(
+      results.map(({ code }) => code),
+      [41, 0, 41],
+    );
+    assert.match(
+      results[0]!.message,
+      new RegExp(`need ${balance + 1n}, including ${PRICE} for the recipient's new account`),
+    );
+    assert.deepEqual(await node.decide(), [transfers[1]]);
+  });
+}
+
+test('a pending transfer waits at no cost while its new account is too expensive', async () => {
+  const balance = BALANCES[0]!;
+  const proposer = await database.startNode('proposer', genesisWith(balance));
+  const node = await database.startNode('follower', genesisWith(balance));
+  const transfer = send(ALICE, NEW.address, balance - FEE - PRICE, 'a');
+  await node.submit(transfer);
+  const setPrice = async (price: number, isExpected: (pending: bigint) => boolean): Promise<void> => {
+    await proposer.submit(signMessage(changeOf('state_byte_price', price, OWNER), OWNER));
+    await proposer.decide(node);
+    await until('the new cost', async () => {
+      const [refusal] = await node.submit(send(ALICE, OWNER.address, balance - FEE, 'probe'));
+      return isExpected(BigInt(/need (\d+)/.exec(refusal!.message)![1]!) - balance);
+    });
+  };
+  await setPrice(80, (pending) => pending > balance);
+  assert.deepEqual(await node.decide(proposer), []);
+  await setPrice(0, (pending) => pending === balance - PRICE);
+  assert.deepEqual(await node.decide(proposer), [transfer]);
+});
