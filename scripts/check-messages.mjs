@@ -2,10 +2,10 @@
  * Fails where the product recognises a message by a field's name, as in `'to' in message`. Such a test also catches
  * every later message with that field, and no compiler reports it. Test the type, or ask the message's row.
  */
-import { globSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import ts from 'typescript';
 
-const PRODUCT = '{actors/pocket,cli,local-network,operator/core,operator/io,sdk,web}/**/*.{ts,tsx}';
+const PRODUCT = ['actors/pocket', 'cli', 'local-network', 'operator/core', 'operator/io', 'sdk', 'web'];
 const TEST = /\.test\.ts$|\/testing\//;
 /** It shares no table with the ledger, and does test fields. If nothing is found there, this check is broken. */
 const MODEL = 'actors/pocket/utility/testing/model/plain-ledger.ts';
@@ -13,7 +13,9 @@ const MODEL = 'actors/pocket/utility/testing/model/plain-ledger.ts';
 const MESSAGE_TYPE = /^(utility\.Message|ibc\..*\.Msg)/;
 const JSON_SIGNERS = ['signer', 'from_addr'];
 
-const files = globSync(PRODUCT).filter((file) => !TEST.test(file) && /' in |hasOwn\(/.test(readFileSync(file, 'utf8')));
+const files = PRODUCT.flatMap((directory) => ts.sys.readDirectory(directory, ['.ts', '.tsx'])).filter(
+  (file) => !TEST.test(file) && /' in |hasOwn\(/.test(readFileSync(file, 'utf8')),
+);
 const { compilerOptions } = JSON.parse(readFileSync('tsconfig.json', 'utf8'));
 const program = ts.createProgram([...files, MODEL], ts.convertCompilerOptionsFromJson(compilerOptions, '.').options);
 const checker = program.getTypeChecker();
