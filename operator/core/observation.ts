@@ -85,6 +85,8 @@ export interface ChainState {
   readonly minimumPauseBlocks: bigint;
   readonly maxPauseBlocks: bigint;
   readonly minimumStake: bigint;
+  /** True if the treasury can stake a validator only with the consent of its key. */
+  readonly needsKeyProof: boolean;
   readonly treasuryBalance: bigint;
   /** The result of the journal's transaction, if it is committed up to `height`. The error is empty on success. */
   readonly receipt: { readonly error: string } | undefined;

@@ -53,7 +53,7 @@ const transactionSchema = z.object({
   type: z.enum(['stake', 'unstake', 'pause', 'unpause']),
   id: z.int(),
   /** Only for `stake`. The amount is in uPOKT. */
-  stake: z.object({ publicKey: z.string(), amount: z.string() }).optional(),
+  stake: z.object({ publicKey: z.string(), amount: z.string(), hasKeyProof: z.boolean().optional() }).optional(),
   validUntilHeight: height,
 });
 

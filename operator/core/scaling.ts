@@ -52,6 +52,10 @@ function planStake({ desired, journal, treasury }: Observation, chain: ChainStat
   }
   if (unready !== undefined)
     return wait('WaitingForSync', `Waiting for ${name} to sync before it is staked: ${unready}`);
-  const stake = { publicKey: validator.key!.publicKey, amount: String(desired.stake) };
+  const stake = {
+    publicKey: validator.key!.publicKey,
+    amount: String(desired.stake),
+    ...(chain.needsKeyProof && { hasKeyProof: true }),
+  };
   return planTransaction(journal, chain, validator, { type: 'stake', stake });
 }

@@ -37,7 +37,7 @@ test("the chain is read only from a node with the network's genesis file", {
       spec: { genesis: {} },
       status: { journal: { members: [{ id: 1 }], height: 0n, genesisHash } },
     } as Network;
-    await new Chain(network, objects, '00'.repeat(32)).observe();
+    await new Chain(network, objects, '00'.repeat(32), new Map()).observe();
     assert.equal(paths.has('/v1/query/blocks'), genesisHash === 'ours');
   }
 });

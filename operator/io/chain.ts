@@ -2,14 +2,15 @@ import { searchedIn } from '../../actors/pocket/api/client/transaction-search.ts
 import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
 import { getGenesis } from '../../actors/pocket/api/routes/node.ts';
 import { getTx } from '../../actors/pocket/api/routes/transactions.ts';
-import { voteWeightInForce } from '../../actors/pocket/chain/governance/voting-rules.ts';
+import { canStakeAnyKey, voteWeightInForce } from '../../actors/pocket/chain/governance/voting-rules.ts';
 import { CodedError, hasCode } from '../../runtime/errors.ts';
 import { httpUrl } from '../../runtime/http/listen.ts';
-import { Client, messages, type SignedTransaction, signerFromKey, signTransaction } from '../../sdk/client.ts';
-import { chainIdOf, serviceUrlOf } from '../core/genesis.ts';
+import { Client, type SignedTransaction, signerFromKey } from '../../sdk/client.ts';
+import { chainIdOf } from '../core/genesis.ts';
 import { PORTS } from '../core/names.ts';
 import type { ChainState, NodeHealth, Observation } from '../core/observation.ts';
 import type { Network, PlannedTransaction } from '../core/resource.ts';
+import { signPlanned } from './sign.ts';
 
 const NODE_TIMEOUT_MS = 5_000;
 /** The nodes that are asked for the chain's state before a pass gives up. */
@@ -22,13 +23,21 @@ export class Chain {
   readonly #network: Network;
   readonly #objects: Observation['objects'];
   readonly #treasurySeed: string | undefined;
+  /** By public key. */
+  readonly #validatorSeeds: ReadonlyMap<string, string>;
   /** The node that `observe` read the state from. */
   #source: Client | undefined;
 
-  constructor(network: Network, objects: Observation['objects'], treasurySeed: string | undefined) {
+  constructor(
+    network: Network,
+    objects: Observation['objects'],
+    treasurySeed: string | undefined,
+    validatorSeeds: ReadonlyMap<string, string>,
+  ) {
     this.#network = network;
     this.#objects = objects;
     this.#treasurySeed = treasurySeed;
+    this.#validatorSeeds = validatorSeeds;
   }
 
   /** A node that does not answer is an input for the planner, not an error. */
@@ -64,10 +73,11 @@ export class Chain {
     const { blocks } = await client.call(listBlocks, { per_page: RECENT_BLOCKS, sort: 'desc' });
     const height = BigInt(blocks[0]!.height);
     const { transaction } = this.#network.status.journal;
+    const treasury = signerFromKey(this.#treasurySeed!).address;
     const [validators, params, treasuryBalance, receipt] = await Promise.all([
       client.actors('validator', { height }),
       client.params(),
-      client.balance(signerFromKey(this.#treasurySeed!).address, { height }),
+      client.balance(treasury, { height }),
       transaction && this.#sign(transaction).then(({ hash }) => findReceipt(client, hash, height)),
     ]);
     const param = (name: string): bigint => BigInt(params.get(`validator_${name}`)!);
@@ -91,6 +101,7 @@ export class Chain {
       minimumPauseBlocks: param('minimum_pause_blocks'),
       maxPauseBlocks: param('max_pause_blocks'),
       minimumStake: param('minimum_stake'),
+      needsKeyProof: !canStakeAnyKey(params, treasury),
       treasuryBalance,
       receipt,
     };
@@ -101,18 +112,8 @@ export class Chain {
     await this.#source!.broadcast(await this.#sign(transaction));
   }
 
-  /** Ed25519 is deterministic and so is the nonce, so every process makes the same bytes. */
-  #sign({ type, id, stake, validUntilHeight }: PlannedTransaction): Promise<SignedTransaction> {
-    const treasury = signerFromKey(this.#treasurySeed!);
-    const serviceUrl = serviceUrlOf(this.#network, id);
-    const { address } = this.#network.status.journal.members.find((member) => member.id === id)!;
-    const common = { actorType: 'validator', signer: treasury.address } as const;
-    const message =
-      type === 'stake'
-        ? messages.stake({ ...common, serviceUrl, publicKey: stake!.publicKey, amount: BigInt(stake!.amount) })
-        : messages[type]({ ...common, address });
-    const networkId = chainIdOf(this.#network);
-    return signTransaction({ message, networkId, validUntilHeight, nonce: 'operator' }, treasury);
+  #sign(transaction: PlannedTransaction): Promise<SignedTransaction> {
+    return signPlanned(this.#network, transaction, this.#treasurySeed!, this.#validatorSeeds);
   }
 }
 

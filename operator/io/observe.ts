@@ -48,8 +48,10 @@ export async function observe(cluster: Cluster, network: Network): Promise<Snaps
       objects.set(id, { ...objects.get(id), ...parse(object) });
     }
   };
+  const seeds = new Map<string, string>();
   collect(secrets, (secret) => {
-    const { address, publicKey } = readKey(secret);
+    const { address, publicKey, seed } = readKey(secret);
+    seeds.set(publicKey, seed);
     return { key: { address, publicKey } };
   });
   collect(volumes, ({ metadata }) => ({
@@ -68,7 +70,7 @@ export async function observe(cluster: Cluster, network: Network): Promise<Snaps
     find(budgets, 'validators'),
   ];
   const treasuryKey = treasury && readKey(treasury);
-  const chain = new Chain(network, objects, treasuryKey?.seed);
+  const chain = new Chain(network, objects, treasuryKey?.seed, seeds);
   const observation = {
     name,
     desired: {

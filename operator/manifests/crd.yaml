@@ -309,6 +309,7 @@ spec:
                           properties:
                             publicKey: { type: string }
                             amount: { type: string }
+                            hasKeyProof: { type: boolean }
                         validUntilHeight: { type: integer, format: int64 }
                     restart:
                       type: object

@@ -19,7 +19,13 @@ const RECENT_BLOCKS = 5;
 
 /** The staking rules of actors/pocket/utility/core, and consensus reduced to its quorum. */
 export class ModelChain {
-  readonly params = { minimumPauseBlocks: 12n, maxPauseBlocks: 5_000n, minimumStake: 10n, unstakingBlocks: 5_000n };
+  readonly params = {
+    minimumPauseBlocks: 12n,
+    maxPauseBlocks: 5_000n,
+    minimumStake: 10n,
+    needsKeyProof: false,
+    unstakingBlocks: 5_000n,
+  };
   maxMissedBlocks = 60;
   treasuryBalance = 1_000_000_000n;
   /** Makes every transaction fail with this error. */
