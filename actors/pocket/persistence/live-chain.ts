@@ -1,6 +1,6 @@
-import { firstEpoch } from '../chain/consensus/epochs.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { beaconOf } from '../chain/blocks/beacon.ts';
+import { firstEpoch } from '../chain/consensus/epochs.ts';
 import { paramsAt, type Schedule } from '../chain/governance/activation.ts';
 import { type IbcNetwork, isIbcEnabled } from '../chain/governance/ibc-feature.ts';
 import { protocolVersion } from '../chain/governance/protocol-state.ts';
