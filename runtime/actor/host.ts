@@ -152,7 +152,11 @@ export class ActorHost {
   async stop(): Promise<void> {
     this.#mailbox.close();
     await this.#behaviour?.stop();
-    for (const { link } of this.#links.values()) link.close();
+    for (const { link } of this.#links.values()) {
+      // A thread ends next, so failing its requests would only make it log that a healthy peer has restarted.
+      if (this.#environment.thread) link.abandonRequests();
+      link.close();
+    }
   }
 
   /** The thread ends only in a later task. Until then, no further message may see the damaged state. */

@@ -101,6 +101,15 @@ test('a pending request fails when the link closes, and its timer is cleared', a
   assert.equal(clock.next(), undefined);
 });
 
+test('an abandoned request does not fail when the link closes', async () => {
+  const { a, clock } = pair(() => undefined);
+  const pending = a.ask(OP.ask, 0, LANE, { text: '' }, { timeoutMs: 1_000, trace: '' });
+  a.abandonRequests();
+  a.close();
+  assert.equal(await Promise.race([pending, new Promise((resolve) => setImmediate(resolve, 'pending'))]), 'pending');
+  assert.equal(clock.next(), undefined);
+});
+
 test('after the handshake, each end knows which of its events the other handles', () => {
   const { a, b, drain } = pair(() => undefined);
   assert.deepEqual([a.isSubscribed(0), a.isSubscribed(1)], [true, true]);

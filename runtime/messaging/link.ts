@@ -161,6 +161,11 @@ export class Link {
     this.#end(true);
   }
 
+  /** Forgets the pending requests, which then never settle. */
+  abandonRequests(): void {
+    this.#asks.takeAll();
+  }
+
   #end(byUs: boolean): void {
     if (this.#closed) return;
     this.#closed = true;
