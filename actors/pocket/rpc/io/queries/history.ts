@@ -32,8 +32,11 @@ interface BlockRow extends Omit<Serializable<BlockSummary>, 'round' | 'signers' 
 
 /** @param validatorLimit maximum size of the validator set */
 export function createHistoryQueries(database: Database, validatorLimit: number) {
-  /** The validator sets of these headers, by hex `valSetHash`. The state before a block determines its set. */
-  const validatorSets = async (headers: readonly Header[]): Promise<ReadonlyMap<string, readonly string[]>> => {
+  /**
+   * The validator sets of these headers, by hex `valSetHash`. The state before a block determines its set, so a set is
+   * missing if its blocks have been pruned since they were read.
+   */
+  const validatorSets = async (headers: readonly Header[]): Promise<ReadonlyMap<string, string[] | undefined>> => {
     const heights = new Map(headers.map(({ valSetHash, height }) => [toHex(valSetHash), height]));
     const rows = await database.query(
       'validator_sets',
@@ -45,10 +48,11 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
           order by staked_amount desc, address limit ${validatorLimit}
         ) members
       ) as addresses
-      from unnest(string_to_array(${[...heights.values()].join()}, ',')::bigint[]) at`,
+      from unnest(string_to_array(${[...heights.values()].join()}, ',')::bigint[]) at
+      where at >= (select blocks_from from v_retention)`,
     );
     const sets = new Map(rows.map(({ at, addresses }) => [at, addresses?.split(',') ?? []]));
-    return new Map([...heights].map(([hash, height]) => [hash, sets.get(height)!]));
+    return new Map([...heights].map(([hash, height]) => [hash, sets.get(height)]));
   };
 
   return {
@@ -62,12 +66,10 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
       );
       const headers = rows.map(({ header }) => decodeHeader(header));
       const sets = await validatorSets(headers);
-      const lines = rows
-        .filter(({ height }) => height <= to)
-        .map(({ header: _, commit_qc, ...row }, i) => ({
-          ...row,
-          ...summarizeSigners(commit_qc, headers[i + 1], sets.get(toHex(headers[i]!.valSetHash))!),
-        }));
+      const lines = rows.flatMap(({ header: _, commit_qc, ...row }, i) => {
+        const set = sets.get(toHex(headers[i]!.valSetHash));
+        return set && row.height <= to ? { ...row, ...summarizeSigners(commit_qc, headers[i + 1], set) } : [];
+      });
       return order === 'asc' ? lines : lines.reverse();
     },
 
@@ -132,13 +134,19 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
       return row?.count ?? 0;
     },
 
-    /** Message fees in the block of each of these heights. */
+    /**
+     * Message fees in the block of each of these heights. `fees_at` would fail if a block has been pruned since its
+     * transactions were read, but parameters are never pruned.
+     */
     async fees(heights: readonly bigint[]): Promise<ReadonlyMap<bigint, Fees>> {
       const fees = new Map(heights.map((height) => [height, new Map<string, bigint>()]));
       const rows = await database.query(
         'fees_of_heights',
         (sql) => sql<{ at: bigint; name: string; value: string }[]>`
-        select at, name, value from unnest(string_to_array(${[...fees.keys()].join()}, ',')::bigint[]) at, fees_at(at)`,
+        select distinct on (at, name) at, name, value
+        from unnest(string_to_array(${[...fees.keys()].join()}, ',')::bigint[]) at
+        join v_param_history on height <= at and (name like 'message%fee' or name = 'ibc_fee_per_byte')
+        order by at, name, height = at, height desc`,
       );
       for (const { at, name, value } of rows) fees.get(at)?.set(name, BigInt(value));
       return fees;
