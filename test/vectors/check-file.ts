@@ -1,4 +1,5 @@
 import { vectorBuild } from '../../wasm/kernel.ts';
+import { checkEpochVectors, isEpochVectors } from './epoch-vectors.ts';
 import { readVectors } from './read.ts';
 import { checkRelayMiningVectors, isRelayMiningVectors } from './relay-mining-vectors.ts';
 import { checkRelayVectors, isRelayVectors } from './relay-vectors.ts';
@@ -13,9 +14,10 @@ export function checkFile(file: string | URL, tally: Tally): void {
     const builds = new Set(['plain', vectorBuild()] as const);
     if (isTrieVectors(content)) for (const build of builds) checkTrieVectors(content, build, tally);
     else if (isRelayMiningVectors(content)) for (const build of builds) checkRelayMiningVectors(content, build, tally);
+    else if (isEpochVectors(content)) checkEpochVectors(content, tally);
     else if (isRelayVectors(content) && isSessionVectors(content)) {
       checkRelayVectors(content, tally);
       checkSessionVectors(content, tally);
-    } else throw new Error('neither vectors of tries nor of relays nor of relay mining');
+    } else throw new Error('neither vectors of tries nor of relays nor of relay mining nor of epochs');
   });
 }

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { checkAndRollBack, type RealLedger } from '../../../test/support/real-ledger.ts';
+import { checkAndRollBack, pruneAll, type RealLedger } from '../../../test/support/real-ledger.ts';
 import { sign } from '../../../wasm/ed25519/ed25519.ts';
 import { decodeBlock, decodeHeader, encodeBlock } from '../chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT, voteSignBytes } from '../chain/consensus/consensus.ts';
 import { decodeValidatorSet } from '../chain/consensus/validators.ts';
 import { toHex } from '../chain/encoding/hex.ts';
+import { actorMessageOf, doubleSign, stakeOf } from './testing/chain.ts';
 import { testDatabase } from './testing/database.ts';
 import {
   changeOf,
@@ -15,6 +16,7 @@ import {
   signMessage,
   type TestKey,
   testKey,
+  upgradeOf,
 } from './testing/fixtures.ts';
 
 const STAKE = 15_000_000_000n;
@@ -24,7 +26,8 @@ const database = await testDatabase();
 
 function genesisOf(version: number): string {
   const params = { ...SHORT_SESSIONS, acl_owner: owner.hex, validator_maximum_missed_blocks: '100' };
-  return genesisText(validators, [[owner, STAKE]], { protocol_version: version, params });
+  const funded = [owner, ...validators].map((key): [TestKey, bigint] => [key, 2n * STAKE]);
+  return genesisText(validators, funded, { protocol_version: version, params });
 }
 
 const start = (schema: string, version = 4) => database.startLedger(schema, genesisOf(version), 9);
@@ -83,4 +86,47 @@ it('before version 4 a block with late votes is invalid, and missed blocks do no
   const header = { ...decodeBlock(blocks[2]!).header, lateVotes: lateVote(blocks[1]!) };
   await assert.rejects(other.execute(encodeBlock({ header, transactions: [] })), /late votes need protocol version 4/);
   assert.equal((await votingOf(ledger)).missed, undefined);
+});
+
+it('epochs, slashes and rewards are the same after a snapshot, a rollback across the upgrade, and pruning', async () => {
+  const genesis = genesisOf(4);
+  const epochOf = async ({ persistence }: RealLedger) => (await persistence.ask.tip({})).epoch;
+  const ledger = await start('epochs');
+  const proposer = testKey(6);
+  const stake = stakeOf(proposer, STAKE, { signer: owner, output: owner });
+  const pauses = validators.map((key) => signMessage(actorMessageOf('Pause', key), key));
+  await ledger.advance([signMessage(upgradeOf(5, 10n, owner), owner), signMessage(stake, owner), ...pauses]);
+  assert.deepEqual(await ledger.voters(), [proposer.hex]);
+  for (let height = 2; height <= 8; height++) await ledger.advance();
+  assert.equal(await epochOf(ledger), undefined);
+  const blocks = [await ledger.advance()];
+  assert.equal((await epochOf(ledger))!.number, 0n, 'consensus learns of the first epoch a block ahead');
+  blocks.push(await ledger.advance([doubleSign(far, 9n, 8n)]));
+  const epoch = await epochOf(ledger);
+  assert.equal(toHex(epoch!.seed), toHex(decodeBlock(blocks[1]!).header.beacon!.previous));
+  for (let height = 11; height <= 18; height++) blocks.push(await ledger.advance());
+  const [before] = await ledger.balances(owner);
+  const change = signMessage(changeOf('validator_epoch_blocks', '4', owner), owner, { validUntilHeight: 19n });
+  blocks.push(await ledger.advance([change]));
+
+  const expectSameState = async (schema: string, height = 19n) => {
+    const node = await start(schema);
+    assert.deepEqual(await epochOf(node), epoch);
+    assert.deepEqual((await node.balances(owner, proposer)).slice(0, 2), [before! - 9_000n, undefined]);
+    await assert.rejects(node.submit([doubleSign(far, height, 8n)]), /EVIDENCE_PUNISHED/);
+  };
+  const joined = await start('epochs_joined');
+  await joined.restoreFrom(ledger, 18n);
+  await joined.follow(blocks.at(-1)!);
+  for (const node of [ledger, joined]) await database.stop(node);
+  await expectSameState('epochs_joined');
+
+  await checkAndRollBack(database.server.url, 'epochs', genesis, 11n);
+  const rolledBack = await start('epochs');
+  assert.equal(await epochOf(rolledBack), undefined);
+  for (const block of blocks) await rolledBack.follow(block);
+  for (let height = 20; height <= 45; height++) await rolledBack.advance();
+  await database.stop(rolledBack);
+  assert.ok((await pruneAll(database.server.url, 'epochs', genesis)) > 11n);
+  await expectSameState('epochs', 45n);
 });
