@@ -74,7 +74,7 @@ export function formatFailure(failed: FailedRun): string {
 }
 
 /** Whether a broken rule was caught. */
-export function formatVerdict(rules: BrokenRulesName, caught: Failure | undefined, seeds: number): string {
+export function formatVerdict(rules: string, caught: Omit<Failure, 'invariant'> | undefined, seeds: number): string {
   if (caught) return `${rules} was caught at seed ${caught.seed}: ${caught.message}`;
   return `${rules} was not caught in ${counted(seeds, 'seed')}: the simulator does not see this mistake`;
 }

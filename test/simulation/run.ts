@@ -1,21 +1,11 @@
 /** `npm run sim`: see --help, and docs/develop/simulation.md. */
+import { EXTENSION } from '../../runtime/built.ts';
 import { help, parseSimulationArgs, type SimulationArgs, scenarioOf, UsageError } from './args.ts';
-import { emptyTally, type Tally } from './batch.ts';
-import { runAll } from './jobs.ts';
-import {
-  formatFailure,
-  formatJson,
-  formatProgress,
-  formatSummary,
-  formatVerdict,
-  isSafetyViolation,
-} from './report.ts';
+import { addTally, emptyTally, runSeed } from './batch.ts';
+import { runSeeds } from './jobs.ts';
+import { formatFailure, formatJson, formatSummary, formatVerdict, isSafetyViolation } from './report.ts';
 import { failure } from './scenario.ts';
 import { shrink } from './shrink.ts';
-
-const PROGRESS_MS = 3_000;
-/** 128 plus the number of SIGINT, as in shells. */
-const EXIT_INTERRUPTED = 130;
 
 try {
   const args = parseSimulationArgs(process.argv.slice(2));
@@ -29,7 +19,14 @@ try {
 
 /** @returns the exit code */
 async function run(args: SimulationArgs): Promise<number> {
-  const tally = await runWatched(args);
+  const tally = await runSeeds(args, {
+    module: new URL(`./batch${EXTENSION}`, import.meta.url),
+    runSeed,
+    emptyTally,
+    addTally,
+    ends: (one) => args.rules !== null && isSafetyViolation(one),
+    format: (total, seconds) => (args.json ? formatJson(total, seconds, args.rules) : formatSummary(total, seconds)),
+  });
   if (args.rules !== null) {
     const caught = tally.failures.find(isSafetyViolation);
     console.error(formatVerdict(args.rules, caught, tally.seeds));
@@ -43,28 +40,4 @@ async function run(args: SimulationArgs): Promise<number> {
   if (!failed) throw new Error(`seed ${first.seed} failed before and does not now: the run is not deterministic`);
   console.error(formatFailure(shrink(failed)));
   return 1;
-}
-
-/** Prints progress periodically, and the totals at the end or on an interrupt. */
-async function runWatched(args: SimulationArgs): Promise<Tally> {
-  const tally = emptyTally();
-  const beganMs = performance.now();
-  const seconds = () => (performance.now() - beganMs) / 1_000;
-  const tell = () => console.error(formatProgress(tally, args.seeds, seconds()));
-  const conclude = () =>
-    console.log(args.json ? formatJson(tally, seconds(), args.rules) : formatSummary(tally, seconds()));
-  const interrupted = () => {
-    tell();
-    conclude();
-    process.exit(EXIT_INTERRUPTED);
-  };
-  const timer = setInterval(tell, PROGRESS_MS);
-  // Use `on`, not `once`, because npm sends Ctrl-C twice.
-  process.on('SIGINT', interrupted);
-  await runAll(args, tally, (one) => args.rules !== null && isSafetyViolation(one));
-  clearInterval(timer);
-  // The rest is synchronous, so a handler could not run.
-  process.off('SIGINT', interrupted);
-  conclude();
-  return tally;
 }
