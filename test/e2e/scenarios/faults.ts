@@ -1,6 +1,8 @@
 import { mountNamespace } from '../requirements.ts';
 import type { Scenario } from '../scenario.ts';
-import { BROADCAST, CONSENSUS, FIXED_SEED, NODE, pocket, STORAGE } from './common.ts';
+import { BROADCAST, CONSENSUS, FIXED_SEED, LEDGER, NODE, pocket, STORAGE } from './common.ts';
+
+const LEDGER_SIMULATION = [...LEDGER, ...pocket('persistence/core/'), 'test/ledger-simulation/'];
 
 export const FAULT_SCENARIOS: readonly Scenario[] = [
   {
@@ -10,6 +12,21 @@ export const FAULT_SCENARIOS: readonly Scenario[] = [
     command: ['dist/test/simulation/run.js', '--nodes', '4..10'],
     short: { seconds: 30, cpuSeconds: 30, args: ['--seeds', '1..100'] },
     full: { seconds: 2_700, args: ['--seeds', '1..10000'] },
+  },
+  {
+    name: 'ledger-simulation',
+    summary: 'The ledger and the leader schedule, against a holder of a third of the stake',
+    when: LEDGER_SIMULATION,
+    command: ['dist/test/ledger-simulation/run.js'],
+    short: { seconds: 60, cpuSeconds: 60, args: ['--seeds', '1..120', '--jobs', '1'] },
+    full: { seconds: 480, args: ['--seeds', '1..1000'] },
+  },
+  {
+    name: 'ledger-attacks',
+    summary: 'The ledger simulator catches each broken rule, and its long attacks fail',
+    when: LEDGER_SIMULATION,
+    files: ['test/ledger-simulation/broken-rules.test.ts', 'test/ledger-simulation/strategies.test.ts'],
+    short: { seconds: 90, cpuSeconds: 150 },
   },
   {
     name: 'storm',

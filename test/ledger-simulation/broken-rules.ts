@@ -1,0 +1,187 @@
+import { drawLeader } from '../../actors/pocket/chain/consensus/epoch-schedule.ts';
+import { ABSENT_AFTER_BLOCKS } from '../../actors/pocket/chain/consensus/leader-schedule.ts';
+import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
+import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { paramsAfter } from '../../actors/pocket/chain/governance/activation.ts';
+import { integerParam } from '../../actors/pocket/chain/governance/param-value.ts';
+import { type ProtocolRule, RULES_SINCE } from '../../actors/pocket/chain/governance/versions.ts';
+import { decodeEpoch, type Epoch, encodeEpoch } from '../../actors/pocket/chain/state/epoch.ts';
+import { ACL_OWNER, decodeParam } from '../../actors/pocket/chain/state/params.ts';
+import { type KeyProofTerms, signKeyProof } from '../../actors/pocket/chain/transactions/key-proof.ts';
+import type { ChangeSet } from '../../actors/pocket/persistence/protocol.ts';
+import { NETWORK } from '../../actors/pocket/utility/testing/fixtures.ts';
+import type { Check } from './oracle/violation.ts';
+import type { StrategyName } from './strategies.ts';
+import { KEYS, USER } from './world/cast.ts';
+import { type Chain, type Draft, nextBeacon, type Tampering } from './world/chain.ts';
+import { absentFrom, type Election, realLeader, scheduleOf, withSet } from './world/election.ts';
+
+interface Bug extends Tampering {
+  /** The ledger runs as if no version had this rule. */
+  readonly without?: ProtocolRule;
+}
+
+interface BrokenRule {
+  readonly mistake: string;
+  /** The default of --strategy. */
+  readonly shownBy: StrategyName;
+  readonly caughtBy: Check;
+  readonly bug: Bug;
+}
+
+function rule(mistake: string, shownBy: StrategyName, caughtBy: Check, bug: Bug): BrokenRule {
+  return { mistake, shownBy, caughtBy, bug };
+}
+
+/** A bug for each rule of protocol version 5. The oracle must catch them all. */
+export const BROKEN_RULES = {
+  'late-weights': rule('weights are fixed after their seed is known', 'short-epochs', 'epoch', {
+    changes: epochWith(({ epoch }) => ({ leaders: epoch.nextLeaders })),
+  }),
+  'frozen-weights': rule('the weights never follow the set', 'dead-founder', 'epoch', {
+    changes: epochWith(({ epoch }) => ({ nextLeaders: epoch.leaders })),
+  }),
+  'late-seed': rule("the seed is the beacon of the epoch's last block", 'short-epochs', 'epoch', {
+    changes: epochWith(({ chain, draft }) => ({ seed: nextBeacon(chain.beacon, draft.proposer) })),
+  }),
+  'early-length': rule("a change in an epoch's last block sets the next one's length", 'dead-validator', 'epoch', {
+    changes: epochWith(({ chain, changes }) => ({
+      lastHeight: chain.height + integerParam(paramsAfter(chain.params, changes.values), 'validator_epoch_blocks'),
+    })),
+  }),
+  'wrong-first-epoch': rule('the upgrade gives all validators the same weight', 'ambush', 'epoch', {
+    changes: epochWith(({ chain, epoch }) =>
+      chain.validators.epoch ? {} : { leaders: epoch.leaders.map(({ address }) => ({ address, weight: 1n })) },
+    ),
+  }),
+  'moving-weights': rule('the weights close up when a validator leaves', 'short-epochs', 'steering', {
+    leader: electionWith(({ epoch, set }) => ({
+      epoch: { ...epoch!, leaders: epoch!.leaders.filter(({ address }) => set.byAddress(toHex(address))) },
+    })),
+  }),
+  'ring-schedule': rule('leaders come from the ring of version 4', 'short-epochs', 'schedule', {
+    leader: electionWith(() => ({ epoch: null })),
+  }),
+  'leavers-lead': rule('a validator that has left keeps its turns', 'short-epochs', 'schedule', {
+    leader: electionWith((election) =>
+      withSet(election, new Map(election.epoch!.leaders.map(({ address, weight }) => [toHex(address), weight]))),
+    ),
+  }),
+  'absent-from-10': rule('a validator is absent from 10 missed blocks on', 'siege', 'schedule', {
+    leader: electionWith((_, { validators }) => ({ absent: absentFrom(validators, ABSENT_AFTER_BLOCKS) })),
+  }),
+  'never-absent': rule('a dead validator keeps its turns', 'dead-validator', 'schedule', {
+    leader: electionWith(() => ({ absent: new Set() })),
+  }),
+  'always-absent': rule('absent validators are skipped in open rounds too', 'dead-validator', 'schedule', {
+    leader: electionWith((election) => {
+      const powers = election.set.list.map(({ address, power }) => [toHex(address), power] as const);
+      return withSet(election, new Map(powers.filter(([address]) => !election.absent.has(address))));
+    }),
+  }),
+  'repeated-leader': rule('the leader of round 0 leads round 1 too', 'dead-validator', 'schedule', {
+    leader: (election, height, round) => realLeader(election, height, round === 1 ? 0 : round),
+  }),
+  'never-outgrown': rule('a dead founder leads all open rounds', 'dead-founder', 'schedule', {
+    leader: (election, height, round) =>
+      toHex(drawLeader({ ...scheduleOf(election), isOutgrown: false }, election.absent, height, round).address),
+  }),
+  'no-fallback': rule('only validators with a weight can lead', 'dead-founder', 'halt', {
+    leader(election, height, round) {
+      const leader = realLeader(election, height, round);
+      return scheduleOf(election).weightOf(leader) > 0n ? leader : toHex(election.epoch!.leaders[0]!.address);
+    },
+  }),
+  'no-downtime-floor': rule('a limit of 3 missed blocks applies', 'siege', 'framing', { without: 'downtimeFloor' }),
+  'late-downtime': rule('a dead validator is slashed one block late', 'dead-validator', 'stakes', {
+    rules: (rules) => ({ ...rules, maximumMissedBlocks: rules.maximumMissedBlocks + 1n }),
+  }),
+  'wrong-burn': rule('evidence burns the percentage for downtime', 'free-evidence', 'stakes', {
+    rules: (rules) => ({ ...rules, doubleSignBurnPercentage: rules.missedBlocksBurnPercentage }),
+  }),
+  'no-cover': rule('each checkpoint of a branch is a new offence', 'abandoned-branch', 'cover', {
+    without: 'slashCover',
+  }),
+  'covered-raise': rule('a covered stake can be raised', 'free-evidence', 'cover', {
+    view: (view, { transactions }) =>
+      transactions.some(({ payer }) => payer === null) ? view : { ...view, bonds: [] },
+  }),
+  'short-cover': rule('the cover ends one block early', 'outlast-cover', 'cover', { view: slashesMovedBy(-1n) }),
+  'long-cover': rule('the cover ends one block late', 'outlast-cover', 'cover', { view: slashesMovedBy(1n) }),
+  'no-paused-cover': rule('the cover ends while the validator is still paused', 'outlast-cover', 'cover', {
+    changes: (changes) => ({ ...changes, actors: changes.actors.map((one) => ({ ...one, punishedHeight: 0n })) }),
+  }),
+  'operator-rewards': rule("rewards go to the validator's key", 'messages', 'rewards', { without: 'outputRewards' }),
+  'no-key-proof': rule('anyone can stake a listed key', 'listed-keys', 'consent', { without: 'keyProofs' }),
+  'proof-for-any-output': rule('a key proof holds for any output address', 'listed-keys', 'consent', {
+    message: proofsAcceptedWith({ output: USER.address }),
+  }),
+  'proof-for-any-network': rule('a key proof holds on any network', 'listed-keys', 'consent', {
+    message: proofsAcceptedWith({ networkId: 'rehearsal' }),
+  }),
+  'proof-for-ever': rule('a key proof never expires', 'listed-keys', 'consent', { message: proofsAcceptedWith({}) }),
+  'missing-owner': rule('a missing group can be an owner', 'listed-keys', 'owners', { without: 'existingOwners' }),
+  'partial-handover': rule('MessageOwners leaves acl_owner as it is', 'listed-keys', 'owners', {
+    changes: (changes) => ({
+      ...changes,
+      values: changes.values.filter(({ tree, value }) => tree !== 'params' || decodeParam(value!).name !== ACL_OWNER),
+    }),
+  }),
+  'unpriced-account': rule("a proposer ignores the price of a recipient's account", 'messages', 'affordability', {
+    proposerRules: (rules) => ({ ...rules, space: rules.space && { ...rules.space, bytePrice: 0n } }),
+  }),
+};
+
+export type BrokenRuleName = keyof typeof BROKEN_RULES;
+export const BROKEN_RULE_NAMES = Object.keys(BROKEN_RULES) as BrokenRuleName[];
+
+/** A run is synchronous, so nothing else in its thread sees the changed table of versions. */
+export function withBrokenRule<T>(name: BrokenRuleName | null, run: (tampering: Tampering) => T): T {
+  const bug = name === null ? {} : BROKEN_RULES[name].bug;
+  if (bug.without === undefined) return run(bug);
+  const original = { ...RULES_SINCE };
+  Object.assign(RULES_SINCE, { [bug.without]: Infinity });
+  try {
+    return run(bug);
+  } finally {
+    Object.assign(RULES_SINCE, original);
+  }
+}
+
+type Hook<K extends keyof Tampering> = NonNullable<Tampering[K]>;
+
+/** Changes each epoch record that the ledger writes. */
+function epochWith(
+  change: (end: { epoch: Epoch; changes: ChangeSet; chain: Chain; draft: Draft }) => Partial<Epoch>,
+): Hook<'changes'> {
+  return (changes, chain, draft) => ({
+    ...changes,
+    values: changes.values.map((written) => {
+      if (written.tree !== 'epoch') return written;
+      const epoch = decodeEpoch(written.value!);
+      return { ...written, value: encodeEpoch({ ...epoch, ...change({ epoch, changes, chain, draft }) }) };
+    }),
+  });
+}
+
+function electionWith(change: (election: Election, chain: Chain) => Partial<Election>): Hook<'leader'> {
+  return (election, height, round, chain) => realLeader({ ...election, ...change(election, chain) }, height, round);
+}
+
+function slashesMovedBy(blocks: bigint): Hook<'view'> {
+  return (view) => ({
+    ...view,
+    bonds: view.bonds?.map((bond) => ({ ...bond, slashes: bond.slashes.map((height) => height + blocks) })),
+  });
+}
+
+/** Replaces a key proof over these other terms, expired or not, with a valid one. */
+function proofsAcceptedWith(other: Partial<KeyProofTerms>): Hook<'message'> {
+  return (message, height) => {
+    if (message.type !== 'utility.MessageStake' || message.keyProof === undefined) return message;
+    const { seed } = KEYS.get(toHex(addressOf(message.publicKey)))!;
+    const terms = { networkId: NETWORK, output: message.output, height: message.keyProof.height };
+    const isMatch = equalBytes(signKeyProof(seed, { ...terms, ...other }).signature, message.keyProof.signature);
+    return isMatch ? { ...message, keyProof: signKeyProof(seed, { ...terms, height }) } : message;
+  };
+}

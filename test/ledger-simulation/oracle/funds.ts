@@ -1,0 +1,57 @@
+import { hex, isVersion5, param, sum } from './facts.ts';
+import type { Observation, StateFacts, Truth } from './observation.ts';
+import { expect } from './violation.ts';
+
+const STAKE_POOL = poolNamed('ValidatorStakePool');
+const REWARD_POOL = poolNamed('ProposerReward');
+
+function poolNamed(name: string): string {
+  return hex(Buffer.from(name)).padEnd(40, '0');
+}
+
+function supplyOf({ accounts, pools }: StateFacts): bigint {
+  return sum(accounts.values()) + sum(pools.values());
+}
+
+export function checkFunds({ before, after, transactions }: Observation, { hostile }: Truth): void {
+  const minted = supplyOf(after) - supplyOf(before);
+  expect(minted <= 0n, 'funds', () => `${minted} uPOKT were minted`);
+  const [pool, staked] = [after.pools.get(STAKE_POOL), sum([...after.validators.values()].map(({ stake }) => stake))];
+  expect(pool === staked, 'funds', () => `the pool holds ${pool} uPOKT for stakes of ${staked}`);
+  if (before.accounts === after.accounts) return;
+  for (const [address, balance] of before.accounts) {
+    if (after.accounts.get(address)! >= balance || hostile.has(address)) continue;
+    const hasSigned = transactions.some(({ signer }) => signer === address);
+    expect(hasSigned, 'funds', () => `${address} lost funds without signing anything`);
+  }
+}
+
+/** The output addresses of honest genesis validators are cold: they sign nothing, and receive nothing else. */
+export function checkRewards(block: Observation, { hostile }: Truth): void {
+  const { before, after, proposer, transactions } = block;
+  const { output } = before.validators.get(proposer)!;
+  const payee = isVersion5(block) ? output : proposer;
+  const isPaidOut = [...before.validators.values()].some(
+    (one) => one.payoutHeight === block.height && one.output === payee,
+  );
+  if (hostile.has(proposer) || isPaidOut || transactions.some(({ signer }) => signer === payee)) return;
+  // Only the fee of a transfer between existing accounts is modelled. With other messages, the sum is a lower bound.
+  const transfers = transactions.filter(
+    ({ message, signer }) =>
+      message.type === 'utility.MessageSend' && before.accounts.has(hex(message.to)) && !before.groups.has(signer!),
+  );
+  const fees = BigInt(transfers.length) * param(before, 'message_send_fee');
+  const relayReward = (before.pools.get(REWARD_POOL) ?? 0n) / param(before, 'blocks_per_session');
+  const expected = (fees * param(before, 'proposer_percentage_of_fees')) / 100n + relayReward;
+  const paid = (after.accounts.get(payee) ?? 0n) - (before.accounts.get(payee) ?? 0n);
+  const isRight = transfers.length === transactions.length ? paid === expected : paid >= expected;
+  expect(isRight, 'rewards', () => `${payee} got ${paid} uPOKT for the block of ${proposer}, not ${expected}`);
+}
+
+export function checkAffordability({ proposer, transactions }: Observation, { hostile }: Truth): void {
+  if (hostile.has(proposer)) return;
+  for (const { message, signer, error } of transactions) {
+    const isCharged = message.type === 'utility.MessageSend' && error === 'INSUFFICIENT_FUNDS';
+    expect(!isCharged, 'affordability', () => `${signer} paid the fee of a transfer that it could not afford`);
+  }
+}

@@ -1,0 +1,84 @@
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+
+/** What the oracle sees. It is plain data, and addresses are in hex. */
+
+/** By ascending address. */
+export type Weights = ReadonlyMap<string, bigint>;
+
+export interface ValidatorFacts {
+  readonly stake: bigint;
+  readonly output: string;
+  readonly missedBlocks: number;
+  readonly isPaused: boolean;
+  /** Null unless it is unstaking. */
+  readonly payoutHeight: bigint | null;
+}
+
+export interface EpochFacts {
+  readonly number: bigint;
+  readonly lastHeight: bigint;
+  /** In hex. */
+  readonly seed: string;
+  readonly leaders: Weights;
+  readonly nextLeaders: Weights;
+}
+
+/** The state after a block. A part that the block did not change is the same object as before. */
+export interface StateFacts {
+  readonly params: ReadonlyMap<string, string>;
+  readonly accounts: ReadonlyMap<string, bigint>;
+  readonly pools: ReadonlyMap<string, bigint>;
+  readonly validators: ReadonlyMap<string, ValidatorFacts>;
+  /** The validator set of the next height, with its powers. */
+  readonly set: Weights;
+  readonly epoch: EpochFacts | null;
+  /** The stakes of all servicers. */
+  readonly servicers: ReadonlyMap<string, bigint>;
+  readonly groups: ReadonlySet<string>;
+  /** In hex. */
+  readonly beacon: string;
+}
+
+export interface TransactionFacts {
+  readonly hash: string;
+  /** For a member's message that executed a proposal: the proposed message. */
+  readonly message: Message;
+  /** The key or group behind `message`. Null for evidence. */
+  readonly signer: string | null;
+  /** The error code, or null if it succeeded. */
+  readonly error: string | null;
+}
+
+/** One committed block. */
+export interface Observation {
+  readonly height: bigint;
+  readonly before: StateFacts;
+  readonly after: StateFacts;
+  /** The leaders of the first rounds, at least up to one that is honest and running. */
+  readonly leaders: readonly string[];
+  readonly proposer: string;
+  /** The validator set of the parent. */
+  readonly voters: Weights;
+  /** The validators that the header proves present. */
+  readonly signers: ReadonlySet<string>;
+  readonly transactions: readonly TransactionFacts[];
+  /** What the proposer would have included, but the ledger refused. */
+  readonly refused: readonly Message[];
+  /** Asks the schedule under test who would lead round 0 with another set. */
+  leaderWith(set: Weights): string;
+}
+
+/** What is true of a run, and cannot be read from its chain. */
+export interface Truth {
+  readonly networkId: string;
+  /** The most validators in a set. */
+  readonly setLimit: number;
+  /** The first block of version 5, in a run that upgrades. */
+  readonly upgradeHeight: bigint | null;
+  /** The keys and groups of the adversary. */
+  readonly hostile: ReadonlySet<string>;
+  /** Honest validators whose nodes have stopped for good. */
+  readonly dead: ReadonlySet<string>;
+  /** Honest validators that have signed an abandoned branch. */
+  readonly guilty: ReadonlySet<string>;
+}

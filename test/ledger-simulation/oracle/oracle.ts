@@ -1,0 +1,45 @@
+import { checkConsent, checkOwners } from './authority.ts';
+import { isVersion5 } from './facts.ts';
+import { checkAffordability, checkFunds, checkRewards } from './funds.ts';
+import type { Observation, Truth } from './observation.ts';
+import { checkEpoch, checkSchedule, checkSet } from './schedule.ts';
+import { checkFraming, StakeCheck } from './stakes.ts';
+import { checkQuorum, checkRounds, checkSteering, ShareCheck } from './turns.ts';
+import { expect } from './violation.ts';
+
+/** Checks a chain block by block. Nothing in this directory runs code of the product, so they cannot share a mistake. */
+export class Oracle {
+  readonly #truth: Truth;
+  readonly #share = new ShareCheck();
+  readonly #stakes = new StakeCheck();
+  /** The hashes of all transactions of the run. */
+  readonly #committed = new Set<string>();
+
+  constructor(truth: Truth) {
+    this.#truth = truth;
+  }
+
+  /** Guarantees come before the rules that implement them, so that a violation names the harm. @throws Violation */
+  check(block: Observation): void {
+    const truth = this.#truth;
+    checkFraming(block, truth);
+    checkQuorum(block, truth);
+    checkRounds(block, truth);
+    checkSteering(block, truth);
+    this.#share.check(block, truth);
+    checkFunds(block, truth);
+    for (const { hash } of block.transactions) {
+      expect(!this.#committed.has(hash), 'funds', () => `transaction ${hash} was committed twice`);
+      this.#committed.add(hash);
+    }
+    checkConsent(block, truth);
+    checkOwners(block, truth);
+    this.#stakes.check(block, truth);
+    checkRewards(block, truth);
+    checkAffordability(block, truth);
+    expect(block.height !== truth.upgradeHeight || isVersion5(block), 'epoch', () => 'the upgrade did not happen');
+    checkSet(block, truth);
+    checkEpoch(block);
+    checkSchedule(block);
+  }
+}

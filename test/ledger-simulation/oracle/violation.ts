@@ -1,0 +1,34 @@
+/** Everything that the oracle checks. docs/develop/ledger-simulation.md has the details. */
+export const CHECKS = {
+  halt: 'every height has a running leader, an honest quorum and a valid block',
+  share: 'the adversary leads no more than its share (statistical)',
+  rounds: 'the adversary leads only a few rounds of a height in a row (statistical)',
+  steering: 'the adversary has no turn that it would not have with all its validators active',
+  framing: 'no honest validator or servicer is slashed, fined or paused by others',
+  funds: 'nothing is minted or stolen, and the stake pool holds the stakes',
+  set: 'the set is the largest active stakes',
+  epoch: 'weights are fixed one epoch before their seed',
+  schedule: 'every leader is the one that the draws give',
+  stakes: 'stakes and missed blocks change exactly as messages and slashes say',
+  cover: 'evidence slashes once in 100,000 blocks, in which the stake cannot be raised',
+  rewards: "both rewards go to the proposer's output address",
+  consent: 'a listed key is staked only with its consent',
+  owners: 'only owners govern, and every owner exists',
+  affordability: 'an honest proposer includes no transfer that cannot be paid',
+} as const;
+
+export type Check = keyof typeof CHECKS;
+
+export class Violation extends Error {
+  readonly check: Check;
+
+  constructor(check: Check, what: string, options?: ErrorOptions) {
+    super(`${check}: ${what}`, options);
+    this.check = check;
+  }
+}
+
+/** @throws Violation */
+export function expect(holds: boolean, check: Check, describe: () => string): asserts holds {
+  if (!holds) throw new Violation(check, describe());
+}

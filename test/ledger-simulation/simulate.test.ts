@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { UsageError } from '../simulation/args.ts';
+import { commandOf, parseLedgerArgs } from './args.ts';
+import { formatFailure } from './report.ts';
+import { scenarioOf, UPGRADE_HEIGHT } from './scenario.ts';
+import { shrink } from './shrink.ts';
+import { simulate } from './simulate.ts';
+import { ROTATION } from './strategies.ts';
+import { OUTAGE_HEIGHT } from './tactics/honest.ts';
+import { assertSafe } from './testing.ts';
+
+test('the takeover of version 4 is found', () => {
+  const failed = simulate(scenarioOf(1, { protocolVersion: 4 }));
+  assert.match(failed!.violation.message, /^share: with 13\.1 % of the weight/);
+});
+
+test('a failure shrinks to the tactic that causes it, and its command reproduces it', () => {
+  const tactics = ['transfers', 'omit-votes', 'double-sign', 'reorder'] as const;
+  const small = shrink(
+    simulate(scenarioOf(1, { strategy: 'free-evidence', tactics, blocks: 20, protocolVersion: 4 }))!,
+  );
+  assert.deepEqual(small.scenario.tactics, ['double-sign']);
+  assert.equal(small.scenario.blocks, small.height);
+  const command = commandOf(small.scenario);
+  assert.match(formatFailure(small), new RegExp(`\\n  ${small.height}/0 by .*DoubleSign.*\\nagain: ${command}$`));
+  const args = parseLedgerArgs(command.split(' -- ')[1]!.split(' '))!;
+  assert.deepEqual(simulate(scenarioOf(args.seeds[0], args)), small);
+});
+
+test('the beginning of every strategy is safe', () => {
+  for (const strategy of ROTATION) assertSafe(scenarioOf(1, { strategy, blocks: 25 }));
+});
+
+test('a chain upgrades under random messages', () => {
+  const heights: bigint[] = [];
+  assertSafe(scenarioOf(2, { strategy: 'messages', upgrades: true, blocks: 100 }), ({ observation }) => {
+    if (observation.after.epoch !== observation.before.epoch) heights.push(observation.height);
+  });
+  assert.deepEqual(heights, [UPGRADE_HEIGHT]);
+});
+
+test('a dead validator costs no timeout after 30 blocks, and is slashed at its 500th miss', () => {
+  const [timeouts, slashes]: [bigint[], bigint[]] = [[], []];
+  assertSafe(scenarioOf(1, { strategy: 'dead-validator', tactics: ['outage'] }), ({ round, observation }, world) => {
+    const { hex } = world.keys.mortal[0]!;
+    const miss = observation.height - OUTAGE_HEIGHT + 1n;
+    if (round > 0) timeouts.push(miss);
+    if (world.stakeOf(hex) < observation.before.validators.get(hex)!.stake) slashes.push(miss);
+  });
+  assert.ok(timeouts.at(-1)! <= 30n, `timeouts at misses ${timeouts}`);
+  assert.deepEqual(slashes, [500n]);
+});
+
+test('invalid arguments are refused', () => {
+  const invalid = [
+    '--seed 1 --seeds 2',
+    '--seeds 3..2',
+    '--strategy x',
+    '--tactics steer,x',
+    '--rules x',
+    '--blocks 0',
+    '--protocol-version 3',
+    '--protocol-version 4 --upgrade yes',
+    '--nodes 4',
+  ];
+  for (const line of invalid) assert.throws(() => parseLedgerArgs(line.split(' ')), UsageError, line);
+});

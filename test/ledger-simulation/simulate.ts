@@ -1,0 +1,51 @@
+import { sha256 } from '../../wasm/hash/hash.ts';
+import { RandomSource } from '../simulation/world/random-source.ts';
+import { withBrokenRule } from './broken-rules.ts';
+import { Oracle } from './oracle/oracle.ts';
+import { Violation } from './oracle/violation.ts';
+import { type Scenario, UPGRADE_HEIGHT } from './scenario.ts';
+import { STRATEGIES } from './strategies.ts';
+import { TACTICS } from './tactics/tactics.ts';
+import { Chain, type Tampering } from './world/chain.ts';
+import { genesisOf } from './world/genesis.ts';
+import { type Produced, Producer } from './world/producer.ts';
+import { World } from './world/world.ts';
+
+export interface FailedRun {
+  readonly scenario: Scenario;
+  readonly height: number;
+  readonly violation: Violation;
+}
+
+/**
+ * Runs a scenario up to its first violation. A shorter run is a prefix of a longer one.
+ * @param watch sees each block before the oracle does
+ */
+export function simulate(scenario: Scenario, watch?: (produced: Produced, world: World) => void): FailedRun | null {
+  return withBrokenRule(scenario.rules, (tampering) => {
+    const world = worldOf(scenario, tampering);
+    // Each tactic has its own random stream, so removing one changes the others little.
+    const tactics = scenario.tactics.map((name) => TACTICS[name][0](world, RandomSource.of(scenario.seed, name)));
+    const producer = new Producer(world, tactics);
+    const oracle = new Oracle(world);
+    for (let height = 1; height <= scenario.blocks; height++) {
+      try {
+        const produced = producer.next();
+        watch?.(produced, world);
+        oracle.check(produced.observation);
+      } catch (cause) {
+        // An exception in the ledger or the schedule would stop every node.
+        const violation = cause instanceof Violation ? cause : new Violation('halt', String(cause), { cause });
+        return { scenario, height, violation };
+      }
+    }
+    return null;
+  });
+}
+
+function worldOf({ seed, strategy, protocolVersion, upgrades }: Scenario, tampering: Tampering): World {
+  const network = STRATEGIES[strategy].network(RandomSource.of(seed, 'network'));
+  const genesis = genesisOf(network, upgrades ? 4 : protocolVersion, RandomSource.of(seed, 'genesis'));
+  const chain = new Chain(genesis, sha256(Buffer.from(`seed ${seed}`)), tampering);
+  return new World(chain, network, upgrades ? UPGRADE_HEIGHT : null);
+}

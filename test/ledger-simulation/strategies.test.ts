@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isGovernanceMessage } from '../../actors/pocket/chain/transactions/message-kinds.ts';
+import { runSeed } from './batch.ts';
+import { scenarioOf } from './scenario.ts';
+import { simulate } from './simulate.ts';
+import { MESSAGE_TYPES } from './tactics/moves.ts';
+import { assertSafe } from './testing.ts';
+
+/** An adversary that finds nothing may only be weak. These tests show what it can do. */
+
+for (const [strategy, check] of [
+  ['ambush', 'rounds'],
+  ['short-epochs', 'share'],
+  ['search-turns', 'share'],
+  ['free-evidence', 'cover'],
+  ['abandoned-branch', 'cover'],
+  ['listed-keys', 'consent'],
+] as const) {
+  test(`${strategy} breaks version 4, and not version 5`, () => {
+    assert.equal(simulate(scenarioOf(1, { strategy, protocolVersion: 4, blocks: 1_000 }))?.violation.check, check);
+    assertSafe(scenarioOf(1, { strategy }));
+  });
+}
+
+test('a holder of 13.1 % leads under 15 % of 12,000 blocks, and gets nobody slashed with a limit of 3', (t) => {
+  let [led, pauses, longestMiss] = [0, 0, 0];
+  // The oracle objects to any slash of an honest validator.
+  assertSafe(scenarioOf(1, { strategy: 'takeover', blocks: 12_000 }), ({ observation }, { hostile }) => {
+    const { proposer, transactions, after } = observation;
+    assert.equal(after.params.get('validator_maximum_missed_blocks'), '3');
+    led += Number(hostile.has(proposer));
+    pauses += transactions.filter(({ message, error }) => message.type === 'utility.MessagePause' && !error).length;
+    for (const { missedBlocks } of after.validators.values()) longestMiss = Math.max(longestMiss, missedBlocks);
+  });
+  t.diagnostic(`led ${led} blocks, paused ${pauses} times, and made a victim miss ${longestMiss} in a row`);
+  assert.ok(led < 0.15 * 12_000);
+  assert.ok(pauses > 1_000 && longestMiss > 3);
+});
+
+test('choosing seeds pays with very short epochs', () => {
+  const ledWith = (tactics: readonly 'grind'[]): number =>
+    runSeed({ seed: 1, args: { strategy: 'short-epochs', tactics, blocks: 6_000 } }).led;
+  const [passive, grinding] = [ledWith([]), ledWith(['grind'])];
+  assert.ok(grinding > passive + 120, `${grinding} blocks against ${passive}`);
+});
+
+test('the cover of a slash ends after 100,000 blocks, unless the validator stays paused', () => {
+  const slashes: bigint[] = [];
+  assertSafe(scenarioOf(1, { strategy: 'outlast-cover' }), ({ observation: { height, transactions } }) => {
+    for (const { signer } of transactions) if (signer === null) slashes.push(height);
+  });
+  assert.deepEqual(slashes, [1n, 1n, 100_002n]);
+});
+
+test('the adversary commits every message type, and all but governance succeed', () => {
+  const missing = new Set(MESSAGE_TYPES);
+  for (let seed = 1; seed <= 20 && missing.size > 0; seed++) {
+    assertSafe(scenarioOf(seed, { strategy: 'messages', tactics: ['spray'] }), ({ block, observation }) => {
+      for (const [index, { message, error }] of observation.transactions.entries()) {
+        if (error !== (isGovernanceMessage(message) ? 'NOT_OWNER' : null)) continue;
+        missing.delete(message.type);
+        missing.delete(block.transactions[index]!.transaction.message.type);
+      }
+    });
+  }
+  assert.deepEqual([...missing], []);
+});

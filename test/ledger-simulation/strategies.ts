@@ -1,0 +1,119 @@
+import type { RandomSource } from '../simulation/world/random-source.ts';
+import type { TacticName } from './tactics/tactics.ts';
+import {
+  ambushNetwork,
+  contestedNetwork,
+  founderNetwork,
+  interleavedNetwork,
+  listedNetwork,
+  type Network,
+  openNetwork,
+  quartet,
+  tinyNetwork,
+} from './world/networks.ts';
+
+/** A network, and what happens on it. */
+export interface Strategy {
+  readonly summary: string;
+  network(random: RandomSource): Network;
+  readonly tactics: readonly TacticName[];
+  /** The seed adds each of these with a probability of one half. */
+  readonly extras?: readonly TacticName[];
+  readonly blocks: number;
+}
+
+const LONG_EPOCHS = { validator_epoch_blocks: '1200', validator_maximum_missed_blocks: '3' };
+const EVERYDAY: readonly TacticName[] = ['transfers', 'relays', 'govern', 'churn'];
+
+const TABLE = {
+  takeover: {
+    summary: '13.1 % of the stake, in 129 validators among 50 honest ones, tries to keep every turn',
+    network: (random) => ({ ...interleavedNetwork(random), params: LONG_EPOCHS }),
+    tactics: ['grind', 'omit-votes', 'censor', 'steer'],
+    blocks: 150,
+  },
+  ambush: {
+    summary: '33 % places its validators to lead 32 rounds of one height',
+    network: ambushNetwork,
+    tactics: ['withhold'],
+    blocks: 200,
+  },
+  siege: {
+    summary: '33 % omits votes, censors proofs and chooses seeds, with epochs of 1,200 blocks',
+    network: (random) => ({ ...contestedNetwork(random), params: LONG_EPOCHS }),
+    tactics: ['relays', 'grind', 'omit-votes', 'censor'],
+    blocks: 1_300,
+  },
+  'short-epochs': {
+    summary: '33 % pauses, omits votes and chooses seeds across many epochs',
+    network: contestedNetwork,
+    tactics: ['grind', 'omit-votes', 'steer'],
+    extras: ['abstain', 'govern'],
+    blocks: 400,
+  },
+  'free-evidence': {
+    summary: 'slashed validators try to fill blocks with evidence, and to raise a covered stake',
+    network: openNetwork,
+    tactics: ['double-sign'],
+    extras: ['govern', 'reorder'],
+    blocks: 120,
+  },
+  'abandoned-branch': {
+    summary: 'the checkpoints of a longer branch are reported against all four validators',
+    network: () => ({ ...quartet('steady'), hasIbc: true }),
+    tactics: ['abandoned-branch'],
+    blocks: 80,
+  },
+  'listed-keys': {
+    summary: 'a stranger stakes keys of an allow list',
+    network: listedNetwork,
+    tactics: ['churn', 'govern', 'steal-keys'],
+    extras: ['spray', 'omit-votes'],
+    blocks: 250,
+  },
+  'dead-validator': {
+    summary: 'one of four validators stops',
+    network: () => ({ ...quartet('mortal'), params: { validator_maximum_missed_blocks: '3' } }),
+    tactics: ['outage'],
+    extras: ['govern'],
+    blocks: 530,
+  },
+  'dead-founder': {
+    summary: 'the only validator with turns stops after three have joined it',
+    network: founderNetwork,
+    tactics: ['newcomers', 'outage'],
+    blocks: 100,
+  },
+  messages: {
+    summary: 'random messages of every type, on a network in everyday use',
+    network: openNetwork,
+    tactics: [...EVERYDAY, 'spray', 'reorder'],
+    extras: ['outage', 'withhold', 'abstain', 'omit-votes', 'censor', 'steer'],
+    blocks: 550,
+  },
+  'search-turns': {
+    summary: '33 % searches for turns',
+    network: contestedNetwork,
+    tactics: ['search-turns'],
+    blocks: 120,
+  },
+  'search-gains': {
+    summary: 'a search for stake, income and harm, on a network in everyday use',
+    network: openNetwork,
+    tactics: [...EVERYDAY, 'search-harm'],
+    extras: ['search-stake', 'search-income'],
+    blocks: 180,
+  },
+  'outlast-cover': {
+    summary: "two offenders wait for the end of a slash's cover; slow, so no seed chooses it",
+    network: () => ({ ...tinyNetwork(), params: { ...LONG_EPOCHS, double_sign_burn_percentage: '5' } }),
+    tactics: ['outlast-cover'],
+    blocks: 100_010,
+  },
+} satisfies Record<string, Strategy>;
+
+export type StrategyName = keyof typeof TABLE;
+export const STRATEGIES: Readonly<Record<StrategyName, Strategy>> = TABLE;
+export const STRATEGY_NAMES = Object.keys(TABLE) as StrategyName[];
+/** Seeds take these in turn, from seed 1. */
+export const ROTATION = STRATEGY_NAMES.filter((name) => name !== 'outlast-cover');

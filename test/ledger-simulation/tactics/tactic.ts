@@ -1,0 +1,29 @@
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
+import type { RandomSource } from '../../simulation/world/random-source.ts';
+import type { Draft } from '../world/chain.ts';
+import type { World } from '../world/world.ts';
+
+/** One behaviour of the adversary or of honest participants. Its methods are called in this order for each block. */
+export interface Tactic {
+  /** Transactions for the mempool. */
+  submit?(): PreparedTransaction[];
+  /**
+   * The adversary lets the rounds before this leader time out.
+   * @param leaders its own of the first rounds, and then an honest one
+   */
+  chooseProposer?(leaders: readonly string[]): string | undefined;
+  /** The validators that the header proves present, whoever proposes. */
+  limitVotes?(signers: ReadonlySet<string>, proposer: string): ReadonlySet<string>;
+  /** Changes a block that the adversary proposes. */
+  propose?(draft: Draft): Draft;
+}
+
+export function appended(draft: Draft, transactions: readonly PreparedTransaction[]): Draft {
+  return { ...draft, transactions: [...draft.transactions, ...transactions] };
+}
+
+/** Submits a message in a fraction of all blocks. */
+export function sometimes(world: World, random: RandomSource, fraction: number, make: () => Message): Tactic {
+  return { submit: () => (random.happens(fraction) ? [world.sign(make())] : []) };
+}

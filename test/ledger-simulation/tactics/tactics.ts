@@ -1,0 +1,40 @@
+import type { RandomSource } from '../../simulation/world/random-source.ts';
+import type { World } from '../world/world.ts';
+import { abandonedBranch, doubleSign, outlastCover } from './evidence.ts';
+import { grind } from './grind.ts';
+import { churn, govern, newcomers, outage, relays, transfers } from './honest.ts';
+import { stealKeys } from './listed-keys.ts';
+import { search, spray } from './search.ts';
+import type { Tactic } from './tactic.ts';
+import { abstain, censor, omitVotes, reorder, steer, withhold } from './turns.ts';
+
+type Row = readonly [create: (world: World, random: RandomSource) => Tactic, summary: string];
+
+/** In the order in which they act on a block. */
+export const TACTICS = {
+  transfers: [transfers, 'honest: users send transfers, and some empty their account'],
+  relays: [relays, 'honest: a servicer claims and proves every session'],
+  govern: [govern, 'honest: the owner changes parameters and owners'],
+  churn: [churn, 'honest: small validators join, pause and leave'],
+  newcomers: [newcomers, 'honest: large validators join just before the outage'],
+  outage: [outage, "honest: one validator's node stops"],
+  withhold: [withhold, 'lets some or all of its rounds time out'],
+  grind: [grind, "withholds an epoch's last blocks to choose the best seed"],
+  abstain: [abstain, 'stops voting for a while'],
+  'omit-votes': [omitVotes, "leaves out its victims' votes, and hides its blocks from them"],
+  'steal-keys': [stealKeys, 'stakes listed keys of others'],
+  censor: [censor, 'leaves out evidence and all transactions of others'],
+  'double-sign': [doubleSign, 'reports a double sign of its own in every block'],
+  'abandoned-branch': [abandonedBranch, 'reports the checkpoints of a branch that all validators signed'],
+  'outlast-cover': [outlastCover, "offends and raises its stake around the end of a slash's cover"],
+  spray: [spray, 'sends random messages of every type'],
+  reorder: [reorder, 'shuffles and repeats transactions'],
+  steer: [steer, 'pauses and unpauses its validators to get the next turn'],
+  'search-stake': [search('stake'), 'searches for blocks that raise its share of the votes'],
+  'search-income': [search('income'), 'searches for blocks that raise its balances'],
+  'search-harm': [search('harm'), 'searches for blocks that cost others stake, funds or presence'],
+  'search-turns': [search('turns'), 'searches for blocks that give it the next turn'],
+} as const satisfies Record<string, Row>;
+
+export type TacticName = keyof typeof TACTICS;
+export const TACTIC_NAMES = Object.keys(TACTICS) as TacticName[];

@@ -1,0 +1,248 @@
+import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
+import { paramsAfter } from '../../../actors/pocket/chain/governance/activation.ts';
+import type { Params } from '../../../actors/pocket/chain/governance/protocol-state.ts';
+import { checkpointDigest, checkpointSignBytes } from '../../../actors/pocket/chain/ibc/checkpoint-vote.ts';
+import { amountsByAddress } from '../../../actors/pocket/chain/state/account.ts';
+import { ACTOR_VALIDATOR, type Actor } from '../../../actors/pocket/chain/state/actor.ts';
+import { ENTRY_BYTES } from '../../../actors/pocket/chain/state/state-size.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { genesisEpoch } from '../../../actors/pocket/persistence/core/genesis/genesis-state.ts';
+import { sizeOfActors } from '../../../actors/pocket/persistence/core/state-size.ts';
+import { Validators, validatorRules } from '../../../actors/pocket/persistence/core/validators.ts';
+import type { AccountRow, ChangeSet } from '../../../actors/pocket/persistence/protocol.ts';
+import { RelaySource } from '../../../actors/pocket/persistence/testing/relay-source.ts';
+import { type CheckpointView, checkpointKeys } from '../../../actors/pocket/utility/core/checkpoints/record.ts';
+import { groupRequest } from '../../../actors/pocket/utility/core/groups/group-view.ts';
+import { IbcReader } from '../../../actors/pocket/utility/core/ibc/reads.ts';
+import { getFalseVote, type PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
+import { relayRequest, relayView } from '../../../actors/pocket/utility/core/relays/relay-view.ts';
+import { type LedgerRules, ledgerRules } from '../../../actors/pocket/utility/core/rules.ts';
+import { RulesCache } from '../../../actors/pocket/utility/core/rules-cache.ts';
+import { touchedPools, validatorsByAddress } from '../../../actors/pocket/utility/core/state-view.ts';
+import { NETWORK } from '../../../actors/pocket/utility/testing/fixtures.ts';
+import { IbcSource } from '../../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import {
+  applyBlock,
+  applyGenerally,
+  type BlockRows,
+  type LedgerBlock,
+  type MapState,
+  selectTransactions,
+} from '../../../actors/pocket/utility/testing/ledger.ts';
+import { sha256 } from '../../../wasm/hash/hash.ts';
+import { memoize } from '../../simulation/memoize.ts';
+import { openChannel } from './channel.ts';
+import { type Election, electionOf, realLeader } from './election.ts';
+import { checkpointAt } from './transactions.ts';
+
+const BLOCK_MS = 500n;
+/** Blocks are never full. */
+const NO_LIMITS = {
+  bytes: Infinity,
+  overheadBytes: 0,
+  transactions: Infinity,
+  claims: Infinity,
+  proofs: Infinity,
+  reports: Infinity,
+  ibcBytes: Infinity,
+};
+
+/** What a proposer chooses. Addresses are in hex. */
+export interface Draft {
+  readonly proposer: string;
+  /** The validators that the header proves present. */
+  readonly signers: ReadonlySet<string>;
+  readonly transactions: readonly PreparedTransaction[];
+}
+
+/** An executed block, and the state after it. */
+export interface Executed extends Draft, BlockRows {
+  readonly params: Params;
+  readonly validators: Validators;
+}
+
+/** The places at which a broken rule can change what goes into the real code, or what comes out. */
+export interface Tampering {
+  rules?(rules: LedgerRules): LedgerRules;
+  /** The rules by which a proposer selects transactions. */
+  proposerRules?(rules: LedgerRules): LedgerRules;
+  view?(view: MapState, draft: Draft): MapState;
+  message?(message: Message, height: bigint): Message;
+  changes?(changes: ChangeSet, chain: Chain, draft: Draft): ChangeSet;
+  /** Replaces the schedule of version 5. */
+  leader?(election: Election, height: bigint, round: number, chain: Chain): string;
+}
+
+/** A hash stands for the VRF. Like it, it leaves the proposer no choice but that of its key. */
+export function nextBeacon(previous: Uint8Array, proposer: string): Uint8Array {
+  return sha256(Buffer.concat([previous, Buffer.from(proposer)]));
+}
+
+const actorsOf = memoize((validators: Validators) => validatorsByAddress(validators.actors));
+const membersOf = memoize(({ active }: Validators) => active.list.map(({ address }) => toHex(address)));
+const bytesOf = memoize((validators: Validators) => sizeOfActors(actorsOf(validators).values()));
+
+/** The real ledger, on the in-memory parts of persistence. It can try many blocks before it commits one. */
+export class Chain {
+  /** Of the next block. */
+  height = 1n;
+  /** Of the next block. */
+  rules: LedgerRules;
+  beacon: Uint8Array;
+  params: Params;
+  accounts: ReadonlyMap<string, bigint>;
+  pools: ReadonlyMap<string, bigint>;
+  validators: Validators;
+  readonly relays: RelaySource;
+  readonly #ibc = new IbcSource();
+  readonly #rulesCache: RulesCache;
+  readonly #tampering: Tampering;
+  readonly #genesisMs: bigint;
+  readonly #replayed = new Set<string>();
+  #voters: readonly string[] = [];
+  #relayBytes: number;
+
+  constructor(genesisText: string, beacon: Uint8Array, tampering: Tampering) {
+    const genesis = parseGenesis(genesisText);
+    this.beacon = beacon;
+    this.params = genesis.params;
+    this.accounts = amountsByAddress(genesis.accounts);
+    this.pools = amountsByAddress(genesis.pools);
+    this.validators = Validators.of(validatorRules(genesis), genesis.validators, genesis.params, genesisEpoch(genesis));
+    this.relays = new RelaySource(genesisText);
+    this.#relayBytes = this.relays.stateBytes;
+    this.#rulesCache = new RulesCache(ledgerRules(genesis));
+    this.#tampering = tampering;
+    this.#genesisMs = genesis.genesisTime_ms;
+    if (this.#rulesCache.genesis.ibc !== null) {
+      this.#ibc.apply({ accounts: [], pools: [], actors: [], removedActors: [], values: [], ibc: openChannel().state });
+    }
+    this.rules = this.#nextRules();
+  }
+
+  /** All staked validators, by ascending hex address. */
+  get actors(): ReadonlyMap<string, Actor> {
+    return actorsOf(this.validators);
+  }
+
+  get election(): Election {
+    return electionOf(this.validators);
+  }
+
+  leader(election: Election, height: bigint, round: number): string {
+    return (
+      (election.epoch && this.#tampering.leader?.(election, height, round, this)) ?? realLeader(election, height, round)
+    );
+  }
+
+  /** Leaves out what an honest proposer would: transactions that are invalid, or cannot be paid. */
+  select(draft: Draft): Draft {
+    if (draft.transactions.length === 0) return draft;
+    const rules = this.#tampering.proposerRules?.(this.rules) ?? this.rules;
+    const transactions = selectTransactions(
+      this.#read(draft),
+      draft.transactions,
+      rules,
+      this.#blockOf(draft),
+      NO_LIMITS,
+    );
+    return { ...draft, transactions };
+  }
+
+  /** @throws CodedError if the block is invalid */
+  execute(draft: Draft): Executed {
+    const [view, block] = [this.#read(draft), this.#blockOf(draft)];
+    // Most blocks are empty, and setting up the fast path for transfers would double their cost.
+    const rows =
+      block.transactions.length === 0
+        ? applyGenerally({ ...view, replayed: new Set() }, block, this.rules)
+        : applyBlock(view, block, this.rules);
+    const changes = this.#tampering.changes?.(rows.changes, this, draft) ?? rows.changes;
+    const params = paramsAfter(this.params, changes.values);
+    return { ...draft, ...rows, changes, params, validators: this.validators.after(changes, params) };
+  }
+
+  commit({ proposer, transactions, changes, params, validators }: Executed): void {
+    this.relays.apply(changes);
+    this.#ibc.apply(changes);
+    for (const { replayKey } of transactions) this.#replayed.add(toHex(replayKey));
+    const hasRelayActors = [...changes.actors, ...changes.removedActors].some(({ type }) => type !== ACTOR_VALIDATOR);
+    if (hasRelayActors || changes.values.length > 0) this.#relayBytes = this.relays.stateBytes;
+    this.#voters = membersOf(this.validators);
+    this.accounts = withRows(this.accounts, changes.accounts);
+    this.pools = withRows(this.pools, changes.pools);
+    this.params = params;
+    this.validators = validators;
+    this.beacon = nextBeacon(this.beacon, proposer);
+    this.height++;
+    this.rules = this.#nextRules();
+  }
+
+  #nextRules(): LedgerRules {
+    const bytes = ENTRY_BYTES * this.accounts.size + bytesOf(this.validators) + this.#relayBytes + this.#ibc.stateBytes;
+    const rules = this.#rulesCache.rulesAt(this.params, this.height, bytes);
+    return this.#tampering.rules?.(rules) ?? rules;
+  }
+
+  #blockOf({ proposer, signers, transactions }: Draft): LedgerBlock {
+    const { height } = this;
+    const timestamp_ms = this.#genesisMs + BLOCK_MS * height;
+    return {
+      height,
+      timestamp_ms,
+      proposer: fromHex(proposer),
+      parentSigners: height === 1n ? null : signers,
+      transactions: transactions.map((one) => this.#tampered(one)),
+    };
+  }
+
+  #tampered(prepared: PreparedTransaction): PreparedTransaction {
+    const message = this.#tampering.message?.(prepared.transaction.message, this.height);
+    return message === undefined ? prepared : { ...prepared, transaction: { ...prepared.transaction, message } };
+  }
+
+  /** Reads what a node reads for this block. */
+  #read(draft: Draft): MapState {
+    const { transactions } = draft;
+    const { rules } = this;
+    const relays = relayRequest(transactions, rules, this.height);
+    const groups = groupRequest(transactions, rules);
+    const ibcReads = IbcReader.of(transactions, rules)?.read();
+    let ibc = ibcReads?.next();
+    while (ibc !== undefined && !ibc.done) ibc = ibcReads!.next(this.#ibc.answer(ibc.value));
+    const pools = touchedPools(true, ibc !== undefined).map(toHex);
+    const view: MapState = {
+      accounts: this.accounts,
+      replayed: this.#replayed,
+      pools: new Map(pools.map((pool) => [pool, this.pools.get(pool) ?? 0n])),
+      validators: this.actors,
+      voters: this.#voters,
+      epoch: this.validators.epoch,
+      bonds: this.validators.bonds,
+      relays: relayView(relays, this.relays.answer(relays, this.beacon), rules),
+      groups: groups === null ? undefined : { request: groups, found: this.relays.groups(groups) },
+      ibc: ibc?.value,
+      checkpoints: rules.ibc === null ? undefined : this.#readCheckpoints(transactions),
+    };
+    return this.#tampering.view?.(view, draft) ?? view;
+  }
+
+  #readCheckpoints(transactions: readonly PreparedTransaction[]): CheckpointView {
+    const height = this.height - 1n;
+    const votes = transactions.flatMap((one) => getFalseVote(one) ?? []);
+    const entries = checkpointKeys(height, votes).flatMap(({ tree, key }) => {
+      const value = this.#ibc.values[tree].get(key);
+      return value === undefined ? [] : { tree, key, value };
+    });
+    const digest = checkpointDigest(checkpointSignBytes(NETWORK, checkpointAt(height, 'decided')));
+    return { parent: { height, digest }, entries };
+  }
+}
+
+function withRows(amounts: ReadonlyMap<string, bigint>, rows: readonly AccountRow[]): ReadonlyMap<string, bigint> {
+  if (rows.length === 0) return amounts;
+  const next = new Map(amounts);
+  for (const { address, amount } of rows) next.set(toHex(address), amount);
+  return next;
+}

@@ -1,0 +1,85 @@
+import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
+import { upgradeOf } from '../../../actors/pocket/utility/testing/fixtures.ts';
+import { isHonestAndRunning } from '../oracle/facts.ts';
+import type { Observation } from '../oracle/observation.ts';
+import { expect } from '../oracle/violation.ts';
+import type { Tactic } from '../tactics/tactic.ts';
+import { OWNER } from './cast.ts';
+import type { Draft, Executed } from './chain.ts';
+import { withSet } from './election.ts';
+import { transactionFacts } from './observe.ts';
+import { MAX_ROUNDS, type World } from './world.ts';
+
+/** Most heights end in round 0. At every 16th, the oracle sees the leaders of 8 rounds all the same. */
+const SAMPLED_EVERY = 16n;
+const SAMPLED_ROUNDS = 8;
+
+export interface Produced {
+  readonly round: number;
+  readonly block: Executed;
+  readonly observation: Observation;
+}
+
+/** Stands for consensus and the mempool: finds each height's proposer, and lets the tactics shape its block. */
+export class Producer {
+  readonly #world: World;
+  readonly #tactics: readonly Tactic[];
+  /** Every honest proposer empties it. */
+  #mempool: PreparedTransaction[] = [];
+
+  constructor(world: World, tactics: readonly Tactic[]) {
+    this.#world = world;
+    this.#tactics = tactics;
+  }
+
+  /** Commits one block. @throws Violation if the height has no leader */
+  next(): Produced {
+    const world = this.#world;
+    const { chain, voters, state: before } = world;
+    const { height, election } = chain;
+    for (const tactic of this.#tactics) this.#mempool.push(...(tactic.submit?.() ?? []));
+    const leaders = world.leadersAt(height);
+    const round = this.#decidingRound(leaders);
+    while (height % SAMPLED_EVERY === 0n && leaders.length < SAMPLED_ROUNDS) {
+      leaders.push(chain.leader(election, height, leaders.length));
+    }
+    const draft = world.withinBudget(this.#draft(leaders[round]!));
+    const block = world.build(draft);
+    world.commit(block);
+    const observation: Observation = {
+      height,
+      before,
+      after: world.state,
+      leaders,
+      proposer: block.proposer,
+      voters,
+      signers: block.signers,
+      transactions: transactionFacts(block),
+      refused: draft.transactions.flatMap((one) => (block.transactions.includes(one) ? [] : one.transaction.message)),
+      leaderWith: (set) => chain.leader(withSet(election, set), height, 0),
+    };
+    return { round, block, observation };
+  }
+
+  #decidingRound(leaders: readonly string[]): number {
+    const world = this.#world;
+    expect(isHonestAndRunning(world, leaders.at(-1)!), 'halt', () => `no honest leader runs in ${MAX_ROUNDS} rounds`);
+    const running = leaders.filter((leader) => !world.dead.has(leader));
+    let proposer = running[0]!;
+    if (running.length > 1) for (const tactic of this.#tactics) proposer = tactic.chooseProposer?.(running) ?? proposer;
+    return leaders.indexOf(proposer);
+  }
+
+  #draft(proposer: string): Draft {
+    const world = this.#world;
+    let signers: ReadonlySet<string> = new Set([...world.voters.keys()].filter((voter) => !world.dead.has(voter)));
+    for (const tactic of this.#tactics) signers = tactic.limitVotes?.(signers, proposer) ?? signers;
+    let draft: Draft = { proposer, signers, transactions: this.#mempool };
+    if (world.hostile.has(proposer)) for (const tactic of this.#tactics) draft = tactic.propose?.(draft) ?? draft;
+    const taken = new Set(draft.transactions);
+    this.#mempool = this.#mempool.filter((one) => !taken.has(one));
+    if (world.upgradeHeight === null || world.chain.height > 1n) return draft;
+    // An adversary that has taken over version 4 would censor the upgrade, so it is scheduled before that can begin.
+    return { ...draft, transactions: [world.sign(upgradeOf(5, world.upgradeHeight, OWNER)), ...draft.transactions] };
+  }
+}

@@ -1,0 +1,133 @@
+import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
+import { max } from '../../../actors/pocket/chain/encoding/bigint.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { ACTOR_VALIDATOR } from '../../../actors/pocket/chain/state/actor.ts';
+import { effectiveMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
+import { NETWORK, type TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import { isHonestAndRunning, sum, weightOf } from '../oracle/facts.ts';
+import type { StateFacts, Truth, Weights } from '../oracle/observation.ts';
+import { HOSTILE_GROUPS, HOSTILE_KEYS, VALIDATOR_KEYS } from './cast.ts';
+import type { Chain, Draft, Executed } from './chain.ts';
+import type { Election } from './election.ts';
+import { TX_WINDOW_BLOCKS } from './genesis.ts';
+import { type Network, type Role, stakeBudget } from './networks.ts';
+import { stateFacts } from './observe.ts';
+import { transactionOf } from './transactions.ts';
+
+/** A height without a running honest leader in this many rounds counts as a halt. */
+export const MAX_ROUNDS = 100;
+
+/** A chain and its participants. It keeps the adversary within the premises of the guarantee. */
+export class World implements Truth {
+  readonly networkId = NETWORK;
+  readonly setLimit: number;
+  readonly upgradeHeight: bigint | null;
+  readonly hostile: ReadonlySet<string>;
+  readonly dead = new Set<string>();
+  readonly guilty = new Set<string>();
+  readonly chain: Chain;
+  /** The validator keys of each role, by ascending address. */
+  readonly keys: Readonly<Record<Role, readonly TestKey[]>>;
+  /** After the last block. */
+  state: StateFacts;
+  /** The validator set of the last block. */
+  voters: Weights = new Map();
+  readonly #budget: bigint;
+  #nonce = 0;
+
+  constructor(chain: Chain, { seats, setLimit = Infinity }: Network, upgradeHeight: bigint | null) {
+    const keysOf = (role: Role): TestKey[] => VALIDATOR_KEYS.filter((_, index) => seats[index]?.role === role);
+    this.chain = chain;
+    this.setLimit = setLimit;
+    this.upgradeHeight = upgradeHeight;
+    this.keys = {
+      steady: keysOf('steady'),
+      spare: keysOf('spare'),
+      mortal: keysOf('mortal'),
+      hostile: keysOf('hostile'),
+    };
+    this.hostile = new Set([...HOSTILE_KEYS, ...HOSTILE_GROUPS, ...this.keys.hostile].map(({ hex }) => hex));
+    this.state = stateFacts(chain);
+    this.#budget = stakeBudget(seats);
+  }
+
+  /** True before the upgrade of a run that has one. */
+  get awaitsUpgrade(): boolean {
+    return this.upgradeHeight !== null && this.chain.height < this.upgradeHeight;
+  }
+
+  /** The uPOKT that the adversary may still stake. */
+  get headroom(): bigint {
+    return this.#budget - sum(this.keys.hostile.map(({ hex }) => this.stakeOf(hex)));
+  }
+
+  stakeOf(address: string): bigint {
+    return this.state.validators.get(address)?.stake ?? 0n;
+  }
+
+  sign(message: Message, validUntilHeight = this.chain.height + TX_WINDOW_BLOCKS): PreparedTransaction {
+    return transactionOf(message, String(++this.#nonce), validUntilHeight, this.chain.rules.maxEvidenceAge);
+  }
+
+  hasTurn(election: Election, height: bigint): boolean {
+    return this.hostile.has(this.chain.leader(election, height, 0));
+  }
+
+  /** The leaders of a height, up to the first that the adversary cannot get past: an honest one that is running. */
+  leadersAt(height: bigint): string[] {
+    const leaders: string[] = [];
+    do leaders.push(this.chain.leader(this.chain.election, height, leaders.length));
+    while (!isHonestAndRunning(this, leaders.at(-1)!) && leaders.length < MAX_ROUNDS);
+    return leaders;
+  }
+
+  /** Leaves out as many of these votes, in their order, as the parent's certificate can do without. */
+  withoutVotes(signers: ReadonlySet<string>, unwanted: readonly TestKey[]): Set<string> {
+    const left = new Set(signers);
+    let spare = 3n * weightOf(this.voters, (address) => signers.has(address)) - 2n * sum(this.voters.values());
+    for (const { hex } of unwanted) {
+      const cost = 3n * (this.voters.get(hex) ?? 0n);
+      if (cost < spare && left.delete(hex)) spare -= cost;
+    }
+    return left;
+  }
+
+  /** Drops the stakes that could take the adversary above its budget. */
+  withinBudget(draft: Draft): Draft {
+    if (draft.transactions.length === 0) return draft;
+    let headroom = max(0n, this.headroom);
+    const transactions = draft.transactions.filter(({ transaction }) => {
+      const raise = this.#raiseBy(effectiveMessage(transaction.message));
+      if (raise > headroom) return false;
+      headroom -= raise;
+      return true;
+    });
+    return { ...draft, transactions };
+  }
+
+  /** Executes what is valid of a draft. The adversary also includes transactions that it cannot pay in full. */
+  build(draft: Draft): Executed {
+    try {
+      if (this.hostile.has(draft.proposer)) return this.chain.execute(draft);
+    } catch (error) {
+      if (!(error instanceof CodedError)) throw error;
+    }
+    return this.chain.execute(this.chain.select(draft));
+  }
+
+  commit(block: Executed): void {
+    this.chain.commit(block);
+    this.voters = this.state.set;
+    this.state = stateFacts(this.chain);
+  }
+
+  #raiseBy(message: Message): bigint {
+    if (message.type !== 'utility.MessageStake' && message.type !== 'utility.MessageEditStake') return 0n;
+    if (message.actorType !== ACTOR_VALIDATOR || !this.hostile.has(toHex(message.signer))) return 0n;
+    const address = message.type === 'utility.MessageStake' ? addressOf(message.publicKey) : message.address;
+    return max(0n, message.amount - this.stakeOf(toHex(address)));
+  }
+}
