@@ -1,4 +1,5 @@
 import { Option } from 'commander';
+import { SAFE_EPOCH_BLOCKS } from '../../../actors/pocket/chain/consensus/epochs.ts';
 import type { VoteWeight } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { convertIfBech32, DEFAULT_ADDRESS_PREFIX } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -26,6 +27,7 @@ interface Flags {
   stake: string;
   voteWeight: VoteWeight;
   validatorAllowList?: string;
+  epochBlocks?: string;
   owner?: string;
   ownerDelay?: string;
   protocolVersion: string;
@@ -55,6 +57,10 @@ export function genesisCommand(): Command {
     .option(
       '--validator-allow-list <addresses>',
       'only these comma-separated addresses and the first validators can validate (default: anyone; with --vote-weight validator: the first validators)',
+    )
+    .option(
+      '--epoch-blocks <blocks>',
+      `length of an epoch; a new validator leads after one or two, but shorter ones are less fair (default: ${SAFE_EPOCH_BLOCKS})`,
     )
     .option(
       '--owner <address>',
@@ -115,6 +121,7 @@ function write(file: string, flags: Flags): void {
       ...networkParams(version),
       ...ownerParams(owner.address),
       ...allowListParam(flags, prefix),
+      validator_epoch_blocks: flags.epochBlocks,
     },
     groups: owner.groups,
     accounts: account.map((text) => {

@@ -1,24 +1,30 @@
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { hasHadIbc } from '../../../actors/pocket/chain/genesis/export-genesis.ts';
+import { canOmittedValidatorReturn, hasHadIbc } from '../../../actors/pocket/chain/genesis/export-genesis.ts';
 import { genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import type { ExportedChain } from '../../../actors/pocket/persistence/io/genesis/export-chain.ts';
 import { genesisStatePath } from '../../../runtime/files/home-layout.ts';
 import { type CommonFlags, parseHeightArgument, withHeight, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
-import { parseOwner } from '../init/network-params.ts';
+import { parseOwner, protocolVersionOption } from '../init/network-params.ts';
 import { fileExistsError, writeGenesisFile } from './write-file.ts';
 
 /** A million accounts take about a minute. */
 const LIMIT_MS = 3_600_000;
+
+const OMITTED_CAN_RETURN =
+  'warning: an omitted validator can return: it can unpause within a few blocks, and halt the new chain too. To keep it out, export with a --validator-allow-list that does not name it.';
 
 interface Flags extends CommonFlags {
   height?: string;
   chainId?: string;
   owner?: string;
   validators?: string;
+  validatorAllowList?: string;
+  protocolVersion: string;
+  epochBlocks?: string;
   split: boolean;
 }
 
@@ -35,6 +41,11 @@ export function exportCommand(): Command {
       '--validators <addresses>',
       'comma-separated validators that stay active; all others are paused (default: no change)',
     )
+    .option(
+      '--validator-allow-list <addresses>',
+      'only these comma-separated addresses and those of --validators can validate; all others are paused and cannot unpause (default: keep the list in force)',
+    )
+    .addOption(protocolVersionOption())
     .option('--split', 'put the state into a second file even if it is small', false)
     .jsonOption()
     .notes(`
@@ -55,10 +66,21 @@ height. See docs/operate/restart.md.
 
 async function exportFile(
   file: string,
-  { height: wanted, chainId, owner: given, validators: named, split, json, ...target }: Flags,
+  {
+    height: wanted,
+    chainId,
+    owner: given,
+    validators: named,
+    validatorAllowList,
+    protocolVersion,
+    split,
+    json,
+    ...target
+  }: Flags,
 ): Promise<void> {
   if (chainId === undefined) throw usageError('--chain-id is required: the ID of the new chain');
   if (target.addressPrefix !== undefined) throw usageError('an export keeps the address prefix. Omit --address-prefix');
+  if (target.epochBlocks !== undefined) throw usageError('an export keeps the parameters. Omit --epoch-blocks');
   const at = BigInt(parseHeightArgument(wanted));
   const statePath = genesisStatePath(file);
   for (const path of [file, statePath]) if (existsSync(path)) throw fileExistsError(path);
@@ -73,10 +95,21 @@ async function exportFile(
       );
     }
     const owner = given === undefined ? undefined : parseOwner(given, genesis.addressPrefix);
-    const validators = named?.split(',').map((text) => normalizeAddress(text.trim(), genesis.addressPrefix));
+    const [validators, allowList] = [named, validatorAllowList].map((list) =>
+      list?.split(',').map((text) => normalizeAddress(text.trim(), genesis.addressPrefix)),
+    );
     note('Reading the state…');
     const partial = `${statePath}.${process.pid}.partial`;
-    const options = { networkId: chainId, owner, validators, height: at, statePath: partial, isSplit: split };
+    const options = {
+      networkId: chainId,
+      owner,
+      validators,
+      allowList,
+      version: Number(protocolVersion),
+      height: at,
+      statePath: partial,
+      isSplit: split,
+    };
     try {
       const exported = await database.transaction(
         Number.POSITIVE_INFINITY,
@@ -85,6 +118,7 @@ async function exportFile(
       );
       if (exported.genesis.stateFile !== null) renameSync(partial, statePath);
       writeAndReport(file, exported, json);
+      if (validators && canOmittedValidatorReturn(exported.genesis)) note(OMITTED_CAN_RETURN);
     } finally {
       rmSync(partial, { force: true });
     }

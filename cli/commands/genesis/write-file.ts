@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { type FullGenesis, genesisJson, genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
-import { openNetworkWarning } from '../../../actors/pocket/chain/governance/voting-rules.ts';
+import { openNetworkWarning, shortEpochWarning } from '../../../actors/pocket/chain/governance/voting-rules.ts';
 import { ACL_OWNER, DEFAULT_OWNER } from '../../../actors/pocket/chain/state/params.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { formatFields } from '../../terminal/columns.ts';
@@ -20,8 +20,8 @@ export function writeGenesisFile(file: string, genesis: FullGenesis, json: boole
   }
   if (genesis.params.get(ACL_OWNER) === DEFAULT_OWNER) note(NO_OWNER);
   const { length } = genesisValidators(genesis).list;
-  const warning = genesis.voteWeight === 'validator' ? openNetworkWarning(genesis.params, length) : null;
-  if (warning !== null) note(`warning: ${warning}`);
+  const open = genesis.voteWeight === 'validator' ? openNetworkWarning(genesis.params, length) : null;
+  for (const warning of [open, shortEpochWarning(genesis.params)]) if (warning !== null) note(`warning: ${warning}`);
   const made = { file, genesis_sha256: hashGenesisText(text), ...fields };
   if (json) printJson(made);
   else print(formatFields(made, 14));

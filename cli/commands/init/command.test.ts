@@ -157,6 +157,17 @@ describe('potoroo genesis', () => {
     assert.deepEqual(write('older', '--vote-weight', 'validator', '--protocol-version', '3'), ['validator', 0, true]);
   });
 
+  it('warns about short epochs, and writes none before protocol version 5', () => {
+    const write = (name: string, ...flags: string[]) => {
+      const file = join(directory, name);
+      const { stderr } = run(file, ...network, '--validator', `${key(1)}@a.org:1`, ...flags);
+      return [JSON.parse(readGenesis(file).text).params.validator_epoch_blocks, /warning: epochs/.test(stderr)];
+    };
+    assert.deepEqual(write('safe-epochs'), ['1200', false]);
+    assert.deepEqual(write('short-epochs', '--epoch-blocks', '1199'), ['1199', true]);
+    assert.deepEqual(write('no-epochs', '--protocol-version', '4'), [undefined, false]);
+  });
+
   it('writes the file that `init` accepts, and does not overwrite an existing one', () => {
     const file = join(directory, 'written.json');
     const validators = [`${key(1)}@node1.example.org:42069`, `0x${key(2).toUpperCase()}@203.0.113.7:42069`];

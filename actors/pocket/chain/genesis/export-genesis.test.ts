@@ -1,17 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { actorMessageOf } from '../../utility/testing/chain.ts';
 import { genesisText, stakedEntry, type TestKey, testKeys } from '../../utility/testing/fixtures.ts';
+import { MessageChain } from '../../utility/testing/service-chain.ts';
 import { MAX_STAKED_VALIDATORS } from '../consensus/validators.ts';
 import { addressOf } from '../encoding/address.ts';
 import { equalBytes, toHex } from '../encoding/hex.ts';
-import { listFeatures, pendingUpgrade } from '../governance/protocol-state.ts';
+import { listFeatures, pendingUpgrade, protocolVersion } from '../governance/protocol-state.ts';
+import { LATEST_VERSION } from '../governance/versions.ts';
 import type { Account } from '../state/account.ts';
 import { groupAddress, newGroup } from '../state/groups/group.ts';
 import { POOL_APP_STAKE, POOL_SERVICER_STAKE, POOL_VALIDATOR_STAKE } from '../state/pools.ts';
 import { defaultService } from '../state/service.ts';
-import { exportGenesis } from './export-genesis.ts';
+import { canOmittedValidatorReturn, type ExportOptions, exportGenesis } from './export-genesis.ts';
 import { ExportLosses } from './export-losses.ts';
-import { genesisValidators, maxValidators } from './genesis.ts';
+import { type FullGenesis, genesisJson, genesisValidators, maxValidators } from './genesis.ts';
 import { parseGenesis } from './parse-genesis.ts';
 
 const [active, paused, app, leaver, servicer, owner] = testKeys(1, 2, 3, 4, 5, 6);
@@ -98,6 +101,41 @@ test('an export leaves only the named validators active', () => {
   const { list } = genesisValidators(exportWith(active, paused));
   assert.deepEqual(list.map(({ address }) => toHex(address)).sort(), [active.hex, paused.hex].sort());
   assert.throws(() => exportWith(active, owner), { code: 'GENESIS_INVALID' });
+});
+
+function exportOf(settings: object, options: Partial<ExportOptions>): FullGenesis {
+  const previous = parseGenesis(genesisText([active, paused], [[paused, 1_000_000n]], settings));
+  const state = { ...previous, timestamp_ms: 1n, actors: previous.validators, claims: [] };
+  return exportGenesis(previous, state, { networkId: 'again', ...options });
+}
+
+test('an omitted validator can unpause on the new chain exactly if the export warns about it', () => {
+  const check = (settings: object, options: Partial<ExportOptions>, canReturn: boolean): void => {
+    const exported = exportOf(settings, options);
+    const chain = new MessageChain(genesisJson(exported)).to(4n);
+    assert.deepEqual([chain.rules.version, chain.active], [LATEST_VERSION, [active.hex]]);
+    chain.do(actorMessageOf('Unpause', paused));
+    assert.deepEqual([chain.active.includes(paused.hex), canOmittedValidatorReturn(exported)], [canReturn, canReturn]);
+  };
+  const validators = [active.hex];
+  for (let protocol_version = 1; protocol_version <= LATEST_VERSION; protocol_version++) {
+    check({ protocol_version }, { validators }, true);
+    check({ protocol_version }, { validators, allowList: validators }, false);
+  }
+  const listed = { protocol_version: 4, params: { validator_allow_list: `${active.hex},${paused.hex}` } };
+  check(listed, { validators }, true);
+  check(listed, { validators, allowList: [owner.hex] }, false);
+  check(listed, { allowList: validators }, false);
+  const tooMany = Array.from({ length: 99 }, (_, n) => String(n).padStart(40, 'a'));
+  check(listed, { validators, allowList: [...validators, ...tooMany.slice(1)] }, false);
+  assert.throws(() => exportOf(listed, { validators, allowList: tooMany }), { code: 'GENESIS_INVALID', message: /99/ });
+});
+
+test('an export can stay at protocol version 4, but cannot go back', () => {
+  const { params } = exportOf({ protocol_version: 3 }, { version: 4 });
+  assert.deepEqual([protocolVersion(params), params.has('validator_epoch_blocks')], [4, false]);
+  assert.throws(() => exportOf({ protocol_version: 3 }, { version: 3 }), /version 4 or later/);
+  assert.throws(() => exportOf({ protocol_version: 5 }, { version: 4 }), /version 5 or later/);
 });
 
 test('an export has all staked validators, also if they do not fit into the set', () => {

@@ -1,6 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { fromHex, toHex } from '../encoding/hex.ts';
 import { isIbcEnabled } from '../governance/ibc-feature.ts';
+import { checkParamValue } from '../governance/param-value.ts';
 import {
   featureEntry,
   isProtocolState,
@@ -9,8 +10,8 @@ import {
   PROTOCOL_VERSION,
   protocolVersion,
 } from '../governance/protocol-state.ts';
-import { LATEST_VERSION } from '../governance/versions.ts';
-import { allowListInForce, VALIDATOR_ALLOW_LIST, voteWeightInForce } from '../governance/voting-rules.ts';
+import { LATEST_VERSION, RULES_SINCE } from '../governance/versions.ts';
+import { allowListInForce, isPermitted, VALIDATOR_ALLOW_LIST, voteWeightInForce } from '../governance/voting-rules.ts';
 import { revisionOf } from '../ibc/tendermint/height.ts';
 import { type Account, amountsByAddress } from '../state/account.ts';
 import {
@@ -20,6 +21,7 @@ import {
   ACTOR_SERVICER,
   ACTOR_VALIDATOR,
   type Actor,
+  isActive,
   NO_HEIGHT,
 } from '../state/actor.ts';
 import type { Claim } from '../state/claim.ts';
@@ -51,20 +53,27 @@ export interface ExportOptions {
   readonly owner?: string | undefined;
   /** Hex addresses of the validators that are active on the new chain. All others are paused. Default: no change. */
   readonly validators?: readonly string[] | undefined;
+  /** Only these hex addresses and `validators` can validate. All others are paused. Default: the list in force. */
+  readonly allowList?: readonly string[] | undefined;
+  /** The protocol version of the new chain. Default: the latest. */
+  readonly version?: number | undefined;
 }
 
 /**
- * The genesis of a new chain with the same supply, at the latest protocol version. Its heights start again, so nothing
- * may stay pending: open claims return to their applications, and unstaking actors are paid out. The caller adds the
- * IBC state, and any accounts, services and groups that it streams.
+ * The genesis of a new chain with the same supply. Its heights start again, so nothing may stay pending: open claims
+ * return to their applications, and unstaking actors are paid out. The caller adds the IBC state, and any accounts,
+ * services and groups that it streams.
  * @param previous supplies the settings that are not state, such as the block interval
  * @throws GENESIS_INVALID, RELAY_PARAMS_INVALID
  */
 export function exportGenesis(
   previous: Genesis,
   state: ExportedState,
-  { networkId, owner, validators }: ExportOptions,
+  { networkId, owner, validators, allowList, version = LATEST_VERSION }: ExportOptions,
 ): FullGenesis {
+  requireVersion(version, state.params);
+  // Not the pending list, which could exclude the validators that the new chain starts with.
+  const permitted = allowList ? toAllowList([...allowList, ...(validators ?? [])]) : allowListInForce(state.params);
   const [accounts, pools] = [amountsByAddress(state.accounts), amountsByAddress(state.pools)];
   if (hasHadIbc(state.params)) {
     requireHigherRevision(previous.networkId, networkId);
@@ -93,7 +102,9 @@ export function exportGenesis(
     voteWeight: voteWeightInForce(state.params, previous.voteWeight),
     accounts: toAccounts(accounts).filter(({ amount }) => amount > 0n),
     pools: toAccounts(pools),
-    validators: validators ? activateOnly(ofType(ACTOR_VALIDATOR), validators) : ofType(ACTOR_VALIDATOR),
+    validators: validators
+      ? activateOnly(ofType(ACTOR_VALIDATOR), validators)
+      : pauseUnlisted(ofType(ACTOR_VALIDATOR), permitted),
     applications: ofType(ACTOR_APP),
     servicers: ofType(ACTOR_SERVICER),
     fishermen: ofType(ACTOR_FISHERMAN),
@@ -102,9 +113,28 @@ export function exportGenesis(
     reportCards: state.reportCards.filter(({ servicer }) => servicers.has(toHex(servicer))),
     // The file holds no proposals.
     groups: [...(state.groups ?? [])],
-    params: exportParams(previous, state.params, owner),
+    params: new Map([
+      ...exportParams(previous, state.params, owner),
+      [VALIDATOR_ALLOW_LIST, permitted],
+      [PROTOCOL_VERSION, String(version)],
+    ]),
   };
   return normalizeGenesis(draft);
+}
+
+/** True if the holder of a validator that the export left out could unpause it, or stake another. */
+export function canOmittedValidatorReturn({ params, validators }: Genesis): boolean {
+  const list = allowListInForce(params);
+  return list === '' || validators.some((one) => !isActive(one) && isPermitted(list, one.address));
+}
+
+/** @throws GENESIS_INVALID */
+function requireVersion(version: number, params: Params): void {
+  const lowest = Math.max(RULES_SINCE.exportedGenesis, protocolVersion(params));
+  if (version >= lowest) return;
+  throw new CodedError('GENESIS_INVALID', `An export of this chain needs protocol version ${lowest} or later.`, {
+    version,
+  });
 }
 
 /** The parameters of IBC stay when the feature is turned off, and so does its state. */
@@ -136,6 +166,18 @@ function activateOnly(staked: readonly Actor[], active: readonly string[]): Acto
   return staked.map((one) => ({ ...one, pausedHeight: active.includes(toHex(one.address)) ? NO_HEIGHT : 0n }));
 }
 
+/** @throws GENESIS_INVALID */
+function toAllowList(addresses: readonly string[]): string {
+  const list = [...new Set(addresses)].sort().join(',');
+  const fix = checkParamValue(VALIDATOR_ALLOW_LIST, list);
+  if (fix === null) return list;
+  throw new CodedError('GENESIS_INVALID', `The validator allow list is invalid: ${fix}.`);
+}
+
+function pauseUnlisted(staked: readonly Actor[], allowList: string): Actor[] {
+  return staked.map((one) => (isPermitted(allowList, one.address) ? one : { ...one, pausedHeight: 0n }));
+}
+
 /** The actors, with each open claim added to its application's stake. The amount is still in the stake pool. */
 function refundClaims({ actors, claims }: ExportedState): Actor[] {
   const claimed = new Map<string, bigint>();
@@ -154,9 +196,6 @@ function exportParams(previous: Genesis, params: Params, owner: string | undefin
   );
   return new Map([
     ...values.map(([name, value]): [string, string] => [name, isOwnerParam(name) ? (owner ?? value) : value]),
-    // A pending list could exclude the validators that the new chain starts with.
-    [VALIDATOR_ALLOW_LIST, allowListInForce(params)],
-    [PROTOCOL_VERSION, String(Math.max(LATEST_VERSION, protocolVersion(params)))],
     ...enabled.map((feature) => featureEntry({ ...feature, switchHeight: null })),
   ]);
 }

@@ -1,5 +1,6 @@
 import { toHex } from '../encoding/hex.ts';
-import { listFeatures, type Params, pendingUpgrade } from '../governance/protocol-state.ts';
+import { listFeatures, type Params, pendingUpgrade, protocolVersion } from '../governance/protocol-state.ts';
+import { hasRule } from '../governance/versions.ts';
 import { pendingVotingEntries, VOTE_WEIGHT } from '../governance/voting-rules.ts';
 import { type Account, sumAmounts } from '../state/account.ts';
 import { ACTOR_TYPE_NAMES, NO_HEIGHT } from '../state/actor.ts';
@@ -54,6 +55,8 @@ export class ExportLosses {
       ([kind, { count, named }]) => `${kind} (${count}): ${named.join(', ')}${count > named.length ? ', …' : ''}.`,
     );
     lines.push('Open sessions with their unclaimed relays, counts of missed blocks, and the replay window.');
+    if (hasRule(protocolVersion(this.#params), 'epochs'))
+      lines.push('The epoch with its leaders, and the record of slashes. Slashed stakes stay as they are.');
     if (hasHadIbc(this.#params))
       lines.push('The record of checkpoints. A false one of the old chain cannot be slashed.');
     if (this.#laterIbcHeight !== null) {
