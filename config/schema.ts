@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { normalizeHex } from '../actors/pocket/chain/encoding/hex.ts';
+import { userHexSchema } from '../actors/pocket/chain/encoding/schemas.ts';
 import { checkOwner } from '../actors/pocket/chain/governance/param-value.ts';
 import { consensusConfigSchema } from '../actors/pocket/consensus/config.ts';
 import { fishermanConfigSchema } from '../actors/pocket/fisherman/config.ts';
@@ -113,6 +114,13 @@ export const nodeConfigSchema = z
       .optional()
       .describe(
         'Heights at which the protocol upgrade and the feature switches that governance has scheduled are cancelled. Must be the same on all nodes',
+      ),
+    output_addresses: z
+      .array(userHexSchema(20))
+      .max(10_000)
+      .optional()
+      .describe(
+        'Your output addresses, in hex. If the validator or a servicer key is staked with any other, apart from its own address, `potoroo status` reports a problem. If it is not set, only the log warns',
       ),
     log: section(logSchema),
     supervision: section(supervisionSchema),

@@ -201,6 +201,7 @@ export function supervisionGroups(
       txWindowBlocks,
       validatorLimit,
       skipUpgrades: schedule.skipUpgrades,
+      outputAddresses: config.output_addresses,
       crashes,
       home,
     }),

@@ -94,7 +94,12 @@ function groupOf(role: RelayRole, isBesideNode: boolean, config: NodeConfig, lay
   const { node_url, password_file, claim_below_fee, valkey_url } = servicer;
   const common = { ...nodeAccess, keys: layout.servicerKeys };
   const miner: MinerStart = { node_url, password_file, claim_below_fee, valkey_url, ...common, logs: layout.relays };
-  const servicerStart: ServicerStart = { servicer, ...common, addressFile: layout.relaysAddress };
+  const servicerStart: ServicerStart = {
+    servicer,
+    ...common,
+    addressFile: layout.relaysAddress,
+    outputAddresses: config.output_addresses,
+  };
   const servicerSpec = withDrainTime(childSpec(supervision, 'pocket/servicer', servicerStart), servicer);
   return backoffGroup(config, role, [
     childSpec(supervision, 'pocket/miner', miner),

@@ -8,7 +8,7 @@ import {
   type MessageStake,
 } from '../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
+import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import type { CommittedTransaction } from '../../sdk/client/queries/types.ts';
 import { awaitCommit, checkSucceeded } from '../../sdk/client/transactions/await-commit.ts';
 import { broadcastTransaction } from '../../sdk/client/transactions/broadcast.ts';
@@ -85,6 +85,8 @@ export function withSigning(command: Command): Command {
 interface Made {
   readonly message: Message;
   readonly shown: object;
+  /** Advice to print if the transaction is refused or fails. */
+  explainRefusal?(): Promise<string | null>;
 }
 
 /**
@@ -119,7 +121,13 @@ export async function submitMessage(
     const { maxFee } = transaction;
     note(`the fee is ${fee} uPOKT${maxFee === undefined ? '' : `; the transaction allows at most ${maxFee}`}`);
     if (key === null) return printUnsigned(transaction, flags.json);
-    await broadcast(client, await signTransaction(transaction, signerOf(key)), { shown, fee, isNew: true }, flags);
+    try {
+      await broadcast(client, await signTransaction(transaction, signerOf(key)), { shown, fee, isNew: true }, flags);
+    } catch (error) {
+      const advice = hasCode(error, 'TX_REFUSED') ? await made.explainRefusal?.().catch(() => null) : null;
+      if (advice) note(`warning: ${advice}`);
+      throw error;
+    }
   });
 }
 

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { CodedError } from '../../../runtime/errors.ts';
 import { VirtualClock } from '../../../runtime/testing/virtual-clock.ts';
 import { recordLog } from '../../../test/support/recorded-log.ts';
+import { OutputMonitor } from './output-monitor.ts';
 import { StakeMonitor } from './stake-monitor.ts';
 
 test('an unstaked key and a staked service without backend are each logged once, and an outage is not', async () => {
@@ -33,4 +34,33 @@ test('an unstaked key and a staked service without backend are each logged once,
     [...monitor.statuses.values()].map(({ state }) => state),
     ['unstaked', 'staked'],
   );
+});
+
+test('an output address that the operator has not named is logged once, and is a problem if others are named', async () => {
+  const outputOf: Record<string, string> = { hot: 'hot', safe: 'cold', taken: 'thief' };
+  const call = async (_route: unknown, { address }: { address: string }) => ({
+    chains: [],
+    paused_height: -1,
+    unstaking_height: -1,
+    output_addr: outputOf[address],
+  });
+  const check = async (own: string[] | undefined) => {
+    const { log, lines } = recordLog();
+    const outputs = new OutputMonitor('servicer', own, log);
+    const monitor = new StakeMonitor({
+      api: { call: call as never },
+      clock: new VirtualClock(),
+      log,
+      role: 'servicer',
+      outputs,
+    });
+    await monitor.start(Object.keys(outputOf));
+    await monitor.start(Object.keys(outputOf));
+    return {
+      logged: lines.map(({ output }) => output),
+      states: [...monitor.statuses.values()].map(({ state }) => state),
+    };
+  };
+  assert.deepEqual(await check(undefined), { logged: ['cold', 'thief'], states: ['staked', 'staked', 'staked'] });
+  assert.deepEqual(await check(['cold']), { logged: ['thief'], states: ['staked', 'staked', 'foreign_output'] });
 });

@@ -3,12 +3,13 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { orNull } from '../../../runtime/errors.ts';
 import { ACTOR_ROUTES } from '../api/routes/actors.ts';
 import type { Caller } from './node-api.ts';
+import type { OutputMonitor } from './output-monitor.ts';
 
 /** Stakes change rarely, and a process may have thousands. While none is usable, the check is repeated sooner. */
 const CHECK_MS = 60_000;
 const RECHECK_MS = 2_000;
 
-type StakeState = 'unknown' | 'staked' | 'unstaked' | 'not_delegated' | 'paused' | 'unstaking';
+type StakeState = 'unknown' | 'staked' | 'unstaked' | 'not_delegated' | 'paused' | 'unstaking' | 'foreign_output';
 
 /** What the chain says about a servicer or an application. */
 export interface StakeStatus {
@@ -40,6 +41,8 @@ export interface StakeMonitorOptions {
   readonly gateways?: readonly string[];
   /** A servicer's backends by service. A staked service without one is logged. */
   readonly backends?: ReadonlyMap<string, unknown>;
+  /** Checks and logs where a servicer's pay goes. */
+  readonly outputs?: OutputMonitor;
   readonly api: Caller;
   readonly clock: Clock;
   readonly log: Logger;
@@ -93,7 +96,7 @@ export class StakeMonitor {
       const { state, services } = await this.#fetch(address);
       if (series !== this.#series) return;
       this.#statuses.set(address, { state, services });
-      if (state === before.state) continue;
+      if (state === before.state || state === 'foreign_output') continue;
       if (state !== 'staked') log.warn({ [role]: address, gateways }, MESSAGES[role][state]);
       else if (before.state !== 'unknown') log.info({ [role]: address, services }, MESSAGES[role][state]);
     }
@@ -104,12 +107,13 @@ export class StakeMonitor {
   }
 
   async #fetch(address: string): Promise<StakeStatus> {
-    const { role, gateways, api } = this.#options;
+    const { role, gateways, outputs, api } = this.#options;
     const actor = await orNull(api.call(ACTOR_ROUTES[role].get, { address }), 'ACTOR_NOT_FOUND');
     if (actor === null) return { state: 'unstaked', services: [] };
     const services = actor.chains;
     // An unstaking servicer needs no backend any more.
     if (actor.unstaking_height >= 0) return { state: 'unstaking', services: role === 'servicer' ? [] : services };
+    if (outputs?.check(address, actor.output_addr)) return { state: 'foreign_output', services };
     if (actor.paused_height >= 0) return { state: 'paused', services };
     const canSign = gateways?.some((gateway) => gateway === address || actor.gateways?.includes(gateway)) ?? true;
     return { state: canSign ? 'staked' : 'not_delegated', services };

@@ -138,6 +138,8 @@ export interface RpcStart {
   readonly txWindowBlocks: number;
   /** Heights whose activations the node cancels. */
   readonly skipUpgrades?: readonly number[] | undefined;
+  /** `output_addresses` of the configuration. */
+  readonly outputAddresses?: readonly string[] | undefined;
   /** The directory of crash reports, served at /v1/node/crashes. */
   readonly crashes: string;
   /** The node's home. Its servicer and gateway are reported at /v1/node/relays. */

@@ -2,11 +2,13 @@ import { type Behaviour, type Context, defineActor, listen } from '../../../runt
 import { mainProtocol } from '../../../runtime/actor/main-protocol.ts';
 import { checkpointerProtocol } from '../checkpointer/protocol.ts';
 import { consensusProtocol } from '../consensus/protocol.ts';
+import { OutputMonitor } from '../node-api/output-monitor.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import { SharedTip } from '../persistence/shared-tip.ts';
 import { utilityProtocol } from '../utility/protocol.ts';
 import type { RpcStart } from './config.ts';
+import { cached } from './core/cached.ts';
 import { NodePosition } from './core/node-position.ts';
 import { createApi } from './io/api.ts';
 import { Database } from './io/database.ts';
@@ -15,6 +17,9 @@ import { createQueries } from './io/queries/queries.ts';
 import { close, listen as serve } from './io/server.ts';
 import { exportStandbyMetrics, rpcMetrics } from './metrics.ts';
 import { type RpcProtocol, rpcProtocol } from './protocol.ts';
+
+/** The log reports a stranger's stake of the validator key this soon, even if nobody reads health or metrics. */
+const OUTPUT_CHECK_MS = 5_000;
 
 /** The server starts listening only after the other actors are connected, so it can serve its first request. */
 async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour<RpcProtocol>> {
@@ -57,11 +62,17 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     supervisor: context.peer(mainProtocol),
   };
   const { app, hub, recent, state } = await createApi(options);
-  const readValidator = createValidatorReader(clock, createQueries(database));
-  exportValidatorMetrics(clock, context.metrics, async () => {
+  const outputs = new OutputMonitor('validator', options.outputAddresses, log);
+  const readValidator = createValidatorReader(clock, createQueries(database), (address, output) =>
+    outputs.check(address, output),
+  );
+  const readOwnValidator = async () => {
     const { address } = (await options.p2p.ask('peers', {})).self;
     return address === '' ? undefined : readValidator(address);
-  });
+  };
+  exportValidatorMetrics(clock, context.metrics, readOwnValidator);
+  // Health reports a failing database or actor.
+  const checkOutput = cached(clock, OUTPUT_CHECK_MS, () => readOwnValidator().catch(() => undefined));
   return {
     tell: {},
     ask: { ready: async () => ({ isReady: (await state.health()).ready }) },
@@ -71,6 +82,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
           recent.add(block);
           options.position.onCommit(block.height);
           hub.onCommit(block.height);
+          void checkOutput();
         },
       }),
       ...listen(consensusProtocol, { step: (step) => hub.onStep(step) }),

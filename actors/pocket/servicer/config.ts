@@ -150,6 +150,8 @@ type ServicerConfig = z.infer<typeof servicerConfigSchema>;
 
 /** The actor's start parameters. */
 export interface ServicerStart extends RoleStart {
+  /** `output_addresses` of the configuration. */
+  readonly outputAddresses?: readonly string[] | undefined;
   readonly servicer: ServicerConfig;
   /** File to which the servicer writes its URL. */
   readonly addressFile: string;

@@ -9,6 +9,7 @@ import { minerProtocol } from '../miner/protocol.ts';
 import { BalanceMonitor } from '../node-api/balance-monitor.ts';
 import { ChainView } from '../node-api/chain-view.ts';
 import { NodeApi } from '../node-api/node-api.ts';
+import { OutputMonitor } from '../node-api/output-monitor.ts';
 import { StakeMonitor } from '../node-api/stake-monitor.ts';
 import { AnswerSigner } from './answer-signer.ts';
 import { BatchHandler } from './batch-handler.ts';
@@ -36,7 +37,8 @@ async function open(context: Context<ServicerProtocol, ServicerStart>) {
   const valkey = servicer.valkey_url === '' ? undefined : await Valkey.open(servicer.valkey_url, log);
   const store = valkey ? new SharedRelayStore(valkey, log) : new LocalRelayStore(miner);
   const addresses = keys.map(({ address }) => address);
-  const stakes = new StakeMonitor({ role: 'servicer', api, backends: backends.byService, clock, log });
+  const outputs = new OutputMonitor('servicer', config.outputAddresses, log);
+  const stakes = new StakeMonitor({ role: 'servicer', api, backends: backends.byService, outputs, clock, log });
   const balances = new BalanceMonitor({ kind: 'claim', addresses, api, chain, clock, log });
   const status = { backends: backends.byService, chain, maxAgeMs: servicer.max_chain_age_ms, stakes, balances, store };
   metrics.watch(status);

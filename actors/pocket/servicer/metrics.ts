@@ -33,7 +33,7 @@ export function servicerMetrics(registry: Registry) {
   let keys: ReadonlyMap<string, StakeStatus> = new Map();
   collected(
     'keys',
-    'Servicer keys of this process by state: staked, unstaked, paused, unstaking or unknown.',
+    'Servicer keys of this process by state: staked, unstaked, paused, unstaking, foreign_output or unknown.',
     ['state'],
     (gauge) => {
       gauge.reset();

@@ -5,6 +5,7 @@ import { stakesItself } from '../../../actors/pocket/chain/state/actor.ts';
 import { GEO_ZONE_FIX, isGeoZone } from '../../../actors/pocket/chain/state/actor-options.ts';
 import type { KeyProof, Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { isServiceUrl, SERVICE_URL_FIX } from '../../../actors/pocket/chain/transactions/service-url.ts';
+import { CodedError } from '../../../runtime/errors.ts';
 import { addressOfKey } from '../../../sdk/client/signer.ts';
 import {
   stake as buildStake,
@@ -24,8 +25,9 @@ import { Command } from '../../command.ts';
 import { earningsCommand } from '../../relays/earnings-command.ts';
 import { relayRoleStartCommand } from '../../relays/start-command.ts';
 import { parseHex32 } from '../../terminal/arguments.ts';
-import { usageError } from '../../terminal/terminal.ts';
+import { note, usageError } from '../../terminal/terminal.ts';
 import { type ActorType, APPLICATION, SERVICER, VALIDATOR } from './actor-types.ts';
+import { describeForeignStake } from './existing-stake.ts';
 import { readHomeServiceUrl, readHomeValidatorKey } from './home.ts';
 import { parseKeyProof, withKeyProof } from './key-proof.ts';
 import { proveKeyCommand } from './prove-key-command.ts';
@@ -172,7 +174,7 @@ Examples:
 }
 
 async function stake(
-  { name, urlHelp }: ActorType,
+  { name, type, urlHelp }: ActorType,
   wanted: string,
   { amount, chains, url }: { amount: string; chains: string[]; url: string | undefined },
   flags: StakeFlags,
@@ -192,10 +194,18 @@ async function stake(
     const signer = key.address;
     const publicKey = operator ?? (own ?? key).publicKey;
     const fields = { signer, output: output ?? signer, amount: staked };
+    const address = addressOfKey(publicKey);
+    // Someone who sees the pending stake can still get ahead of it, so a failure is checked again.
+    const explainRefusal = () => describeForeignStake(client, name, address, fields.output);
+    const conflict = await explainRefusal();
+    if (conflict !== null) throw new CodedError('ACTOR_EXISTS', conflict, { actor: address });
+    if (!flags.wait && !stakesItself(type))
+      note(`once it is committed, check that \`potoroo ${name} status ${address}\` shows your output address`);
     const terms = { actorType: name, publicKey, chains, serviceUrl, geoZone, keyProof: flags.keyProof };
     return {
       message: await withKeyProof(buildStake({ ...terms, ...fields }), client, flags),
-      shown: { [name]: addressOfKey(publicKey), ...fields },
+      shown: { [name]: address, ...fields },
+      explainRefusal,
     };
   });
 }
@@ -242,7 +252,10 @@ function editCommand(kind: ActorType): Command {
       const flags = command.opts<ActorFlags & { geoZone?: string }>();
       const newZone = parseGeoZone(flags.geoZone);
       await submitForActor(kind, wanted!, flags, async (address, signer, client) => {
-        const geoZone = newZone ?? (hasChains ? (await client.actor(name, address))?.geoZone : undefined);
+        const actor = await client.actor(name, address);
+        if (actor !== null && staked > actor.stakedAmount && actor.outputAddr !== toHex(signer))
+          note(`warning: the added stake will belong to the output address ${actor.outputAddr}, not to this key`);
+        const geoZone = newZone ?? (hasChains ? actor?.geoZone : undefined);
         return editStake({
           actorType: name,
           address,

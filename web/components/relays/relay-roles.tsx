@@ -18,7 +18,7 @@ type ServiceRow<Readiness extends GatewayReadiness | ServicerReadiness> = [strin
 
 const GOOD_STATES = ['ready', 'up', 'healthy', 'staked', 'paid'];
 const BAD_STATES = ['stopped', 'silent', 'not_ready', 'down', 'failing', 'wrong_chain', 'missing', 'unstaked', 'lost'];
-const DOUBTFUL_STATES = ['slow', 'behind', 'ahead', 'paused', 'unstaking'];
+const DOUBTFUL_STATES = ['slow', 'behind', 'ahead', 'paused', 'unstaking', 'foreign_output'];
 
 const GATEWAY_COLUMNS: readonly Column<ServiceRow<GatewayReadiness>>[] = [
   {

@@ -13,6 +13,7 @@ export const SECTIONS = {
   node: 'a-servicer-or-gateway-has-no-node',
   backend: 'a-backend-is-down',
   key: 'a-servicer-gets-no-relays',
+  output: 'someone-else-has-staked-your-key',
   balance: 'a-key-has-a-low-balance',
   store: 'valkey-is-unavailable',
   service: 'a-gateway-cannot-serve-a-service',
@@ -22,6 +23,8 @@ const KEY_FIXES: Readonly<Record<string, string>> = {
   unstaked: 'run `potoroo servicer stake`, or remove the key from keys/servicer',
   paused: 'run `potoroo servicer unpause`',
   unstaking: 'wait until the stake is returned, then stake again or remove the key',
+  foreign_output:
+    'add its output address to output_addresses if it is yours; otherwise unstake the key, and stake a new one',
 };
 
 const APPLICATION_FIXES: Readonly<Record<string, string>> = {
@@ -83,7 +86,8 @@ export function findServicerProblems({
   }
   for (const [address, { state }] of Object.entries(servicers)) {
     const todo = KEY_FIXES[state];
-    if (todo !== undefined) problems.push(problem(`servicer: KEY_${state.toUpperCase()}: ${address}`, todo, 'key'));
+    const section = state === 'foreign_output' ? 'output' : 'key';
+    if (todo !== undefined) problems.push(problem(`servicer: KEY_${state.toUpperCase()}: ${address}`, todo, section));
   }
   return [...problems, ...findBalanceProblems('servicer', low_balance)];
 }

@@ -30,6 +30,11 @@ const ADVICE: readonly (readonly [RegExp, string, string])[] = [
   [/^route: SENTRY_ISOLATED/, 'check p2p.peers and the firewall of that sentry', 'the-validator-has-no-route'],
   [/^route: /, 'check that the sentry runs, and that this node can reach its address', 'the-validator-has-no-route'],
   [/^validators: NO_QUORUM/, 'wait for the other validators, or check the connections to them', 'no-new-blocks'],
+  [
+    /^validator: FOREIGN_OUTPUT/,
+    'add the address to output_addresses if it is yours; otherwise unstake the validator, and stake a new key',
+    'someone-else-has-staked-your-key',
+  ],
   [/^validator: PAUSED/, 'run `potoroo validator unpause` before the validator is unstaked', 'the-validator-is-paused'],
   [
     /^validator: MISSED_BLOCKS/,

@@ -6,6 +6,8 @@ export interface OwnValidator {
   readonly pausedHeight: bigint;
   /** The height at which the stake is returned. */
   readonly unstakingHeight: bigint;
+  /** Its output address, if the configuration shows that it is someone else's. */
+  readonly foreignOutput?: string;
   readonly limits: ValidatorLimits;
 }
 
@@ -33,6 +35,7 @@ export function validatorStatus(validator: OwnValidator | null): (typeof VALIDAT
 export function validatorProblem(validator: OwnValidator): string | null {
   const { missedBlocks, pausedHeight, unstakingHeight, limits } = validator;
   if (unstakingHeight >= 0n) return `UNSTAKING until height ${unstakingHeight}: ${unstakingCause(validator)}`;
+  if (validator.foreignOutput) return `FOREIGN_OUTPUT ${validator.foreignOutput}: it is not in output_addresses`;
   if (pausedHeight >= 0n) {
     return `PAUSED since height ${pausedHeight}: unstaked after height ${pausedHeight + limits.maxPauseBlocks}`;
   }

@@ -2,6 +2,7 @@ import { toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Health } from '../../api/routes/node.ts';
 import { openNetworkWarning } from '../../chain/governance/voting-rules.ts';
 import type { ConsensusState } from '../../consensus/protocol.ts';
+import { isForeignOutput } from '../../node-api/output-monitor.ts';
 import type { DeliveryStatus } from '../../utility/protocol.ts';
 import { cached } from '../core/cached.ts';
 import { computeHealth, type ProbeResult } from '../core/health.ts';
@@ -61,8 +62,10 @@ async function askWarnings({ persistence }: ApiContext): Promise<string[]> {
 }
 
 /** Reads the node's own validator. If that fails or is slow, the last result stands, so a problem does not flicker. */
-function latestValidator({ clock, queries }: ApiContext): ValidatorReader {
-  const read = createValidatorReader(clock, queries);
+function latestValidator({ clock, queries, outputAddresses }: ApiContext): ValidatorReader {
+  const read = createValidatorReader(clock, queries, (address, output) =>
+    isForeignOutput(address, output, outputAddresses),
+  );
   let latest: OwnValidator | null = null;
   return (address) =>
     new Promise((resolve) => {

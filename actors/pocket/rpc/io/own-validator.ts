@@ -21,7 +21,11 @@ const LIMITS_CACHE_MS = 3_600_000;
 /** Reads the validator at this hex address from the latest state; null if it is not staked. @throws database errors */
 export type ValidatorReader = (address: string) => Promise<OwnValidator | null>;
 
-export function createValidatorReader(clock: Clock, queries: Queries): ValidatorReader {
+export function createValidatorReader(
+  clock: Clock,
+  queries: Queries,
+  isForeign: (address: string, output: string) => boolean,
+): ValidatorReader {
   const limits = cached(clock, LIMITS_CACHE_MS, () => readLimits(queries));
   return async (address) => {
     const actor = await orNull(queries.actor('validator', address, 0n), 'ACTOR_NOT_FOUND');
@@ -31,6 +35,7 @@ export function createValidatorReader(clock: Clock, queries: Queries): Validator
       missedBlocks: BigInt(actor.missed_blocks),
       pausedHeight: BigInt(actor.paused_height),
       unstakingHeight: BigInt(actor.unstaking_height),
+      ...(isForeign(address, actor.output_addr) && { foreignOutput: actor.output_addr }),
       limits: await limits(),
     };
   };

@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { chmodSync } from 'node:fs';
+import { test } from 'node:test';
+import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
+import { createKey } from '../../actors/pocket/keys/keystore.ts';
+import { genesisText, stakedEntry, type TestKey, testKeys } from '../../actors/pocket/utility/testing/fixtures.ts';
+import { createHome } from '../../config/home.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { potoroo, potorooOrThrow } from '../support/command.ts';
+import { RunningCommand } from '../support/running-command.ts';
+
+const STAKE = 20_000_000_000n;
+const [VALIDATOR, SERVICER, OPERATOR, STRANGER, CONTESTED] = testKeys(1, 2, 3, 4, 5);
+const GENESIS = genesisText(
+  [],
+  [SERVICER, OPERATOR, STRANGER].map((key): [TestKey, bigint] => [key, 2n * STAKE]),
+  {
+    protocol_version: LATEST_VERSION,
+    tx_window_blocks: 1_000,
+    block_interval_ms: 1_000,
+    validators: [{ ...stakedEntry(VALIDATOR, STAKE), chains: [], output: STRANGER.hex }],
+    servicers: [{ ...stakedEntry(SERVICER, STAKE), output: STRANGER.hex }],
+  },
+);
+
+test('the log, status and the staking commands tell an operator that a stranger has staked its keys', async (t) => {
+  const config = {
+    output_addresses: [OPERATOR.hex],
+    p2p: { listen: ['/ip4/127.0.0.1/tcp/0'] },
+    rpc: { port: 0 },
+    telemetry: { port: 0 },
+    servicer: { enabled: true, host: '127.0.0.1', port: 0 },
+  };
+  const layout = createHome(temporaryDirectory(), { config, genesis: GENESIS });
+  // The embedded database may run as another user.
+  chmodSync(layout.home, 0o755);
+  const save = (name: string, { seed }: TestKey, directory = layout.keys) =>
+    createKey(directory, { name, seed, unencrypted: true });
+  await save('validator', VALIDATOR);
+  const servicer = await save('servicer', SERVICER, layout.servicerKeys);
+  const [operator, stranger, contested] = await Promise.all([
+    save('operator', OPERATOR),
+    save('stranger', STRANGER),
+    save('contested', CONTESTED),
+  ]);
+  const node = new RunningCommand('start', '--home', layout.home);
+  t.after(() => node.end());
+  await node.waitForOutput(/validator's output address is not in output_addresses/);
+  await node.waitForOutput(/servicer's output address is not in output_addresses/);
+  const { stdout } = await potoroo('status', '--home', layout.home);
+  assert.match(stdout, new RegExp(`problem +validator: FOREIGN_OUTPUT ${STRANGER.hex}.*\n.*unstake`));
+  assert.match(stdout, new RegExp(`problem +servicer: KEY_FOREIGN_OUTPUT: ${SERVICER.hex}\n.*unstake`));
+
+  const flags = ['--home', layout.home, '--wait'];
+  const late = await potoroo('validator', 'stake', operator.path, `${STAKE}`, '127.0.0.1:1', ...flags);
+  assert.match(late.stderr, new RegExp(`ACTOR_EXISTS: .* output address ${STRANGER.hex}.*validator unstake`));
+  assert.deepEqual([late.code, late.stdout], [1, ''], 'nothing is sent');
+
+  const terms = [`${STAKE + 1n}`, '0001', 'http://127.0.0.1:1', ...flags];
+  const stakeBy = ({ path }: { path: string }) =>
+    potoroo('servicer', 'stake', path, ...terms, '--operator', contested.publicKey);
+  const race = await Promise.all([operator, stranger].map(stakeBy));
+  assert.deepEqual(race.map(({ code }) => code).sort(), [0, 1]);
+  assert.match(race.find(({ code }) => code === 1)!.stderr, /someone else has staked your key/);
+
+  assert.match((await potoroo('servicer', 'edit', servicer.path, ...terms)).stderr, /added stake will belong to/);
+  await potorooOrThrow('servicer', 'unstake', servicer.path, ...flags);
+});
