@@ -1,6 +1,6 @@
 import ipaddr from 'ipaddr.js';
 
-/** Pure checks on IP addresses. They take addresses as a resolver or the URL parser returns them, never host names. */
+/** Pure checks on IP addresses. They take addresses as a resolver or the URL parser returns them, and resolve no name. */
 
 type Address = ipaddr.IPv4 | ipaddr.IPv6;
 
@@ -16,6 +16,8 @@ const GLOBAL_IPV6 = ipaddr.parseCIDR('2000::/3');
 const NAT64 = ipaddr.parseCIDR('64:ff9b::/96');
 /** Azure serves its host agent on this address from public address space. */
 const AZURE_HOST_AGENT = '168.63.129.16';
+/** Names that do not exist in public DNS. */
+const LOCAL_NAME = /^[^.]*$|\.(?:localhost|local|internal|lan|home\.arpa|svc|test)$/;
 const WITH_PORT = /^(?:([0-9.]+)|\[([0-9A-Fa-f:.]+)\]):([0-9]{1,5})$/;
 
 /**
@@ -26,6 +28,11 @@ export function isPublicAddress(text: string): boolean {
   const address = parseAddress(text);
   if (address === null || address.range() !== 'unicast') return false;
   return address.kind() === 'ipv6' ? address.match(GLOBAL_IPV6) : address.toString() !== AZURE_HOST_AGENT;
+}
+
+/** True for a public address, and for a name that can exist in public DNS. */
+export function mayBePublicHost(host: string): boolean {
+  return parseAddress(host) === null ? !LOCAL_NAME.test(host) : isPublicAddress(host);
 }
 
 /** Parses `10.0.0.5`, `10.0.0.0/8`, `127.0.0.1:8900` or `[::1]:8900`. Returns null for anything else. */

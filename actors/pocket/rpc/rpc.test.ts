@@ -232,8 +232,13 @@ test('consensus waiting for its signer returns 503 with that reason, and health 
 test('health warns about an open network with one vote per validator, and gives no reason for it', async () => {
   const healthWith = async (power: bigint) => {
     const peers = healthyPeers();
-    peers.persistence.tip = async () => ({ validators: [{ power }, { power }, { power }] });
-    peers.persistence.params = async () => ({ params: [['validator_minimum_stake', '7']] });
+    peers.persistence.tip = async () => ({ validators: Array(3).fill({ power, serviceUrl: 'localhost:1' }) });
+    peers.persistence.params = async () => ({
+      params: [
+        ['validator_minimum_stake', '7'],
+        ['protocol_version', '5'],
+      ],
+    });
     return (await (await start(peers)).get('/v1/health')).body;
   };
   const [open, weighted] = [await healthWith(1n), await healthWith(7n)];

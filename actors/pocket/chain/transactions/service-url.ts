@@ -11,3 +11,8 @@ export function isServiceUrl(text: string): boolean {
   const port = Number(SERVICE_URL.exec(text)?.[2] ?? 0);
   return port >= 1 && port <= 65_535;
 }
+
+/** The host of a service URL, in lower case and without brackets. Empty if it is no such URL. */
+export function serviceHost(text: string): string {
+  return (SERVICE_URL.exec(text)?.[1] ?? '').replace(/^\[|\]$/g, '').toLowerCase();
+}

@@ -6,6 +6,7 @@ import {
   type AddressRule,
   isCoveredByRule,
   isPublicAddress,
+  mayBePublicHost,
   parseAddressRule,
 } from '../../../../runtime/http/ip-address.ts';
 import { listValidators } from '../../api/routes/actors.ts';
@@ -18,8 +19,6 @@ const REFRESH_MS = 10_000;
 const RESOLVE_TIMEOUT_MS = 2_000;
 /** One page of the node's API. A network with more validators counts as public. */
 const MAX_VALIDATORS = 1_000;
-/** Names that do not exist in public DNS. They are not resolved: the name of a stopped container has no record. */
-const LOCAL_NAME = /^[^.]+$|\.(?:localhost|local|internal|lan|home\.arpa|svc|test)$/;
 
 export interface TargetPolicyOptions {
   readonly api: Caller;
@@ -72,7 +71,8 @@ async function areAllPrivate(serviceUrls: readonly string[]): Promise<boolean> {
   for (const serviceUrl of serviceUrls) {
     const host = parseServiceUrl(serviceUrl)?.hostname.replace(/^\[|\]$/g, '');
     if (host === undefined || (isIP(host) !== 0 && isPublicAddress(host))) return false;
-    if (isIP(host) === 0 && !LOCAL_NAME.test(host)) names.add(host);
+    // Local names are not resolved: the name of a stopped container has no record.
+    if (mayBePublicHost(host)) names.add(host);
   }
   const timeout = sleep(RESOLVE_TIMEOUT_MS, [], { ref: false });
   // One at a time: lookups share libuv's small thread pool, and on a public network the first name settles it.

@@ -1,6 +1,5 @@
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Health } from '../../api/routes/node.ts';
-import { openNetworkWarning } from '../../chain/governance/voting-rules.ts';
 import type { ConsensusState } from '../../consensus/protocol.ts';
 import { isForeignOutput } from '../../node-api/output-monitor.ts';
 import type { DeliveryStatus } from '../../utility/protocol.ts';
@@ -8,6 +7,7 @@ import { cached } from '../core/cached.ts';
 import { computeHealth, type ProbeResult } from '../core/health.ts';
 import type { Serializable } from '../core/json.ts';
 import type { OwnValidator } from '../core/validator-status.ts';
+import { networkWarnings } from '../core/warnings.ts';
 import type { ApiContext } from './context.ts';
 import { createValidatorReader, type ValidatorReader } from './own-validator.ts';
 
@@ -56,9 +56,7 @@ async function askWarnings({ persistence }: ApiContext): Promise<string[]> {
     persistence.ask('tip', {}, options),
     persistence.ask('params', { at: null }, options),
   ]);
-  const hasOneVoteEach = validators.every(({ power }) => power === 1n);
-  const warning = hasOneVoteEach ? openNetworkWarning(new Map(params), validators.length) : null;
-  return warning === null ? [] : [warning];
+  return networkWarnings(new Map(params), validators);
 }
 
 /** Reads the node's own validator. If that fails or is slow, the last result stands, so a problem does not flicker. */
