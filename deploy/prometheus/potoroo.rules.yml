@@ -66,7 +66,10 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "The validator of {{ $labels.instance }} has missed {{ $value }} blocks in a row: check its signer, peers and clock"
+          summary: >-
+            The validator of {{ $labels.instance }} has missed {{ $value }} blocks in a row
+            {{- with printf "potoroo_validator_missed_blocks_limit{instance='%s', namespace='%s'}" $labels.instance $labels.namespace | query -}}
+            , and is slashed at {{ . | first | value | printf "%.0f" }}{{ end }}: check its signer, peers and clock
           page: docs/operate/troubleshooting.md#the-validator-misses-blocks
 
       - alert: PotorooValidatorPaused

@@ -298,6 +298,18 @@ tests:
           - { labels: '{alertname="PotorooValidatorMissingBlocks", instance="strict"}', value: 1 }
           - { labels: '{alertname="PotorooValidatorPaused", instance="paused"}', value: 1 }
           - { labels: '{alertname="PotorooValidatorUnstaking", instance="unstaking"}', value: 1 }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: PotorooValidatorMissingBlocks
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: missing, actor: rpc }
+            exp_annotations:
+              summary: "The validator of missing has missed 25 blocks in a row, and is slashed at 43200: check its signer, peers and clock"
+              page: docs/operate/troubleshooting.md#the-validator-misses-blocks
+          - exp_labels: { severity: critical, instance: strict, actor: rpc }
+            exp_annotations:
+              summary: "The validator of strict has missed 3 blocks in a row, and is slashed at 5: check its signer, peers and clock"
+              page: docs/operate/troubleshooting.md#the-validator-misses-blocks
 
   - name: a scheduled upgrade that the node lacks
     interval: 1m

@@ -14,6 +14,7 @@ export interface OwnValidator {
 /** The chain parameters that apply to it. */
 export interface ValidatorLimits {
   readonly minimumStake: bigint;
+  /** The limit in force, which can be above `validator_maximum_missed_blocks`. */
   readonly maxMissedBlocks: bigint;
   readonly maxPauseBlocks: bigint;
   readonly unstakingBlocks: bigint;

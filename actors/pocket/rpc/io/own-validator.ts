@@ -1,6 +1,9 @@
 import type { Registry } from 'prom-client';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { orNull } from '../../../../runtime/errors.ts';
+import { missedBlocksLimit as effectiveLimit } from '../../chain/governance/downtime.ts';
+import { integerParam } from '../../chain/governance/param-value.ts';
+import { protocolVersion } from '../../chain/governance/protocol-state.ts';
 import { cached } from '../core/cached.ts';
 import {
   type OwnValidator,
@@ -15,8 +18,8 @@ import type { Queries } from './queries/queries.ts';
 const REFRESH_MS = 500;
 /** A scrape waits this long for the database. After that it gets the previous values. */
 const SCRAPE_TIMEOUT_MS = 250;
-/** Parameters are fixed by the genesis file. */
-const LIMITS_CACHE_MS = 3_600_000;
+/** Governance and upgrades change the limits, but rarely. */
+const LIMITS_CACHE_MS = 2_000;
 
 /** Reads the validator at this hex address from the latest state; null if it is not staked. @throws database errors */
 export type ValidatorReader = (address: string) => Promise<OwnValidator | null>;
@@ -28,7 +31,7 @@ export function createValidatorReader(
 ): ValidatorReader {
   const limits = cached(clock, LIMITS_CACHE_MS, () => readLimits(queries));
   return async (address) => {
-    const actor = await orNull(queries.actor('validator', address, 0n), 'ACTOR_NOT_FOUND');
+    const actor = await orNull(queries.actor('validator', address, await queries.resolve(0n)), 'ACTOR_NOT_FOUND');
     if (actor === null) return null;
     return {
       stake: BigInt(actor.staked_amount),
@@ -42,12 +45,12 @@ export function createValidatorReader(
 }
 
 async function readLimits(queries: Queries): Promise<ValidatorLimits> {
-  const read = async (name: string): Promise<bigint> => BigInt((await queries.param(name, 0n)).value);
+  const params = new Map((await queries.params()).map(({ name, value }) => [name, value]));
   return {
-    minimumStake: await read('validator_minimum_stake'),
-    maxMissedBlocks: await read('validator_maximum_missed_blocks'),
-    maxPauseBlocks: await read('validator_max_pause_blocks'),
-    unstakingBlocks: await read('validator_unstaking_blocks'),
+    minimumStake: integerParam(params, 'validator_minimum_stake'),
+    maxMissedBlocks: effectiveLimit(protocolVersion(params), integerParam(params, 'validator_maximum_missed_blocks')),
+    maxPauseBlocks: integerParam(params, 'validator_max_pause_blocks'),
+    unstakingBlocks: integerParam(params, 'validator_unstaking_blocks'),
   };
 }
 
