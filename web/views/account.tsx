@@ -127,7 +127,15 @@ const ROLES = [
 function Role({ type, name, address }: { type: ActorTypeName; name: string; address: string }) {
   const { value: actor } = useQuery(ACTOR_ROUTES[type].get, { address }, refreshCount.value);
   if (actor === undefined) return null;
-  const { chains, gateways = [], geo_zone, revenue_shares = [] } = actor;
+  const {
+    chains,
+    gateways = [],
+    geo_zone,
+    revenue_shares = [],
+    missed_blocks_limit,
+    leads_from,
+    slashed_until,
+  } = actor;
   return (
     <section>
       <header class="title">
@@ -142,6 +150,9 @@ function Role({ type, name, address }: { type: ActorTypeName; name: string; addr
           ['Output address', <Address key="output" value={actor.output_addr} isWhole />],
           ['Public key', <Hex key="key" value={actor.public_key} what="public key" isWhole />],
           type === 'validator' && ['Consecutive missed blocks', formatNumber(actor.missed_blocks)],
+          missed_blocks_limit !== undefined && ['Slashed at missed blocks', formatNumber(missed_blocks_limit)],
+          leads_from !== undefined && ['Leads from height', formatNumber(leads_from)],
+          slashed_until !== undefined && ['Stake can be raised from height', formatNumber(slashed_until + 1)],
           gateways.length > 0 && ['Gateways', gateways.map((one) => <Address key={one} value={one} />)],
           geo_zone !== undefined && ['Geo zone', <ChainText key="zone" value={geo_zone} />],
           ...revenue_shares.map(

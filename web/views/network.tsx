@@ -1,4 +1,4 @@
-import { listValidators, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
+import { getEpoch, listValidators, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 import { BlockBars } from '../components/block-bars.tsx';
 import { Chart } from '../components/chart.tsx';
 import { Legend } from '../components/legend.tsx';
@@ -121,6 +121,7 @@ function Validators() {
                 ))}
               </tbody>
             </table>
+            {validators[0]?.leader_weight !== undefined && <Epoch />}
             {total_validators > SHOWN && (
               <p>
                 <a href={toHref('staked', 'validators')}>All {formatNumber(total_validators)} validators</a>
@@ -130,6 +131,17 @@ function Validators() {
         )}
       </QueryResult>
     </section>
+  );
+}
+
+function Epoch() {
+  const { value: epoch } = useQuery(getEpoch, {}, refreshCount.value);
+  if (epoch === undefined) return null;
+  return (
+    <p class="soft">
+      Epoch <span class="number">{formatNumber(epoch.number)}</span> ends at height{' '}
+      <span class="number">{formatNumber(epoch.last_height)}</span>.
+    </p>
   );
 }
 
@@ -144,6 +156,9 @@ function ValidatorRow({ validator, recent }: { validator: StakedActor; recent: t
     <tr>
       <td>
         <Address value={validator.address} /> {state && <span class="tag warn">{state}</span>}
+        {validator.leader_weight === '0' && validator.leads_from !== undefined && (
+          <span class="tag">leads from {formatNumber(validator.leads_from)}</span>
+        )}
       </td>
       <td class="wide end">
         <Amount value={validator.staked_amount} />

@@ -18,6 +18,7 @@ export function persistenceMetrics(registry: Registry) {
     hashSeconds: seconds('hash', 'Time to compute the state hash of a block; part of staging'),
     readSeconds: seconds('read', 'Time to read balances, which are all in memory'),
     height: gauge('height', 'Height of the last block in the database'),
+    epoch: gauge('epoch', 'Number of the epoch of the next block; 0 before protocol version 5'),
     indexedHeight: gauge(
       'indexed_height',
       'Height up to which the index is merged. Later blocks are found too, but more slowly',

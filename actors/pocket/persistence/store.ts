@@ -169,13 +169,14 @@ export async function closeStore(store: Store): Promise<void> {
 
 /** Reports the tip to the metrics and to the supervisor. */
 export function updateGauges({ chain: { state }, metrics, memory }: Store): void {
-  const { header, tries, params, stateBytes } = state.tip;
+  const { header, tries, params, stateBytes, validators } = state.tip;
   const space = stateSpaceOf(params, stateBytes);
   memory.follow(stateBytes);
   metrics.stateBytes.set(stateBytes);
   metrics.maxStateBytes.set(space?.maxBytes ?? 0);
   metrics.stateBytePrice.set(Number(space?.bytePrice ?? 0));
   metrics.height.set(Number(header.height));
+  metrics.epoch.set(Number(validators.epoch?.number ?? 0n));
   metrics.staged.set(state.stagedBlocks);
   metrics.replayKeys.set(state.replayKeys);
   metrics.proofHeights.set(state.proofHeights);

@@ -25,6 +25,7 @@ export const RPC_ERRORS = {
   GROUP_UNKNOWN: 'No group has this address (404).',
   PROPOSAL_UNKNOWN: 'The group has no open proposal with this ID (404).',
   SERVICE_UNKNOWN: 'Nobody has added a service with this ID, and no relays were paid for it recently (404).',
+  EPOCH_NOT_FOUND: 'The network has no epochs at this height. They begin with protocol version 5 (404).',
   PARAM_NOT_FOUND: 'The network has no governance parameter of this name (404).',
   STATE_FILE_NOT_FOUND: 'The node has no genesis state file (404). If its genesis file names one, use another node.',
   PAGE_NOT_FOUND: 'The page number is past the last page (404).',

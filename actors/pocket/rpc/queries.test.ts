@@ -328,6 +328,8 @@ test('validators are listed as of a given height, with pagination', async () => 
     output_addr: toHex(BOB),
     missed_blocks: 1,
     punished_height: 0,
+    total_stake: '60',
+    voting_power: '0',
   });
   refused(await node.post('/v1/query/validator', { address: toHex(ALICE) }), 404, 'ACTOR_NOT_FOUND');
 });

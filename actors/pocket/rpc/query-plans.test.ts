@@ -82,6 +82,8 @@ before(async () => {
     insert into state_value select 'proposal', ${address('n')} || int8send(id::bigint), id, '', json_build_object('group', '', 'id', id,
       'proposer', '', 'message_type', 'utility.MessageUpgrade', 'message_bytes', '', 'approvals', '[]'::json,
       'last_height', ${BLOCKS} + 1), ${2n ** 63n - 1n} from generate_series(1, 100) n, generate_series(1, 50) id;
+    insert into state_value select 'epoch', 'current', 4 * n, '', json_build_object('number', n, 'last_height', 4 * n + 4, 'seed', '',
+      'leaders', '[]'::json, 'next_leaders', '[]'::json, 'delegated', '[]'::json), ${2n ** 63n - 1n} from generate_series(0, ${BLOCKS} / 4) n;
     -- 100 accounts with 2 vouchers in 100 versions each.
     insert into ibc_value select 'token', 'balance/' || encode(${address('n')}, 'hex') || '/ibc/' || denom, version, '1'
       from generate_series(1, 100) n, generate_series(1, 2) denom, generate_series(1, 100) version;
@@ -132,11 +134,12 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['balances', { address: addressOf(7), cursor: '10-0' }, 4 * LOOKUP],
   ['token_balances', { address: addressOf(7) }, 2 * LOOKUP],
   ['supply', {}, 2 * counting(1_000)],
-  ['validator', { address: addressOf(1) }, LOOKUP],
+  ['validator', { address: addressOf(1) }, 2 * LOOKUP],
   ['app', { address: addressOf(500) }, LOOKUP],
   ['servicer', { address: addressOf(5_000), height: 200 }, LOOKUP],
   ['fisherman', { address: NOBODY }, LOOKUP],
-  ['validators', {}, LOOKUP],
+  ['validators', {}, 2 * LOOKUP],
+  ['epoch', { height: 5_000 }, LOOKUP],
   ['fishermen', {}, LOOKUP],
   ['apps', { sort: 'asc' }, counting(1_100)],
   ['servicers', {}, counting(19_100)],

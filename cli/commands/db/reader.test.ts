@@ -166,6 +166,8 @@ test('every query of docs/operate/sql.md gives the right answer to the reader', 
       `${7n * funds + 6n * STAKE + DAO_FUNDS}`,
     ],
     'Which validators are staked, and are they signing?': [`${VALIDATOR.hex} ${STAKE} 100.0 0 false`],
+    'Who votes in the next block, and from when does each lead?': [`${VALIDATOR.hex} 1 ${BLOCKS + 1}`],
+    'Did each validator lead its share of the last complete epoch?': [],
     'Who serves service 0001, and how well?': [`${RATED.hex} localhost:1 75.0`, `${SERVICER.hex} localhost:1`],
     // 300 compute units at 42 uPOKT.
     'Which claims of a servicer are not settled yet?': ['0001 0 12600 false 21'],

@@ -12,6 +12,7 @@ import { Command } from '../../command.ts';
 import { print, printJsonText } from '../../terminal/terminal.ts';
 import { formatGovernance } from '../governance/state.ts';
 import { balancesCommand } from './balances-command.ts';
+import { epochCommand } from './epoch-command.ts';
 import { historyCommands } from './history-commands.ts';
 import { messageAmount } from './message-amount.ts';
 
@@ -132,7 +133,8 @@ export function queryCommand(): Command {
   const command = new Command('query')
     .description('Query the chain')
     .examples('potoroo query height --node http://127.0.0.1:50832');
-  for (const one of [...queryCommands(), balancesCommand(), ...historyCommands()]) command.addCommand(one);
+  for (const one of [...queryCommands(), epochCommand(), balancesCommand(), ...historyCommands()])
+    command.addCommand(one);
   return command;
 }
 

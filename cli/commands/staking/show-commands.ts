@@ -66,8 +66,22 @@ export function statusCommand({ name }: ActorType): Command {
       const one = await queryNode(flags, (client, height) => client.call(ACTOR_ROUTES[name].get, { address, height }));
       const shown = actorJson(one);
       if (flags.json) printJson(shown);
-      else for (const [label, value] of Object.entries(shown)) print(`${label.padEnd(16)}  ${formatValue(value)}`);
+      else print(statusLines(shown));
     });
+}
+
+function statusLines(actor: ReturnType<typeof actorJson>): string[] {
+  const { leads_from, slashed_until, ...fields } = actor;
+  const rows = Object.entries(fields).map(([label, value]): [string, string] => [label, formatValue(value)]);
+  // Other actors, and the validators of a node before 0.7.0, have no such field.
+  if (actor.voting_power !== undefined) {
+    const none = 'no block, because it has no voting power';
+    rows.push(['leads', leads_from === undefined ? none : `from height ${leads_from}`]);
+  }
+  if (slashed_until !== undefined)
+    rows.push(['slashed', `its stake cannot be raised before height ${slashed_until + 1}`]);
+  const width = Math.max(...rows.map(([label]) => label.length));
+  return rows.map(([label, value]) => `${label.padEnd(width)}  ${value}`);
 }
 
 function formatValue(value: StakedActor[keyof StakedActor]): string {

@@ -87,6 +87,12 @@ function show(proven: Proven): void {
   const values = Object.entries(decoded ?? { value: 'absent' });
   // A parameter has a height of its own, that of its last change.
   const named = values.map(([name, value]) => [Object.hasOwn(rest, name) ? `value ${name}` : name, value] as const);
-  for (const [name, value] of [...Object.entries(rest), ...named]) print(`${name.padEnd(17)}  ${value}`);
+  for (const [name, value] of [...Object.entries(rest), ...named]) print(`${name.padEnd(17)}  ${formatValue(value)}`);
   print('verified           the proof is valid');
+}
+
+/** Objects, such as the leaders of an epoch, are shown as JSON. */
+function formatValue(value: unknown): string {
+  if (Array.isArray(value)) return value.map(formatValue).join();
+  return typeof value === 'object' ? JSON.stringify(value) : String(value);
 }

@@ -34,9 +34,12 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
         panel(
           'Missed blocks in a row',
           'none',
-          'At validator_maximum_missed_blocks the validator is slashed and paused.',
+          'At potoroo_validator_missed_blocks_limit the validator is slashed and paused.',
           [gauge('potoroo_validator_missed_blocks')],
         ),
+        panel('Epoch', 'none', 'A new validator has turns after one to two epochs.', [
+          gauge('potoroo_persistence_epoch'),
+        ]),
         panel('Stake (uPOKT)', 'none', 'A drop is a slash. Below validator_minimum_stake the validator is unstaked.', [
           gauge('potoroo_validator_stake_upokt'),
         ]),

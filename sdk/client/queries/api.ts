@@ -3,7 +3,7 @@
 export { followCursor, readAllPages } from '../../../actors/pocket/api/client/paging.ts';
 export { subscribe } from '../../../actors/pocket/api/client/subscribe.ts';
 export { getAccount, getSupply, listBalances } from '../../../actors/pocket/api/routes/accounts.ts';
-export { ACTOR_ROUTES, actorsOn } from '../../../actors/pocket/api/routes/actors.ts';
+export { ACTOR_ROUTES, actorsOn, getEpoch } from '../../../actors/pocket/api/routes/actors.ts';
 export { getBlock } from '../../../actors/pocket/api/routes/blocks.ts';
 export { getGovernance, listParams } from '../../../actors/pocket/api/routes/governance.ts';
 export { getGroup, getProposal, listGroups, listProposals } from '../../../actors/pocket/api/routes/groups.ts';

@@ -19,6 +19,7 @@ import type {
   ChainEvent,
   Claim,
   CommittedTransaction,
+  Epoch,
   Governance,
   Group,
   Health,
@@ -144,6 +145,13 @@ export class QueryClient extends Connection {
     const request = { ...atHeight(options), sort: 'asc' } as const;
     const { list } = routesOf(ACTOR_ROUTES, type);
     return readAllPages(this, list, request, (page) => actorsOn(type, page).map(toActor), options);
+  }
+
+  /** The epoch of the block after `options.height`, or of the next block. Null before protocol version 5. */
+  async epoch(options?: QueryOptions): Promise<Epoch | null> {
+    const { getEpoch, toEpoch } = await loadApi();
+    // A release without the route cannot run that version.
+    return orNull(this.call(getEpoch, atHeight(options), options).then(toEpoch), 'EPOCH_NOT_FOUND', 'ROUTE_NOT_FOUND');
   }
 
   async services(options?: QueryOptions): Promise<Service[]> {

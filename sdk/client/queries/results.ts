@@ -1,6 +1,6 @@
 import type { Event } from '../../../actors/pocket/api/client/subscriber.ts';
 import type { getSupply } from '../../../actors/pocket/api/routes/accounts.ts';
-import type { StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
+import type { getEpoch, StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
 import type { Block } from '../../../actors/pocket/api/routes/blocks.ts';
 import type { StateSize } from '../../../actors/pocket/api/routes/fields.ts';
 import type { Governance } from '../../../actors/pocket/api/routes/governance.ts';
@@ -31,6 +31,14 @@ function pick<T extends object, Key extends keyof T & string>(json: T, ...keys: 
 function bigints<Key extends string>(json: Record<NoInfer<Key>, string | number>, ...keys: Key[]) {
   const converted = Object.fromEntries(keys.map((key) => [key, toBigInt(json[key])]));
   return pick(converted as Record<Key, bigint>, ...keys);
+}
+
+/** Like `bigints`, for fields that may be absent. */
+function optionalBigints<Key extends string>(
+  json: { [K in NoInfer<Key>]?: string | number | undefined },
+  ...keys: Key[]
+): Partial<CamelKeys<Pick<Record<Key, bigint>, Key>>> {
+  return bigints(json as Record<Key, string | number>, ...keys.filter((key) => json[key] !== undefined));
 }
 
 /** The amount of an IBC transfer can have 256 bits. @throws NODE_ANSWER */
@@ -103,14 +111,37 @@ export function toTransaction(json: CommittedTx): types.CommittedTransaction {
 
 export function toActor(json: StakedActor): types.Actor {
   return {
-    ...pick(json, 'address', 'public_key', 'chains', 'service_url', 'output_addr', 'missed_blocks'),
+    ...pick(
+      json,
+      'address',
+      'public_key',
+      'chains',
+      'service_url',
+      'output_addr',
+      'missed_blocks',
+      'missed_blocks_limit',
+    ),
     ...bigints(json, 'staked_amount', 'punished_height'),
+    ...optionalBigints(json, 'total_stake', 'voting_power', 'leader_weight', 'next_leader_weight'),
+    ...optionalBigints(json, 'leads_from', 'slashed_until'),
     actorType: json.actor_type as types.ActorType,
     pausedHeight: toHeight(json.paused_height),
     unstakingHeight: toHeight(json.unstaking_height),
     gateways: json.gateways ?? [],
     geoZone: json.geo_zone ?? '',
     revenueShares: json.revenue_shares?.map((share) => pick(share, 'address', 'basis_points')) ?? [],
+  };
+}
+
+export function toEpoch(json: ResponseOf<typeof getEpoch>): types.Epoch {
+  const toWeights = (list: typeof json.leaders): types.ValidatorWeight[] =>
+    list.map(({ address, weight }) => ({ address, weight: toBigInt(weight) }));
+  return {
+    ...bigints(json, 'height', 'number', 'last_height'),
+    seed: json.seed,
+    leaders: toWeights(json.leaders),
+    nextLeaders: toWeights(json.next_leaders),
+    delegated: toWeights(json.delegated),
   };
 }
 

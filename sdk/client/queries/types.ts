@@ -144,6 +144,38 @@ export interface Actor {
   readonly gateways: readonly string[];
   readonly geoZone: string;
   readonly revenueShares: readonly { readonly address: string; readonly basisPoints: number }[];
+  /** `stakedAmount` plus what is delegated. Only validators have this and the next fields, and only from 0.7.0 nodes on. */
+  readonly totalStake?: bigint;
+  /** In the next block. 0 outside the validator set. */
+  readonly votingPower?: bigint;
+  /** The value of `missedBlocks` at which it is slashed and paused. */
+  readonly missedBlocksLimit?: number;
+  /** Its weights in this epoch and the next, from protocol version 5. */
+  readonly leaderWeight?: bigint;
+  readonly nextLeaderWeight?: bigint;
+  /** The first coming height at which it has turns, if nothing changes. Absent without voting power. */
+  readonly leadsFrom?: bigint;
+  /** The last height at which a slash bars raising its stake. Absent if none does. */
+  readonly slashedUntil?: bigint;
+}
+
+export interface ValidatorWeight {
+  readonly address: string;
+  readonly weight: bigint;
+}
+
+/** A run of blocks whose leaders are drawn from the same weights and seed. Each list is ordered by address. */
+export interface Epoch {
+  /** The height of the state that was read. */
+  readonly height: bigint;
+  readonly number: bigint;
+  readonly lastHeight: bigint;
+  /** Empty in epoch 0, like `leaders`. */
+  readonly seed: string;
+  readonly leaders: readonly ValidatorWeight[];
+  readonly nextLeaders: readonly ValidatorWeight[];
+  /** The uPOKT that count towards each validator's stake, beside its own. */
+  readonly delegated: readonly ValidatorWeight[];
 }
 
 /** Prices in compute units per call. */

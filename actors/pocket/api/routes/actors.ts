@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { actorOptionsSchema } from '../../chain/state/record-schema.ts';
+import { actorOptionsSchema, epochSchema } from '../../chain/state/record-schema.ts';
 import {
   addressHeightRequest,
   amount,
@@ -31,12 +31,35 @@ export const stakedActor = z.object({
     .describe('Applications only: gateways that may sign its relays. Extension of V1.'),
   ...lenient(actorOptionsSchema).shape,
 });
-export type StakedActor = z.infer<typeof stakedActor>;
+
+/** A validator's place in the block after the requested height. Nodes before 0.7.0 send none of these fields. */
+const validatorFields = z
+  .object({
+    total_stake: amount.describe('staked_amount plus the delegated uPOKT that count in this epoch.'),
+    voting_power: amount.describe('Its power in the next block; 0 if it is not in the validator set.'),
+    missed_blocks_limit: integer('The value of missed_blocks at which it is slashed and paused.'),
+    leader_weight: amount.describe("Its weight in the draws of this epoch's leaders. From protocol version 5."),
+    next_leader_weight: amount.describe('Its weight in the next epoch. From protocol version 5.'),
+    leads_from: integer(
+      'The first coming height at which it has turns, if the set and the epoch length stay as they are. Absent without voting power.',
+    ),
+    slashed_until: integer(
+      'The last height at which a slash for evidence bars raising its stake. Absent if none does.',
+    ),
+  })
+  .partial();
+export type ValidatorFields = z.infer<typeof validatorFields>;
+export type StakedActor = z.infer<typeof stakedActor> & ValidatorFields;
 
 /** The routes of a type of actor. `one` and `many` are its names in V1. */
-function routesOf<Many extends string>(type: string, one: string, many: Many) {
-  type Shape = Record<Many, z.ZodArray<typeof stakedActor>> & Record<`total_${Many}`, z.ZodInt>;
-  const shape = { [many]: z.array(stakedActor), [`total_${many}`]: z.int() } as Shape;
+function routesOf<Many extends string>(
+  type: string,
+  one: string,
+  many: Many,
+  actor: z.ZodType<StakedActor> = stakedActor,
+) {
+  type Shape = Record<Many, z.ZodArray<typeof actor>> & Record<`total_${Many}`, z.ZodInt>;
+  const shape = { [many]: z.array(actor), [`total_${many}`]: z.int() } as Shape;
   return {
     field: many,
     get: defineRoute({
@@ -44,7 +67,7 @@ function routesOf<Many extends string>(type: string, one: string, many: Many) {
       path: `/v1/query/${one}`,
       summary: `Get an actor of type ${type} at a height.`,
       request: addressHeightRequest,
-      response: stakedActor.describe('A staked actor.'),
+      response: actor.describe('A staked actor.'),
     }),
     list: defineRoute({
       method: 'POST',
@@ -60,7 +83,7 @@ export const ACTOR_ROUTES = {
   application: routesOf('application', 'app', 'apps'),
   servicer: routesOf('servicer', 'servicer', 'servicers'),
   fisherman: routesOf('fisherman', 'fisherman', 'fishermen'),
-  validator: routesOf('validator', 'validator', 'validators'),
+  validator: routesOf('validator', 'validator', 'validators', stakedActor.extend(validatorFields.shape)),
   gateway: routesOf('gateway', 'gateway', 'gateways'),
 };
 export type ActorTypeName = keyof typeof ACTOR_ROUTES;
@@ -73,6 +96,16 @@ export const listValidators = ACTOR_ROUTES.validator.list;
 export function actorsOn(type: ActorTypeName, page: object): StakedActor[] {
   return (page as Record<string, StakedActor[]>)[ACTOR_ROUTES[type].field]!;
 }
+
+export const getEpoch = defineRoute({
+  method: 'POST',
+  path: '/v1/query/epoch',
+  summary: 'Get the epoch of the block after a height, with the weights of its leaders. Extension of V1.',
+  request: heightRequest,
+  response: lenient(epochSchema)
+    .extend({ height: integer('Height of the state that was read.') })
+    .describe('The epoch in the state at that height. The last block of an epoch writes the next one.'),
+});
 
 export const listSupportedChains = defineRoute({
   method: 'POST',

@@ -1,7 +1,16 @@
 import * as z from 'zod';
 import { stateProofJsonSchema } from '../../chain/state/proofs/state-proof-schema.ts';
 import { ACTOR_KINDS } from '../../chain/state/state-values.ts';
-import { addressField, addressHeightRequest, heightField, hex, integer, lenient, serviceField } from './fields.ts';
+import {
+  addressField,
+  addressHeightRequest,
+  heightField,
+  heightRequest,
+  hex,
+  integer,
+  lenient,
+  serviceField,
+} from './fields.ts';
 import { paramHeightRequest } from './governance.ts';
 import { proposalRequest } from './groups.ts';
 import { defineRoute } from './route.ts';
@@ -63,6 +72,16 @@ export const proveProposal = defineProof(
   'proposal',
   "Get a group's proposal at a height, with its proof. It may have expired.",
   proposalRequest,
+);
+export const proveEpoch = defineProof(
+  'epoch',
+  'Get the epoch of the block after a height, with its proof.',
+  heightRequest,
+);
+export const proveBond = defineProof(
+  'bond',
+  "Get a validator's bond at a height, with its proof.",
+  addressHeightRequest,
 );
 export const proveSession = defineProof(
   'session',

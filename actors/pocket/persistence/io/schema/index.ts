@@ -12,6 +12,7 @@ import { RELAYS } from './relays.ts';
 import { STATE_VALUES } from './state-values.ts';
 import { TRANSACTION_PAGES } from './transaction-pages.ts';
 import { TRANSACTIONS } from './transactions.ts';
+import { VALIDATORS } from './validators.ts';
 
 /** The statements that create or replace all views and functions. Each uses only tables and what stands before it. */
 export const DEFINITIONS_SQL: string = [
@@ -26,6 +27,7 @@ export const DEFINITIONS_SQL: string = [
   ACCOUNT_HISTORY,
   ACTORS,
   STATE_VALUES,
+  VALIDATORS,
   RELAYS,
   GROUPS,
   IBC,

@@ -125,7 +125,7 @@ test("an upgrade keeps the operator's views, grants, readers and indexed rows", 
   const sql = server.connect('kept');
   await migrateSchema(server.url, 'kept', SCHEMA_OF_0_6);
   await server.open('kept').transaction(Infinity, (tx) => createReaderSchema(tx, 'kept'));
-  await useRows(sql);
+  await server.open('kept').run(Infinity, useRows);
   await sql.unsafe(`
     create view v_note as select count(*)::integer as id from v_messages, actors_at(0);
     create role analyst; grant select on v_blocks to analyst; grant usage on schema kept_reader to analyst`);

@@ -7,6 +7,7 @@ import { heightQueries } from './heights.ts';
 import { serviceQueries } from './services.ts';
 import { stateQueries } from './state.ts';
 import { transactionQueries } from './transactions.ts';
+import { validatorQueries } from './validators.ts';
 
 /**
  * The SQL queries of this actor, except for those in history.ts. They use only the views and functions that
@@ -20,6 +21,7 @@ export function createQueries(database: Database) {
     ...blockQueries(database, heights),
     ...transactionQueries(database),
     ...stateQueries(database, heights),
+    ...validatorQueries(database),
     ...claimQueries(database),
     ...serviceQueries(database),
     ...groupQueries(database),

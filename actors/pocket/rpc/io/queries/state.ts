@@ -71,8 +71,7 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
       return row?.count ?? 0;
     },
 
-    async actor(type: string, address: string, height: bigint): Promise<Serializable<StakedActor>> {
-      const at = await resolve(height);
+    async actor(type: string, address: string, at: bigint): Promise<Serializable<StakedActor>> {
       const [row] = await database.query(
         'actor',
         (sql) => sql<ActorRow[]>`

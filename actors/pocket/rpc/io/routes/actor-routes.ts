@@ -1,10 +1,10 @@
 import type { FastifyInstance } from 'fastify';
-import { ACTOR_ROUTES, listSupportedChains } from '../../../api/routes/actors.ts';
+import { ACTOR_ROUTES, getEpoch, listSupportedChains } from '../../../api/routes/actors.ts';
 import { pageOf, paginate, rangeOf } from '../../core/paging.ts';
 import type { Queries } from '../queries/queries.ts';
 import { register } from '../register.ts';
 
-/** Routes that read the staked actors. */
+/** Routes that read the staked actors and the epoch. */
 export function registerActorRoutes(app: FastifyInstance, queries: Queries): void {
   for (const [type, { field, list, get }] of Object.entries(ACTOR_ROUTES)) {
     register(app, list, async (request) => {
@@ -13,10 +13,18 @@ export function registerActorRoutes(app: FastifyInstance, queries: Queries): voi
       // A page past the end is refused before it is read.
       paginate(request, total);
       const items = await queries.actors(type, height, { ...rangeOf(request), sort: request.sort });
-      return pageOf(field, request, { items, total });
+      return pageOf(field, request, { items: await queries.withValidatorFields(items, height), total });
     });
-    register(app, get, ({ address, height }) => queries.actor(type, address, height));
+    register(app, get, async (request) => {
+      const height = await queries.resolve(request.height);
+      const [actor] = await queries.withValidatorFields([await queries.actor(type, request.address, height)], height);
+      return actor!;
+    });
   }
+  register(app, getEpoch, async (request) => {
+    const height = await queries.resolve(request.height);
+    return { ...(await queries.epoch(height)), height };
+  });
   register(app, listSupportedChains, async ({ height }) => ({
     supported_chains: await queries.supportedChains(height),
   }));

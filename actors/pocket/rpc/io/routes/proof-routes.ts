@@ -3,6 +3,7 @@ import * as routes from '../../../api/routes/proofs.ts';
 import type { ParsedRequestOf } from '../../../api/routes/route.ts';
 import { fromHex } from '../../../chain/encoding/hex.ts';
 import { type ClaimId, claimKey } from '../../../chain/state/claim.ts';
+import { EPOCH_KEY } from '../../../chain/state/epoch.ts';
 import { proposalKey } from '../../../chain/state/groups/proposal.ts';
 import { type StateProofJson, stateProofJson } from '../../../chain/state/proofs/state-proof-json.ts';
 import { reportKey } from '../../../chain/state/report.ts';
@@ -44,6 +45,8 @@ export function registerProofRoutes(app: FastifyInstance, { persistence }: ApiCo
   register(app, routes.proveProposal, ({ group, id, height }) =>
     prove({ height, tree: 'proposal', key: proposalKey({ group: fromHex(group), id: BigInt(id) }) }),
   );
+  register(app, routes.proveEpoch, ({ height }) => prove({ height, tree: 'epoch', key: EPOCH_KEY }));
+  register(app, routes.proveBond, ({ address, height }) => prove({ height, tree: 'bond', key: fromHex(address) }));
   register(app, routes.proveSession, ({ session_height, height }) =>
     prove({ height, tree: 'session', key: sessionKey(session_height) }),
   );
