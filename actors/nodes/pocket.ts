@@ -13,7 +13,7 @@ import { SQL_ROWS_SETTINGS } from '../../runtime/postgres/embedded/settings.ts';
 import { clearLibpqEnvironment } from '../../runtime/postgres/parameters.ts';
 import type { ChildSpec, GroupSpec } from '../../runtime/supervision/child-spec.ts';
 import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
-import { type Genesis, genesisValidators, maxValidators } from '../pocket/chain/genesis/genesis.ts';
+import { type Genesis, genesisValidators } from '../pocket/chain/genesis/genesis.ts';
 import { scheduleOf } from '../pocket/chain/governance/activation.ts';
 import { isIbcEnabled } from '../pocket/chain/governance/ibc-feature.ts';
 import type { CheckpointerStart } from '../pocket/checkpointer/config.ts';
@@ -188,7 +188,6 @@ export function supervisionGroups(
     child<ConsensusStart>('pocket/consensus', { consensus, genesis, ...schedule, version }),
   ];
   const { networkId, addressPrefix, txWindowBlocks } = genesis;
-  const validatorLimit = maxValidators(genesis);
   const api = [
     child<RpcStart>('pocket/rpc', {
       rpc,
@@ -199,7 +198,6 @@ export function supervisionGroups(
       networkId,
       addressPrefix,
       txWindowBlocks,
-      validatorLimit,
       skipUpgrades: schedule.skipUpgrades,
       outputAddresses: config.output_addresses,
       crashes,

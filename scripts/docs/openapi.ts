@@ -32,7 +32,6 @@ export async function openapiReference(built: string): Promise<string> {
     networkId: '',
     addressPrefix: '',
     txWindowBlocks: 0,
-    validatorLimit: 0,
     crashes: '',
     home: '',
     log: pino({ level: 'silent' }),

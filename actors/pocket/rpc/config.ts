@@ -130,8 +130,6 @@ export interface RpcStart {
   readonly version: string;
   /** The genesis file, served at /v1/genesis. */
   readonly genesis: PinnedText;
-  /** Maximum size of the validator set on this network. */
-  readonly validatorLimit: number;
   readonly networkId: string;
   readonly addressPrefix: string;
   /** How far ahead the last valid height of a transaction may be. */

@@ -140,7 +140,6 @@ export async function startNode(
       networkId,
       addressPrefix: 'test',
       txWindowBlocks: 100,
-      validatorLimit: 100,
       crashes,
       home: crashes,
     }),

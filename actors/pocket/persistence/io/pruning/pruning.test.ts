@@ -338,7 +338,7 @@ test("pruning works in protocol version 3 as an ordinary role, and leaves the op
     if (name === 'blocks') await prune(target, { ...OPTIONS, keep: 16n, isRunning: false });
     return rows;
   };
-  const history = createHistoryQueries({ query } as never, 4);
+  const history = createHistoryQueries({ query } as never);
   const fees = await history.fees([9n]);
   assert.equal(fees.get(9n)!.get('message_send_fee'), 10_000n);
   assert.deepEqual(await history.blocks(9n, 9n, 'asc'), []);

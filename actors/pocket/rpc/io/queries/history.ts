@@ -30,8 +30,7 @@ interface BlockRow extends Omit<Serializable<BlockSummary>, 'round' | 'signers' 
   readonly commit_qc: Uint8Array | null;
 }
 
-/** @param validatorLimit maximum size of the validator set */
-export function createHistoryQueries(database: Database, validatorLimit: number) {
+export function createHistoryQueries(database: Database) {
   /**
    * The validator sets of these headers, by hex `valSetHash`. The state before a block determines its set, so a set is
    * missing if its blocks have been pruned since they were read.
@@ -42,11 +41,7 @@ export function createHistoryQueries(database: Database, validatorLimit: number)
       'validator_sets',
       (sql) => sql<{ at: bigint; addresses: string | null }[]>`
       select at, (
-        select string_agg(address, ',' order by address) from (
-          select address from actors_of('validator', greatest(at - 1, 0))
-          where paused_height < 0 and unstaking_height < 0
-          order by staked_amount desc, address limit ${validatorLimit}
-        ) members
+        select string_agg(address, ',' order by address) from validators_at(greatest(at - 1, 0)) where voting_power > 0
       ) as addresses
       from unnest(string_to_array(${[...heights.values()].join()}, ',')::bigint[]) at
       where at >= (select blocks_from from v_retention)`,

@@ -10,8 +10,8 @@ import { createHistoryQueries } from '../queries/history.ts';
 import { register } from '../register.ts';
 
 /** Paginated routes for explorers. */
-export function registerHistoryRoutes(app: FastifyInstance, { database, queries, validatorLimit }: ApiContext): void {
-  const history = createHistoryQueries(database, validatorLimit);
+export function registerHistoryRoutes(app: FastifyInstance, { database, queries }: ApiContext): void {
+  const history = createHistoryQueries(database);
 
   const transactions = async (address: string | null, request: CursorRequest) => {
     const total = await history.transactionCount(address);
