@@ -63,7 +63,7 @@ test('help names every fault and every rule set', () => {
 test('a failure is shrunk to a shorter run with the same violation, and its command reproduces it', () => {
   const broken = options('--rules', 'duplicate-signers');
   let failed: FailedRun | null = null;
-  for (let seed = 13; seed <= 72 && !failed; seed++) failed = failure(scenarioOf(broken, seed));
+  for (let seed = 5; seed <= 64 && !failed; seed++) failed = failure(scenarioOf(broken, seed));
   assert.ok(failed);
   const shortest = shrink(failed);
   assert.equal(shortest.violation.invariant, failed.violation.invariant);

@@ -6,10 +6,10 @@ import { failure } from './scenario.ts';
 
 /** The first seed to try, so that each bug is caught within seconds. These seeds move whenever the core changes. */
 const FIRST: Record<BrokenRulesName, number> = {
-  'inverted-unlock': 104,
-  'unverified-highqc': 31,
-  'duplicate-signers': 13,
-  'vote-before-persist': 157,
+  'inverted-unlock': 155,
+  'unverified-highqc': 5,
+  'duplicate-signers': 5,
+  'vote-before-persist': 9,
 };
 /** A bug must be caught within this many seeds. */
 const SEEDS = 500;

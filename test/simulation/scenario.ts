@@ -169,13 +169,13 @@ function drawMembership(random: RandomSource, faults: ReadonlySet<Fault>): Membe
   };
 }
 
-/** A run has about ten blocks, so epochs are short and the upgrade comes early. */
+/** A run has about seven blocks, so epochs are short and the upgrade comes early. */
 function drawProtocol(seed: number, faults: ReadonlySet<Fault>, version: number): Protocol {
   const random = RandomSource.of(seed, 'protocol');
   const protocol = { version, epochBlocks: BigInt(random.between(4, 7)) };
   const oldest = RULES_SINCE.governance;
   if (!faults.has('upgrade') || version <= oldest || !random.happens(UPGRADE_SHARE)) return protocol;
-  return { ...protocol, upgrade: { from: random.between(oldest, version), height: BigInt(random.between(2, 7)) } };
+  return { ...protocol, upgrade: { from: random.between(oldest, version), height: BigInt(random.between(2, 5)) } };
 }
 
 function drawWideArea(seed: number, faults: ReadonlySet<Fault>, isFlooded: boolean): WideAreaProfile | null {

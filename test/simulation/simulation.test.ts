@@ -83,6 +83,6 @@ test('validators whose core forgets its locks are stopped by their signers alone
   };
   const scenario: Omit<Scenario, 'seed'> = { nodes: [4, 10], faults: careless.shownBy };
   // Start near a seed that catches it, as in broken-rules.test.ts.
-  const seed = caught(104, 200, scenario, careless);
+  const seed = caught(155, 200, scenario, careless);
   simulate({ ...scenario, seed }, { ...careless, signer: safeSigner });
 });
