@@ -37,8 +37,9 @@ function bigints<Key extends string>(json: Record<NoInfer<Key>, string | number>
 function optionalBigints<Key extends string>(
   json: { [K in NoInfer<Key>]?: string | number | undefined },
   ...keys: Key[]
-): Partial<CamelKeys<Pick<Record<Key, bigint>, Key>>> {
-  return bigints(json as Record<Key, string | number>, ...keys.filter((key) => json[key] !== undefined));
+) {
+  const present = bigints(json as Record<Key, string | number>, ...keys.filter((key) => json[key] !== undefined));
+  return present as Partial<typeof present>;
 }
 
 /** The amount of an IBC transfer can have 256 bits. @throws NODE_ANSWER */
