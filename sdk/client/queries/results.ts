@@ -38,8 +38,8 @@ function optionalBigints<Key extends string>(
   json: { [K in NoInfer<Key>]?: string | number | undefined },
   ...keys: Key[]
 ) {
-  const present = bigints(json as Record<Key, string | number>, ...keys.filter((key) => json[key] !== undefined));
-  return present as Partial<typeof present>;
+  const converted = keys.map((key) => [key, json[key] === undefined ? undefined : toBigInt(json[key])]);
+  return pick(Object.fromEntries(converted) as Partial<Record<Key, bigint>>, ...keys);
 }
 
 /** The amount of an IBC transfer can have 256 bits. @throws NODE_ANSWER */
