@@ -13,6 +13,8 @@ const MAX_WAITING = 40_000;
 const BATCH = 2_000;
 /** The delay before a failed request to persistence is retried. */
 const RETRY_MS = 500;
+/** The time between two repriced pages. A full mempool then takes about 5 s, and a tenth of this thread's time. */
+const REPRICE_PAUSE_MS = 100;
 
 interface Submission {
   readonly transactions: ByteList;
@@ -34,6 +36,8 @@ export class Intake {
   readonly #submissions: Submission[] = [];
   #waiting = 0;
   #mustReconcile = true;
+  /** Set until the next page may be repriced. */
+  #cancelPause: (() => void) | null = null;
   #running = false;
   #stopped = false;
 
@@ -71,7 +75,7 @@ export class Intake {
     });
   }
 
-  /** Rechecks the whole mempool before admitting more. Call when events may be lost, or prices have changed. */
+  /** Rechecks the whole mempool before admitting more. Call when events may be lost. */
   reconcile(): void {
     this.#mustReconcile = true;
     this.wake();
@@ -86,6 +90,7 @@ export class Intake {
 
   stop(): void {
     this.#stopped = true;
+    this.#cancelPause?.();
   }
 
   async #run(): Promise<void> {
@@ -98,17 +103,31 @@ export class Intake {
   }
 
   #hasWork(): boolean {
-    return this.#isBehind() || this.#submissions.length > 0 || this.#gossip.hasDue;
+    return this.#isBehind() || this.#submissions.length > 0 || this.#gossip.hasDue || this.#canReprice();
+  }
+
+  #canReprice(): boolean {
+    return this.#cancelPause === null && this.#mempoolSync.hasStalePrices;
   }
 
   #isBehind(): boolean {
     return this.#mustReconcile || this.#mempoolSync.journal.hasDue;
   }
 
-  /** Processes one batch from the source with the highest priority. */
-  #step(): Promise<void> {
+  /** Processes one batch from the source with the highest priority, and one page of a change of prices. */
+  async #step(): Promise<void> {
     if (this.#isBehind()) return this.#catchUp();
-    return this.#submissions.length > 0 ? this.#takeSubmissions() : this.#gossip.admitDue(BATCH);
+    await (this.#submissions.length > 0 ? this.#takeSubmissions() : this.#gossip.admitDue(BATCH));
+    if (this.#canReprice()) await this.#reprice();
+  }
+
+  async #reprice(): Promise<void> {
+    this.#cancelPause = this.#context.clock.after(REPRICE_PAUSE_MS, () => {
+      this.#cancelPause = null;
+      this.wake();
+    });
+    // Reconciling logs a failure of persistence, waits for it, and prices everything.
+    await this.#mempoolSync.repricePage().catch(() => this.reconcile());
   }
 
   /** Retries until it succeeds, because nothing can be admitted before the tip and the journal are known. */

@@ -36,6 +36,8 @@ type Committed = MessageOf<(typeof persistenceProtocol)['emit']['committed']>;
 
 /** Transactions checked per read from persistence. */
 const RECONCILE_PAGE = 4_000;
+/** Transactions priced between two batches of admissions: about 10 ms of work. */
+const REPRICE_PAGE = 1_000;
 /** A read is repeated if a block is committed before its result is used. That is rare, even while the node syncs. */
 const MAX_READS = 8;
 /** Staged blocks whose slots are remembered until they commit. A forgotten one costs a reconciliation. */
@@ -74,6 +76,10 @@ export class MempoolSync {
   #params: Params;
   #rules: LedgerRules;
   #announcedEmpty = true;
+  /** The replay keys that the current pass of `repricePage` has yet to visit. */
+  #unpriced: HashList = new Uint8Array();
+  /** True if a price has changed since that pass began. */
+  #needsPricePass = false;
 
   constructor(context: UtilityContext, rules: LedgerRules, metrics: UtilityMetrics) {
     this.#context = context;
@@ -138,14 +144,38 @@ export class MempoolSync {
     // A vote that was in the future when it was admitted may have turned out to be true.
     this.recheck(this.mempool.falseVotesUpTo(event.height));
     this.announce();
-    return missed || (staged === undefined && this.mempool.hasSlotted) || hasPriceChanged(before, this.#rules);
+    this.#needsPricePass ||= hasPriceChanged(before, this.#rules);
+    return missed || (staged === undefined && this.mempool.hasSlotted);
   }
 
-  /** Checks the whole mempool against the tip. Used when events may have been lost, and when prices have changed. */
+  /** Checks the whole mempool against the tip. Used when events may have been lost. */
   async reconcile(): Promise<void> {
     const { height, params, stateBytes } = await this.#context.peer(persistenceProtocol).ask('params', { at: null });
     if (height >= this.#height) this.#moveTo(height, new Map(params), stateBytes);
-    await this.#check(this.mempool.store.replayKeysOf(this.mempool.page(0, this.mempool.size)));
+    await this.#check(this.#allReplayKeys());
+  }
+
+  get hasStalePrices(): boolean {
+    return this.#needsPricePass || this.#unpriced.length > 0;
+  }
+
+  /**
+   * Brings a part of the mempool up to the current prices. Anyone can move the price of growth back and forth for a fee,
+   * so admission does not wait for a whole pass. A stale cost charges nobody, because the proposer checks it again.
+   */
+  async repricePage(): Promise<void> {
+    if (this.#unpriced.length === 0) {
+      this.#unpriced = this.#allReplayKeys();
+      this.#needsPricePass = false;
+    }
+    const page = this.#unpriced.subarray(0, REPRICE_PAGE * HASH_BYTES);
+    this.#unpriced = this.#unpriced.subarray(page.length);
+    await this.#checkPage(page);
+    if (this.#unpriced.length === 0) this.#finishCheck();
+  }
+
+  #allReplayKeys(): HashList {
+    return this.mempool.store.replayKeysOf(this.mempool.page(0, this.mempool.size));
   }
 
   /** Drops, in the background, the claims, proofs and evidence among these that the tip has superseded. */
@@ -178,14 +208,22 @@ export class MempoolSync {
   }
 
   async #check(replayKeys: HashList): Promise<void> {
+    const pageBytes = RECONCILE_PAGE * HASH_BYTES;
+    for (let at = 0; at < replayKeys.length; at += pageBytes)
+      await this.#checkPage(replayKeys.subarray(at, at + pageBytes));
+    this.#finishCheck();
+  }
+
+  async #checkPage(replayKeys: HashList): Promise<void> {
     const { store } = this.mempool;
-    const count = replayKeys.length / HASH_BYTES;
-    for (let first = 0; first < count; first += RECONCILE_PAGE) {
-      const length = Math.min(RECONCILE_PAGE, count - first);
-      const entries = Array.from({ length }, (_, index) => store.find(replayKeys, first + index));
-      const batch = store.toBatch(entries.filter((entry) => entry !== ABSENT));
-      await this.withTip(batch, batch.others, { use: (tip) => this.#compare(batch, tip) });
-    }
+    const entries = Array.from({ length: replayKeys.length / HASH_BYTES }, (_, index) => store.find(replayKeys, index));
+    const batch = store.toBatch(entries.filter((entry) => entry !== ABSENT));
+    if (batch.count > 0) await this.withTip(batch, batch.others, { use: (tip) => this.#compare(batch, tip) });
+  }
+
+  /** Both steps can scan the whole mempool, so they do not follow each page. */
+  #finishCheck(): void {
+    this.#dropUnpayable();
     this.announce();
   }
 
@@ -204,7 +242,6 @@ export class MempoolSync {
       if (pricing.maxFeeError(index) !== null) aboveMaxFee.push(index);
     }
     this.#drop('max_fee', batch, aboveMaxFee);
-    this.#dropUnpayable();
   }
 
   #drop(reason: DropReason, batch: TransactionBatch, indexes: readonly number[]): void {

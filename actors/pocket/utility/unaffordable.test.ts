@@ -96,3 +96,19 @@ test('a pending transfer waits at no cost while its new account is too expensive
   await setPrice(0, (pending) => pending === balance - PRICE);
   assert.deepEqual(await node.decide(proposer), [transfer]);
 });
+
+test('a submission does not wait until the whole mempool has the new price', async () => {
+  const proposer = await database.startNode('governing', genesisWith(BALANCES[1]!));
+  const node = await database.startNode('crowded', genesisWith(BALANCES[1]!));
+  for (const amount of [1n, 2n, 3n]) {
+    await node.submit(
+      ...Array.from({ length: 1_000 }, (_, n) => send(ALICE, NEW.address, amount, `${n}`, { maxFee: FEE + PRICE })),
+    );
+  }
+  await proposer.submit(signMessage(changeOf('state_byte_price', 80, OWNER), OWNER));
+  await proposer.decide(node);
+  // A refusal is answered without waiting for the disk.
+  await node.submit(send(NEW, ALICE.address, 1n, 'unfunded'));
+  assert.ok((await node.pending()) > 0);
+  await until('the drop of all', async () => (await node.pending()) === 0);
+});
