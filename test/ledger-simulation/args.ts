@@ -6,7 +6,7 @@ import type { Range } from '../simulation/world/wide-area.ts';
 import { BROKEN_RULE_NAMES, BROKEN_RULES, type BrokenRuleName } from './broken-rules.ts';
 import { CHECKS } from './oracle/violation.ts';
 import { type Choices, type Scenario, UPGRADE_HEIGHT } from './scenario.ts';
-import { ROTATION, STRATEGIES, STRATEGY_NAMES } from './strategies.ts';
+import { STRATEGIES, STRATEGY_NAMES } from './strategies.ts';
 import { TACTIC_NAMES, TACTICS, type TacticName } from './tactics/tactics.ts';
 
 /** The parsed arguments of `npm run sim:ledger`. */
@@ -31,7 +31,7 @@ export function parseLedgerArgs(args: readonly string[]): LedgerArgs | null {
   if (values.help) return null;
   if (values.seed !== undefined && values.seeds !== undefined) throw new UsageError('give --seed or --seeds, not both');
   const rules = values.rules === undefined ? null : oneOf('--rules', values.rules, BROKEN_RULE_NAMES);
-  const seeds = values.seed ?? values.seeds ?? `1..${rules === null ? ROTATION.length : SEEDS_FOR_RULES}`;
+  const seeds = values.seed ?? values.seeds ?? `1..${rules === null ? STRATEGY_NAMES.length : SEEDS_FOR_RULES}`;
   const strategy = values.strategy ?? (rules === null ? undefined : BROKEN_RULES[rules].shownBy);
   const [protocolVersion] = range('--protocol-version', values['protocol-version'], [FIRST_VERSION, LATEST_VERSION]);
   const upgrades =
@@ -104,7 +104,7 @@ every block. A seed gives the same run on every machine.
 
   npm run sim:ledger -- [options]
 
-  --seed S, --seeds A..B   seeds to run (default: 1..${ROTATION.length}, one for each strategy; with --rules: 1..${SEEDS_FOR_RULES})
+  --seed S, --seeds A..B   seeds to run (default: 1..${STRATEGY_NAMES.length}, one for each strategy; with --rules: 1..${SEEDS_FOR_RULES})
   --strategy NAME          the network and its tactics (default: chosen by the seed, or by --rules)
   --tactics LIST           comma-separated tactics, or none (default: those of the strategy)
   --blocks N               length of each run, up to ${MAX_BLOCKS} (default: that of the strategy)

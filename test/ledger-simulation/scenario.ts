@@ -1,7 +1,7 @@
 import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { RandomSource } from '../simulation/world/random-source.ts';
 import type { BrokenRuleName } from './broken-rules.ts';
-import { ROTATION, STRATEGIES, type StrategyName } from './strategies.ts';
+import { STRATEGIES, STRATEGY_NAMES, type StrategyName } from './strategies.ts';
 import { TACTIC_NAMES, type TacticName } from './tactics/tactics.ts';
 import { SESSION_BLOCKS } from './world/genesis.ts';
 
@@ -22,12 +22,12 @@ export type Choices = { readonly [K in Exclude<keyof Scenario, 'seed'>]?: Scenar
 
 /** The first session start. Until then, a takeover of version 4 cannot get anyone slashed or fined. */
 export const UPGRADE_HEIGHT = SESSION_BLOCKS;
-/** Coprime to the length of the rotation, so that every strategy meets the upgrade. */
+/** Coprime to the number of strategies, so that every strategy meets the upgrade. */
 const UPGRADE_EVERY = 5;
 
 export function scenarioOf(seed: number, choices: Choices = {}): Scenario {
   const {
-    strategy = ROTATION.at((seed - 1) % ROTATION.length)!,
+    strategy = STRATEGY_NAMES.at((seed - 1) % STRATEGY_NAMES.length)!,
     protocolVersion = LATEST_VERSION,
     rules = null,
   } = choices;

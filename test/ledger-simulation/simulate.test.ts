@@ -6,7 +6,7 @@ import { formatFailure } from './report.ts';
 import { scenarioOf, UPGRADE_HEIGHT } from './scenario.ts';
 import { shrink } from './shrink.ts';
 import { simulate } from './simulate.ts';
-import { ROTATION } from './strategies.ts';
+import { STRATEGY_NAMES } from './strategies.ts';
 import { OUTAGE_HEIGHT } from './tactics/honest.ts';
 import { assertSafe } from './testing.ts';
 
@@ -29,7 +29,7 @@ test('a failure shrinks to the tactic that causes it, and its command reproduces
 });
 
 test('the beginning of every strategy is safe', () => {
-  for (const strategy of ROTATION) assertSafe(scenarioOf(1, { strategy, blocks: 25 }));
+  for (const strategy of STRATEGY_NAMES) assertSafe(scenarioOf(1, { strategy, blocks: 25 }));
 });
 
 test('a chain upgrades under random messages', () => {

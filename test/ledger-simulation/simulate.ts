@@ -28,7 +28,8 @@ export function simulate(scenario: Scenario, watch?: (produced: Produced, world:
     const tactics = scenario.tactics.map((name) => TACTICS[name][0](world, RandomSource.of(scenario.seed, name)));
     const producer = new Producer(world, tactics);
     const oracle = new Oracle(world);
-    for (let height = 1; height <= scenario.blocks; height++) {
+    while (world.chain.height <= scenario.blocks) {
+      const height = Number(world.chain.height);
       try {
         const produced = producer.next();
         watch?.(produced, world);

@@ -105,7 +105,7 @@ const TABLE = {
     blocks: 180,
   },
   'outlast-cover': {
-    summary: "two offenders wait for the end of a slash's cover; slow, so no seed chooses it",
+    summary: "two offenders wait for the end of a slash's cover",
     network: () => ({ ...tinyNetwork(), params: { ...LONG_EPOCHS, double_sign_burn_percentage: '5' } }),
     tactics: ['outlast-cover'],
     blocks: 100_010,
@@ -114,6 +114,5 @@ const TABLE = {
 
 export type StrategyName = keyof typeof TABLE;
 export const STRATEGIES: Readonly<Record<StrategyName, Strategy>> = TABLE;
+/** Seeds take them in turn, from seed 1. */
 export const STRATEGY_NAMES = Object.keys(TABLE) as StrategyName[];
-/** Seeds take these in turn, from seed 1. */
-export const ROTATION = STRATEGY_NAMES.filter((name) => name !== 'outlast-cover');

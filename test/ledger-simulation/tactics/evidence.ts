@@ -53,5 +53,8 @@ export function outlastCover(world: World): Tactic {
     const isDue = age === 0n || (age > COVER_BLOCKS - 3n && age < COVER_BLOCKS + 5n);
     return isDue ? [raiseOf(world, key), doubleSignOf(key, chain.height)] : [];
   };
-  return { submit: () => offenders.flatMap(messagesOf).map((message) => world.sign(message)) };
+  return {
+    idleUntil: () => (chain.height > slashHeight + 20n ? slashHeight + COVER_BLOCKS - 10n : chain.height),
+    submit: () => offenders.flatMap(messagesOf).map((message) => world.sign(message)),
+  };
 }

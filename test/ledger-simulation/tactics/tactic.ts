@@ -6,6 +6,8 @@ import type { World } from '../world/world.ts';
 
 /** One behaviour of the adversary or of honest participants. Its methods are called in this order for each block. */
 export interface Tactic {
+  /** The next height at which it does anything. The blocks in which all tactics are idle can be skipped. */
+  idleUntil?(): bigint;
   /** Transactions for the mempool. */
   submit?(): PreparedTransaction[];
   /**

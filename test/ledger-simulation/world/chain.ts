@@ -1,3 +1,4 @@
+import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { paramsAfter } from '../../../actors/pocket/chain/governance/activation.ts';
@@ -176,6 +177,12 @@ export class Chain {
     this.validators = validators;
     this.beacon = nextBeacon(this.beacon, proposer);
     this.height++;
+    this.rules = this.#nextRules();
+  }
+
+  /** Skips empty blocks, in which no validator changes, up to this height or the epoch's last. */
+  skipTo(height: bigint): void {
+    this.height = min(height, this.validators.epoch?.lastHeight ?? height);
     this.rules = this.#nextRules();
   }
 

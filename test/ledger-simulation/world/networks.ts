@@ -122,7 +122,7 @@ export function founderNetwork(): Network {
   return { seats: [...seats(1, 'mortal', MINIMUM_STAKE), ...seats(3, 'spare', 0n)] };
 }
 
-/** The smallest network with two offenders, for very long runs. */
+/** The smallest network with two offenders. */
 export function tinyNetwork(): Network {
   return { seats: [...seats(1, 'steady', LARGE_STAKE), ...seats(2, 'hostile', LARGE_STAKE / 10n)] };
 }

@@ -1,3 +1,4 @@
+import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
 import { upgradeOf } from '../../../actors/pocket/utility/testing/fixtures.ts';
 import { isHonestAndRunning } from '../oracle/facts.ts';
@@ -58,7 +59,14 @@ export class Producer {
       refused: draft.transactions.flatMap((one) => (block.transactions.includes(one) ? [] : one.transaction.message)),
       leaderWith: (set) => chain.leader(withSet(election, set), height, 0),
     };
+    this.#skipIdleBlocks();
     return { round, block, observation };
+  }
+
+  #skipIdleBlocks(): void {
+    const { chain } = this.#world;
+    const heights = this.#tactics.map((tactic) => tactic.idleUntil?.() ?? chain.height);
+    if (heights.length > 0 && heights.every((height) => height > chain.height)) chain.skipTo(heights.reduce(min));
   }
 
   #decidingRound(leaders: readonly string[]): number {
