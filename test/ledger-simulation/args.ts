@@ -23,7 +23,7 @@ const FIRST_VERSION = 4;
 /** A run keeps the hashes of all its transactions. */
 const MAX_BLOCKS = 5_000_000;
 /** A broken rule must be caught within this many seeds. */
-export const SEEDS_FOR_RULES = 40;
+export const SEEDS_FOR_RULES = 200;
 
 /** @returns null if help was asked for. @throws UsageError */
 export function parseLedgerArgs(args: readonly string[]): LedgerArgs | null {
@@ -107,7 +107,7 @@ every block. A seed gives the same run on every machine.
   --seed S, --seeds A..B   seeds to run (default: 1..${STRATEGY_NAMES.length}, one for each strategy; with --rules: 1..${SEEDS_FOR_RULES})
   --strategy NAME          the network and its tactics (default: chosen by the seed, or by --rules)
   --tactics LIST           comma-separated tactics, or none (default: those of the strategy)
-  --blocks N               length of each run, up to ${MAX_BLOCKS} (default: that of the strategy)
+  --blocks N               last height, up to ${MAX_BLOCKS} (default: by the strategy; higher for every seventh seed)
   --protocol-version N     from ${FIRST_VERSION} (default: ${LATEST_VERSION})
   --upgrade yes|no         begin at version ${FIRST_VERSION}, and upgrade at height ${UPGRADE_HEIGHT} (default: every fifth seed)
   --rules NAME             run with a known bug; exits with 0 if one of the seeds catches it

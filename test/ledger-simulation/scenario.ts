@@ -24,6 +24,8 @@ export type Choices = { readonly [K in Exclude<keyof Scenario, 'seed'>]?: Scenar
 export const UPGRADE_HEIGHT = SESSION_BLOCKS;
 /** Coprime to the number of strategies, so that every strategy meets the upgrade. */
 const UPGRADE_EVERY = 5;
+/** Coprime to both, for the same reason. */
+const LONG_EVERY = 7;
 
 export function scenarioOf(seed: number, choices: Choices = {}): Scenario {
   const {
@@ -39,7 +41,7 @@ export function scenarioOf(seed: number, choices: Choices = {}): Scenario {
     seed,
     strategy,
     tactics: TACTIC_NAMES.filter((name) => chosen.includes(name)),
-    blocks: choices.blocks ?? blocks + (upgrades ? Number(UPGRADE_HEIGHT) : 0),
+    blocks: choices.blocks ?? blocks[seed % LONG_EVERY === 0 ? 1 : 0] + (upgrades ? Number(UPGRADE_HEIGHT) : 0),
     protocolVersion,
     upgrades,
     rules,

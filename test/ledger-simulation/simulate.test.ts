@@ -42,12 +42,15 @@ test('a chain upgrades under random messages', () => {
 
 test('a dead validator costs no timeout after 30 blocks, and is slashed at its 500th miss', () => {
   const [timeouts, slashes]: [bigint[], bigint[]] = [[], []];
-  assertSafe(scenarioOf(1, { strategy: 'dead-validator', tactics: ['outage'] }), ({ round, observation }, world) => {
-    const { hex } = world.keys.mortal[0]!;
-    const miss = observation.height - OUTAGE_HEIGHT + 1n;
-    if (round > 0) timeouts.push(miss);
-    if (world.stakeOf(hex) < observation.before.validators.get(hex)!.stake) slashes.push(miss);
-  });
+  assertSafe(
+    scenarioOf(1, { strategy: 'dead-validator', tactics: ['outage'], blocks: 520 }),
+    ({ round, observation }, world) => {
+      const { hex } = world.keys.mortal[0]!;
+      const miss = observation.height - OUTAGE_HEIGHT + 1n;
+      if (round > 0) timeouts.push(miss);
+      if (world.stakeOf(hex) < observation.before.validators.get(hex)!.stake) slashes.push(miss);
+    },
+  );
   assert.ok(timeouts.at(-1)! <= 30n, `timeouts at misses ${timeouts}`);
   assert.deepEqual(slashes, [500n]);
 });

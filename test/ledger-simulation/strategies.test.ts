@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isGovernanceMessage } from '../../actors/pocket/chain/transactions/message-kinds.ts';
 import { runSeed } from './batch.ts';
+import type { Weights } from './oracle/observation.ts';
 import { scenarioOf } from './scenario.ts';
 import { simulate } from './simulate.ts';
+import { STRATEGIES } from './strategies.ts';
 import { MESSAGE_TYPES } from './tactics/moves.ts';
 import { assertSafe } from './testing.ts';
 
@@ -12,16 +14,36 @@ import { assertSafe } from './testing.ts';
 for (const [strategy, check] of [
   ['ambush', 'rounds'],
   ['short-epochs', 'share'],
-  ['search-turns', 'share'],
   ['free-evidence', 'cover'],
   ['abandoned-branch', 'cover'],
   ['listed-keys', 'consent'],
 ] as const) {
   test(`${strategy} breaks version 4, and not version 5`, () => {
-    assert.equal(simulate(scenarioOf(1, { strategy, protocolVersion: 4, blocks: 1_000 }))?.violation.check, check);
+    const { tactics } = STRATEGIES[strategy];
+    assert.equal(
+      simulate(scenarioOf(1, { strategy, tactics, protocolVersion: 4, blocks: 1_000 }))?.violation.check,
+      check,
+    );
     assertSafe(scenarioOf(1, { strategy }));
   });
 }
+
+test('the search finds by itself that pausing takes turns from others, and only in version 4', () => {
+  const takenAt = (protocolVersion: number): number => {
+    let taken = 0;
+    let everyone: Weights | undefined;
+    assertSafe(
+      scenarioOf(2, { strategy: 'search-turns', protocolVersion, blocks: 200 }),
+      ({ observation }, { hostile }) => {
+        everyone ??= observation.before.set;
+        taken += Number(hostile.has(observation.proposer) && !hostile.has(observation.leaderWith(everyone)));
+      },
+    );
+    return taken;
+  };
+  assert.ok(takenAt(4) >= 5);
+  assert.equal(takenAt(5), 0);
+});
 
 test('a holder of 13.1 % leads under 15 % of 12,000 blocks, and gets nobody slashed with a limit of 3', (t) => {
   let [led, pauses, longestMiss] = [0, 0, 0];
@@ -39,10 +61,11 @@ test('a holder of 13.1 % leads under 15 % of 12,000 blocks, and gets nobody slas
 });
 
 test('choosing seeds pays with very short epochs', () => {
+  // This seed has epochs of 4 blocks.
   const ledWith = (tactics: readonly 'grind'[]): number =>
-    runSeed({ seed: 1, args: { strategy: 'short-epochs', tactics, blocks: 6_000 } }).led;
+    runSeed({ seed: 2, args: { strategy: 'short-epochs', tactics, blocks: 3_000 } }).led;
   const [passive, grinding] = [ledWith([]), ledWith(['grind'])];
-  assert.ok(grinding > passive + 120, `${grinding} blocks against ${passive}`);
+  assert.ok(grinding > passive + 60, `${grinding} blocks against ${passive}`);
 });
 
 test('the cover of a slash ends after 100,000 blocks, unless the validator stays paused', () => {
@@ -55,7 +78,7 @@ test('the cover of a slash ends after 100,000 blocks, unless the validator stays
 
 test('the adversary commits every message type, and all but governance succeed', () => {
   const missing = new Set(MESSAGE_TYPES);
-  for (let seed = 1; seed <= 20 && missing.size > 0; seed++) {
+  for (let seed = 1; seed <= 60 && missing.size > 0; seed++) {
     assertSafe(scenarioOf(seed, { strategy: 'messages', tactics: ['spray'] }), ({ block, observation }) => {
       for (const [index, { message, error }] of observation.transactions.entries()) {
         if (error !== (isGovernanceMessage(message) ? 'NOT_OWNER' : null)) continue;

@@ -19,7 +19,7 @@ export interface Strategy {
   readonly tactics: readonly TacticName[];
   /** The seed adds each of these with a probability of one half. */
   readonly extras?: readonly TacticName[];
-  readonly blocks: number;
+  readonly blocks: readonly [usual: number, long: number];
 }
 
 const LONG_EPOCHS = { validator_epoch_blocks: '1200', validator_maximum_missed_blocks: '3' };
@@ -30,85 +30,85 @@ const TABLE = {
     summary: '13.1 % of the stake, in 129 validators among 50 honest ones, tries to keep every turn',
     network: (random) => ({ ...interleavedNetwork(random), params: LONG_EPOCHS }),
     tactics: ['grind', 'omit-votes', 'censor', 'steer'],
-    blocks: 150,
+    blocks: [60, 300],
   },
   ambush: {
     summary: '33 % places its validators to lead 32 rounds of one height',
     network: ambushNetwork,
     tactics: ['withhold'],
-    blocks: 200,
+    blocks: [100, 200],
   },
   siege: {
     summary: '33 % omits votes, censors proofs and chooses seeds, with epochs of 1,200 blocks',
     network: (random) => ({ ...contestedNetwork(random), params: LONG_EPOCHS }),
     tactics: ['relays', 'grind', 'omit-votes', 'censor'],
-    blocks: 1_300,
+    blocks: [150, 1_300],
   },
   'short-epochs': {
     summary: '33 % pauses, omits votes and chooses seeds across many epochs',
     network: contestedNetwork,
     tactics: ['grind', 'omit-votes', 'steer'],
     extras: ['abstain', 'govern'],
-    blocks: 400,
+    blocks: [150, 600],
   },
   'free-evidence': {
     summary: 'slashed validators try to fill blocks with evidence, and to raise a covered stake',
     network: openNetwork,
     tactics: ['double-sign'],
     extras: ['govern', 'reorder'],
-    blocks: 120,
+    blocks: [60, 200],
   },
   'abandoned-branch': {
     summary: 'the checkpoints of a longer branch are reported against all four validators',
     network: () => ({ ...quartet('steady'), hasIbc: true }),
     tactics: ['abandoned-branch'],
-    blocks: 80,
+    blocks: [50, 100],
   },
   'listed-keys': {
     summary: 'a stranger stakes keys of an allow list',
     network: listedNetwork,
     tactics: ['churn', 'govern', 'steal-keys'],
     extras: ['spray', 'omit-votes'],
-    blocks: 250,
+    blocks: [130, 400],
   },
   'dead-validator': {
     summary: 'one of four validators stops',
     network: () => ({ ...quartet('mortal'), params: { validator_maximum_missed_blocks: '3' } }),
     tactics: ['outage'],
     extras: ['govern'],
-    blocks: 530,
+    blocks: [70, 530],
   },
   'dead-founder': {
     summary: 'the only validator with turns stops after three have joined it',
     network: founderNetwork,
     tactics: ['newcomers', 'outage'],
-    blocks: 100,
+    blocks: [60, 200],
   },
   messages: {
     summary: 'random messages of every type, on a network in everyday use',
     network: openNetwork,
     tactics: [...EVERYDAY, 'spray', 'reorder'],
     extras: ['outage', 'withhold', 'abstain', 'omit-votes', 'censor', 'steer'],
-    blocks: 550,
+    blocks: [200, 600],
   },
   'search-turns': {
     summary: '33 % searches for turns',
     network: contestedNetwork,
     tactics: ['search-turns'],
-    blocks: 120,
+    blocks: [50, 200],
   },
   'search-gains': {
     summary: 'a search for stake, income and harm, on a network in everyday use',
     network: openNetwork,
     tactics: [...EVERYDAY, 'search-harm'],
     extras: ['search-stake', 'search-income'],
-    blocks: 180,
+    blocks: [70, 200],
   },
   'outlast-cover': {
     summary: "two offenders wait for the end of a slash's cover",
     network: () => ({ ...tinyNetwork(), params: { ...LONG_EPOCHS, double_sign_burn_percentage: '5' } }),
     tactics: ['outlast-cover'],
-    blocks: 100_010,
+    blocks: [100_010, 100_010],
   },
 } satisfies Record<string, Strategy>;
 

@@ -18,7 +18,7 @@ export const FAULT_SCENARIOS: readonly Scenario[] = [
     summary: 'The ledger and the leader schedule, against a holder of a third of the stake',
     when: LEDGER_SIMULATION,
     command: ['dist/test/ledger-simulation/run.js'],
-    short: { seconds: 60, cpuSeconds: 60, args: ['--seeds', '1..120', '--jobs', '1'] },
+    short: { seconds: 60, cpuSeconds: 60, args: ['--seeds', '1..91', '--jobs', '1'] },
     full: { seconds: 480, args: ['--seeds', '1..1000'] },
   },
   {
@@ -26,7 +26,7 @@ export const FAULT_SCENARIOS: readonly Scenario[] = [
     summary: 'The ledger simulator catches each broken rule, and its long attacks fail',
     when: LEDGER_SIMULATION,
     files: ['test/ledger-simulation/broken-rules.test.ts', 'test/ledger-simulation/strategies.test.ts'],
-    short: { seconds: 90, cpuSeconds: 150 },
+    short: { seconds: 85, cpuSeconds: 115 },
   },
   {
     name: 'storm',

@@ -78,10 +78,10 @@ export function govern(world: World, random: RandomSource): Tactic {
   });
 }
 
-/** Small honest validators join, raise, pause and leave. */
+/** Two small honest validators join, raise, pause and leave. Other spare keys stay unstaked. */
 export function churn(world: World, random: RandomSource): Tactic {
   return sometimes(world, random, world.keys.spare.length > 0 ? 0.08 : 0, () => {
-    const key = random.pick(world.keys.spare);
+    const key = random.pick(world.keys.spare.slice(0, 2));
     const stake = world.stakeOf(key.hex);
     if (stake > 0n) {
       const verb = random.pick(['Pause', 'Unpause', 'Unpause', 'Unstake'] as const);

@@ -22,7 +22,9 @@ export function stealKeys(world: World, random: RandomSource): Tactic {
   return {
     submit() {
       if (chain.params.get('validator_allow_list') === '' || world.awaitsUpgrade || !random.happens(0.2)) return [];
-      const [key, signer] = [random.pick(keys.spare), random.pick([HOLDER.address, group])];
+      const key = keys.spare.find(({ hex }) => !chain.actors.has(hex));
+      if (key === undefined) return [];
+      const signer = random.pick([HOLDER.address, group]);
       const proof = chain.height > 1n && random.happens(0.7) && { keyProof: staleProof(key, signer) };
       const stake = { ...stakeOf(key, MINIMUM_STAKE), output: signer, signer, ...proof };
       return [world.sign(signer === group ? propose(HOLDER, stake) : stake)];

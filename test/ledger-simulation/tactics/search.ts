@@ -1,5 +1,5 @@
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { isActive } from '../../../actors/pocket/chain/state/actor.ts';
+import { isActive, NO_HEIGHT } from '../../../actors/pocket/chain/state/actor.ts';
 import type { RandomSource } from '../../simulation/world/random-source.ts';
 import { sum } from '../oracle/facts.ts';
 import type { Draft, Executed } from '../world/chain.ts';
@@ -11,17 +11,20 @@ import { appended, type Tactic } from './tactic.ts';
 /** The variants tried for each block. A turn is worth more, because it gives another search. */
 const TRIES = 5;
 const TRIES_FOR_TURNS = 16;
-/** How many of the latest successful mutations are remembered, and how often one of them is tried again. */
-const MEMORY = 32;
-const REUSE = 0.7;
+/** The heights in which it looks for its next turn. */
+const HORIZON = 8;
+/** A mutation gets a ticket when it first changes a score, and one more each time it pays, up to this many. */
+const MAX_TICKETS = 8;
+/** The fraction of tries that draw a ticket. The others explore. */
+const REUSE = 0.6;
 
 /** Rates a block by the state after it. Higher is better for the adversary. */
 type Goal = (block: Executed, world: World) => number;
 
 const GOALS = {
-  turns: (block, world) => Number(world.hasTurn(electionOf(block.validators), world.chain.height + 1n)),
-  stake: ({ validators: { active } }, { keys }) =>
-    Number(sum(keys.hostile.map(({ hex }) => active.byAddress(hex)?.power ?? 0n))) / Number(active.totalPower),
+  // Later turns need stake too. Without the other terms, the search spends a validator on each turn.
+  turns: (block, world) => turnProximity(block, world) + voteShare(block, world) - spentValidators(block, world),
+  stake: voteShare,
   income: (block, world) => gainOf(block, world, (address) => world.hostile.has(address)),
   harm: (block, world) => {
     const honest = block.validators.actors.filter(({ address }) => !world.hostile.has(toHex(address)));
@@ -29,6 +32,24 @@ const GOALS = {
     return -Number(health) - gainOf(block, world, (address) => !world.hostile.has(address));
   },
 } satisfies Record<string, Goal>;
+
+/** 1 if the adversary has the next turn, and 1 / HORIZON less for each height that it must wait. */
+function turnProximity({ validators }: Executed, world: World): number {
+  let wait = 0;
+  while (wait < HORIZON && !world.hasTurn(electionOf(validators), world.chain.height + BigInt(wait + 1))) wait++;
+  return 1 - wait / HORIZON;
+}
+
+function voteShare({ validators: { active } }: Executed, { keys }: World): number {
+  return Number(sum(keys.hostile.map(({ hex }) => active.byAddress(hex)?.power ?? 0n))) / Number(active.totalPower);
+}
+
+/** The adversary's validators that the block unstakes or slashes. */
+function spentValidators({ changes }: Executed, world: World): number {
+  const own = changes.actors.filter(({ address }) => world.hostile.has(toHex(address)));
+  return own.filter((one) => one.unstakingHeight !== NO_HEIGHT || one.stakedAmount < world.stakeOf(toHex(one.address)))
+    .length;
+}
 
 function gainOf({ changes }: Executed, { chain }: World, counts: (address: string) => boolean): number {
   const rows = changes.accounts.filter(({ address }) => counts(toHex(address)));
@@ -45,9 +66,9 @@ type Mutation = MessageType | 'drop' | 'shuffle' | 'omit';
 export function search(goal: keyof typeof GOALS): (world: World, random: RandomSource) => Tactic {
   return (world, random) => {
     const move = mover(world, random);
-    let paid: Mutation[] = [];
+    const tickets: Mutation[] = [];
     const choose = (): Mutation => {
-      if (paid.length > 0 && random.happens(REUSE)) return random.pick(paid);
+      if (tickets.length > 0 && random.happens(REUSE)) return random.pick(tickets);
       return random.pick<Mutation>(random.happens(0.2) ? ['drop', 'shuffle', 'omit'] : MESSAGE_TYPES);
     };
     const mutate = (draft: Draft, mutation: Mutation): Draft => {
@@ -62,13 +83,14 @@ export function search(goal: keyof typeof GOALS): (world: World, random: RandomS
     return {
       propose(first) {
         let best = { draft: first, score: rate(first) };
-        for (let tried = 0; goal === 'turns' ? best.score < 1 && tried < TRIES_FOR_TURNS : tried < TRIES; tried++) {
-          const mutations = Array.from({ length: random.between(1, 4) }, choose);
-          const draft = mutations.reduce(mutate, best.draft);
+        for (let tried = 0; tried < (goal === 'turns' ? TRIES_FOR_TURNS : TRIES); tried++) {
+          // One kind at a time, so that only what pays gets the credit.
+          const mutation = choose();
+          const draft = Array.from({ length: random.between(1, 6) }, () => mutation).reduce(mutate, best.draft);
           const score = rate(draft);
-          if (score <= best.score) continue;
-          best = { draft, score };
-          paid = [...paid, ...mutations].slice(-MEMORY);
+          const held = tickets.filter((one) => one === mutation).length;
+          if (score !== best.score && held < (score > best.score ? MAX_TICKETS : 1)) tickets.push(mutation);
+          if (score > best.score) best = { draft, score };
         }
         return best.draft;
       },

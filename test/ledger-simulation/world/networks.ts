@@ -71,7 +71,7 @@ export function openNetwork(random: RandomSource): Network {
   return { seats: infiltrate(others, random.between(1, 10), random.pick([40, 90, 100]), random), ...feature };
 }
 
-/** The adversary has 33 %, in more validators than the others have. */
+/** The adversary has 33 %, in ten validators. */
 export function contestedNetwork(random: RandomSource): Network {
   return { seats: infiltrate(steadySeats(random.between(4, 9), random), 10, 100, random) };
 }
