@@ -198,16 +198,13 @@ for (const election of ELECTIONS) {
 }
 
 test('COMMIT votes reach the leader after an upgrade from version 3, whose tips do not show who is absent', () => {
-  for (const index of [0, 1, 2, 3]) {
-    const world = network(modelKeys(4), 'round_robin', { upgrade: { from: 3, height: 33n } });
-    const running = world.nodes.toSpliced(index, 1);
-    const chain = startUnderLoad(running);
-    extend(world, chain, 33);
-    world.run(100);
-    const { commitVotes } = running.find(({ state }) => state!.view.leads)!.state!;
-    assert.deepEqual(
-      [...commitVotes.values()].map(({ height }) => height),
-      [33n, 33n, 33n],
-    );
-  }
+  const keys = modelKeys(8, { powerOf: (index) => (index === 0 ? 3n : 1n) });
+  const world = network(keys, 'round_robin', { upgrade: { from: 3, height: 34n } });
+  const running = world.nodes.filter(({ index }) => keys.all[index]!.power === 1n);
+  extend(world, startUnderLoad(running), 34);
+  world.run(150);
+  const { commitVotes, leaders, height: next } = running.find(({ state }) => state!.view.leads)!.state!;
+  assert.equal([...commitVotes.values()].filter((vote) => vote.height === next - 1n).length, running.length);
+  const expected = drawLeader(leaders.current.draws!, new Set(), next, 0);
+  assert.equal(expected.power, 3n, 'the dead validator must be drawn after the upgrade: choose another height');
 });
