@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { prepareNetwork } from '../../local-network/setup/network.ts';
 import type { DelayedLink } from './link.ts';
 import type { Member } from './member.ts';
@@ -7,8 +9,10 @@ import type { Network } from './network.ts';
 const ROLES = ['validator-a', 'validator-b', 'validator-c', 'hidden', 'sentry-a', 'sentry-b', 'bridge', 'entry'];
 /** The role that an earlier release has, if there is one. */
 const RELEASED_ROLE = 'validator-b';
-/** The latest one that release 0.5.0 implements. */
-const RELEASED_PROTOCOL_VERSION = 3;
+/** The latest version that release 0.5.0 implements. */
+const RELEASED_GENESIS = { protocol_version: 3 };
+/** A newcomer has its first turns after one to two epochs. */
+const GENESIS = { params: { validator_epoch_blocks: '4' } };
 
 /** One set of nodes that is a complete network. */
 export interface Generation {
@@ -35,8 +39,9 @@ export function publicNodesOf({ validators, sentries }: Generation): Member[] {
 /** Creates the local network. @param released the `potoroo` script of an earlier release */
 export async function createFounders(network: Network, released: string | undefined): Promise<Generation> {
   const options = { validators: 4, sentries: true, fullNodes: 2, relays: false, databaseUrl: undefined };
-  const protocolVersion = released === undefined ? undefined : RELEASED_PROTOCOL_VERSION;
-  const { nodes } = await prepareNetwork(network.layout, { ...options, protocolVersion });
+  const genesis = join(network.layout.directory, 'entries.json');
+  writeFileSync(genesis, JSON.stringify(released === undefined ? GENESIS : RELEASED_GENESIS));
+  const { nodes } = await prepareNetwork(network.layout, { ...options, genesis });
   const founders = await assemble(network, (role, index) =>
     network.adopt(`${role}-1`, nodes[index]!.ports, role === RELEASED_ROLE ? released : undefined),
   );

@@ -5,7 +5,7 @@ import type { Network } from './network.ts';
 import type { Transactions } from './transactions.ts';
 import { awaitProposal, readMisses } from './votes.ts';
 
-/** By default the chain pauses and slashes a validator that misses five blocks in a row. */
+/** Before protocol version 5, the chain by default slashes a validator that misses five blocks in a row. */
 const MAX_MISSED_IN_A_ROW = 4;
 
 /** Kills a sentry with SIGKILL, and checks that its validator keeps signing and proposing. */
@@ -23,7 +23,7 @@ export async function killSentry(network: Network, generation: Generation, sentr
   const timeline = misses.map((isMissed) => (isMissed ? 'x' : '.')).join('');
   console.log(`       blocks that ${hidden.name} signed (.) and missed (x): ${timeline}`);
   assert.ok(misses.length > MAX_MISSED_IN_A_ROW, 'too few blocks were read');
-  assert.ok(!timeline.includes('x'.repeat(MAX_MISSED_IN_A_ROW + 1)), `${hidden.name} would have been slashed`);
+  assert.ok(!timeline.includes('x'.repeat(MAX_MISSED_IN_A_ROW + 1)), `${hidden.name} missed too many blocks in a row`);
   assert.ok(2 * misses.filter(Boolean).length <= misses.length, `${hidden.name} missed most blocks`);
 }
 

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -23,6 +24,7 @@ import {
   readSupplies,
   type SettledTransfer,
 } from './audit.ts';
+import { changePower, SHORT_EPOCHS } from './epochs.ts';
 import { KILLS_PER_ROUND, planGrants, planKills, planTransfers } from './plan.ts';
 import { countRelayed, createRelayers } from './relayers.ts';
 import { interruptAndResume } from './resume.ts';
@@ -37,6 +39,7 @@ const KILL_PAUSE_MS = 3_000;
 /** A run of this many transfers has a whole round of kills, and every case must occur in it. */
 const THOROUGH_TRANSFERS = 200;
 const SHORT_RUN_KILLS = 3;
+const GRANT_EPOCHS = 3;
 
 const { values: flags } = parseArgs({
   options: {
@@ -93,6 +96,21 @@ async function settle(networks: NetworkPair, users: UsersBySide): Promise<void> 
   }
 }
 
+/** The powers of both networks change while each part of the grants is in flight. */
+async function grantVouchers(networks: NetworkPair, users: UsersBySide): Promise<SentTransfer[]> {
+  const sent: SentTransfer[] = [];
+  for (let part = 0; part < GRANT_EPOCHS; part++) {
+    const grants = planGrants().filter((_, index) => index % GRANT_EPOCHS === part);
+    await Promise.all([
+      ...grants.map(async (grant) => sent.push(await send(users, grant))),
+      ...SIDES.map((side) => changePower(networks[side].status)),
+    ]);
+  }
+  // Twice, because the second pass waits for the blocks in which the vouchers arrived.
+  for (let pass = 0; pass < 2; pass++) await settle(networks, users);
+  return sent;
+}
+
 /** A run in which some case never occurred has not tested it. */
 function reportOutcomes(transfers: readonly SettledTransfer[]): void {
   const rows: Record<string, Record<string, number>> = {};
@@ -122,12 +140,9 @@ async function auditNodes(networks: NetworkPair): Promise<void> {
 async function runTransfers(networks: NetworkPair, users: UsersBySide, relayers: readonly LocalNode[]): Promise<void> {
   const initial = await readBalances(users);
   const supplies = await readSupplies(users);
-  const grants = await step('give every user vouchers', async () => {
-    const sent = await Promise.all(planGrants().map((grant) => send(users, grant)));
-    // Twice, because the second pass waits for the blocks in which the vouchers arrived.
-    for (let pass = 0; pass < 2; pass++) await settle(networks, users);
-    return sent;
-  });
+  const grants = await step('give every user vouchers, in three epochs with different powers', () =>
+    grantVouchers(networks, users),
+  );
   const processes = new Map<string, LocalNode>(relayers.map((relayer, i) => [`relayer ${i + 1}`, relayer]));
   for (const side of SIDES) {
     for (let n = 1; n <= validators; n++) processes.set(`${side}${n}`, networks[side].member(n).node);
@@ -175,8 +190,10 @@ async function run(layout: IbcLocalnetLayout, networks: NetworkPair): Promise<vo
 console.log(`To repeat this run, use the same arguments with --seed ${seed}.`);
 await runScenario('ibc-transfers', async ({ directory }) => {
   const layout = ibcLocalnetLayout(directory);
+  const genesis = join(directory, 'entries.json');
+  writeFileSync(genesis, JSON.stringify(SHORT_EPOCHS));
   await step('transfers under kills', () =>
-    withNetworkPair(layout, { validators, databaseUrl: undefined }, host, (networks) => run(layout, networks)),
+    withNetworkPair(layout, { validators, databaseUrl: undefined, genesis }, host, (networks) => run(layout, networks)),
   );
   await step('turn IBC on in a running network', () => activateAsDocumented(join(directory, 'activation')));
   if (isThorough)
