@@ -54,7 +54,7 @@ export function planJobs(table: readonly Scenario[], options: Options, history: 
     const { name, short, full = short, prepare = [] } = scenario;
     const size = options.full ? full : short;
     const args = options.args ?? size.args ?? [];
-    const releases = args.filter((arg) => typeof arg !== 'string');
+    const releases = [...new Set(args.filter((arg) => typeof arg !== 'string'))];
     return {
       name,
       command: [...commandOf(scenario), ...args.map((arg) => (typeof arg === 'string' ? arg : checkoutOf(arg)))],

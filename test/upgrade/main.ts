@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { parseArgs } from 'node:util';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { protocolVersion } from '../../actors/pocket/chain/governance/protocol-state.ts';
 import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
@@ -14,11 +15,12 @@ import type { NodeConfigInput } from '../../config/schema.ts';
 import { localnetLayout, readStatus } from '../../local-network/files.ts';
 import { homeLayout } from '../../runtime/files/home-layout.ts';
 import type * as Sdk from '../../sdk/client.ts';
-import { BIN, outputOf, potorooWithin } from '../support/command.ts';
+import { BIN, outputOf, potorooWithin, retryUntil } from '../support/command.ts';
 import { editConfig } from '../support/edit-config.ts';
 import { postJson } from '../support/http.ts';
 import { LocalNetwork } from '../support/networks/local-network.ts';
 import { ROOT } from '../support/pages.ts';
+import { ReleasedValidator } from './released-validator.ts';
 
 /** Takes a network that an earlier release wrote through every kind of upgrade. See README.md. */
 
@@ -26,12 +28,22 @@ const UPGRADE_HEIGHT = 50;
 const UNKNOWN_VERSION = 99;
 /** The result code of a replayed transaction. */
 const TX_COMMITTED = 95;
+/** As much as each of the four validators has. */
+const STAKE_UPOKT = 15_000_000_000n;
+/** For up to four switches and the restart of a node, on a busy machine. */
+const CHANGES_LIMIT_MS = 300_000;
 const COMMAND_LIMIT_MS = 120_000;
 
-const [released] = process.argv.slice(2);
-if (released === undefined)
-  throw new Error('usage: npm run test:e2e -- upgrade -- <built checkout of an earlier release>');
-const checkout = resolve(process.env.INIT_CWD ?? '.', released);
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { peer: { type: 'string' }, client: { type: 'string', multiple: true, default: [] } },
+});
+if (positionals.length !== 1)
+  throw new Error('usage: npm run test:e2e -- upgrade -- CHECKOUT [--peer CHECKOUT] [--client CHECKOUT]...');
+const locate = (path: string): string => resolve(process.env.INIT_CWD ?? '.', path);
+const checkout = locate(positionals[0]!);
+/** The checkouts whose `potoroo/client` is used. */
+const clients = values.client.length > 0 ? values.client.map(locate) : [ROOT];
 const scratch = mkdtempSync(join(tmpdir(), 'potoroo-upgrade-'));
 const directory = join(scratch, 'net');
 const follower = join(scratch, 'follower');
@@ -73,11 +85,15 @@ async function writeOlderChain(): Promise<{ owner: string; version: number }> {
   return { owner: address, version };
 }
 
-/** Sends one transfer after the other while `work` runs, with the earlier release's `potoroo/client` if it has one. */
-async function withTransfers(network: LocalNetwork, work: () => Promise<void>): Promise<void> {
-  const module = [checkout, ROOT].map((root) => join(root, 'dist', 'threads', 'client.js')).find(existsSync)!;
-  const { Client, messages, signerFromKey }: typeof Sdk = await import(pathToFileURL(module).href);
-  const [client, signer, recipient] = [new Client(network.node(2).rpc_url), signerFromKey(testKey(2).seed), testKey(3)];
+function importClient(root: string): Promise<typeof Sdk> {
+  return import(pathToFileURL(join(root, 'dist', 'threads', 'client.js')).href);
+}
+
+/** Sends one transfer after the other with the nth client, until `work` has ended. */
+async function transferDuring(network: LocalNetwork, index: number, work: Promise<unknown>): Promise<void> {
+  const { Client, messages, signerFromKey } = await importClient(clients[index]!);
+  const client = new Client(network.node(2).rpc_url);
+  const [signer, recipient] = [signerFromKey(testKey(10 + index).seed), testKey(20 + index)];
   await pay(signer.address, 1_000_000_000);
   const transfer = () => client.send(signer, messages.send({ from: signer.address, to: recipient.hex, amount: 1n }));
   let [sent, isDone] = [0n, false];
@@ -86,7 +102,7 @@ async function withTransfers(network: LocalNetwork, work: () => Promise<void>): 
   };
   await Promise.all([
     sendAll(),
-    work().finally(() => {
+    work.finally(() => {
       isDone = true;
     }),
   ]);
@@ -94,18 +110,37 @@ async function withTransfers(network: LocalNetwork, work: () => Promise<void>): 
   const { sha256 } = pinGenesis(network.home(1).genesis).source;
   const proven = await client.verifiedBalance(recipient.hex, await client.trustGenesis(sha256), { minHeight: height });
   assert.equal(proven.amount, sent + 1n);
-  console.log(`${module} sent ${proven.amount} transfers meanwhile, and verified the recipient's balance`);
+  console.log(
+    `the client of ${clients[index]} sent ${proven.amount} transfers meanwhile, and verified the recipient's balance`,
+  );
+}
+
+/** Stakes a fifth validator that never runs. Until it is unstaked, each block needs all four signers. */
+async function stakeAnotherKey(network: LocalNetwork): Promise<void> {
+  const { Client, messages, signerFromKey } = await importClient(clients[0]!);
+  const client = new Client(network.node(2).rpc_url);
+  const [output, { publicKey, address }] = [signerFromKey(testKey(2).seed), signerFromKey(testKey(3).seed)];
+  const actor = { signer: output.address, actorType: 'validator' } as const;
+  await pay(output.address, 2 * Number(STAKE_UPOKT));
+  await client.send(output, messages.stake({ ...actor, publicKey, amount: STAKE_UPOKT, serviceUrl: '127.0.0.1:1' }));
+  assert.equal((await client.actor('validator', address))?.stakedAmount, STAKE_UPOKT);
+  const { height } = await client.send(output, messages.unstake({ ...actor, address }));
+  const trusted = await client.trustGenesis(pinGenesis(network.home(1).genesis).source.sha256);
+  const proven = await client.verifiedBalance(output.address, trusted, { minHeight: height });
+  assert.equal(proven.amount, await client.balance(output.address, { height: proven.height }));
+  console.log(`the client of ${clients[0]} staked and unstaked a validator with another key`);
 }
 
 /** Sends relays while `work` runs, and waits until every answered one is paid. */
-async function withRelays(network: LocalNetwork, work: () => Promise<void>): Promise<void> {
+async function withRelays(network: LocalNetwork, work: () => Promise<unknown>): Promise<void> {
   await network.until('the first relay', async () => (await network.relay()) === 200);
   let [answered, failed, isDone] = [1, 0, false];
-  const relaying = network.until('the end of the changes', async () => {
+  const relay = async (): Promise<boolean> => {
     if ((await network.relay()) === 200) answered++;
     else failed++;
     return isDone;
-  });
+  };
+  const relaying = retryUntil('the end of the changes', relay, CHANGES_LIMIT_MS, () => network.assertRunning());
   await work().finally(() => {
     isDone = true;
   });
@@ -204,7 +239,12 @@ async function syncFromGenesis(network: LocalNetwork): Promise<void> {
 async function upgradeAndHalt(network: LocalNetwork, owner: string, version: number): Promise<number> {
   await network.allRunning();
   assert.ok(version > 1 || (await network.height(1)) < UPGRADE_HEIGHT);
-  await withRelays(network, () => withTransfers(network, () => crossVersions(network, owner, version)));
+  await peer?.start();
+  await withRelays(network, () => {
+    const work = Promise.all([crossVersions(network, owner, version), peer?.upgradeAtSwitch()]);
+    return Promise.all([work, ...clients.map((_, index) => transferDuring(network, index, work))]);
+  });
+  await stakeAnotherKey(network);
   await skipMistypedFeature(network, owner);
   await syncFromGenesis(network);
   return halt(network, owner, `protocol version ${UNKNOWN_VERSION}`, 'upgrade', String(UNKNOWN_VERSION));
@@ -235,7 +275,8 @@ async function restart(homes: readonly string[], stop: number): Promise<void> {
 
 const { owner, version } = await writeOlderChain();
 const network = new LocalNetwork(directory);
-const stop = await upgradeAndHalt(network, owner, version).finally(() => network.end());
+const peer = values.peer === undefined ? undefined : new ReleasedValidator(network, locate(values.peer));
+const stop = await upgradeAndHalt(network, owner, version).finally(() => Promise.all([network.end(), peer?.end()]));
 await restart(
   network.nodes.map(({ home }) => home),
   stop,

@@ -4,6 +4,7 @@ import type { Release } from '../scenario.ts';
 /** The last release whose local network has relays and protocol version 1. */
 export const RELEASE_0_1: Release = { commit: '836d28e9' };
 export const RELEASE_0_5: Release = { commit: 'f55cd62b' };
+export const RELEASE_0_6: Release = { commit: '10af3116' };
 
 export const SPEC_REPORTER = '--test-reporter=spec';
 /** Short sizes inject the same faults in every run, so that no commit fails by bad luck. Full sizes draw a seed. */

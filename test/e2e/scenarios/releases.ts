@@ -1,7 +1,19 @@
 import { chromium, programs } from '../requirements.ts';
 import type { Scenario } from '../scenario.ts';
 import { INSTALLATION } from '../slow-files.ts';
-import { BROADCAST, BUILD, CONSENSUS, LEDGER, pocket, RELEASE_0_1, RELEASE_0_5, SPEC_REPORTER } from './common.ts';
+import {
+  BROADCAST,
+  BUILD,
+  CONSENSUS,
+  LEDGER,
+  pocket,
+  RELEASE_0_1,
+  RELEASE_0_5,
+  RELEASE_0_6,
+  SPEC_REPORTER,
+} from './common.ts';
+
+const RELEASED_PROGRAMS = ['--peer', RELEASE_0_6, '--client', RELEASE_0_6, '--client', RELEASE_0_5];
 
 export const RELEASE_SCENARIOS: readonly Scenario[] = [
   {
@@ -47,10 +59,10 @@ export const RELEASE_SCENARIOS: readonly Scenario[] = [
     name: 'upgrade',
     summary:
       'A network of an earlier release crosses every later protocol version, skips a feature, halts and is exported',
-    when: [...LEDGER, ...pocket('persistence/'), 'test/upgrade/'],
+    when: [...LEDGER, ...pocket('consensus/', 'persistence/', 'signer/'), 'test/upgrade/'],
     command: ['dist/test/upgrade/main.js'],
-    short: { seconds: 165, cpuSeconds: 195, args: [RELEASE_0_5] },
-    full: { seconds: 240, args: [RELEASE_0_1] },
+    short: { seconds: 165, cpuSeconds: 195, args: [RELEASE_0_6, ...RELEASED_PROGRAMS] },
+    full: { seconds: 280, args: [RELEASE_0_1, ...RELEASED_PROGRAMS] },
   },
   {
     name: 'raintree-mixed',

@@ -2,9 +2,9 @@ import { cpSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
 import { refusingPort } from '../../../runtime/testing/refusing-port.ts';
-import { potoroo } from '../command.ts';
+import { BIN, potoroo } from '../command.ts';
 import { editConfig } from '../edit-config.ts';
-import { RunningCommand } from '../running-command.ts';
+import { RunningProcess } from '../running-command.ts';
 
 /** A peer ID that no node has. */
 export const NOBODY = '12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp';
@@ -25,18 +25,23 @@ async function statusIn({ home }: HomeLayout): Promise<SignerStatus> {
 export class MovedSigner {
   readonly home: HomeLayout;
   /** The current or last signer process. */
-  process: RunningCommand;
+  process: RunningProcess;
   readonly #peerId: string;
+  readonly #bin: string;
   #port = '0';
 
-  private constructor(home: HomeLayout, peerId: string) {
+  private constructor(home: HomeLayout, peerId: string, bin: string) {
     this.home = home;
     this.#peerId = peerId;
+    this.#bin = bin;
     this.process = this.serve();
   }
 
-  /** Moves the signer out of a stopped node's home. Resolves when it listens and the node is configured to use it. */
-  static async from(node: HomeLayout, directory: string): Promise<MovedSigner> {
+  /**
+   * Moves the signer out of a stopped node's home. Resolves when it listens and the node is configured to use it.
+   * @param bin the `potoroo` script that serves it
+   */
+  static async from(node: HomeLayout, directory: string, bin = BIN): Promise<MovedSigner> {
     const home = homeLayout(directory);
     for (const name of ['config.json', 'genesis.json', 'keys']) {
       cpSync(join(node.home, name), join(home.home, name), { recursive: true });
@@ -47,7 +52,7 @@ export class MovedSigner {
     const useSigner = (remote: string): void => editConfig(node, (config) => ({ ...config, signer: { remote } }));
     // Any address will do until the node's peer ID is known.
     useSigner(`/ip4/127.0.0.1/tcp/${await refusingPort()}/p2p/${NOBODY}`);
-    const signer = new MovedSigner(home, (await statusIn(node)).peer_id);
+    const signer = new MovedSigner(home, (await statusIn(node)).peer_id, bin);
     const [address, port] = await signer.process.waitForOutput(/\/ip4\/127\.0\.0\.1\/tcp\/(\d+)\/p2p\/12D3KooW\w+/);
     signer.#port = port!;
     useSigner(address);
@@ -55,9 +60,10 @@ export class MovedSigner {
   }
 
   /** Starts the signer on its previous port. @param allowed the peer that it signs for; by default its own node */
-  serve(allowed = this.#peerId): RunningCommand {
+  serve(allowed = this.#peerId): RunningProcess {
     const addresses = ['--listen', `127.0.0.1:${this.#port}`, '--metrics', '127.0.0.1:0'];
-    this.process = new RunningCommand('signer', 'serve', '--home', this.home.home, '--allow', allowed, ...addresses);
+    const command = ['signer', 'serve', '--home', this.home.home, '--allow', allowed, ...addresses];
+    this.process = new RunningProcess([process.execPath, this.#bin, ...command]);
     return this.process;
   }
 

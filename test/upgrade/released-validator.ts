@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
+import { MovedSigner } from '../support/faults/moved-signer.ts';
+import { wipeHome } from '../support/networks/in-process-network.ts';
+import type { LocalNetwork } from '../support/networks/local-network.ts';
+import { RunningProcess } from '../support/running-command.ts';
+
+/** The node without a relay role. */
+const NODE = 4;
+/** Two rotations of the earlier schedule. */
+const RECENT_BLOCKS = 8;
+/** The API's largest page. */
+const PAGE_BLOCKS = 100;
+
+/** A validator that runs the previous release until the latest protocol version begins, and its signer throughout. */
+export class ReleasedValidator {
+  readonly #network: LocalNetwork;
+  readonly #bin: string;
+  #node: RunningProcess | undefined;
+  #signer: MovedSigner | undefined;
+
+  constructor(network: LocalNetwork, checkout: string) {
+    this.#network = network;
+    this.#bin = join(checkout, 'bin', 'potoroo');
+  }
+
+  /** Takes over a node of the network. The release cannot open a migrated database, so it syncs from its peers. */
+  async start(): Promise<void> {
+    const network = this.#network;
+    const layout = network.home(NODE);
+    await network.control('stop', NODE);
+    wipeHome(layout.home);
+    this.#signer = await MovedSigner.from(layout, join(network.directory, 'signer'), this.#bin);
+    this.#node = new RunningProcess([process.execPath, this.#bin, 'start', '--home', layout.home]);
+    await this.#node.waitForOutput(/node .*: rpc http/);
+    await network.advances(1);
+  }
+
+  /** Waits until the release stops at the switch, and continues its home with the current code. */
+  async upgradeAtSwitch(): Promise<void> {
+    const [network, node] = [this.#network, this.#node!];
+    await node.exit;
+    const needed = new RegExp(`UPGRADE_NEEDED: Block (\\d+) needs protocol version ${LATEST_VERSION}`);
+    const height = Number(needed.exec(node.output)?.[1] ?? assert.fail(node.output));
+    assert.ok(await this.#hasProposedAbove(height - 1 - RECENT_BLOCKS), 'the release took no part before the switch');
+    await network.control('start', NODE);
+    await network.until('a block through the released signer', () => this.#hasProposedAbove(height));
+    console.log(`${this.#bin} validated until height ${height}, and its signer goes on`);
+  }
+
+  /** Stops both processes, and returns the key to the node's home. */
+  async end(): Promise<void> {
+    await Promise.all([this.#node?.end(), this.#signer?.process.end()]);
+    if (this.#signer) cpSync(this.#signer.home.validatorKey, this.#network.home(NODE).validatorKey);
+  }
+
+  async #hasProposedAbove(least: number): Promise<boolean> {
+    const { blocks } = await this.#network.query<{ blocks: { height: number; proposer: string }[] }>(
+      1,
+      '/v1/query/blocks',
+      {
+        per_page: PAGE_BLOCKS,
+        sort: 'desc',
+      },
+    );
+    const { address } = this.#network.node(NODE);
+    return blocks.some(({ height, proposer }) => height > least && proposer === address);
+  }
+}
