@@ -13,7 +13,7 @@ import {
   SPEC_REPORTER,
 } from './common.ts';
 
-const RELEASED_PROGRAMS = ['--peer', RELEASE_0_6, '--client', RELEASE_0_6, '--client', RELEASE_0_5];
+const RELEASED_PROGRAMS = ['--peer', RELEASE_0_6, '--client', RELEASE_0_6];
 
 export const RELEASE_SCENARIOS: readonly Scenario[] = [
   {
@@ -62,7 +62,8 @@ export const RELEASE_SCENARIOS: readonly Scenario[] = [
     when: [...LEDGER, ...pocket('consensus/', 'persistence/', 'signer/'), 'test/upgrade/'],
     command: ['dist/test/upgrade/main.js'],
     short: { seconds: 165, cpuSeconds: 195, args: [RELEASE_0_6, ...RELEASED_PROGRAMS] },
-    full: { seconds: 280, args: [RELEASE_0_1, ...RELEASED_PROGRAMS] },
+    // The client of 0.5.0 cannot read the genesis file that 0.6.0 writes.
+    full: { seconds: 280, args: [RELEASE_0_1, ...RELEASED_PROGRAMS, '--client', RELEASE_0_5] },
   },
   {
     name: 'raintree-mixed',
