@@ -4,7 +4,7 @@ import { HASH_BYTES, SIGNATURE_BYTES } from '../../../actors/pocket/chain/encodi
 import type { VoteContent } from '../../../actors/pocket/chain/ibc/checkpoint-vote.ts';
 import type { Statement } from '../../../actors/pocket/chain/transactions/evidence.ts';
 import { signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import { type Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import {
   encodeTransaction,
   evidenceTransaction,

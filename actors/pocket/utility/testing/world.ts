@@ -176,7 +176,11 @@ function persistenceOf(store: Store) {
         },
         params: () => ({ height: store.tip.height, params: store.params, stateBytes: 0 }),
         read: (request) => store.read(request),
-        validators: () => ({ actors: store.validators, bonds: [], voters: store.validators.map(({ address }) => address) }),
+        validators: () => ({
+          actors: store.validators,
+          bonds: [],
+          voters: store.validators.map(({ address }) => address),
+        }),
         stage: (request) => store.stage(request),
         commit: ({ blockHash }) => {
           const { height, hash, timestamp_ms, staged } = store.commit(blockHash);
