@@ -8,7 +8,7 @@ export interface MessageChangeParameter {
 }
 
 /** Sets every owner, `acl_owner` included. */
-interface MessageOwners {
+export interface MessageOwners {
   type: 'utility.MessageOwners';
   /** 20 bytes. */
   owner: Uint8Array;

@@ -10,7 +10,7 @@ import {
 } from '../../gen/governance_pb.ts';
 import { MAX_PARAM_CHARACTERS } from '../../governance/param-value.ts';
 import { FEATURE_NAME } from '../../governance/protocol-state.ts';
-import type { GovernanceMessage, MessageDaoTreasury } from '../governance-messages.ts';
+import type { MessageChangeParameter, MessageDaoTreasury, MessageOwners } from '../governance-messages.ts';
 import { newOwnerGroupOf } from '../new-owner.ts';
 import {
   bySigner,
@@ -136,7 +136,7 @@ const owners = row('utility.MessageOwners', MessageOwnersSchema, {
 
 export const GOVERNANCE_ROWS = [changeParameter, upgrade, feature, daoTreasury, owners];
 
-function ownerReads(message: GovernanceMessage): Partial<Reads> {
+function ownerReads(message: MessageChangeParameter | MessageOwners): Partial<Reads> {
   const group = newOwnerGroupOf(message);
   return group === null ? {} : { groups: [group] };
 }
