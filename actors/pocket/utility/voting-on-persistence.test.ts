@@ -6,6 +6,8 @@ import { decodeBlock, decodeHeader, encodeBlock } from '../chain/blocks/block.ts
 import { encodeQc, STEP_COMMIT, voteSignBytes } from '../chain/consensus/consensus.ts';
 import { decodeValidatorSet } from '../chain/consensus/validators.ts';
 import { toHex } from '../chain/encoding/hex.ts';
+import { signKeyProof } from '../chain/transactions/key-proof.ts';
+import type { Message } from '../chain/transactions/messages.ts';
 import { actorMessageOf, doubleSign, stakeOf } from './testing/chain.ts';
 import { testDatabase } from './testing/database.ts';
 import {
@@ -18,6 +20,7 @@ import {
   testKey,
   upgradeOf,
 } from './testing/fixtures.ts';
+import { policyOf, propose, TestGroup } from './testing/groups.ts';
 
 const STAKE = 15_000_000_000n;
 const validators = [1, 2, 3, 4].map(testKey);
@@ -129,4 +132,30 @@ it('epochs, slashes and rewards are the same after a snapshot, a rollback across
   await database.stop(rolledBack);
   assert.ok((await pruneAll(database.server.url, 'epochs', genesis)) > 11n);
   await expectSameState('epochs', 45n);
+});
+
+it('admission refuses a missing owner from version 4 on, and a stake without consent from version 5 on', async () => {
+  const [listed, payer] = [testKey(6), testKey(7)];
+  const [group, missing] = [new TestGroup(payer, policyOf([payer], 1)), new TestGroup(owner, policyOf([owner], 1))];
+  const list = [...validators, listed].map(({ hex }) => hex).sort();
+  const params = { ...SHORT_SESSIONS, acl_owner: owner.hex, validator_allow_list: list.join() };
+  for (const version of [4, 5]) {
+    const funded = [owner, payer].map((key): [TestKey, bigint] => [key, 3n * STAKE]);
+    const genesis = genesisText(validators, funded, { protocol_version: version, groups: [group.entry], params });
+    const ledger = await database.startLedger(`listed_${version}`, genesis, 9);
+    const submit = (message: Message, key = payer) => ledger.submit([signMessage(message, key)]);
+    await submit(changeOf('message_send_fee_owner', group.hex, owner), owner);
+    await assert.rejects(submit(changeOf('acl_owner', missing.hex, owner), owner), /There is no group/);
+    await assert.rejects(submit(propose(payer, group.change('acl_owner', missing.hex))), /There is no group/);
+    for (const { address: output } of [payer, group]) {
+      const wrap = (message: Message): Message => (output === group.address ? propose(payer, message) : message);
+      const stake = { ...stakeOf(listed, STAKE), output, signer: output };
+      const proven = { ...stake, keyProof: signKeyProof(listed.seed, { networkId: NETWORK, output, height: 1n }) };
+      if (version === 4) await assert.rejects(submit(wrap(proven)), /TX_UNKNOWN_MESSAGE/);
+      else await assert.rejects(submit(wrap(stake)), /KEY_PROOF_INVALID/);
+      await submit(wrap(version === 4 ? stake : proven));
+    }
+    await ledger.advance();
+    assert.equal((await ledger.persistence.ask.tip({})).validators.length, list.length);
+  }
 });

@@ -1,0 +1,89 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { loadKey } from '../../actors/pocket/keys/keystore.ts';
+import { chooseAdditionalPorts } from '../../local-network/ports.ts';
+import { orNull } from '../../runtime/errors.ts';
+import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { Client, type LocalSigner, messages, signerFromKey, toHex } from '../../sdk/client.ts';
+import { until } from '../support/command.ts';
+import { editConfig, editGenesis } from '../support/edit-config.ts';
+import { pasteIntoShell } from '../support/pages.ts';
+import { RunningCommand } from '../support/running-command.ts';
+
+const directory = temporaryDirectory();
+const layout = homeLayout(join(directory, 'home'));
+const STAKE = 20_000_000_000n;
+let node: RunningCommand | undefined;
+let client: Client;
+let alice: LocalSigner;
+
+const paste = (commands: string) => pasteIntoShell(directory, commands, { POTOROO_HOME: layout.home });
+const keyAt = async (path: string) => signerFromKey((await loadKey(join(directory, path))).seed);
+
+/** The founder keeps a quorum, so the other listed keys need no nodes. */
+before(async () => {
+  await paste(`
+new_key() { potoroo keys create --name "$1" --keys-dir "$2/keys" --unencrypted --field "$3"; }
+(umask 077; echo 'the password of the second home' > secret)
+SECOND=$(potoroo keys create --name validator --keys-dir second/keys --password-file secret --field address)
+ALICE=$(new_key alice home address)
+OWNER=$(new_key owner home address)
+potoroo genesis genesis.json --chain-id listed-1 --validator "$(new_key validator home public_key)@127.0.0.1:1" \\
+  --stake ${10n * STAKE} --owner "$OWNER" --account "$OWNER=${STAKE}" --account "$ALICE=${10n * STAKE}" \\
+  --validator-allow-list "$SECOND,$(new_key validator signer address),$(new_key spare home address)"
+potoroo init --genesis genesis.json --unencrypted
+potoroo init --genesis genesis.json --home second --password-file secret`);
+  editGenesis(layout, { block_interval_ms: 250, empty_block_interval_ms: 250 });
+  const [rpc, p2p, metrics] = await chooseAdditionalPorts([], 3);
+  editConfig(layout, (config) => ({
+    ...config,
+    p2p: { ...config.p2p, listen: [`/ip4/127.0.0.1/tcp/${p2p}`] },
+    rpc: { port: rpc },
+    telemetry: { port: metrics },
+  }));
+  node = new RunningCommand('start', '--home', layout.home);
+  client = new Client(`http://127.0.0.1:${rpc}`);
+  alice = await keyAt('home/keys/alice.json');
+  await until('the first block', async () => (await orNull(client.health(), 'NODE_UNREACHABLE'))?.height);
+});
+after(() => node?.end());
+
+test('a key on another machine is staked with the proof that it makes offline, and not without', async () => {
+  const { publicKey, address } = await keyAt('signer/keys/validator.json');
+  const stake = `potoroo validator stake alice ${STAKE} 127.0.0.1:1 --wait`;
+  const prove = 'potoroo validator prove-key --key signer/keys/validator.json';
+  await assert.rejects(paste(`${stake} --operator ${toHex(publicKey)}`), /the stake has no key proof/);
+  await assert.rejects(paste(`${stake} $(${prove} "$OWNER")`), /is for another key, network, output/);
+  await paste(`${stake} $(${prove} "$ALICE" --home signer --network-id listed-1 --valid-until 9000)`);
+  assert.equal((await client.actor('validator', address))?.outputAddr, alice.address);
+  const { value: last } = await client.history(alice.address).next();
+  assert.equal(last?.message.keyProofHeight, 9_000);
+});
+
+test("a stake for offline signing has the proof of the home's encrypted key", async () => {
+  const output = await paste(`
+potoroo validator stake "$ALICE" ${STAKE} 127.0.0.1:1 --home second --node ${client.url} --generate-only > unsigned.json
+potoroo tx sign unsigned.json --yes > signed.json
+potoroo tx broadcast signed.json --wait
+cat unsigned.json`);
+  assert.match(output, /committed at height.*"key_proof"/s);
+});
+
+test('a group stakes a key of the key directory, and takes over all owners once it exists', async () => {
+  const policy = { signer: alice.address, members: [alice.address], threshold: 1, delayBlocks: 0n };
+  const group = messages.groupAddress(policy);
+  const handOver = `potoroo governance set-owners owner ${group}`;
+  await assert.rejects(paste(`${handOver} --generate-only`), /There is no group/);
+  await client.send(alice, messages.createGroup(policy));
+  await client.send(alice, messages.send({ from: alice.address, to: group, amount: STAKE }));
+  const { publicKey, address } = await keyAt('home/keys/spare.json');
+  await paste(
+    `potoroo validator stake alice ${STAKE} 127.0.0.1:1 --operator ${toHex(publicKey)} --group ${group} --wait`,
+  );
+  assert.equal((await client.actor('validator', address))?.outputAddr, group);
+  await paste(`${handOver} --wait`);
+  const owners = [...(await client.params())].filter(([name]) => name.endsWith('_owner'));
+  assert.deepEqual(new Set(owners.map(([, owner]) => owner)), new Set([group]));
+});
