@@ -38,7 +38,8 @@ describe('configuration from the environment', () => {
     const { properties } = configJsonSchema() as { properties: Record<string, { type: string }> };
     for (const [key, { type }] of Object.entries(properties)) {
       if (type === 'object' || key === 'version') continue;
-      assert.equal(trace({ [`POTOROO_${key.toUpperCase()}`]: '60' }).overrides.length, 1, key);
+      const value = key === 'output_addresses' ? 'ab'.repeat(20) : '60';
+      assert.equal(trace({ [`POTOROO_${key.toUpperCase()}`]: value }).overrides.length, 1, key);
     }
   });
 

@@ -15,7 +15,7 @@ const MAX_FILE_BYTES = 1_000_000;
  * The keys outside sections. Other names without a separator belong to other programs, such as the POTOROO_RPC_PORT
  * that Kubernetes sets for a Service named potoroo-rpc.
  */
-const TOP_LEVEL_KEYS = ['GENESIS_FILE', 'RELAYS_FROM_HEIGHT', 'HALT_HEIGHT', 'SKIP_UPGRADES'];
+const TOP_LEVEL_KEYS = ['GENESIS_FILE', 'RELAYS_FROM_HEIGHT', 'HALT_HEIGHT', 'SKIP_UPGRADES', 'OUTPUT_ADDRESSES'];
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 export type Path = readonly (string | number)[];
