@@ -33,6 +33,18 @@ const STAKE_UPOKT = 15_000_000_000n;
 /** For up to four switches and the restart of a node, on a busy machine. */
 const CHANGES_LIMIT_MS = 300_000;
 const COMMAND_LIMIT_MS = 120_000;
+/**
+ * In an order that their conditions allow. The default windows last two seconds here, but the released validator syncs
+ * for longer after the switch, and then leads blocks without the claims that it has missed.
+ */
+const CHANGES = {
+  message_send_fee: 20_000,
+  app_unstaking_blocks: 60,
+  servicer_unstaking_blocks: 60,
+  blocks_per_session: 12,
+  proof_window_close_offset: 10,
+  claim_window_close_offset: 10,
+};
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -187,8 +199,7 @@ const govern = (owner: string, command: string, ...rest: string[]) =>
 /** Changes parameters and a feature, and goes through every later version. */
 async function crossVersions(network: LocalNetwork, owner: string, from: number): Promise<void> {
   if (from === 1) await network.reaches(UPGRADE_HEIGHT);
-  await govern(owner, 'change-parameter', 'message_send_fee', '20000');
-  await govern(owner, 'change-parameter', 'blocks_per_session', '7');
+  for (const [name, value] of Object.entries(CHANGES)) await govern(owner, 'change-parameter', name, String(value));
   await govern(owner, 'feature', 'burn_fees', 'on', 'next');
   for (let version = Math.max(from, 2) + 1; version <= LATEST_VERSION; version++)
     await switchTo(network, owner, version);
