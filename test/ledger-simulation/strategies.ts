@@ -65,7 +65,7 @@ const TABLE = {
     blocks: [50, 100],
   },
   'listed-keys': {
-    summary: 'a stranger stakes keys of an allow list',
+    summary: 'an outsider stakes keys of an allow list',
     network: listedNetwork,
     tactics: ['churn', 'govern', 'steal-keys'],
     extras: ['spray', 'omit-votes'],

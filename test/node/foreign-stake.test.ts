@@ -10,20 +10,20 @@ import { potoroo, potorooOrThrow } from '../support/command.ts';
 import { RunningCommand } from '../support/running-command.ts';
 
 const STAKE = 20_000_000_000n;
-const [VALIDATOR, SERVICER, OPERATOR, STRANGER, CONTESTED] = testKeys(1, 2, 3, 4, 5);
+const [VALIDATOR, SERVICER, OPERATOR, OUTSIDER, CONTESTED] = testKeys(1, 2, 3, 4, 5);
 const GENESIS = genesisText(
   [],
-  [SERVICER, OPERATOR, STRANGER].map((key): [TestKey, bigint] => [key, 2n * STAKE]),
+  [SERVICER, OPERATOR, OUTSIDER].map((key): [TestKey, bigint] => [key, 2n * STAKE]),
   {
     protocol_version: LATEST_VERSION,
     tx_window_blocks: 1_000,
     block_interval_ms: 1_000,
-    validators: [{ ...stakedEntry(VALIDATOR, STAKE), chains: [], output: STRANGER.hex }],
-    servicers: [{ ...stakedEntry(SERVICER, STAKE), output: STRANGER.hex }],
+    validators: [{ ...stakedEntry(VALIDATOR, STAKE), chains: [], output: OUTSIDER.hex }],
+    servicers: [{ ...stakedEntry(SERVICER, STAKE), output: OUTSIDER.hex }],
   },
 );
 
-test('the log, status and the staking commands tell an operator that a stranger has staked its keys', async (t) => {
+test('the log, status and the staking commands tell an operator that an outsider has staked its keys', async (t) => {
   const config = {
     output_addresses: [OPERATOR.hex],
     p2p: { listen: ['/ip4/127.0.0.1/tcp/0'] },
@@ -38,9 +38,9 @@ test('the log, status and the staking commands tell an operator that a stranger 
     createKey(directory, { name, seed, unencrypted: true });
   await save('validator', VALIDATOR);
   const servicer = await save('servicer', SERVICER, layout.servicerKeys);
-  const [operator, stranger, contested] = await Promise.all([
+  const [operator, outsider, contested] = await Promise.all([
     save('operator', OPERATOR),
-    save('stranger', STRANGER),
+    save('outsider', OUTSIDER),
     save('contested', CONTESTED),
   ]);
   const node = new RunningCommand('start', '--home', layout.home);
@@ -48,18 +48,18 @@ test('the log, status and the staking commands tell an operator that a stranger 
   await node.waitForOutput(/validator's output address is not in output_addresses/);
   await node.waitForOutput(/servicer's output address is not in output_addresses/);
   const { stdout } = await potoroo('status', '--home', layout.home);
-  assert.match(stdout, new RegExp(`problem +validator: FOREIGN_OUTPUT ${STRANGER.hex}.*\n.*unstake`));
+  assert.match(stdout, new RegExp(`problem +validator: FOREIGN_OUTPUT ${OUTSIDER.hex}.*\n.*unstake`));
   assert.match(stdout, new RegExp(`problem +servicer: KEY_FOREIGN_OUTPUT: ${SERVICER.hex}\n.*unstake`));
 
   const flags = ['--home', layout.home, '--wait'];
   const late = await potoroo('validator', 'stake', operator.path, `${STAKE}`, '127.0.0.1:1', ...flags);
-  assert.match(late.stderr, new RegExp(`ACTOR_EXISTS: .* output address ${STRANGER.hex}.*validator unstake`));
+  assert.match(late.stderr, new RegExp(`ACTOR_EXISTS: .* output address ${OUTSIDER.hex}.*validator unstake`));
   assert.deepEqual([late.code, late.stdout], [1, ''], 'nothing is sent');
 
   const terms = [`${STAKE + 1n}`, '0001', 'http://127.0.0.1:1', ...flags];
   const stakeBy = ({ path }: { path: string }) =>
     potoroo('servicer', 'stake', path, ...terms, '--operator', contested.publicKey);
-  const race = await Promise.all([operator, stranger].map(stakeBy));
+  const race = await Promise.all([operator, outsider].map(stakeBy));
   assert.deepEqual(race.map(({ code }) => code).sort(), [0, 1]);
   assert.match(race.find(({ code }) => code === 1)!.stderr, /someone else has staked your key/);
 

@@ -18,7 +18,7 @@ import { close, listen as serve } from './io/server.ts';
 import { exportStandbyMetrics, rpcMetrics } from './metrics.ts';
 import { type RpcProtocol, rpcProtocol } from './protocol.ts';
 
-/** The log reports a stranger's stake of the validator key this soon, even if nobody reads health or metrics. */
+/** The log reports that someone else has staked the validator key this soon, even if nobody reads health or metrics. */
 const OUTPUT_CHECK_MS = 5_000;
 
 /** The server starts listening only after the other actors are connected, so it can serve its first request. */

@@ -77,7 +77,7 @@ export interface Truth {
   readonly upgradeHeight: bigint | null;
   /** The keys and groups of the adversary. */
   readonly hostile: ReadonlySet<string>;
-  /** Honest validators whose nodes have stopped for good. */
+  /** Honest validators whose nodes have stopped permanently. */
   readonly dead: ReadonlySet<string>;
   /** Honest validators that have signed an abandoned branch. */
   readonly guilty: ReadonlySet<string>;
