@@ -1,5 +1,14 @@
+import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server } from 'node:net';
+
+/** Below the ports of local networks, and the ephemeral range, where any outgoing connection could take a port first. */
+const FIRST_PORT = 11_000;
+const PORTS = 9_000;
+/** Coprime to PORTS, so a process never gets a port twice. Processes differ in it, so that they do not move in step. */
+const STRIDE = 1 + 30 * randomInt(PORTS / 30);
+
+let offset = randomInt(PORTS);
 
 /** Makes the server listen on a free port of 127.0.0.1, and returns that port. */
 export async function listenOnFreePort(server: Server): Promise<number> {
@@ -7,9 +16,21 @@ export async function listenOnFreePort(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
+/** A port of 127.0.0.1 for a server that starts later. */
 export async function findFreePort(): Promise<number> {
-  const probe = createServer();
-  const port = await listenOnFreePort(probe);
-  await once(probe.close(), 'close');
-  return port;
+  for (let tries = 0; tries < PORTS; tries++) {
+    offset = (offset + STRIDE) % PORTS;
+    const port = FIRST_PORT + offset;
+    if (await isFree(port)) return port;
+  }
+  throw new Error('no free port on 127.0.0.1');
+}
+
+function isFree(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    // Drop any incoming connection, because `close` waits for them.
+    const probe = createServer((socket) => socket.destroy());
+    probe.once('error', () => resolve(false));
+    probe.listen(port, '127.0.0.1', () => probe.close(() => resolve(true)));
+  });
 }

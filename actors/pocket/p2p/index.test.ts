@@ -5,13 +5,14 @@ import type { Context, Envelope, Peer } from '../../../runtime/actor/actor.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import type { Protocol } from '../../../runtime/messaging/protocol.ts';
 import { testContext } from '../../../runtime/testing/context.ts';
+import { findFreePort } from '../../../runtime/testing/free-port.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { decodeSyncResponse, encodeSyncRequest } from '../chain/blocks/sync.ts';
 import { joinByteList } from '../chain/encoding/byte-list.ts';
 import { type P2pStart, p2pConfigSchema } from './config.ts';
 import definition from './index.ts';
 import type { P2pProtocol } from './protocol.ts';
-import { addressOfValidator, freePort, seedOf, stubPeer, testGenesis, testSigner, until } from './testing/network.ts';
+import { addressOfValidator, seedOf, stubPeer, testGenesis, testSigner, until } from './testing/network.ts';
 
 const directory = temporaryDirectory();
 const ENVELOPE: Envelope = { from: 'test', trace: '', deadlineMs: systemClock.monotonicMs() + 60_000 };
@@ -40,7 +41,7 @@ async function actor(t: TestContext, index: number, port: number, peers: string[
 
 describe('the p2p actor', () => {
   it('implements its protocol', async (t) => {
-    const ports = [await freePort(), await freePort()];
+    const ports = [await findFreePort(), await findFreePort()];
     // Only one dials. After simultaneous dials, one connection is closed and its messages are lost.
     const first = await actor(t, 0, ports[0]!, []);
     const second = await actor(t, 1, ports[1]!, [`/ip4/127.0.0.1/tcp/${ports[0]}`]);

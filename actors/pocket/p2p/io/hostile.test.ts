@@ -1,3 +1,4 @@
+import { findFreePort } from '../../../../runtime/testing/free-port.ts';
 import { joinByteList } from '../../chain/encoding/byte-list.ts';
 import '../../../../runtime/libp2p/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
@@ -21,7 +22,6 @@ import type { Violation } from '../core/score.ts';
 import {
   addressOfValidator,
   clockWithDelays,
-  freePort,
   frozenClock,
   hexOf,
   seedOf,
@@ -390,7 +390,7 @@ describe('limits', () => {
   });
 
   it('name the port and the configuration key when the port is busy', async (t) => {
-    const port = await freePort();
+    const port = await findFreePort();
     await startNode(t, { port });
     const message = new RegExp(`port ${port} .*p2p\\.listen`);
     await assert.rejects(startNode(t, { port }), { code: 'PORT_BUSY', message });

@@ -1,8 +1,8 @@
 import type { TestContext } from 'node:test';
+import { findFreePort } from '../../../../runtime/testing/free-port.ts';
 import { toArrays } from '../../../../wasm/slices.ts';
 import { splitByteList } from '../../chain/encoding/byte-list.ts';
 import '../../../../runtime/libp2p/promise-with-resolvers.ts';
-import { createServer } from 'node:net';
 import { generateKeyPair } from '@libp2p/crypto/keys';
 import type { PrivateKey } from '@libp2p/interface';
 import { pino } from 'pino';
@@ -134,7 +134,7 @@ export const GENESIS = testGenesis(4);
 
 export async function testNode(options: TestNodeOptions) {
   const genesis = options.genesis ?? GENESIS;
-  const port = options.port ?? (await freePort());
+  const port = options.port ?? (await findFreePort());
   const key = options.key ?? (await generateKeyPair('Ed25519'));
   const metrics = new Registry();
   const received: { from: string; message: Uint8Array }[] = [];
@@ -225,23 +225,11 @@ export async function startNode(t: TestContext, options: TestNodeOptions = {}): 
 
 /** Fully meshed validators. Each knows all addresses, its own included. */
 export async function testMesh(count: number, options: TestNodeOptions = {}): Promise<TestNode[]> {
-  const ports = await Promise.all(Array.from({ length: count }, freePort));
+  const ports = await Promise.all(Array.from({ length: count }, findFreePort));
   const peers = ports.map((port) => `/ip4/127.0.0.1/tcp/${port}`);
   const nodes = await Promise.all(ports.map((port, index) => testNode({ ...options, index, port, peers })));
   await untilValidators(count - 1, ...nodes);
   return nodes;
-}
-
-export function freePort(): Promise<number> {
-  return new Promise((resolve, reject) => {
-    // Drop any incoming connection, because `close` waits for them.
-    const server = createServer((socket) => socket.destroy());
-    server.once('error', reject);
-    server.listen(0, '127.0.0.1', () => {
-      const { port } = server.address() as { port: number };
-      server.close(() => resolve(port));
-    });
-  });
 }
 
 /** The system clock, with other delays for its timers. */

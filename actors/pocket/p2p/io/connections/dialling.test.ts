@@ -1,3 +1,4 @@
+import { findFreePort } from '../../../../../runtime/testing/free-port.ts';
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
@@ -11,7 +12,7 @@ import { multiaddr } from '@multiformats/multiaddr';
 import { systemClock } from '../../../../../runtime/clock.ts';
 import { p2pConfigSchema } from '../../config.ts';
 import { MAX_ACTIVE_DIALS, SLOT_MS } from '../../core/dial-queue.ts';
-import { freePort, startNode, testGenesis, until, untilValidators } from '../../testing/network.ts';
+import { startNode, testGenesis, until, untilValidators } from '../../testing/network.ts';
 import { startHost } from '../libp2p-host.ts';
 
 const clientSockets: Socket[] = [];
@@ -91,7 +92,7 @@ describe('dialling', { concurrency: true }, () => {
   });
 
   it('skips an address without a peer id when that peer has connected first', async (t) => {
-    const port = await freePort();
+    const port = await findFreePort();
     const timers: (() => void)[] = [];
     // The redial waits for the test. Gossip starts after 500 ms, and tells the node the peer's addresses.
     const after = (delayMs: number, run: () => void): (() => void) => {
@@ -123,7 +124,7 @@ describe('dialling', { concurrency: true }, () => {
 
   it('finds a discovered peer behind two unresponsive addresses', async (t) => {
     const silent = [await listenSilently(t, true), await listenSilently(t, true)];
-    const port = await freePort();
+    const port = await findFreePort();
     const announce = [...silent.map(({ address }) => address), `/ip4/127.0.0.1/tcp/${port}`];
     const hub = await startNode(t, { index: 0 });
     await startNode(t, { index: 1, port, announce, peers: [hub.address], discover: false });

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { systemClock } from '../../../../../runtime/clock.ts';
+import { findFreePort } from '../../../../../runtime/testing/free-port.ts';
 import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
-import { clockWithDelays, freePort, startNode, until, untilValidators } from '../../testing/network.ts';
+import { clockWithDelays, startNode, until, untilValidators } from '../../testing/network.ts';
 import { Redialler } from './redialler.ts';
 
 test('only the first peer that returns after an outage causes a round of dials', () => {
@@ -32,7 +33,7 @@ test('a validator that waits out a long backoff is dialled when another one retu
     ...clockWithDelays((delayMs) => (delayMs > 1_000 && delayMs <= 2_000 ? 3_600_000 : delayMs)),
     monotonicMs: () => systemClock.monotonicMs() + outageMs,
   };
-  const port = await freePort();
+  const port = await findFreePort();
   const node = await startNode(t, { index: 0, discover: false, peers: [`/ip4/127.0.0.1/tcp/${port}`], clock });
   await until(async () => (await node.metric('potoroo_p2p_dials_total', { outcome: 'failed' })) >= 4, 'the backoff');
   outageMs = 3_600_000;

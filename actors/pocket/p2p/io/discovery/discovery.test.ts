@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
+import { findFreePort } from '../../../../../runtime/testing/free-port.ts';
 import { temporaryDirectory } from '../../../../../runtime/testing/temporary-directory.ts';
 import { slowLine } from '../../../../../test/support/faults/slow-line.ts';
 import {
-  freePort,
   hexOf,
   seedOf,
   startNode,
@@ -61,7 +61,7 @@ describe('nodes configured with one peer', () => {
   it('dial a node behind a proxy at its announced address', async () => {
     await untilValidators(3, ...nodes);
     await nodes.shift()!.stop();
-    const port = await freePort();
+    const port = await findFreePort();
     const proxy = await slowLine(port, 10_000_000);
     const announce = [`/ip4/127.0.0.1/tcp/${proxy.port}`];
     // It dials only its one configured peer.
