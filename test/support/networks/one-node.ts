@@ -80,12 +80,12 @@ export class OneNode {
     return this.#network.height(1);
   }
 
-  /** The roots of the state tries after the latest block, except `session`, the only one that empty blocks change. */
+  /** The roots of the state tries, apart from those of sessions and epochs, which change without transactions. */
   async stateRoots(): Promise<Record<string, string>> {
     const { block } = (await this.post('/v1/query/block', {})).body as {
       block: { block_header: { state_tree_hashes: Record<string, string> } };
     };
-    const { session: _, ...roots } = block.block_header.state_tree_hashes;
+    const { session, epoch, ...roots } = block.block_header.state_tree_hashes;
     return roots;
   }
 
