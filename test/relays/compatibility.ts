@@ -15,6 +15,13 @@ import { runScenario } from '../support/scenario.ts';
 import { step } from '../support/step.ts';
 
 const LIMIT_MS = 90_000;
+/** On a busy machine, a miner's first claim can take longer than the default windows of a local network. */
+const PARAMS = {
+  claim_window_close_offset: '8',
+  proof_window_close_offset: '8',
+  app_unstaking_blocks: '60',
+  servicer_unstaking_blocks: '60',
+};
 const BODIES = new Map([
   ['/small', Buffer.from('small')],
   ['/large', randomBytes(2 ** 20)],
@@ -43,7 +50,10 @@ async function run(fixture: Fixture, networkBin: string, gatewayBin: string): Pr
   const attempt = <T>(what: string, poll: Poll<T>) => retryUntil(what, poll, LIMIT_MS);
   const backendUrl = await startBackend(fixture, serve);
   const directory = join(scratch, 'net');
-  start(networkBin, 'localnet', '--validators', '1', '--dir', directory, '--service', `0021=${backendUrl}`);
+  const genesis = join(scratch, 'genesis.json');
+  writeFileSync(genesis, JSON.stringify({ params: PARAMS }));
+  const options = ['--validators', '1', '--genesis', genesis, '--service', `0021=${backendUrl}`];
+  start(networkBin, 'localnet', '--dir', directory, ...options);
   const { nodes, relays } = await attempt('the network', async () => {
     const status = readStatus(localnetLayout(directory));
     return status.nodes.every(({ state }) => state === 'running') && status;
