@@ -287,7 +287,12 @@ async function restart(homes: readonly string[], stop: number): Promise<void> {
 const { owner, version } = await writeOlderChain();
 const network = new LocalNetwork(directory);
 const peer = values.peer === undefined ? undefined : new ReleasedValidator(network, locate(values.peer));
-const stop = await upgradeAndHalt(network, owner, version).finally(() => Promise.all([network.end(), peer?.end()]));
+let stop: number;
+try {
+  stop = await upgradeAndHalt(network, owner, version);
+} finally {
+  await Promise.all([network.end(), peer?.end()]);
+}
 await restart(
   network.nodes.map(({ home }) => home),
   stop,
