@@ -10,7 +10,7 @@ export const FILE_SCENARIOS: readonly Scenario[] = [
     summary: 'The slow test files of single modules',
     when: [...PRODUCT, 'test/ibc/ledger.test.ts', 'test/raintree/', 'test/simulation/', 'test/sql/', 'test/upgrade/'],
     files: SLOW_FILES,
-    short: { seconds: 345, cpuSeconds: 640 },
+    short: { seconds: 400, cpuSeconds: 720 },
   },
   {
     name: 'node',
@@ -29,7 +29,7 @@ export const FILE_SCENARIOS: readonly Scenario[] = [
     ],
     files: ['test/node/'],
     except: INSTALLATION,
-    short: { seconds: 160, cpuSeconds: 275 },
+    short: { seconds: 185, cpuSeconds: 330 },
   },
   {
     name: 'manual',

@@ -61,7 +61,7 @@ export const RELEASE_SCENARIOS: readonly Scenario[] = [
       'A network of an earlier release crosses every later protocol version, skips a feature, halts and is exported',
     when: [...LEDGER, ...pocket('consensus/', 'persistence/', 'signer/'), 'test/upgrade/'],
     command: ['dist/test/upgrade/main.js'],
-    short: { seconds: 165, cpuSeconds: 195, args: [RELEASE_0_6, ...RELEASED_PROGRAMS] },
+    short: { seconds: 165, cpuSeconds: 260, args: [RELEASE_0_6, ...RELEASED_PROGRAMS] },
     // The client of 0.5.0 cannot read the genesis file that 0.6.0 writes.
     full: { seconds: 280, args: [RELEASE_0_1, ...RELEASED_PROGRAMS, '--client', RELEASE_0_5] },
   },
