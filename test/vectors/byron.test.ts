@@ -32,8 +32,11 @@ const genesisOf = (network: string) =>
 
 test('the genesis of five networks', options, () => {
   const starts = { mainnet: '5f20df93', testnet: '96fceff9', preprod: 'd4b8de7a', preview: '83de1d73', sanchonet: '' };
-  for (const [network, start] of Object.entries(starts))
-    assert(toHex(genesisOf(network).hash).startsWith(start), network);
+  for (const [network, start] of Object.entries(starts)) {
+    const { hash, deviation } = genesisOf(network);
+    assert(toHex(hash).startsWith(start), network);
+    assert.ifError(deviation);
+  }
 });
 
 test('mainnet: 2,301 objects, the transactions of epoch 0, the head of epoch 1', options, () => {
@@ -84,6 +87,7 @@ test('blocks of later epochs match their headers, and are signed', options, () =
   const { magic } = genesisOf('mainnet');
   for (const name of names) {
     const [checked] = checkBlocks([decodeBlock(bytesOf(name))], magic);
+    assert.equal(checked?.block.deviation, undefined, name);
     assert.equal(checked?.unproven, undefined, name);
     assert.equal(checked?.unsigned.size, 0, name);
   }
@@ -103,8 +107,7 @@ test('the mainnet proposals are valid in sequence, and four votes confirm each',
     const applications = { [proposal.application]: proposal.applicationVersion - 1 };
     const before = { ...initialUpdateState(parameters), version, applications };
     let updates = registerProposal(before, proposal, digest(proposal.bytes), { slot: 0n, magic: genesis.magic }, true);
-    for (const one of votes)
-      updates = registerVote(updates, one, hashKey(one.voter), true, 0n, genesis.certificates.size);
+    for (const one of votes) updates = registerVote(updates, one, hashKey(one.voter), true, 0n, genesis.keys.length);
     const [pending] = updates.proposals;
     assert.equal(pending?.confirmed, votes.length >= 4 ? 0n : undefined, name);
     parameters = pending?.protocol?.parameters ?? parameters;

@@ -1,6 +1,7 @@
 import { base58 } from '@scure/base';
+import { hasCode } from '../../../runtime/errors.ts';
 import { crc32 } from '../../../wasm/hash/hash.ts';
-import type { CborReader } from './cbor-reader.ts';
+import { CborReader } from './cbor-reader.ts';
 import { blob, embedded, head, join, record, uint } from './cbor-writer.ts';
 import { ROOT_BYTES } from './hashes.ts';
 
@@ -34,21 +35,32 @@ export function readAddress(reader: CborReader): Address {
   const from = inner.at;
   const values = readAttributes(inner);
   const attributes = inner.since(from);
+  const typeStart = inner.at;
   const type = inner.small(255);
+  if ((type !== VERIFICATION_KEY && type !== REDEEM_KEY) || inner.at !== typeStart + 1)
+    reader.deviate('an address of type 0 or 2', start);
   inner.end();
   const bound = values.get(MAGIC);
   const magic = bound === undefined ? undefined : readMagic(reader.inner(bound));
   const path = values.get(DERIVATION);
-  if (reader.isStrict && path !== undefined) skipPath(reader.inner(path));
+  if (magic !== undefined && bound?.length !== uint(magic).length)
+    reader.deviate('an address whose network magic is in its shortest form', start);
+  if (path !== undefined && !isPath(path)) reader.deviate('an address whose derivation path is a byte string', start);
   values.delete(MAGIC);
   values.delete(DERIVATION);
   return { root, attributes, type, magic, unknownBytes: totalBytes(values) };
 }
 
-/** Skips the encrypted HD derivation path, which only the wallet can read. */
-function skipPath(reader: CborReader): void {
-  reader.blob();
-  reader.end();
+/** An HD derivation path is one byte string in its shortest form. Only the wallet can decrypt it. */
+function isPath(bytes: Uint8Array): boolean {
+  const reader = new CborReader(bytes, true);
+  try {
+    reader.skipBlob();
+  } catch (error) {
+    if (hasCode(error, 'BYRON_MALFORMED')) return false;
+    throw error;
+  }
+  return reader.at === bytes.length;
 }
 
 /** Reads an attribute map (small integers to bytes), the extension mechanism of Byron formats. */
@@ -58,11 +70,20 @@ export function readAttributes(reader: CborReader): Map<number, Uint8Array> {
   for (let left = reader.map(); left > 0; left--) {
     const start = reader.at;
     const key = reader.small(255);
-    if (reader.isStrict && key <= last) throw reader.fault('attribute keys in ascending order', start);
+    if (key <= last) reader.deviate('attribute keys in ascending order', start);
     last = key;
     values.set(key, reader.blob());
   }
   return values;
+}
+
+export function encodeAttributes(values: ReadonlyMap<number, Uint8Array>): Uint8Array {
+  return join(head(5, values.size), ...[...values].map(([key, value]) => join(uint(key), blob(value))));
+}
+
+/** Reads the attributes of a header, a block or a proposal, where none are allowed. */
+export function readEmptyAttributes(reader: CborReader): void {
+  reader.expect('empty attributes', () => reader.emptyMap());
 }
 
 export function totalBytes(values: ReadonlyMap<number, Uint8Array>): number {
@@ -80,6 +101,11 @@ function readMagic(reader: CborReader): number {
 export function encodeAddress(root: Uint8Array, attributes: Uint8Array, type: number): Uint8Array {
   const payload = record(blob(root), attributes, uint(type));
   return record(embedded(payload), uint(crc32(payload)));
+}
+
+/** An address with every number and length in its shortest form. */
+export function reencodeAddress({ root, attributes, type }: Address): Uint8Array {
+  return encodeAddress(root, encodeAttributes(readAttributes(new CborReader(attributes))), type);
 }
 
 /** Encodes the attributes of an address with the given network magic, if any. */

@@ -1,5 +1,6 @@
 import { CodedError } from '../../../runtime/errors.ts';
-import { readSscKind, readSscPayload, type SscParts } from './body-proof.ts';
+import { equalBytes } from '../../../wasm/bytes.ts';
+import { readAttributes, readEmptyAttributes } from './address.ts';
 import { CborReader } from './cbor-reader.ts';
 import { join } from './cbor-writer.ts';
 import { laterEraOf } from './eras.ts';
@@ -13,15 +14,20 @@ import {
   type Version,
   type Vote,
 } from './governance.ts';
-import { digest, HASH_BYTES, KEY_BYTES, ROOT_BYTES, SIGNATURE_BYTES } from './hashes.ts';
+import { digest, HASH_BYTES, KEY_BYTES, SIGNATURE_BYTES } from './hashes.ts';
+import { matchesSscProof, readSscPayload, readSscProof, type SscParts } from './ssc.ts';
 import { readTransaction, type Transaction } from './transaction.ts';
 
 /** The tag of a delegate signature, the only type that occurs on the chain. */
 const DELEGATED = 2;
 const BOUNDARY_HEAD = Uint8Array.of(0x82, 0);
 const MAIN_HEAD = Uint8Array.of(0x82, 1);
+/** The attribute with which a boundary block of any epoch claims to be the first block of its chain. */
+const GENESIS_TAG = { key: 255, value: new TextEncoder().encode('Genesis') };
 
 interface Common {
+  /** The first value in the block that cardano-ledger cannot decode. */
+  readonly deviation: CodedError | undefined;
   /** The block's size, excluding the [kind, block] wrapper. */
   readonly size: number;
   readonly header: Uint8Array;
@@ -33,14 +39,14 @@ interface Common {
 }
 
 /** An epoch boundary block (EBB). It is unsigned and does not change the ledger. */
-interface BoundaryBlock extends Common {
+export interface BoundaryBlock extends Common {
   readonly kind: 'boundary';
-  readonly bodyHash: Uint8Array;
-  readonly body: Uint8Array;
+  readonly hasGenesisTag: boolean;
 }
 
 export interface MainBlock extends Common {
   readonly kind: 'main';
+  /** Counted from the start of `epoch`. It may reach into a later epoch. */
   readonly slotInEpoch: number;
   readonly proof: BodyProof;
   /** The signed header fields, in order. */
@@ -51,15 +57,11 @@ export interface MainBlock extends Common {
   /** The protocol version that the issuer endorses. */
   readonly version: Version;
   readonly transactions: readonly Transaction[];
-  /** The SSC (shared seed computation) payload. It is unused, but the header commits to it. */
-  readonly lottery: SscParts;
   readonly certificateBytes: Uint8Array;
   readonly certificates: readonly Certificate[];
   readonly updateBytes: Uint8Array;
   readonly proposal: Proposal | undefined;
   readonly votes: readonly Vote[];
-  readonly attributes: Uint8Array;
-  readonly attributesHash: Uint8Array;
 }
 
 /** The header's commitment to the body. */
@@ -86,6 +88,7 @@ export interface Header {
   readonly number: bigint;
   /** The signing key. Boundary blocks have none. */
   readonly delegate: Uint8Array | undefined;
+  readonly hasGenesisTag: boolean;
 }
 
 /** Decodes a standalone header. @param kind 0 boundary, 1 main @throws CodedError BYRON_MALFORMED */
@@ -117,11 +120,11 @@ function readKind(reader: CborReader): number {
 
 function readAnyHeader(reader: CborReader, isBoundary: boolean): Header {
   if (isBoundary) {
-    const { header: bytes, magic, previous, epoch, number } = readBoundaryHeader(reader);
-    return { isBoundary, bytes, magic, previous, epoch, number, slotInEpoch: 0, delegate: undefined };
+    const { header: bytes, magic, previous, epoch, number, hasGenesisTag } = readBoundaryHeader(reader);
+    return { isBoundary, bytes, magic, previous, epoch, number, slotInEpoch: 0, delegate: undefined, hasGenesisTag };
   }
   const { header: bytes, magic, previous, epoch, slotInEpoch, number, delegate } = readHeader(reader);
-  return { isBoundary, bytes, magic, previous, epoch, slotInEpoch, number, delegate };
+  return { isBoundary, bytes, magic, previous, epoch, slotInEpoch, number, delegate, hasGenesisTag: false };
 }
 
 /** The bytes that the block hash covers. */
@@ -135,7 +138,10 @@ export function hashOfHeader({ isBoundary, bytes }: Header): Uint8Array {
 }
 
 /** @param slots slots per epoch */
-export function slotOfHeader({ epoch, slotInEpoch }: Header, slots: bigint): bigint {
+export function slotOfHeader(
+  { epoch, slotInEpoch = 0 }: { readonly epoch: bigint; readonly slotInEpoch?: number },
+  slots: bigint,
+): bigint {
   return epoch * slots + BigInt(slotInEpoch);
 }
 
@@ -151,27 +157,32 @@ export function decodeBlock(bytes: Uint8Array): Block {
 function readBoundary(reader: CborReader): BoundaryBlock {
   const start = reader.at;
   reader.record(3);
-  const { header, magic, previous, bodyHash, epoch, number } = readBoundaryHeader(reader);
-  const bodyStart = reader.at;
-  reader.list(() => reader.skipBlob(ROOT_BYTES));
-  const body = reader.since(bodyStart);
-  // No hash covers this field, and it is empty on every chain.
+  const header = readBoundaryHeader(reader);
+  // The slot leaders and the attributes are unused.
+  reader.list(() => reader.skipBlob());
   reader.record(1);
-  reader.emptyMap();
-  return { kind: 'boundary', size: reader.at - start, header, magic, previous, epoch, number, bodyHash, body };
+  for (let left = reader.map(); left > 0; left--) {
+    reader.small(0xff);
+    reader.skipBlob();
+  }
+  return { kind: 'boundary', size: reader.at - start, deviation: reader.findings.firstDeviation, ...header };
 }
 
 function readBoundaryHeader(reader: CborReader) {
   const start = reader.at;
   reader.record(5);
-  const magic = reader.small();
+  const magic = reader.signed();
   const previous = reader.blob(HASH_BYTES);
-  const bodyHash = reader.blob(HASH_BYTES);
+  reader.skipBlob();
   reader.record(2);
   const epoch = reader.uint();
   const number = readNumber(reader);
-  reader.skip();
-  return { header: reader.since(start), magic, previous, bodyHash, epoch, number };
+  const tag = reader.expect('a list of one attribute map', () => {
+    reader.record(1);
+    return readAttributes(reader).get(GENESIS_TAG.key);
+  });
+  const hasGenesisTag = tag !== undefined && equalBytes(tag, GENESIS_TAG.value);
+  return { header: reader.since(start), magic, previous, epoch, number, hasGenesisTag };
 }
 
 function readMain(reader: CborReader): MainBlock {
@@ -180,7 +191,7 @@ function readMain(reader: CborReader): MainBlock {
   const header = readHeader(reader);
   reader.record(4);
   const transactions = reader.list(() => readTransaction(reader));
-  const lottery = readSscPayload(reader);
+  readUnproven(reader, readSscPayload, (payload) => matchesSscProof(payload, header.proof.lottery));
   const certificateStart = reader.at;
   const certificates = reader.list(() => readCertificate(reader));
   const certificateBytes = reader.since(certificateStart);
@@ -190,7 +201,7 @@ function readMain(reader: CborReader): MainBlock {
   if (proposals.length > 1) throw reader.fault('an update payload with at most one proposal', updateStart);
   const votes = reader.list(() => readVote(reader));
   const updateBytes = reader.since(updateStart);
-  const attributes = reader.value();
+  readUnproven(reader, readBlockAttributes, (bytes) => equalBytes(digest(bytes), header.attributesHash));
   // Copied field by field: spreading two objects of this size takes longer than decoding the block.
   return {
     kind: 'main',
@@ -207,16 +218,38 @@ function readMain(reader: CborReader): MainBlock {
     delegate: header.delegate,
     signature: header.signature,
     version: header.version,
-    attributesHash: header.attributesHash,
+    deviation: reader.findings.firstDeviation,
     transactions,
-    lottery,
     certificates,
     certificateBytes,
     proposal: proposals[0],
     votes,
     updateBytes,
-    attributes,
   };
+}
+
+/**
+ * Reads a part of the body whose proof cardano-ledger ignores. Any peer can replace such a part, so a deviation in it
+ * is tolerated only if the proof shows that the block's issuer put it there.
+ */
+function readUnproven<T>(
+  reader: CborReader,
+  read: (reader: CborReader) => T,
+  matchesProof: (part: T) => boolean,
+): void {
+  const { findings } = reader;
+  const { deviations } = findings;
+  const part = read(reader);
+  if (findings.deviations > deviations && !matchesProof(part)) throw findings.firstDeviation;
+}
+
+function readBlockAttributes(reader: CborReader): Uint8Array {
+  const start = reader.at;
+  reader.expect('a list of one empty attribute map', () => {
+    reader.record(1);
+    reader.emptyMap();
+  });
+  return reader.since(start);
 }
 
 function readHeader(reader: CborReader) {
@@ -231,7 +264,7 @@ function readHeader(reader: CborReader) {
   const slotStart = reader.at;
   reader.record(2);
   const epoch = reader.uint();
-  const slotInEpoch = reader.small(0xffff);
+  const slotInEpoch = reader.small(Number.MAX_SAFE_INTEGER);
   const slotBytes = reader.since(slotStart);
   const genesisKey = reader.blob(KEY_BYTES);
   const numberStart = reader.at;
@@ -242,10 +275,10 @@ function readHeader(reader: CborReader) {
   reader.record(4);
   const version = readVersion(reader);
   reader.record(2);
-  reader.skipText();
+  reader.expect('a software name in UTF-8', () => reader.text());
   reader.small();
-  reader.skip();
-  const attributesHash = reader.blob(HASH_BYTES);
+  readEmptyAttributes(reader);
+  const attributesHash = reader.blob();
   const signedParts = [previousAndProof, slotBytes, numberBytes, reader.since(extraStart)];
   return {
     header: reader.since(start),
@@ -275,9 +308,7 @@ function readProof(reader: CborReader) {
   const transactions = reader.small();
   const merkleRoot = reader.blob(HASH_BYTES);
   const witnesses = reader.blob(HASH_BYTES);
-  const { kind, hasFirst } = readSscKind(reader);
-  const first = hasFirst ? reader.blob(HASH_BYTES) : undefined;
-  const lottery = { kind, first, certificates: reader.blob(HASH_BYTES) };
+  const lottery = readSscProof(reader);
   return {
     transactions,
     merkleRoot,
@@ -294,7 +325,7 @@ function readSignature(reader: CborReader): { delegate: Uint8Array; signature: U
   if (reader.small() !== DELEGATED) throw reader.fault('a delegate signature (type 2)', start);
   reader.record(2);
   reader.record(4);
-  reader.skip();
+  reader.expect('the epoch of a certificate', () => reader.uint());
   reader.skipBlob(KEY_BYTES);
   const delegate = reader.blob(KEY_BYTES);
   reader.skipBlob(SIGNATURE_BYTES);

@@ -4,6 +4,7 @@ import { CodedError } from '../../../runtime/errors.ts';
 const DEPTH_MAX = 32;
 const BREAK = 0xff;
 const UINT = 0;
+const NEGATIVE = 1;
 const BYTES = 2;
 const TEXT = 3;
 const ARRAY = 4;
@@ -14,6 +15,15 @@ const EMBEDDED_CBOR = 24n;
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 
+/** What a reader and the readers of its embedded values have tolerated so far. */
+interface Findings {
+  /** Numbers and lengths that are not in their shortest form. */
+  longForms: number;
+  /** Values that cardano-ledger cannot decode. */
+  deviations: number;
+  firstDeviation: CodedError | undefined;
+}
+
 /**
  * A sequential CBOR reader that returns views of the original bytes. Byron hashes and signatures cover those bytes, and
  * re-encoding a value may produce different ones.
@@ -21,10 +31,12 @@ const utf8 = new TextDecoder('utf-8', { fatal: true });
 export class CborReader {
   readonly bytes: Uint8Array;
   at: number;
-  /** Accept only canonical CBOR: shortest integers and sorted keys. */
+  /** Accept only what every node decodes alike: shortest forms, and no deviation. */
   readonly isStrict: boolean;
+  readonly findings: Findings;
 
-  constructor(bytes: Uint8Array, isStrict = false) {
+  constructor(bytes: Uint8Array, isStrict = false, findings?: Findings) {
+    this.findings = findings ?? { longForms: 0, deviations: 0, firstDeviation: undefined };
     this.bytes = bytes;
     this.at = 0;
     this.isStrict = isStrict;
@@ -32,7 +44,28 @@ export class CborReader {
 
   /** A reader for CBOR embedded in a byte string, with the same strictness. */
   inner(bytes: Uint8Array): CborReader {
-    return new CborReader(bytes, this.isStrict);
+    return new CborReader(bytes, this.isStrict, this.findings);
+  }
+
+  /** Records a value that cardano-ledger refuses but a stored chain may hold. A strict reader throws instead. */
+  deviate(expected: string, at: number): void {
+    if (this.isStrict) throw this.fault(expected, at);
+    this.findings.deviations++;
+    this.findings.firstDeviation ??= this.fault(expected, at);
+  }
+
+  /** Reads one value with `read`. A value of another shape is a deviation, and is skipped. */
+  expect<T>(expected: string, read: () => T): T | undefined {
+    const start = this.at;
+    try {
+      return read();
+    } catch (error) {
+      if (!(error instanceof CodedError)) throw error;
+      this.deviate(expected, start);
+      this.at = start;
+      this.skip();
+      return undefined;
+    }
   }
 
   /** What was read since `start`. */
@@ -47,7 +80,7 @@ export class CborReader {
     return BigInt(value);
   }
 
-  /** A number that fits 32 bits. */
+  /** A number that fits 32 bits, unless `max` is higher. */
   small(max = 0xffff_ffff): number {
     const start = this.at;
     const value = this.#argument(UINT);
@@ -55,8 +88,22 @@ export class CborReader {
     return Number(value);
   }
 
+  /** Like `small`, or negative down to -2^31. */
+  signed(): number {
+    const start = this.at;
+    if ((this.bytes[start] ?? 0) >> 5 !== NEGATIVE) return this.small();
+    const value = -1 - Number(this.#argument(NEGATIVE));
+    if (value < -(2 ** 31)) throw this.fault('a number of 32 bits', start);
+    return value;
+  }
+
   blob(length?: number): Uint8Array {
     return this.#string(BYTES, length);
+  }
+
+  /** A text without decoding it. */
+  textBytes(): Uint8Array {
+    return this.#string(TEXT);
   }
 
   text(): string {
@@ -72,7 +119,7 @@ export class CborReader {
   /** Reads the header of an array with exactly `length` elements. */
   record(length: number): void {
     const start = this.at;
-    if (this.#argument(ARRAY) !== length) throw this.fault(`an array of length ${length}`, start);
+    if (Number(this.#argument(ARRAY)) !== length) throw this.fault(`an array of length ${length}`, start);
   }
 
   /** Reads the length of a definite array, which must fit in the remaining data. */
@@ -104,6 +151,10 @@ export class CborReader {
     if (BigInt(this.#argument(TAG)) !== expected) throw this.fault(`tag ${expected}`, start);
   }
 
+  skipTag(): void {
+    this.#argument(TAG);
+  }
+
   /** A byte string that holds CBOR (tag 24), read to its end. */
   embedded<T>(read: (inner: CborReader) => T): T {
     this.tag(EMBEDDED_CBOR);
@@ -111,11 +162,6 @@ export class CborReader {
     const value = read(inner);
     inner.end();
     return value;
-  }
-
-  true(): void {
-    if (this.bytes[this.at] !== 0xf5) throw this.fault('true', this.at);
-    this.at++;
   }
 
   flag(): boolean {
@@ -141,16 +187,12 @@ export class CborReader {
     this.#skip(0);
   }
 
-  skipText(): void {
+  /** Skips a byte string, of this length if one is given. */
+  skipBlob(length?: number): void {
     const start = this.at;
-    this.#pass(Number(this.#argument(TEXT)), start);
-  }
-
-  /** Skips a byte string of this length. */
-  skipBlob(length: number): void {
-    const start = this.at;
-    if (this.#argument(BYTES) !== length) throw this.fault(`a string of ${length} bytes`, start);
-    this.#pass(length, start);
+    const actual = Number(this.#argument(BYTES));
+    if (length !== undefined && actual !== length) throw this.fault(`a string of ${length} bytes`, start);
+    this.#pass(actual, start);
   }
 
   fault(expected: string, at: number): CodedError {
@@ -214,7 +256,10 @@ export class CborReader {
     this.at = at + 1 + width;
     let value = 0;
     for (let i = at + 1; i < at + 1 + Math.min(width, 4); i++) value = value * 256 + (bytes[i] as number);
-    if (this.isStrict && value < (SHORTEST[width] as number)) throw this.fault('a number in its shortest form', at);
+    if (value < (SHORTEST[width] as number)) {
+      if (this.isStrict) throw this.fault('a number in its shortest form', at);
+      this.findings.longForms++;
+    }
     if (width < 8) return value;
     let low = 0;
     for (let i = at + 5; i < at + 9; i++) low = low * 256 + (bytes[i] as number);

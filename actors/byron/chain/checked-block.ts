@@ -4,7 +4,7 @@ import { verifyPlain } from '../../../wasm/ed25519/plain.ts';
 import type { SignedMessage } from '../../../wasm/ed25519/verify-format.ts';
 import { type Block, headerHashInput, type MainBlock } from './block.ts';
 import { merkleRoot } from './body-proof.ts';
-import { list } from './cbor-writer.ts';
+import { blob, list, uint } from './cbor-writer.ts';
 import { digests } from './hashes.ts';
 import { signedByDelegate, signedByIssuer, signedByProposer, signedByVoter, signedByWitness } from './signing.ts';
 
@@ -19,11 +19,11 @@ export interface CheckedBlock {
   readonly unproven: string | undefined;
   /** The block, witnesses, certificates, proposal and votes whose signatures are invalid. */
   readonly unsigned: ReadonlySet<object>;
+  /** The certificates and votes whose signatures are valid only for their shortest form, which is a deviation. */
+  readonly signedIfShortened: ReadonlySet<object>;
 }
 
 const NO_WITNESSES = list();
-/** Never equal to a hash. */
-const NONE = new Uint8Array();
 
 /**
  * Computes the hashes and verifies the signatures of many blocks in batches, four times faster than one by one.
@@ -36,24 +36,45 @@ export function checkBlocks(blocks: readonly Block[], magic: number, isNew = fal
   const hashes = digests(batch.messages);
   const signatures = new Map<SignedMessage, object>();
   const unsigned = new Set<object>();
+  const signedIfShortened = new Set<object>();
   const checked = blocks.map((block, i): CheckedBlock => {
     const { header, claims } = plans[i] as Plan;
     const hash = hashes[header] as Uint8Array;
     const wrong = claims.find(({ message, proof }) => !equalBytes(hashes[message] as Uint8Array, proof));
     if (block.kind === 'boundary')
-      return { block, hash, ids: [], proposalId: undefined, unproven: wrong?.part, unsigned };
+      return { block, hash, ids: [], proposalId: undefined, unproven: undefined, unsigned, signedIfShortened };
     const next = header + 1 + block.transactions.length;
     const ids = hashes.slice(header + 1, next);
     collectSignatures(block, ids, magic, signatures);
     const unproven = unprovenTransactions(block) ?? wrong?.part;
-    return { block, hash, ids, proposalId: block.proposal && hashes[next], unproven, unsigned };
+    return { block, hash, ids, proposalId: block.proposal && hashes[next], unproven, unsigned, signedIfShortened };
   });
   const messages = [...signatures.keys()];
   if (isNew || !verifyAll(messages)) {
     const verdicts = isNew ? messages.map(verifyPlain) : verifyBatch(messages);
     for (const [i, message] of messages.entries()) if (!verdicts[i]) unsigned.add(signatures.get(message) as object);
+    for (const [message, carrier] of blocks.flatMap((block) => shortenedSignatures(block, magic))) {
+      if (!unsigned.has(carrier) || !verifyAll([message])) continue;
+      unsigned.delete(carrier);
+      signedIfShortened.add(carrier);
+    }
   }
   return checked;
+}
+
+/** The signatures of certificates and votes that have a signed field in a long form, over the shortest form. */
+function shortenedSignatures(block: Block, magic: number): [SignedMessage, object][] {
+  const signatures: [SignedMessage, object][] = [];
+  if (block.kind === 'boundary') return signatures;
+  for (const one of block.certificates) {
+    const epochBytes = uint(one.epoch);
+    if (!equalBytes(epochBytes, one.epochBytes)) signatures.push([signedByIssuer({ ...one, epochBytes }, magic), one]);
+  }
+  for (const one of block.votes) {
+    const idBytes = blob(one.proposal);
+    if (!equalBytes(idBytes, one.idBytes)) signatures.push([signedByVoter({ ...one, idBytes }, magic), one]);
+  }
+  return signatures;
 }
 
 /** Positions of a block's hashes in the batch. The header is followed by the transactions and the proposal. */
@@ -99,19 +120,15 @@ function planOf(block: Block, batch: HashBatch): Plan {
     message: batch.share(bytes),
     proof,
   });
-  if (!isMain) return { header, claims: [claim('slot leader list', block.body, block.bodyHash)] };
-  const { transactions, proposal, proof, lottery } = block;
+  if (!isMain) return { header, claims: [] };
+  const { transactions, proposal, proof } = block;
   for (const { bytes } of transactions) batch.add(bytes);
   if (proposal !== undefined) batch.add(proposal.bytes);
   const witnesses = transactions.length === 0 ? NO_WITNESSES : list(...transactions.map((one) => one.witnessBytes));
-  const isSameKind = lottery.kind === proof.lottery.kind;
   const claims = [
-    claim('SSC shares', lottery.certificates, isSameKind ? proof.lottery.certificates : NONE),
-    ...(lottery.first ? [claim('SSC shares', lottery.first, proof.lottery.first ?? NONE)] : []),
     claim('witnesses', witnesses, proof.witnesses),
     claim('delegation certificates', block.certificateBytes, proof.certificates),
     claim('update', block.updateBytes, proof.update),
-    claim('attributes', block.attributes, block.attributesHash),
   ];
   return { header, claims };
 }

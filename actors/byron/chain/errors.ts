@@ -7,7 +7,7 @@ export const BYRON_ERRORS = {
   BYRON_PREVIOUS: "The block's previous hash does not match the tip of the chain.",
   BYRON_BLOCK_NUMBER:
     "The block number is not the previous block's number plus one (or the same number, for an epoch boundary block).",
-  BYRON_SLOT: "The block's slot is not after the previous block's slot, or is outside its epoch.",
+  BYRON_SLOT: "The block's slot is not after the previous block's slot.",
   BYRON_BOUNDARY: 'An epoch boundary block is not at the start of a later epoch, or the chain does not begin with one.',
   BYRON_SIZE: 'The header, the block or a transaction exceeds the size limit in the protocol parameters.',
   BYRON_PROOF: 'The block body does not match the proof in the header. The message names the part that differs.',
@@ -16,7 +16,7 @@ export const BYRON_ERRORS = {
   BYRON_WINDOW: 'A genesis key exceeded the PBFT signature threshold within the last k blocks.',
   BYRON_TX_INPUT: 'The transaction spends an output that is not in the UTxO set.',
   BYRON_TX_OUTPUT: 'The transaction creates an output that is already in the UTxO set.',
-  BYRON_TX_WITNESS: 'The transaction does not have one witness per input, or has a witness of an unsupported type.',
+  BYRON_TX_WITNESS: 'The transaction has fewer witnesses than inputs. The mempool also refuses one that has more.',
   BYRON_TX_SIGNATURE: 'A transaction witness has an invalid signature.',
   BYRON_TX_KEY: 'A witness key does not match the address of the output it spends.',
   BYRON_TX_BALANCE: "The transaction's outputs exceed its inputs, or an amount exceeds the maximum supply.",

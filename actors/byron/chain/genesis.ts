@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { CodedError } from '../../../runtime/errors.ts';
-import { toHex } from '../../../wasm/bytes.ts';
 import { verify } from '../../../wasm/ed25519/ed25519.ts';
 import { encodeAddress, fromBase58, magicAttributes, REDEEM_KEY, readAddress } from './address.ts';
 import { CborReader } from './cbor-reader.ts';
+import { uint } from './cbor-writer.ts';
 import type { Certificate } from './governance.ts';
 import {
   addressHashes,
@@ -15,11 +15,13 @@ import {
   KEY_BYTES,
   SIGNATURE_BYTES,
 } from './hashes.ts';
-import type { Parameters } from './parameters.ts';
+import { exceededBound, FEE_PARTS, type Parameters } from './parameters.ts';
 import { signedByIssuer } from './signing.ts';
 import { LOVELACE_MAX } from './transaction.ts';
 
 export const MAIN_MAGIC = 764_824_073;
+/** cardano-ledger counts the genesis keys in one byte. */
+const KEYS_MAX = 255;
 
 const number = z.union([z.string().regex(/^\d{1,20}$/), z.int().nonnegative()]).transform(BigInt);
 const magic = z.int().min(0).max(0xffff_ffff);
@@ -68,9 +70,13 @@ export interface Genesis {
   readonly k: number;
   readonly startTimeSeconds: number;
   readonly parameters: Parameters;
-  /** By genesis key hash. */
+  /** The hashes of the genesis keys. One without a certificate is its own delegate. */
+  readonly keys: readonly string[];
+  /** By genesis key hash, in the order of activation. */
   readonly certificates: ReadonlyMap<string, Certificate>;
   readonly entries: readonly GenesisEntry[];
+  /** Why cardano-ledger would not run this network. Networks of Potoroo nodes alone may have such a file. */
+  readonly deviation: CodedError | undefined;
 }
 
 /**
@@ -90,7 +96,15 @@ export function readGenesis(text: string, requiresMagic?: boolean): Genesis {
   const { k, protocolMagic } = file.protocolConsts;
   const addressMagic = (requiresMagic ?? protocolMagic !== MAIN_MAGIC) ? protocolMagic : undefined;
   const { softforkRule, txFeePolicy, ...plain } = file.blockVersionData;
-  const balances = [...redeemable(file.avvmDistr, addressMagic), ...ordinary(file.nonAvvmBalances)];
+  const parameters = { ...plain, ...softforkRule, ...txFeePolicy, baseFee: txFeePolicy.summand / FEE_PARTS };
+  const keys = Object.keys(file.bootStakeholders);
+  if (keys.length === 0) throw wrong('bootStakeholders: it must have a key');
+  const deviations: string[] = [];
+  if (keys.length > KEYS_MAX) deviations.push(`bootStakeholders: it has more than ${KEYS_MAX} keys`);
+  const bound = exceededBound(parameters);
+  if (bound !== undefined) deviations.push(`blockVersionData: expected ${bound}`);
+  const certificates = delegations(file, protocolMagic, deviations);
+  const balances = [...redeemable(file.avvmDistr, addressMagic), ...ordinary(file.nonAvvmBalances, deviations)];
   if (balances.reduce((sum, [, lovelace]) => sum + lovelace, 0n) > LOVELACE_MAX)
     throw wrong(`the balances exceed ${LOVELACE_MAX} lovelace`);
   const ids = digests(balances.map(([address]) => address));
@@ -100,8 +114,10 @@ export function readGenesis(text: string, requiresMagic?: boolean): Genesis {
     addressMagic,
     k,
     startTimeSeconds: file.startTime,
-    parameters: { ...plain, ...softforkRule, ...txFeePolicy },
-    certificates: delegations(file, protocolMagic),
+    parameters,
+    keys,
+    certificates,
+    deviation: deviations[0] === undefined ? undefined : wrong(deviations[0]),
     entries: balances.map(([address, lovelace], i) => ({ transaction: ids[i] as Uint8Array, address, lovelace })),
   };
 }
@@ -133,23 +149,25 @@ function redeemable(keys: Readonly<Record<string, bigint>>, addressMagic: number
   return all.map(([, lovelace], i) => [encodeAddress(names[i] as Uint8Array, attributes, REDEEM_KEY), lovelace]);
 }
 
-function ordinary(balances: Readonly<Record<string, bigint>>): [Uint8Array, bigint][] {
+function ordinary(balances: Readonly<Record<string, bigint>>, deviations: string[]): [Uint8Array, bigint][] {
   return Object.entries(balances).map(([text, lovelace]) => {
     const address = fromBase58(text);
     if (address === undefined) throw wrong(`nonAvvmBalances: ${text.slice(0, 80)} is not an address`);
     const reader = new CborReader(address);
     readAddress(reader);
     reader.end();
+    if (reader.findings.deviations + reader.findings.longForms > 0)
+      deviations.push(`nonAvvmBalances: ${text.slice(0, 80)} is not a canonical address of type 0 or 2`);
     return [address, lovelace];
   });
 }
 
-function delegations(file: z.infer<typeof FILE>, magic: number): Map<string, Certificate> {
+function delegations(file: z.infer<typeof FILE>, magic: number, deviations: string[]): Map<string, Certificate> {
   const certificates = new Map<string, Certificate>();
-  const delegates = new Set<string>();
   for (const [name, { omega, issuerPk, delegatePk, cert }] of Object.entries(file.heavyDelegation)) {
     const certificate = {
       epoch: BigInt(omega),
+      epochBytes: uint(omega),
       issuer: base64(issuerPk, KEY_BYTES, name),
       delegate: base64(delegatePk, KEY_BYTES, name),
       signature: new Uint8Array(Buffer.from(cert, 'hex')),
@@ -158,14 +176,18 @@ function delegations(file: z.infer<typeof FILE>, magic: number): Map<string, Cer
     const { publicKey, message, signature } = signedByIssuer(certificate, magic);
     if (signature.length !== SIGNATURE_BYTES || !verify(publicKey, message, signature))
       throw wrong(`heavyDelegation: the certificate of ${name} is not signed by its issuer`);
-    delegates.add(toHex(certificate.delegate));
+    if (!Object.hasOwn(file.bootStakeholders, name))
+      throw wrong(`heavyDelegation: ${name} is not a key of bootStakeholders`);
+    if (omega > 1) deviations.push(`heavyDelegation: the certificate of ${name} is for an epoch after 1`);
     certificates.set(name, certificate);
   }
-  if (delegates.size !== certificates.size) throw wrong('heavyDelegation: two genesis keys have the same delegate');
-  const keys = Object.keys(file.bootStakeholders);
-  if (keys.length === 0 || keys.length !== certificates.size || keys.some((key) => !certificates.has(key)))
-    throw wrong('heavyDelegation: it must have one certificate for each key of bootStakeholders');
-  return certificates;
+  if ([...certificates.values()].some(({ delegate }) => certificates.has(hashKey(delegate)))) {
+    deviations.push('heavyDelegation: a delegate is also an issuer');
+    // The stored chains of such a network depend on the order in the file.
+    return certificates;
+  }
+  // If two keys name one delegate, the key with the lower hash gets it.
+  return new Map([...certificates].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
 function base64(text: string, length: number, field: string): Uint8Array {

@@ -1,4 +1,5 @@
-import { toHex } from '../../../wasm/bytes.ts';
+import { compareBytes, toHex } from '../../../wasm/bytes.ts';
+import { readEmptyAttributes } from './address.ts';
 import type { CborReader } from './cbor-reader.ts';
 import { HASH_BYTES, KEY_BYTES, SIGNATURE_BYTES } from './hashes.ts';
 import { type Parameters, readChanges } from './parameters.ts';
@@ -10,6 +11,8 @@ export type Version = readonly [number, number, number];
 export interface Certificate {
   /** The epoch in which it takes effect. */
   readonly epoch: bigint;
+  /** Its original bytes, which the signature covers. */
+  readonly epochBytes: Uint8Array;
   readonly issuer: Uint8Array;
   readonly delegate: Uint8Array;
   readonly signature: Uint8Array;
@@ -38,6 +41,8 @@ export interface Proposal {
 export interface Vote {
   readonly voter: Uint8Array;
   readonly proposal: Uint8Array;
+  /** The original bytes of the proposal's id, which the signature covers. */
+  readonly idBytes: Uint8Array;
   readonly signature: Uint8Array;
 }
 
@@ -48,8 +53,10 @@ export function readVersion(reader: CborReader): Version {
 
 export function readCertificate(reader: CborReader): Certificate {
   reader.record(4);
+  const start = reader.at;
   return {
     epoch: reader.uint(),
+    epochBytes: reader.since(start),
     issuer: reader.blob(KEY_BYTES),
     delegate: reader.blob(KEY_BYTES),
     signature: reader.blob(SIGNATURE_BYTES),
@@ -63,17 +70,10 @@ export function readProposal(reader: CborReader): Proposal {
   const version = readVersion(reader);
   const changes = readChanges(reader);
   reader.record(2);
-  const application = reader.text();
+  const application = readName(reader).name;
   const applicationVersion = reader.small();
-  const installers: Installer[] = [];
-  for (let left = reader.map(); left > 0; left--) {
-    const system = reader.text();
-    reader.record(4);
-    // Only the second hash is in use.
-    const hashes = Array.from({ length: 4 }, () => reader.blob(HASH_BYTES));
-    installers.push({ system, hash: toHex(hashes[1] as Uint8Array) });
-  }
-  reader.skip();
+  const installers = readInstallers(reader);
+  readEmptyAttributes(reader);
   const signedBytes = reader.since(from);
   const proposer = reader.blob(KEY_BYTES);
   const signature = reader.blob(SIGNATURE_BYTES);
@@ -81,10 +81,40 @@ export function readProposal(reader: CborReader): Proposal {
   return { bytes, signedBytes, version, changes, application, applicationVersion, installers, proposer, signature };
 }
 
+function readInstallers(reader: CborReader): Installer[] {
+  // Only the second of four hashes is in use. In a block, the others may have any length.
+  const skipUnused = (): void => reader.skipBlob(reader.isStrict ? HASH_BYTES : undefined);
+  let last: Uint8Array | undefined;
+  return Array.from({ length: reader.map() }, () => {
+    const start = reader.at;
+    const { name: system, bytes } = readName(reader);
+    if (last !== undefined && compareBytes(last, bytes) >= 0) reader.deviate('system tags in ascending order', start);
+    last = bytes;
+    reader.record(4);
+    skipUnused();
+    const hash = toHex(reader.blob(HASH_BYTES));
+    skipUnused();
+    skipUnused();
+    return { system, hash };
+  });
+}
+
+/** Decoding drops a leading byte order mark, which would let the name pass for ASCII. */
+function readName(reader: CborReader): { name: string; bytes: Uint8Array } {
+  const start = reader.at;
+  const bytes = reader.textBytes();
+  const name = reader.inner(reader.since(start)).text();
+  if (Buffer.byteLength(name) < bytes.length) reader.deviate('a name without a byte order mark', start);
+  return { name, bytes };
+}
+
 export function readVote(reader: CborReader): Vote {
   reader.record(4);
   const voter = reader.blob(KEY_BYTES);
+  const start = reader.at;
   const proposal = reader.blob(HASH_BYTES);
-  reader.true();
-  return { voter, proposal, signature: reader.blob(SIGNATURE_BYTES) };
+  const idBytes = reader.since(start);
+  // In a block, a vote counts in favour and is signed as such, whatever its flag says.
+  if (!reader.flag() && reader.isStrict) throw reader.fault('true', reader.at - 1);
+  return { voter, proposal, idBytes, signature: reader.blob(SIGNATURE_BYTES) };
 }

@@ -1,8 +1,9 @@
 import { encodeAddress, magicAttributes, REDEEM_KEY, VERIFICATION_KEY } from './address.ts';
-import { blob, embedded, head, list, record, uint } from './cbor-writer.ts';
+import { blob, embedded, head, record, uint } from './cbor-writer.ts';
 import { addressHashes, addressRootInput, digest, ED25519_BYTES } from './hashes.ts';
 import type { SignedTransaction } from './make-block.ts';
 import { witnessMessage } from './signing.ts';
+import { encodeTransaction } from './transaction.ts';
 
 /** A key that can spend an output. */
 interface Spender {
@@ -28,11 +29,7 @@ export function addressOfKey(key: Uint8Array, magic: number | undefined): Uint8A
 }
 
 export function makeTransaction({ inputs, outputs, spenders }: TransactionPlan, magic: number): SignedTransaction {
-  const bytes = record(
-    list(...inputs.map((one) => record(uint(0), embedded(record(blob(one.transaction), uint(one.index)))))),
-    list(...outputs.map(({ address, lovelace }) => record(address, uint(lovelace)))),
-    head(5, 0),
-  );
+  const bytes = encodeTransaction(inputs, outputs, head(5, 0));
   const hash = digest(bytes);
   const witnesses = spenders.map(({ key, sign }) => {
     const type = typeOf(key);

@@ -41,20 +41,24 @@ export function blockMessage(genesisKey: Uint8Array, parts: readonly Uint8Array[
   return join(BLOCK_PREFIX, genesisKey, purpose(BLOCK, magic), ARRAY_OF_5, ...parts);
 }
 
-export function signedByIssuer({ epoch, issuer, delegate, signature }: Certificate, magic: number): SignedMessage {
-  return signed(issuer, certificateMessage(delegate, epoch, magic), signature);
+export function signedByIssuer({ epochBytes, issuer, delegate, signature }: Certificate, magic: number): SignedMessage {
+  return signed(issuer, delegationMessage(delegate, epochBytes, magic), signature);
 }
 
 export function certificateMessage(delegate: Uint8Array, epoch: bigint, magic: number): Uint8Array {
-  return join(purpose(CERTIFICATE, magic), blob(join(CERTIFICATE_PREFIX, delegate, uint(epoch))));
+  return delegationMessage(delegate, uint(epoch), magic);
+}
+
+function delegationMessage(delegate: Uint8Array, epochBytes: Uint8Array, magic: number): Uint8Array {
+  return join(purpose(CERTIFICATE, magic), blob(join(CERTIFICATE_PREFIX, delegate, epochBytes)));
 }
 
 export function signedByProposer({ proposer, signedBytes, signature }: Proposal, magic: number): SignedMessage {
   return signed(proposer, join(purpose(PROPOSAL, magic), ARRAY_OF_5, signedBytes), signature);
 }
 
-export function signedByVoter({ voter, proposal, signature }: Vote, magic: number): SignedMessage {
-  return signed(voter, join(purpose(VOTE, magic), ARRAY_OF_2, blob(proposal), TRUE), signature);
+export function signedByVoter({ voter, idBytes, signature }: Vote, magic: number): SignedMessage {
+  return signed(voter, join(purpose(VOTE, magic), ARRAY_OF_2, idBytes, TRUE), signature);
 }
 
 function purpose(number: number, magic: number): Uint8Array {

@@ -1,6 +1,7 @@
-import { type Address, readAddress, readAttributes, totalBytes } from './address.ts';
+import { type Address, encodeAttributes, readAddress, readAttributes, reencodeAddress, totalBytes } from './address.ts';
 import type { CborReader } from './cbor-reader.ts';
-import { ED25519_BYTES, HASH_BYTES, KEY_BYTES, SIGNATURE_BYTES } from './hashes.ts';
+import { blob, embedded, list, record, uint } from './cbor-writer.ts';
+import { digest, ED25519_BYTES, HASH_BYTES, KEY_BYTES, SIGNATURE_BYTES } from './hashes.ts';
 
 /** An upper bound on the lovelace supply. */
 export const LOVELACE_MAX = 45_000_000_000_000_000n;
@@ -35,6 +36,8 @@ export interface Transaction {
   readonly outputs: readonly Output[];
   readonly unknownBytes: number;
   readonly witnesses: readonly Witness[];
+  /** Set if `bytes` is not in its shortest form. cardano-ledger creates the outputs of the re-encoded transaction. */
+  readonly reencoded: { readonly id: Uint8Array; readonly addresses: readonly Uint8Array[] } | undefined;
 }
 
 /** A transaction with its witnesses. */
@@ -42,16 +45,45 @@ export function readTransaction(reader: CborReader): Transaction {
   const start = reader.at;
   reader.record(2);
   const from = reader.at;
+  const { longForms, deviations } = reader.findings;
   reader.record(3);
   const inputs = reader.list(() => readInput(reader));
   const outputs = reader.list(() => readOutput(reader));
   if (inputs.length === 0 || outputs.length === 0) throw reader.fault('a transaction with inputs and outputs', from);
-  const unknownBytes = totalBytes(readAttributes(reader));
+  const attributes = readAttributes(reader);
+  const unknownBytes = totalBytes(attributes);
+  // What cardano-ledger cannot decode has no re-encoded form.
+  const isLong = reader.findings.longForms > longForms && reader.findings.deviations === deviations;
+  const reencoded = isLong ? reencode(inputs, outputs, encodeAttributes(attributes)) : undefined;
   const bytes = reader.since(from);
   const witnessStart = reader.at;
   const witnesses = Array.from({ length: reader.array() }, () => readWitness(reader));
   const witnessBytes = reader.since(witnessStart);
-  return { size: reader.at - start, bytes, witnessBytes, inputs, outputs, unknownBytes, witnesses };
+  return { size: reader.at - start, bytes, witnessBytes, inputs, outputs, unknownBytes, witnesses, reencoded };
+}
+
+/** Encodes a transaction without its witnesses. */
+export function encodeTransaction(
+  inputs: readonly Input[],
+  outputs: readonly { readonly address: Uint8Array; readonly lovelace: bigint }[],
+  attributes: Uint8Array,
+): Uint8Array {
+  const paid = outputs.map(({ address, lovelace }) => record(address, uint(lovelace)));
+  // Concatenated first: a block has room for more elements than a call can take as arguments.
+  return record(list(Buffer.concat(inputs.map(encodeInput))), list(Buffer.concat(paid)), attributes);
+}
+
+export function encodeInput({ transaction, index }: Input): Uint8Array {
+  return record(uint(0), embedded(record(blob(transaction), uint(index))));
+}
+
+function reencode(
+  inputs: readonly Input[],
+  outputs: readonly Output[],
+  attributes: Uint8Array,
+): Transaction['reencoded'] {
+  const paid = outputs.map(({ address, lovelace }) => ({ address: reencodeAddress(address), lovelace }));
+  return { id: digest(encodeTransaction(inputs, paid, attributes)), addresses: paid.map(({ address }) => address) };
 }
 
 function readInput(reader: CborReader): Input {

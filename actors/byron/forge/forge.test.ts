@@ -12,7 +12,18 @@ import { decodeBlock } from '../chain/block.ts';
 import { record } from '../chain/cbor-writer.ts';
 import { readGenesis } from '../chain/genesis.ts';
 import { hashKey } from '../chain/hashes.ts';
-import { addressOf, delegateOf, genesisText, K, MAKERS, pay, RICH, RICH_INPUT } from '../chain/testing/fixtures.ts';
+import {
+  addressOf,
+  delegateOf,
+  genesisText,
+  genesisWith,
+  K,
+  MAKERS,
+  pay,
+  RICH,
+  RICH_INPUT,
+  transferItem,
+} from '../chain/testing/fixtures.ts';
 import storageActor from '../storage/index.ts';
 import { ORIGIN, type StorageProtocol } from '../storage/protocol.ts';
 import forgeActor from './index.ts';
@@ -50,11 +61,11 @@ class Producer {
     this.#clock = clock;
   }
 
-  static async start(t: TestContext, directory: string, clock: VirtualClock): Promise<Producer> {
+  static async start(t: TestContext, directory: string, clock: VirtualClock, text = genesis): Promise<Producer> {
     const database = temporaryDirectory();
-    const storage = await startActor(storageActor, { database, genesis, signatureShare: 0.22 }, {}, clock);
+    const storage = await startActor(storageActor, { database, genesis: text, signatureShare: 0.22 }, {}, clock);
     const start = {
-      genesis,
+      genesis: text,
       key_file: join(directory, 'key.json'),
       certificate_file: join(directory, 'certificate.json'),
       record_file: join(directory, 'record'),
@@ -146,4 +157,13 @@ test('a lone block producer stops before it exceeds its signature threshold', as
   const producer = await Producer.start(t, producerDirectory(), clockAt(-1));
   await producer.runSlots(15 * MAKERS);
   assert.equal((await producer.slots()).length, Math.floor(0.22 * K));
+});
+
+test('the items of a forged block that turns out invalid are dropped', async (t) => {
+  const producer = await Producer.start(t, producerDirectory(), clockAt(-1), genesisWith({ maxHeaderSize: 100 }));
+  const { verdicts } = await producer.storage.ask.submit({ items: [transferItem(1n)], wait: false }, ENVELOPE);
+  assert.equal(verdicts[0]?.code, '');
+  await producer.runSlots(MAKERS);
+  assert.deepEqual(await producer.slots(), []);
+  assert.equal((await producer.storage.ask.mempool({}, ENVELOPE)).count, 0);
 });

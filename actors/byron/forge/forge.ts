@@ -5,6 +5,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../wasm/bytes.ts';
 import { CborReader } from '../chain/cbor-reader.ts';
+import { BYRON_ERRORS } from '../chain/errors.ts';
 import { type Genesis, MAIN_MAGIC, readGenesis } from '../chain/genesis.ts';
 import { hashKey } from '../chain/hashes.ts';
 import { type ForgedBlock, makeBlock, makeBoundaryBlock } from '../chain/make-block.ts';
@@ -46,7 +47,7 @@ export class Forge {
     this.#environment = environment;
     this.#genesis = readGenesis(config.genesis);
     this.#keys = readLeaderCredentials(config.key_file, config.certificate_file, this.#genesis.magic);
-    if (!this.#genesis.certificates.has(hashKey(this.#keys.genesisKey))) {
+    if (!this.#genesis.keys.includes(hashKey(this.#keys.genesisKey))) {
       const file = config.certificate_file;
       throw new CodedError(
         'FORGE_KEY',
@@ -144,6 +145,8 @@ export class Forge {
     const fields = { slot, number: template.number, hash: toHex(hash), items: template.items.length };
     if (isAdopted) log.info(fields, 'forged a block');
     else log.warn({ ...fields, refused }, 'forged a block that was not adopted');
+    // The same items would make the next block invalid too.
+    if (refused !== null && refused.code in BYRON_ERRORS) await storage.ask('discard', { items: template.items });
   }
 
   /** The slot is synced to disk before the signature is made. */

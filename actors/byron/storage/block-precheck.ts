@@ -14,10 +14,12 @@ import {
 import { type CheckedBlock, checkBlocks } from '../chain/checked-block.ts';
 import { hashKey, latin1 } from '../chain/hashes.ts';
 import { slotAt, slotStartMs } from '../chain/slots.ts';
+import type { DeviationFinder } from '../ledger/core/deviations.ts';
 import { type Tip, validateEnvelope } from '../ledger/core/header-envelope.ts';
 import { checkBlockIntegrity } from '../ledger/core/ledger.ts';
 import { baseOf, type ChainState, endOf, tipOf } from './chain-state.ts';
 import { isPreferred } from './core/block-tree.ts';
+import { HEADER_OFFSET } from './io/chunk.ts';
 import type { Point, Rejection, TaggedHeader } from './protocol.ts';
 
 /** Allowed clock skew. */
@@ -46,13 +48,15 @@ export interface NewBlock {
 export class BlockPrecheck {
   readonly #blocks: ChainState;
   readonly #makers: () => readonly string[];
+  readonly #deviations: DeviationFinder;
   readonly #clock: Clock;
   readonly #recentDelegates = new LruMap<string, true>(DELEGATES_KEPT);
   /** Blocks outside the selected chain at startup, which wait for missing parents. */
   #waiting = 0;
 
   /** @param makers key hashes of the current and scheduled delegates on the selected chain */
-  constructor(blocks: ChainState, makers: () => readonly string[], clock: Clock) {
+  constructor(blocks: ChainState, makers: () => readonly string[], deviations: DeviationFinder, clock: Clock) {
+    this.#deviations = deviations;
     this.#blocks = blocks;
     this.#makers = makers;
     this.#clock = clock;
@@ -76,8 +80,14 @@ export class BlockPrecheck {
     const { genesis } = this.#blocks;
     const freshTips = new Map<string, Tip>();
     const makers = new Set(this.#makers());
-    const batch = checkBlocks(blocks, genesis.magic, this.#isNew(blocks));
-    const confirmed = confirmedParents(batch, makers);
+    const historyEnd = this.#historyEnd();
+    const hasRecent = blocks.some((block) => this.#slotOf(block) >= historyEnd);
+    const batch = checkBlocks(blocks, genesis.magic, hasRecent);
+    let confirmed: Set<string> | undefined;
+    const isConfirmed = (name: string): boolean => {
+      confirmed ??= confirmedParents(batch, makers);
+      return confirmed.has(name);
+    };
     let unconfirmed = 0;
     for (const [index, checked] of batch.entries()) {
       const name = latin1(checked.hash);
@@ -91,8 +101,11 @@ export class BlockPrecheck {
         checkBlockIntegrity(checked);
         this.#checkTime(header);
         this.#checkMaker(header, makers);
+        checkWrapper(bytes, header);
+        const deviation = this.#deviations.find(checked);
+        if (deviation !== undefined) checkDeviation(deviation, slot < historyEnd, isConfirmed(name));
         const isNextTip = index === batch.length - 1 && isPreferred(header, tipOf(this.#blocks));
-        if (isBoundary && !isNextTip && !confirmed.has(name)) this.#checkRoom(UNCONFIRMED_BLOCKS_MAX, unconfirmed++);
+        if (isBoundary && !isNextTip && !isConfirmed(name)) this.#checkRoom(UNCONFIRMED_BLOCKS_MAX, unconfirmed++);
         else this.#checkRoom(Math.max(BRANCH_BLOCKS_MIN, BRANCH_BLOCKS_PER_K * genesis.k));
         freshTips.set(name, { hash: checked.hash, slot, number, isBoundary });
       } catch (error) {
@@ -200,23 +213,36 @@ export class BlockPrecheck {
     return this.#blocks.branches.size - this.#blocks.fragment.length;
   }
 
-  /** True for recent blocks, which the network may not have accepted yet. */
-  #isNew(blocks: readonly Block[]): boolean {
+  /** The first slot of the recent blocks, which the network may not have accepted yet: the epoch of k slots ago. */
+  #historyEnd(): bigint {
     const { genesis } = this.#blocks;
     const k = BigInt(genesis.k);
-    const last = blocks.at(-1);
-    return last !== undefined && (last.epoch + 1n) * 10n * k + k > slotAt(genesis, this.#clock.now());
+    const slot = slotAt(genesis, this.#clock.now()) - k;
+    return slot - (slot % (10n * k));
   }
 
-  #slotOf(header: Header): bigint {
+  #slotOf(header: Header | Block): bigint {
     return slotOfHeader(header, 10n * BigInt(this.#blocks.genesis.k));
   }
+}
+
+/** No hash covers the bytes before the header, and the database finds headers at a fixed offset. */
+function checkWrapper(stored: Uint8Array, header: Header): void {
+  if (header.bytes.byteOffset - stored.byteOffset === HEADER_OFFSET) return;
+  throw new CodedError('BYRON_MALFORMED', 'The bytes before the header are not in their shortest form.');
+}
+
+/** A deviation is tolerated only in history that a delegate has built on, so that a node can join such a network. */
+function checkDeviation(deviation: CodedError, isHistorical: boolean, isConfirmed: boolean): void {
+  if (!isHistorical) throw deviation;
+  if (isConfirmed) return;
+  const message = `cardano-ledger refuses the block, and no signed block extends it. ${deviation.message}`;
+  throw new CodedError('BYRON_UNCONFIRMED', message);
 }
 
 /** The hashes that a delegate's block in this batch descends from, directly or through boundary blocks. */
 function confirmedParents(batch: readonly CheckedBlock[], makers: ReadonlySet<string>): Set<string> {
   const confirmed = new Set<string>();
-  if (batch.every(({ block }) => block.kind === 'main')) return confirmed;
   for (const { block, hash, unsigned } of batch.toReversed()) {
     const isSigned = block.kind === 'main' && !unsigned.has(block) && makers.has(hashKey(block.delegate));
     if (isSigned || confirmed.has(latin1(hash))) confirmed.add(latin1(block.previous));

@@ -1,6 +1,6 @@
 import { leaderAt } from '../ledger/core/delegation.ts';
 import type { ChainDb } from './chain-db.ts';
-import { bodyBytes, type Mempool } from './core/mempool.ts';
+import type { Mempool } from './core/mempool.ts';
 import type { BlockTemplate } from './protocol.ts';
 
 /** Builds the block template for a slot, if the delegate may forge in it. */
@@ -13,11 +13,7 @@ export function buildBlockTemplate(chain: ChainDb, mempool: Mempool, slot: bigin
   if (leader.delegate !== delegate) return none('not_leader');
   if (slot < tip.slot || (slot === tip.slot && !tip.isBoundary)) return none('late');
   if (!chain.hasShareLeft(leader.issuer)) return none('window');
-  let room = bodyBytes(draft);
-  const items = mempool.behind(draft, ({ bytes }) => {
-    room -= bytes.length;
-    return room >= 0;
-  });
+  const items = mempool.select(draft);
   return {
     standing: 'leader',
     previous: tip.hash,

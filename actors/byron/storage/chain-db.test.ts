@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { appendFileSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { systemClock } from '../../../runtime/clock.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
@@ -10,6 +12,7 @@ import { addressOf, boundaryBlock, delegateOf, K, pay, RICH, signer } from '../c
 import { saveState } from '../ledger/core/state-json.ts';
 import type { ChainDb } from './chain-db.ts';
 import { HashIndex } from './hash-index.ts';
+import { ImmutableDb } from './io/immutable-db.ts';
 import { ORIGIN, type Point } from './protocol.ts';
 import { ChainReader } from './reader.ts';
 import { boundary, bytesOf, FIRST, type Grown, genesis, grow, headersOf, lineOf, openChain } from './testing/chains.ts';
@@ -83,7 +86,7 @@ test('a block that cannot be valid on any chain is not stored', async (t) => {
   const [unsigned] = grow(FIRST, 1, 1) as [Grown];
   const forged = unsigned.bytes.slice();
   forged[forged.length - 30] = (forged[forged.length - 30] as number) ^ 1;
-  assert.equal((await chain.add([forged])).refused?.code, 'BYRON_PROOF');
+  assert.equal((await chain.add([forged])).refused?.code, 'BYRON_SIGNATURE');
   const foreign = grow(FIRST, 1, 1, { maker: signer(99) });
   assert.equal((await chain.add(bytesOf(foreign))).refused?.code, 'BYRON_DELEGATE');
   assert.equal((await chain.add([unsigned.bytes.subarray(0, -1)])).refused?.code, 'BYRON_MALFORMED');
@@ -189,4 +192,18 @@ test('a search for unknown hashes reads few indexes, even if they start like rea
   assert.equal(await index.newest(altered), null);
   assert.equal(mock.callCount(), 5);
   assert.equal((await index.newest([blocks[1]!.hash, blocks[2]!.hash, altered[7]!]))?.slot, blocks[2]!.slot);
+});
+
+test('copied chunks are replayed at the first start only', async (t) => {
+  const directory = temporaryDirectory();
+  const blocks = [FIRST, ...grow(FIRST, 2_000)];
+  mkdirSync(join(directory, 'immutable'));
+  for (const { slot, bytes } of blocks)
+    appendFileSync(join(directory, 'immutable', `0000${slot / BigInt(10 * K)}.chunk`), bytes);
+  await (await openChain(directory)).close();
+  const { mock } = t.mock.method(ImmutableDb.prototype, 'read');
+  const chain = await openChain(directory);
+  t.after(() => chain.close());
+  assertTip(chain, blocks.at(-1)!);
+  assert.equal(mock.callCount(), 0);
 });

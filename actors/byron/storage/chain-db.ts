@@ -10,6 +10,7 @@ import { type CheckedBlock, checkBlocks } from '../chain/checked-block.ts';
 import { BYRON_ERRORS } from '../chain/errors.ts';
 import type { Genesis } from '../chain/genesis.ts';
 import { latin1 } from '../chain/hashes.ts';
+import { DeviationFinder } from '../ledger/core/deviations.ts';
 import type { Tip } from '../ledger/core/header-envelope.ts';
 import { Ledger, type LedgerState, type Undo } from '../ledger/core/ledger.ts';
 import type { PendingState } from '../ledger/core/pending-state.ts';
@@ -92,7 +93,7 @@ export class ChainDb {
     this.#snapshots = snapshots;
     this.#ledger = ledger;
     this.blocks = blocks;
-    this.precheck = new BlockPrecheck(blocks, () => this.#makers(), options.clock);
+    this.precheck = new BlockPrecheck(blocks, () => this.#makers(), new DeviationFinder(ledger), options.clock);
   }
 
   /**
@@ -205,14 +206,15 @@ export class ChainDb {
     return 10n * BigInt(this.blocks.genesis.k);
   }
 
-  /** Replays the immutable blocks after the snapshot. */
+  /** Replays the immutable blocks after the snapshot, and saves a new one if they were many. */
   async #replay(): Promise<void> {
     const { immutable } = this.blocks;
     const { clock, log } = this.#options;
     const { tip } = this.#ledger.state;
     let location = immutable.next(tip && immutable.find(tip.slot, tip.hash));
     let shownMs = clock.monotonicMs();
-    for (let blocks = 0; location !== undefined; await turn()) {
+    let blocks = 0;
+    for (; location !== undefined; await turn()) {
       const batch: Uint8Array[] = [];
       for (; location !== undefined && batch.length < BATCH; location = immutable.next(location))
         batch.push(immutable.read(location));
@@ -222,7 +224,10 @@ export class ChainDb {
       if (clock.monotonicMs() - shownMs < PROGRESS_MS) continue;
       shownMs = clock.monotonicMs();
       log.info({ blocks, slot: this.tip?.slot, of: immutable.tip?.slot }, 'replaying the chain');
+      // An interrupted replay resumes from here.
+      if (this.#isSnapshotDue) await this.#saveState();
     }
+    if (blocks >= SNAPSHOT_BLOCKS && this.#finalSinceSnapshot > 0) await this.#saveState();
   }
 
   /** Loads the VolatileDB and runs the initial chain selection. */
@@ -234,7 +239,10 @@ export class ChainDb {
       log.warn({ path, bytes }, 'truncated a torn VolatileDB file after its last complete block');
     for (const { header, location } of volatile.blocks(cut)) {
       const block = toVolatileBlock(header, hashOfHeader(header), this.#slots, location);
-      if (block.slot < oldest || branches.get(block.hash) !== undefined) volatile.forget([location]);
+      // The later copy wins: a block is stored again if a peer had altered a part that no proof covers.
+      const earlier = branches.get(block.hash);
+      if (earlier !== undefined) volatile.forget([earlier.location]);
+      if (block.slot < oldest) volatile.forget([location]);
       else branches.add(block);
     }
     immutable.sync();
@@ -364,14 +372,18 @@ export class ChainDb {
       immutable.sync();
       volatile.collect();
     }
-    this.#saveState();
+    if (this.#isSnapshotDue) void this.#saveState();
   }
 
-  #saveState(): void {
+  get #isSnapshotDue(): boolean {
+    const isPaused = this.#snapshot !== undefined || this.#options.clock.monotonicMs() < this.#nextSnapshotMs;
+    return !isPaused && this.#finalSinceSnapshot >= SNAPSHOT_BLOCKS;
+  }
+
+  /** Writes a snapshot at the last immutable block that the ledger has applied. A failure is only logged. */
+  #saveState(): Promise<void> {
     const { clock, log } = this.#options;
     const startMs = clock.monotonicMs();
-    if (this.#snapshot !== undefined || this.#finalSinceSnapshot < SNAPSHOT_BLOCKS || startMs < this.#nextSnapshotMs)
-      return;
     this.#finalSinceSnapshot = 0;
     const former = new PastLedgerView(this.#ledger.state, this.#undos, this.blocks.genesis.k);
     const done = this.#snapshots
@@ -388,6 +400,7 @@ export class ChainDb {
         this.#snapshot = undefined;
       });
     this.#snapshot = { former, done };
+    return done;
   }
 
   /** Key hashes of the current and scheduled delegates on this chain. */

@@ -24,6 +24,8 @@ export default defineActor<StorageProtocol, StorageStart>({
   async start(context) {
     const { clock, log, config } = context;
     const genesis = readGenesis(config.genesis, config.requiresMagic);
+    if (genesis.deviation !== undefined)
+      log.warn({ reason: genesis.deviation.message }, 'cardano-node cannot join a network with this genesis file');
     const metrics = storageMetrics(context.metrics);
     const traces = openTraces(log, config.traces);
     let follow: (rolledBack: readonly VolatileBlock[]) => void = () => undefined;
@@ -85,6 +87,10 @@ export default defineActor<StorageProtocol, StorageStart>({
           }
         },
         prospect: ({ slot, delegate }) => buildBlockTemplate(chain, admission.mempool, slot, delegate),
+        discard: ({ items }) => {
+          admission.discard(draft(), items);
+          return {};
+        },
         submit: async ({ items, wait }) => {
           const { ticket } = admission.mempool;
           const verdicts = await admission.submit(items, wait);

@@ -1,17 +1,16 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import type { Clock } from '../../../runtime/clock.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { toHex } from '../../../wasm/bytes.ts';
-import { verifyPlain } from '../../../wasm/ed25519/plain.ts';
 import { decodeBlock } from '../chain/block.ts';
 import { record } from '../chain/cbor-writer.ts';
 import type { Genesis } from '../chain/genesis.ts';
 import { digest } from '../chain/hashes.ts';
 import type { PendingState } from '../ledger/core/pending-state.ts';
-import { Mempool } from './core/mempool.ts';
-import { decodeItem, type Item, signaturesOf } from './core/mempool-item.ts';
-import { encodeRejectReason } from './core/rejection.ts';
+import { bodyBytes, Mempool } from './core/mempool.ts';
+import { decodeItem, type Item } from './core/mempool-item.ts';
+import { encodeOversizeReason, encodeRejectReason } from './core/rejection.ts';
 import type { StorageMetrics } from './metrics.ts';
 import type { MempoolItem, SubmitResult } from './protocol.ts';
 
@@ -38,7 +37,7 @@ export class MempoolAdmission {
 
   constructor(options: MempoolAdmissionOptions) {
     this.#options = options;
-    this.mempool = new Mempool(options.draft);
+    this.mempool = new Mempool(options.draft, options.genesis.magic);
   }
 
   async submit(items: readonly MempoolItem[], wait: boolean): Promise<SubmitResult[]> {
@@ -53,7 +52,16 @@ export class MempoolAdmission {
 
   /** Handles a chain change. @param rolledBack the rolled-back blocks, oldest first */
   follow(draft: PendingState, rolledBack: readonly Uint8Array[]): void {
-    const removed = this.mempool.renew(draft, rolledBack.flatMap(itemsOf));
+    this.#noteRemoved(this.mempool.renew(draft, rolledBack.flatMap(itemsOf)));
+  }
+
+  /** Removes items of the mempool, and those that depend on them. @param draft the state at the tip */
+  discard(draft: PendingState, items: readonly MempoolItem[]): void {
+    const ids = items.map(({ kind, bytes }) => decodeItem(kind, bytes).id);
+    this.#noteRemoved(this.mempool.renew(draft, [], ids));
+  }
+
+  #noteRemoved(removed: readonly Item[]): void {
     for (const { kind, id } of removed) this.#trace('removed from the mempool', kind, id);
     this.#options.metrics.processed.inc(removed.length);
     this.#measure();
@@ -71,7 +79,7 @@ export class MempoolAdmission {
     }
     const { id } = item;
     const deadlineMs = this.#options.clock.monotonicMs() + ROOM_MS;
-    while (this.mempool.get(id) === undefined && !this.mempool.hasRoomFor(item)) {
+    while (this.mempool.get(id) === undefined && this.mempool.fitsBlock(item) && !this.mempool.hasRoomFor(item)) {
       const leftMs = deadlineMs - this.#options.clock.monotonicMs();
       if (wait && leftMs > 0) await this.#room(leftMs);
       else {
@@ -89,10 +97,16 @@ export class MempoolAdmission {
   #add(item: Item): SubmitResult | undefined {
     const { magic, addressMagic, k } = this.#options.genesis;
     const { draft } = this.mempool;
-    const signatures = signaturesOf(item, magic);
-    const unsigned = new Set(signatures.filter(([signed]) => !verifyPlain(signed)).map(([, carrier]) => carrier));
+    if (!this.mempool.fitsBlock(item)) {
+      const limit = bodyBytes(draft);
+      const error = new CodedError(
+        'BYRON_SIZE',
+        `The item has ${item.bytes.length} bytes; a block has room for ${limit}.`,
+      );
+      return this.#refuse(item.kind, item.id, error, encodeOversizeReason(item, limit));
+    }
     try {
-      this.mempool.add(item, unsigned);
+      this.mempool.add(item);
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
       const epoch = draft.slot / BigInt(10 * k);
@@ -137,14 +151,16 @@ export class MempoolAdmission {
   }
 }
 
-/** A block's transactions, as mempool items. */
+/** A block's transactions, as mempool items. Those in a form that only a block may have are left out. */
 function itemsOf(stored: Uint8Array): Item[] {
   const block = decodeBlock(stored);
   if (block.kind === 'boundary') return [];
-  return block.transactions.map((transaction) => ({
-    kind: 0,
-    bytes: record(transaction.bytes, transaction.witnessBytes),
-    transaction,
-    id: digest(transaction.bytes),
-  }));
+  return block.transactions.flatMap(({ bytes, witnessBytes }) => {
+    try {
+      return [decodeItem(0, record(bytes, witnessBytes))];
+    } catch (error) {
+      if (hasCode(error, 'BYRON_MALFORMED')) return [];
+      throw error;
+    }
+  });
 }

@@ -171,6 +171,8 @@ export const storageProtocol = defineProtocol('storage', {
       ['slot', 'delegate'],
       ['standing', 'previous', 'number', 'items'],
     ),
+    /** Removes the items of a template from the mempool, after the block with them turned out to be invalid. */
+    discard: request<{ items: MempoolItem[] }, object>('consensus', 10_000, ['items'], []),
     /**
      * Submits items to the mempool, in order. If it is full, `wait` waits up to 20 s for room. After that, or without
      * `wait`, the code is BYRON_MEMPOOL_FULL and the items may be submitted again.

@@ -4,7 +4,13 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { record, uint } from '../../../actors/byron/chain/cbor-writer.ts';
 import { readGenesis } from '../../../actors/byron/chain/genesis.ts';
-import { boundaryBlock, delegateOf, genesisText, mainBlock } from '../../../actors/byron/chain/testing/fixtures.ts';
+import {
+  boundaryBlock,
+  certificate,
+  delegateOf,
+  genesisText,
+  mainBlock,
+} from '../../../actors/byron/chain/testing/fixtures.ts';
 import { bytesOf, FIRST, grow } from '../../../actors/byron/storage/testing/chains.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { potoroo } from '../../../test/support/command.ts';
@@ -60,4 +66,13 @@ test("a chain is validated with its network's signature threshold, up to the fir
   const shelley = file('shelley', record(uint(2), record(record(record(), record()), record(), record(), record())));
   const { stderr } = await potoroo('byron', 'validate', solo, shelley, '--config', config);
   assert.match(stderr, /Object 14: .*later era \(Shelley\)/);
+});
+
+test('a stored block that cardano-node refuses is a warning, and an error with --strict', async () => {
+  const blocks = grow(FIRST, 1, 0, { certificates: [certificate(0, delegateOf(9), 0n)] });
+  const args = ['byron', 'validate', file('deviating', ...bytesOf([FIRST, ...blocks])), '--genesis', genesis, '--json'];
+  const { code, stdout, stderr } = await potoroo(...args);
+  assert.deepEqual([code, JSON.parse(stdout).deviating], [0, 1]);
+  assert.match(stderr, /cardano-node refuses this chain. Object 2/);
+  assert.equal(JSON.parse((await potoroo(...args, '--strict')).stdout).code, 'BYRON_DELEGATION');
 });

@@ -55,7 +55,7 @@ function init(flags: InitFlags): void {
   const layout = homeLayout(flags.home);
   const { genesis, text } = readGenesisFile(flags.genesis);
   const hash = toHex(genesis.hash);
-  const threshold = flags.signatureThreshold ?? defaultThreshold(genesis.certificates.size, genesis.k);
+  const threshold = flags.signatureThreshold ?? defaultThreshold(genesis.keys.length, genesis.k);
   const accessPoints = peers.map(({ host: address, port }) => ({ address, port }));
   const topology = { localRoots: peers.length === 0 ? [] : [{ accessPoints, valency: peers.length }], publicRoots: [] };
   const config = {
@@ -77,6 +77,7 @@ function init(flags: InitFlags): void {
   if (flags.json) printJson(made);
   else print(formatFields(made, 19));
   note('Compare genesis_hash with a source you trust: the genesis file defines the block producers.');
+  if (genesis.deviation) note(`warning: cardano-node cannot join this network. ${genesis.deviation.message}`);
   if (peers.length === 0) note('This node dials no peers in the new network. You can add some to its topology.json.');
   note(`Next: ${programName()} byron start --home ${flags.home}`);
 }

@@ -12,7 +12,7 @@ import { readParsed } from '../../../runtime/files/file.ts';
 import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 import { Command } from '../../command.ts';
-import { print, printJson, usageError } from '../../terminal/terminal.ts';
+import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 
 /** About two million outputs. */
 const STATE_BYTES_MAX = 500_000_000;
@@ -24,6 +24,7 @@ interface Flags {
   requiresNetworkMagic?: 'RequiresMagic' | 'RequiresNoMagic';
   from?: string;
   save?: string;
+  strict?: boolean;
   json: boolean;
 }
 
@@ -42,6 +43,10 @@ export function validateCommand(): Command {
     )
     .option('--from <state>', 'start from a ledger state written by --save instead of from genesis')
     .option('--save <state>', 'write the final ledger state to this file')
+    .option(
+      '--strict',
+      'fail instead of warning if cardano-node would refuse a block that a Potoroo node may have stored',
+    )
     .jsonOption()
     .addHelpText(
       'after',
@@ -62,7 +67,7 @@ With --json, an invalid block is reported as {"valid":false,"code":...,"message"
 }
 
 function validate(files: string[], flags: Flags): void {
-  const { from, save, json } = flags;
+  const { from, save, strict, json } = flags;
   try {
     const { genesis, threshold } = readNetwork(flags);
     const saved = from && { name: from, code: 'BYRON_STATE', maxBytes: STATE_BYTES_MAX };
@@ -70,10 +75,17 @@ function validate(files: string[], flags: Flags): void {
     const ledger = new Ledger(genesis, state || undefined, threshold);
     const startMs = performance.now();
     let objects = 0;
-    for (const file of files) objects = replay(ledger, readBlockFile(file), objects);
+    let deviations = 0;
+    const warn = ({ message }: CodedError): void => {
+      if (deviations++ === 0) note(`warning: cardano-node refuses this chain. ${message}`);
+    };
+    for (const file of files) objects = replay(ledger, readBlockFile(file), objects, strict ? undefined : warn);
     const timeMs = performance.now() - startMs;
     if (save !== undefined) writeFileAtomically(save, saveState(ledger));
-    show({ objects, ...fieldsOf(ledger), time_ms: Math.round(timeMs) }, json);
+    show(
+      { objects, ...(deviations > 0 && { deviating: deviations }), ...fieldsOf(ledger), time_ms: Math.round(timeMs) },
+      json,
+    );
   } catch (error) {
     const { code, message, data } = toErrorRecord(error);
     if (json) printJson({ valid: false, code, message, object: data.object });

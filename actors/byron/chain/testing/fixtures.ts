@@ -27,7 +27,7 @@ export function signer(number: number): Signer {
   return { seed, key: join(publicKeyOf(seed), new Uint8Array(32).fill(255 - number)) };
 }
 
-const genesisSigner = (maker: number): Signer => signer(maker + 1);
+export const genesisSigner = (maker: number): Signer => signer(maker + 1);
 export const delegateOf = (maker: number): Signer => signer(maker + 101);
 /** Owns the genesis UTxO. */
 export const RICH = signer(200);
@@ -56,6 +56,14 @@ export function genesisText(magic = MAGIC): string {
     balances: [{ address: addressOf(RICH), lovelace: BALANCE }],
     redeemable: [],
   });
+}
+
+/** The genesis file with other protocol parameters, and perhaps another k. */
+export function genesisWith(parameters: object, k = K): string {
+  const json = JSON.parse(genesisText());
+  Object.assign(json.blockVersionData, parameters);
+  json.protocolConsts.k = k;
+  return JSON.stringify(json);
 }
 
 /** The input that spends the genesis UTxO. */
@@ -88,6 +96,8 @@ export interface Draft {
   readonly previous: Uint8Array;
   readonly slot: bigint;
   readonly number: bigint;
+  /** Slots per epoch, for another k. */
+  readonly slots?: bigint;
   readonly maker?: Signer;
   readonly version?: Version;
   readonly transactions?: readonly SignedTransaction[];
@@ -121,13 +131,39 @@ export function mainBlock(draft: Draft): ForgedBlock {
 
 /** Proposes a protocol version with a different transaction size limit, and version 1 of an application. */
 export function proposal(proposer: Signer, version: Version, maxTxSize: bigint): ForgedBlock {
-  const changes = Array.from({ length: 14 }, (_, i) => (i === 4 ? record(uint(maxTxSize)) : record()));
+  return customProposal({ proposer, version, changes: { 4: uint(maxTxSize) } });
+}
+
+export interface ProposalDraft {
+  readonly proposer?: Signer;
+  readonly version?: Version;
+  /** Encoded parameters, by their position on the wire. */
+  readonly changes?: Readonly<Record<number, Uint8Array>>;
+  readonly name?: string;
+  readonly number?: number;
+  readonly systems?: readonly string[];
+  /** Length of the three unused hashes of each installer. */
+  readonly unusedBytes?: number;
+  readonly attributes?: Uint8Array;
+}
+
+export function customProposal(draft: ProposalDraft): ForgedBlock {
+  const {
+    proposer = delegateOf(0),
+    version = [0, 0, 0],
+    changes = {},
+    name = 'test',
+    number = 1,
+    systems = [],
+  } = draft;
+  const unused = blob(new Uint8Array(draft.unusedBytes ?? 32));
+  const hashes = record(unused, blob(new Uint8Array(32)), unused, unused);
   const fields = [
     record(...version.map(uint)),
-    record(...changes),
-    record(text('test'), uint(1)),
-    EMPTY_MAP,
-    EMPTY_MAP,
+    record(...Array.from({ length: 14 }, (_, i) => (changes[i] ? record(changes[i]) : record()))),
+    record(text(name), uint(number)),
+    join(head(5, systems.length), ...systems.map((system) => join(text(system), hashes))),
+    draft.attributes ?? EMPTY_MAP,
   ];
   const signature = sign(proposer.seed, join(Uint8Array.of(4), uint(MAGIC), record(...fields)));
   const bytes = record(...fields, blob(proposer.key), blob(signature));

@@ -1,3 +1,5 @@
+import type { CodedError } from '../../../../runtime/errors.ts';
+import type { Genesis } from '../../chain/genesis.ts';
 import type { Certificate } from '../../chain/governance.ts';
 import { hashKey } from '../../chain/hashes.ts';
 import { ledgerError } from './ledger-error.ts';
@@ -6,7 +8,7 @@ import { ledgerError } from './ledger-error.ts';
 export interface Delegation {
   readonly active: readonly DelegationEntry[];
   readonly scheduled: readonly DelegationEntry[];
-  /** Certificates issued, by issuer and epoch. Only one per pair is allowed. */
+  /** Certificates in blocks, by issuer and epoch. Only one per pair is allowed. */
   readonly issued: readonly { readonly epoch: bigint; readonly issuer: string }[];
 }
 
@@ -21,14 +23,13 @@ interface DelegationEntry {
 export type DelegationRule = 'issuer' | 'epoch' | 'once_an_epoch' | 'once_a_slot' | 'signature';
 
 /** Each genesis key starts as its own delegate. The genesis certificates then activate immediately. */
-export function initialDelegation(certificates: ReadonlyMap<string, Certificate>): Delegation {
-  const issuers = [...certificates.keys()];
+export function initialDelegation({ keys, certificates }: Genesis): Delegation {
   const scheduled = [...certificates].map(([issuer, { delegate }]) => ({
     issuer,
     delegate: hashKey(delegate),
     since: 0n,
   }));
-  const active = issuers.map((issuer) => ({ issuer, delegate: issuer, since: 0n }));
+  const active = keys.map((issuer) => ({ issuer, delegate: issuer, since: 0n }));
   return activateDelegations({ active, scheduled, issued: [] }, 0n, 0n);
 }
 
@@ -66,6 +67,20 @@ export function activateDelegations(delegation: Delegation, slot: bigint, epoch:
   };
 }
 
+/** A genesis certificate counts as its issuer's one certificate for that epoch. Returns the error for a second one. */
+export function genesisCertificateConflict(
+  { certificates }: Genesis,
+  certificate: Certificate,
+): CodedError | undefined {
+  if (certificates.get(hashKey(certificate.issuer))?.epoch !== certificate.epoch) return undefined;
+  return delegationError(certificate, 'once_an_epoch', "is for the same epoch as the issuer's genesis certificate");
+}
+
+function delegationError({ issuer: key, epoch }: Certificate, rule: DelegationRule, reason: string): CodedError {
+  const issuer = hashKey(key);
+  return ledgerError('BYRON_DELEGATION', `The delegation certificate of ${issuer} ${reason}.`, { rule, issuer, epoch });
+}
+
 /** @param since the slot in which this block's certificates become active */
 export function scheduleDelegation(
   delegation: Delegation,
@@ -75,12 +90,7 @@ export function scheduleDelegation(
   isSigned: boolean,
 ): Delegation {
   const issuer = hashKey(certificate.issuer);
-  const refuse = (rule: DelegationRule, reason: string) =>
-    ledgerError('BYRON_DELEGATION', `The delegation certificate of ${issuer} ${reason}.`, {
-      rule,
-      issuer,
-      epoch: certificate.epoch,
-    });
+  const refuse = (rule: DelegationRule, reason: string) => delegationError(certificate, rule, reason);
   if (!delegation.active.some((delegationEntry) => delegationEntry.issuer === issuer))
     throw refuse('issuer', 'was not issued by a genesis key');
   if (certificate.epoch !== epoch && certificate.epoch !== epoch + 1n)

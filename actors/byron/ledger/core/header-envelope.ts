@@ -18,6 +18,7 @@ interface Claim {
   /** Absent for a boundary block. */
   readonly slotInEpoch?: number;
   readonly number: bigint;
+  readonly hasGenesisTag?: boolean;
 }
 
 /**
@@ -27,7 +28,7 @@ interface Claim {
  */
 export function validateEnvelope(claim: Claim, isBoundary: boolean, tip: Tip | undefined, genesis: Genesis): bigint {
   const { magic, previous, number } = claim;
-  if (magic !== genesis.magic)
+  if (!isBoundary && magic !== genesis.magic)
     throw ledgerError('BYRON_MAGIC', `The block has protocol magic ${magic}; expected ${genesis.magic}.`);
   const expected = tip?.hash ?? genesis.hash;
   if (!equalBytes(previous, expected)) {
@@ -42,9 +43,9 @@ export function validateEnvelope(claim: Claim, isBoundary: boolean, tip: Tip | u
   return slot;
 }
 
-function boundarySlot({ epoch }: Claim, tip: Tip | undefined, slots: bigint): bigint {
+function boundarySlot({ epoch, hasGenesisTag }: Claim, tip: Tip | undefined, slots: bigint): bigint {
   const slot = epoch * slots;
-  if (tip === undefined ? epoch === 0n : slot > tip.slot) return slot;
+  if (tip === undefined ? epoch === 0n || hasGenesisTag : slot > tip.slot) return slot;
   throw ledgerError('BYRON_BOUNDARY', `The boundary block of epoch ${epoch} is not at the start of that epoch.`, {
     epoch,
   });
@@ -55,7 +56,7 @@ function mainSlot({ epoch, slotInEpoch = 0 }: Claim, tip: Tip | undefined, slots
     throw ledgerError('BYRON_BOUNDARY', 'The chain begins with a main block; expected the boundary block of epoch 0.');
   const slot = epoch * slots + BigInt(slotInEpoch);
   const isLater = slot > tip.slot || (tip.isBoundary && slot === tip.slot);
-  if (slotInEpoch < slots && isLater) return slot;
-  const message = `Slot ${slotInEpoch} of epoch ${epoch} is not after slot ${tip.slot}, or is outside the epoch's ${slots} slots.`;
+  if (isLater) return slot;
+  const message = `Slot ${slotInEpoch} of epoch ${epoch} is not after slot ${tip.slot}.`;
   throw ledgerError('BYRON_SLOT', message, { epoch, slotInEpoch });
 }

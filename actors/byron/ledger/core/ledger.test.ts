@@ -1,18 +1,24 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { CodedError } from '../../../../runtime/errors.ts';
+import { toHex } from '../../../../wasm/bytes.ts';
 import { decodeBlock } from '../../chain/block.ts';
 import { checkBlocks } from '../../chain/checked-block.ts';
 import { readGenesis } from '../../chain/genesis.ts';
+import { hashKey } from '../../chain/hashes.ts';
 import { addressOfKey } from '../../chain/make-transaction.ts';
+import { flatFee } from '../../chain/testing/alter.ts';
 import {
   addressOf,
   boundaryBlock,
   certificate,
+  customProposal,
   type Draft,
   delegateOf,
   type ForgedBlock,
+  genesisSigner,
   genesisText,
+  genesisWith,
   K,
   MAGIC,
   mainBlock,
@@ -24,6 +30,7 @@ import {
   signer,
   voteFor,
 } from '../../chain/testing/fixtures.ts';
+import { issuerOf } from './delegation.ts';
 import { Ledger } from './ledger.ts';
 import { replay } from './replay.ts';
 import { loadState, saveState } from './state-json.ts';
@@ -98,7 +105,6 @@ test('an invalid transaction is rejected with the rule that it breaks', () => {
   refuses('BYRON_TX_INPUT', { inputs: [{ ...RICH_INPUT, index: 1 }] });
   refuses('BYRON_TX_KEY', { signers: [POOR] });
   refuses('BYRON_TX_WITNESS', { signers: [] });
-  refuses('BYRON_TX_WITNESS', { signers: [RICH, RICH] });
   refuses('BYRON_TX_BALANCE', to(addressOf(POOR), RICH_INPUT.lovelace + 1n));
   refuses('BYRON_TX_FEE', {}, 155_381n);
   refuses('BYRON_TX_MAGIC', to(addressOfKey(POOR.key, MAGIC + 1), 1n));
@@ -143,15 +149,17 @@ test('a producer that signed too many of the last k blocks is rejected until oth
   chain.add(chain.next({ maker: delegateOf(0) }));
 });
 
-test('changing any byte of a block causes that block or its successor to be rejected', () => {
+test('changing any byte of a block, except the unused SSC tag, causes that block or its successor to be rejected', () => {
   const chain = new Chain();
-  const certificates = [certificate(0, signer(150), 0n)];
+  const certificates = [certificate(0, signer(150), 1n)];
   const good = chain.next({ transactions: [pay(payment())], certificates });
   const [checked] = checkBlocks([decodeBlock(good.bytes)], MAGIC);
   const before = saveState(chain.ledger);
   const codes = new Set<string>();
   let ledger = new Ledger(genesis, loadState(before, genesis));
+  const tag = Buffer.from(good.bytes).lastIndexOf('d9010280', undefined, 'hex');
   for (let at = 0; at < good.bytes.length; at++) {
+    if (at === tag + 1 || at === tag + 2) continue;
     const bytes = good.bytes.slice();
     bytes[at] = (bytes[at] as number) ^ (1 << (at % 8));
     try {
@@ -174,11 +182,11 @@ test('a delegation certificate takes effect after 2k slots, and the old delegate
   const chain = new Chain();
   const successor = signer(150);
   chain.refuses('BYRON_DELEGATION', chain.next({ certificates: [certificate(0, successor, 2n)] }));
-  const forged = certificate(0, successor, 0n);
+  const forged = certificate(0, successor, 1n);
   forged[forged.length - 1] = (forged.at(-1) as number) ^ 1;
   chain.refuses('BYRON_DELEGATION', chain.next({ certificates: [forged] }));
-  chain.add(chain.next({ certificates: [certificate(0, successor, 0n)] }));
-  chain.refuses('BYRON_DELEGATION', chain.next({ certificates: [certificate(0, POOR, 0n)] }));
+  chain.add(chain.next({ certificates: [certificate(0, successor, 1n)] }));
+  chain.refuses('BYRON_DELEGATION', chain.next({ certificates: [certificate(0, POOR, 1n)] }));
   chain.until(BigInt(2 * K - 1));
   chain.refuses('BYRON_DELEGATE', chain.next({ maker: delegateOf(0) }));
   chain.add(chain.next({ maker: successor }));
@@ -214,4 +222,60 @@ test('RequiresNetworkMagic decides the addresses, and a state saved with the oth
   // Earlier releases saved neither of these fields.
   const released = saved.replace('"requiresMagic":true,', '').replace('"releases":[],', '');
   assert.equal(saveState({ genesis, state: loadState(released, genesis) }).length, saved.length);
+});
+
+test('a proposed summand is rounded half to even, also in a state that an earlier release saved', () => {
+  const restore = ({ genesis, state }: Ledger) =>
+    loadState(saveState({ genesis, state }).replace(/,"baseFee":"\d+"/g, ''), genesis).updates;
+  for (const [tenths, fee] of [
+    [704n, 70n],
+    [705n, 70n],
+    [706n, 71n],
+    [715n, 72n],
+  ] as const) {
+    const chain = new Chain();
+    const version = [0, 1, 0] as const;
+    const { bytes, hash } = customProposal({ version, name: '__proto__', changes: flatFee(tenths * 10n ** 8n) });
+    chain.add(chain.next({ proposal: bytes, votes: [0, 1, 2, 3].map((i) => voteFor(hash, delegateOf(i))) }));
+    for (let i = 0; i < 4; i++) chain.add(chain.next({ slot: BigInt(2 * K + i), version }));
+    assert.deepEqual(restore(chain.ledger), chain.ledger.state.updates);
+    const paying = (paid: bigint) => chain.next({ slot: BigInt(10 * K), transactions: [pay(payment({}, paid))] });
+    chain.refuses('BYRON_TX_FEE', paying(fee - 1n));
+    chain.add(paying(fee));
+  }
+  const fractional = readGenesis(genesisWith({ txFeePolicy: { summand: '70900000000', multiplier: '0' } }));
+  assert.equal(restore(new Ledger(fractional)).parameters.baseFee, 70n);
+});
+
+/** A ledger whose genesis key 0 has another certificate, or none. */
+function withGenesisCertificate(delegate?: typeof RICH, omega = 0): Ledger {
+  const json = JSON.parse(genesisText());
+  const name = hashKey(genesisSigner(0).key);
+  json.heavyDelegation[name] = delegate && {
+    ...json.heavyDelegation[name],
+    omega,
+    delegatePk: Buffer.from(delegate.key).toString('base64'),
+    cert: toHex(certificate(0, delegate, BigInt(omega)).subarray(-64)),
+  };
+  return new Ledger(readGenesis(JSON.stringify(json)));
+}
+
+test('a genesis key signs for itself if it has no certificate, or if a lower key has its delegate', () => {
+  const own = hashKey(genesisSigner(0).key);
+  assert.equal(issuerOf(withGenesisCertificate().state.delegation, own), own);
+  for (let other = 1; other < 7; other++) {
+    const { delegation } = withGenesisCertificate(delegateOf(other)).state;
+    const keys = [own, hashKey(genesisSigner(other).key)].sort();
+    assert.deepEqual([issuerOf(delegation, hashKey(delegateOf(other).key)), issuerOf(delegation, keys[1]!)], keys);
+  }
+});
+
+test('a genesis file that cardano-ledger refuses can be read, and is reported as a deviation', () => {
+  const ledgers = [
+    withGenesisCertificate(genesisSigner(1)),
+    withGenesisCertificate(delegateOf(0), 2),
+    new Ledger(readGenesis(genesisWith({ heavyDelThd: '2000000000000000' }))),
+  ];
+  for (const ledger of ledgers) assert.throws(() => replay(ledger, []), { code: 'BYRON_GENESIS' });
+  assert.equal(withGenesisCertificate(delegateOf(0), 1).genesis.deviation, undefined);
 });

@@ -8,7 +8,7 @@ import { ledgerError } from './ledger-error.ts';
 import { PendingState } from './pending-state.ts';
 import { SIGNATURE_THRESHOLD, SignatureWindow } from './signature-window.ts';
 import { adoptUpdate, initialUpdateState, type UpdateState } from './updates.ts';
-import { genesisUtxo, restoreUtxo, UtxoDiff, type UtxoEntry, type UtxoUndo } from './utxo.ts';
+import { type Alias, genesisUtxo, restoreUtxo, UtxoDiff, type UtxoEntry, type UtxoUndo } from './utxo.ts';
 
 const BOUNDARY_SIZE_MAX = 2_000_000n;
 
@@ -17,6 +17,7 @@ export interface LedgerState {
   /** `undefined` before the first block. */
   readonly tip: Tip | undefined;
   readonly outputs: Map<string, UtxoEntry>;
+  readonly aliases: readonly Alias[];
   readonly delegation: Delegation;
   readonly updates: UpdateState;
   readonly signers: SignatureWindow;
@@ -33,7 +34,10 @@ export interface Undo {
   readonly left: string | undefined;
 }
 
-/** Applies the Byron ledger rules to one chain. A block is applied atomically: a rejected block changes nothing. */
+/**
+ * Applies the Byron ledger rules to one chain. A block is applied atomically: a rejected block changes nothing.
+ * Deviations are tolerated here, so that every stored chain replays. `DeviationFinder` finds them in new blocks.
+ */
 export class Ledger {
   readonly genesis: Genesis;
   readonly #k: bigint;
@@ -67,11 +71,11 @@ export class Ledger {
     if (isBoundary) checkSize('boundary block', block.size, BOUNDARY_SIZE_MAX);
     checkBlockIntegrity(checked);
     const before = this.#state;
-    const draft = this.#draft(block.epoch, slot);
+    const draft = this.#draft(slot, false);
     const signer = isBoundary ? undefined : this.#applyMain(block, checked, draft);
-    const { delegation, updates } = draft;
+    const { delegation, updates, aliases } = draft;
     const tip = { hash, slot, number: block.number, isBoundary };
-    this.#state = { ...before, delegation, updates, tip };
+    this.#state = { ...before, delegation, updates, aliases, tip };
     const left = signer && before.signers.add(signer);
     return { before, outputs: draft.outputs.commit(), signer, left };
   }
@@ -83,9 +87,9 @@ export class Ledger {
     this.#state = before;
   }
 
-  /** The state that a block in a later slot would start from. */
+  /** The state that a block in a later slot would start from, under the narrower rules of the mempool. */
   draft(slot: bigint): PendingState {
-    return this.#draft(slot / (10n * this.#k), slot);
+    return this.#draft(slot, true);
   }
 
   /** Whether a genesis key may sign another block without exceeding the threshold. */
@@ -94,16 +98,18 @@ export class Ledger {
   }
 
   /** Ticks the ledger: adopts the updates and activates the delegations that are due. */
-  #draft(epoch: bigint, slot: bigint): PendingState {
+  #draft(slot: bigint, isStrict: boolean): PendingState {
     const slots = 10n * this.#k;
+    const epoch = slot / slots;
     const state = this.#state;
     const isNew = state.tip !== undefined && epoch > state.tip.slot / slots;
     return new PendingState({
       slot,
       epoch,
       k: this.#k,
-      magic: this.genesis.magic,
-      addressMagic: this.genesis.addressMagic,
+      genesis: this.genesis,
+      isStrict,
+      aliases: isStrict ? [] : state.aliases,
       delegation: activateDelegations(state.delegation, slot, epoch),
       updates: isNew ? adoptUpdate(state.updates, epoch * slots, this.#k) : state.updates,
       outputs: new UtxoDiff(state.outputs),
@@ -157,7 +163,8 @@ function firstState(genesis: Genesis): LedgerState {
   return {
     tip: undefined,
     outputs: genesisUtxo(genesis),
-    delegation: initialDelegation(genesis.certificates),
+    aliases: [],
+    delegation: initialDelegation(genesis),
     updates: initialUpdateState(genesis.parameters),
     signers: new SignatureWindow(genesis.k),
   };

@@ -1,20 +1,23 @@
+import type { Genesis } from '../../chain/genesis.ts';
 import type { Certificate, Proposal, Version, Vote } from '../../chain/governance.ts';
 import { hashKey } from '../../chain/hashes.ts';
 import type { Parameters } from '../../chain/parameters.ts';
 import type { Transaction } from '../../chain/transaction.ts';
-import { type Delegation, issuerOf, scheduleDelegation } from './delegation.ts';
+import { type Delegation, genesisCertificateConflict, issuerOf, scheduleDelegation } from './delegation.ts';
 import { ledgerError } from './ledger-error.ts';
-import { applyTransaction, reapplyTransaction } from './transactions.ts';
+import { applyTransaction, reapplyTransaction, type Unsigned } from './transactions.ts';
 import { type ProposalRule, registerEndorsement, registerProposal, registerVote, type UpdateState } from './updates.ts';
-import type { UtxoDiff } from './utxo.ts';
+import { ALIASES_KEPT, type Alias, type UtxoDiff } from './utxo.ts';
 
 /** The ledger state ticked to a slot. */
 interface Beginning {
   readonly slot: bigint;
   readonly epoch: bigint;
   readonly k: bigint;
-  readonly magic: number;
-  readonly addressMagic: number | undefined;
+  readonly genesis: Genesis;
+  /** For the mempool and the forge: allow only what both cardano-ledger and every release of Potoroo accept. */
+  readonly isStrict: boolean;
+  readonly aliases: readonly Alias[];
   readonly delegation: Delegation;
   readonly updates: UpdateState;
   readonly outputs: UtxoDiff;
@@ -27,6 +30,7 @@ export class PendingState {
   readonly #start: Beginning;
   #delegation: Delegation;
   #updates: UpdateState;
+  #aliases: readonly Alias[];
 
   constructor(start: Beginning) {
     this.slot = start.slot;
@@ -34,6 +38,11 @@ export class PendingState {
     this.#start = start;
     this.#delegation = start.delegation;
     this.#updates = start.updates;
+    this.#aliases = start.aliases;
+  }
+
+  get aliases(): readonly Alias[] {
+    return this.#aliases;
   }
 
   get delegation(): Delegation {
@@ -51,14 +60,23 @@ export class PendingState {
 
   /** @throws CodedError BYRON_DELEGATION */
   addCertificate(certificate: Certificate, isSigned: boolean): void {
-    const { epoch, slot, k } = this.#start;
+    const { epoch, slot, k, genesis, isStrict } = this.#start;
+    const conflict = isStrict && genesisCertificateConflict(genesis, certificate);
+    if (conflict) throw conflict;
     this.#delegation = scheduleDelegation(this.#delegation, certificate, epoch, slot + 2n * k, isSigned);
   }
 
   /** @param unsigned the witnesses with invalid signatures @throws CodedError BYRON_TX_…, BYRON_SIZE */
-  addTransaction(transaction: Transaction, id: Uint8Array, unsigned: ReadonlySet<object>): void {
-    const { addressMagic } = this.#start;
-    applyTransaction(this.outputs, transaction, id, { parameters: this.parameters, addressMagic, unsigned });
+  addTransaction(transaction: Transaction, id: Uint8Array, unsigned: Unsigned): void {
+    const { genesis, isStrict } = this.#start;
+    const { parameters, aliases } = this;
+    const rules = { parameters, addressMagic: genesis.addressMagic, unsigned, isStrict, aliases };
+    applyTransaction(this.outputs, transaction, id, rules);
+    if (transaction.reencoded === undefined) return;
+    const addresses = transaction.outputs.map(({ addressBytes }) => addressBytes.slice());
+    this.#aliases = [...aliases, { originalId: id.slice(), id: transaction.reencoded.id, addresses }].slice(
+      -ALIASES_KEPT,
+    );
   }
 
   /** Reapplies a transaction that was valid under the same parameters. Returns false if an input is spent. */
@@ -74,13 +92,16 @@ export class PendingState {
         rule,
       });
     }
-    this.#updates = registerProposal(this.#updates, proposal, id, this.#start, isSigned);
+    const { slot, genesis, isStrict } = this.#start;
+    this.#updates = registerProposal(this.#updates, proposal, id, { slot, magic: genesis.magic, isStrict }, isSigned);
   }
 
   /** @throws CodedError BYRON_VOTE */
   addVote(one: Vote, isSigned: boolean): void {
     const voter = issuerOf(this.#delegation, hashKey(one.voter));
-    this.#updates = registerVote(this.#updates, one, voter, isSigned, this.slot, this.#delegation.active.length);
+    // A block applies its proposal before its votes, so no pending proposal may depend on what a pending vote confirms.
+    const keys = this.#start.isStrict ? undefined : this.#delegation.active.length;
+    this.#updates = registerVote(this.#updates, one, voter, isSigned, this.slot, keys);
   }
 
   /** Records the issuer's endorsement of the block's protocol version. */

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { toHex } from '../../../../wasm/bytes.ts';
 import { type Genesis, MAIN_MAGIC } from '../../chain/genesis.ts';
-import { PARAMETERS, type Parameters } from '../../chain/parameters.ts';
+import { PARAMETERS, type Parameters, proposedBaseFee } from '../../chain/parameters.ts';
 import type { Ledger, LedgerState } from './ledger.ts';
 import { ledgerError } from './ledger-error.ts';
 import { SignatureWindow } from './signature-window.ts';
@@ -19,7 +19,14 @@ const bytes = z
   .transform((text) => new Uint8Array(Buffer.from(text, 'hex')));
 const hash = bytes.refine((value) => value.length === 32, 'not a 32-byte hash');
 const version = z.tuple([z.int(), z.int(), z.int()]);
-const parameters = z.record(z.enum(PARAMETERS), natural).transform((values) => values as Parameters);
+/** Earlier releases did not save `baseFee`. */
+const parameters = z
+  .object({ ...Object.fromEntries(PARAMETERS.map((name) => [name, natural])), baseFee: natural.optional() })
+  .transform((values) => values as Omit<Parameters, 'baseFee'> & Partial<Parameters>);
+/** `z.record` would drop an application that is named `__proto__`. */
+const applications = z.custom<Record<string, number>>(
+  (value) => value instanceof Object && Object.values(value).every(Number.isInteger),
+);
 const delegationEntry = z.object({ issuer: z.string(), delegate: z.string(), since: natural });
 /** Earlier releases saved neither installers nor releases. */
 const installers = z.array(z.object({ system: z.string(), hash: z.string() })).default([]);
@@ -37,7 +44,7 @@ const FILE = z.object({
   updates: z.object({
     version,
     parameters,
-    applications: z.record(z.string(), z.int()),
+    applications,
     releases: z.array(z.object({ name: z.string(), slot: natural, installers })).default([]),
     proposals: z.array(
       z.object({
@@ -52,6 +59,7 @@ const FILE = z.object({
     ),
     candidates: z.array(z.object({ slot: natural, version, parameters })),
   }),
+  aliases: z.array(z.object({ originalId: hash, id: hash, addresses: z.array(bytes) })).default([]),
   signers: z.array(z.string()),
   outputs: z.array(z.tuple([hash, z.int().min(0).max(0xffff), bytes, natural])),
 });
@@ -80,20 +88,27 @@ export function loadState(text: string, genesis: Genesis): LedgerState {
       `Invalid or unsupported ledger state: ${issue?.path.join('.')}: ${issue?.message}.`,
     );
   }
-  const { tip, delegation, updates, signers, outputs, genesis: of } = result.data;
+  const { tip, delegation, updates, signers, outputs, aliases, genesis: of } = result.data;
   if (toHex(of) !== toHex(genesis.hash))
     throw ledgerError('BYRON_STATE', `The ledger state belongs to genesis ${toHex(of)}, not ${toHex(genesis.hash)}.`);
   // The setting decides the genesis UTxO. Files without it were written with the default.
   if ((result.data.requiresMagic ?? genesis.magic !== MAIN_MAGIC) !== (genesis.addressMagic !== undefined))
     throw ledgerError('BYRON_STATE', 'The ledger state was saved with another value of RequiresNetworkMagic.');
+  const complete = <T extends { parameters: z.infer<typeof parameters> }>(one: T): T & { parameters: Parameters } => {
+    const { summand } = one.parameters;
+    const inferred = summand === genesis.parameters.summand ? genesis.parameters.baseFee : proposedBaseFee(summand);
+    return { ...one, parameters: { ...one.parameters, baseFee: one.parameters.baseFee ?? inferred } };
+  };
   return {
     tip,
+    aliases,
     delegation,
     updates: {
-      ...updates,
+      ...complete(updates),
+      candidates: updates.candidates.map(complete),
       proposals: updates.proposals.map(({ protocol, application, confirmed, ...one }) => ({
         ...one,
-        protocol,
+        protocol: protocol && complete(protocol),
         application,
         confirmed,
       })),

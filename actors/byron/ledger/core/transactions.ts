@@ -2,20 +2,23 @@ import { equalBytes, toHex } from '../../../../wasm/bytes.ts';
 import { type Address, REDEEM_KEY, readAddress } from '../../chain/address.ts';
 import { CborReader } from '../../chain/cbor-reader.ts';
 import { addressHashes, addressRootInput } from '../../chain/hashes.ts';
-import type { Parameters } from '../../chain/parameters.ts';
+import { FEE_PARTS, type Parameters } from '../../chain/parameters.ts';
 import { LOVELACE_MAX, type Transaction } from '../../chain/transaction.ts';
 import { ledgerError } from './ledger-error.ts';
-import { type UtxoDiff, type UtxoEntry, utxoKey } from './utxo.ts';
+import { type Alias, type UtxoDiff, type UtxoEntry, utxoKey } from './utxo.ts';
 
-/** Fee parameters are scaled by this factor. */
-const FEE_PARTS = 1_000_000_000n;
 const UNKNOWN_BYTES_MAX = 128;
+
+/** Tells whether the signature of a witness, certificate, proposal or vote is invalid. */
+export type Unsigned = Pick<ReadonlySet<object>, 'has'>;
 
 interface Rules {
   readonly parameters: Parameters;
   readonly addressMagic: number | undefined;
-  /** Witnesses whose signature is not valid. */
-  readonly unsigned: ReadonlySet<object>;
+  readonly unsigned: Unsigned;
+  /** Apply the narrower rules of the mempool. */
+  readonly isStrict?: boolean;
+  readonly aliases?: readonly Alias[];
 }
 
 /**
@@ -24,22 +27,23 @@ interface Rules {
  */
 export function applyTransaction(outputs: UtxoDiff, transaction: Transaction, id: Uint8Array, rules: Rules): void {
   const name = toHex(id);
-  const keys = transaction.inputs.map(({ transaction: from, index }) => utxoKey(from, index));
-  const spent = keys.map((key, i) => {
+  const spent = transaction.inputs.map(({ transaction: from, index }): [string, UtxoEntry] => {
+    const alias = rules.aliases?.find(({ originalId }) => equalBytes(originalId, from));
+    const key = utxoKey(alias?.id ?? from, index);
     const entry = outputs.get(key);
-    if (entry !== undefined) return entry;
-    const { transaction: from, index } = transaction.inputs[i] as Transaction['inputs'][number];
+    if (entry !== undefined) return [key, alias ? { ...entry, address: alias.addresses[index] as Uint8Array } : entry];
     const message = `Transaction ${name} spends output ${index} of ${toHex(from)}, which does not exist or is spent.`;
     throw ledgerError('BYRON_TX_INPUT', message, { transaction: name, input: toHex(from), index });
   });
-  const addresses = spent.map(({ address }) => readAddress(new CborReader(address)));
-  checkWitnesses(transaction, addresses, name, rules.unsigned);
-  checkFee(transaction, new Map(keys.map((key, i) => [key, spent[i] as UtxoEntry])), addresses, name, rules.parameters);
+  const addresses = spent.map(([, { address }]) => readAddress(new CborReader(address)));
+  checkWitnesses(transaction, addresses, name, rules);
+  const entries = new Map(spent);
+  checkFee(transaction, entries, addresses, name, rules);
   checkAttributes(transaction, name, rules.addressMagic);
   for (const index of transaction.outputs.keys())
-    if (outputs.get(utxoKey(id, index)) !== undefined)
+    if (outputs.get(utxoKey(transaction.reencoded?.id ?? id, index)) !== undefined)
       throw ledgerError('BYRON_TX_OUTPUT', `Output ${index} of ${name} already exists.`, { transaction: name, index });
-  move(outputs, transaction, id, keys);
+  move(outputs, transaction, id, entries.keys());
 }
 
 /**
@@ -53,19 +57,25 @@ export function reapplyTransaction(outputs: UtxoDiff, transaction: Transaction, 
   return true;
 }
 
-function move(outputs: UtxoDiff, transaction: Transaction, id: Uint8Array, spent: readonly string[]): void {
+function move(outputs: UtxoDiff, transaction: Transaction, id: Uint8Array, spent: Iterable<string>): void {
+  const { reencoded } = transaction;
   for (const key of spent) outputs.spend(key);
   // A copy: a view would keep the whole block in memory.
   for (const [index, { addressBytes, lovelace }] of transaction.outputs.entries())
-    outputs.add(utxoKey(id, index), { address: addressBytes.slice(), lovelace });
+    outputs.add(utxoKey(reencoded?.id ?? id, index), {
+      address: (reencoded?.addresses[index] ?? addressBytes).slice(),
+      lovelace,
+    });
 }
 
 function checkWitnesses(
-  { witnesses }: Transaction,
+  { witnesses: all }: Transaction,
   addresses: readonly Address[],
   transaction: string,
-  unsigned: ReadonlySet<object>,
+  { unsigned, isStrict }: Rules,
 ): void {
+  // In a block, surplus witnesses are ignored. Unlike in cardano-ledger, missing ones are not.
+  const witnesses = isStrict ? all : all.slice(0, addresses.length);
   if (witnesses.length !== addresses.length) {
     const message = `Transaction ${transaction} has ${witnesses.length} witnesses for ${addresses.length} inputs.`;
     throw ledgerError('BYRON_TX_WITNESS', message, { transaction });
@@ -93,7 +103,7 @@ function checkFee(
   spent: ReadonlyMap<string, UtxoEntry>,
   addresses: readonly Address[],
   transaction: string,
-  { maxTxSize, summand, multiplier }: Parameters,
+  { parameters: { maxTxSize, baseFee, summand, multiplier }, isStrict }: Rules,
 ): void {
   if (BigInt(size) > maxTxSize)
     throw ledgerError('BYRON_SIZE', `Transaction ${transaction} has ${size} bytes; the limit is ${maxTxSize}.`, {
@@ -110,7 +120,7 @@ function checkFee(
     throw ledgerError('BYRON_TX_BALANCE', message, data);
   }
   const isFree = addresses.every(({ type }) => type === REDEEM_KEY);
-  const least = isFree ? 0n : roundUp(summand) + roundUp(multiplier * BigInt(size));
+  const least = isFree ? 0n : (isStrict ? roundUp(summand) : baseFee) + roundUp(multiplier * BigInt(size));
   if (into - out < least) {
     const message = `Transaction ${transaction} pays a fee of ${into - out} lovelace; the minimum is ${least}.`;
     throw ledgerError('BYRON_TX_FEE', message, { ...data, least });

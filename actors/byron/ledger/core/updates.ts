@@ -1,12 +1,10 @@
 import { toHex } from '../../../../wasm/bytes.ts';
 import type { Installer, Proposal, Version, Vote } from '../../chain/governance.ts';
-import { PARAMETERS, type Parameters } from '../../chain/parameters.ts';
+import { PARAMETERS, type Parameters, WHOLE } from '../../chain/parameters.ts';
 import { ledgerError } from './ledger-error.ts';
 
-/** Thresholds are scaled by this factor. */
-const WHOLE = 1_000_000_000_000_000n;
-const NAME = /^[ -~]{0,12}$/;
-const SYSTEM = /^[ -~]{0,10}$/;
+export const APPLICATION_NAME_MAX = 12;
+export const SYSTEM_TAG_MAX = 10;
 
 /** Slots of Cardano's staging network whose proposals change nothing but are on the chain anyway. */
 const EMPTY_PROPOSALS: Readonly<Record<number, readonly bigint[]>> = { 633343913: [969_188n, 1_915_231n] };
@@ -82,26 +80,33 @@ export function adoptUpdate(updates: UpdateState, firstSlot: bigint, k: bigint):
   return { ...updates, version, parameters, proposals: [], candidates: [] };
 }
 
-/** @param magic the protocol magic @throws CodedError BYRON_PROPOSAL */
+/** @param isStrict apply the narrower rules of the mempool @throws CodedError BYRON_PROPOSAL */
 export function registerProposal(
   updates: UpdateState,
   proposal: Proposal,
   id: Uint8Array,
-  { slot, magic }: { readonly slot: bigint; readonly magic: number },
+  { slot, magic, isStrict = false }: { readonly slot: bigint; readonly magic: number; readonly isStrict?: boolean },
   isSigned: boolean,
 ): UpdateState {
   if (!isSigned) throw refuse('signature', 'its signature is invalid');
-  const protocol = protocolChange(updates, proposal);
-  const application = applicationChange(updates, proposal);
+  const protocol = protocolChange(updates, proposal, isStrict);
+  const application = applicationChange(updates, proposal, isStrict);
   if (protocol === undefined && application === undefined && !EMPTY_PROPOSALS[magic]?.includes(slot))
     throw refuse('nothing', 'it changes nothing');
   const added = { id: toHex(id), slot, protocol, application, voters: [], confirmed: undefined, endorsers: [] };
   return { ...updates, proposals: [...updates.proposals, added] };
 }
 
-function protocolChange(updates: UpdateState, { version, changes, bytes }: Proposal): Pending['protocol'] {
+function protocolChange(
+  updates: UpdateState,
+  { version, changes, bytes }: Proposal,
+  isStrict: boolean,
+): Pending['protocol'] {
   const old = updates.parameters;
-  const isSame = PARAMETERS.every((name) => changes[name] === undefined || changes[name] === old[name]);
+  const keeps = (name: keyof Parameters): boolean => changes[name] === undefined || changes[name] === old[name];
+  // cardano-ledger compares the rounded summand. A stored chain may rely on the unrounded one.
+  const keepsFee = isStrict ? keeps('baseFee') && keeps('summand') : keeps('baseFee') || keeps('summand');
+  const isSame = keepsFee && PARAMETERS.every((name) => name === 'summand' || keeps(name));
   if (isSame && compareVersions(version, updates.version) === 0) return undefined;
   if (updates.proposals.some(({ protocol }) => protocol && compareVersions(protocol.version, version) === 0))
     throw refuse('protocol_twice', `protocol version ${version.join('.')} is already proposed`);
@@ -120,28 +125,39 @@ function protocolChange(updates: UpdateState, { version, changes, bytes }: Propo
   return { version, parameters };
 }
 
-function applicationChange(updates: UpdateState, proposal: Proposal): Pending['application'] {
+function applicationChange(updates: UpdateState, proposal: Proposal, isStrict: boolean): Pending['application'] {
   const { application: name, applicationVersion: version, installers } = proposal;
   const old = Object.hasOwn(updates.applications, name) ? updates.applications[name] : undefined;
   if (version === old) return undefined;
-  if (!installers.every(({ system }) => SYSTEM.test(system)))
-    throw refuse('system_name', 'a system tag must be at most 10 ASCII characters');
+  const misnamed = installers.find(({ system }) => !isName(system, SYSTEM_TAG_MAX, isStrict));
+  if (misnamed !== undefined)
+    throw refuse('system_name', 'a system tag must be at most 10 ASCII characters', { system: misnamed.system });
   if (updates.proposals.some(({ application, confirmed }) => application?.name === name && confirmed === undefined))
     throw refuse('application_twice', `a version of ${JSON.stringify(name)} is already proposed`);
-  if (!NAME.test(name)) throw refuse('application_name', 'the application name must be at most 12 ASCII characters');
+  if (!isName(name, APPLICATION_NAME_MAX, isStrict))
+    throw refuse('application_name', 'the application name must be at most 12 ASCII characters');
   if (old === undefined ? version > 1 : version !== old + 1)
     throw refuse('application', `version ${version} of ${JSON.stringify(name)} does not follow ${old ?? 'none'}`);
   return { name, version, installers };
 }
 
-/** @param voter the genesis key that the vote counts for, if any @throws CodedError BYRON_VOTE */
+/** The mempool refuses control characters. */
+function isName(name: string, longest: number, isStrict: boolean): boolean {
+  return name.length <= longest && (isStrict ? /^[ -~]*$/ : /^\p{ASCII}*$/u).test(name);
+}
+
+/**
+ * @param voter the genesis key that the vote counts for, if any
+ * @param keys the number of genesis keys, or `undefined` to record the vote without confirming its proposal
+ * @throws CodedError BYRON_VOTE
+ */
 export function registerVote(
   updates: UpdateState,
   { proposal }: Vote,
   voter: string | undefined,
   isSigned: boolean,
   slot: bigint,
-  keys: number,
+  keys: number | undefined,
 ): UpdateState {
   const id = toHex(proposal);
   const pending = updates.proposals.find((one) => one.id === id);
@@ -151,7 +167,8 @@ export function registerVote(
   if (pending.voters.includes(voter)) throw refuse('once', `${voter} already voted on ${id}.`);
   if (!isSigned) throw refuse('signature', `The vote of ${voter} has an invalid signature.`);
   const voters = [...pending.voters, voter];
-  const isConfirmed = pending.confirmed === undefined && voters.length >= threshold(updates, keys);
+  const isConfirmed =
+    keys !== undefined && pending.confirmed === undefined && voters.length >= threshold(updates, keys);
   const confirmed = isConfirmed ? slot : pending.confirmed;
   return replace(isConfirmed ? release(updates, pending, slot) : updates, { ...pending, voters, confirmed });
 }
@@ -203,6 +220,6 @@ export function compareVersions(a: Version, b: Version): number {
   return a[0] - b[0] || a[1] - b[1] || a[2] - b[2];
 }
 
-function refuse(rule: ProposalRule, reason: string): Error {
-  return ledgerError('BYRON_PROPOSAL', `Invalid update proposal: ${reason}.`, { rule });
+function refuse(rule: ProposalRule, reason: string, data: object = {}): Error {
+  return ledgerError('BYRON_PROPOSAL', `Invalid update proposal: ${reason}.`, { rule, ...data });
 }

@@ -7,6 +7,20 @@ export interface UtxoEntry {
   readonly lovelace: bigint;
 }
 
+/**
+ * The outputs of a transaction that is not in its shortest form, as its original bytes name them. Spending them under
+ * that name is a deviation.
+ */
+export interface Alias {
+  readonly originalId: Uint8Array;
+  /** The id in the UTxO set. */
+  readonly id: Uint8Array;
+  readonly addresses: readonly Uint8Array[];
+}
+
+/** Only the newest are kept. No node's mempool admits such a transaction, so a chain normally has none. */
+export const ALIASES_KEPT = 1_024;
+
 /** Encodes a transaction id and an output index as a map key. */
 export function utxoKey(transaction: Uint8Array, index: number): string {
   return latin1(transaction) + String.fromCharCode(index);

@@ -35,7 +35,10 @@ export class BlockTree {
     return this.#blocks.get(hash);
   }
 
+  /** Adds a block, or replaces the copy that has the same hash. */
   add(block: VolatileBlock): void {
+    const copy = this.#blocks.get(block.hash);
+    if (copy !== undefined) this.#remove(copy);
     this.#blocks.set(block.hash, block);
     const followers = this.#followers.get(block.previous);
     if (followers === undefined) this.#followers.set(block.previous, [block]);

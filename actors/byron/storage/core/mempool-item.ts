@@ -1,3 +1,4 @@
+import { verifyPlain } from '../../../../wasm/ed25519/plain.ts';
 import type { SignedMessage } from '../../../../wasm/ed25519/verify-format.ts';
 import { CborReader } from '../../chain/cbor-reader.ts';
 import {
@@ -12,6 +13,7 @@ import { digest } from '../../chain/hashes.ts';
 import { signedByIssuer, signedByProposer, signedByVoter, signedByWitness } from '../../chain/signing.ts';
 import { readTransaction, type Transaction } from '../../chain/transaction.ts';
 import type { PendingState } from '../../ledger/core/pending-state.ts';
+import type { Unsigned } from '../../ledger/core/transactions.ts';
 
 interface Common {
   readonly id: Uint8Array;
@@ -49,8 +51,14 @@ function readItem(kind: number, reader: CborReader, bytes: Uint8Array): Item {
   throw reader.fault('a known mempool item type (0 to 3)', 0);
 }
 
+/** Verifies a signature when the ledger asks about it, so a transaction with a spent input costs no verification. */
+export function verifyOnDemand(item: Item, magic: number): Unsigned {
+  const messages = new Map(signaturesOf(item, magic).map(([message, carrier]) => [carrier, message]));
+  return { has: (carrier) => !verifyPlain(messages.get(carrier) as SignedMessage) };
+}
+
 /** The item's signatures, each with the object that carries it. */
-export function signaturesOf(item: Item, magic: number): [SignedMessage, object][] {
+function signaturesOf(item: Item, magic: number): [SignedMessage, object][] {
   if (item.kind === 0)
     return item.transaction.witnesses.map((witness) => [signedByWitness(witness, item.id, magic), witness]);
   if (item.kind === 1) return [[signedByIssuer(item.certificate, magic), item.certificate]];
@@ -59,7 +67,7 @@ export function signaturesOf(item: Item, magic: number): [SignedMessage, object]
 }
 
 /** @param unsigned the objects with invalid signatures @throws CodedError with the reason for the rejection */
-export function addItem(draft: PendingState, item: Item, unsigned: ReadonlySet<object>): void {
+export function addItem(draft: PendingState, item: Item, unsigned: Unsigned): void {
   if (item.kind === 0) draft.addTransaction(item.transaction, item.id, unsigned);
   else if (item.kind === 1) draft.addCertificate(item.certificate, !unsigned.has(item.certificate));
   else if (item.kind === 2) draft.addProposal(item.proposal, item.id, !unsigned.has(item.proposal));

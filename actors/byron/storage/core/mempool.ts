@@ -1,13 +1,14 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { latin1 } from '../../chain/hashes.ts';
 import type { PendingState } from '../../ledger/core/pending-state.ts';
-import { addItem, type Item } from './mempool-item.ts';
+import type { Unsigned } from '../../ledger/core/transactions.ts';
+import { addItem, type Item, verifyOnDemand } from './mempool-item.ts';
 
 /** Block space reserved for the header, the wrappers, certificates and an update. */
 const BLOCK_OVERHEAD_BYTES = 1_686n;
 /** Mempool capacity, in blocks. */
 const BLOCKS = 2;
-const ALL_SIGNED: ReadonlySet<object> = new Set();
+const ALL_SIGNED: Unsigned = new Set();
 
 export interface PendingItem {
   readonly item: Item;
@@ -17,18 +18,23 @@ export interface PendingItem {
 
 /** The space available for a block's body. */
 export function bodyBytes({ parameters }: PendingState): number {
-  return Number(parameters.maxBlockSize - BLOCK_OVERHEAD_BYTES);
+  return Math.max(0, Number(parameters.maxBlockSize - BLOCK_OVERHEAD_BYTES));
 }
 
-/** Pending items in arrival order. They are valid when applied in that order to the selected chain. */
+/**
+ * Pending items in arrival order. They are valid when applied in that order to the selected chain, and each fits a
+ * block, so the oldest never holds up the others.
+ */
 export class Mempool {
+  readonly #magic: number;
   #draft: PendingState;
   #pending: PendingItem[] = [];
   #byId = new Map<string, Item>();
   #bytes = 0;
   #ticket = 0n;
 
-  constructor(draft: PendingState) {
+  constructor(draft: PendingState, magic: number) {
+    this.#magic = magic;
     this.#draft = draft;
   }
 
@@ -61,9 +67,13 @@ export class Mempool {
     return this.#bytes + bytes.length <= this.capacity;
   }
 
-  /** Adds a new item. @throws CodedError with the reason for the rejection */
-  add(item: Item, unsigned: ReadonlySet<object>): void {
-    addItem(this.#draft, item, unsigned);
+  fitsBlock({ bytes }: Item): boolean {
+    return bytes.length <= bodyBytes(this.#draft);
+  }
+
+  /** Adds a new item that fits a block. @throws CodedError with the reason for the rejection */
+  add(item: Item): void {
+    addItem(this.#draft, item, verifyOnDemand(item, this.#magic));
     this.#ticket++;
     this.#keep({ item, ticket: this.#ticket });
   }
@@ -72,8 +82,10 @@ export class Mempool {
    * Revalidates the items after a chain change, and returns those it removed, most of which are now in a block.
    * @param draft the state at the new tip
    * @param returned items from rolled-back blocks, which go first
+   * @param discarded the ids of items to remove even if they are valid
    */
-  renew(draft: PendingState, returned: readonly Item[]): Item[] {
+  renew(draft: PendingState, returned: readonly Item[], discarded: readonly Uint8Array[] = []): Item[] {
+    const unwanted = new Set(discarded.map(latin1));
     const before = this.#pending;
     const hasSameRules = draft.parameters === this.#draft.parameters;
     this.#draft = draft;
@@ -81,14 +93,17 @@ export class Mempool {
     this.#byId = new Map();
     this.#bytes = 0;
     for (const item of returned) {
-      if (!this.hasRoomFor(item) || !isValid(draft, item, false)) continue;
+      if (!this.hasRoomFor(item) || !this.fitsBlock(item)) continue;
+      // Its block may have been verified by the wider rule for historical signatures.
+      if (!isValid(draft, item, false, verifyOnDemand(item, this.#magic))) continue;
       this.#ticket++;
       this.#keep({ item, ticket: this.#ticket });
     }
     const removed: Item[] = [];
     for (const one of before) {
       if (this.get(one.item.id) !== undefined) continue;
-      if (isValid(draft, one.item, hasSameRules)) this.#keep(one);
+      const isWanted = this.fitsBlock(one.item) && !unwanted.has(latin1(one.item.id));
+      if (isWanted && isValid(draft, one.item, hasSameRules)) this.#keep(one);
       else removed.push(one.item);
     }
     return removed;
@@ -104,14 +119,18 @@ export class Mempool {
    * Selects a block's items in order, up to the first that does not fit. A block has at most one proposal.
    * @param draft the block's state, to which the selected items are applied
    */
-  behind(draft: PendingState, fits: (item: Item) => boolean): Item[] {
+  select(draft: PendingState): Item[] {
     const hasSameRules = draft.parameters === this.#draft.parameters;
     const taken: Item[] = [];
-    let proposals = 0;
+    let room = bodyBytes(draft);
+    let hasProposal = false;
     for (const { item } of this.#pending) {
-      if (item.kind === 2 && ++proposals > 1) continue;
-      if (!fits(item)) break;
-      if (isValid(draft, item, hasSameRules)) taken.push(item);
+      if (item.kind === 2 && hasProposal) continue;
+      if (item.bytes.length > room) break;
+      if (!isValid(draft, item, hasSameRules)) continue;
+      taken.push(item);
+      room -= item.bytes.length;
+      hasProposal ||= item.kind === 2;
     }
     return taken;
   }
@@ -124,10 +143,10 @@ export class Mempool {
 }
 
 /** Reapplies a previously valid item. Returns false if it is no longer valid. */
-function isValid(draft: PendingState, item: Item, hasSameRules: boolean): boolean {
+function isValid(draft: PendingState, item: Item, hasSameRules: boolean, unsigned = ALL_SIGNED): boolean {
   if (item.kind === 0 && hasSameRules) return draft.addAgain(item.transaction, item.id);
   try {
-    addItem(draft, item, ALL_SIGNED);
+    addItem(draft, item, unsigned);
     return true;
   } catch (error) {
     if (error instanceof CodedError) return false;

@@ -14,12 +14,12 @@ export class PastLedgerView {
 
   /** @param undos the undo data of the blocks since then, oldest first */
   constructor(now: LedgerState, undos: readonly Undo[], k: number) {
-    const { tip, delegation, updates } = undos[0]?.before ?? now;
+    const { tip, delegation, updates, aliases } = undos[0]?.before ?? now;
     const left = undos.flatMap((undo) => undo.left ?? []);
     const signed = undos.filter(({ signer }) => signer !== undefined).length;
     const all = [...left, ...now.signers.list()];
     const signers = new SignatureWindow(k, all.slice(0, all.length - signed));
-    this.state = { tip, delegation, updates, signers, outputs: new Map() };
+    this.state = { tip, delegation, updates, aliases, signers, outputs: new Map() };
     this.#today = now.outputs;
     for (const { outputs } of undos) this.note(outputs);
   }

@@ -2,10 +2,10 @@ import type { CodedError } from '../../../../runtime/errors.ts';
 import { blob, embedded, head, record, text, uint } from '../../chain/cbor-writer.ts';
 import type { Certificate, Proposal, Vote } from '../../chain/governance.ts';
 import { hashKey } from '../../chain/hashes.ts';
-import { LOVELACE_MAX, type Transaction, type Witness } from '../../chain/transaction.ts';
+import { encodeInput, LOVELACE_MAX, type Transaction, type Witness } from '../../chain/transaction.ts';
 import type { DelegationRule } from '../../ledger/core/delegation.ts';
 import type { PendingState } from '../../ledger/core/pending-state.ts';
-import type { ProposalRule, VoteRule } from '../../ledger/core/updates.ts';
+import { APPLICATION_NAME_MAX, type ProposalRule, SYSTEM_TAG_MAX, type VoteRule } from '../../ledger/core/updates.ts';
 import { utxoKey } from '../../ledger/core/utxo.ts';
 import type { Item } from './mempool-item.ts';
 import { encodeVersion } from './update-state.ts';
@@ -20,14 +20,28 @@ interface RejectionContext {
 
 /** Encodes a rejection as Cardano nodes send it to wallets, which may parse it. @param error the ledger's error */
 export function encodeRejectReason(item: Item, error: CodedError, at: RejectionContext): Uint8Array {
-  return record(record(uint(0), record(uint(item.kind), reasonOf(item, error, at))));
+  return wrapReason(item.kind, reasonOf(item, error, at));
+}
+
+/** The rejection of an item that no block has room for. The format has none for certificates and votes. */
+export function encodeOversizeReason({ kind, bytes }: Item, limit: number): Uint8Array {
+  if (kind === 1 || kind === 3) return new Uint8Array();
+  const [size, most] = [uint(bytes.length), uint(limit)];
+  return wrapReason(
+    kind,
+    record(uint(0), kind === 0 ? record(uint(6), size, most) : record(uint(10), record(most, size))),
+  );
+}
+
+function wrapReason(kind: number, reason: Uint8Array): Uint8Array {
+  return record(record(uint(0), record(uint(kind), reason)));
 }
 
 function reasonOf(item: Item, error: CodedError, at: RejectionContext): Uint8Array {
   const { rule } = error.data;
   if (item.kind === 0) return transactionReason(item.transaction, item.id, error, at);
   if (item.kind === 1) return certificateReason(item.certificate, rule as DelegationRule, at);
-  if (item.kind === 2) return record(uint(0), proposalReason(item.proposal, rule as ProposalRule, at.draft));
+  if (item.kind === 2) return record(uint(0), proposalReason(item.proposal, error, at.draft));
   return record(uint(1), voteReason(item.vote, rule as VoteRule, error));
 }
 
@@ -97,15 +111,15 @@ function certificateReason({ epoch, issuer }: Certificate, rule: DelegationRule,
   return rule === 'issuer' ? record(uint(3), key) : record(uint(4), uint(at.epoch), uint(epoch));
 }
 
-function proposalReason(proposal: Proposal, rule: ProposalRule, { updates, parameters }: PendingState): Uint8Array {
-  const { version, changes, application, applicationVersion, installers, bytes, proposer } = proposal;
+function proposalReason(proposal: Proposal, { data }: CodedError, { updates, parameters }: PendingState): Uint8Array {
+  const { version, changes, application, applicationVersion, bytes, proposer } = proposal;
   const software = record(text(application), uint(applicationVersion));
   const tooLarge = (most: bigint, size: bigint): Uint8Array => record(uint(most), uint(size));
   const next = { ...parameters, ...changes };
   // A name's length is checked before its characters.
   const misnamed = (name: string, longest: number, tooLong: number): Uint8Array =>
     record(uint(name.length > longest ? tooLong : 1 - tooLong), text(name));
-  switch (rule) {
+  switch (data.rule as ProposalRule) {
     case 'protocol_twice':
       return record(uint(0), encodeVersion(version));
     case 'application_twice':
@@ -128,12 +142,9 @@ function proposalReason(proposal: Proposal, rule: ProposalRule, { updates, param
     case 'size':
       return record(uint(10), tooLarge(parameters.maxProposalSize, BigInt(bytes.length)));
     case 'application_name':
-      return record(uint(11), record(uint(0), misnamed(application, 12, 0)));
+      return record(uint(11), record(uint(0), misnamed(application, APPLICATION_NAME_MAX, 0)));
     case 'system_name':
-      return record(
-        uint(12),
-        misnamed(installers.map(({ system }) => system).find((system) => !/^[ -~]{0,10}$/.test(system)) ?? '', 10, 1),
-      );
+      return record(uint(12), misnamed(data.system as string, SYSTEM_TAG_MAX, 1));
     case 'nothing':
       return record(uint(13));
   }
@@ -144,10 +155,6 @@ function voteReason({ proposal, voter }: Vote, rule: VoteRule, { data }: CodedEr
   if (rule === 'proposal') return record(uint(1), blob(proposal));
   if (rule === 'voter') return record(uint(2), hex(hashKey(voter)));
   return record(uint(3), hex(data.voter as string));
-}
-
-function encodeInput({ transaction, index }: Transaction['inputs'][0]): Uint8Array {
-  return record(uint(0), embedded(record(blob(transaction), uint(index))));
 }
 
 function encodeWitness({ type, key, signature }: Witness): Uint8Array {

@@ -1,7 +1,7 @@
 import { blob, embedded, head, join, list, record, text, uint } from '../../chain/cbor-writer.ts';
 import type { Installer, Version } from '../../chain/governance.ts';
 import { digest } from '../../chain/hashes.ts';
-import { PARAMETERS, type Parameters } from '../../chain/parameters.ts';
+import { FEE_PARTS, PARAMETERS, type Parameters } from '../../chain/parameters.ts';
 import { compareVersions, type UpdateState } from '../../ledger/core/updates.ts';
 
 const MAP = 5;
@@ -56,11 +56,11 @@ export function encodeVersion(version: Version): Uint8Array {
 }
 
 function encodeParameters(parameters: Parameters): Uint8Array {
-  const { initThd, minThd, thdDecrement, summand, multiplier, unlockStakeEpoch } = parameters;
+  const { initThd, minThd, thdDecrement, baseFee, multiplier, unlockStakeEpoch } = parameters;
   return record(
     ...PLAIN_PARAMETERS.map((name) => uint(parameters[name])),
     record(uint(initThd), uint(minThd), uint(thdDecrement)),
-    record(uint(0), embedded(record(uint(summand), uint(multiplier)))),
+    record(uint(0), embedded(record(uint(baseFee * FEE_PARTS), uint(multiplier)))),
     uint(unlockStakeEpoch),
   );
 }

@@ -104,6 +104,9 @@ class NetworkEvidence {
 
   /** @param first the first immutable header, which decides if the marker is torn */
   otherChain(first: Header | undefined, marker: string | undefined): { name: string; network: string } | undefined {
+    // The magic in a boundary block is not validated, so only main blocks can contradict the genesis hash.
+    const hasMainBlock = this.#hasOwnDelegate || this.#hasOtherDelegate;
+    if (this.#hasOwnOrigin && (this.#hasOwnMagic || !hasMainBlock)) return undefined;
     const own = this.#genesis.magic.toString();
     const stored = this.#hasOwnMagic ? undefined : this.#otherMagic;
     const network = (first?.magic ?? stored)?.toString() ?? (marker || own);
