@@ -92,7 +92,8 @@ test('ranges are bounded in blocks and bytes, and contain each block once', () =
     [2, 2, 1],
   );
   const large = [header(1, 3_000_000), header(2, 1_500_000), header(3, 400_000), header(4, 400_000)];
-  assert.deepEqual(splitIntoRanges(large, 2_160).map(slots), [[1], [2, 3], [4]]);
+  // The first two blocks stay together, whatever their size.
+  assert.deepEqual(splitIntoRanges([header(0), ...large], 2_160).map(slots), [[0, 1], [2, 3], [4]]);
   assert.deepEqual(splitIntoRanges([], 2_160), []);
 });
 

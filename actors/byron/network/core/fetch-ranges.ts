@@ -12,7 +12,8 @@ export function splitIntoRanges(run: readonly OfferedHeader[], k: number): reado
   for (const block of run) {
     const current = ranges.at(-1);
     bytes += block.size;
-    if (current && current.length < most && bytes <= RANGE_BYTES) {
+    // The first block may be one that is stored only together with its successor.
+    if (current && current.length < most && (bytes <= RANGE_BYTES || block === run[1])) {
       current.push(block);
     } else {
       ranges.push([block]);

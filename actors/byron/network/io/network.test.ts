@@ -3,10 +3,15 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { describe, it } from 'node:test';
 import { until } from '../../../../test/support/command.ts';
-import { genesisText, MAGIC, transferItem } from '../../chain/testing/fixtures.ts';
+import { blob, embedded, record, uint } from '../../chain/cbor-writer.ts';
+import { alterBlock } from '../../chain/testing/alter.ts';
+import { delegateOf, genesisText, K, MAGIC, MAKERS, transferItem } from '../../chain/testing/fixtures.ts';
 import { bytesOf, FIRST, grow } from '../../storage/testing/chains.ts';
 import { reaches, startNode, startNodeFor, type TestNode } from '../../testing/node.ts';
 import { encodeFrame } from '../core/frame.ts';
+import { readOfferedHeader } from '../core/header.ts';
+import { type ChainSyncMessage, chainSync } from '../core/protocols/chain-sync.ts';
+import { type TxSubmissionMessage, txSubmission } from '../core/protocols/tx-submission.ts';
 
 const add = ({ storage }: TestNode, blocks: readonly Uint8Array[]) => storage.ask('add', { blocks: [...blocks] });
 const hotPeers = async ({ network }: TestNode): Promise<number> =>
@@ -27,6 +32,38 @@ describe('Byron network nodes', () => {
     const branch = grow(chain[260]!, 30, 1);
     await add(a, bytesOf(branch));
     await reaches(b, branch.at(-1)!);
+  });
+
+  it('fetch every Byron block before they leave a peer in a later era', async (t) => {
+    // No node here can serve Shelley, so the server's last headers and its transaction are relabelled as they are sent.
+    const [{ encode }, { encode: encodeOffer }] = [chainSync, txSubmission];
+    t.mock.method(chainSync, 'encode', (message: ChainSyncMessage) => {
+      const isLater = message.type === 'forward' && readOfferedHeader(message.content, K).blockNumber > 280n;
+      return encode(isLater ? { ...message, content: record(uint(1), embedded(record())) } : message);
+    });
+    const ids = [{ id: record(uint(1), blob(new Uint8Array(32))), size: 200 }];
+    t.mock.method(txSubmission, 'encode', (message: TxSubmissionMessage) =>
+      encodeOffer(message.type === 'ids' ? { ...message, ids } : message),
+    );
+    const a = await startNodeFor(t, { blocks });
+    await a.storage.ask('submit', { items: [transferItem(1n)], wait: false });
+    const b = await startNodeFor(t, { peers: [a.port] });
+    await until('the end of the era', async () => (await endsOf(b, 'PEER_CHAIN')) > 0);
+    assert.equal((await b.storage.ask('tips', {})).tip.blockNumber, 280n);
+    assert.equal(await endsOf(b, 'PEER_PROTOCOL'), 0);
+  });
+
+  it('fetch a history in which every range ends in a block that cardano-ledger refuses', async (t) => {
+    const history = [FIRST];
+    for (let i = 0; i < 3 * K; i++) {
+      const [next] = grow(history.at(-1)!, 1);
+      history.push({ ...next!, ...alterBlock(next!, { '1.0.4.2': uint(0) }, delegateOf(i % MAKERS)) });
+    }
+    history.push(...grow(history.at(-1)!, 1));
+    const a = await startNodeFor(t, { blocks: bytesOf(history) });
+    const b = await startNodeFor(t, { peers: [a.port] });
+    await reaches(b, history.at(-1)!);
+    assert.equal(await endsOf(b, 'PEER_CHAIN'), 0);
   });
 
   it('request each block once, even if all peers have it', async (t) => {

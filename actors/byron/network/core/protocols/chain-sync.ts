@@ -1,3 +1,4 @@
+import type { CodedError } from '../../../../../runtime/errors.ts';
 import { CborReader } from '../../../chain/cbor-reader.ts';
 import { embedded, record, uint } from '../../../chain/cbor-writer.ts';
 import { eraName } from '../../../chain/eras.ts';
@@ -101,16 +102,23 @@ export function encodeHeader({ kind, size, header }: StoredHeader): Uint8Array {
   return record(uint(BYRON), record(record(uint(kind), uint(size)), embedded(header)));
 }
 
+/** The reason to leave a peer that sent this header, if it belongs to an era after Byron. */
+export function laterEraError(content: Uint8Array): CodedError | undefined {
+  const reader = new CborReader(content);
+  reader.record(2);
+  const era = reader.small();
+  if (era === BYRON) return undefined;
+  return chainError(
+    `the peer's chain continues in a later era (${eraName(era)}). Only Byron is supported`,
+    LATER_ERA_BACKOFF_MS,
+  );
+}
+
 /** Reads the kind, the announced size (some peers send 0) and the undecoded header. */
 export function readHeader(content: Uint8Array): TaggedHeader & { readonly size: number } {
   const reader = new CborReader(content);
   reader.record(2);
-  const era = reader.small();
-  if (era !== BYRON)
-    throw chainError(
-      `the peer's chain continues in a later era (${eraName(era)}). Only Byron is supported`,
-      LATER_ERA_BACKOFF_MS,
-    );
+  reader.small(BYRON);
   reader.record(2);
   reader.record(2);
   const kind = reader.small(1);

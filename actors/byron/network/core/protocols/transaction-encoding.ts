@@ -36,6 +36,12 @@ export function encodeId({ kind, id }: ItemId, form: TxEncoding): Uint8Array {
   return record(uint(BYRON), form === 'kind' ? record(uint(kind), blob(id)) : blob(id));
 }
 
+export function isByronId(content: Uint8Array): boolean {
+  const reader = new CborReader(content);
+  reader.record(2);
+  return reader.small() === BYRON;
+}
+
 export function decodeId(content: Uint8Array): ItemId & { readonly form: TxEncoding } {
   return decoded(content, (reader) => {
     reader.small(BYRON);

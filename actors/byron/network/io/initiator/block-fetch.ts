@@ -65,8 +65,7 @@ async function findMissing(followed: ChainSyncState, shared: NetworkContext): Pr
     throw chainError(`the peer sent an invalid header. ${refused.code}: ${refused.message}`, INVALID_BACKOFF_MS);
   const first = wanted.indexOf(true);
   const known = first < 0 ? wanted.length : first;
-  const last = headers[known - 1];
-  if (last) candidate.stored(last);
+  markStored(followed, headers[known - 1]);
   if (refused) return dropStray(followed, shared);
   const missing = headers.slice(known);
   if (earlyMs <= 0) return missing;
@@ -74,6 +73,13 @@ async function findMissing(followed: ChainSyncState, shared: NetworkContext): Pr
   if (missing.length > 1) return missing.slice(0, -1);
   await sleep(clock, earlyMs);
   return missing;
+}
+
+/** Drops the headers up to this one, which lets chain-sync continue. */
+function markStored({ candidate, news }: ChainSyncState, header: OfferedHeader | undefined): void {
+  if (header === undefined) return;
+  candidate.stored(header);
+  news.notify();
 }
 
 /** Waits for the peer to leave a chain that forks too deeply to be selected. */
@@ -89,7 +95,7 @@ async function dropStray(followed: ChainSyncState, { clock }: NetworkContext): P
   return [];
 }
 
-/** Returns false if the peer no longer has all of the blocks. */
+/** Returns false if the peer no longer has all of the blocks, or if one must be fetched again with its successor. */
 async function fetchRun(
   channel: Channel<BlockFetchMessage>,
   run: readonly OfferedHeader[],
@@ -105,18 +111,14 @@ async function fetchRun(
     }
     const range = ranges[answered] as readonly OfferedHeader[];
     const blocks = await receiveRange(channel, range, shared);
-    if (!blocks) {
+    const stored = blocks ? await store(blocks, shared) : 0;
+    markStored(followed, range[stored - 1]);
+    if (stored < range.length) {
       // Drain the responses to the requests that were already pipelined.
       for (answered++; answered < asked; answered++) await receiveRange(channel, ranges[answered] ?? [], shared);
       return false;
     }
-    shared.traces['BlockFetch.Client']?.info(
-      { blocks: blocks.length, ...pointFields(last(range).point) },
-      'fetched blocks',
-    );
-    await store(blocks, shared);
-    followed.candidate.stored(last(range));
-    followed.news.notify();
+    shared.traces['BlockFetch.Client']?.info({ blocks: stored, ...pointFields(last(range).point) }, 'fetched blocks');
   }
   return true;
 }
@@ -142,11 +144,13 @@ async function receiveRange(
   return blocks;
 }
 
-async function store(blocks: Uint8Array[], { storage, metrics }: NetworkContext): Promise<void> {
+/** Returns the number of stored blocks. It stops at one that can be stored only together with its successor. */
+async function store(blocks: Uint8Array[], { storage, metrics }: NetworkContext): Promise<number> {
   const { refused } = await storage.ask('add', { blocks });
   metrics.blocks.inc({ direction: 'in' }, refused?.index ?? blocks.length);
-  if (refused)
-    throw chainError(`the peer sent an invalid block. ${refused.code}: ${refused.message}`, INVALID_BACKOFF_MS);
+  if (refused === null) return blocks.length;
+  if (refused.code === 'BYRON_UNCONFIRMED') return refused.index;
+  throw chainError(`the peer sent an invalid block. ${refused.code}: ${refused.message}`, INVALID_BACKOFF_MS);
 }
 
 const first = (range: readonly OfferedHeader[]): OfferedHeader => range[0] as OfferedHeader;

@@ -1,10 +1,11 @@
+import type { Clock } from '../../../../../runtime/clock.ts';
 import type { ChangeNotifier } from '../../../peering/change-notifier.ts';
 import { chainError } from '../../../peering/peer-errors.ts';
 import { sleep } from '../../../peering/wait.ts';
 import type { Point, Tip } from '../../../storage/protocol.ts';
 import type { Candidate } from '../../core/candidate.ts';
 import { readOfferedHeader } from '../../core/header.ts';
-import type { ChainSyncMessage } from '../../core/protocols/chain-sync.ts';
+import { type ChainSyncMessage, laterEraError } from '../../core/protocols/chain-sync.ts';
 import { pointFields } from '../../core/protocols/point.ts';
 import type { NetworkContext } from '../context.ts';
 import type { Channel } from '../mux/channel.ts';
@@ -17,6 +18,8 @@ const NO_INTERSECTION_BACKOFF_MS = 120_000;
 /** Time that a peer on a deep fork has to switch to this node's chain. */
 export const STRAY_MS = 120_000;
 const POLL_MS = 1_000;
+/** Time without a stored block after which the last Byron blocks of a peer in a later era are given up. */
+const LAST_BLOCKS_MS = 120_000;
 
 /**
  * Finds the intersection with the peer's chain. A peer that was offline may be on a deep fork, so this waits while it
@@ -50,11 +53,21 @@ export interface ChainSyncState {
   isStopping: boolean;
 }
 
+/** Waits until the blocks of all received headers are stored, for as long as block-fetch makes progress. */
+async function waitForBlocks(followed: ChainSyncState, clock: Clock): Promise<void> {
+  const { candidate, news } = followed;
+  while (candidate.headers.length > 0 && !followed.isStopping) {
+    const { count } = news;
+    await news.afterOrTimeout(count, clock, LAST_BLOCKS_MS);
+    if (news.count === count) return;
+  }
+}
+
 /** Runs chain-sync to keep the candidate up to date, until stopped. */
 export async function followHeaders(
   channel: Channel<ChainSyncMessage>,
   followed: ChainSyncState,
-  { calendar, random, traces }: NetworkContext,
+  { calendar, clock, random, traces }: NetworkContext,
 ): Promise<void> {
   const { candidate, news } = followed;
   // A fork starts at most k blocks back, and is adopted once it is longer.
@@ -73,6 +86,12 @@ export async function followHeaders(
     const silenceMs = (SILENCE_SLOTS.least + SILENCE_SLOTS.more * random.fraction()) * slotMs;
     const message = await channel.receive(silenceMs);
     if (message.type === 'forward') {
+      const laterEra = laterEraError(message.content);
+      if (laterEra !== undefined) {
+        // The error closes the connection, which block-fetch still needs.
+        await waitForBlocks(followed, clock);
+        throw laterEra;
+      }
       const header = readOfferedHeader(message.content, calendar.k);
       candidate.extend(header);
       traces['ChainSync.Client']?.info(

@@ -1,6 +1,6 @@
 import { toHex } from '../../../../../wasm/bytes.ts';
 import { protocolViolation } from '../../../peering/peer-errors.ts';
-import { decodeId, decodeItem, type PeerEncoding } from '../../core/protocols/transaction-encoding.ts';
+import { decodeId, decodeItem, isByronId, type PeerEncoding } from '../../core/protocols/transaction-encoding.ts';
 import { type OfferedId, type TxSubmissionMessage, UNACKNOWLEDGED_MAX } from '../../core/protocols/tx-submission.ts';
 import type { NetworkContext } from '../context.ts';
 import type { Channel } from '../mux/channel.ts';
@@ -23,7 +23,9 @@ export async function receiveTransactions(
     if (acknowledged === 0 || acknowledged > UNACKNOWLEDGED_MAX) {
       throw protocolViolation(`${acknowledged} transaction ids; expected 1 to ${UNACKNOWLEDGED_MAX}`);
     }
-    await take(answer.ids, channel, shared, encoding);
+    // A peer in a later era offers that era's transactions while this node fetches its Byron blocks.
+    const offered = answer.ids.filter(({ id }) => isByronId(id));
+    if (offered.length > 0) await take(offered, channel, shared, encoding);
   }
 }
 
