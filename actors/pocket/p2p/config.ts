@@ -71,7 +71,7 @@ export const p2pConfigSchema = z.strictObject({
     .max(10_000)
     .default(256)
     .describe(
-      'Maximum number of connections. It is raised automatically if all validators and observers do not fit. At the limit, unauthenticated peers are evicted first, then non-validators',
+      'Maximum number of connections. It is raised automatically if all validators, their sentries and the observers do not fit. At the limit, unauthenticated peers are evicted first, then non-validators',
     ),
   max_observers: z
     .int()

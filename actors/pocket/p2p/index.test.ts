@@ -63,7 +63,7 @@ describe('the p2p actor', () => {
 
     await until(async () => {
       await first.behaviour.tell.gossip(
-        { transactions: joinByteList([Uint8Array.of(3, first.emitted.length, Math.random() * 256)]) },
+        { transactions: joinByteList([Uint8Array.of(3, first.emitted.length, Math.random() * 256)]), isRepeat: false },
         ENVELOPE,
       );
       return second.events('transactions').length > 0;

@@ -52,7 +52,7 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
         send: ({ to, message }) => network.sender.send(to, message),
         remind: ({ to, message }) => network.sender.remind(to, message),
         relay: ({ author, from, message }) => network.sender.relay(author, from, message),
-        gossip: ({ transactions }) => network.gossip(transactions),
+        gossip: ({ transactions, isRepeat }) => network.gossip(transactions, isRepeat),
         worthless: ({ peerId }) => network.penalize(peerId, 'gossip_worthless'),
         followCheckpoints: ({ isOn }) => network.checkpoints.follow(isOn),
         gossipCheckpointVote: ({ vote }) => network.checkpoints.publish(vote),

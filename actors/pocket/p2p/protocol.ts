@@ -98,8 +98,8 @@ export const p2pProtocol = defineProtocol('p2p', {
       'from',
       'message',
     ]),
-    /** Gossips admitted transactions (canonical bytes). */
-    gossip: message<{ transactions: ByteList }>('bulk', ['transactions']),
+    /** Gossips admitted transactions (canonical bytes). A repeat goes to all peers. */
+    gossip: message<{ transactions: ByteList; isRepeat: boolean }>('bulk', ['transactions', 'isRepeat']),
     /** Penalizes a peer that gossiped transactions which fail the stateless checks. No honest node does. */
     worthless: message<{ peerId: string }>('bulk', ['peerId']),
     /** Joins or leaves the topic of checkpoint votes. A new incarnation of this actor has not joined it. */

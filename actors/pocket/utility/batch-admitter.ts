@@ -33,9 +33,9 @@ export class BatchAdmitter {
   }
 
   /** Sends transactions to p2p for gossip. Returns false if there are none, or p2p is busy. */
-  gossip(transactions: ByteList): boolean {
+  gossip(transactions: ByteList, isRepeat = false): boolean {
     if (transactions.length === 0) return false;
-    const sent = this.#context.peer(p2pProtocol).tell('gossip', { transactions });
+    const sent = this.#context.peer(p2pProtocol).tell('gossip', { transactions, isRepeat });
     if (sent) this.#metrics.gossipOut.inc(countItems(transactions));
     else this.#metrics.gossipDropped.inc({ reason: 'out_busy' }, countItems(transactions));
     return sent;

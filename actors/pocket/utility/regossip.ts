@@ -62,7 +62,7 @@ export class Regossip {
       return hasRoom;
     };
     const entries = mempool.offers.offer(due, fits);
-    if (this.#admitter.gossip(mempool.store.toList(entries))) this.#metrics.regossiped.inc(entries.length);
+    if (this.#admitter.gossip(mempool.store.toList(entries), true)) this.#metrics.regossiped.inc(entries.length);
     this.#cancelPause = this.#clock.after(STEP_MS, () => {
       this.#cancelPause = null;
       this.sendDue();

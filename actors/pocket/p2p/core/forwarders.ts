@@ -19,3 +19,29 @@ export function selectForwarders<W extends Forwarder>(
 ): readonly W[] {
   return isLarge ? peers.filter(({ wants }) => !wants.has(address)).slice(0, MAX_FORWARDERS) : peers;
 }
+
+/** The validators whose messages a node asks its peers to forward. @param own its key, and those that it carries */
+export function findMissedValidators(
+  current: readonly string[],
+  own: readonly string[],
+  peers: readonly { readonly validators: readonly string[] }[],
+): string[] {
+  // Only validators and their sentries receive consensus messages.
+  if (!own.some((address) => current.includes(address))) return [];
+  const reached = new Set([...own, ...peers.flatMap(({ validators }) => validators)]);
+  return current.filter((address) => !reached.has(address));
+}
+
+/** The authors whose messages a node forwards. Requested addresses that are not validators are ignored. */
+export function findWantedAuthors(current: readonly string[], self: string, peers: readonly Forwarder[]): string[] {
+  return current.filter((address) => address !== self && peers.some(({ wants }) => wants.has(address)));
+}
+
+/** The peers that want this author's messages, except the one that delivered the message. */
+export function selectSubscribers<W extends Forwarder & { readonly address: string | undefined }>(
+  peers: readonly W[],
+  author: string,
+  deliverer: string,
+): W[] {
+  return peers.filter(({ address, wants }) => wants.has(author) && address !== deliverer);
+}

@@ -89,8 +89,8 @@ export type HelloResult =
       /** Address of the certificate's key, hex. Empty without a certificate. */
       readonly address: string;
       readonly carried: Credentials['carried'];
-      /** The certificate under which discovery lists the peer. A sentry is found by its first validator's address. */
-      readonly certificate: Uint8Array;
+      /** The certificates under which discovery lists the peer, by hex address. */
+      readonly listings: ReadonlyMap<string, Uint8Array>;
       /** When the first of its certificates expires. */
       readonly expiresMs: number;
     }
@@ -136,7 +136,13 @@ function validateDecoded(
     throw new CodedError('HELLO_ADDRESS_FULL', 'this node has reached its limit of peers with the same validator key');
   }
   const expiresMs = Math.min(...certificates.map((one) => decodeCertificate(one).expiresMs));
-  return { accepted: true, address, carried, certificate: delegations[0] ?? certificate, expiresMs };
+  const proofs = certificates.map((one, index) => [addresses[index]!, Uint8Array.from(one)] as const);
+  return { accepted: true, address, carried, listings: new Map(selectListings(proofs)), expiresMs };
+}
+
+/** A sentry is found by the address of each of its validators. @param keys a peer's own, then those that it carries */
+export function selectListings<K>(keys: readonly K[]): readonly K[] {
+  return keys.length > 1 ? keys.slice(1) : keys;
 }
 
 function offenceOf(error: unknown): Violation {

@@ -5,7 +5,7 @@ const MAX_OTHERS = 256;
 /** Of those, the unconfirmed entries from a single source. This is all that one lying peer can fill. */
 const MAX_PER_SOURCE = 32;
 /** Confirmed entries per validator key (a node and its replacement), and as many unconfirmed ones. */
-const MAX_PER_ADDRESS = 2;
+export const MAX_PER_ADDRESS = 2;
 /** Consecutive failed dials after which an entry is dropped. With backoff this takes hours. */
 const MAX_FAILURES = 32;
 /** An entry is shared with other peers for this long after its peer was last connected. */
@@ -51,7 +51,7 @@ type Report = Omit<KnownPeer, 'failures' | 'nextMs'>;
 
 /**
  * The bounded address book. It has one entry per pair of peer id and validator address, so a false certificate for a
- * node neither replaces nor blocks the true one. When the peer confirms one of its entries, the others are dropped.
+ * node neither replaces nor blocks the true one. When the peer confirms its entries, the others are dropped.
  */
 export class PeerBook {
   readonly #isValidator: (address: string) => boolean;
@@ -86,12 +86,13 @@ export class PeerBook {
    * Adds or updates an entry. Returns true if the peer file would change in more than a renewed signature.
    * @param report `metMs` is 0 unless the peer itself presented the certificate in a handshake
    * @param nextMs earliest dial of addresses that are new
+   * @param presented the addresses under which that handshake lists the peer. A sentry can have several
    */
-  learn(report: Report, nextMs: number): boolean {
+  learn(report: Report, nextMs: number, presented: readonly string[] = []): boolean {
     const { entry, metMs } = report;
     const entries = this.entriesOf(entry.peerId);
     const known = entries.find((peer) => peer.entry.address === entry.address);
-    const rivals = entries.filter((peer) => peer !== known);
+    const rivals = entries.filter((peer) => peer !== known && !presented.includes(peer.entry.address));
     const isNewer = metMs > 0 || entries.every((peer) => entry.seq > peer.entry.seq);
     // The record is signed by the peer, so it holds for all its entries, whichever certificate came with it.
     const latest = isNewer && report.dialable.length > 0 ? report : (entries[0] ?? report);

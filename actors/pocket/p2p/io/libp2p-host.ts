@@ -1,3 +1,4 @@
+import { MAX_PEERS_OF_ADDRESS } from '../core/connection-limit.ts';
 import '../../../../runtime/libp2p/promise-with-resolvers.ts';
 import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
@@ -84,7 +85,7 @@ function relaxAfterHandshake(gate: ConnectionGater): ConnectionGater {
 }
 
 function createHost({ config, key, gate, topics }: HostOptions): Promise<Host> {
-  const maxConnections = connectionLimit(config, MAX_VALIDATORS) + SPARE_CONNECTIONS;
+  const maxConnections = connectionLimit(config, MAX_PEERS_OF_ADDRESS * MAX_VALIDATORS) + SPARE_CONNECTIONS;
   return createLibp2p({
     start: false,
     privateKey: key,

@@ -1,4 +1,6 @@
 import type { ByteList } from '../../chain/encoding/byte-list.ts';
+import { countMeshSlots } from '../core/connection-limit.ts';
+import { GossipRouter } from './gossip/gossip-router.ts';
 import '../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection, PrivateKey, Stream, StreamHandlerOptions } from '@libp2p/interface';
 import type { Logger } from 'pino';
@@ -266,8 +268,8 @@ export class Network {
     this.#offences.count(peerId, violation);
   }
 
-  gossip(transactions: ByteList): void {
-    this.#gossip.send(transactions);
+  gossip(transactions: ByteList, isRepeat = false): void {
+    this.#gossip.send(transactions, isRepeat);
   }
 
   /** @throws PEER_UNREACHABLE, PEER_PROTOCOL, DEADLINE_EXCEEDED */
@@ -356,6 +358,12 @@ export class Network {
 
   #connectionOf(address: Uint8Array): Connection | undefined {
     return this.#sessions.ofAddress(address).find(({ accepted }) => accepted !== undefined)?.accepted;
+  }
+
+  #connectionLimit(): number {
+    const { config } = this.#options;
+    const mesh = countMeshSlots(this.#validators.current, (address) => this.#sessions.countHolders(address));
+    return connectionLimit(config, mesh + config.private_peers.length);
   }
 
   #redial(): void {
@@ -463,7 +471,7 @@ export class Network {
       isHidden: this.#isHidden,
     });
     this.#connections = new ConnectionManager(
-      { ...shared, host: this.#host, maxConnections: () => connectionLimit(config, this.#validators.current.length) },
+      { ...shared, host: this.#host, maxConnections: () => this.#connectionLimit() },
       {
         isExpected: (peerId) => this.#dialer.isConfigured(peerId) || this.#discovery.isValidator(peerId),
         connected: (session, connection) => this.#consensus.open(session, connection),
@@ -480,9 +488,17 @@ export class Network {
   #makeGossip(): void {
     const { genesis, clock, log } = this.#options;
     const metrics = this.#metrics;
+    const routes = new GossipRouter({
+      sessions: this.#sessions,
+      validators: this.#validators,
+      certificates: this.#certificates,
+      random: this.#options.random,
+      isHidden: this.#isHidden,
+      blockSource: () => this.#subscriptions.source,
+    });
     this.#gossip = new Gossip(
       this.#host,
-      { networkId: genesis.networkId, blockIntervalMs: genesis.blockInterval_ms, clock, metrics },
+      { networkId: genesis.networkId, blockIntervalMs: genesis.blockInterval_ms, clock, metrics, routes },
       {
         batch: (peerId, batch) => {
           // No other node gets compact proposals.

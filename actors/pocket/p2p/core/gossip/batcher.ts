@@ -12,6 +12,8 @@ export const BATCH_DELAY_MS = 120;
 export interface Batch {
   readonly bytes: Uint8Array;
   readonly transactions: number;
+  /** Set if it has a transaction that was gossiped before. */
+  readonly isRepeat?: true;
 }
 
 /** Limits of a batch, sent or received. */
@@ -25,6 +27,7 @@ export class Batcher {
   #buffer = new Uint8Array(BATCH_BYTES);
   #transactions = 0;
   #bytes = 0;
+  #isRepeat = false;
   #dueMs = Number.NEGATIVE_INFINITY;
 
   /**
@@ -41,6 +44,11 @@ export class Batcher {
     return full;
   }
 
+  /** Marks the batch of the last transaction as a repeat. */
+  markRepeat(): void {
+    this.#isRepeat = true;
+  }
+
   /** When the current batch is due, or undefined if it is empty. */
   get dueMs(): number | undefined {
     return this.#transactions === 0 ? undefined : this.#dueMs;
@@ -48,7 +56,12 @@ export class Batcher {
 
   take(): Batch | undefined {
     if (this.#transactions === 0) return undefined;
-    const batch = { bytes: this.#buffer.slice(0, this.#bytes), transactions: this.#transactions };
+    const batch = {
+      bytes: this.#buffer.slice(0, this.#bytes),
+      transactions: this.#transactions,
+      ...(this.#isRepeat && { isRepeat: this.#isRepeat }),
+    };
+    this.#isRepeat = false;
     this.#transactions = 0;
     this.#bytes = 0;
     return batch;

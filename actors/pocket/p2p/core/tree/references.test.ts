@@ -42,7 +42,7 @@ describe('certificates by reference', () => {
     const { sender, brief } = setUpSender();
     const { references, delivered, sent, clock } = setUp();
     references.onVerified(CERTIFICATE);
-    for (let count = 0; count < 8; count++) references.onVerified(Uint8Array.of(count));
+    for (let count = 0; count < 64; count++) references.onVerified(Uint8Array.of(count));
     references.onBrief('sender', brief);
     clock.step();
     assert.deepEqual([clock.now(), sent], [100, [{ kind: 'want', id: brief.id }]]);

@@ -7,8 +7,10 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { MIN_REFERENCED_BYTES } from '../../protocol.ts';
 import { type Body, type Brief, MAX_BRIEF_BYTES, type TreeFrame } from './frames.ts';
 
-/** The certificates of the last two or three views. */
-const MAX_CERTIFICATES = 8;
+/** As many as consensus caches. With direct votes, each of 32 validators builds its own variant of a certificate. */
+const MAX_VERIFIED = 64;
+/** This node's own certificates of the last views. */
+const MAX_OFFERED = 8;
 /** The certificate usually arrives in the leader's DECIDE, at about the time of the first messages that refer to it. */
 const WANT_AFTER_MS = 100;
 const MAX_WAITING_PER_PEER = 2;
@@ -34,9 +36,9 @@ interface Waiting {
 export class CertificateReferences {
   readonly #host: ReferenceHost;
   /** By id, oldest first. Only consensus adds to it, so a peer cannot displace an entry. */
-  readonly #verified = new BoundedMap<string, Uint8Array>(MAX_CERTIFICATES);
+  readonly #verified = new BoundedMap<string, Uint8Array>(MAX_VERIFIED);
   /** The certificates that this node referred to, each with the peers that may request it once. */
-  readonly #offered = new BoundedMap<string, { body: Body; peers: Set<string> }>(MAX_CERTIFICATES);
+  readonly #offered = new BoundedMap<string, { body: Body; peers: Set<string> }>(MAX_OFFERED);
   readonly #waiting = new Map<string, Waiting[]>();
 
   constructor(host: ReferenceHost) {

@@ -25,7 +25,7 @@ export interface ConnectionManagerOptions {
   readonly metrics: P2pMetrics;
   readonly clock: Clock;
   readonly log: Logger;
-  /** The current limit, which follows the size of the validator set. */
+  /** The current limit, which follows the number of validators and sentries. */
   maxConnections(): number;
 }
 

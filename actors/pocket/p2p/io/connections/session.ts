@@ -30,8 +30,8 @@ export class Session {
   addressBytes: Uint8Array = new Uint8Array(0);
   /** The peer's advertised addresses. */
   addresses: readonly string[] = [];
-  /** The last certificate that was accepted. */
-  certificate: Uint8Array | undefined;
+  /** The certificates of its last accepted hello under which discovery lists it, by hex address. */
+  listings: ReadonlyMap<string, Uint8Array> = new Map();
   /** True for a validator, a validator's sentry, and this node's own sentries. Updated when the set changes. */
   isValidator = false;
   /** Hex addresses of the validators that this peer's consensus stream leads to: its own, or those that it carries. */

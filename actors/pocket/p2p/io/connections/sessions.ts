@@ -102,6 +102,12 @@ export class Sessions {
     return this.#byValidator.get(validator) ?? [];
   }
 
+  /** The number of peers that hold a certificate of this validator, also if this node carries it too. */
+  countHolders(validator: string): number {
+    if (!this.#carriedHere.has(validator)) return this.leadingTo(validator).length;
+    return 1 + this.all.filter(({ credentials }) => credentials?.carried.includes(validator)).length;
+  }
+
   #assignRole(session: Session, carriedByPeers: ReadonlySet<string>): void {
     const { isValidator, isOwnSentry } = this.#options;
     const { peerId, credentials } = session;

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { selectForwarders } from '../../core/forwarders.ts';
+import { findMissedValidators, findWantedAuthors, selectForwarders, selectSubscribers } from '../../core/forwarders.ts';
 import { isLarge } from '../../core/send-queue.ts';
 import type { Session } from '../connections/session.ts';
 import type { Sessions } from '../connections/sessions.ts';
@@ -74,8 +74,7 @@ export class Forwarding {
 
   /** The peers that want this author's messages, except the one that delivered the message. */
   findSubscribers(author: Uint8Array, from: Uint8Array): Session[] {
-    const [name, deliverer] = [toHex(author), toHex(from)];
-    return this.#peers().filter(({ address, wants }) => wants.has(name) && address !== deliverer);
+    return selectSubscribers(this.#peers(), toHex(author), toHex(from));
   }
 
   /** The peers that can forward a message to an unconnected validator. */
@@ -87,11 +86,7 @@ export class Forwarding {
   /** @param again emit even if nothing changed, for a new listener */
   emitWanted(again = false): void {
     const { validators, certificates } = this.#options;
-    const lists = this.#peers().map(({ wants }) => wants);
-    // Requested addresses that are not validators are ignored.
-    const wanted = validators.current.filter(
-      (address) => address !== certificates.address && lists.some((wants) => wants.has(address)),
-    );
+    const wanted = findWantedAuthors(validators.current, certificates.address, this.#peers());
     const key = wanted.join();
     if (key === this.#lastWanted && !again) return;
     this.#lastWanted = key;
@@ -101,11 +96,7 @@ export class Forwarding {
   #tellPeers(): void {
     const { sessions, validators, certificates } = this.#options;
     const own = [certificates.address, ...sessions.carriedHere];
-    const isHere = new Set([...own, ...this.#peers().flatMap((peer) => peer.validators)]);
-    // Only validators and their sentries receive consensus messages.
-    const missed = own.some((address) => validators.isCurrent(address))
-      ? validators.current.filter((address) => !isHere.has(address))
-      : [];
+    const missed = findMissedValidators(validators.current, own, this.#peers());
     if (missed.join() === this.#missed.join()) return;
     this.#missed = missed;
     const list = missed.map(fromHex);

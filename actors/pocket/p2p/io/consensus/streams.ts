@@ -1,3 +1,4 @@
+import { MAX_PEERS_OF_ADDRESS } from '../../core/connection-limit.ts';
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
@@ -40,11 +41,6 @@ const MESSAGE_RATE = { perSecond: 2_000, burst: 10_000 };
 const AUTHORS_PER_SHARE = 16;
 /** Hellos per peer: one per stream and one per renewal. Each costs a signature check. */
 const HELLO_RATE = { perSecond: 2, burst: 20 };
-/**
- * Peers per validator key: its sentries, or a node, its replacement and their stale connections. `max_observers` does
- * not cover validators.
- */
-const MAX_PEERS_OF_ADDRESS = 4;
 
 export interface ConsensusStreamsOptions extends Omit<CompactStreamsOptions, 'maxMessageBytes'> {
   readonly genesis: Genesis;
@@ -283,7 +279,7 @@ export class ConsensusStreams {
       roomForObserver: observers.length < maxObservers,
     };
     const result = validateHello(hello, context, delegations);
-    if (result.accepted) session.certificate = Uint8Array.from(result.certificate);
+    if (result.accepted) session.listings = result.listings;
     return result;
   }
 

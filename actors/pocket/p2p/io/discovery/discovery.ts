@@ -149,8 +149,7 @@ export class Discovery {
     const { clock } = this.#options;
     this.#asked = 0;
     this.wake();
-    const best = this.#book.get(peerId);
-    if (best !== undefined && best.metMs > MET_BEFORE_START_MS) best.metMs = clock.now();
+    for (const known of this.#book.entriesOf(peerId)) if (known.metMs > MET_BEFORE_START_MS) known.metMs = clock.now();
     const nextDialMs = clock.monotonicMs() + this.#dialDelayMs(peerId);
     for (const known of this.#book.entriesOf(peerId)) known.nextMs = Math.max(known.nextMs, nextDialMs);
   }
@@ -208,17 +207,19 @@ export class Discovery {
     ].slice(0, MAX_SHARED_PEERS);
   }
 
-  /** Records a connected peer's addresses, together with the certificate from its handshake. */
+  /** Records a connected peer's addresses, together with the certificates from its handshake. */
   async #meet(connection: Connection): Promise<void> {
     const { host, sessions, clock, log } = this.#options;
     const peerId = connection.remotePeer.toString();
-    const { certificate, isPrivate } = sessions.get(peerId) ?? {};
+    const { listings, isPrivate } = sessions.get(peerId) ?? {};
     // What is not in the book is neither shared nor saved.
     if (isPrivate) return;
     try {
       const { peerRecordEnvelope } = await host.peerStore.get(connection.remotePeer);
-      if (peerRecordEnvelope === undefined || certificate === undefined) return;
-      await this.#learn({ record: peerRecordEnvelope, certificate }, connection, clock.now());
+      if (peerRecordEnvelope === undefined || listings === undefined) return;
+      for (const certificate of listings.values()) {
+        await this.#learn({ record: peerRecordEnvelope, certificate }, connection, clock.now(), [...listings.keys()]);
+      }
     } catch (error) {
       log.debug({ ...toErrorRecord(error), peerId }, 'ignoring an invalid peer record');
     }
@@ -228,7 +229,12 @@ export class Discovery {
    * Verifies an entry that came over the connection and adds it to the book.
    * @param metMs 0 unless the certificate is from the peer's own handshake
    */
-  async #learn({ record, certificate }: SharedPeer, from: Connection, metMs: number): Promise<void> {
+  async #learn(
+    { record, certificate }: SharedPeer,
+    from: Connection,
+    metMs: number,
+    presented?: readonly string[],
+  ): Promise<void> {
     const { host, clock, certificates, networkId } = this.#options;
     const entry = await openEntry(record, certificate, networkId);
     const source = from.remotePeer.toString();
@@ -237,7 +243,7 @@ export class Discovery {
     const nowMs = clock.monotonicMs();
     const dialable = dialableFrom(reachOf(from.remoteAddr), entry.multiaddrs);
     const learned = { entry, dialable, source, metMs };
-    const isNews = this.#book.learn(learned, nowMs + this.#dialDelayMs(entry.peerId));
+    const isNews = this.#book.learn(learned, nowMs + this.#dialDelayMs(entry.peerId), presented);
     if (isNews && metMs > 0) this.#markUnsaved();
   }
 

@@ -5,7 +5,7 @@ import type { TrickleSchedule } from '../../core/gossip/trickle-schedule.ts';
 import type { Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
 import type { BatchNonce } from './batch-nonce.ts';
-import { hasRecipients } from './gossipsub-limits.ts';
+import { hasRecipients, publishRouted } from './gossipsub-limits.ts';
 
 /** Concurrent publishes. Gossipsub copies each batch for every peer. */
 const MAX_PUBLISHING = 64;
@@ -52,6 +52,11 @@ export class BatchPublisher {
   /** Takes a transaction as `Batcher.add` does. Call `scheduleFlush` after the last one. */
   add(list: ByteList, start: number, end: number, nowMs: number): void {
     this.#publish(this.#batcher.add(list, start, end, nowMs));
+  }
+
+  /** The usual route has failed the last transaction, so its batch goes to all peers. */
+  markRepeat(): void {
+    this.#batcher.markRepeat();
   }
 
   /** Publishes the unfinished batch when it is due. */
@@ -105,14 +110,15 @@ export class BatchPublisher {
    * peer of release 0.5.0 publishes the transactions that it admits without a nonce, and could not if it had received
    * just those.
    */
-  async #sendUnique({ bytes, transactions }: Batch): Promise<boolean> {
-    if (this.#options.isValidator() && (await this.#send(bytes, transactions))) return true;
-    return this.#send(this.#nonce.addTo(bytes), transactions);
+  async #sendUnique(batch: Batch): Promise<boolean> {
+    if (this.#options.isValidator() && (await this.#send(batch.bytes, batch))) return true;
+    return this.#send(this.#nonce.addTo(batch.bytes), batch);
   }
 
   /** Returns false if no peer got the message, as when gossipsub has seen it. */
-  async #send(message: Uint8Array, transactions: number): Promise<boolean> {
-    const published = await this.#host.services.pubsub.publish(this.#topic, message).catch(() => null);
+  async #send(message: Uint8Array, { transactions, isRepeat }: Batch): Promise<boolean> {
+    const { pubsub } = this.#host.services;
+    const published = await publishRouted(pubsub, this.#topic, message, isRepeat === true).catch(() => null);
     if (published === null || published.recipients.length === 0) return false;
     this.#metrics.moved('gossip', 'out', message.length, transactions);
     return true;

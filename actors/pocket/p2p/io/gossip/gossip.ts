@@ -1,4 +1,5 @@
 import { type ByteList, LENGTH_BYTES, splitByteList } from '../../../chain/encoding/byte-list.ts';
+import { type GossipRoutes, routeGossipsub } from './gossipsub-limits.ts';
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import { TopicValidatorResult } from '@libp2p/gossipsub';
 import type { Clock } from '../../../../../runtime/clock.ts';
@@ -37,6 +38,7 @@ export interface GossipOptions {
   readonly blockIntervalMs: number;
   readonly clock: Clock;
   readonly metrics: P2pMetrics;
+  readonly routes: GossipRoutes;
 }
 
 export interface GossipEvents {
@@ -66,6 +68,7 @@ export class Gossip {
   readonly #clock: Clock;
   readonly #metrics: P2pMetrics;
   readonly #events: GossipEvents;
+  readonly #routes: GossipRoutes;
   /** The limits of a received batch, by topic. */
   readonly #limits: ReadonlyMap<string, ListLimits>;
   readonly #rates = new RateLimiter(RATE, MAX_TRACKED_PEERS);
@@ -84,6 +87,7 @@ export class Gossip {
     this.#clock = options.clock;
     this.#metrics = options.metrics;
     this.#events = events;
+    this.#routes = options.routes;
     const ibcTopic = ibcGossipTopic(options.networkId);
     this.#limits = new Map([
       [this.#topic, batchLimits(MAX_TRANSACTION_BYTES)],
@@ -121,6 +125,7 @@ export class Gossip {
       areConnected: (peerId, source) => this.#events.areConnected(peerId, source),
       dropped: (messages) => this.#metrics.dropped.inc({ what: 'gossip_out_slow' }, messages),
     });
+    routeGossipsub(pubsub, [...this.#limits.keys()], this.#routes);
     for (const [topic, limits] of this.#limits) {
       pubsub.topicValidators.set(topic, (peer, { data }) => this.#take(peer.toString(), data, limits));
       pubsub.subscribe(topic);
@@ -143,7 +148,7 @@ export class Gossip {
   }
 
   /** Gossips transactions in batches. An oversized transaction is a bug in the caller and is dropped. */
-  send(transactions: ByteList): void {
+  send(transactions: ByteList, isRepeat: boolean): void {
     const { starts, ends } = splitByteList(transactions);
     const nowMs = this.#clock.monotonicMs();
     for (let index = 0; index < starts.length; index++) {
@@ -155,6 +160,7 @@ export class Gossip {
       }
       const publisher = end - start > MAX_TRANSACTION_BYTES ? this.#ibcPublisher : this.#publisher;
       publisher.add(transactions, start - LENGTH_BYTES, end, nowMs);
+      if (isRepeat) publisher.markRepeat();
     }
     for (const publisher of [this.#publisher, this.#ibcPublisher]) publisher.scheduleFlush();
   }

@@ -24,6 +24,21 @@ interface Internals {
   sendRpc(id: string, rpc: Rpc): boolean;
   sendRpcInBatch(to: Set<string>, rpc: Rpc): void;
   selectPeersToForward(topic: string, source: string, except?: Set<string>): Set<string>;
+  selectPeersToPublish(topic: string, isFlooded?: boolean): { tosend: Set<string> };
+  publish(topic: string, data: Uint8Array, options: { floodPublish: boolean }): ReturnType<GossipSub['publish']>;
+  /** Advertises message ids to some of the candidates. */
+  doEmitGossip(topic: string, candidates: Set<string>, ids: Uint8Array[]): void;
+  /** The subscribers of each topic. */
+  readonly topics: ReadonlyMap<string, ReadonlySet<string>>;
+}
+
+/** Replaces gossipsub's choice of peers. */
+export interface GossipRoutes {
+  publish(subscribers: readonly string[]): readonly string[];
+  /** @param neighbours the peers that gossipsub would forward to */
+  forward(from: string, neighbours: readonly string[], subscribers: Iterable<string>): readonly string[];
+  /** The candidates for an advertisement. @param others the subscribers that are not neighbours */
+  advertise(others: Iterable<string>, subscribers: Iterable<string>): Iterable<string>;
 }
 
 export interface GossipLimits {
@@ -102,6 +117,37 @@ export function limitGossipsub(
     }
     sendToMany(to, rpc);
   };
+}
+
+/** Routes the messages of these topics. */
+export function routeGossipsub(pubsub: GossipSub, topics: readonly string[], routes: GossipRoutes): void {
+  const internals = pubsub as unknown as Internals;
+  const publish = internals.selectPeersToPublish.bind(pubsub);
+  const forward = internals.selectPeersToForward.bind(pubsub);
+  const advertise = internals.doEmitGossip.bind(pubsub);
+  const subscribersOf = (topic: string): Iterable<string> => internals.topics.get(topic) ?? [];
+  internals.selectPeersToPublish = (topic, isFlooded) => {
+    const all = publish(topic, true);
+    if (isFlooded || !topics.includes(topic)) return all;
+    const open = [...all.tosend].filter((peerId) => internals.streamsOutbound.has(peerId));
+    return { ...all, tosend: new Set(routes.publish(open)) };
+  };
+  internals.selectPeersToForward = (topic, source, except) => {
+    const neighbours = forward(topic, source, except);
+    return topics.includes(topic) ? new Set(routes.forward(source, [...neighbours], subscribersOf(topic))) : neighbours;
+  };
+  internals.doEmitGossip = (topic, others, ids) =>
+    advertise(topic, topics.includes(topic) ? new Set(routes.advertise(others, subscribersOf(topic))) : others, ids);
+}
+
+/** Publishes on the topic's routes, or with `isFlooded` to all its subscribers. */
+export function publishRouted(
+  pubsub: GossipSub,
+  topic: string,
+  data: Uint8Array,
+  isFlooded: boolean,
+): ReturnType<GossipSub['publish']> {
+  return (pubsub as unknown as Internals).publish(topic, data, { floodPublish: isFlooded });
 }
 
 /** True if a subscriber of the topic has an open stream. A subscription may arrive before the stream exists. */

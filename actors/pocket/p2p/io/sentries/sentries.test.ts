@@ -2,7 +2,7 @@ import { temporaryDirectory } from '../../../../../runtime/testing/temporary-dir
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { encodeFrame } from '../../../../../runtime/libp2p/frame.ts';
@@ -104,6 +104,31 @@ describe('sentries', { concurrency: 3 }, () => {
     await Promise.all([arrives(open, proposal), arrives(first, proposal), arrives(second, vote)]);
     assert.deepEqual(second.copiesOf(proposal), []);
     assert.deepEqual(open.copiesOf(vote), []);
+  });
+
+  it('are found under each of their validators', async (t) => {
+    const peersFile = join(temporaryDirectory(), 'peers.json');
+    const seed = await start(t, { peersFile });
+    const shared = await startSentry(t, [1, 2], { peers: [seed.address], discover: false });
+    await Promise.all([1, 2].map((index) => startHidden(t, index, [shared])));
+    await untilValidators(2, seed);
+    await until(
+      () => existsSync(peersFile) && JSON.parse(readFileSync(peersFile, 'utf8')).peers.length === 2,
+      'an entry for each validator',
+    );
+  });
+
+  it('exchange transactions through their validator if nothing else links them', async (t) => {
+    const ends = await Promise.all([0, 2].map((index) => start(t, { index, discover: false })));
+    const sentries = await Promise.all(
+      ends.map(({ address }) => startSentry(t, [1], { peers: [address], discover: false })),
+    );
+    const hidden = await startHidden(t, 1, sentries);
+    await untilValidators(2, hidden);
+    await until(() => {
+      ends[0]!.network.gossip(joinByteList([randomBytes(8)]));
+      return ends[1]!.batches.length > 0;
+    }, 'a transaction');
   });
 
   it('take part in trees as members and as authors', async (t) => {

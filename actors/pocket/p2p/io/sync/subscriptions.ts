@@ -58,6 +58,10 @@ export class Subscriptions {
     this.#options = options;
   }
 
+  get source(): string | null {
+    return this.#source;
+  }
+
   follow(isOn: boolean, source: Uint8Array | null): void {
     this.#isOn = isOn;
     this.#source = source && toHex(source);
