@@ -276,7 +276,7 @@ test('a long height does not grow the journal beyond its limit, and can still be
   const maxBytes = 40_000;
   const { world, first } = running({ maxBytes });
   world.isolate(first.node, world.nodes[1]!);
-  for (let second = 0; second < 300; second++) {
+  for (let second = 0; second < 500; second++) {
     world.run(1_000);
     assert.ok(readFileSync(first.path).length <= maxBytes);
   }

@@ -24,6 +24,8 @@ export interface ConsensusState {
   clockErrorMs: number;
   /** Why sync cannot continue, if no peer serves the next block. Empty otherwise. */
   missingBlock: string;
+  /** Why a stalled chain decides no block: a code and its details. Empty otherwise. */
+  halt: string;
 }
 
 /** The progress of catching up with the network. */
@@ -75,6 +77,7 @@ export const consensusProtocol = defineProtocol('consensus', {
         'aloneSeconds',
         'clockErrorMs',
         'missingBlock',
+        'halt',
       ],
     ),
     /** Starts the next view in manual mode. Fails with NOT_MANUAL in automatic mode. */

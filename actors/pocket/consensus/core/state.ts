@@ -150,6 +150,10 @@ interface RunningTimer {
 /** Present while the node is behind: certificates prove that `target` is decided. */
 interface Catchup {
   target: bigint;
+  /** The blocks that were proposed meanwhile, oldest first. `author` is a hex address. */
+  blocks: { readonly author: string; readonly height: bigint; readonly hash: Uint8Array; readonly bytes: Uint8Array }[];
+  /** The commit QCs that were seen meanwhile, by height. */
+  readonly commitQcs: Map<bigint, Uint8Array>;
 }
 
 export interface State {
@@ -217,6 +221,10 @@ export interface State {
   lastDecide: ConsensusMessage | null;
   /** True if this validator decided the previous height as its leader, but committed before it had sent DECIDE. */
   owesDecide: boolean;
+  /** The ticks at which a repeat was due since this validator last signed a message. */
+  idleTicks: number;
+  /** Why this validator last rejected a proposal of this height. Only operators use it. */
+  lastRejection: string | null;
   /** The hex addresses of the validators with a long round trip from this node. */
   distant: ReadonlySet<string>;
   /** The size limit that this validator's own blocks have shown (see `currentBudget`). */

@@ -86,9 +86,6 @@ test('a validator that reaches no other validator asks its sentries for a missin
   node.input({ kind: 'peers', addresses: [sentry] });
   node.take(certified(STEP_PRECOMMIT, block().hash));
   const pending = () => [...node.state.asks].find(([, ask]) => ask.kind === 'fetchBlock')!;
-  for (let validator = 0; validator < 3; validator++) {
-    node.input({ kind: 'failed', id: pending()[0], code: 'PEER_UNREACHABLE', message: '' });
-  }
   assert.deepEqual(pending()[1], { kind: 'fetchBlock', from: sentry, blockHash: block().hash });
 });
 

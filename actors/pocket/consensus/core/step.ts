@@ -10,7 +10,14 @@ import type { CoreRequest, Effect } from './effect.ts';
 import type { Input, TimerName } from './input.ts';
 import { newForwardingState } from './messages/forwarding-state.ts';
 import { dispatchBuffered, receive } from './messages/inbox.ts';
-import { onSigned, onSignFailed, resendMessages, signNextMessage } from './messages/outbound.ts';
+import {
+  onSigned,
+  onSignFailed,
+  resendMessages,
+  resendSoon,
+  resendWithBackoff,
+  signNextMessage,
+} from './messages/outbound.ts';
 import type { VerifiedQc } from './rules.ts';
 import {
   ask,
@@ -134,6 +141,8 @@ export function initialState(start: Start, nowMs: number): State {
     accused: new Map(),
     lastDecide: null,
     owesDecide: false,
+    idleTicks: 0,
+    lastRejection: null,
     distant: new Set(),
     blockBudget: null,
     sharedBudget: null,
@@ -170,10 +179,12 @@ function handle(s: State, input: Input) {
     case 'recovered':
       return onRecovered(s);
     case 'peers':
+      resendSoon(s);
       return onPeersConnected(s, input.addresses);
     case 'announcement':
       return onAnnouncement(s, input.from, input.announcement);
     case 'wanted':
+      resendSoon(s);
       s.forwarding.wanted = new Set(input.addresses.map(toHex));
       return;
     case 'distant':
@@ -286,7 +297,7 @@ function tick(s: State) {
   if (s.search && s.search.asked >= blockSources(s).length) s.search = null;
   measureProgress(s);
   reportPruned(s);
-  resendMessages(s);
+  resendWithBackoff(s);
   setTimer(s, 'tick', s.settings.resendMs);
 }
 

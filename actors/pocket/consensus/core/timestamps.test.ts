@@ -13,7 +13,7 @@ function decide(timestampMs: number, { isCatchingUp = false, tookMs = 0 } = {}):
   const node = new Harness(replica!);
   const proposed = block({ timestamp_ms: BigInt(timestampMs) });
   node.take(prepare(proposed));
-  if (isCatchingUp) node.state.catchup = { target: 9n };
+  if (isCatchingUp) node.state.catchup = { target: 9n, blocks: [], commitQcs: new Map() };
   node.input({ kind: 'message', message: certified(STEP_DECIDE, proposed.hash) }, NOW_MS + tookMs);
   assert.equal(node.state.height, 2n);
   return node;

@@ -1,4 +1,5 @@
 import { toHex } from '../../chain/encoding/hex.ts';
+import { describeHalt } from '../core/halt.ts';
 import type { State } from '../core/state.ts';
 import { findMissingBlock, type MissingBlock } from '../core/sync/pruned.ts';
 import { getSyncStatus, isSyncing } from '../core/sync/sync.ts';
@@ -55,6 +56,8 @@ export class HealthMonitor {
   describe(state: State): ConsensusState {
     const { height, view, manual, isValidator, validators, settings } = state;
     const isOnlyValidator = isValidator && validators.list.length === 1;
+    // In manual mode, blocks are produced on demand.
+    const stalledSeconds = manual ? 0 : this.#reporter.stalledSeconds(settings.emptyBlockIntervalMs);
     return {
       height,
       round: view.round,
@@ -68,11 +71,11 @@ export class HealthMonitor {
       sync: getSyncStatus(state),
       // A full node never requests a signature, so it would not notice that the signer has recovered.
       signer: isValidator ? this.#reporter.refusal : '',
-      // In manual mode, blocks are produced on demand.
-      stalledSeconds: manual ? 0 : this.#reporter.stalledSeconds(settings.emptyBlockIntervalMs),
+      stalledSeconds,
       aloneSeconds: isOnlyValidator ? 0 : this.#reporter.aloneSeconds,
       missingBlock: describeMissingBlock(findMissingBlock(state)),
       clockErrorMs: this.#reporter.clockMonitor.check(),
+      halt: stalledSeconds > 0 ? describeHalt(state) : '',
     };
   }
 }

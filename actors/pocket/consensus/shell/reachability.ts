@@ -2,7 +2,7 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { isQuorumOf, type ValidatorSet } from '../../chain/consensus/validators.ts';
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
 
-/** A live validator votes at every height, and broadcasts twice per second while the block is overdue. */
+/** A live validator votes at every height, and broadcasts at least every 5 s while the block is overdue. */
 const SILENT_HEIGHTS = 3n;
 const SILENT_NS = 10_000_000_000n;
 
@@ -10,14 +10,14 @@ const SILENT_NS = 10_000_000_000n;
 export class Reachability {
   /** The addresses of the peers with a two-way connection. */
   connected: readonly Uint8Array[] = [];
-  readonly #clock: Clock;
+  readonly #clock: Pick<Clock, 'monotonicNs'>;
   readonly #silentNs: bigint;
   /** When the last forwarded message arrived, by author. */
   readonly #receivedNs = new Map<string, bigint>();
   /** When this node was last seen outside the validator set. */
   #followedNs: bigint | null = null;
 
-  constructor(clock: Clock, blockIntervalMs: number) {
+  constructor(clock: Pick<Clock, 'monotonicNs'>, blockIntervalMs: number) {
     this.#clock = clock;
     const heightsNs = SILENT_HEIGHTS * BigInt(blockIntervalMs) * 1_000_000n;
     this.#silentNs = heightsNs > SILENT_NS ? heightsNs : SILENT_NS;

@@ -136,10 +136,11 @@ export class Shell {
   onMessage(from: Uint8Array, bytes: Uint8Array): void {
     this.#reporter.metrics.received.inc();
     const verdict = validateMessage(this.#driver.state, from, bytes, this.#context.clock.now());
-    if (verdict.kind === 'valid') {
+    if (verdict.kind === 'valid' || verdict.kind === 'repeat') {
       const { message } = verdict;
       if (message.via) this.#reachability.onForwardedMessage(message.address);
-      this.input({ kind: 'message', message });
+      if (verdict.kind === 'valid') this.input({ kind: 'message', message });
+      else this.#reporter.report({ fact: 'drop', reason: 'repeated' });
       if (this.#driver.state) this.#outbox.announceView(this.#driver.state);
       return;
     }

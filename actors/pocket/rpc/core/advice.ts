@@ -1,3 +1,5 @@
+import { HALT_CAUSES } from './halt-causes.ts';
+
 /** The suggested fix for a health reason, and where the manual explains it. */
 export interface Advice {
   readonly todo: string;
@@ -15,8 +17,8 @@ const ADVICE: readonly (readonly [RegExp, string, string])[] = [
     'the-disk-is-full',
   ],
   [/^(database|persistence): /, 'check that PostgreSQL is running and accepts writes', 'the-database-is-unavailable'],
+  ...Object.entries(HALT_CAUSES).map(([start, { todo, section }]) => [new RegExp(`^${start}`), todo, section] as const),
   [/^standby: /, 'check the replication and database.read_url; the primary answers meanwhile', 'a-standby-is-not-used'],
-  [/^p2p: NO_PEERS_FOR/, 'check p2p.peers, the firewall, and the clock of this machine', 'no-peers'],
   [
     /^route: ONLY_FULL_NODES/,
     'connect to another validator, or set p2p.sentries here and p2p.private_peers on the sentries',
@@ -29,7 +31,6 @@ const ADVICE: readonly (readonly [RegExp, string, string])[] = [
   ],
   [/^route: SENTRY_ISOLATED/, 'check p2p.peers and the firewall of that sentry', 'the-validator-has-no-route'],
   [/^route: /, 'check that the sentry runs, and that this node can reach its address', 'the-validator-has-no-route'],
-  [/^validators: NO_QUORUM/, 'wait for the other validators, or check the connections to them', 'no-new-blocks'],
   [
     /^validator: FOREIGN_OUTPUT/,
     'add the address to output_addresses if it is yours; otherwise unstake the validator, and stake a new key',
@@ -65,11 +66,7 @@ const ADVICE: readonly (readonly [RegExp, string, string])[] = [
   ],
   [/^consensus: NO_BLOCK_FOR/, 'check whether other nodes have newer blocks', 'no-new-blocks'],
   [/^consensus: SYNCING/, 'wait until the node has caught up', 'the-node-is-behind'],
-  [
-    /^(signer|consensus: CONSENSUS_STARTING)/,
-    'run `potoroo signer status` to see why nothing is signed',
-    'the-validator-is-not-signing',
-  ],
+  [/^consensus: CONSENSUS_STARTING/, HALT_CAUSES['signer:'].todo, HALT_CAUSES['signer:'].section],
   [/: RESTING/, 'run `potoroo actor report`; the actor restarts automatically', 'an-actor-keeps-restarting'],
   [/: (RESTARTING|STARTING|ENDED)/, 'wait a few seconds, then run `potoroo actor report`', 'an-actor-keeps-restarting'],
   [/./, 'wait a few seconds; the actor is busy or restarting', 'an-actor-does-not-respond'],
@@ -98,6 +95,9 @@ export function findRootCauses(reasons: readonly string[]): string[] {
 function isConsequence(reason: string, reasons: readonly string[]): boolean {
   if (reason.startsWith('consensus: NO_BLOCK_FOR'))
     return reasons.some((one) => one !== reason && !/^(validator|protocol|standby|clock|transactions): /.test(one));
+  // A node that is cut off or cannot vote sees the others fall silent.
+  if (reason.startsWith('halt: '))
+    return reasons.some((one) => /^(p2p|signer|database|persistence|utility): /.test(one));
   return reason === 'validators: NO_QUORUM' && reasons.some((one) => one.startsWith('p2p: '));
 }
 

@@ -37,6 +37,7 @@ export interface ProbeResults {
     readonly aloneSeconds: number;
     readonly clockErrorMs?: number;
     readonly missingBlock?: string;
+    readonly halt?: string;
   }>;
   readonly p2p: ProbeResult<{
     readonly peers: readonly { readonly connected: boolean }[];
@@ -65,6 +66,7 @@ const SILENT = {
   aloneSeconds: 0,
   clockErrorMs: 0,
   missingBlock: '',
+  halt: '',
 } as const;
 
 const PENDING_CAUSES: Readonly<Record<PendingCause, string>> = {
@@ -101,6 +103,7 @@ export function computeHealth(results: ProbeResults): Serializable<Health> {
   if (routeProblems.length > 0) add('route', routeProblems.join(', '));
   // The node serves requests and accepts transactions, but decides nothing until a quorum is back.
   if (!consensus.quorum) add('validators', 'NO_QUORUM');
+  if (consensus.halt) add('halt', consensus.halt);
   // The node follows the chain, but a validator that does not sign earns nothing and misses blocks.
   if (consensus.signer !== '') add('signer', consensus.signer);
   // While the node syncs, its state is history: a pause in it may have ended long ago.

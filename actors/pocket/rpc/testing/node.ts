@@ -105,6 +105,7 @@ export function healthyPeers(): Peers {
         stalledSeconds: 0,
         aloneSeconds: 0,
         clockErrorMs: 0,
+        halt: '',
         missingBlock: '',
       }),
     },

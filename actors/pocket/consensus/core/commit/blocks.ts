@@ -108,10 +108,10 @@ export function otherValidators(s: State): readonly Validator[] {
   return s.validators.list.filter(({ address }) => toHex(address) !== s.selfHex);
 }
 
-/** The other validators, followed by the other peers, which are all that a hidden validator reaches. */
-export function blockSources(s: State): Uint8Array[] {
-  const peers = s.sync.connected.filter((address) => s.validators.byAddress(toHex(address)) === undefined);
-  return [...otherValidators(s).map(({ address }) => address), ...peers];
+/** The connected peers, which p2p lists with the validators first. Until it has reported any, the other validators. */
+export function blockSources(s: State): readonly Uint8Array[] {
+  const { connected } = s.sync;
+  return connected.length > 0 ? connected : otherValidators(s).map(({ address }) => address);
 }
 
 /** The node to ask for a block next. */
@@ -126,6 +126,6 @@ export function nextSource(s: State) {
 
 /** Asks this validator first, because it has referred to the block. */
 export function preferSource(s: State, address: Uint8Array) {
-  const index = otherValidators(s).findIndex((one) => equalBytes(one.address, address));
+  const index = blockSources(s).findIndex((one) => equalBytes(one, address));
   if (index >= 0) s.source = index;
 }

@@ -1,3 +1,4 @@
+import { exponentialDelayMs } from '../../../../../runtime/backoff.ts';
 import {
   type ConsensusMessage,
   MESSAGE_PROPOSE,
@@ -23,6 +24,8 @@ import type { ReceivedMessage } from './forwarding-state.ts';
 
 /** The most messages forwarded per author, per tick or view. This keeps the node from amplifying a flood. */
 const MAX_FORWARDED = 64;
+/** The longest pause between forwards of one message: more than a circle takes, and less than a slow repeat. */
+const ECHO_MS = 2_500;
 
 /**
  * True for a redundant message that need not be verified: a copy that arrived by another route, or a forwarded message
@@ -91,9 +94,21 @@ function mustProve({ settings }: State, { type, step }: ConsensusMessage): boole
 function emitForward(s: State, message: ReceivedMessage) {
   const { passed, wanted } = s.forwarding;
   const author = toHex(message.address);
-  if (!wanted.has(author)) return;
+  if (!wanted.has(author) || (message.via && !takeRepeat(s, message))) return;
   const count = (passed.get(author) ?? 0) + 1;
   passed.set(author, count);
   if (count > MAX_FORWARDED) return drop(s, 'relay_flood');
   emit(s, { kind: 'forward', message, from: message.via ?? message.address });
+}
+
+/**
+ * Counts a forward, or returns false if it is too soon. A copy that has circled between distant forwarders looks like
+ * a repeat by its author, and would circle for as long as the height lasts. The pause therefore doubles each time.
+ */
+function takeRepeat({ forwarding: { repeats }, nowMs, settings }: State, { signature }: ConsensusMessage): boolean {
+  const key = toHex(signature);
+  const { count, atMs } = repeats.get(key) ?? { count: 0, atMs: nowMs };
+  if (count > 0 && nowMs - atMs < exponentialDelayMs(count - 1, settings.resendMs / 2, ECHO_MS)) return false;
+  repeats.setNewest(key, { count: count + 1, atMs: nowMs });
+  return true;
 }

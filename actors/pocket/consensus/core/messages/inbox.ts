@@ -9,6 +9,7 @@ import {
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { drop, emit, isViewOpen, positionOf, report, type State } from '../state.ts';
 import { onLaterCertificate } from '../sync/catchup.ts';
+import { keepLiveBlock } from '../sync/live-blocks.ts';
 import { suspectAhead } from '../sync/peers.ts';
 import { isRoundJustified, verifyJustifyQc } from '../voting/certificates.ts';
 import { applyProof, canLeadLater } from '../voting/election.ts';
@@ -40,6 +41,7 @@ export function receive(s: State, message: ReceivedMessage) {
   if (message.round < s.view.round) return drop(s, 'old_round');
   followCertificate(s, message);
   if (message.round === s.view.round && isViewOpen(s)) return dispatchMessage(s, message);
+  keepLiveBlock(s, message);
   bufferMessage(s, sender, message);
 }
 
@@ -71,6 +73,16 @@ export function isStale(s: State, message: ConsensusMessage): boolean {
   return (
     message.height === s.height && message.round < s.view.round && !isDecide(message) && !isWantedNewRound(s, message)
   );
+}
+
+/** True for a NEWROUND that is already counted and that no peer wants. It only shows that its author is running. */
+export function isCountedNewRound(s: State, { step, height, round, address, signature }: ConsensusMessage): boolean {
+  if (step !== STEP_NEWROUND || height !== s.height || round !== s.view.round) return false;
+  const author = toHex(address);
+  // The signature does not cover the VRF proof, so the first copy may have lacked it.
+  if (s.forwarding.wanted.has(author) || (s.settings.election === 'sortition' && !s.view.drawn.has(author)))
+    return false;
+  return s.view.newRounds.some((one) => equalBytes(one.address, address) && equalBytes(one.signature, signature));
 }
 
 /** Dispatches a message of the current view, whether it is a peer's or this validator's own. */
@@ -106,8 +118,10 @@ function receiveLate(s: State, message: ReceivedMessage) {
 function receiveAhead(s: State, sender: string, message: ReceivedMessage) {
   if (message.height === s.height + 1n) bufferMessage(s, sender, message);
   const certified = verifyJustifyQc(s, message);
-  if (certified) onLaterCertificate(s, certified, message.address);
-  else if (message.height > s.height + 1n) {
+  if (certified) {
+    onLaterCertificate(s, certified, message.address);
+    keepLiveBlock(s, message);
+  } else if (message.height > s.height + 1n) {
     suspectAhead(s, message.address);
     drop(s, 'ahead_unproven');
   }

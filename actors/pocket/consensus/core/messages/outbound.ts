@@ -42,6 +42,7 @@ export function onSigned(s: State, signature: Uint8Array) {
   if (!s.draft) return;
   const message = { ...s.draft, signature };
   s.draft = null;
+  s.idleTicks = 0;
   recordOwnMessage(s, message, message);
   if (message.type === MESSAGE_VOTE) sendVote(s, message);
   else if (isForLeaderOnly(s, message.step)) emit(s, { kind: 'send', to: [s.view.leader.address], message });
@@ -65,20 +66,41 @@ function sendVote(s: State, message: ConsensusMessage) {
   if (isCommitVote(message)) sendCommitVote(s, message, to);
 }
 
-/** The error of a signer that has stopped signing. It is retried at the next step, not at every tick. */
-const STOPPED_SIGNING = 'SIGNER_RECORD_STALE';
+/** The errors of a signer that refuses the whole height until an operator repairs it. */
+const STOPPED_SIGNING = ['SIGNER_RECORD_STALE', 'SIGN_BELOW_FLOOR'];
 
-/** If a safety rule forbids the message, the validator skips this step. Any other failure is retried. */
+/**
+ * If a safety rule forbids the message, the validator skips this step. Any other failure is retried. That includes a
+ * stopped signer: a skipped step starts the view timer, and the validator would run through the rounds alone.
+ */
 export function onSignFailed(s: State, code: string) {
   const { draft } = s;
   s.draft = null;
-  if (!draft || !(code.startsWith('SIGN_') || code === STOPPED_SIGNING)) {
-    s.paused.add('sign');
-    return;
-  }
+  const isStopped = STOPPED_SIGNING.includes(code);
+  const isForbidden = code.startsWith('SIGN_') && !isStopped;
+  if (draft && isForbidden) recordOwnMessage(s, draft, null);
+  else s.paused.add('sign');
+  if (!draft || !(isForbidden || isStopped)) return;
   const { height, round, step } = draft;
-  recordOwnMessage(s, draft, null);
   report(s, { fact: 'refused', code, step, height, round });
+}
+
+/** A lost message is repaired within this many repeats. Later ones only wait for a validator to return. */
+const QUICK_REPEATS = 8;
+/** Half of the time after which peers report a validator without a direct connection as unreachable. */
+const SLOW_REPEAT_MS = 5_000;
+
+/** Runs at every tick. Resends at each of the first ones, and then every five seconds. */
+export function resendWithBackoff(s: State) {
+  if (isQuietExpected(s)) return;
+  s.idleTicks++;
+  const period = Math.max(1, Math.floor(SLOW_REPEAT_MS / s.settings.resendMs));
+  if (s.idleTicks <= QUICK_REPEATS || (s.idleTicks - QUICK_REPEATS) % period === 0) resendMessages(s);
+}
+
+/** The routes have changed, so a validator may have returned. The next two ticks resend. */
+export function resendSoon(s: State) {
+  s.idleTicks = Math.min(s.idleTicks, QUICK_REPEATS - 2);
 }
 
 /** Resends this validator's NEWROUND and its last proposal or vote. */

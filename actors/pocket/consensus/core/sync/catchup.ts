@@ -6,6 +6,7 @@ import type { VerifiedQc } from '../rules.ts';
 import { cancelRequests, cancelTimer, getKnownBlock, report, type State } from '../state.ts';
 import { provenHeight } from '../voting/certificates.ts';
 import { certifyBlock, isOfCurrentSet } from './certify.ts';
+import { keepLiveBlock, keepLiveCertificate } from './live-blocks.ts';
 import type { FetchedBlock } from './state.ts';
 import { discardPeerBlocks, takeFromWindow } from './window.ts';
 
@@ -26,6 +27,7 @@ export function onLaterCertificate(s: State, certified: VerifiedQc, from: Uint8A
   if (qc.step === STEP_COMMIT && qc.height === s.height) decide(s, certified);
   if (target === s.height && s.decided) return;
   startCatchup(s, target);
+  keepLiveCertificate(s, certified);
 }
 
 /** `target` is proven to be decided. Suspends the rounds and fetches blocks from peers until it is reached. */
@@ -34,7 +36,8 @@ export function startCatchup(s: State, target: bigint) {
     if (target > s.catchup.target) s.catchup.target = target;
     return;
   }
-  s.catchup = { target };
+  s.catchup = { target, blocks: [], commitQcs: new Map() };
+  for (const messages of s.buffer.values()) for (const message of messages.values()) keepLiveBlock(s, message);
   s.view.started = false;
   cancelRequests(s, 'sign', 'propose');
   cancelTimer(s, 'view');

@@ -1,7 +1,7 @@
 import { exponentialDelayMs } from '../../../../../runtime/backoff.ts';
 import type { SyncMetadata } from '../../../chain/blocks/sync.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { otherValidators } from '../commit/blocks.ts';
+import { blockSources, otherValidators } from '../commit/blocks.ts';
 import type { FetchOutcome, SyncPeerRequest } from '../effect.ts';
 import { ask, emit, findPendingRequest, report, type State } from '../state.ts';
 import { type PendingRequest, type SyncPeer, smoothed } from './state.ts';
@@ -21,6 +21,8 @@ const POLL_MS = 1_000;
 const POLL_ANNOUNCING_MS = 10_000;
 /** The poll interval of a voting validator, which learns of blocks through consensus. Each poll opens a stream. */
 const POLL_IN_ROUNDS_MS = 60_000;
+/** A chain that stays silent for this long has halted. Its peers are then polled like those that announce. */
+const HALT_MS = 30_000;
 /** Hundreds of messages arrive per second, so the peer table is scanned at most this often. */
 const POLL_PAUSE_MS = 100;
 /** The timeout for a peer whose speed is unknown. */
@@ -53,12 +55,15 @@ export function refreshPeers(s: State) {
   const before = new Map(sync.peers);
   sync.peers.clear();
   for (const [hex, address] of wanted) sync.peers.set(hex, before.get(hex) ?? newPeer(address, hex));
+  const reachable = new Set(blockSources(s).map(toHex));
+  for (const peer of sync.peers.values()) peer.isReachable = reachable.has(peer.hex);
 }
 
 function newPeer(address: Uint8Array, hex: string): SyncPeer {
   return {
     address,
     hex,
+    isReachable: false,
     known: false,
     min: 0n,
     max: 0n,
@@ -114,7 +119,11 @@ export function pollPeers(s: State) {
   }
   if (free <= 0) return;
   const due = [...peers.values()].filter(
-    (peer) => isAvailable(s, peer) && !waiting.has(peer) && s.nowMs - peer.askedMs >= pollIntervalOf(s, peer),
+    (peer) =>
+      peer.isReachable &&
+      isAvailable(s, peer) &&
+      !waiting.has(peer) &&
+      s.nowMs - peer.askedMs >= pollIntervalOf(s, peer),
   );
   due.sort((a, b) => a.askedMs - b.askedMs || (a.hex < b.hex ? -1 : 1));
   for (const peer of limitPolls(s, due).slice(0, free)) {
@@ -124,11 +133,13 @@ export function pollPeers(s: State) {
 }
 
 function pollIntervalOf(s: State, peer: SyncPeer): number {
-  if (s.catchup || !s.sync.heard || isSilent(s)) return POLL_MS;
-  if (s.isValidator) return POLL_IN_ROUNDS_MS;
+  if (s.catchup || !s.sync.heard || (isSilent(s) && !isSilent(s, HALT_MS))) return POLL_MS;
+  // A sentry has a peer for each validator, and polls one per second.
+  const slowMs = Math.max(POLL_ANNOUNCING_MS, s.sync.connected.length * POLL_MS);
+  if (s.isValidator) return isSilent(s) ? POLL_ANNOUNCING_MS : POLL_IN_ROUNDS_MS;
   // A peer that reports a block which it has not announced is polled like one that does not announce.
   const isAnnouncing = peer.known && peer.announced.at(-1)?.height === peer.max;
-  return isAnnouncing && s.sync.phase === 'synced' ? POLL_ANNOUNCING_MS : POLL_MS;
+  return isAnnouncing && s.sync.phase === 'synced' ? slowMs : POLL_MS;
 }
 
 /**
@@ -142,15 +153,14 @@ function limitPolls(s: State, due: readonly SyncPeer[]): readonly SyncPeer[] {
   const urgent = due.filter(({ askedMs }) => askedMs === Number.NEGATIVE_INFINITY);
   if (s.nowMs - sync.polledMs < POLL_MS) return urgent;
   sync.polledMs = s.nowMs;
-  const connected = new Set(sync.connected.map(toHex));
-  const routine = due.slice(urgent.length).filter(({ hex }) => connected.has(hex));
+  const routine = due.slice(urgent.length);
   return [...urgent, ...routine.slice(0, s.catchup ? MAX_METADATA_REQUESTS : 1)];
 }
 
 /** True if no height was decided for longer than a round should take. */
-export function isSilent(s: State): boolean {
+export function isSilent(s: State, marginMs = 0): boolean {
   const { timeoutMs, emptyBlockIntervalMs } = s.settings;
-  return s.nowMs - s.sync.enteredMs > 2 * timeoutMs + emptyBlockIntervalMs;
+  return s.nowMs - s.sync.enteredMs > 2 * timeoutMs + emptyBlockIntervalMs + marginMs;
 }
 
 /** Polls this peer soon, because it referred to a height that cannot be verified yet. */

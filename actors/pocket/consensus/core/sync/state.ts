@@ -12,6 +12,8 @@ import type { VerifiedQc } from '../rules.ts';
 export interface SyncPeer {
   readonly address: Uint8Array;
   readonly hex: string;
+  /** False for a validator that is not connected. Polling those would keep a sentry waiting behind the whole set. */
+  isReachable: boolean;
   /** True once it has sent its metadata. */
   known: boolean;
   /** The range of block heights that it claims to serve. */

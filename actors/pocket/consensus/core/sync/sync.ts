@@ -4,6 +4,7 @@ import type { Input } from '../input.ts';
 import { hasPendingRequest, report, type State } from '../state.ts';
 import { rankAnnouncers, updateSource } from './announcements.ts';
 import { decideFetchedBlock, endCatchup } from './catchup.ts';
+import { applyLiveBlocks } from './live-blocks.ts';
 import { backOffPeer, completeRequest, measureRate, onMetadata, pollPeers, refreshPeers } from './peers.ts';
 import { prunedUpTo } from './pruned.ts';
 import {
@@ -41,6 +42,7 @@ export function synchronize(s: State) {
   if (sync.height !== s.height) heightEntered(s);
   refreshPeers(s);
   decideFetchedBlock(s);
+  applyLiveBlocks(s);
   updateSource(s);
   pollPeers(s);
   // Blocks go first, up to their share. Otherwise chunk requests would use up every peer's request slots.

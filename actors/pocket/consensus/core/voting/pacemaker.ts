@@ -90,6 +90,7 @@ export function enterHeight(s: State, tip: Tip) {
   s.lockedQc = null;
   s.decided = null;
   s.search = null;
+  s.lastRejection = null;
   s.blocks.clear();
   s.forgers.clear();
   cancelHeightRequests(s);
@@ -187,7 +188,7 @@ function viewTimeoutMs(s: State): number {
   return Math.max(0, proposalTimeMs(s, s.settings.emptyBlockIntervalMs) - s.nowMs) + roundTimeMs(s);
 }
 
-function roundTimeMs(s: State): number {
+export function roundTimeMs(s: State): number {
   const { timeoutMs, timeoutCapMs } = s.settings;
   const grownMs = Math.max(timeoutMs, s.paceMs) * TIMEOUT_GROWTH ** Math.min(s.view.round, MAX_EXPONENT);
   return Math.round(Math.min(grownMs, Math.max(timeoutCapMs, timeoutMs)));

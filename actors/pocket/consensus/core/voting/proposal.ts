@@ -68,7 +68,9 @@ function validateNewBlock(
 }
 
 function compareWithClock(s: State, header: Header): RejectionReason | null {
-  if (header.timestamp_ms > BigInt(wallClockMs(s) + s.settings.maxClockDriftMs)) return 'time_ahead';
+  // A quorum has accepted the parent's time. If its clocks were ahead, no earlier timestamp is valid after it.
+  const isEarliest = header.timestamp_ms === s.tip.timestamp_ms + 1n;
+  if (!isEarliest && header.timestamp_ms > BigInt(wallClockMs(s) + s.settings.maxClockDriftMs)) return 'time_ahead';
   if (s.tip.hasIbc && header.timestamp_ms < wallClockMs(s) - MAX_TIME_BEHIND_MS) return 'time_behind';
   return null;
 }

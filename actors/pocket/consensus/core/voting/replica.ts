@@ -105,6 +105,7 @@ function accept(s: State, step: number, proposal: ValidProposal, isAnnounced: bo
 /** An invalid proposal shows that the leader is faulty, so this validator moves to the next round. */
 function reject(s: State, reason: string) {
   const { view, height } = s;
+  s.lastRejection = reason;
   report(s, { fact: 'rejected', reason, leader: toHex(view.leader.address), height, round: view.round });
   enterView(s, view.round + 1, 'invalid');
 }
