@@ -3,12 +3,15 @@ import { parseArgs } from 'node:util';
 import type { LeaderElection } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { type BrokenRulesName, brokenRules, RULES } from './broken-rules.ts';
-import { ALL_FAULTS, FAULT_GROUPS, FAULTS, type Fault } from './faults/faults.ts';
+import { ALL_FAULTS, FAULT_GROUPS, FAULTS, type Fault, TOPOLOGY_FAULTS } from './faults/faults.ts';
 import type { Drawn, Scenario } from './scenario.ts';
+import { drawValidatorCount } from './topology/run-topology.ts';
 import type { Range, WideAreaProfile } from './world/wide-area.ts';
 
 /** The parsed arguments of `npm run sim`. */
-export interface SimulationArgs extends Required<Omit<Scenario, 'seed' | 'faultsMs' | 'real'>> {
+export interface SimulationArgs extends Required<Omit<Scenario, 'seed' | 'faultsMs' | 'real' | 'nodes'>> {
+  /** Null if the seed's topology decides. */
+  readonly nodes: Scenario['nodes'] | null;
   /** First and last. */
   readonly seeds: Range;
   /** The duration of the faults in virtual time. Null derives it from the seed. */
@@ -47,8 +50,8 @@ export function parseSimulationArgs(args: readonly string[]): SimulationArgs | n
   const seeds = given === undefined ? defaults : range(option, given, [0, Number.MAX_SAFE_INTEGER]);
   return {
     seeds,
-    nodes: values.nodes === undefined ? [4, rules === null ? 4 : 10] : range('--nodes', values.nodes, [1, MAX_NODES]),
-    faults: values.faults === undefined ? usualFaults(rules) : faultsNamed(values.faults),
+    ...(values.topology ? topologyOf(values) : meshOf(values, rules)),
+    topology: values.topology,
     rules,
     faultsMs: values.time === undefined ? null : range('--time', values.time, [0, MAX_TIME_MS])[0],
     election: values.election === undefined ? null : electionNamed(values.election),
@@ -59,6 +62,26 @@ export function parseSimulationArgs(args: readonly string[]): SimulationArgs | n
     jobs: values.jobs === undefined ? availableParallelism() : range('--jobs', values.jobs, [1, MAX_JOBS])[0],
     json: values.json,
   };
+}
+
+type Values = ReturnType<typeof read>;
+type Shape = Pick<SimulationArgs, 'nodes' | 'faults'>;
+
+function meshOf(values: Values, rules: BrokenRulesName | null): Shape {
+  const faults = values.faults === undefined ? usualFaults(rules) : faultsNamed(values.faults);
+  const incident = faults.find((fault) => !ALL_FAULTS.includes(fault));
+  if (incident) throw new UsageError(`the fault ${incident} needs --topology`);
+  const usual: Range = [4, rules === null ? 4 : 10];
+  return { faults, nodes: values.nodes === undefined ? usual : range('--nodes', values.nodes, [1, MAX_NODES]) };
+}
+
+function topologyOf({ nodes, faults: names = 'all', ...values }: Values): Shape {
+  if (values.rules !== undefined || values.broadcast || values['block-kb'] !== '0') {
+    throw new UsageError('--topology cannot be combined with --rules, --broadcast or --block-kb');
+  }
+  const faults = names === 'all' ? TOPOLOGY_FAULTS : faultsNamed(names);
+  for (const fault of faults) oneOf('--faults with --topology', fault, TOPOLOGY_FAULTS);
+  return { faults, nodes: nodes === undefined ? null : range('--nodes', nodes, [2, MAX_NODES]) };
 }
 
 function read(args: readonly string[]) {
@@ -83,6 +106,7 @@ function parsed(args: readonly string[]) {
         time: { type: 'string' },
         election: { type: 'string' },
         broadcast: { type: 'boolean', default: false },
+        topology: { type: 'boolean', default: false },
         rtt: { type: 'string' },
         bandwidth: { type: 'string' },
         'block-kb': { type: 'string', default: '0' },
@@ -156,18 +180,19 @@ export function scenarioOf(
   { seeds, jobs, json, faultsMs: givenMs, ...common }: SimulationArgs,
   seed: number,
 ): Scenario {
-  const real = common.rules === null && seed > 0 && seed % REAL_EVERY === 0;
+  const real = !common.topology && common.rules === null && seed > 0 && seed % REAL_EVERY === 0;
   const faultsMs = givenMs ?? (real ? REAL_FAULTS_MS : undefined);
-  return { ...common, seed, real, faultsMs };
+  return { ...common, nodes: common.nodes ?? drawValidatorCount(seed), seed, real, faultsMs };
 }
 
 /** The command that reproduces a run. */
 export function commandOf(scenario: Drawn): string {
   const { seed, nodes, faults, rules, faultsMs, election, broadcast, wideArea, blockKb, protocolVersion } = scenario;
-  const all = faults.join() === ALL_FAULTS.join();
+  const all = faults.join() === (scenario.topology ? TOPOLOGY_FAULTS : ALL_FAULTS).join();
   const chosen = all ? 'all' : faults.join(',') || 'none';
   return [
     `npm run sim -- --seed ${seed} --nodes ${nodes} --faults ${chosen} --time ${faultsMs}`,
+    scenario.topology && '--topology',
     election && `--election ${election}`,
     broadcast && '--broadcast',
     wideArea && `--rtt ${wideArea.rttMs.join('..')}`,
@@ -191,6 +216,8 @@ safety at every step and liveness at the end. A seed gives the same run on every
 
   --seed S, --seeds A..B   seeds to run (default: 1; with --rules: 1..500)
   --nodes N, --nodes A..B  number of validators, up to ${MAX_NODES}; the seed picks from a range (default: 4; with --rules: 4..10)
+  --topology               the seed adds stakes, sentries, full nodes and firewalls, and the run checks bounds on recovery
+                           and traffic; without --nodes, every twentieth seed has 100 validators
   --faults LIST            comma-separated faults to inject (default: all; with --rules: those that expose the bug)
                            groups: none, ${Object.keys(FAULT_GROUPS)
                              .filter((name) => name !== 'all' && name !== 'none')
@@ -221,6 +248,7 @@ Examples:
   npm run sim -- --seed 7 --nodes 4
   npm run sim -- --seeds 1..10000 --nodes 4..10
   npm run sim -- --seeds 1..500 --nodes 7 --faults partition,one-way,twins
+  npm run sim -- --topology --seeds 1..1000
   npm run -s sim -- --seeds 1..200 --json
   npm run sim -- --nodes 100 --faults none --election round_robin --time 20000
   npm run sim -- --faults none --time 60000 --rtt 100..300 --bandwidth 20000 --block-kb 200

@@ -46,5 +46,8 @@ for (const [rule, corrupt] of Object.entries(CORRUPTIONS)) {
 
 test('a tally that counts a resent message twice is caught', () => {
   const world = stalledAt(STEP_PREPARE, { collect: (ballots, ballot) => [...ballots, ballot] });
+  // A repeated NEWROUND does not reach the core, so the votes of one validator arrive twice.
+  world.network.filter = (from, _to, { type }) => type !== MESSAGE_VOTE || from.index === 0;
+  world.network.conditions.duplication = 1;
   assertCaught(world, 'a validator counts once');
 });

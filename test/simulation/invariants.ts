@@ -12,6 +12,7 @@ import { BlockHeaderSchema, BlockSchema } from '../../actors/pocket/chain/gen/bl
 import { QuorumCertificateSchema } from '../../actors/pocket/chain/gen/consensus_pb.ts';
 import type { SignRequest } from '../../actors/pocket/signer/protocol.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
+import { hexOf } from './memoize.ts';
 import type { Committed } from './node/disk.ts';
 
 /** What must hold at every step of every run. */
@@ -34,6 +35,20 @@ export type Invariant =
   | 'accusation'
   /** After the faults, all honest nodes make progress, and the validators among them vote. */
   | 'liveness'
+  /** A connected validator votes again within ten blocks. */
+  | 'rejoin'
+  /** A chain resumes within a few rounds of having a quorum. */
+  | 'resume'
+  /** Every validator that can be dialled is connected, and no full node loses its slot. */
+  | 'connections'
+  /** A transfer reaches every validator, and crosses its links about twice at most. */
+  | 'gossip'
+  /** Messages and journal bytes are bounded for each block. */
+  | 'traffic'
+  /** They fall to a trickle during a halt. */
+  | 'trickle'
+  /** The status of every node names the cause of a halt. */
+  | 'status'
   /** A compact proposal is restored to the bytes that were sent, with at most one request. */
   | 'compact'
   /** No `invariant()` of the consensus core or the signer rules fails. */
@@ -87,6 +102,8 @@ export class InvariantChecker {
   readonly #locks = new Map<CheckedNode, Lock>();
   /** The height of each node's last vote. */
   readonly #voted = new Map<CheckedNode, bigint>();
+  /** The block that each checked certificate proves. Most nodes commit the very same objects. */
+  readonly #proven = new WeakMap<Uint8Array, Uint8Array>();
   readonly #leaders = new Map<string, string>();
   readonly #blocks: string[] = [];
   readonly #states: string[] = [];
@@ -176,9 +193,10 @@ export class InvariantChecker {
       const other = short(this.#blocks[height - 1]!);
       throw new Violation('agreement', `${node.name} commits ${short(hash)} at height ${height}, others ${other}`);
     }
-    this.#checkQuorum(node.name, height, last);
+    if (this.#proven.get(last.commitQc) !== last.bytes) this.#checkQuorum(node.name, height, last);
+    this.#proven.set(last.commitQc, last.bytes);
     const { hash: stateHash, validators } = last.state;
-    const members = validators.list.map(({ address, power }) => `${toHex(address)} ${power}`);
+    const members = validators.list.map(({ address, power }) => `${hexOf(address)} ${power}`);
     const state = `${toHex(stateHash)} ${members}`;
     this.#sets[height] ??= validators;
     this.#states[height - 1] ??= state;

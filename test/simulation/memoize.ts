@@ -1,3 +1,5 @@
+import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+
 /** Caches a function's results by the identity of its argument. The nodes of a world share most objects. */
 export function memoize<K extends object, V>(compute: (key: K) => V): (key: K) => V {
   const results = new WeakMap<K, V>();
@@ -7,3 +9,6 @@ export function memoize<K extends object, V>(compute: (key: K) => V): (key: K) =
     return result;
   };
 }
+
+/** For addresses: all nodes and messages share a few objects. */
+export const hexOf = memoize(toHex);

@@ -38,6 +38,7 @@ async function run(args: SimulationArgs): Promise<number> {
   console.error(`violated at ${seeds.length === 1 ? 'seed' : 'seeds'} ${seeds.slice(0, 20).join(', ')}`);
   const failed = failure(scenarioOf(args, first.seed));
   if (!failed) throw new Error(`seed ${first.seed} failed before and does not now: the run is not deterministic`);
-  console.error(formatFailure(shrink(failed)));
+  // A topology has one incident, and another size would draw another layout.
+  console.error(formatFailure(args.topology ? failed : shrink(failed)));
   return 1;
 }

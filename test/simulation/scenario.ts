@@ -8,6 +8,7 @@ import { FaultInjector } from './faults/injector.ts';
 import { Violation } from './invariants.ts';
 import { type Membership, modelKeys, realKeys } from './node/keys.ts';
 import type { Protocol } from './node/protocol.ts';
+import { createTopology, runTopology } from './topology/run-topology.ts';
 import { BATCH_FATES, type BatchFate, BatchGossip } from './world/batch-gossip.ts';
 import { populate } from './world/population.ts';
 import { RandomSource } from './world/random-source.ts';
@@ -65,6 +66,8 @@ export interface Scenario {
   readonly blockKb?: number;
   /** The latest unless given. */
   readonly protocolVersion?: number;
+  /** Adds sentries and full nodes, and checks the bounds of `topology/`. */
+  readonly topology?: boolean;
 }
 
 export interface Outcome {
@@ -118,6 +121,7 @@ const HISTORY = 60;
  */
 export function simulate(scenario: Scenario, broken: BrokenRules | null = mistakeOf(scenario)): Outcome {
   const drawn = draw(scenario);
+  if (drawn.topology) return simulateTopology(drawn);
   const { seed, nodes, faultsMs, real } = drawn;
   const own = RandomSource.of(seed, 'scenario');
   const settings = {
@@ -150,18 +154,33 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
     if (wideArea) addCounts(counts, { wan: 1 });
     if (world.gossip) addCounts(counts, { batches: world.gossip.links.outcomes.requested });
     if (protocol.upgrade && world.checker.height > protocol.upgrade.height) addCounts(counts, { upgrade: 1 });
-    return {
-      height: world.checker.height,
-      steps: world.steps,
-      faults: counts,
-      elapsedMs: world.nowMs - beganMs,
-      traffic: { ...world.sent, nodeBlocks: world.nodes.length * world.checker.height },
-      digest: world.trace.digest(),
-    };
+    return outcomeOf(world, counts, beganMs);
   } catch (error) {
     if (error instanceof Violation) throw new FailedRun(drawn, error, world, beganMs);
     throw error;
   }
+}
+
+function simulateTopology(drawn: Drawn): Outcome {
+  const world = createTopology(drawn);
+  const beganMs = world.nowMs;
+  try {
+    return outcomeOf(world, runTopology(world, drawn), beganMs);
+  } catch (error) {
+    if (error instanceof Violation) throw new FailedRun(drawn, error, world, beganMs);
+    throw error;
+  }
+}
+
+function outcomeOf(world: World, faults: FaultCounts, beganMs: number): Outcome {
+  return {
+    height: world.checker.height,
+    steps: world.steps,
+    faults,
+    elapsedMs: world.nowMs - beganMs,
+    traffic: { ...world.sent, nodeBlocks: world.nodes.length * world.checker.height },
+    digest: world.trace.digest(),
+  };
 }
 
 /** About a third of the runs have weighted votes. Spare keys exist only if the validator set can change. */
@@ -207,8 +226,21 @@ function draw(scenario: Scenario): Drawn {
   const [least, most] = typeof scenario.nodes === 'number' ? [scenario.nodes, scenario.nodes] : scenario.nodes;
   const nodes = RandomSource.of(seed, 'nodes').between(least, most + 1);
   const faultsMs = scenario.faultsMs ?? RandomSource.of(seed, 'time').between(3_000, 8_000);
-  const { wideArea = null, blockKb = 0, protocolVersion = LATEST_VERSION } = scenario;
-  return { seed, nodes, faults, rules, faultsMs, real, broadcast, election, wideArea, blockKb, protocolVersion };
+  const { wideArea = null, blockKb = 0, protocolVersion = LATEST_VERSION, topology = false } = scenario;
+  return {
+    seed,
+    nodes,
+    faults,
+    rules,
+    faultsMs,
+    real,
+    broadcast,
+    election,
+    wideArea,
+    blockKb,
+    protocolVersion,
+    topology,
+  };
 }
 
 /** Quick rounds, so that much happens in a short time. */

@@ -30,10 +30,33 @@ export const FAULTS = {
   flood: 'byzantine: floods peers with junk messages',
   siege: 'the network helps the byzantine validators: once a block is locked, only they can make progress',
   twins: 'byzantine: two honest instances share one key, each with its own disk',
+  pause: 'topology: a validator or its sentries freeze',
+  outage: 'topology: a validator or its sentries are down, for up to hours',
+  signer: 'topology: a signer refuses every message, and is repaired',
+  clock: 'topology: clocks are wrong by up to hours, and are corrected',
 } as const;
 export type Fault = keyof typeof FAULTS;
 
-export const ALL_FAULTS = Object.keys(FAULTS) as Fault[];
+/** The faults that need `--topology`. */
+export const INCIDENTS = ['pause', 'outage', 'signer', 'clock'] as const satisfies Fault[];
+
+/** The faults of a run without a topology. */
+export const ALL_FAULTS = (Object.keys(FAULTS) as Fault[]).filter((fault) => !INCIDENTS.some((one) => one === fault));
+
+/** The faults of a run with one. Its bounds hold among honest validators. */
+export const TOPOLOGY_FAULTS: readonly Fault[] = [
+  'loss',
+  'delay',
+  'duplication',
+  'reordering',
+  'partition',
+  'one-way',
+  'crash',
+  'power',
+  'slow-disk',
+  'trouble',
+  ...INCIDENTS,
+];
 
 /** Names for groups of faults. */
 export const FAULT_GROUPS: Readonly<Record<string, readonly Fault[]>> = {

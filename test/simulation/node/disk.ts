@@ -15,7 +15,7 @@ import type { NextHeight, Tip } from '../../../actors/pocket/persistence/protoco
 import { type SafetyState, UNSIGNED_STATE } from '../../../actors/pocket/signer/core/rules.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
-import { memoize } from '../memoize.ts';
+import { hexOf, memoize } from '../memoize.ts';
 import { Durable } from './durable.ts';
 import type { HeaderRules } from './header-rules.ts';
 import { applyBlock, genesisState, type LedgerState, type LedgerTerms, setHash } from './ledger.ts';
@@ -91,7 +91,7 @@ export class Disk {
     const { missed, epoch } = this.state;
     const validators = [...this.state.validators.list];
     const hasCounts = hasRuleAt(this.#terms.protocol, BigInt(this.committed.length), 'weightedLeaders');
-    const missedBlocks = hasCounts && validators.map(({ address }) => missed.get(toHex(address)) ?? 0);
+    const missedBlocks = hasCounts && validators.map(({ address }) => missed.get(hexOf(address)) ?? 0);
     return { validators, ...(missedBlocks && { missedBlocks }), ...(epoch && { epoch }) };
   }
 
@@ -193,7 +193,7 @@ export class Disk {
 
   /** The staged blocks from the tip to this one. @throws BLOCK_NOT_STAGED, COMMIT_CONFLICT */
   committable(hash: Uint8Array): Stored[] {
-    const tip = this.#tipHash;
+    const tip = this.tipHash;
     const path: Stored[] = [];
     let at = hash;
     while (!equalBytes(at, tip)) {
@@ -246,7 +246,7 @@ export class Disk {
   }
 
   #stateAfter(hash: Uint8Array): LedgerState {
-    if (equalBytes(hash, this.#tipHash)) return this.state;
+    if (equalBytes(hash, this.tipHash)) return this.state;
     const staged = this.#staged.get(toHex(hash));
     if (!staged) throw new CodedError('PARENT_UNKNOWN', 'neither our tip nor staged');
     return applyBlock(this.#stateAfter(staged.block.header.parentHash), staged.block, this.#terms);
@@ -257,7 +257,7 @@ export class Disk {
     return (this.#staged.get(toHex(hash)) ?? this.committed.at(-1))?.block.header ?? null;
   }
 
-  get #tipHash(): Uint8Array {
+  get tipHash(): Uint8Array {
     return this.committed.at(-1)?.hash ?? GENESIS_HASH;
   }
 }

@@ -27,7 +27,7 @@ import { hotpokt, type Rules } from '../../../actors/pocket/consensus/core/rules
 import { NETWORK_ID } from '../../../actors/pocket/consensus/testing/settings.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { publicKeyOf, sign, verify } from '../../../wasm/ed25519/ed25519.ts';
-import { memoize } from '../memoize.ts';
+import { hexOf, memoize } from '../memoize.ts';
 
 /** The keys of a simulated network, and their signature checks. */
 export interface Keys {
@@ -87,11 +87,16 @@ function derive(count: number): Named {
   return { validators: validatorSet(list), seeds };
 }
 
+/** The number from which a key was derived. */
+export function keyIndexOf({ serviceUrl }: Validator): number {
+  return Number(/\d+/.exec(serviceUrl)?.[0]);
+}
+
 function members(count: number, { waiting = 0, powerOf = () => 1n }: Membership) {
   const { validators, seeds } = keysOf(count + waiting);
-  const indexOf = ({ serviceUrl }: Validator) => Number(/\d+/.exec(serviceUrl)?.[0]);
-  const all = validators.list.map((one) => ({ ...one, power: powerOf(indexOf(one)) }));
-  return { all, seeds, validators: validatorSet(all.filter((one) => indexOf(one) < count)) };
+
+  const all = validators.list.map((one) => ({ ...one, power: powerOf(keyIndexOf(one)) }));
+  return { all, seeds, validators: validatorSet(all.filter((one) => keyIndexOf(one) < count)) };
 }
 
 /** Signatures by Ed25519, as in a node. */
@@ -205,9 +210,6 @@ export function rulesWith(keys: Keys, changes: Partial<Rules> = {}): Rules {
   const { verifyQc, verifyTimeout, draw } = keys;
   return { ...hotpokt, decodeQc: readQc, verifyQc, verifyTimeout, draw, ...changes };
 }
-
-/** All messages share a few address objects. */
-const hexOf = memoize(toHex);
 
 /** The check that a node's shell makes before the core sees a message: one of these validators signed it. */
 export function authenticator(keys: Keys): (validators: ValidatorSet, message: ConsensusMessage) => boolean {

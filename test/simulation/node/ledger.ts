@@ -8,10 +8,9 @@ import {
   validatorSet,
   validatorSetHash,
 } from '../../../actors/pocket/chain/consensus/validators.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Epoch } from '../../../actors/pocket/chain/state/epoch.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
-import { memoize } from '../memoize.ts';
+import { hexOf, memoize } from '../memoize.ts';
 import { hasRuleAt, type Protocol } from './protocol.ts';
 
 /** The first byte of a transaction that adds or removes a validator. The second byte is the index of its key. */
@@ -57,12 +56,12 @@ export function applyBlock(
   { header, transactions }: { header: LedgerHeader; transactions: readonly Uint8Array[] },
   { keys, protocol }: LedgerTerms,
 ): LedgerState {
-  const members = new Map(state.validators.list.map((one) => [toHex(one.address), one]));
+  const members = new Map(state.validators.list.map((one) => [hexOf(one.address), one]));
   let changed = false;
   for (const [kind, index] of transactions) {
     const validator = keys[index ?? keys.length];
     if (!validator || (kind !== JOINS && kind !== LEAVES)) continue;
-    const name = toHex(validator.address);
+    const name = hexOf(validator.address);
     if (kind === JOINS) members.set(name, validator);
     else if (members.size > 1) members.delete(name);
     changed = true;
@@ -91,7 +90,7 @@ const presentIn = memoize(presentValidators);
 function countMissedBlocks({ voters, missed }: LedgerState, header: HeaderCertificates): LedgerState['missed'] {
   if (header.quorumCertificate.length === 0) return missed;
   const present = presentIn(header);
-  const absent = voters.list.map(({ address }) => toHex(address)).filter((address) => !present.has(address));
+  const absent = voters.list.map(({ address }) => hexOf(address)).filter((address) => !present.has(address));
   return new Map(absent.map((address) => [address, (missed.get(address) ?? 0) + 1]));
 }
 

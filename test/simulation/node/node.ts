@@ -14,7 +14,7 @@ import type { Evidence } from '../../../actors/pocket/chain/transactions/evidenc
 import type { CoreEvent, CoreRequest, Effect, PeerRequest } from '../../../actors/pocket/consensus/core/effect.ts';
 import type { Input, TimerName } from '../../../actors/pocket/consensus/core/input.ts';
 import { isRedundant } from '../../../actors/pocket/consensus/core/messages/forwarding.ts';
-import { isStale } from '../../../actors/pocket/consensus/core/messages/inbox.ts';
+import { isCountedNewRound, isStale } from '../../../actors/pocket/consensus/core/messages/inbox.ts';
 import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
 import type { State } from '../../../actors/pocket/consensus/core/state.ts';
 import { begin, isRequestPending } from '../../../actors/pocket/consensus/core/step.ts';
@@ -23,9 +23,10 @@ import type { Journal } from '../../../actors/pocket/consensus/io/journal.ts';
 import { toFailureInput } from '../../../actors/pocket/consensus/shell/requests.ts';
 import { checkedStep } from '../../../actors/pocket/consensus/testing/checked-step.ts';
 import { NETWORK_ID } from '../../../actors/pocket/consensus/testing/settings.ts';
+import { checkGuard, type Guard } from '../../../actors/pocket/signer/core/guard.ts';
 import type { SafetyState } from '../../../actors/pocket/signer/core/rules.ts';
 import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
-import { InvariantError } from '../../../runtime/errors.ts';
+import { InvariantError, toErrorRecord } from '../../../runtime/errors.ts';
 import { type LedView, Violation } from '../invariants.ts';
 import type { RandomSource } from '../world/random-source.ts';
 import type { WorldSettings } from '../world/settings.ts';
@@ -40,6 +41,8 @@ export interface SyncExchange {
   readonly request: PeerRequest;
   readonly respond: (input: Input) => void;
 }
+
+export type NodeJournal = Pick<Journal, 'recover' | 'append' | 'follow' | 'close'>;
 
 export interface NodeOptions {
   readonly address: Uint8Array;
@@ -57,7 +60,7 @@ export interface NodeOptions {
   /** Sends its votes only to leaders, and counts them only as one, as releases before 0.6 do. Gets whole proposals. */
   readonly isOlderRelease?: boolean;
   /** Opens its journal. Without one, each restart begins from the signer's record. */
-  readonly journal?: () => Journal;
+  readonly journal?: () => NodeJournal;
 }
 
 /** A message on its way to one validator. */
@@ -101,6 +104,9 @@ export interface NodeEnvironment {
   /** Forwards another validator's message to the peers that want it. */
   forward(by: SimulatedNode, message: ConsensusMessage, from: Uint8Array): void;
   started(node: SimulatedNode): void;
+  stopped(node: SimulatedNode): void;
+  /** A peer has forwarded a genuine message of this author. */
+  forwarded(node: SimulatedNode, author: Uint8Array): void;
   /** True if one of these validators signed it. */
   isAuthentic(validators: ValidatorSet, message: ConsensusMessage): boolean;
   /** Signs with a validator's key. */
@@ -162,6 +168,12 @@ export class SimulatedNode {
   hooks: ByzantineHooks | null = null;
   /** How much longer its disk takes to sync. */
   slownessMs = 0;
+  /** How far its wall clock has been set wrong, in addition to its skew. Timers are not affected. */
+  clockErrorMs = 0;
+  /** What stops its signer until an operator repairs it. */
+  guard: Guard | null = null;
+  /** The code of the guard's last refusal, until the signer signs again. */
+  refusal = '';
   crashes = 0;
   readonly #world: NodeEnvironment;
   readonly #busyUntilMs = new Map<Service, number>();
@@ -169,7 +181,9 @@ export class SimulatedNode {
   readonly #timers = new Map<TimerName, number>();
   /** Counts process crashes, which cancel the pending work of all actors. */
   #process = 0;
-  #journal: Journal | null = null;
+  #journal: NodeJournal | null = null;
+  /** What has arrived during a pause. Null while the process runs. */
+  #backlog: (() => void)[] | null = null;
 
   constructor(world: NodeEnvironment, options: NodeOptions, index: number, name: string) {
     this.#world = world;
@@ -214,6 +228,8 @@ export class SimulatedNode {
     this.#journal?.close();
     this.#journal = null;
     this.crashes++;
+    this.#backlog = null;
+    this.#world.stopped(this);
     if (how === 'actor') return;
     this.#process++;
     this.#busyUntilMs.clear();
@@ -222,8 +238,33 @@ export class SimulatedNode {
     if (how === 'power') this.disk.record.lose(random.happens(0.5));
   }
 
-  input(input: Input) {
+  get isPaused(): boolean {
+    return this.#backlog !== null;
+  }
+
+  /** Freezes the process. Its connections stay open, and its inputs wait. */
+  pause() {
+    this.#backlog ??= [];
+  }
+
+  resume() {
+    const backlog = this.#backlog ?? [];
+    this.#backlog = null;
+    for (const run of backlog) run();
+  }
+
+  /** Runs now, after the pause, or never if the node is down. */
+  whenRunning(run: () => void) {
+    if (this.#backlog) this.#backlog.push(run);
+    else if (this.state) run();
+  }
+
+  input(input: Input): void {
     if (!this.state) return;
+    if (this.#backlog) {
+      this.#backlog.push(() => this.input(input));
+      return;
+    }
     this.#world.stepped(this, input.kind, null);
     this.#take(input);
   }
@@ -237,6 +278,8 @@ export class SimulatedNode {
     const received = equalBytes(message.address, from) ? message : { ...message, via: from };
     if (isRedundant(this.state, received, this.#nowMs())) return;
     if (!this.#world.isAuthentic(votersAt(this.state, message.height), message)) return;
+    if (received !== message) this.#world.forwarded(this, message.address);
+    if (isCountedNewRound(this.state, message)) return;
     this.#world.stepped(this, 'hears', message);
     this.hooks?.onReceive(message);
     this.#take({ kind: 'message', message: received });
@@ -258,7 +301,7 @@ export class SimulatedNode {
 
   #nowMs(): number {
     const { skewMs, drift = 0 } = this.options;
-    return Math.round(GENESIS_MS + (this.#world.nowMs - GENESIS_MS) * (1 + drift) + skewMs);
+    return Math.round(GENESIS_MS + (this.#world.nowMs - GENESIS_MS) * (1 + drift) + skewMs + this.clockErrorMs);
   }
 
   #perform(effects: readonly Effect[]) {
@@ -410,6 +453,7 @@ export class SimulatedNode {
   /** Decide, write, sync, release: a crash can come between any two of them. */
   #sign(id: number, request: SignRequest): Work {
     const { record } = this.disk;
+    this.#checkGuard(request);
     const justify = request.type === MESSAGE_VOTE ? null : request.justify;
     const view = { ...request, justify, networkId: NETWORK_ID };
     const decision = this.options.signer.decide(record.value, request, consensusSignBytes(view), this.disk);
@@ -431,6 +475,16 @@ export class SimulatedNode {
         return release();
       },
     };
+  }
+
+  #checkGuard({ height }: SignRequest) {
+    try {
+      if (this.guard) checkGuard(this.guard, this.record, height);
+      this.refusal = '';
+    } catch (error) {
+      this.refusal = toErrorRecord(error).code;
+      throw error;
+    }
   }
 
   /** The kernel eventually writes back unsynced data. */

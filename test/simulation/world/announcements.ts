@@ -35,3 +35,10 @@ export function announceBlock(world: SyncEnvironment, server: SimulatedNode, hei
     }
   }
 }
+
+/** A new subscription starts with the peer's tip. */
+export function announceTip({ disk, options, height }: SimulatedNode, follower: SimulatedNode) {
+  const announcement = { height: BigInt(height), blockHash: disk.tipHash, pushBytes: 0, block: null };
+  if (height > 0 && follower.state?.isValidator === false)
+    follower.input({ kind: 'announcement', from: options.address, announcement });
+}

@@ -12,6 +12,8 @@ interface SyncEnvironment {
 
 /** The frame of a response, and all of one that has no block. */
 const OVERHEAD_BYTES = 100;
+/** The shell's timeout for a request that names none. */
+const FROZEN_MS = 10_000;
 
 /**
  * Runs a sync request. A nearby peer responds at once. On a wide-area link, one round trip opens the stream and another
@@ -34,8 +36,15 @@ export function exchangeSync(
   const { crashes } = server;
   const isConnected = () =>
     server.crashes === crashes && network.reaches(client, server) && network.reaches(server, client);
-  world.after(outbound.backlogMs + 2 * outbound.delayMs + inbound.delayMs, () => {
+  const serve = () => {
     if (!isConnected()) return respond(unreachable(id));
+
+    if (server.isPaused) {
+      const silent: Input = { kind: 'failed', id, code: 'DEADLINE_EXCEEDED', message: 'the peer is frozen' };
+      // The client takes whichever comes first.
+      server.whenRunning(serve);
+      return world.after(Math.min(deadlineMs - world.nowMs, FROZEN_MS), () => respond(silent));
+    }
     // Like the real client, this one keeps waiting once the response has begun to arrive.
     if (world.nowMs + inbound.backlogMs + inbound.delayMs > deadlineMs) {
       const late: Input = { kind: 'failed', id, code: 'DEADLINE_EXCEEDED', message: 'no response in time' };
@@ -43,7 +52,8 @@ export function exchangeSync(
     }
     const response = responseOf(server, id, request);
     world.after(inbound.transmit(sizeOf(response)), () => respond(isConnected() ? response : unreachable(id)));
-  });
+  };
+  world.after(outbound.backlogMs + 2 * outbound.delayMs + inbound.delayMs, serve);
 }
 
 function responseOf({ disk, hooks }: SimulatedNode, id: number, request: PeerRequest): Input {
@@ -51,7 +61,7 @@ function responseOf({ disk, hooks }: SimulatedNode, id: number, request: PeerReq
     case 'fetchBlock':
       return { kind: 'block', id, block: disk.find(request.blockHash) };
     case 'fetchMetadata': {
-      const { height, blockHash: tipHash } = disk.tip();
+      const [height, tipHash] = [BigInt(disk.committed.length), disk.tipHash];
       const maxHeight = hooks?.claims(height) ?? height;
       return { kind: 'metadata', id, metadata: { minHeight: 1n, maxHeight, tipHash, snapshots: [] } };
     }

@@ -43,7 +43,7 @@ export class WideArea {
   readonly profile: WideAreaProfile;
   readonly #timeline: Timeline;
   readonly #seed: number;
-  readonly #links = new Map<string, WideAreaLink>();
+  readonly #links = new Map<number, WideAreaLink>();
 
   constructor(timeline: Timeline, seed: number, profile: WideAreaProfile) {
     this.#timeline = timeline;
@@ -53,10 +53,16 @@ export class WideArea {
 
   /** Both directions have the same delay and bandwidth. @param from the index of a node */
   link(from: number, to: number): WideAreaLink {
-    const name = `${from} ${to}`;
+    const name = keyOf(from, to);
     const link = this.#links.get(name) ?? this.#draw(Math.min(from, to), Math.max(from, to));
     this.#links.set(name, link);
     return link;
+  }
+
+  /** Puts two nodes into one data centre. */
+  colocate(one: number, other: number) {
+    for (const key of [keyOf(one, other), keyOf(other, one)])
+      this.#links.set(key, new WideAreaLink(this.#timeline, 1, Number.POSITIVE_INFINITY));
   }
 
   #draw(one: number, other: number): WideAreaLink {
@@ -66,4 +72,8 @@ export class WideArea {
     const delayMs = Math.ceil(within(rttMs) / 2);
     return new WideAreaLink(this.#timeline, delayMs, kbitPerSecond ? within(kbitPerSecond) : Number.POSITIVE_INFINITY);
   }
+}
+
+function keyOf(from: number, to: number): number {
+  return (from << 16) | to;
 }

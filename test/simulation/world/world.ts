@@ -234,6 +234,12 @@ export class World implements NodeEnvironment {
     node.input({ kind: 'distant', addresses: this.nodes.filter(isDistant).map(({ options }) => options.address) });
   }
 
+  /** In this world, links outlast a crash. */
+  stopped(_node: SimulatedNode) {}
+
+  /** In this world, nobody asks which validators are reachable. */
+  forwarded(_node: SimulatedNode, _author: Uint8Array) {}
+
   areDistant(one: SimulatedNode, other: SimulatedNode): boolean {
     return 2 * (this.network.wideArea?.link(one.index, other.index).delayMs ?? 0) > DISTANT_MS;
   }
