@@ -32,6 +32,14 @@ test('a validator whose clock is behind counts the proposals that it rejects, an
   assert.deepEqual(timestampsOf(node), [futureMs, futureMs]);
 });
 
+test('a chain does not start before its genesis time', () => {
+  const node = new Harness(replica!);
+  const genesisMs = BigInt(NOW_MS + 3_600_000);
+  node.state.tip = { ...node.state.tip, timestamp_ms: genesisMs };
+  node.take(prepare(block({ timestamp_ms: genesisMs + 1n })));
+  assert.ok(node.reasons().includes('time_ahead'));
+});
+
 test("a validator's own blocks do not count", () => {
   const node = new Harness(leader);
   reportTimestamp(node.state, decodeBlock(block().bytes).header);

@@ -69,7 +69,8 @@ function validateNewBlock(
 
 function compareWithClock(s: State, header: Header): RejectionReason | null {
   // A quorum has accepted the parent's time. If its clocks were ahead, no earlier timestamp is valid after it.
-  const isEarliest = header.timestamp_ms === s.tip.timestamp_ms + 1n;
+  // Nobody has voted on the genesis time, and a chain must not start before it.
+  const isEarliest = s.tip.height > 0n && header.timestamp_ms === s.tip.timestamp_ms + 1n;
   if (!isEarliest && header.timestamp_ms > BigInt(wallClockMs(s) + s.settings.maxClockDriftMs)) return 'time_ahead';
   if (s.tip.hasIbc && header.timestamp_ms < wallClockMs(s) - MAX_TIME_BEHIND_MS) return 'time_behind';
   return null;
