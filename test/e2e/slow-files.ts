@@ -75,7 +75,7 @@ export const SLOW_FILES: readonly string[] = [
   'test/simulation/leaders.test.ts',
   'test/simulation/lives.test.ts',
   'test/simulation/report.test.ts',
-'test/simulation/topology/topology.test.ts',
+  'test/simulation/topology/topology.test.ts',
   'test/sql/history.test.ts',
   'test/sql/queries.test.ts',
   'test/upgrade/older-chain.test.ts',

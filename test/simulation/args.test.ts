@@ -40,9 +40,9 @@ test('invalid arguments are rejected and named', () => {
     ['--seed', '1', '--seed', '2'],
     ['--no-such-option'],
     ['stray'],
-['--faults', 'pause'],
-['--topology', '--faults', 'twins'],
-['--topology', '--broadcast'],
+    ['--faults', 'pause'],
+    ['--topology', '--faults', 'twins'],
+    ['--topology', '--broadcast'],
   ];
   for (const args of wrong) assert.throws(() => parseSimulationArgs(args), UsageError, args.join(' '));
   assert.throws(() => parseSimulationArgs(['--faults', 'rain']), /"rain"/);

@@ -14,14 +14,14 @@ export const FAULT_SCENARIOS: readonly Scenario[] = [
     full: { seconds: 2_700, args: ['--seeds', '1..10000'] },
   },
   {
-name: 'topologies',
-summary: 'Up to 100 simulated validators with sentries and full nodes, within bounds on recovery and traffic',
-when: [...CONSENSUS, ...pocket('p2p/core/', 'rpc/core/'), 'test/simulation/'],
-command: ['dist/test/simulation/run.js', '--topology'],
-short: { seconds: 60, cpuSeconds: 60, args: ['--seeds', '1..30'] },
-full: { seconds: 2_700, args: ['--seeds', '1..1000'] },
-},
-{
+    name: 'topologies',
+    summary: 'Up to 100 simulated validators with sentries and full nodes, within bounds on recovery and traffic',
+    when: [...CONSENSUS, ...pocket('p2p/core/', 'rpc/core/'), 'test/simulation/'],
+    command: ['dist/test/simulation/run.js', '--topology'],
+    short: { seconds: 60, cpuSeconds: 60, args: ['--seeds', '1..30'] },
+    full: { seconds: 2_700, args: ['--seeds', '1..1000'] },
+  },
+  {
     name: 'ledger-simulation',
     summary: 'The ledger and the leader schedule, against a holder of a third of the stake',
     when: LEDGER_SIMULATION,

@@ -1,5 +1,3 @@
-import { untilValidators } from '../../testing/network.ts';
-import { addressOfValidator } from '../../testing/network.ts';
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { TopicValidatorResult } from '@libp2p/gossipsub';
@@ -14,7 +12,14 @@ import { Mempool } from '../../../utility/core/mempool/mempool.ts';
 import { isAlwaysInvalid } from '../../../utility/core/result-codes.ts';
 import { ledgerRules, rulesAt } from '../../../utility/core/rules.ts';
 import { hashedBatch } from '../../../utility/testing/ledger.ts';
-import { startNode, type TestNode, testGenesis, until } from '../../testing/network.ts';
+import {
+  addressOfValidator,
+  startNode,
+  type TestNode,
+  testGenesis,
+  until,
+  untilValidators,
+} from '../../testing/network.ts';
 import { startPeer } from '../../testing/scripted-peer.ts';
 import { BatchNonce } from './batch-nonce.ts';
 import { gossipTopic } from './topics.ts';
@@ -52,19 +57,23 @@ test('the same batch passes full nodes and a validator, and does so again when i
 });
 
 test('a full node sends a batch to its block source and one more validator, a repeat to all, and nothing back', async (t) => {
-const validators = await Promise.all([0, 1, 2].map((index) => startNode(t, { index, discover: false })));
-const full = await startNode(t, { index: 10, discover: false, peers: validators.map(({ address }) => address) });
-await untilValidators(3, full);
-await until(() => full.network.gossipPeers === 3 && validators.every(({ network }) => network.gossipPeers === 1), 'the subscriptions');
-const holders = (byte: number) => validators.filter(({ batches }) => batches.some(({ transactions }) => transactions[0]![0] === byte));
-validators[0]!.network.gossip(joinByteList([Uint8Array.of(7)]));
-await until(() => full.batches.length === 1, "the validator's batch");
-full.network.followBlocks(true, addressOfValidator(2));
-full.network.gossip(joinByteList([Uint8Array.of(8)]));
-await until(() => holders(8).includes(validators[2]!), 'the batch');
-full.network.gossip(joinByteList([Uint8Array.of(9)]), true);
-await until(() => holders(9).length === 3, 'the repeat');
-assert.deepEqual([holders(7).length, holders(8).length], [0, 2]);
+  const validators = await Promise.all([0, 1, 2].map((index) => startNode(t, { index, discover: false })));
+  const full = await startNode(t, { index: 10, discover: false, peers: validators.map(({ address }) => address) });
+  await untilValidators(3, full);
+  await until(
+    () => full.network.gossipPeers === 3 && validators.every(({ network }) => network.gossipPeers === 1),
+    'the subscriptions',
+  );
+  const holders = (byte: number) =>
+    validators.filter(({ batches }) => batches.some(({ transactions }) => transactions[0]![0] === byte));
+  validators[0]!.network.gossip(joinByteList([Uint8Array.of(7)]));
+  await until(() => full.batches.length === 1, "the validator's batch");
+  full.network.followBlocks(true, addressOfValidator(2));
+  full.network.gossip(joinByteList([Uint8Array.of(8)]));
+  await until(() => holders(8).includes(validators[2]!), 'the batch');
+  full.network.gossip(joinByteList([Uint8Array.of(9)]), true);
+  await until(() => holders(9).length === 3, 'the repeat');
+  assert.deepEqual([holders(7).length, holders(8).length], [0, 2]);
 });
 
 test('a peer that republishes only the transactions, as release 0.5.0 does, can forward them', async (t) => {
