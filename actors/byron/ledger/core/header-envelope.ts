@@ -1,4 +1,5 @@
 import { equalBytes, toHex } from '../../../../wasm/bytes.ts';
+import { slotOfHeader } from '../../chain/block.ts';
 import type { Genesis } from '../../chain/genesis.ts';
 import { ledgerError } from './ledger-error.ts';
 
@@ -54,7 +55,7 @@ function boundarySlot({ epoch, hasGenesisTag }: Claim, tip: Tip | undefined, slo
 function mainSlot({ epoch, slotInEpoch = 0 }: Claim, tip: Tip | undefined, slots: bigint): bigint {
   if (tip === undefined)
     throw ledgerError('BYRON_BOUNDARY', 'The chain begins with a main block; expected the boundary block of epoch 0.');
-  const slot = epoch * slots + BigInt(slotInEpoch);
+  const slot = slotOfHeader({ epoch, slotInEpoch }, slots);
   const isLater = slot > tip.slot || (tip.isBoundary && slot === tip.slot);
   if (isLater) return slot;
   const message = `Slot ${slotInEpoch} of epoch ${epoch} is not after slot ${tip.slot}.`;
