@@ -17,6 +17,7 @@ import { BatchLedger, type BatchView, type BlockOutcome } from './core/batch/bat
 import { BlockBalances } from './core/batch/block-balances.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
 import { type BlockLimits, scaleLimits } from './core/block-space.ts';
+import { stakeRequest } from './core/delegation/stake-overlay.ts';
 import {
   checkBlock,
   checkProposal,
@@ -33,6 +34,7 @@ import type { IbcView } from './core/ibc/overlay.ts';
 import { IbcReader } from './core/ibc/reads.ts';
 import type { BlockTerms } from './core/ledger.ts';
 import type { Entry } from './core/mempool/entry-store.ts';
+import { dueDepositors } from './core/referenda/end-referenda.ts';
 import { RelayOverlay, type RelayView } from './core/relays/relay-overlay.ts';
 import { relayPayees, relayRequest, relayView } from './core/relays/relay-view.ts';
 import { type LedgerRules, relaysAt } from './core/rules.ts';
@@ -145,7 +147,7 @@ export class BlockExecutor {
     const draft = draftHeader(terms, parent.stateHash, bodyRootOf(batch.transactions), rules);
     // Consensus has the block saved after its broadcast.
     const staged = await this.#stage(encodeHeader(draft), batch, outcome, { basis, skipsSave: true, trace });
-    this.#blockSize.note(batch.count, 1_000 * stop());
+    this.#blockSize.note(batch.countMessages(), 1_000 * stop());
     this.#note('proposed', batch, { sinceNs, height: terms.height, trace });
     return { block: joinBlock(staged.header, batch.transactions.bytes), blockHash: staged.blockHash };
   }
@@ -182,7 +184,7 @@ export class BlockExecutor {
       const invalid = hasCode(error, 'STATE_HASH_MISMATCH') || hasCode(error, 'HEADER_INVALID');
       throw invalid ? asBlockInvalid(error) : error;
     });
-    this.#blockSize.note(batch.count, 1_000 * stop());
+    this.#blockSize.note(batch.countMessages(), 1_000 * stop());
     this.#note('executed', batch, { sinceNs, height, trace });
     return { blockHash };
   }
@@ -275,9 +277,10 @@ export class BlockExecutor {
     for (const payee of ibcReader?.accounts() ?? []) accounts.touch(payee);
     const pools = touchedPools(withRelays, ibcReader !== null);
     const keys = { accounts: accounts.unread(), pools, replayKeys: batch.replayKeys };
+    const stakes = stakeRequest(batch.decodeOthers(), rules, { height, proposer });
     const [read, validators, relays, ibc, checkpoints, groups] = await Promise.all([
       persistence.ask('read', { at, ...keys }, { trace }),
-      persistence.ask('validators', { at }, { trace }),
+      persistence.ask('validators', { at, stakes }, { trace }),
       withRelays ? this.#readRelays(at, relayRequest(batch.decodeOthers(), rules, height), rules, trace) : null,
       ibcReader === null ? undefined : this.#readIbc(at, ibcReader, trace),
       rules.ibc === null ? undefined : readCheckpoints(persistence, at, batch.decodeOthers()),
@@ -290,6 +293,7 @@ export class BlockExecutor {
     // The recipients of end-of-block payouts are known only now. Most blocks have none.
     for (const { output } of dueActors(validators.actors, height)) accounts.touch(output);
     for (const payee of relays === null ? [] : relayPayees(relays, height)) accounts.touch(payee);
+    for (const depositor of dueDepositors(state, height)) accounts.touch(depositor);
     const paidOut = { at, accounts: accounts.unread(), pools: [], replayKeys: new Uint8Array() };
     if (paidOut.accounts.length > 0) accounts.load(await persistence.ask('read', paidOut, { trace }));
     const view = { ...state, ibc, checkpoints, groups, accounts, replayed: read.replayed };

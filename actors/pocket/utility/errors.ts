@@ -23,7 +23,7 @@ export const UTILITY_ERRORS = {
   TX_CHAINS_TOO_MANY: 'The actor lists more relay chains than its type allows. Validators cannot list any.',
   STAKE_BELOW_MINIMUM: 'The stake is below the minimum for this actor type.',
   VALIDATOR_SLASHED:
-    'A stake cannot be raised for 100,000 blocks after a slash for evidence. Wait, or stake a new key.',
+    'A stake cannot be raised or delegated to for 100,000 blocks after a slash for evidence. Wait, or use another validator.',
   STAKE_LOWERED: 'A stake cannot be lowered. Unstake to withdraw it.',
   ACTOR_EXISTS: 'An actor of this type is already staked with this key.',
   ACTOR_UNKNOWN: 'No actor of this type is staked at this address.',
@@ -63,10 +63,27 @@ export const UTILITY_ERRORS = {
   NOT_MEMBER: 'The signer is not a member of the group.',
   PROPOSALS_TOO_MANY: 'The member already has the maximum number of open proposals in this group.',
   PROPOSAL_UNKNOWN: 'The group has no open proposal with this ID. It may be executed, cancelled or expired.',
-  PROPOSAL_MISMATCH: "The signed message differs from the proposal's message.",
+  PROPOSAL_MISMATCH: 'The signed messages differ from those of the proposal or referendum.',
   PROPOSAL_NOT_EXECUTABLE: "The proposal has too few approvals, or has not held them for the group's delay.",
   APPROVAL_EXISTS: 'The member has already approved the proposal.',
   APPROVAL_MISSING: 'The member has no approval to revoke.',
+  VALIDATOR_RETIRED:
+    'The key was a validator whose delegators have not all withdrawn. Withdraw for them, or stake a new key.',
+  COMMISSION_RISE: 'A commission can rise by at most 100 basis points above the rate in force.',
+  DELEGATION_CLOSED:
+    'The validator has no profile, or its bond cannot issue shares at a fair price. Choose another validator.',
+  DELEGATION_TOO_SMALL: 'The delegated amount, or what would remain delegated, is below minimum_delegation.',
+  DELEGATION_EXCEEDED: 'The amount is above the value of the delegation.',
+  DELEGATION_UNKNOWN: 'The account has no such delegation.',
+  DELEGATIONS_TOO_MANY: 'The account has positions with 16 validators. Undelegate and withdraw one first.',
+  UNBONDINGS_TOO_MANY: 'The position has 7 unbonding entries. Withdraw one first.',
+  NOTHING_TO_WITHDRAW: 'No entry of the position has finished unbonding.',
+  REFERENDA_FULL: '16 referenda are open. Retry after one has ended.',
+  DEPOSIT_TOO_LOW: 'The deposit is above max_deposit. It doubles with each open referendum.',
+  REFERENDUM_UNKNOWN: 'No open referendum has this ID. It may have ended, been executed or expired.',
+  VOTING_CLOSED: 'The vote has ended. Validators can vote only in the first three quarters of the period.',
+  REFERENDUM_NOT_EXECUTABLE:
+    'The vote or the delay after it is not over, or an execution has already failed in this block.',
 
   SUBMIT_TOO_MANY: 'The request contains too many transactions.',
   INTAKE_FULL: 'The admission queue is full. Retry later.',

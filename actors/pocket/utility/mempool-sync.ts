@@ -119,7 +119,7 @@ export class MempoolSync {
   staged(blockHash: Uint8Array, batch: TransactionBatch, maxTransactions: number): void {
     // The proposer's own limit is unknown, so half counts as full.
     const isFull =
-      2 * batch.count >= maxTransactions || 2 * batch.transactions.bytes.length >= this.#rules.maxBlockBytes;
+      2 * batch.countMessages() >= maxTransactions || 2 * batch.transactions.bytes.length >= this.#rules.maxBlockBytes;
     this.#staged.set(toHex(blockHash), { slots: slotsFilledBy(batch.decodeOthers()), isFull });
   }
 

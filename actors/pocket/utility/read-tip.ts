@@ -2,10 +2,11 @@ import type { Peer } from '../../../runtime/actor/actor.ts';
 import { concatBytes } from '../../../wasm/slices.ts';
 import { decodeTokenAmount } from '../chain/ibc/values.ts';
 import { POOL_DAO } from '../chain/state/pools.ts';
-import { isGovernanceMessage } from '../chain/transactions/message-kinds.ts';
+import { isGovernanceMessage, referendumMessageOf } from '../chain/transactions/message-kinds.ts';
 import type { PersistenceProtocol } from '../persistence/protocol.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
 import { CheckpointRecord } from './core/checkpoints/record.ts';
+import { stakeRequest } from './core/delegation/stake-overlay.ts';
 import { groupOverlay } from './core/groups/group-view.ts';
 import { accountPrice } from './core/max-fee.ts';
 import type { TipView } from './core/mempool/admission.ts';
@@ -31,7 +32,9 @@ export async function readTip(
   nextHeight: bigint,
 ): Promise<TipView> {
   const prepared = others.map((index) => batch.decode(index));
-  const needsValidators = prepared.some((one) => getOffence(one) !== null);
+  const evidence = prepared.filter((one) => getOffence(one) !== null);
+  const needsValidators =
+    evidence.length > 0 || prepared.some(({ transaction }) => referendumMessageOf(transaction.message) !== null);
   const claims = prepared.filter(({ claim }) => claim !== null);
   const governs = prepared.some(({ transaction }) => isGovernanceMessage(transaction.message));
   const readsRecipients = accountPrice(rules) > 0n;
@@ -39,7 +42,9 @@ export async function readTip(
   const keys = { accounts, pools: governs ? [POOL_DAO] : [], replayKeys: batch.replayKeys };
   const [read, staked, relays, vouchers, checkpoints, groups] = await Promise.all([
     persistence.ask('read', { at: null, ...keys }),
-    needsValidators || governs ? persistence.ask('validators', { at: null }) : null,
+    needsValidators || governs
+      ? persistence.ask('validators', { at: null, stakes: stakeRequest(evidence, rules, null) })
+      : null,
     claims.length > 0 || governs ? readRelays(persistence, claims, rules, nextHeight) : null,
     readVouchers(persistence, prepared),
     prepared.some((one) => getFalseVote(one) !== null) ? readCheckpoints(persistence, null, prepared) : undefined,
@@ -54,7 +59,7 @@ export async function readTip(
     replayed: new Set(read.replayed),
     validators: validatorsByAddress(staked?.actors ?? []),
     epoch: staked?.epoch,
-    bonds: staked?.bonds,
+    stakes: staked?.stakes,
     relays: hasAdvanced ? await readRelays(persistence, claims, rules, read.height + 1n) : relays,
     daoBalance: read.pools[0]?.amount ?? 0n,
     vouchers,

@@ -2,7 +2,33 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Message } from '../chain/transactions/messages.ts';
 import { testDatabase } from './testing/database.ts';
-import { changeOf, genesisText, SHORT_SESSIONS, send, signMessage, testKey, upgradeOf } from './testing/fixtures.ts';
+import {
+  changeOf,
+  genesisText,
+  SHORT_SESSIONS,
+  send,
+  signMessage,
+  type TestKey,
+  testKey,
+  upgradeOf,
+} from './testing/fixtures.ts';
+import {
+  A,
+  ALICE,
+  B,
+  BOB,
+  batchMessageOf,
+  delegateOf,
+  executionOf,
+  holderGenesis,
+  POKT,
+  profileOf,
+  REFERENDUM,
+  redelegateOf,
+  submitOf,
+  voteOf,
+  withdrawOf,
+} from './testing/holders.ts';
 
 const [VALIDATOR, OWNER] = [testKey(1), testKey(2)];
 const UPGRADE_HEIGHT = 10n;
@@ -46,4 +72,23 @@ test('kept rules equal fresh ones across forks, parameter changes, an upgrade an
   assert.equal(await syncing.executeRun(blocks), blocks.length);
   // The first block of a run requests its parameters.
   for (const block of blocks) assert.equal(await syncing.executeRun([block]), 1);
+});
+
+test('proposers and syncing nodes read all that delegations, a tally and an execution need', async () => {
+  const owned = holderGenesis({ acl_owner: REFERENDUM.hex, referendum_delay_blocks: '0' }, { tx_window_blocks: 30 });
+  const [proposer, syncing] = [await database.startLedger('e', owned), await database.startLedger('f', owned)];
+  const by = (key: TestKey, message: Message) => signMessage(message, key, { validUntilHeight: 30n });
+  const changes = [changeOf('message_send_fee', 7, REFERENDUM)];
+  const moves = [delegateOf(ALICE, A, 100_000n * POKT), voteOf(ALICE, 1n, 'yes'), redelegateOf(ALICE, A, B)];
+  const blocks = [
+    await proposer.advance([by(A, profileOf(A)), by(B, profileOf(B))]),
+    await proposer.advance([by(BOB, submitOf(BOB, changes)), by(ALICE, batchMessageOf(ALICE, moves))]),
+  ];
+  const [alice, bob] = await proposer.balances(ALICE, BOB);
+  while (blocks.length < 22) blocks.push(await proposer.advance([]));
+  blocks.push(await proposer.advance([by(B, executionOf(B, 1n, changes)), by(B, withdrawOf(ALICE, A, B))]));
+
+  assert.deepEqual(await proposer.balances(ALICE, BOB), [alice! + 5_000n * POKT, bob! + POKT]);
+  assert.equal(new Map((await proposer.persistence.ask.params({ at: null })).params).get('message_send_fee'), '7');
+  assert.equal(await syncing.executeRun(blocks), blocks.length);
 });

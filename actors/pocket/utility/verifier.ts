@@ -11,7 +11,8 @@ import { verifyCheckpointVote } from '../chain/ibc/checkpoint-vote.ts';
 import type { Actor } from '../chain/state/actor.ts';
 import { verifyEvidence } from '../chain/transactions/evidence.ts';
 import { needsKeyProof, requireKeyProof } from '../chain/transactions/key-proof.ts';
-import { effectiveMessage, isEvidence } from '../chain/transactions/message-kinds.ts';
+import { messagesRunBy } from '../chain/transactions/message-codecs.ts';
+import { isEvidence } from '../chain/transactions/message-kinds.ts';
 import { offenceOf } from '../chain/transactions/messages.ts';
 import type { RecentTransfers } from './core/batch/recent-transfers.ts';
 import { TransactionBatch } from './core/batch/transaction-batch.ts';
@@ -128,7 +129,7 @@ export class Verifier {
     });
   }
 
-  /** Refuses the stakes, also proposed ones, that would fail at this height for their key proof. */
+  /** Refuses the stakes, also proposed and batched ones, that would fail at this height for their key proof. */
   verifyKeyProofs(
     batch: TransactionBatch,
     indexes: readonly number[],
@@ -137,14 +138,15 @@ export class Verifier {
     refuse: Refuse,
   ): Promise<void> {
     return this.#forEachSliced(indexes, (index) => {
-      const message = effectiveMessage(batch.decode(index).transaction.message);
-      if (message.type !== 'utility.MessageStake' || !needsKeyProof(message, params)) return 0;
+      const stakes = messagesRunBy(batch.decode(index).transaction.message)
+        .filter((message) => message.type === 'utility.MessageStake')
+        .filter((message) => needsKeyProof(message, params));
       try {
-        requireKeyProof(message, networkId, height);
+        for (const message of stakes) requireKeyProof(message, networkId, height);
       } catch (error) {
         refuse(index, error);
       }
-      return 2;
+      return 2 * stakes.length;
     });
   }
 

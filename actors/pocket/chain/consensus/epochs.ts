@@ -13,10 +13,21 @@ export const SAFE_EPOCH_BLOCKS = 1_200;
 /** Light clients fetch every change of the set, so delegations that move less than its stake divided by this wait. */
 const SMALL_CHANGE_DIVISOR = 1_000n;
 
-/** Epoch 0, which is only the first block of protocol version 5. @param validators the set of that block */
-export function firstEpoch(height: bigint, validators: readonly Validator[]): Epoch {
+/**
+ * Epoch 0, which is only the first block of protocol version 5.
+ * @param validators the set of that block
+ * @param delegated the delegated tokens in a genesis file, in any order
+ */
+export function firstEpoch(height: bigint, validators: readonly Validator[], delegated: readonly Weight[] = []): Epoch {
   const nextLeaders = powersOf(validators);
-  return { number: 0n, lastHeight: height, seed: new Uint8Array(), leaders: [], nextLeaders, delegated: [] };
+  return {
+    number: 0n,
+    lastHeight: height,
+    seed: new Uint8Array(),
+    leaders: [],
+    nextLeaders,
+    delegated: toList(delegated),
+  };
 }
 
 interface EpochEnd {

@@ -130,8 +130,19 @@ export const PARAM_SPECS: ReadonlyMap<string, ParamSpec> = new Map(
       ['report_card_sessions', '96', integer(1n, LONGEST)],
       ['message_byte_fee', '40', integer(0n, 1_000n)],
     ]),
-    // The epoch in progress keeps its length.
-    ...group(5, 'block', [['validator_epoch_blocks', '1200', integer(4n, 100_000n)]]),
+    ...group(5, 'block', [
+      // The epoch in progress keeps its length.
+      ['validator_epoch_blocks', '1200', integer(4n, 100_000n)],
+      ['minimum_delegation', '1000000', integer(1n, LARGEST)],
+      ['commission_delay_blocks', '172800', integer(1n, LONGEST_WAIT)],
+      // An open referendum keeps these five. The ranges keep a third of the stake from deciding alone.
+      ['referendum_deposit', '1000000000', integer(1n, 100_000_000_000n)],
+      ['referendum_blocks', '1209600', integer(20n, LONGEST_WAIT)],
+      ['referendum_delay_blocks', '172800', integer(0n, LONGEST_WAIT)],
+      ['referendum_quorum', '40', integer(34n, 67n)],
+      ['referendum_threshold', '50', integer(50n, 75n)],
+      ...feeRows(['stake_delegation', 'referendum'], ESSENTIAL_FEE),
+    ]),
     ...group('ibc', 'block', [
       ...feeRows(['ibc', 'transfer']),
       ['ibc_fee_per_byte', '1', integer(0n, 10_000n)],

@@ -68,6 +68,12 @@ export const RULES_SINCE = {
   existingOwners: 5,
   /** One message sets all owners. */
   setOwners: 5,
+  /** Validators have profiles, and accounts can delegate stake to them. */
+  delegation: 5,
+  /** Votes by stake. The referendum address can be an owner. */
+  referenda: 5,
+  /** One transaction can hold several messages. */
+  batches: 5,
 } as const;
 
 export type ProtocolRule = keyof typeof RULES_SINCE;

@@ -1,3 +1,5 @@
+import type { ReferendumEvent } from './referenda/referendum-event.ts';
+
 /** Why the ledger changes a balance. SQL shows these names, so a released one never changes. */
 export const BALANCE_REASONS = {
   fee: 'The fee of a transaction, also of a failed one',
@@ -17,6 +19,12 @@ export const BALANCE_REASONS = {
   ibc_send: 'uPOKT that left through the channel in `detail`',
   ibc_receive: 'uPOKT that came back through the channel in `detail`',
   ibc_refund: 'uPOKT of a packet that timed out or was refused. `detail` is the channel',
+  delegation: 'Tokens that were delegated. `counterparty` is the validator',
+  undelegation: 'Delegated tokens that were withdrawn, with their rewards. `counterparty` is the validator',
+  delegation_slash:
+    'Delegated tokens that were burned. `amount` is 0, and `burned` is the loss. At a validator, its bond lost them and `detail` is the offence. At a delegator, they were unbonding from `counterparty`',
+  deposit: 'The deposit for the referendum whose ID is in `detail`',
+  deposit_refund: 'The returned deposit of the referendum whose ID is in `detail`',
 } as const;
 
 export interface BalanceCause {
@@ -47,4 +55,6 @@ export interface AccountHistory {
   readonly balanceChanges: readonly BalanceChange[];
   /** Concatenated addresses that the block touched, and that had no account before it. */
   readonly newAddresses: Uint8Array;
+  /** In the order of execution. Absent if there are none. */
+  readonly referendumEvents?: readonly ReferendumEvent[] | undefined;
 }

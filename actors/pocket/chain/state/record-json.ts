@@ -3,6 +3,7 @@ import type { Prices } from '../relays/price.ts';
 import { decodeTarget, relayProbability } from '../relays/relay-mining.ts';
 import type { Bond } from './bond.ts';
 import type { Epoch, Weight } from './epoch.ts';
+import { mapOptions, type VoteOption } from './referenda/vote-option.ts';
 import type { Measurements, Report, ReportId } from './report.ts';
 import { cardScore, cardTotals, payFactor, type ReportCards } from './report-cards.ts';
 import type { Service, ServiceSettings } from './service.ts';
@@ -69,7 +70,10 @@ export interface EpochJson {
 export interface BondJson {
   validator: string;
   tokens: string;
+  shares: string;
+  positions: number;
   slashes: number[];
+  votes: { id: number; option: VoteOption | null; yes: string; no: string; abstain: string }[];
 }
 
 export function epochJson({ number, lastHeight, seed, leaders, nextLeaders, delegated }: Epoch): EpochJson {
@@ -87,8 +91,15 @@ function weightJson({ address, weight }: Weight): WeightJson {
   return { address: toHex(address), weight: weight.toString() };
 }
 
-export function bondJson({ validator, tokens, slashes }: Bond): BondJson {
-  return { validator: toHex(validator), tokens: tokens.toString(), slashes: slashes.map(Number) };
+export function bondJson({ validator, tokens, shares, positions, slashes, votes }: Bond): BondJson {
+  return {
+    validator: toHex(validator),
+    tokens: tokens.toString(),
+    shares: shares.toString(),
+    positions,
+    slashes: slashes.map(Number),
+    votes: votes.map((vote) => ({ id: Number(vote.id), option: vote.option, ...mapOptions(vote, String) })),
+  };
 }
 
 export function pricesJson({ computeUnits, methods }: Prices): PricesJson {

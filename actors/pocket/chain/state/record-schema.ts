@@ -1,9 +1,11 @@
 import * as z from 'zod';
+import { VOTE_OPTIONS } from './referenda/vote-option.ts';
 
 /** The schemas of the values in record-json.ts. State proofs and the API share them. */
 
-const hex = (what: string) => z.string().describe(`${what} Hex.`);
-const count = (what: string) => z.int().min(0).describe(what);
+export const hex = (what: string) => z.string().describe(`${what} Hex.`);
+export const decimal = (what: string) => z.string().describe(`${what} Base 10.`);
+export const count = (what: string) => z.int().min(0).describe(what);
 const weights = (what: string) =>
   z.array(z.strictObject({ address: hex('A validator.'), weight: z.string().describe('Base 10.') })).describe(what);
 
@@ -19,7 +21,18 @@ export const epochSchema = z.strictObject({
 export const bondSchema = z.strictObject({
   validator: hex('Its address.'),
   tokens: z.string().describe('The uPOKT that are staked with it beside its own, in base 10.'),
+  shares: decimal('The shares of all its delegators.'),
+  positions: count('Delegators that have shares or unbonding tokens with it.'),
   slashes: z.array(count('A height.')).describe('Its slashes for evidence, oldest first.'),
+  votes: z.array(
+    z.strictObject({
+      id: count('A referendum. It may have ended.'),
+      option: z.enum(VOTE_OPTIONS).nullable().describe("The validator's own vote."),
+      yes: decimal('The shares whose owners voted yes.'),
+      no: decimal('The shares whose owners voted no.'),
+      abstain: decimal('The shares whose owners abstained.'),
+    }),
+  ),
 });
 
 export const pricesSchema = z.strictObject({

@@ -1,8 +1,16 @@
 import { type Bond, decodeBond, encodeBond } from './bond.ts';
 import { type Claim, claimKey, decodeClaim, encodeClaim } from './claim.ts';
+import { type Delegator, decodeDelegator, encodeDelegator } from './delegation/delegator.ts';
+import { decodeProfile, encodeProfile, type Profile } from './delegation/profile.ts';
 import { decodeEpoch, EPOCH_KEY, type Epoch, encodeEpoch } from './epoch.ts';
 import { decodeGroup, encodeGroup, type Group } from './groups/group.ts';
 import { decodeProposal, encodeProposal, type Proposal, proposalKey } from './groups/proposal.ts';
+import {
+  decodeReferendumRecord,
+  encodeReferendumRecord,
+  type ReferendumRecord,
+  referendumRecordKey,
+} from './referenda/referendum.ts';
 import { decodeReport, encodeReport, type Report, reportKey } from './report.ts';
 import { decodeReportCards, encodeReportCards, type ReportCards, reportCardsKey } from './report-cards.ts';
 import { decodeService, encodeService, type Service, serviceKey } from './service.ts';
@@ -17,9 +25,12 @@ export interface RecordTypes {
   bond: Bond;
   card: ReportCards;
   claim: Claim;
+  delegator: Delegator;
   epoch: Epoch;
   group: Group;
+  profile: Profile;
   proposal: Proposal;
+  referendum: ReferendumRecord;
   report: Report;
   service: Service;
 }
@@ -41,9 +52,12 @@ export const RECORD_KINDS: { readonly [T in RecordTree]: RecordKind<RecordTypes[
   bond: { encode: encodeBond, decode: decodeBond, key: ({ validator }) => validator },
   card: { encode: encodeReportCards, decode: decodeReportCards, key: reportCardsKey },
   claim: { encode: encodeClaim, decode: decodeClaim, key: claimKey, goneHeight: settleHeightOf },
+  delegator: { encode: encodeDelegator, decode: decodeDelegator, key: ({ address }) => address },
   epoch: { encode: encodeEpoch, decode: decodeEpoch, key: () => EPOCH_KEY },
   group: { encode: encodeGroup, decode: decodeGroup, key: ({ address }) => address },
+  profile: { encode: encodeProfile, decode: decodeProfile, key: ({ validator }) => validator },
   proposal: { encode: encodeProposal, decode: decodeProposal, key: proposalKey },
+  referendum: { encode: encodeReferendumRecord, decode: decodeReferendumRecord, key: referendumRecordKey },
   report: { encode: encodeReport, decode: decodeReport, key: reportKey, goneHeight: settleHeightOf },
   service: { encode: encodeService, decode: decodeService, key: ({ id }) => serviceKey(id) },
 };

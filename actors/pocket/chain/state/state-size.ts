@@ -2,6 +2,7 @@ import { LARGEST_STATE_BYTES } from '../encoding/sizes.ts';
 import { type Params, protocolVersion } from '../governance/protocol-state.ts';
 import { hasRule } from '../governance/versions.ts';
 import type { Actor, Term } from './actor.ts';
+import type { Delegator } from './delegation/delegator.ts';
 import { RECORD_KINDS, type RecordTree, type RecordTypes } from './records.ts';
 import { encodeService, type Service } from './service.ts';
 
@@ -26,8 +27,11 @@ const SERVICE_ID_BYTES = 64;
 /** A decoded record takes this much, plus a multiple of its encoding. */
 const RECORD_BYTES = 1_024;
 const RECORD_EXPANSION = 8;
-/** Fixed, because a slash adds to a bond and cannot be refused. */
-const BOND_BYTES = 4_096;
+/** Fixed, because slashes, votes and unbonding entries add to these records and cannot be refused. */
+export const BOND_BYTES = 4_096;
+export const PROFILE_BYTES = 1_024;
+export const DELEGATOR_BYTES = 256;
+export const POSITION_BYTES = 512;
 /** The default windows keep this many sessions open. */
 const RESERVED_TERMS = 4;
 
@@ -73,11 +77,13 @@ function listBytes({ chains, gateways, revenueShares = [] }: Omit<Term, 'until' 
   return OBJECT_BYTES * (1 + gateways.length + 2 * revenueShares.length) + SERVICE_ID_BYTES * chains.length;
 }
 
-/** Claims and reports do not count. They expire, and each block has a quota for them. Nor does the one epoch. */
+/** Claims, reports and referenda do not count, because they expire and have quotas. Nor does the one epoch. */
 export function recordBytes<T extends RecordTree>(tree: T, record: RecordTypes[T] | null | undefined): number {
   const kind = RECORD_KINDS[tree];
-  if (!record || kind.goneHeight !== undefined || tree === 'epoch') return 0;
+  if (!record || kind.goneHeight !== undefined || tree === 'epoch' || tree === 'referendum') return 0;
   if (tree === 'bond') return BOND_BYTES;
+  if (tree === 'profile') return PROFILE_BYTES;
+  if (tree === 'delegator') return DELEGATOR_BYTES + POSITION_BYTES * (record as Delegator).positions.length;
   const encoded = tree === 'service' ? serviceBytes(record as Service) : kind.encode(record).length;
   return RECORD_BYTES + RECORD_EXPANSION * encoded;
 }

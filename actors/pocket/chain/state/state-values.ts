@@ -12,11 +12,14 @@ import {
 } from './actor.ts';
 import { type Bond, decodeBond } from './bond.ts';
 import { type Claim, decodeClaim } from './claim.ts';
+import { type Delegator, decodeDelegator } from './delegation/delegator.ts';
+import { decodeProfile, type Profile } from './delegation/profile.ts';
 import { decodeEpoch, type Epoch } from './epoch.ts';
 import { decodeGroup, type Group } from './groups/group.ts';
 import { decodeProposal, type Proposal } from './groups/proposal.ts';
 import { decodeParam } from './params.ts';
 import type { RecordTree } from './records.ts';
+import { decodeReferendumRecord, type ReferendumRecord } from './referenda/referendum.ts';
 import { decodeReport, type Report } from './report.ts';
 import { decodeReportCards, type ReportCards } from './report-cards.ts';
 import { decodeService, type Service } from './service.ts';
@@ -29,12 +32,15 @@ export const PROVABLE_TREES = [
   'bond',
   'card',
   'claim',
+  'delegator',
   'epoch',
   'fish',
   'gateway',
   'group',
   'params',
+  'profile',
   'proposal',
+  'referendum',
   'report',
   'service',
   'servicer',
@@ -64,6 +70,9 @@ export type StateValue =
   | { readonly tree: 'proposal'; readonly proposal: Proposal }
   | { readonly tree: 'epoch'; readonly epoch: Epoch }
   | { readonly tree: 'bond'; readonly bond: Bond }
+  | { readonly tree: 'profile'; readonly profile: Profile }
+  | { readonly tree: 'delegator'; readonly delegator: Delegator }
+  | { readonly tree: 'referendum'; readonly referendum: ReferendumRecord }
   | { readonly tree: 'card'; readonly cards: ReportCards };
 
 type ActorTree = Exclude<ProvableTree, 'account' | 'params' | 'session' | RecordTree>;
@@ -73,10 +82,13 @@ export const OPTIONAL_TREES: ReadonlySet<string> = new Set([
   'bond',
   'card',
   'claim',
+  'delegator',
   'epoch',
   'gateway',
   'group',
+  'profile',
   'proposal',
+  'referendum',
   'replay',
   'report',
   'service',
@@ -126,5 +138,8 @@ export function decodeStateValue(tree: ProvableTree, bytes: Uint8Array): StateVa
   if (tree === 'proposal') return { tree, proposal: decodeProposal(bytes) };
   if (tree === 'epoch') return { tree, epoch: decodeEpoch(bytes) };
   if (tree === 'bond') return { tree, bond: decodeBond(bytes) };
+  if (tree === 'profile') return { tree, profile: decodeProfile(bytes) };
+  if (tree === 'delegator') return { tree, delegator: decodeDelegator(bytes) };
+  if (tree === 'referendum') return { tree, referendum: decodeReferendumRecord(bytes) };
   return { tree, actor: decodeActor(bytes) };
 }

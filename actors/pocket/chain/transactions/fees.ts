@@ -2,7 +2,7 @@ import { DEFAULT_ADDRESS_PREFIX, toBech32 } from '../encoding/address-text.ts';
 import { toHex } from '../encoding/hex.ts';
 import { encodeTransferData } from '../ibc/packet.ts';
 import { encodeMessage, feeParam } from './message-codecs.ts';
-import { executableBy, isEvidence, isSubmission } from './message-kinds.ts';
+import { executableBy, isEvidence, isSubmission, messageCount } from './message-kinds.ts';
 import { isMeteredBySize, isReportOrProof, type Message } from './messages.ts';
 
 export const IBC_BYTE_FEE_PARAM = 'ibc_fee_per_byte';
@@ -20,14 +20,14 @@ type FeeParams = ReadonlyMap<string, bigint | string>;
 /**
  * The fee of a transaction in uPOKT, apart from the growth of the state. IBC transactions also pay for their size, and
  * a MessageIbc pays for each message in it. A member's message that may execute a proposal also pays the fee of the
- * proposed message, whether or not that runs or succeeds.
+ * proposed message, whether or not that runs or succeeds. A batch pays the fees of its messages.
  * @param bytes the length of the signed transaction
  * @param params the network's parameters, or at least its fees
  */
 export function transactionFee(message: Message, bytes: number, params: FeeParams): bigint {
   // Proofs and evidence are valid or in no block, so nobody can pad them. A MessageIbc has its own rule.
   const isExempt = isSubmission(message) || isEvidence(message) || message.type === 'utility.MessageIbc';
-  const extraBytes = isExempt ? 0 : Math.max(0, bytes - COVERED_BYTES);
+  const extraBytes = isExempt ? 0 : Math.max(0, bytes - COVERED_BYTES * messageCount(message));
   return messageFee(message, bytes, params) + BigInt(params.get(BYTE_FEE_PARAM) ?? 0n) * BigInt(extraBytes);
 }
 
@@ -45,6 +45,9 @@ function messageFee(message: Message, bytes: number, params: FeeParams): bigint 
   if (isSubmission(message)) {
     const { submission, proof } = submissionFees(isReportOrProof(message) ? 'report' : 'claim', params);
     return message.type === 'utility.MessageClaim' || message.type === 'utility.MessageReport' ? submission : proof;
+  }
+  if (message.type === 'utility.MessageBatch') {
+    return message.messages.reduce((sum, inner) => sum + messageFee(inner, bytes, params), 0n);
   }
   const price = (name: string | null): bigint => BigInt(params.get(name ?? '') ?? 0n);
   const fee = price(feeParam(message));

@@ -1,6 +1,7 @@
 import type { GroupPolicy } from '../state/groups/group.ts';
 import type { AccountMessage } from './account-messages.ts';
 import type { GovernanceMessage } from './governance-messages.ts';
+import type { DelegationMessage, MessageBatch, ReferendumMessage } from './holder-messages.ts';
 import type { IbcTransactionMessage } from './ibc-messages.ts';
 import type { MessageRevenueShare, MessageService } from './service-messages.ts';
 
@@ -30,6 +31,9 @@ export type ProposedMessage =
   | MessageRevenueShare
   | GovernanceMessage
   | IbcTransactionMessage
+  | DelegationMessage
+  | ReferendumMessage
+  | MessageBatch
   | MessageGroupUpdate;
 
 /** Proposes a message, and approves it. */

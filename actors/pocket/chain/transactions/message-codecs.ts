@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { equalBytes } from '../encoding/hex.ts';
+import { equalBytes, toHex } from '../encoding/hex.ts';
 import type { Message, MessageKind } from './messages.ts';
 import { EVIDENCE_ROWS } from './rows/evidence.ts';
 import { GROUP_ROWS, PROPOSABLE_ROWS } from './rows/groups.ts';
@@ -78,6 +78,29 @@ export function recipientOf(message: Message): Uint8Array {
 export function paidRecipientOf(message: Message): Uint8Array | null {
   const recipient = recipientOf(message);
   return payeesOf(message).some((payee) => equalBytes(payee, recipient)) ? recipient : null;
+}
+
+/** The recipients of the payments that a message and those that it runs make, each once. */
+export function paidRecipientsOf(message: Message): Uint8Array[] {
+  const paid = messagesRunBy(message)
+    .map(paidRecipientOf)
+    .filter((address) => address !== null);
+  return [...new Map(paid.map((address) => [toHex(address), address])).values()];
+}
+
+/** The messages directly inside a proposal, a referendum or a batch. */
+export function carriedBy(message: Message): readonly Message[] {
+  return rowOf(message).carries?.(message) ?? [];
+}
+
+/** The message, and those inside it that it may execute, at any depth. A rule for a type must look at all of them. */
+export function messagesRunBy(message: Message): Message[] {
+  return rowOf(message).runsCarried ? [message, ...carriedBy(message).flatMap(messagesRunBy)] : [message];
+}
+
+/** The uPOKT that a message takes from its signer beside the fee, as far as its bytes tell. */
+export function spentBy(message: Message): bigint {
+  return rowOf(message).spends?.(message) ?? 0n;
 }
 
 /** In uPOKT, unless the message moves a voucher. */

@@ -1,5 +1,6 @@
 import type { GovernanceMessage } from './governance-messages.ts';
 import type { MemberMessage, ProposedMessage } from './group-messages.ts';
+import type { ReferendumMessage } from './holder-messages.ts';
 import type { IbcTransactionMessage } from './ibc-messages.ts';
 import { kindOf, signerOf } from './message-codecs.ts';
 import type { EvidenceMessage, Message, StakingMessage, Submission } from './messages.ts';
@@ -56,4 +57,16 @@ export function effectiveMessage(message: Message): Message {
 export function governanceOf(message: Message): GovernanceMessage | null {
   const inner = isMemberMessage(message) ? message.message : message;
   return isGovernanceMessage(inner) ? inner : null;
+}
+
+/** How many of a block's transactions this one counts as: a batch, also a proposed one, counts each of its messages. */
+export function messageCount(message: Message): number {
+  const effective = effectiveMessage(message);
+  return effective.type === 'utility.MessageBatch' ? effective.messages.length : 1;
+}
+
+/** The submission, vote or execution that this message is, or that it proposes, approves or executes for a group. */
+export function referendumMessageOf(message: Message): ReferendumMessage | null {
+  const effective = effectiveMessage(message);
+  return kindOf(effective) === 'referendum' ? (effective as ReferendumMessage) : null;
 }

@@ -12,6 +12,7 @@ import type {
 import type { Evidence } from './evidence.ts';
 import type { GovernanceMessage } from './governance-messages.ts';
 import type { MemberMessage, MessageGroupCreate, MessageGroupUpdate } from './group-messages.ts';
+import type { DelegationMessage, MessageBatch, ReferendumMessage } from './holder-messages.ts';
 import type { IbcTransactionMessage, MessageIbc, MessageTransfer } from './ibc-messages.ts';
 import type { MessageReport, MessageReportProof, MessageRevenueShare, MessageService } from './service-messages.ts';
 
@@ -78,6 +79,10 @@ export interface MessagesByKind {
   submission: Submission;
   /** Succeeds only for an owner. */
   governance: GovernanceMessage;
+  /** Of stake, to a validator. */
+  delegation: DelegationMessage;
+  referendum: ReferendumMessage;
+  batch: MessageBatch;
   ibc: IbcTransactionMessage;
   groupPolicy: MessageGroupCreate | MessageGroupUpdate;
   /** Carries a message whose signer is a group. */

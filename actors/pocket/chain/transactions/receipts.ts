@@ -14,7 +14,7 @@ export interface ReceiptRow {
   validUntilHeight: bigint;
   /** 0, or the code of the failed handler (the fee was kept). */
   code: number;
-  /** If `code` is 0, the IDs that an IBC or group transaction created, or else empty. SQL views separate the two. */
+  /** If `code` is 0, the IDs that the transaction created, or else empty. SQL views separate the two. */
   error: string;
   signer: Uint8Array;
   /** Empty where the message has no recipient. */
@@ -50,15 +50,15 @@ export function formatCreated(ids: readonly string[]): string {
   return ids.join(' ');
 }
 
-/** The ID in a receipt that names whom an executed proposal has paid. The other parties are the member and group. */
+/** The ID in a receipt that names whom a batch, or an executed proposal or referendum, has paid. */
 export function payeeId(address: Uint8Array): string {
   return `payee-${toHex(address)}`;
 }
 
-/** The address in a receipt's `payeeId`. Null if it has none, or if it is the signer or the recipient. */
-export function thirdPartyOf({ code, error, signer, recipient }: ReceiptDetail): Uint8Array | null {
-  const hex = code === 0 ? / payee-([0-9a-f]{40})/.exec(error)?.[1] : undefined;
-  return hex === undefined || hex === toHex(signer) || hex === toHex(recipient) ? null : fromHex(hex);
+/** The addresses in a receipt's `payeeId`s, apart from the signer and the recipient. */
+export function thirdPartiesOf({ code, error, signer, recipient }: ReceiptDetail): Uint8Array[] {
+  const payees = (code === 0 && error.match(/(?<=\bpayee-)[0-9a-f]{40}/g)) || [];
+  return payees.filter((hex) => hex !== toHex(signer) && hex !== toHex(recipient)).map((hex) => fromHex(hex));
 }
 
 export function receiptCount({ hashes }: PackedReceipts): number {

@@ -1,4 +1,5 @@
 import type { ClaimId } from '../../chain/state/claim.ts';
+import { messageCount } from '../../chain/transactions/message-kinds.ts';
 import { ibcBytesOf, type PreparedTransaction } from './prepared-transaction.ts';
 
 /** What a proposal may contain. */
@@ -6,6 +7,7 @@ export interface BlockLimits {
   /** For transactions, each counted with `overheadBytes` more than its length. */
   readonly bytes: number;
   readonly overheadBytes: number;
+  /** A batch counts each of its messages. */
   readonly transactions: number;
   /** For each session, like `proofs` and `reports`. The windows of several sessions can be open at once. */
   readonly claims: number;
@@ -55,6 +57,8 @@ export class BlockSpace {
     const bytes = length + limits.overheadBytes;
     // Too large even for an empty block: waiting for it would hold up the queue until it expires.
     if (bytes > limits.bytes) return 'skip';
+    // A batch that exceeds a proposer's own limit gets a block to itself.
+    if (used.transactions > 0 && used.transactions + countOf(other) > limits.transactions) return 'full';
     return used.bytes + bytes > limits.bytes ? 'full' : 'fits';
   }
 
@@ -63,7 +67,7 @@ export class BlockSpace {
     this.#used.ibcBytes += ibcBytesOf(other);
     if (quota !== null) this.#quotasOf(other!)[quota]++;
     if (quota !== null && !isProof(other)) this.#futureProofBytes += PROOF_BYTES;
-    this.#used.transactions++;
+    this.#used.transactions += countOf(other);
     this.#used.bytes += length + this.#limits.overheadBytes;
   }
 
@@ -79,6 +83,10 @@ export class BlockSpace {
     this.#quotas.set(sessionHeight, used);
     return used;
   }
+}
+
+function countOf(other: PreparedTransaction | null): number {
+  return other === null ? 1 : messageCount(other.transaction.message);
 }
 
 /** The limits of `blocks` blocks together. */

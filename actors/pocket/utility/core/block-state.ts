@@ -3,11 +3,11 @@ import type { Epoch } from '../../chain/state/epoch.ts';
 import type { ActorOverlay } from './actor-overlay.ts';
 import type { Funds } from './balances.ts';
 import type { CheckpointRecord } from './checkpoints/record.ts';
+import type { StakeOverlay } from './delegation/stake-overlay.ts';
 import type { GroupOverlay } from './groups/group-view.ts';
 import type { WriteJournal } from './growth/write-journal.ts';
 import type { IbcOverlay } from './ibc/overlay.ts';
 import type { RecordedAccounts } from './recorded-accounts.ts';
-import type { RecordOverlay } from './relays/record-overlay.ts';
 import type { RelayOverlay } from './relays/relay-overlay.ts';
 import type { LedgerRules } from './rules.ts';
 
@@ -23,7 +23,7 @@ export interface BlockState {
   readonly accounts: RecordedAccounts;
   readonly pools: Funds;
   readonly validators: ActorOverlay;
-  readonly bonds: RecordOverlay<'bond'>;
+  readonly stakes: StakeOverlay;
   /** As the block began. Null before protocol version 5. */
   readonly epoch: Epoch | null;
   /** The hex addresses of the validators that the header proves present. Null at height 1. */

@@ -3,9 +3,10 @@ import { test } from 'node:test';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import type { Weight } from '../../chain/state/epoch.ts';
-import { POOL_PROPOSER_REWARD, POOL_VALIDATOR_STAKE } from '../../chain/state/pools.ts';
+import { POOL_PROPOSER_REWARD } from '../../chain/state/pools.ts';
 import { actorMessageOf, doubleSign, editOf, stakeOf } from '../testing/chain.ts';
 import { changeOf, genesisText, SHORT_SESSIONS, type TestKey, testKeys, upgradeOf } from '../testing/fixtures.ts';
+import { delegateOf, profileOf } from '../testing/holders.ts';
 import { applyBlock } from '../testing/ledger.ts';
 import { MessageChain } from '../testing/service-chain.ts';
 import { prepareTransaction } from './prepared-transaction.ts';
@@ -30,14 +31,6 @@ const FOUNDERS = { [a.hex]: STAKE, [b.hex]: STAKE };
 
 function addToPool(chain: MessageChain, pool: Uint8Array, amount: bigint): void {
   chain.view = { ...chain.view, pools: new Map(chain.view.pools).set(toHex(pool), chain.pool(pool) + amount) };
-}
-
-/** No message adds tokens to a bond, so this writes them into the state. */
-function setTokens(chain: MessageChain, { hex, address }: TestKey, tokens: bigint): void {
-  const { bond } = chain.source.state.records;
-  addToPool(chain, POOL_VALIDATOR_STAKE, tokens - (bond.get(hex)?.tokens ?? 0n));
-  bond.set(hex, { validator: address, tokens, slashes: [] });
-  chain.view = { ...chain.view, ...chain.source.validatorRecords };
 }
 
 test('weights are fixed a whole epoch before their seed, and stay when a validator leaves', () => {
@@ -78,18 +71,19 @@ test('versions 2, 3 and 4 have no epochs, and upgrade directly', () => {
 });
 
 test("a bond's tokens count from an epoch's end unless they are few, and are slashed with the stake", () => {
-  const chain = shortEpochs();
+  const chain = new MessageChain(
+    genesisOf(5, { validator_epoch_blocks: '4', minimum_delegation: '1', proposer_percentage_of_fees: '0' }),
+  );
   const least = (2n * STAKE) / 1_000n;
-  setTokens(chain, a, least - 1n);
+  chain.do(profileOf(a), delegateOf(owner, a, least - 1n));
   assert.deepEqual(chain.to(1n).view.epoch!.delegated, []);
-  setTokens(chain, a, least + 1n);
+  chain.do(delegateOf(owner, a, 2n));
   assert.deepEqual(byAddress(chain.to(5n).view.epoch!.nextLeaders), { ...FOUNDERS, [a.hex]: STAKE + least + 1n });
   slash(chain, a);
-  assert.deepEqual(chain.view.bonds, [{ validator: a.address, tokens: (least * 95n) / 100n, slashes: [6n] }]);
+  assert.equal(chain.view.bonds![0]!.tokens, (least * 95n) / 100n);
   chain.do(actorMessageOf('Unstake', a));
   assert.deepEqual(byAddress(chain.to(14n).view.epoch!.delegated), { [a.hex]: least + 1n });
-  setTokens(chain, a, 0n);
-  assert.deepEqual([chain.to(15n).view.epoch!.delegated, chain.view.bonds], [[], []], 'the payout removes both');
+  assert.deepEqual(chain.to(15n).view.epoch!.delegated, [], 'the payout removes them');
 });
 
 test('a slash covers 100,000 blocks, in which the stake cannot be raised', () => {

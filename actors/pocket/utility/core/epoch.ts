@@ -30,11 +30,11 @@ export function epochChanges(state: BlockState): ValueChange[] {
   return [{ tree: 'epoch', key: EPOCH_KEY, value: encodeEpoch(isLastBlock ? endEpoch(state, kept) : kept) }];
 }
 
-function endEpoch({ rules, changedParams, validators, bonds, relays }: BlockState, epoch: Epoch): Epoch {
+function endEpoch({ rules, changedParams, validators, stakes, relays }: BlockState, epoch: Epoch): Epoch {
   const actors = validators.list();
   const members = activeValidators(actors, 'stake', rules.validatorLimit, epoch.delegated);
   const setStake = members.reduce((sum, { power }) => sum + power, 0n);
-  const tokens = bonds.list().map((bond) => ({ address: bond.validator, weight: bond.tokens }));
+  const tokens = actors.map(({ address }) => ({ address, weight: stakes.bond(address).tokens }));
   const delegated = nextDelegated(epoch.delegated, tokens, setStake);
   const weight = voteWeightInForce(withChanges(rules.params, changedParams), rules.genesisVoteWeight);
   const end = {

@@ -3,29 +3,28 @@ import { toHex } from '../../chain/encoding/hex.ts';
 import { isStorableText } from '../../chain/encoding/text.ts';
 import { hasFeature } from '../../chain/governance/protocol-state.ts';
 import type { Actor } from '../../chain/state/actor.ts';
-import { type BalanceChange, NO_TRANSACTION } from '../../chain/state/balance-changes.ts';
+import { type AccountHistory, NO_TRANSACTION } from '../../chain/state/balance-changes.ts';
 import type { Claim } from '../../chain/state/claim.ts';
 import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
 import type { Report } from '../../chain/state/report.ts';
 import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
 import type { MemberMessage, MessageGroupUpdate } from '../../chain/transactions/group-messages.ts';
+import type { MessageBatch } from '../../chain/transactions/holder-messages.ts';
 import type { IbcTransactionMessage } from '../../chain/transactions/ibc-messages.ts';
-import { recipientOf } from '../../chain/transactions/message-codecs.ts';
+import { paidRecipientsOf, recipientOf, spentBy } from '../../chain/transactions/message-codecs.ts';
 import { isEvidence, isMemberMessage, needsIbc } from '../../chain/transactions/message-kinds.ts';
-import {
-  type Message,
-  type MessageSend,
-  offenceOf,
-  type Submission,
-  voucherOf,
-} from '../../chain/transactions/messages.ts';
-import { formatCreated } from '../../chain/transactions/receipts.ts';
+import { type Message, type MessageSend, offenceOf, type Submission } from '../../chain/transactions/messages.ts';
+import { formatCreated, payeeId } from '../../chain/transactions/receipts.ts';
+import { mapMessages } from '../../chain/transactions/rows/nested.ts';
 import { RESULT_OK } from '../../chain/transactions/submission-codes.ts';
 import type { ChangeSet, ReceiptRow } from '../../persistence/protocol.ts';
 import { ActorOverlay } from './actor-overlay.ts';
 import { type Accounts, Balances } from './balances.ts';
 import type { BlockState } from './block-state.ts';
 import { CheckpointRecord } from './checkpoints/record.ts';
+import { delegateStake, redelegateStake, undelegateStake, withdrawStake } from './delegation/messages.ts';
+import { StakeOverlay } from './delegation/stake-overlay.ts';
+import { payReward, setProfile } from './delegation/validators.ts';
 import { epochChanges, epochOfBlock } from './epoch.ts';
 import { applyGovernanceMessage } from './governance/messages.ts';
 import { paramChanges } from './governance/param-changes.ts';
@@ -42,8 +41,9 @@ import { accountPrice, maxFeeError } from './max-fee.ts';
 import { ALL_KEYS } from './overlay.ts';
 import { checkStatelessRules, ibcBytesOf, type PreparedTransaction } from './prepared-transaction.ts';
 import { RecordedAccounts } from './recorded-accounts.ts';
+import { endReferenda } from './referenda/end-referenda.ts';
+import { castVote, executeReferendum, submitReferendum } from './referenda/messages.ts';
 import { delegate, undelegate } from './relays/delegation.ts';
-import { RecordOverlay } from './relays/record-overlay.ts';
 import { RelayOverlay } from './relays/relay-overlay.ts';
 import { setRevenueShares } from './relays/revenue-shares.ts';
 import { putService, retargetServices } from './relays/services.ts';
@@ -52,17 +52,7 @@ import { applySubmission, validateSubmission } from './relays/submissions.ts';
 import { toResult } from './result-codes.ts';
 import { feeOf, type LedgerRules, relaysAt } from './rules.ts';
 import { countMissedBlocks, requireSlashable, slash } from './slashing.ts';
-import {
-  editStake,
-  pause,
-  payIntoPool,
-  payOutStakes,
-  rewardAddress,
-  stake,
-  unpause,
-  unstake,
-  unstakeLongPaused,
-} from './staking.ts';
+import { editStake, pause, payIntoPool, payOutStakes, stake, unpause, unstake, unstakeLongPaused } from './staking.ts';
 import { type StateView, touchedPools } from './state-view.ts';
 
 const FEES = toHex(POOL_FEE_COLLECTOR);
@@ -113,7 +103,7 @@ export class BlockLedger {
       accounts: new RecordedAccounts(journaledAccounts(accounts, journal), journal),
       pools: journaledPools(this.#pools, journal),
       validators: new ActorOverlay(view.validators, ALL_KEYS, view.validators.size, journal),
-      bonds: new RecordOverlay('bond', view.bonds ?? [], ALL_KEYS, journal),
+      stakes: new StakeOverlay(view.stakes, height, journal),
       epoch: epochOfBlock(view, rules, height),
       signers: parentSigners,
       relays: relays && new RelayOverlay(view.relays!, relays, height, journal),
@@ -126,9 +116,10 @@ export class BlockLedger {
     if (parentSigners !== null) countMissedBlocks(this.#state, view.voters, parentSigners);
   }
 
-  /** The changes of balances so far, with their reasons. */
-  get balanceChanges(): readonly BalanceChange[] {
-    return this.#state.accounts.changes;
+  /** The changes of balances so far, with their reasons, and what has happened to referenda. */
+  get history(): Omit<AccountHistory, 'newAddresses'> {
+    const { events } = this.#state.stakes.referenda;
+    return { balanceChanges: this.#state.accounts.changes, ...(events.length > 0 && { referendumEvents: events }) };
   }
 
   /** Adds fees that were taken from their payers. */
@@ -154,7 +145,7 @@ export class BlockLedger {
       // Evidence against a validator that staked in this block has not been verified.
       requireSlashable(
         this.#verified.has(offender) ? validators.get(offender) : undefined,
-        this.#state.bonds.get(offender),
+        this.#state.stakes.bond(offenceOf(message).address),
         message,
         this.#state.checkpoints,
         rules.version,
@@ -259,7 +250,8 @@ export class BlockLedger {
 
   /**
    * Ends the block: splits the fees between the proposer (rounded down) and the DAO, settles due reports and claims,
-   * pays out due stakes, unstakes actors that have been paused too long, and changes the voting rules and the epoch.
+   * ends referenda, pays out due stakes, unstakes actors that have been paused too long, and changes the voting rules
+   * and the epoch.
    * @throws CodedError TX_SERVICE_URL_INVALID
    */
   end(proposer: Uint8Array): LedgerChanges {
@@ -269,12 +261,12 @@ export class BlockLedger {
     const reward = (fees * rules.proposerPercentage) / 100n;
     pools.add(FEES, -fees);
     if (!hasFeature(rules.params, 'burn_fees')) pools.add(DAO, fees - reward);
-    const payee = toHex(rewardAddress(rules, validators, proposer));
-    accounts.add(payee, reward, { reason: 'block_reward' });
+    payReward(this.#state, proposer, reward, 'block_reward');
     if (relays !== null) {
-      rewardProposer(this.#state, relays, payee);
+      rewardProposer(this.#state, relays, proposer);
       settleDue(this.#state, relays);
     }
+    endReferenda(this.#state);
     payOutStakes(this.#state);
     unstakeLongPaused(this.#state);
     applyVotingChange(this.#state);
@@ -296,7 +288,7 @@ export class BlockLedger {
         ...groups.groups.changes(),
         ...groups.proposals.changes(),
         ...paramChanges(this.#state),
-        ...this.#state.bonds.changes(),
+        ...this.#state.stakes.changes(),
         ...epochChanges(this.#state),
       ],
       ...(ibc.length > 0 && { ibc }),
@@ -308,20 +300,25 @@ export class BlockLedger {
 function runMessage(state: BlockState, message: Message): string[] {
   if (needsIbc(message)) return applyIbcMessage(state, message);
   if (isMemberMessage(message)) return applyMemberMessage(state, message, (proposed) => runMessage(state, proposed));
-  const handle = HANDLERS[message.type as keyof typeof HANDLERS] as (state: BlockState, message: Message) => void;
-  handle(state, message);
-  return [];
+  const handle = HANDLERS[message.type as keyof typeof HANDLERS] as Handler<Message>;
+  return handle(state, message) ?? [];
 }
 
-/**
- * The message handlers, apart from those of claims, IBC and proposals. A handler throws only before it writes, and its
- * error code becomes the transaction's result.
- */
+/** The receipt names every payee, which puts the batch into their histories. */
+function runBatch(state: BlockState, batch: MessageBatch): string[] {
+  state.journal.atomically(() => mapMessages(batch.messages, (message) => runMessage(state, message)));
+  return paidRecipientsOf(batch).map(payeeId);
+}
+
+/** It may return IDs for the receipt. If it throws, it has changed nothing, and the code becomes the result. */
+type Handler<M> = ((state: BlockState, message: M) => string[]) | ((state: BlockState, message: M) => void);
+
+/** The message handlers, apart from those of claims, IBC and proposals. */
 const HANDLERS: {
-  readonly [T in Exclude<Message, Submission | IbcTransactionMessage | MemberMessage | MessageGroupUpdate>['type']]: (
-    state: BlockState,
-    message: Extract<Message, { type: T }>,
-  ) => void;
+  readonly [T in Exclude<
+    Message,
+    Submission | IbcTransactionMessage | MemberMessage | MessageGroupUpdate
+  >['type']]: Handler<Extract<Message, { type: T }>>;
 } = {
   'utility.MessageSend': send,
   'utility.MessageStake': stake,
@@ -342,6 +339,15 @@ const HANDLERS: {
   'utility.MessageDaoTreasury': applyGovernanceMessage,
   'utility.MessageRateLimit': applyGovernanceMessage,
   'utility.MessageGroupCreate': createGroup,
+  'utility.MessageValidatorProfile': setProfile,
+  'utility.MessageStakeDelegate': delegateStake,
+  'utility.MessageStakeUndelegate': undelegateStake,
+  'utility.MessageStakeRedelegate': redelegateStake,
+  'utility.MessageStakeWithdraw': withdrawStake,
+  'utility.MessageReferendumSubmit': submitReferendum,
+  'utility.MessageReferendumVote': castVote,
+  'utility.MessageReferendumExecute': executeReferendum,
+  'utility.MessageBatch': runBatch,
 };
 
 function isUnbound({ transaction }: PreparedTransaction): boolean {
@@ -379,9 +385,4 @@ function requireStorable({ address, serviceUrl }: Actor): void {
  */
 export function costOf(prepared: PreparedTransaction, rules: LedgerRules): bigint {
   return feeOf(rules, prepared) + spentBy(prepared.transaction.message);
-}
-
-function spentBy(message: Message): bigint {
-  if (message.type === 'utility.MessageSend' || message.type === 'utility.MessageStake') return message.amount;
-  return message.type === 'utility.MessageTransfer' && voucherOf(message) === null ? message.amount : 0n;
 }

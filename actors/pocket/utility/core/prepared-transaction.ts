@@ -10,12 +10,10 @@ import { claimKey } from '../../chain/state/claim.ts';
 import { isGroupAddress } from '../../chain/state/groups/group.ts';
 import { reportKey } from '../../chain/state/report.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
-import { payeesOf, requirementsOf, signerOf } from '../../chain/transactions/message-codecs.ts';
+import { carriedBy, payeesOf, requirementsOf, signerOf } from '../../chain/transactions/message-codecs.ts';
 import {
   effectiveMessage,
-  executableBy,
   isEvidence,
-  isMemberMessage,
   isStakingMessage,
   isSubmission,
 } from '../../chain/transactions/message-kinds.ts';
@@ -127,10 +125,16 @@ export function checkStatelessRules(prepared: PreparedTransaction, rules: Ledger
   if (transaction.maxFee !== undefined) requireRule(rules, 'memoAndMaxFee', 'A maximum fee');
   if (hasRule(rules.version, 'strictUrls')) requirePrintableUrl(prepared);
   if (hasRule(rules.version, 'boundClaims')) requireBoundClaim(prepared);
-  checkMessageTerms(transaction, rules, height);
-  const proposed = executableBy(transaction.message);
-  if (proposed !== null) checkMessageTerms({ ...transaction, message: proposed }, rules, height);
-  else if (isMemberMessage(transaction.message)) requireKnownFormat(transaction.message.message, rules);
+  for (const message of liveMessages(transaction.message))
+    checkMessageTerms({ ...transaction, message }, rules, height);
+  if (transaction.message.type === 'utility.MessageGroupRevoke') requireKnownFormat(transaction.message, rules);
+}
+
+/** The message and those inside it that may run, now or after a vote. */
+export function liveMessages(message: Message): Message[] {
+  return message.type === 'utility.MessageGroupRevoke'
+    ? [message]
+    : [message, ...carriedBy(message).flatMap(liveMessages)];
 }
 
 /**
@@ -141,12 +145,13 @@ function requireKnownFormat(message: Message, rules: LedgerRules): void {
   for (const requirement of requirementsOf(message)) {
     if (typeof requirement === 'object') requireRule(rules, requirement.rule, requirement.what);
   }
+  for (const inner of carriedBy(message)) requireKnownFormat(inner, rules);
 }
 
 /** @throws CodedError TX_SERVICE_URL_INVALID */
 export function requirePrintableUrl({ transaction }: PreparedTransaction): void {
-  const message = effectiveMessage(transaction.message);
-  if (!(isStakeOrEdit(message) && hasControlCharacter(message.serviceUrl))) return;
+  const stakes = liveMessages(transaction.message).filter(isStakeOrEdit);
+  if (!stakes.some(({ serviceUrl }) => hasControlCharacter(serviceUrl))) return;
   throw new CodedError('TX_SERVICE_URL_INVALID', 'The service URL contains a control character. Remove it.');
 }
 

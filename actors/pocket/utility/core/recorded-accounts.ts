@@ -21,6 +21,11 @@ export class RecordedAccounts {
     this.#isSend = messageType === 'utility.MessageSend';
   }
 
+  /** The position in the block of the transaction that is being applied. */
+  get transactionIndex(): number {
+    return this.#index;
+  }
+
   get(address: string): bigint {
     return this.#funds.get(address);
   }
@@ -33,7 +38,12 @@ export class RecordedAccounts {
 
   /** Records the loss of stake in the history of an actor. Its balance does not change. */
   recordSlash(address: string, burned: bigint, offence: Offence): void {
-    if (burned > 0n) this.#record(address, 0n, { reason: 'slash', detail: offence, burned });
+    this.recordLoss(address, { reason: 'slash', detail: offence, burned });
+  }
+
+  /** Records tokens that were burned outside the account. */
+  recordLoss(address: string, cause: BalanceCause & { burned: bigint }): void {
+    if (cause.burned > 0n) this.#record(address, 0n, cause);
   }
 
   #record(address: string, amount: bigint, cause: BalanceCause): void {

@@ -1,4 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import { divideUp } from '../../chain/encoding/bigint.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
 import { type Actor, isActive, NO_HEIGHT } from '../../chain/state/actor.ts';
@@ -79,8 +80,8 @@ export function slash(state: BlockState, evidence: EvidenceMessage): void {
     return;
   }
   if (hasRule(rules.version, 'slashCover')) {
-    const bond = state.bonds.get(toHex(offender.address)) ?? { validator: offender.address, tokens: 0n, slashes: [] };
-    state.bonds.put({ ...bond, slashes: [...bond.slashes, height] });
+    const bond = state.stakes.bond(offender.address);
+    state.stakes.putBond({ ...bond, slashes: [...bond.slashes, height] });
   }
   // An unstaking validator is paused too, which marks it as serving this slash.
   const isUnstakingOnly = offender.unstakingHeight !== NO_HEIGHT && offender.pausedHeight === NO_HEIGHT;
@@ -121,10 +122,10 @@ function punish(state: BlockState, actor: Actor, percentage: bigint, offence: Of
 
 /** Rounds up, so that no bond is too small to be slashed. */
 function burnBond(state: BlockState, { type, address }: Actor, percentage: bigint, offence: Offence): void {
-  const bond = state.bonds.get(toHex(address));
-  if (bond === undefined || bond.tokens === 0n) return;
-  const burned = (bond.tokens * percentage + 99n) / 100n;
-  state.bonds.put({ ...bond, tokens: bond.tokens - burned });
+  const bond = state.stakes.bond(address);
+  if (bond.tokens === 0n) return;
+  const burned = divideUp(bond.tokens * percentage, 100n);
+  state.stakes.putBond({ ...bond, tokens: bond.tokens - burned });
   state.pools.add(stakingRules(state.rules, type).pool, -burned);
-  state.accounts.recordSlash(toHex(address), burned, offence);
+  state.accounts.recordLoss(toHex(address), { reason: 'delegation_slash', detail: offence, burned });
 }

@@ -23,7 +23,7 @@ export interface FilledSlots {
 }
 
 /** The part of the state that shows which slots are filled. */
-interface SlotView extends Pick<StateView, 'validators' | 'bonds'> {
+interface SlotView extends Pick<StateView, 'validators' | 'stakes'> {
   /** Null if no claim or proof was asked about. */
   readonly relays: RelayOverlay | null;
   /** Absent if no false checkpoint was asked about. */
@@ -54,7 +54,7 @@ export function requireOpenSlot(prepared: PreparedTransaction, view: SlotView, v
   const { message } = prepared.transaction;
   if (isEvidence(message)) {
     const { address } = offenceOf(message);
-    const bond = view.bonds?.find(({ validator }) => equalBytes(validator, address));
+    const bond = view.stakes?.bonds.found.find(({ validator }) => equalBytes(validator, address));
     requireSlashable(view.validators.get(toHex(address)), bond, message, view.checkpoints ?? null, version);
   }
   const key = prepared.claim;

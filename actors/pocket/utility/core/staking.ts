@@ -39,7 +39,7 @@ import { type LedgerRules, stakingRules } from './rules.ts';
 
 /**
  * @throws INSUFFICIENT_FUNDS, STAKE_BELOW_MINIMUM, ACTOR_EXISTS, ACTORS_FULL, FISHERMAN_NOT_LISTED,
- * VALIDATOR_NOT_LISTED, KEY_PROOF_INVALID
+ * VALIDATOR_NOT_LISTED, VALIDATOR_RETIRED, KEY_PROOF_INVALID
  */
 export function stake(state: BlockState, message: MessageStake): void {
   const rules = stakingRules(state.rules, message.actorType);
@@ -48,6 +48,13 @@ export function stake(state: BlockState, message: MessageStake): void {
   const actor = { type: message.actorType, address };
   if (actors.get(toHex(address)) !== undefined) {
     throw refuse('ACTOR_EXISTS', actor, 'is already staked. Edit the stake, or wait until it is paid out');
+  }
+  if (actor.type === ACTOR_VALIDATOR && state.stakes.hasBond(address)) {
+    throw refuse(
+      'VALIDATOR_RETIRED',
+      actor,
+      'was paid out, and still has delegators. Withdraw for them, or stake a new key',
+    );
   }
   if (actor.type === ACTOR_FISHERMAN && !listsAddress(state.rules.params, 'fisherman_allow_list', address)) {
     throw refuse(
@@ -104,8 +111,8 @@ export function editStake(state: BlockState, message: MessageEditStake): void {
 }
 
 /** Otherwise the slash of a small stake would buy cover for a large one. @throws VALIDATOR_SLASHED */
-function requireUncovered({ bonds, height }: BlockState, validator: Actor): void {
-  const last = coveredUntil(bonds.get(toHex(validator.address)));
+export function requireUncovered({ stakes, height }: BlockState, validator: Actor): void {
+  const last = coveredUntil(stakes.bond(validator.address));
   if (last === null || height > last) return;
   throw refuse('VALIDATOR_SLASHED', validator, `was slashed. Its stake cannot be raised before height ${last + 1n}`);
 }
@@ -153,7 +160,7 @@ function openSettlements({ rules, relays }: BlockState, { type }: Actor): bigint
   return relays!.sessions.map((session) => relays!.windowsOf(session).lastSettlement);
 }
 
-/** At the end of a block, pays due stakes to their output addresses. Report cards and bonds go with their actor. */
+/** At the end of a block, pays due stakes to their output addresses. Report cards and profiles go with their actor. */
 export function payOutStakes(state: BlockState): void {
   for (const actors of allActorOverlays(state)) {
     for (const actor of dueActors(actors.list(), state.height)) {
@@ -162,10 +169,15 @@ export function payOutStakes(state: BlockState): void {
       state.accounts.add(toHex(actor.output), actor.stakedAmount, stakeCause('stake_payout', actor));
       actors.remove(actor.address);
       if (actor.type === ACTOR_SERVICER) removeCards(state.relays!.cards, actor.address);
-      const bond = actor.type === ACTOR_VALIDATOR && state.bonds.get(toHex(actor.address));
-      if (bond) state.bonds.remove(bond);
+      if (actor.type === ACTOR_VALIDATOR) retire(state, actor.address);
     }
   }
+}
+
+function retire({ stakes }: BlockState, validator: Uint8Array): void {
+  const profile = stakes.profiles.get(toHex(validator));
+  if (profile !== undefined) stakes.profiles.remove(profile);
+  stakes.releaseBond(validator);
 }
 
 /** The account that gets a proposer's rewards. A block whose proposer is not among the validators is invalid. */

@@ -1,7 +1,7 @@
 import { toHex } from '../../chain/encoding/hex.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
-import type { Bond } from '../../chain/state/bond.ts';
+import type { StakeRecords } from '../../chain/state/delegation/stake-records.ts';
 import type { Epoch } from '../../chain/state/epoch.ts';
 import {
   POOL_APP_STAKE,
@@ -37,8 +37,8 @@ export interface StateView {
   readonly voters: readonly string[];
   /** Absent before protocol version 5. */
   readonly epoch?: Epoch | undefined;
-  /** All that exist. */
-  readonly bonds?: readonly Bond[] | undefined;
+  /** Absent before protocol version 5. */
+  readonly stakes?: StakeRecords | undefined;
   /** Null before relays begin. */
   readonly relays: RelayView | null;
   /** Absent for a block without group messages. */
@@ -62,7 +62,7 @@ export function touchedPools(withRelays: boolean, withIbc = false): Uint8Array[]
 /** Builds the view from what persistence read. */
 export function stateView(
   pools: readonly AccountRow[],
-  { actors, voters, epoch, bonds }: ValidatorsReply,
+  { actors, voters, epoch, stakes }: ValidatorsReply,
   relays: RelayView | null,
 ): StateView {
   return {
@@ -70,7 +70,7 @@ export function stateView(
     validators: validatorsByAddress(actors),
     voters: voters.map(toHex).sort(),
     epoch,
-    bonds,
+    stakes,
     relays,
   };
 }

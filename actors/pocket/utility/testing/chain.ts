@@ -7,6 +7,8 @@ import type { Params } from '../../chain/governance/protocol-state.ts';
 import type { IbcEntry } from '../../chain/ibc/entries.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import { ACTOR_VALIDATOR, type Actor, isActive } from '../../chain/state/actor.ts';
+import { selectStakeRecords } from '../../chain/state/delegation/stake-records.ts';
+import type { RecordTree, RecordTypes } from '../../chain/state/records.ts';
 import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
 import { testMessage } from '../../chain/testing/fixtures.ts';
 import { evidenceOf } from '../../chain/transactions/evidence.ts';
@@ -23,6 +25,7 @@ import type {
   RelayRequest,
   RelayStateReply,
 } from '../../persistence/protocol.ts';
+import { stakeRequest } from '../core/delegation/stake-overlay.ts';
 import { groupRequest } from '../core/groups/group-view.ts';
 import type { IbcView } from '../core/ibc/overlay.ts';
 import { IbcReader } from '../core/ibc/reads.ts';
@@ -50,6 +53,7 @@ export interface RelayStore {
   readonly stateBytes: number;
   answer(request: RelayRequest, beacon: Uint8Array): RelayStateReply;
   readonly validatorRecords: Pick<MapState, 'epoch' | 'bonds'>;
+  record<T extends RecordTree>(tree: T, hexKey: string): RecordTypes[T] | null | undefined;
   groups(request: GroupRequest): GroupView;
   apply(changes: ChangeSet): void;
 }
@@ -218,7 +222,15 @@ export class TestChain {
       relays,
       ibc,
       groups,
+      stakes: this.#stakesFor(block),
     };
+  }
+
+  #stakesFor(block: LedgerBlock): MapState['stakes'] {
+    const request = stakeRequest(block.transactions, this.rules, block);
+    const { validators, epoch } = this.view;
+    const record: RelayStore['record'] = (tree, key) => this.#relays!.record(tree, key);
+    return request && selectStakeRecords({ actors: [...validators.values()], epoch, record }, request);
   }
 
   #ibcFor({ transactions }: LedgerBlock): IbcView | undefined {

@@ -5,10 +5,12 @@ import { joinByteList, splitByteList } from '../../chain/encoding/byte-list.ts';
 import { hexHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { STAKE_POOLS } from '../../chain/genesis/genesis.ts';
+import { sumAmounts } from '../../chain/state/account.ts';
 import { ACTOR_APP, ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
 import type { AccountHistory } from '../../chain/state/balance-changes.ts';
 import { packAmounts, unpackBalances } from '../../chain/state/balance-list.ts';
-import { RECORD_KINDS } from '../../chain/state/records.ts';
+import type { Bond } from '../../chain/state/bond.ts';
+import { RECORD_KINDS, type RecordTree, type RecordTypes } from '../../chain/state/records.ts';
 import type { MessageSend } from '../../chain/transactions/messages.ts';
 import { unpackReceipts } from '../../chain/transactions/receipts.ts';
 import type { ChangeSet, ReceiptRow } from '../../persistence/protocol.ts';
@@ -20,6 +22,7 @@ import type { BlockLimits } from '../core/block-space.ts';
 import { IbcReader } from '../core/ibc/reads.ts';
 import { BlockLedger, type BlockTerms } from '../core/ledger.ts';
 import type { PreparedTransaction } from '../core/prepared-transaction.ts';
+import { dueDepositors } from '../core/referenda/end-referenda.ts';
 import { relayPayees } from '../core/relays/relay-view.ts';
 import { feeOf, type LedgerRules } from '../core/rules.ts';
 import { dueActors, rewardAddress } from '../core/staking.ts';
@@ -30,6 +33,8 @@ import { NETWORK } from './fixtures.ts';
 export interface MapState extends StateView {
   readonly accounts: ReadonlyMap<string, bigint>;
   readonly replayed: ReadonlySet<string>;
+  /** All that exist, for assertions. The ledger sees only `stakes`. */
+  readonly bonds?: readonly Bond[] | undefined;
 }
 
 export interface LedgerBlock extends BlockTerms {
@@ -88,16 +93,32 @@ function assertFundsBacked(state: MapState, { accounts, pools, actors, removedAc
     const before = type === ACTOR_VALIDATOR ? state.validators : state.relays?.actors.get(type);
     add(type, -(before?.get(toHex(address))?.stakedAmount ?? 0n));
   }
+  const held = <T extends RecordTree>(
+    tree: T,
+    read: readonly RecordTypes[T][] | undefined,
+    amountOf: (record: RecordTypes[T]) => bigint,
+  ): bigint => {
+    const { key: keyOf, decode } = RECORD_KINDS[tree];
+    const before = new Map(read?.map((record) => [toHex(keyOf(record)), amountOf(record)]));
+    return values
+      .filter((change) => change.tree === tree)
+      .reduce(
+        (sum, { key, value }) => sum + (value ? amountOf(decode(value)) : 0n) - (before.get(toHex(key)) ?? 0n),
+        0n,
+      );
+  };
+  const { relays, stakes } = state;
   // An open claim's amount has left the application's stake, but is still in its pool.
-  const { key: keyOf, decode } = RECORD_KINDS.claim;
-  for (const { key, value } of values.filter(({ tree }) => tree === 'claim')) {
-    const before = state.relays?.claims.find((claim) => equalBytes(keyOf(claim), key));
-    add(ACTOR_APP, (value ? decode(value).amount : 0n) - (before?.amount ?? 0n));
-  }
-  for (const { key, value } of values.filter(({ tree }) => tree === 'bond')) {
-    const before = state.bonds?.find(({ validator }) => equalBytes(validator, key));
-    add(ACTOR_VALIDATOR, (value ? RECORD_KINDS.bond.decode(value).tokens : 0n) - (before?.tokens ?? 0n));
-  }
+  const claimed = held('claim', relays?.claims, ({ amount }) => amount);
+  const bonded = held('bond', stakes?.bonds.found, ({ tokens }) => tokens);
+  const unbonding = held('delegator', stakes?.delegators.found, ({ positions }) =>
+    sumAmounts(positions.flatMap(({ entries }) => entries)),
+  );
+  const deposited = held('referendum', stakes?.referenda.found, (one) =>
+    one.kind === 'referendum' && one.result === null ? one.deposit : 0n,
+  );
+  add(ACTOR_APP, claimed);
+  add(ACTOR_VALIDATOR, bonded + unbonding + deposited);
   const staked = pools.filter(({ address }) => [...STAKE_POOLS.values()].some((pool) => equalBytes(pool, address)));
   assert.deepEqual(staked, expected.changes(), 'the stake pools hold the stakes');
 }
@@ -166,6 +187,7 @@ function ledgerOf(state: MapState, batch: TransactionBatch, terms: BlockTerms, r
   for (const { output } of dueActors(state.validators.values(), terms.height)) accounts.touch(output);
   for (const payee of state.relays === null ? [] : relayPayees(state.relays, terms.height)) accounts.touch(payee);
   for (const payee of IbcReader.of(batch.decodeOthers(), rules)?.accounts() ?? []) accounts.touch(payee);
+  for (const depositor of dueDepositors(state, terms.height)) accounts.touch(depositor);
   const addresses = unreadOf(accounts);
   accounts.load({
     amounts: packAmounts(addresses.map((address) => state.accounts.get(address) ?? 0n)),

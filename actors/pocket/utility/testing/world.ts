@@ -178,7 +178,6 @@ function persistenceOf(store: Store) {
         read: (request) => store.read(request),
         validators: () => ({
           actors: store.validators,
-          bonds: [],
           voters: store.validators.map(({ address }) => address),
         }),
         stage: (request) => store.stage(request),

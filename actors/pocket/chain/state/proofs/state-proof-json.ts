@@ -3,6 +3,7 @@ import { toHex } from '../../encoding/hex.ts';
 import type { Actor, Term } from '../actor.ts';
 import { type ActorOptionsJson, actorOptionsJson } from '../actor-options.ts';
 import type { Claim } from '../claim.ts';
+import { type DelegatorJson, delegatorJson, type ProfileJson, profileJson } from '../delegation/delegation-json.ts';
 import { type GroupJson, groupJson, type ProposalJson, proposalJson } from '../groups/group-json.ts';
 import {
   type BondJson,
@@ -16,6 +17,7 @@ import {
   type ServiceJson,
   serviceJson,
 } from '../record-json.ts';
+import { type ReferendumIndexJson, type ReferendumJson, referendumRecordJson } from '../referenda/referendum-json.ts';
 import type { SessionStart } from '../session-start.ts';
 import { ACTOR_KINDS, decodeStateValue, hasTextKeys, type ProvableTree, type StateValue } from '../state-values.ts';
 import type { StateProof } from './state-proof.ts';
@@ -95,6 +97,10 @@ export interface StateProofJson {
     | ProposalJson
     | EpochJson
     | BondJson
+    | ProfileJson
+    | DelegatorJson
+    | ReferendumJson
+    | ReferendumIndexJson
     | null;
   proof: string;
   header: string;
@@ -142,6 +148,9 @@ export function stateValueJson(value: StateValue): NonNullable<StateProofJson['d
   if ('proposal' in value) return proposalJson(value.proposal);
   if ('epoch' in value) return epochJson(value.epoch);
   if ('bond' in value) return bondJson(value.bond);
+  if ('profile' in value) return profileJson(value.profile);
+  if ('delegator' in value) return delegatorJson(value.delegator);
+  if ('referendum' in value) return referendumRecordJson(value.referendum);
   const { name, value: text, height: changed } = value.param;
   return { parameter_name: name, parameter_value: text, height: Number(changed) };
 }

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { MAX_VALIDATORS } from '../../consensus/validators.ts';
+import { delegatorSchema, profileSchema } from '../delegation/delegation-schema.ts';
 import { groupSchema, proposalSchema } from '../groups/group-schema.ts';
 import {
   actorOptionsSchema,
@@ -9,6 +10,7 @@ import {
   reportSchema,
   serviceSchema,
 } from '../record-schema.ts';
+import { referendumIndexSchema, referendumSchema } from '../referenda/referendum-schema.ts';
 import { ACTOR_KINDS, PROVABLE_TREES } from '../state-values.ts';
 
 const hex = (what: string) =>
@@ -120,6 +122,10 @@ export const stateProofJsonSchema = z
         proposalSchema,
         epochSchema,
         bondSchema,
+        profileSchema,
+        delegatorSchema,
+        referendumSchema,
+        referendumIndexSchema,
       ])
       .nullable()
       .describe('The decoded value.'),

@@ -10,12 +10,12 @@ import {
 import { type CheckpointVote, findVoteProblem, readCheckpointVote } from '../../ibc/checkpoint-vote.ts';
 import { type Evidence, findEvidenceProblem, type Statement } from '../evidence.ts';
 import type { MessageFalseCheckpoint } from '../messages.ts';
-import { readsNothing, row } from './row.ts';
+import { row } from './row.ts';
 
 const falseCheckpoint = row('utility.MessageFalseCheckpoint', MessageFalseCheckpointSchema, {
   kind: 'evidence',
   signer: () => null,
-  reads: readsNothing,
+  reads: ({ vote }) => ({ bonds: [vote.address] }),
   requires: 'ibc',
   fee: () => null,
   recipient: ({ vote }) => vote.address,
@@ -35,7 +35,7 @@ const doubleSign = row('utility.MessageDoubleSign', MessageDoubleSignSchema, {
   kind: 'evidence',
   requires: 'nothing',
   signer: () => null,
-  reads: readsNothing,
+  reads: ({ address }) => ({ bonds: [address] }),
   fee: () => null,
   recipient: ({ address }) => address,
   json: evidenceJson,

@@ -25,18 +25,17 @@ import type {
   MessageGroupRevoke,
   ProposedMessage,
 } from '../group-messages.ts';
+import { BATCH_ROW } from './batch.ts';
+import { STAKE_DELEGATION_ROWS } from './delegation.ts';
 import { GOVERNANCE_ROWS } from './governance.ts';
 import { IBC_ROWS } from './ibc.ts';
+import { MAX_PROPOSED_BYTES, NestedRows } from './nested.ts';
+import { REFERENDUM_ROWS } from './referenda.ts';
 import { DELEGATION_ROWS } from './relays.ts';
-import { bySigner, checkAddress, type MessageRow, type Reads, readsNothing, row } from './row.ts';
+import { bySigner, checkAddress, MAX_ID, type Reads, readsNothing, row } from './row.ts';
 import { SEND_ROW } from './send.ts';
 import { SERVICE_ROWS } from './services.ts';
 import { STAKING_ROWS } from './staking.ts';
-
-/** The largest IBC transfer fits, and so does every approval of such a message in a transaction. */
-const MAX_PROPOSED_BYTES = 12_288;
-/** IDs are JSON numbers in the API. */
-const MAX_PROPOSAL_ID = BigInt(Number.MAX_SAFE_INTEGER);
 
 const requires = { rule: 'groups', what: 'A group account' } as const;
 
@@ -86,10 +85,19 @@ export const PROPOSABLE_ROWS = [
   ...SERVICE_ROWS,
   ...GOVERNANCE_ROWS,
   ...IBC_ROWS,
+  ...STAKE_DELEGATION_ROWS,
+  ...REFERENDUM_ROWS,
+  BATCH_ROW,
   update,
 ];
 
-type ProposableRow = MessageRow<ProposedMessage, ReturnType<(typeof PROPOSABLE_ROWS)[number]['json']>>;
+/** A later version may add a type, so an unknown one is not the fault of the peer that sent it. */
+const nested = new NestedRows<ProposedMessage, (typeof PROPOSABLE_ROWS)[number]>(
+  PROPOSABLE_ROWS,
+  'TX_UNKNOWN_MESSAGE',
+  'a group cannot sign a message of this type',
+);
+
 type Proposing = Omit<MessageGroupPropose, 'type'>;
 type OnProposal = Omit<MessageGroupApprove | MessageGroupRevoke | MessageGroupExecute, 'type'>;
 
@@ -97,11 +105,13 @@ const propose = row('utility.MessageGroupPropose', MessageGroupProposeSchema, {
   kind: 'member',
   signer: bySigner,
   reads: executionReads,
+  carries: ({ message }) => [message],
+  runsCarried: true,
   requires,
   fee: () => 'message_group_propose_fee',
   recipient: groupOf,
   json: proposingJson,
-  wire: ({ signer, message }) => ({ signer, message: pack(message) }),
+  wire: ({ signer, message }) => ({ signer, message: nested.pack(message) }),
   read: ({ signer, message }) => ({ signer, message: unpack(message) }),
   check: checkProposing,
 });
@@ -112,18 +122,23 @@ export const GROUP_ROWS = [
   row(
     'utility.MessageGroupApprove',
     MessageGroupApproveSchema,
-    onProposal('message_group_approve_fee', executionReads),
+    onProposal('message_group_approve_fee', { runsCarried: true }),
   ),
-  row('utility.MessageGroupRevoke', MessageGroupRevokeSchema, onProposal('message_group_revoke_fee', groupReads)),
+  row(
+    'utility.MessageGroupRevoke',
+    MessageGroupRevokeSchema,
+    onProposal('message_group_revoke_fee', { runsCarried: false }),
+  ),
   row(
     'utility.MessageGroupExecute',
     MessageGroupExecuteSchema,
-    onProposal('message_group_execute_fee', executionReads),
+    onProposal('message_group_execute_fee', { runsCarried: true }),
   ),
 ];
 
 /** The definition of a message that names an open proposal. */
-function onProposal(fee: string, reads: (fields: Proposing) => Partial<Reads>) {
+function onProposal(fee: string, { runsCarried }: { runsCarried: boolean }) {
+  const reads = runsCarried ? executionReads : groupReads;
   return {
     kind: 'member' as const,
     signer: bySigner,
@@ -132,10 +147,12 @@ function onProposal(fee: string, reads: (fields: Proposing) => Partial<Reads>) {
       proposals: [proposalKey({ group: groupOf(fields), id: fields.proposal })],
     }),
     requires,
+    carries: ({ message }: OnProposal) => [message],
+    runsCarried,
     fee: () => fee,
     recipient: groupOf,
     json: (fields: OnProposal) => ({ ...proposingJson(fields), proposal: Number(fields.proposal) }),
-    wire: ({ signer, proposal, message }: OnProposal) => ({ signer, proposal, message: pack(message) }),
+    wire: ({ signer, proposal, message }: OnProposal) => ({ signer, proposal, message: nested.pack(message) }),
     read: (wire: { signer: Uint8Array; proposal: bigint; message?: WireMessage | undefined }): OnProposal => ({
       signer: wire.signer,
       proposal: wire.proposal,
@@ -144,17 +161,13 @@ function onProposal(fee: string, reads: (fields: Proposing) => Partial<Reads>) {
     check(fields: OnProposal): void {
       checkProposing(fields);
       const { proposal } = fields;
-      check(
-        proposal > 0n && proposal <= MAX_PROPOSAL_ID,
-        'TX_GROUP_INVALID',
-        `a proposal ID is from 1 to ${MAX_PROPOSAL_ID}`,
-      );
+      check(proposal > 0n && proposal <= MAX_ID, 'TX_GROUP_INVALID', `a proposal ID is from 1 to ${MAX_ID}`);
     },
   };
 }
 
 function groupOf({ message }: Pick<Proposing, 'message'>): Uint8Array {
-  return proposableRow(message.type).signer(message)!;
+  return nested.rowOf(message).signer(message)!;
 }
 
 function groupReads(fields: Proposing): Partial<Reads> {
@@ -164,7 +177,7 @@ function groupReads(fields: Proposing): Partial<Reads> {
 /** The group, and all that the proposed message would read in a transaction that the group signed. */
 function executionReads({ message }: Proposing): Partial<Reads> {
   const group = groupOf({ message });
-  const { accounts = [], groups = [], ...others } = proposableRow(message.type).reads(message);
+  const { accounts = [], groups = [], ...others } = nested.rowOf(message).reads(message);
   return { ...others, accounts: [group, ...accounts], groups: [group, ...groups] };
 }
 
@@ -172,17 +185,16 @@ function executionReads({ message }: Proposing): Partial<Reads> {
 function proposingJson({ signer, message }: Proposing) {
   return {
     group: toHex(groupOf({ message })),
-    message_type: message.type as string,
-    message: proposableRow(message.type).json(message),
+    ...nested.json(message),
     signer: toHex(signer),
   };
 }
 
 function checkProposing({ signer, message }: Proposing): void {
   checkAddress('signer', signer);
-  proposableRow(message.type).check(message);
+  nested.rowOf(message).check(message);
   checkGroup(groupOf({ message }));
-  const bytes = pack(message).value.length;
+  const bytes = nested.pack(message).value.length;
   check(bytes <= MAX_PROPOSED_BYTES, 'TX_TOO_LARGE', `a proposed message has at most ${MAX_PROPOSED_BYTES} bytes`, {
     bytes,
   });
@@ -197,20 +209,7 @@ function checkPolicy(policy: GroupPolicy): void {
   check(problem === null, 'TX_GROUP_INVALID', `invalid group: ${problem}`);
 }
 
-function pack(message: ProposedMessage): { type: string; value: Uint8Array } {
-  return { type: message.type, value: proposableRow(message.type).encode(message) };
-}
-
 function unpack(wire: WireMessage | undefined): ProposedMessage {
   check(wire !== undefined, 'TX_GROUP_INVALID', 'the proposed message is missing');
-  return proposableRow(wire.type).decode(wire.value);
-}
-
-/** A later version may add a type, so an unknown one is not the fault of the peer that sent it. */
-function proposableRow(type: string): ProposableRow {
-  const found = PROPOSABLE_ROWS.find((one) => one.type === type);
-  check(found !== undefined, 'TX_UNKNOWN_MESSAGE', 'a group cannot sign a message of this type', {
-    type: type.slice(0, 128),
-  });
-  return found as ProposableRow;
+  return nested.unpack(wire);
 }

@@ -48,6 +48,7 @@ const transfer = row('utility.MessageTransfer', MessageTransferSchema, {
   reads: readsNothing,
   amount: ({ amount }) => amount,
   requires: 'ibc',
+  spends: ({ amount, denom }) => (denom === NATIVE_DENOM ? amount : 0n),
   fee: () => 'message_transfer_fee',
   json: ({ from, channel, amount, denom, receiver, timeoutNs, memo }) => ({
     from_addr: toHex(from),
@@ -104,7 +105,7 @@ const voucherSend = row('utility.MessageVoucherSend', MessageVoucherSendSchema, 
   },
 });
 
-const rateLimit = row('utility.MessageRateLimit', MessageRateLimitSchema, {
+export const RATE_LIMIT_ROW = row('utility.MessageRateLimit', MessageRateLimitSchema, {
   kind: 'governance',
   signer: bySigner,
   reads: readsNothing,
@@ -141,7 +142,7 @@ const rateLimit = row('utility.MessageRateLimit', MessageRateLimitSchema, {
   },
 });
 
-export const IBC_ROWS = [ibc, transfer, voucherSend, rateLimit];
+export const IBC_ROWS = [ibc, transfer, voucherSend, RATE_LIMIT_ROW];
 
 function innerJson(message: IbcMessage) {
   const { typeUrl, value } = packIbcMessage(message);

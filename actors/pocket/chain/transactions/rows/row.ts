@@ -12,6 +12,8 @@ import type { Message, MessageKind, MessagesByKind } from '../messages.ts';
 
 /** Heights are JSON numbers in the API. */
 export const MAX_HEIGHT = BigInt(Number.MAX_SAFE_INTEGER);
+/** So are the IDs of proposals and referenda. */
+export const MAX_ID = BigInt(Number.MAX_SAFE_INTEGER);
 
 /** The rule of a protocol version. `what` names the message or field in the error. */
 export interface RuleRequirement {
@@ -44,6 +46,12 @@ export interface Reads {
   groups: Uint8Array[];
   /** As `proposalKey` gives them. */
   proposals: Uint8Array[];
+  /** By validator, each with its profile. */
+  bonds: Uint8Array[];
+  /** Each with the bonds of its positions. */
+  delegators: Uint8Array[];
+  /** As `referendumKey` gives them. */
+  referenda: Uint8Array[];
 }
 
 type KindOf<T> = { [K in MessageKind]: T extends MessagesByKind[K]['type'] ? K : never }[MessageKind];
@@ -61,6 +69,12 @@ export interface MessageTraits<M, J> {
   fee(message: M): string | null;
   /** The amount in its event, in uPOKT unless it moves a voucher. */
   amount?(message: M): bigint;
+  /** The uPOKT that it takes from its signer, as far as its bytes tell. The mempool reserves them. */
+  spends?(message: M): bigint;
+  /** The messages inside it. */
+  carries?(message: M): readonly Message[];
+  /** True if it may execute those. */
+  readonly runsCarried?: boolean;
   /** The addresses that it pays, now or later. None may be a pool. */
   payees?(message: M): Uint8Array[];
   /** The second address that its transaction is indexed by, beside the signer. */

@@ -10,6 +10,7 @@ export const SEND_ROW = row('utility.MessageSend', MessageSendSchema, {
   signer: ({ from }) => from,
   reads: ({ to }) => ({ accounts: [to] }),
   amount: ({ amount }) => amount,
+  spends: ({ amount }) => amount,
   fee: () => SEND_FEE_PARAM,
   recipient: ({ to }) => to,
   payees: ({ to }) => [to],

@@ -38,7 +38,7 @@ const service = row('utility.MessageService', MessageServiceSchema, {
   },
 });
 
-const revenueShare = row('utility.MessageRevenueShare', MessageRevenueShareSchema, {
+export const REVENUE_SHARE_ROW = row('utility.MessageRevenueShare', MessageRevenueShareSchema, {
   kind: 'relayTerms',
   signer: bySigner,
   reads: ({ servicer }) => ({ actors: [{ type: ACTOR_SERVICER, address: servicer }] }),
@@ -94,7 +94,7 @@ const reportProof = row('utility.MessageReportProof', MessageReportProofSchema, 
   check: checkOnReport,
 });
 
-export const SERVICE_ROWS = [service, revenueShare];
+export const SERVICE_ROWS = [service, REVENUE_SHARE_ROW];
 export const REPORT_ROWS = [report, reportProof];
 
 function reportReads(message: MessageReport | MessageReportProof): Partial<Reads> {

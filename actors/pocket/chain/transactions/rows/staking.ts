@@ -40,8 +40,9 @@ const staking = { kind: 'staking', requires: 'nothing', signer: bySigner } as co
 const stake = row('utility.MessageStake', MessageStakeSchema, {
   ...staking,
   fieldsRequire: (message) => [...zoneRequires(message), ...(message.keyProof ? [KEY_PROOFS] : [])],
-  reads: ({ actorType, publicKey }) => ({ actors: [{ type: actorType, address: addressOf(publicKey) }] }),
+  reads: ({ actorType, publicKey }) => namedActor({ actorType, address: addressOf(publicKey) }),
   amount: ({ amount }) => amount,
+  spends: ({ amount }) => amount,
   fee: actorFee('stake'),
   payees: ({ output }) => [output],
   json: (message) => ({
@@ -143,8 +144,8 @@ function actorFee(verb: string): (message: { actorType: number }) => string {
   return ({ actorType }) => `message_${verb}_${ACTOR_PARAM_NAMES[actorType]}_fee`;
 }
 
-function namedActor({ actorType, address }: OnActor): Partial<Reads> {
-  return { actors: [{ type: actorType, address }] };
+function namedActor({ actorType, address }: Omit<OnActor, 'signer'>): Partial<Reads> {
+  return { actors: [{ type: actorType, address }], bonds: actorType === ACTOR_VALIDATOR ? [address] : [] };
 }
 
 function zoneRequires({ geoZone }: MessageStake | MessageEditStake): RuleRequirement[] {

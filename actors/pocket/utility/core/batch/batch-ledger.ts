@@ -12,7 +12,7 @@ import {
 } from '../../../chain/transactions/receipts.ts';
 import { type BlockLimits, BlockSpace } from '../block-space.ts';
 import { BlockLedger, type BlockTerms, type LedgerChanges } from '../ledger.ts';
-import type { LedgerRules } from '../rules.ts';
+import { type LedgerRules, MAX_BLOCK_TRANSACTIONS } from '../rules.ts';
 import type { StateView } from '../state-view.ts';
 import type { BlockBalances } from './block-balances.ts';
 import type { TransactionBatch } from './transaction-batch.ts';
@@ -61,6 +61,12 @@ export class BatchLedger {
 
   /** The state transition. @throws CodedError with the reason why the block is invalid */
   applyAll(): BlockOutcome {
+    if (this.#batch.countMessages() > MAX_BLOCK_TRANSACTIONS) {
+      throw new CodedError(
+        'BLOCK_TOO_LARGE',
+        `With those in batches, it has more than ${MAX_BLOCK_TRANSACTIONS} messages.`,
+      );
+    }
     for (let index = 0; index < this.#batch.count; index++) {
       if (this.#tryTransfer(index)) continue;
       this.#general.admit(this.#batch.decode(index), this.#isReplay(index));
@@ -100,7 +106,7 @@ export class BatchLedger {
     this.#general.collectFees(this.#transferRules.fee * BigInt(this.#fastTransfers));
     const changes = this.#general.end(this.#proposer);
     const receipts = { hashes, replayKeys, validUntil: packLastHeights(this.#batch), parties, details: this.#details };
-    const history = { balanceChanges: this.#general.balanceChanges, newAddresses: this.#accounts.newAddresses() };
+    const history = { ...this.#general.history, newAddresses: this.#accounts.newAddresses() };
     return { receipts, balances: this.#accounts.changes(), changes: { ...changes, history } };
   }
 

@@ -5,6 +5,7 @@ import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { type HashList, hashAt } from '../../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { recipientOf } from '../../../chain/transactions/message-codecs.ts';
+import { messageCount } from '../../../chain/transactions/message-kinds.ts';
 import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
 import { signatureFieldOf } from '../../../chain/transactions/transaction.ts';
 import { type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
@@ -123,6 +124,14 @@ export class TransactionBatch {
   /** All that are not plain transfers. @throws TX_* */
   decodeOthers(): PreparedTransaction[] {
     return this.others.map((index) => this.decode(index));
+  }
+
+  /** Like `count`, but a `MessageBatch` counts each of its messages. */
+  countMessages(): number {
+    return this.decodeOthers().reduce(
+      (sum, { transaction }) => sum + messageCount(transaction.message) - 1,
+      this.count,
+    );
   }
 
   /** The concatenated addresses of the payers. Evidence has zeros. */

@@ -27,6 +27,7 @@ import type { BlockState } from '../block-state.ts';
 import { ibcContextOf } from '../ibc/context.ts';
 import { setRateLimit } from '../ibc/rate-limits.ts';
 import { requireExistingOwner } from './owners.ts';
+import { setParam } from './param-changes.ts';
 import { type Electorate, electorateOf, keepsQuorum } from './voting.ts';
 
 /** The most features that the state can name. Entries are never removed, and every node keeps them in memory. */
@@ -60,8 +61,8 @@ export function applyGovernanceMessage(state: BlockState, message: GovernanceMes
     electorate: () => electorateOf(state),
   };
   const entries = checkGovernanceMessage(message, view);
-  if (hasRule(rules.version, 'existingOwners')) requireExistingOwner(state.groups, message);
-  for (const [name, value] of entries) changedParams.set(name, value);
+  if (hasRule(rules.version, 'existingOwners')) requireExistingOwner(state.groups, message, rules.version);
+  for (const [name, value] of entries) setParam(state, name, value);
   if (message.type === 'utility.MessageRateLimit') setRateLimit(ibcContextOf(state), message);
   if (message.type !== 'utility.MessageDaoTreasury') return;
   pools.add(DAO, -message.amount);

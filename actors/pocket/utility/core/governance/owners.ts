@@ -3,13 +3,14 @@ import type { Params } from '../../../chain/governance/protocol-state.ts';
 import { DEFAULT_OWNER, ownerParamsIn } from '../../../chain/state/params.ts';
 import { governanceOf, isMemberMessage } from '../../../chain/transactions/message-kinds.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
-import { missingOwnerError, newOwnerGroupOf } from '../../../chain/transactions/new-owner.ts';
+import { isReferendumOwner, missingOwnerError, newOwnerGroupOf } from '../../../chain/transactions/new-owner.ts';
 import type { GroupOverlay } from '../groups/group-view.ts';
 
 /** Groups are never removed, so an owner that passes stays one. @throws PARAM_VALUE_INVALID */
-export function requireExistingOwner({ groups }: GroupOverlay, message: Message): void {
+export function requireExistingOwner({ groups }: GroupOverlay, message: Message, version: number): void {
   const group = newOwnerGroupOf(message);
-  if (group !== null && groups.get(toHex(group)) === undefined) throw missingOwnerError(toHex(group));
+  if (group === null || isReferendumOwner(group, version)) return;
+  if (groups.get(toHex(group)) === undefined) throw missingOwnerError(toHex(group));
 }
 
 /** The hex addresses that can govern. */

@@ -8,7 +8,8 @@ import {
   substituteKey,
 } from '../../../chain/ibc/paths.ts';
 import { decodeChannel, decodeClientState, decodeConnection } from '../../../chain/ibc/values.ts';
-import { effectiveMessage, needsIbc } from '../../../chain/transactions/message-kinds.ts';
+import { messagesRunBy } from '../../../chain/transactions/message-codecs.ts';
+import { needsIbc } from '../../../chain/transactions/message-kinds.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import type { IbcRequest, IbcSeries } from '../../../persistence/protocol.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
@@ -37,7 +38,7 @@ export class IbcReader {
     // A rate limit can also be set while IBC is off.
     const isReaching = (message: Message): message is ReachingMessage =>
       message.type === 'utility.MessageRateLimit' || (rules.ibc !== null && needsIbc(message));
-    const messages = transactions.map(({ transaction }) => effectiveMessage(transaction.message)).filter(isReaching);
+    const messages = transactions.flatMap(({ transaction }) => messagesRunBy(transaction.message)).filter(isReaching);
     if (messages.length === 0) return null;
     return new IbcReader(
       messages.flatMap((one) =>

@@ -6,18 +6,25 @@ import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { findIbcObstacle } from '../../../chain/governance/ibc-feature.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { AMOUNT_BYTES, type AmountList, amountAt } from '../../../chain/state/balance-list.ts';
-import { effectiveMessage, isGovernanceMessage, isMemberMessage } from '../../../chain/transactions/message-kinds.ts';
+import {
+  effectiveMessage,
+  isGovernanceMessage,
+  isMemberMessage,
+  referendumMessageOf,
+} from '../../../chain/transactions/message-kinds.ts';
+import { mapMessages } from '../../../chain/transactions/rows/nested.ts';
 import { RESULT_OK } from '../../../chain/transactions/submission-codes.ts';
 import type { Refusal, SubmitReply } from '../../protocol.ts';
 import type { TransactionBatch } from '../batch/transaction-batch.ts';
 import { TransferRules } from '../batch/transfer-rules.ts';
 import { isProof } from '../block-space.ts';
 import type { CheckpointRecord } from '../checkpoints/record.ts';
-import { checkGovernanceMessage } from '../governance/messages.ts';
+import { checkAuthority, checkGovernanceMessage } from '../governance/messages.ts';
 import { requireExistingOwner } from '../governance/owners.ts';
 import { type GroupOverlay, requireMember } from '../groups/group-view.ts';
 import {
   checkStatelessRules,
+  liveMessages,
   type PreparedTransaction,
   requireBoundClaim,
   requirePrintableUrl,
@@ -35,7 +42,7 @@ import { BatchPricing } from './pricing.ts';
 export type Source = 'submit' | 'gossip' | 'journal';
 
 /** The committed state that a batch is validated against. */
-export interface TipView extends Pick<StateView, 'validators' | 'epoch' | 'bonds'> {
+export interface TipView extends Pick<StateView, 'validators' | 'epoch' | 'stakes'> {
   readonly height: bigint;
   /** The balance of each transaction's payer. */
   readonly balances: AmountList;
@@ -108,6 +115,9 @@ export class Admission {
       try {
         if (!transferRules.allows(this.batch, index)) checkPolicy(this.batch.decode(index), rules, nextHeight);
         this.#checkDuplicate(index);
+        const other = this.batch.other(index);
+        // Only the tip tells whether a validator has signed it, and so whether it enters a full mempool.
+        if (other !== null && referendumMessageOf(other.transaction.message) !== null) continue;
         if (this.#source !== 'journal') this.#mempool.checkRoom(this.batch, index);
       } catch (error) {
         this.refuse(index, error);
@@ -119,6 +129,7 @@ export class Admission {
   admit(tip: TipView, rules: LedgerRules): void {
     const pricing = new BatchPricing(this.batch, rules, tip.hasRecipient);
     const balances = viewOf(tip.balances);
+    this.#mempool.referenda.setTip(tip);
     for (const index of this.remaining()) {
       try {
         if (tip.replayed.has(index)) throw COMMITTED;
@@ -168,11 +179,11 @@ export class Admission {
   ): void {
     const { message } = prepared.transaction;
     const height = tip.height + 1n;
-    if (
-      isGovernanceMessage(message) &&
-      this.#source === 'submit' &&
-      this.#mempool.pendingOf(this.batch, index) === 0n
-    ) {
+    const isPredictable = this.#source === 'submit' && this.#mempool.pendingOf(this.batch, index) === 0n;
+    if (isPredictable && message.type === 'utility.MessageReferendumSubmit') {
+      mapMessages(message.messages, (inner) => checkAuthority(inner, params));
+    }
+    if (isPredictable && isGovernanceMessage(message)) {
       const electorate = () => ({
         validators: [...tip.validators.values()],
         epoch: tip.epoch ?? null,
@@ -189,7 +200,7 @@ export class Admission {
     }
     if (isMemberMessage(message)) requireMember(tip.groups, message);
     // A block of protocol version 4 would accept a missing owner, and nothing could undo that.
-    if (hasRule(version, 'groups')) requireExistingOwner(tip.groups, effectiveMessage(message));
+    if (hasRule(version, 'groups')) requireExistingOwner(tip.groups, effectiveMessage(message), version);
     // A journaled claim was in its window when it was accepted, and its last valid height expires it.
     if (prepared.claim !== null && this.#source !== 'journal') validateSubmission(tip.relays!, prepared, height);
     if (this.#source !== 'journal') this.#requireVouchers(prepared, tip);
@@ -233,9 +244,10 @@ function checkPolicy(prepared: PreparedTransaction, rules: LedgerRules, height: 
 
 /** @throws CodedError FEATURE_INVALID */
 function requireUsableFeature({ transaction }: PreparedTransaction, rules: LedgerRules): void {
-  const message = effectiveMessage(transaction.message);
-  const enablesIbc = message.type === 'utility.MessageFeature' && message.name === 'ibc' && message.enabled;
-  const blocker = enablesIbc && message.height !== 0n ? findIbcObstacle(rules) : null;
+  const enablesIbc = liveMessages(transaction.message).some(
+    (one) => one.type === 'utility.MessageFeature' && one.name === 'ibc' && one.enabled && one.height !== 0n,
+  );
+  const blocker = enablesIbc ? findIbcObstacle(rules) : null;
   if (blocker !== null) throw new CodedError('FEATURE_INVALID', `${blocker}. Only a new genesis file can change that.`);
 }
 

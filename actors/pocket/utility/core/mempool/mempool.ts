@@ -15,6 +15,7 @@ import { type Entry, EntryStore } from './entry-store.ts';
 import { GovernanceLane } from './governance-lane.ts';
 import { OfferSchedule } from './offer-schedule.ts';
 import { PendingVouchers } from './pending-vouchers.ts';
+import { ReferendumLane } from './referendum-lane.ts';
 import { type Sender, Senders } from './senders.ts';
 import { SlotIndex, senderLimit } from './slot-index.ts';
 
@@ -46,6 +47,7 @@ export interface Dropped {
 export class Mempool {
   readonly offers = new OfferSchedule();
   readonly governance = new GovernanceLane();
+  readonly referenda = new ReferendumLane();
   readonly #limits: MempoolLimits;
   readonly #store: EntryStore;
   readonly #senders = new Senders();
@@ -123,7 +125,8 @@ export class Mempool {
 
   /** The entries to gossip again. Peers would refuse an unfunded one. */
   dueForOffer(): Entry[] {
-    if (!this.hasSlotted && this.governance.isEmpty && !this.offers.mayBeDue(this.#store.oldest)) return [];
+    const hasPriority = this.hasSlotted || !this.governance.isEmpty || !this.referenda.isEmpty;
+    if (!hasPriority && !this.offers.mayBeDue(this.#store.oldest)) return [];
     const left = new Map<Sender, bigint>();
     return this.#filter((entry) => this.#isFunded(left, entry) && this.offers.isDue(entry));
   }
@@ -155,7 +158,7 @@ export class Mempool {
       this.#slots.checkRoom(other);
       return;
     }
-    if (other !== null && this.governance.hasRoomFor(other)) return;
+    if (other !== null && (this.governance.hasRoomFor(other) || this.referenda.hasRoomFor(other))) return;
     const { max_transactions, max_bytes, max_per_sender } = this.#limits;
     if (this.#sharedCount >= max_transactions || this.#sharedBytes + batch.lengthOf(index) > max_bytes) throw FULL;
     if (ibcBytesOf(other) > 0 && this.#ibcBytes >= IBC_SHARE * max_bytes) throw FULL;
@@ -186,7 +189,11 @@ export class Mempool {
     this.#senderOf[entry] = sender;
     this.#lastHeights[entry] = lastHeight;
     this.#isJournaled[entry] = 0;
-    this.offers.onAdded(entry, other, other !== null && this.governance.add(other, entry));
+    this.offers.onAdded(
+      entry,
+      other,
+      other !== null && (this.governance.add(other, entry) || this.referenda.add(other, entry)),
+    );
     setAmount(this.#costs, entry * AMOUNT_BYTES, cost);
     return entry;
   }
@@ -287,8 +294,9 @@ export class Mempool {
   }
 
   /**
-   * The candidates for a proposal: evidence and the owners' governance, then proofs and claims, then the oldest of the
-   * rest. A transaction that its sender cannot pay at the tip uses none of the limits.
+   * The candidates for a proposal: evidence and the owners' governance, then proofs and claims, then the validators'
+   * referendum messages, then the oldest of the rest. A transaction that its sender cannot pay at the tip uses none
+   * of the limits.
    * @param excluded transactions that the ledger has already rejected for this proposal
    */
   candidates(limits: BlockLimits, excluded?: ReadonlySet<Entry>): Entry[] {
@@ -305,15 +313,17 @@ export class Mempool {
       chosen.push(entry);
       return true;
     };
-    // In order of arrival, because one may depend on another.
-    const governing = new Set(
-      this.governance.entries().sort((a, b) => this.offers.arrivalOf(a) - this.offers.arrivalOf(b)),
-    );
-    const first = [...this.#slots.evidence(), ...governing, ...this.#slots.submissions()];
+    const first = [
+      ...this.#slots.evidence(),
+      ...this.governance.entries(),
+      ...this.#slots.submissions(),
+      ...this.referenda.entries(),
+    ];
     if (!first.every((entry) => offer(entry, store.other(entry)))) return chosen;
+    const offered = new Set(first);
     for (let entry = store.oldest; entry !== ABSENT; entry = store.after(entry)) {
       const other = store.other(entry);
-      if ((other === null || !(hasSlot(other) || governing.has(entry))) && !offer(entry, other)) break;
+      if ((other === null || !offered.has(entry)) && !offer(entry, other)) break;
     }
     return chosen;
   }
@@ -370,7 +380,8 @@ export class Mempool {
     if (sender !== ABSENT) this.#senders.remove(sender, amountAt(this.#costs, entry * AMOUNT_BYTES), isClaim(other));
     if (other !== null && hasSlot(other)) this.#slots.remove(other);
     if (other !== null) this.#vouchers.count(other, -1n);
-    if (other !== null) this.governance.remove(other, entry);
+    if (other !== null) this.governance.remove(entry);
+    if (other !== null) this.referenda.remove(entry);
     this.#ibcBytes -= ibcBytesOf(other);
     if (this.isJournaled(entry)) this.#journaledCount--;
     this.#store.remove(entry);

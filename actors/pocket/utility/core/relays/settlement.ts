@@ -19,6 +19,7 @@ import type { Claim } from '../../../chain/state/claim.ts';
 import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD } from '../../../chain/state/pools.ts';
 import type { Report } from '../../../chain/state/report.ts';
 import { actorsOfType, type BlockState } from '../block-state.ts';
+import { payReward } from '../delegation/validators.ts';
 import { stakingRules } from '../rules.ts';
 import { beginUnstaking } from '../staking.ts';
 import { addReport, currentCards } from './cards.ts';
@@ -36,10 +37,10 @@ export function reserve(state: BlockState, { application, amount }: Claim): void
 }
 
 /** At the end of a block, pays the proposer its share of the reward pool. */
-export function rewardProposer(state: BlockState, relays: RelayOverlay, payee: string): void {
+export function rewardProposer(state: BlockState, relays: RelayOverlay, proposer: Uint8Array): void {
   const reward = state.pools.get(REWARDS) / relays.sessions.at(-1)!.blocks;
   state.pools.add(REWARDS, -reward);
-  state.accounts.add(payee, reward, { reason: 'relay_reward' });
+  payReward(state, proposer, reward, 'relay_reward');
 }
 
 /** At the end of a block, settles due reports and claims. Reports go first, so they affect these claims. */

@@ -1,0 +1,85 @@
+import { toHex } from '../../../chain/encoding/hex.ts';
+import { hasRule } from '../../../chain/governance/versions.ts';
+import { type Bond, emptyBond } from '../../../chain/state/bond.ts';
+import type { Delegator } from '../../../chain/state/delegation/delegator.ts';
+import type { StakeRecords, StakeRequest } from '../../../chain/state/delegation/stake-records.ts';
+import { readsOf } from '../../../chain/transactions/message-codecs.ts';
+import type { ValueChange } from '../../../persistence/protocol.ts';
+import type { WriteJournal } from '../growth/write-journal.ts';
+import { ALL_KEYS } from '../overlay.ts';
+import type { PreparedTransaction } from '../prepared-transaction.ts';
+import { ReferendumOverlay } from '../referenda/referendum-overlay.ts';
+import { RecordOverlay } from '../relays/record-overlay.ts';
+import type { LedgerRules } from '../rules.ts';
+
+/** What to read for these transactions. Undefined before protocol version 5. @param block null for the mempool */
+export function stakeRequest(
+  transactions: readonly PreparedTransaction[],
+  rules: LedgerRules,
+  block: { readonly height: bigint; readonly proposer: Uint8Array } | null,
+): StakeRequest | undefined {
+  if (!hasRule(rules.version, 'delegation')) return undefined;
+  const named = (part: 'bonds' | 'delegators' | 'referenda', ...more: Uint8Array[]): string[] => {
+    const keys = transactions.flatMap(({ transaction }) => readsOf(transaction.message, part));
+    return [...new Set([...keys, ...more].map(toHex))];
+  };
+  return {
+    validators: block ? named('bonds', block.proposer) : named('bonds'),
+    delegators: named('delegators'),
+    referenda: named('referenda'),
+    block: block && { height: block.height, missedLimit: rules.maximumMissedBlocks },
+  };
+}
+
+/** The bonds, profiles, delegators and referenda that a block has read, with its changes. */
+export class StakeOverlay {
+  readonly profiles: RecordOverlay<'profile'>;
+  readonly referenda: ReferendumOverlay;
+  readonly #bonds: RecordOverlay<'bond'>;
+  readonly #delegators: RecordOverlay<'delegator'>;
+
+  /** @param read undefined before protocol version 5, where these tries are empty */
+  constructor(read: StakeRecords | undefined, height: bigint, journal: WriteJournal) {
+    const keysOf = (part: keyof StakeRecords) => (read ? new Set(read[part].keys) : ALL_KEYS);
+    this.#bonds = new RecordOverlay('bond', read?.bonds.found ?? [], keysOf('bonds'), journal);
+    this.profiles = new RecordOverlay('profile', read?.profiles.found ?? [], keysOf('profiles'), journal);
+    this.#delegators = new RecordOverlay('delegator', read?.delegators.found ?? [], keysOf('delegators'), journal);
+    const referenda = new RecordOverlay('referendum', read?.referenda.found ?? [], keysOf('referenda'), journal);
+    this.referenda = new ReferendumOverlay(referenda, height, journal);
+  }
+
+  hasBond(validator: Uint8Array): boolean {
+    return this.#bonds.get(toHex(validator)) !== undefined;
+  }
+
+  /** An empty one if the validator has none. */
+  bond(validator: Uint8Array): Bond {
+    return this.#bonds.get(toHex(validator)) ?? emptyBond(validator);
+  }
+
+  /** Drops the counts of ended votes, so no block has to visit the records that hold them. */
+  putBond(bond: Bond): void {
+    this.#bonds.put({ ...bond, votes: this.referenda.stillVoting(bond.votes) });
+  }
+
+  /** Deletes the bond of a validator that was paid out, unless a position remains. */
+  releaseBond(validator: Uint8Array): void {
+    const bond = this.#bonds.get(toHex(validator));
+    if (bond?.positions === 0) this.#bonds.remove(bond);
+  }
+
+  /** Without its ended votes. It has no positions if the account is no delegator. */
+  delegator(address: Uint8Array): Delegator {
+    const { positions = [], votes = [] } = this.#delegators.get(toHex(address)) ?? {};
+    return { address, positions, votes: this.referenda.stillVoting(votes) };
+  }
+
+  putDelegator(delegator: Delegator): void {
+    if (delegator.positions.length === 0) this.#delegators.remove(delegator);
+    else this.#delegators.put(delegator);
+  }
+
+  changes(): ValueChange[] {
+    return [this.#bonds, this.profiles, this.#delegators, this.referenda].flatMap((records) => records.changes());
+  }
+}
