@@ -64,7 +64,7 @@ export function genesisCommand(): Command {
     )
     .option(
       '--owner <address>',
-      'who governs the network and owns every parameter: a new group as THRESHOLD/ADDRESS,ADDRESS,… (recommended), or one address (default: nobody governs)',
+      'who governs the network and owns every parameter: a new group as THRESHOLD/ADDRESS,ADDRESS,… (recommended), "referendum" for votes by stake, or one address (default: nobody governs)',
     )
     .option(
       '--owner-delay <blocks>',

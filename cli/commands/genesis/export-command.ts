@@ -8,7 +8,8 @@ import { genesisStatePath } from '../../../runtime/files/home-layout.ts';
 import { type CommonFlags, parseHeightArgument, withHeight, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
-import { parseOwner, protocolVersionOption } from '../init/network-params.ts';
+import { protocolVersionOption } from '../init/network-params.ts';
+import { parseOwnerAddress } from './owner.ts';
 import { fileExistsError, writeGenesisFile } from './write-file.ts';
 
 /** A million accounts take about a minute. */
@@ -36,7 +37,10 @@ export function exportCommand(): Command {
       '--chain-id <id>',
       'ID of the new chain, different from the old one; with IBC, it ends in a higher number (required)',
     )
-    .option('--owner <address>', 'address that replaces all owners (default: keep them)')
+    .option(
+      '--owner <address>',
+      'address that replaces all owners, or "referendum" for votes by stake (default: keep them)',
+    )
     .option(
       '--validators <addresses>',
       'comma-separated validators that stay active; all others are paused (default: no change)',
@@ -49,10 +53,11 @@ export function exportCommand(): Command {
     .option('--split', 'put the state into a second file even if it is small', false)
     .jsonOption()
     .notes(`
-The supply of uPOKT stays the same. Open claims return to their applications, and unstaking actors are paid out.
-Groups, IBC channels and vouchers are kept, and the command lists what it drops. A state above 16 MiB goes into a
-second file, NAME.state.jsonl, which must stay beside NAME.json. Every node writes the same files for the same
-height. See docs/operate/restart.md.
+Open claims return to their applications, and deposits to their submitters. Unstaking actors and unbonding
+delegations are paid out. The supply of uPOKT stays the same, apart from unbonding tokens that were slashed.
+Delegations, groups, IBC channels and vouchers are kept, and the command lists what it drops. A state above 16 MiB
+goes into a second file, NAME.state.jsonl, which must stay beside NAME.json. Every node writes the same files for
+the same height. See docs/operate/restart.md.
 `)
     .examples(
       'potoroo genesis export genesis-2.json --home ./node --height 1200000 --chain-id example-2',
@@ -94,7 +99,8 @@ async function exportFile(
         `--chain-id must differ from ${chainId}, or transactions and votes of the old chain could be replayed`,
       );
     }
-    const owner = given === undefined ? undefined : parseOwner(given, genesis.addressPrefix);
+    const owner =
+      given === undefined ? undefined : parseOwnerAddress(given, Number(protocolVersion), genesis.addressPrefix);
     const [validators, allowList] = [named, validatorAllowList].map((list) =>
       list?.split(',').map((text) => normalizeAddress(text.trim(), genesis.addressPrefix)),
     );

@@ -6,6 +6,7 @@ import {
   groupAddress,
 } from '../../../actors/pocket/chain/state/groups/group.ts';
 import { policyJson } from '../../../actors/pocket/chain/state/groups/group-json.ts';
+import { REFERENDUM_ADDRESS } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
 import { usageError } from '../../terminal/terminal.ts';
 import { parseWhole } from '../group/arguments.ts';
 import { parseOwner } from '../init/network-params.ts';
@@ -19,7 +20,14 @@ interface GenesisOwner {
   readonly groups: object[];
 }
 
-/** Reads `--owner`: an address, or a group as THRESHOLD/MEMBER,MEMBER,…. @throws USAGE, ADDRESS_INVALID */
+/** Reads an address or the word `referendum`. @throws USAGE, ADDRESS_INVALID */
+export function parseOwnerAddress(text: string, version: number, prefix: string): string {
+  if (text !== 'referendum') return parseOwner(text, prefix);
+  if (!hasRule(version, 'referenda')) throw usageError('--owner referendum needs protocol version 5 or later');
+  return toHex(REFERENDUM_ADDRESS);
+}
+
+/** Reads `--owner`: as above, or a group as THRESHOLD/MEMBER,MEMBER,…. @throws USAGE, ADDRESS_INVALID */
 export function parseGenesisOwner(
   { owner, ownerDelay }: { owner?: string; ownerDelay?: string },
   version: number,
@@ -29,7 +37,7 @@ export function parseGenesisOwner(
   if (threshold === undefined || members === undefined) {
     if (ownerDelay !== undefined)
       throw usageError('--owner-delay needs a group as --owner, such as 2/ADDRESS1,ADDRESS2,ADDRESS3');
-    return { address: owner === undefined ? undefined : parseOwner(owner, prefix), groups: [] };
+    return { address: owner === undefined ? undefined : parseOwnerAddress(owner, version, prefix), groups: [] };
   }
   if (!hasRule(version, 'groups')) throw usageError('a group as --owner needs protocol version 4 or later');
   const policy = {

@@ -24,10 +24,13 @@ import {
   isActive,
   NO_HEIGHT,
 } from '../state/actor.ts';
+import type { Bond } from '../state/bond.ts';
 import type { Claim } from '../state/claim.ts';
+import { commissionAt, type Profile } from '../state/delegation/profile.ts';
 import type { Group } from '../state/groups/group.ts';
 import { addedByRelays, IBC_PARAMS, isOwnerParam } from '../state/params.ts';
-import { POOL_IBC_ESCROW } from '../state/pools.ts';
+import { POOL_IBC_ESCROW, POOL_VALIDATOR_STAKE } from '../state/pools.ts';
+import type { Referendum } from '../state/referenda/referendum.ts';
 import type { ReportCards } from '../state/report-cards.ts';
 import type { Service } from '../state/service.ts';
 import { type FullGenesis, type Genesis, STAKE_POOLS } from './genesis.ts';
@@ -45,7 +48,20 @@ export interface ExportedState {
   readonly reportCards: readonly ReportCards[];
   /** Absent before protocol version 4. */
   readonly groups?: readonly Group[];
+  /** Absent before protocol version 5. */
+  readonly holders?: HolderState;
 }
+
+/** The records of delegation and referenda, apart from the delegators. */
+interface HolderState {
+  /** Of the exported block. */
+  readonly height: bigint;
+  readonly profiles: readonly Profile[];
+  readonly bonds: readonly Bond[];
+  readonly referenda: readonly Referendum[];
+}
+
+export const NO_HOLDERS: HolderState = { height: 0n, profiles: [], bonds: [], referenda: [] };
 
 export interface ExportOptions {
   readonly networkId: string;
@@ -61,8 +77,8 @@ export interface ExportOptions {
 
 /**
  * The genesis of a new chain with the same supply. Its heights start again, so nothing may stay pending: open claims
- * return to their applications, and unstaking actors are paid out. The caller adds the IBC state, and any accounts,
- * services and groups that it streams.
+ * return to their applications, deposits to their submitters, and unstaking actors are paid out. The caller adds the
+ * IBC state, the delegators (`ExportedDelegations`), and any accounts, services and groups that it streams.
  * @param previous supplies the settings that are not state, such as the block interval
  * @throws GENESIS_INVALID, RELAY_PARAMS_INVALID
  */
@@ -78,6 +94,11 @@ export function exportGenesis(
   if (hasHadIbc(state.params)) {
     requireHigherRevision(previous.networkId, networkId);
     add(pools, POOL_IBC_ESCROW, 0n);
+  }
+  const { height, profiles, bonds, referenda } = state.holders ?? NO_HOLDERS;
+  for (const { submitter, deposit } of referenda.filter(({ result }) => result === null)) {
+    add(pools, POOL_VALIDATOR_STAKE, -deposit);
+    add(accounts, submitter, deposit);
   }
   const staying: Actor[] = [];
   for (const actor of refundClaims(state)) {
@@ -97,6 +118,7 @@ export function exportGenesis(
     hasRelays: true,
     stateFile: null,
     ibcState: [],
+    delegations: [],
     // These transactions name no network, so all that the old chain committed could be replayed on the new one.
     allowV1Transactions: false,
     voteWeight: voteWeightInForce(state.params, previous.voteWeight),
@@ -105,6 +127,11 @@ export function exportGenesis(
     validators: validators
       ? activateOnly(ofType(ACTOR_VALIDATOR), validators)
       : pauseUnlisted(ofType(ACTOR_VALIDATOR), permitted),
+    // The file keeps these two only for its validators.
+    profiles: profiles.map((one) => ({ ...one, commission: commissionAt(one, height + 1n), pending: null })),
+    delegatedTokens: bonds.flatMap(({ validator: address, tokens: weight, shares }) =>
+      shares > 0n ? { address, weight } : [],
+    ),
     applications: ofType(ACTOR_APP),
     servicers: ofType(ACTOR_SERVICER),
     fishermen: ofType(ACTOR_FISHERMAN),

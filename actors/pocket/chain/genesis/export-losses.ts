@@ -6,7 +6,8 @@ import { type Account, sumAmounts } from '../state/account.ts';
 import { ACTOR_TYPE_NAMES, NO_HEIGHT } from '../state/actor.ts';
 import type { Group } from '../state/groups/group.ts';
 import type { Report } from '../state/report.ts';
-import { type ExportedState, hasHadIbc } from './export-genesis.ts';
+import type { Withdrawal } from './export-delegations.ts';
+import { type ExportedState, hasHadIbc, NO_HOLDERS } from './export-genesis.ts';
 
 /** The items of one kind that are named. The old node's SQL views have the rest. */
 const NAMED_ITEMS = 20;
@@ -18,7 +19,7 @@ export class ExportLosses {
   readonly #laterIbcHeight: bigint | null;
 
   /** @param laterIbcHeight the last height after the exported one that changed a packet or a channel, if any */
-  constructor({ claims, actors, params }: ExportedState, laterIbcHeight: bigint | null) {
+  constructor({ claims, actors, params, holders = NO_HOLDERS }: ExportedState, laterIbcHeight: bigint | null) {
     this.#params = params;
     this.#laterIbcHeight = laterIbcHeight;
     this.#add(
@@ -32,6 +33,22 @@ export class ExportLosses {
       ({ type, address }) => `${ACTOR_TYPE_NAMES[type]} ${toHex(address)}`,
     );
     this.#add('Pending changes by governance', pendingChanges(params), String);
+    this.#add('Open referenda with their votes. The deposits are returned', holders.referenda, ({ id }) => String(id));
+    const rising = holders.profiles.filter((one) => one.pending !== null && one.pending.height > holders.height + 1n);
+    this.#add('Pending rises of commissions', rising, ({ validator }) => toHex(validator));
+  }
+
+  addWithdrawals(withdrawals: readonly Withdrawal[]): void {
+    this.#add(
+      'Delegations that are unbonding or have no validator, which are paid out at once',
+      withdrawals,
+      ({ delegator, paid }) => `${paid} to ${delegator}`,
+    );
+    this.#add(
+      'Unbonding uPOKT that a slash has reached, which are burned',
+      withdrawals.filter(({ burned }) => burned > 0n),
+      ({ delegator, burned }) => `${burned} of ${delegator}`,
+    );
   }
 
   addAccounts(accounts: readonly Account[]): void {

@@ -6,6 +6,7 @@ import { CHECKPOINTS_PREFIX } from '../ibc/paths.ts';
 import { findPricesProblem } from '../relays/price.ts';
 import { MAX_COMPUTE_UNITS } from '../relays/relay.ts';
 import { findSharesProblem, GEO_ZONE_FIX, isGeoZone } from '../state/actor-options.ts';
+import { findProfileProblem, MAX_COMMISSION } from '../state/delegation/profile.ts';
 import {
   DEFAULT_VOTING_BLOCKS,
   findPolicyProblem,
@@ -14,7 +15,7 @@ import {
   MAX_GROUP_MEMBERS,
   newGroup,
 } from '../state/groups/group.ts';
-import { isPoolAddress } from '../state/pools.ts';
+import { isAnyPoolAddress, isPoolAddress } from '../state/pools.ts';
 import { parsePricesJson } from '../state/record-json.ts';
 import { MAX_REPORT_SAMPLES } from '../state/report.ts';
 import { CARD_REPORTS, MAX_CARDS, type ReportCards } from '../state/report-cards.ts';
@@ -46,7 +47,7 @@ const units = whole(1, Number(MAX_COMPUTE_UNITS));
 
 export const geoZone = z.string(GEO_ZONE_FIX).refine(isGeoZone, GEO_ZONE_FIX);
 
-export const delegations = z
+export const delegatedGateways = z
   .array(address)
   .max(MAX_DELEGATIONS, `expected at most ${MAX_DELEGATIONS} gateways`)
   .refine((list) => isUnique(list.map(toHex)), 'list each gateway only once')
@@ -161,3 +162,14 @@ export const ibcState = z
   .array(ibcEntry)
   .refine((list) => isUnique(list.map(pathOf)), 'list each key only once')
   .transform((list) => list.sort((a, b) => (pathOf(a) < pathOf(b) ? -1 : 1)));
+
+/** From protocol version 5, like the next. */
+export const profile = z
+  .strictObject({ name: z.string(), website: z.string().default(''), commission: whole(0, MAX_COMMISSION) })
+  .superRefine(satisfying(findProfileProblem));
+
+export const delegation = z.strictObject({
+  delegator: address.refine((bytes) => !isAnyPoolAddress(toHex(bytes)), 'expected an account, not a pool'),
+  validator: address,
+  shares: amount.refine((shares) => shares > 0n, 'expected more than 0'),
+});

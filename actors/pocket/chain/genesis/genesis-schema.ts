@@ -24,7 +24,17 @@ import { isOwnerParam, paramSince, RELAY_PARAMS } from '../state/params.ts';
 import { IBC_POOLS } from '../state/pools.ts';
 import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../transactions/service-url.ts';
 import { AMOUNT, address, amount, whole } from './genesis-fields.ts';
-import { delegations, geoZone, groups, ibcState, reportCards, revenueShares, services } from './genesis-records.ts';
+import {
+  delegatedGateways,
+  delegation,
+  geoZone,
+  groups,
+  ibcState,
+  profile,
+  reportCards,
+  revenueShares,
+  services,
+} from './genesis-records.ts';
 
 /** Each message says how to fix the entry. It is printed after the entry's path and value. */
 
@@ -71,7 +81,7 @@ function only(role: string) {
   return z.never(`remove it: only ${role} has it`).optional();
 }
 
-function actor(type: number) {
+function actorEntry(type: number) {
   const isApp = type === ACTOR_APP;
   return z
     .strictObject({
@@ -84,42 +94,55 @@ function actor(type: number) {
       paused_height: eventHeight,
       unstaking_height: eventHeight,
       output: address,
-      gateways: isApp ? delegations.default([]) : only('an application'),
+      gateways: isApp ? delegatedGateways.default([]) : only('an application'),
       geo_zone: type === ACTOR_VALIDATOR ? only('an actor other than a validator') : geoZone.optional(),
       revenue_shares: type === ACTOR_SERVICER ? revenueShares.optional() : only('a servicer'),
+      profile: type === ACTOR_VALIDATOR ? profile.optional() : only('a validator'),
+      delegated_tokens: type === ACTOR_VALIDATOR ? amount.optional() : only('a validator'),
     })
     .refine((entry) => equalBytes(addressOf(entry.public_key), entry.address), {
       error: (issue) => `expected the address that belongs to the public key: ${addressText(issue.input)}`,
       path: ['address'],
-    })
-    .transform(
-      (entry): Actor => ({
-        type,
-        address: entry.address,
-        publicKey: entry.public_key,
-        chains: entry.chains,
-        serviceUrl: entry.service_url,
-        stakedAmount: entry.staked_amount,
-        pausedHeight: entry.paused_height,
-        unstakingHeight: entry.unstaking_height,
-        output: entry.output,
-        missedBlocks: 0n,
-        punishedHeight: 0n,
-        terms: [],
-        gateways: entry.gateways ?? [],
-        ...actorOptions({ geoZone: entry.geo_zone, revenueShares: entry.revenue_shares }),
-      }),
-    );
+    });
+}
+
+function actor(type: number) {
+  return actorEntry(type).transform(toActor);
+}
+
+function toActor(entry: z.output<ReturnType<typeof actorEntry>>): Actor {
+  return {
+    type: entry.actor_type,
+    address: entry.address,
+    publicKey: entry.public_key,
+    chains: entry.chains,
+    serviceUrl: entry.service_url,
+    stakedAmount: entry.staked_amount,
+    pausedHeight: entry.paused_height,
+    unstakingHeight: entry.unstaking_height,
+    output: entry.output,
+    missedBlocks: 0n,
+    punishedHeight: 0n,
+    terms: [],
+    gateways: entry.gateways ?? [],
+    ...actorOptions({ geoZone: entry.geo_zone, revenueShares: entry.revenue_shares }),
+  };
 }
 
 function addressText(input: unknown): string {
   return toHex(addressOf((input as { public_key: Uint8Array }).public_key));
 }
 
-const validator = actor(ACTOR_VALIDATOR).refine((entry) => entry.unstakingHeight === NO_HEIGHT, {
-  error: 'expected -1: genesis validators cannot be unstaking',
-  path: ['unstaking_height'],
-});
+const validator = actorEntry(ACTOR_VALIDATOR)
+  .transform((entry) => ({ ...toActor(entry), profile: entry.profile, delegatedTokens: entry.delegated_tokens ?? 0n }))
+  .refine((entry) => entry.unstakingHeight === NO_HEIGHT, {
+    error: 'expected -1: genesis validators cannot be unstaking',
+    path: ['unstaking_height'],
+  })
+  .refine((entry) => entry.profile !== undefined || entry.delegatedTokens === 0n, {
+    error: 'expected {"name", "commission"}: only a validator with a profile can have delegated_tokens',
+    path: ['profile'],
+  });
 
 /** Values are texts in the state; the earlier node's file has numbers for some. */
 const paramValue = z.union(
@@ -162,6 +185,7 @@ export const listsSchema = z.strictObject({
   report_cards: reportCards.default([]),
   groups: groups.default([]),
   ibc_state: ibcState.default([]),
+  delegations: z.array(delegation).default([]),
 });
 
 const stateFile = z.strictObject({

@@ -22,6 +22,8 @@ import {
   type Actor,
 } from '../state/actor.ts';
 import { actorOptionsJson } from '../state/actor-options.ts';
+import type { Profile } from '../state/delegation/profile.ts';
+import type { Weight } from '../state/epoch.ts';
 import type { Group } from '../state/groups/group.ts';
 import { policyJson } from '../state/groups/group-json.ts';
 import {
@@ -51,6 +53,13 @@ export const STAKE_POOLS: ReadonlyMap<number, Uint8Array> = new Map([
 /** How the leader of a round is found. */
 export type LeaderElection = 'round_robin' | 'sortition';
 
+/** An account's part of a validator's delegated tokens. */
+export interface GenesisDelegation {
+  readonly delegator: Uint8Array;
+  readonly validator: Uint8Array;
+  readonly shares: bigint;
+}
+
 /** The lists of a genesis file that its state file can continue. */
 export interface GenesisLists {
   /** By ascending address. */
@@ -68,12 +77,14 @@ export interface GenesisLists {
   groups: Group[];
   /** By ascending trie and key. */
   ibcState: IbcEntry[];
+  /** By ascending delegator and validator. Empty before protocol version 5. */
+  delegations: GenesisDelegation[];
 }
 
 export const NO_LISTS: GenesisLists = joinLists([]);
 
-/** What every actor of a node gets of the genesis file. It lacks the two lists that can be longest. */
-export interface Genesis extends Omit<GenesisLists, 'accounts' | 'ibcState'> {
+/** What every actor of a node gets of the genesis file. It lacks the lists that can be longest. */
+export interface Genesis extends Omit<GenesisLists, 'accounts' | 'ibcState' | 'delegations'> {
   /** `chain_id` in the file. */
   networkId: string;
   /** The prefix of the network's Bech32 addresses. */
@@ -96,6 +107,10 @@ export interface Genesis extends Omit<GenesisLists, 'accounts' | 'ibcState'> {
   /** Every pool of such a network, in the order of pools.ts. */
   pools: Account[];
   validators: Actor[];
+  /** Of the validators that have one. This list and the next are empty before protocol version 5. */
+  profiles: Profile[];
+  /** The uPOKT that are delegated to each validator, by ascending address and without zeros. */
+  delegatedTokens: Weight[];
   /** Identifies the file that continues the lists; null if there is none. The hash is in hex. */
   stateFile: { readonly sha256: string; readonly bytes: number } | null;
   /** Every parameter, sorted by name, followed by the protocol version and features if the version is above 1. */
@@ -116,6 +131,7 @@ export function joinLists(parts: readonly GenesisLists[]): GenesisLists {
     reportCards: parts.flatMap((part) => part.reportCards),
     groups: parts.flatMap((part) => part.groups),
     ibcState: parts.flatMap((part) => part.ibcState),
+    delegations: parts.flatMap((part) => part.delegations),
   };
 }
 
@@ -127,7 +143,9 @@ export function maxValidators({ maxBlockBytes }: Pick<Genesis, 'maxBlockBytes'>)
 
 /** The validator set of height 1. */
 export function genesisValidators(genesis: Genesis): ValidatorSet {
-  return validatorSet(activeValidators(genesis.validators, genesis.voteWeight, maxValidators(genesis)));
+  return validatorSet(
+    activeValidators(genesis.validators, genesis.voteWeight, maxValidators(genesis), genesis.delegatedTokens),
+  );
 }
 
 /** The canonical genesis file: all defaults written out, a fixed order, and the time in ISO 8601. */
@@ -158,7 +176,7 @@ export function genesisObject(genesis: FullGenesis): object {
     pools: genesis.pools.map(accountJson),
     accounts,
     applications,
-    validators: genesis.validators.map(actorJson),
+    validators: validatorsJson(genesis),
     ...otherLists,
     ...(genesis.stateFile && { state_file: { sha256: genesis.stateFile.sha256, bytes: genesis.stateFile.bytes } }),
     // The vote weight has its own key in every protocol version.
@@ -191,6 +209,7 @@ export function listsJson(lists: GenesisLists): Record<string, readonly unknown[
       'ibc_state',
       lists.ibcState.map(({ tree, key, value }) => ({ tree, key, value: toHex(value) })),
     ),
+    ...unlessEmpty('delegations', lists.delegations.map(delegationJson)),
   };
 }
 
@@ -207,6 +226,25 @@ function serviceEntry({ id, name, owner, now, average }: Service) {
     ...(now.target === null ? {} : { target: toHex(now.target) }),
     average_relays: average.toString(),
   };
+}
+
+function validatorsJson({ validators, profiles, delegatedTokens }: Genesis): object[] {
+  const named = new Map(
+    profiles.map(({ validator, name, website, commission }) => [
+      toHex(validator),
+      { profile: { name, website, commission } },
+    ]),
+  );
+  const tokens = new Map(
+    delegatedTokens.map(({ address, weight }) => [toHex(address), { delegated_tokens: formatAmount(weight) }]),
+  );
+  return validators
+    .map(actorJson)
+    .map((entry) => ({ ...entry, ...named.get(entry.address), ...tokens.get(entry.address) }));
+}
+
+function delegationJson({ delegator, validator, shares }: GenesisDelegation): object {
+  return { delegator: toHex(delegator), validator: toHex(validator), shares: formatAmount(shares) };
 }
 
 function accountJson({ address, amount }: Account) {

@@ -46,6 +46,7 @@ import {
   type Pool,
   RELAY_POOLS,
 } from '../state/pools.ts';
+import { REFERENDUM_ADDRESS } from '../state/referenda/referendum.ts';
 import {
   type FullGenesis,
   type Genesis,
@@ -54,6 +55,7 @@ import {
   HEADER_BYTES,
   HEADER_BYTES_PER_VALIDATOR,
 } from './genesis.ts';
+import { GenesisBonds } from './genesis-bonds.ts';
 import { type GenesisFile, genesisSchema, listsSchema } from './genesis-schema.ts';
 
 /** A genesis of a million accounts has about 100 MB. Larger states go into a state file. */
@@ -61,10 +63,17 @@ const MAX_GENESIS_CHARACTERS = 128 * 1024 * 1024;
 
 /** @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS, RELAY_PARAMS_INVALID: each names the entry and the fix. */
 export function parseGenesis(text: string): FullGenesis {
-  return toGenesis(check(genesisSchema, parseJson(text)));
+  const genesis = toGenesis(check(genesisSchema, parseJson(text)));
+  const bonds = new GenesisBonds(genesis);
+  bonds.add(genesis.delegations);
+  if (genesis.stateFile === null) bonds.finish();
+  return genesis;
 }
 
-/** Validates and sorts a parsed file, and adds the parameters that it lacks. @throws as `parseGenesis` */
+/**
+ * Validates and sorts a parsed file, and adds the parameters that it lacks. Its delegations may be incomplete.
+ * @throws as `parseGenesis`
+ */
 export function normalizeGenesis(genesis: FullGenesis): FullGenesis {
   return toGenesis(check(genesisSchema, genesisObject(genesis)));
 }
@@ -74,12 +83,12 @@ export function parseGenesisLists(json: object): GenesisLists {
   return listsOf(check(listsSchema, json));
 }
 
-/** Like `parseGenesis`, but without the accounts and the IBC state. Checking a million accounts takes seconds. */
+/** Like `parseGenesis`, but without accounts, delegations and IBC state. Checking a million accounts takes seconds. */
 export function parseGenesisWithoutAccounts(text: string): Genesis {
   const json = parseJson(text);
   const hasAccounts = Array.isArray(valueAt(json, ['accounts']));
-  const file = check(genesisSchema, hasAccounts ? { ...(json as object), accounts: [] } : json);
-  const { accounts: _accounts, ibcState: _ibcState, ...genesis } = toGenesis(file);
+  const file = check(genesisSchema, hasAccounts ? { ...(json as object), accounts: [], delegations: [] } : json);
+  const { accounts: _accounts, ibcState: _ibcState, delegations: _delegations, ...genesis } = toGenesis(file);
   return genesis;
 }
 
@@ -87,6 +96,7 @@ function toGenesis(file: GenesisFile): FullGenesis {
   const hasRelays = file.relays_from_height !== undefined || file.protocol_version > 1;
   if (file.protocol_version === 1) requireV1State(file);
   if (!hasRule(file.protocol_version, 'exportedGenesis')) requireV3State(file);
+  if (!hasRule(file.protocol_version, 'delegation')) requireV4State(file);
   const genesis: FullGenesis = {
     networkId: file.chain_id,
     addressPrefix: file.address_prefix,
@@ -102,7 +112,10 @@ function toGenesis(file: GenesisFile): FullGenesis {
     ...listsOf(file),
     accounts: sortedAccounts(file.accounts),
     pools: allPools(file, hasRelays),
-    validators: file.validators,
+    delegations: file.delegations.toSorted(
+      (a, b) => compareBytes(a.delegator, b.delegator) || compareBytes(a.validator, b.validator),
+    ),
+    ...validatorsOf(file),
     stateFile: file.state_file ?? null,
     params: file.protocol_version === 1 ? v1Params(file, hasRelays ? RELAY_PARAMS : DEFAULT_PARAMS) : v2Params(file),
   };
@@ -110,10 +123,33 @@ function toGenesis(file: GenesisFile): FullGenesis {
   return genesis;
 }
 
+function validatorsOf({ validators }: GenesisFile): Pick<Genesis, 'validators' | 'profiles' | 'delegatedTokens'> {
+  return {
+    validators: validators.map(({ profile: _profile, delegatedTokens: _tokens, ...actor }) => actor),
+    profiles: validators.flatMap(({ address, profile }) =>
+      profile ? { validator: address, ...profile, pending: null } : [],
+    ),
+    delegatedTokens: validators
+      .flatMap(({ address, delegatedTokens: weight }) => (weight > 0n ? { address, weight } : []))
+      .sort((a, b) => compareBytes(a.address, b.address)),
+  };
+}
+
 function listsOf(file: z.output<typeof listsSchema>): GenesisLists {
-  const { accounts, applications, servicers, fishermen, gateways, services, groups } = file;
+  const { accounts, applications, servicers, fishermen, gateways, services, groups, delegations } = file;
   const [reportCards, ibcState] = [file.report_cards, file.ibc_state];
-  return { accounts, applications, servicers, fishermen, gateways, services, reportCards, groups, ibcState };
+  return {
+    accounts,
+    applications,
+    servicers,
+    fishermen,
+    gateways,
+    services,
+    reportCards,
+    groups,
+    ibcState,
+    delegations,
+  };
 }
 
 function parseJson(text: string): unknown {
@@ -187,6 +223,11 @@ function checkOwners({ params, groups }: Genesis): void {
     return;
   }
   const defined = new Set(groups.map(({ address }) => toHex(address)));
+  if (hasRule(protocolVersion(params), 'referenda')) {
+    const referendum = toHex(REFERENDUM_ADDRESS);
+    if (defined.has(referendum)) throw invalid('groups', referendum, 'remove it: this is the referendum address');
+    defined.add(referendum);
+  }
   for (const [name, owner] of [...params].filter(([name]) => isOwnerParam(name))) {
     if (isAnyPoolAddress(owner)) throw invalid(`params.${name}`, owner, 'expected a key or a group, not a pool');
     if (isGroupAddress(fromHex(owner)) && !defined.has(owner)) {
@@ -235,6 +276,7 @@ const NO_RELAYS = 'add "relays_from_height": 0 to the file, or remove it: it exi
 const NOT_V2 = 'add "protocol_version": 2 to the file, or remove it: it exists only from protocol version 2';
 
 const NOT_V4 = 'remove it, or set protocol_version to 4';
+const NOT_V5 = 'remove it, or set protocol_version to 5';
 const NO_IBC = 'add "ibc" to "features", or remove it: it exists only on networks with IBC';
 
 function requireV1State(file: GenesisFile): void {
@@ -261,6 +303,12 @@ function requireV3State(file: GenesisFile): void {
   if (file.ibc_state.length > 0) throw invalid('ibc_state', `${file.ibc_state.length} entries`, NOT_V4);
   if (file.state_file !== undefined) throw invalid('state_file', file.state_file, NOT_V4);
   if (hasEscrow(file)) throw invalid('pools', 'IbcEscrow', NOT_V4);
+}
+
+function requireV4State({ validators, delegations }: GenesisFile): void {
+  const named = validators.findIndex(({ profile }) => profile !== undefined);
+  if (named >= 0) throw invalid(`validators[${named}].profile`, 'set', NOT_V5);
+  if (delegations.length > 0) throw invalid('delegations', `${delegations.length} entries`, NOT_V5);
 }
 
 /** The pool marks a network that has had IBC. Its parameters and state stay while the feature is off. */
@@ -312,12 +360,12 @@ function v2Params(file: GenesisFile): Params {
 /** All pools. A pool that the file omits holds its actors' stakes, and one that it lists must hold at least those. */
 function allPools(file: GenesisFile, hasRelays: boolean): Account[] {
   checkDuplicates('pools', file.pools);
-  const stakes = new Map<string, readonly Actor[]>([
+  const stakes = new Map<string, readonly Pick<Actor, 'stakedAmount'>[]>([
     ['AppStakePool', file.applications],
     ['ServicerStakePool', file.servicers],
     ['FishermanStakePool', file.fishermen],
     ['GatewayStakePool', file.gateways],
-    ['ValidatorStakePool', file.validators],
+    ['ValidatorStakePool', file.validators.map((one) => ({ stakedAmount: one.stakedAmount + one.delegatedTokens }))],
   ]);
   const pools = poolsOf(file, hasRelays);
   const foreign = file.pools.findIndex((entry) => !pools.some(({ address }) => equalBytes(entry.address, address)));

@@ -2,7 +2,14 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import { firstEpoch } from '../../../chain/consensus/epochs.ts';
 import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
-import { type Genesis, type GenesisLists, genesisValidators, STAKE_POOLS } from '../../../chain/genesis/genesis.ts';
+import {
+  type FullGenesis,
+  type Genesis,
+  type GenesisLists,
+  genesisValidators,
+  STAKE_POOLS,
+} from '../../../chain/genesis/genesis.ts';
+import { GenesisBonds } from '../../../chain/genesis/genesis-bonds.ts';
 import { protocolVersion } from '../../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { sumAmounts } from '../../../chain/state/account.ts';
@@ -14,7 +21,7 @@ import { isDecodable } from '../ibc/facts.ts';
 import { TokenAudit } from '../ibc/token-audit.ts';
 import { StateTries, TREE_NAMES, type TreeChanges } from '../tries.ts';
 
-interface GenesisRecord {
+export interface GenesisRecord {
   readonly tree: RecordTree;
   readonly key: Uint8Array;
   readonly value: Uint8Array;
@@ -25,23 +32,25 @@ export class GenesisState {
   readonly #genesis: Genesis;
   readonly #staked = new Map<number, bigint>();
   readonly #tokens = new TokenAudit();
+  readonly #bonds: GenesisBonds;
   #supply: bigint;
   /** Null after an update has failed, which consumes them. */
   #tries: StateTries | null = StateTries.empty();
 
   constructor(genesis: Genesis) {
     this.#genesis = genesis;
+    this.#bonds = new GenesisBonds(genesis);
     this.#supply = sumAmounts(genesis.pools);
     this.#insert({
       pool: accountEntries(genesis.pools),
       params: paramEntries(genesisParams(genesis)),
       ...actorEntries({ actors: genesis.validators, removedActors: [] }),
-      ...valueEntries(genesisEpoch(genesis)),
     });
   }
 
-  /** @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS */
-  add(lists: GenesisLists): void {
+  /** @returns the records that it has added @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS */
+  add(lists: GenesisLists): GenesisRecord[] {
+    const records = listedRecords(lists, this.#bonds);
     const actors = listedActors(lists);
     this.#supply += sumAmounts(lists.accounts);
     require(this.#supply <= MAX_AMOUNT, `the amounts add up to more than ${MAX_AMOUNT}`);
@@ -54,13 +63,14 @@ export class GenesisState {
     this.#insert({
       account: accountEntries(lists.accounts),
       ...actorEntries({ actors, removedActors: [] }),
-      ...valueEntries(genesisRecords(lists)),
+      ...valueEntries(records),
       ...ibcEntries(lists.ibcState),
     });
+    return records;
   }
 
-  /** The tries are valid until `release`. @throws GENESIS_INVALID */
-  finish(): StateTries {
+  /** Adds the last records. The tries are valid until `release`. @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS */
+  finish(): { tries: StateTries; records: GenesisRecord[] } {
     for (const [type, staked] of this.#staked) {
       const problem = `the ${ACTOR_TYPE_NAMES[type]} stakes add up to ${staked}, which is more than their pool holds`;
       require(staked <= this.#pool(STAKE_POOLS.get(type)!)!, problem);
@@ -68,7 +78,9 @@ export class GenesisState {
     this.#tokens.setPool(this.#pool(POOL_IBC_ESCROW) ?? 0n);
     const [fault] = this.#tokens.faults;
     require(fault === undefined, fault!);
-    return this.#tries!;
+    const records = lastRecords(this.#genesis, this.#bonds);
+    this.#insert(valueEntries(records));
+    return { tries: this.#tries!, records };
   }
 
   release(): void {
@@ -98,7 +110,7 @@ export function genesisParams({ params }: Genesis): ParamRow[] {
 /** Epoch 0 as a trie value, if the network begins with epochs. */
 export function genesisEpoch(genesis: Genesis): GenesisRecord[] {
   if (!hasRule(protocolVersion(genesis.params), 'epochs')) return [];
-  return encodeRecords('epoch', [firstEpoch(1n, genesisValidators(genesis).list)]);
+  return encodeRecords('epoch', [firstEpoch(1n, genesisValidators(genesis).list, genesis.delegatedTokens)]);
 }
 
 /** All actors but the validators. */
@@ -106,12 +118,32 @@ export function listedActors({ applications, servicers, fishermen, gateways }: G
   return [...applications, ...servicers, ...fishermen, ...gateways];
 }
 
-/** The services, report cards and groups, as trie values. */
-export function genesisRecords({ services, reportCards, groups }: GenesisLists): GenesisRecord[] {
+/** All records of a genesis file that has no state file, as trie values. */
+export function genesisRecords(genesis: FullGenesis): GenesisRecord[] {
+  const bonds = new GenesisBonds(genesis);
+  return [...listedRecords(genesis, bonds), ...lastRecords(genesis, bonds)];
+}
+
+/** The records of the validators, and what is complete only after all lists. */
+function lastRecords(genesis: Genesis, builder: GenesisBonds): GenesisRecord[] {
+  const { delegators, bonds } = builder.finish();
+  return [
+    ...genesisEpoch(genesis),
+    ...encodeRecords('profile', genesis.profiles),
+    ...encodeRecords('bond', bonds),
+    ...encodeRecords('delegator', delegators),
+  ];
+}
+
+function listedRecords(
+  { services, reportCards, groups, delegations }: GenesisLists,
+  bonds: GenesisBonds,
+): GenesisRecord[] {
   return [
     ...encodeRecords('service', services),
     ...encodeRecords('card', reportCards),
     ...encodeRecords('group', groups),
+    ...encodeRecords('delegator', bonds.add(delegations)),
   ];
 }
 

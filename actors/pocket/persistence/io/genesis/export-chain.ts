@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
+import { ExportedDelegations } from '../../../chain/genesis/export-delegations.ts';
 import { type ExportOptions, exportGenesis } from '../../../chain/genesis/export-genesis.ts';
 import { ExportLosses } from '../../../chain/genesis/export-losses.ts';
 import {
@@ -17,7 +18,7 @@ import { protocolVersion } from '../../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { IBC_TREES } from '../../../chain/ibc/entries.ts';
 import { CHECKPOINTS_PREFIX } from '../../../chain/ibc/paths.ts';
-import { type Account, amountsByAddress, sumAmounts } from '../../../chain/state/account.ts';
+import { type Account, sumAmounts } from '../../../chain/state/account.ts';
 import { withInitialLimit } from '../../../chain/state/state-size.ts';
 import { sizeOfActors, sizeOfLists } from '../../core/state-size.ts';
 import type { Transaction } from '../database.ts';
@@ -63,18 +64,22 @@ export async function exportChain(
   const state = await readBoundedState(tx, block, options.owner);
   const base = exportGenesis(previous, state, options);
   const losses = new ExportLosses(state, await findLaterIbcChange(tx(), height));
+  const delegations = new ExportedDelegations(base, state.holders?.bonds ?? []);
+  for await (const delegators of recordsAt(tx(), 'delegator', height)) {
+    losses.addWithdrawals(delegators.flatMap((one) => delegations.withdraw(one)));
+  }
   // The groups that own parameters stay in the genesis file, which is checked without its state file.
-  const head = { ...base, ...NO_LISTS, groups: base.groups };
+  const head = { ...base, ...NO_LISTS, groups: base.groups, pools: delegations.pools };
   const hash = createHash('sha256');
   const small: GenesisLists[] = [head];
   const total = {
     bytes: 0,
-    supply: sumAmounts(base.pools),
+    supply: sumAmounts(head.pools),
     stateBytes: sizeOfActors(base.validators) + sizeOfLists(head),
   };
   await pipeline(
     async function* () {
-      for await (const part of listsAt(tx, height, base, losses)) {
+      for await (const part of listsAt(tx, height, base, delegations, losses)) {
         const lists = { ...NO_LISTS, ...part };
         const lines = Buffer.from(encodeStateLines(lists));
         hash.update(lines);
@@ -97,15 +102,16 @@ export async function exportChain(
 
 /**
  * The entries of the state file, in an order that is the same on every node.
- * @param base has the actors and report cards. Its accounts are the payouts of unstaking actors.
+ * @param base has the actors and report cards.
  */
 async function* listsAt(
   tx: Transaction,
   height: bigint,
   base: FullGenesis,
+  delegations: ExportedDelegations,
   losses: ExportLosses,
 ): AsyncGenerator<Partial<GenesisLists>> {
-  for await (const accounts of withPayouts(balancesAt(tx(), 'account', height), base.accounts)) {
+  for await (const accounts of withPayouts(balancesAt(tx(), 'account', height), delegations.payouts)) {
     losses.addAccounts(accounts);
     yield { accounts: accounts.filter(({ amount }) => amount > 0n) };
   }
@@ -120,6 +126,9 @@ async function* listsAt(
     losses.addGroups(groups);
     yield { groups: groups.filter(({ address }) => !owners.has(toHex(address))) };
   }
+  for await (const delegators of recordsAt(tx(), 'delegator', height)) {
+    yield { delegations: delegators.flatMap((one) => delegations.kept(one)) };
+  }
   for await (const reports of recordsAt(tx(), 'report', height)) losses.addReports(reports);
   for (const tree of IBC_TREES) {
     for await (const entries of readIbcEntriesAt(tx(), tree, height)) {
@@ -128,8 +137,11 @@ async function* listsAt(
   }
 }
 
-async function* withPayouts(slices: AsyncIterable<Account[]>, payouts: readonly Account[]): AsyncGenerator<Account[]> {
-  const unpaid = new Map(amountsByAddress(payouts));
+async function* withPayouts(
+  slices: AsyncIterable<Account[]>,
+  payouts: ReadonlyMap<string, bigint>,
+): AsyncGenerator<Account[]> {
+  const unpaid = new Map(payouts);
   for await (const accounts of slices) {
     yield accounts.map(({ address, amount }) => {
       const payout = unpaid.get(toHex(address));

@@ -39,7 +39,7 @@ export async function beginExport(
 }
 
 /**
- * Reads the parts of a state whose number the ledger limits. It has no accounts and no services, and only the groups
+ * Reads the parts of a state whose number the ledger limits. It has no accounts, delegators or services, and only the groups
  * that own a parameter.
  * @param owner the hex address of a new owner
  */
@@ -60,6 +60,12 @@ export async function readBoundedState(
     claims: await collect(recordsAt(tx(), 'claim', height)),
     reportCards: completeCards(await collect(recordsAt(tx(), 'card', height))),
     groups: await collect(recordsAt(tx(), 'group', height), ({ address }) => owners.has(toHex(address))),
+    holders: {
+      height,
+      profiles: await collect(recordsAt(tx(), 'profile', height)),
+      bonds: await collect(recordsAt(tx(), 'bond', height)),
+      referenda: (await collect(recordsAt(tx(), 'referendum', height))).filter((one) => one.kind === 'referendum'),
+    },
   };
 }
 

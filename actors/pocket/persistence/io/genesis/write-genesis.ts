@@ -2,13 +2,7 @@ import { genesisStatePath } from '../../../../../runtime/files/home-layout.ts';
 import type { FullGenesis, GenesisLists } from '../../../chain/genesis/genesis.ts';
 import { packBalances } from '../../../chain/state/balance-list.ts';
 import { genesisBlock } from '../../core/genesis/genesis-block.ts';
-import {
-  GenesisState,
-  genesisEpoch,
-  genesisParams,
-  genesisRecords,
-  listedActors,
-} from '../../core/genesis/genesis-state.ts';
+import { type GenesisRecord, GenesisState, genesisParams, listedActors } from '../../core/genesis/genesis-state.ts';
 import { LatestBalances, withHeight } from '../../core/history/balance-pages.ts';
 import { recordRow } from '../../core/relays/value-rows.ts';
 import type { Transaction } from '../database.ts';
@@ -29,23 +23,25 @@ export async function writeGenesis(tx: Transaction, genesis: FullGenesis, file: 
     await writeRows(tx, 0n, { table: 'pool', rows: genesis.pools });
     await writeRows(tx, 0n, { table: 'param', rows: genesisParams(genesis) });
     await writeRows(tx, 0n, { table: 'actor', rows: genesis.validators });
-    const epoch = genesisEpoch(genesis).map(({ tree, value }) => recordRow(tree, value));
-    await writeRows(tx, 0n, { table: 'state_value', rows: epoch });
     for await (const lists of partsOf(genesis, file)) {
-      state.add(lists);
+      await writeRecords(tx, state.add(lists));
       balances.add(withHeight(packBalances(lists.accounts), 0n));
-      const records = genesisRecords(lists).map(({ tree, value }) => recordRow(tree, value));
       await writeRows(tx, 0n, { table: 'actor', rows: listedActors(lists) });
-      await writeRows(tx, 0n, { table: 'state_value', rows: records });
       await writeRows(tx, 0n, { table: 'ibc_value', rows: lists.ibcState });
     }
-    await writeGenesisBlock(tx, genesisBlock(genesis, state.finish()));
+    const { tries, records } = state.finish();
+    await writeRecords(tx, records);
+    await writeGenesisBlock(tx, genesisBlock(genesis, tries));
   } finally {
     // These tries would count against the memory limit of the states kept for proofs.
     state.release();
   }
   await writeBaseCheckpoint(tx, 0n, balances);
   await queueAllAddresses(tx);
+}
+
+function writeRecords(tx: Transaction, records: readonly GenesisRecord[]): Promise<void> {
+  return writeRows(tx, 0n, { table: 'state_value', rows: records.map(({ tree, value }) => recordRow(tree, value)) });
 }
 
 async function* partsOf(genesis: FullGenesis, file: string): AsyncGenerator<GenesisLists> {
