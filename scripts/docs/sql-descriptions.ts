@@ -37,12 +37,21 @@ export const VIEWS: Readonly<Record<string, View>> = {
     'The decoded message of each transaction.',
     {
       message:
-        'Has the field names of the `.proto` files. Bytes are hex. A message inside a group or IBC message is ' +
+        'Has the field names of the `.proto` files. Bytes are hex. A message inside another one is ' +
         '`{"type": …, "value": …}`. The states and headers of IBC clients stay encoded',
     },
   ],
+  v_batch_messages: [
+    'The messages of each `utility.MessageBatch` transaction. Filter it like `v_transactions`. A batch that a group proposes is only in `v_messages`.',
+    {
+      message_index: 'The position in the batch, from 0',
+      code: 'Of the whole batch. Unless it is 0, no message had an effect',
+      memo: 'Of the whole batch',
+      message: 'As in `v_messages`',
+    },
+  ],
   v_account_transactions: [
-    'Each transaction once for each of its parties: the signer, the recipient, and whom a group has paid. Filter it by `address`. ' +
+    'Each transaction once for each of its parties: the signer, the recipient, and whom a batch, a group or a referendum has paid. Filter it by `address`. ' +
       'The other columns are those of `v_transactions`.',
   ],
   v_balance_changes: [
@@ -82,6 +91,11 @@ export const VIEWS: Readonly<Record<string, View>> = {
       next_leader_weight: 'In the next epoch. Null before protocol version 5',
       leads_from: 'The first coming height at which it has turns, if nothing changes. Null without voting power',
       slashed_until: 'The last height at which a slash for evidence bars raising its stake. Null if none does',
+      name: 'Null without a profile, like the next two. The validator chose this text: it is neither verified nor unique',
+      commission: 'In the next block, in basis points',
+      pending_commission: 'A rise that applies from `pending_commission_height` on. Null if there is none',
+      delegated_tokens: 'In its bond now, with rewards. `total_stake` follows at the end of an epoch',
+      delegators: 'The accounts that have shares or unbonding entries with it',
     },
   ],
   v_epochs: [
@@ -91,6 +105,62 @@ export const VIEWS: Readonly<Record<string, View>> = {
       seed: 'Empty in epoch 0',
       leaders: 'A list of `{address, weight}`, like the next two columns',
       height: 'The block before `first_height`, which wrote it',
+    },
+  ],
+  v_bonds: [
+    "The tokens that are delegated to a validator, after each block that changed its bond. Filter it by `validator` and `height`. A bond's removal is a row of zeros.",
+    {
+      tokens: 'Rewards raise them and slashes lower them. A share is worth `tokens / shares`',
+      slashes: 'The heights of its slashes for evidence',
+      votes:
+        "A list of `{id, option, yes, no, abstain}`: the validator's vote, and the shares whose owners chose each option",
+    },
+  ],
+  v_delegations: [
+    'What each account has with each validator now. It is indexed by `delegator` and by `validator`.',
+    {
+      value: 'Of the shares, with rewards',
+      unbonding: 'The sum of `payout` in `v_unbondings`',
+      withdrawable: 'What a withdrawal in the next block pays',
+      retired: 'True if the validator was paid out. Everything can then be withdrawn',
+      entries: 'Its rows of `v_unbondings`',
+      height: "The last change of the delegator's record",
+    },
+  ],
+  v_unbondings: [
+    'The undelegated tokens that are not withdrawn yet. Filter it by `delegator` or `validator`.',
+    {
+      at_risk: 'The part of `amount` that a slash for evidence burns',
+      release_height: 'It can be withdrawn in the blocks after this one',
+      payout: '`amount`, less `at_risk` if it is `slashed`',
+      withdrawable: 'True if the next block can pay it',
+    },
+  ],
+  v_referenda: [
+    'The referenda, including ended ones. Pruning keeps them. A node that started from a snapshot lacks those that were closed before it.',
+    {
+      status:
+        '`voting`, then `no_quorum` (the deposit is burned), `rejected` or `passed`. A passed one with messages becomes `executed` or `expired`',
+      is_open: 'True while it is voted on or waits for its execution',
+      messages: 'A list of `{"type": …, "value": …}`, as in `v_messages`. Empty for a poll',
+      validator_end_height: "The last block for a validator's vote",
+      end_height: "The last block for a delegator's vote, which ends with the tally",
+      executable_height: 'It can be executed from this block to `last_height`',
+      quorum: 'In percent, like `threshold`',
+      yes: 'The stake behind this option. During the vote, it is counted as if the vote ended now',
+      total: 'All stake that can vote',
+      closed_height: 'Null while it is open',
+      record: 'Canonical bytes of its last value in the trie',
+    },
+  ],
+  v_referendum_votes: [
+    'Every vote that was cast, also in a batch or by a group. It is indexed by `id`, `voter` and `validator`. Pruning deletes the votes of a referendum with the block of its tally, and a snapshot has none.',
+    {
+      validator: "Whom `voter` voted for. Empty for a delegator's vote",
+      option: '`yes`, `no` or `abstain`',
+      hash: 'Of the transaction. Null if its block is pruned',
+      is_latest:
+        'False if a later vote replaced it. Its weight is the stake at the tally, and it lapses if the voter withdraws everything',
     },
   ],
   v_sessions: ['The sessions whose claims are not all settled.', { proof_seed: 'Empty until its proofs are drawn' }],
@@ -172,7 +242,8 @@ export const FUNCTIONS: Readonly<Record<string, string>> = {
   latest_before: 'The same, before a position: the next page of a history',
   latest_transactions: "The positions of the chain's latest transactions",
   transaction_count: 'The number of transactions, up to a limit',
-  created_ids: 'The IBC clients, connections, channels and packets that a transaction created, or its group events',
+  created_ids:
+    'The IBC clients, connections, channels and packets that a transaction created, or its group events, referendum and payees',
   accounts_at: atHeight('v_accounts'),
   account_at: 'One balance at a height, found by index on every node',
   balances_of: "An account's balance after each block that changed it, oldest first",
@@ -183,6 +254,13 @@ export const FUNCTIONS: Readonly<Record<string, string>> = {
   actors_of: 'The actors of one type, ordered by address',
   validators_at: 'The validators at a height, and their place in the block after it',
   epoch_at: 'The epoch of the block after a height. No row before protocol version 5',
+  bond_at: 'One bond at a height',
+  delegations_of: 'The delegations of one account at a height, ordered by validator',
+  delegations_to:
+    'The delegations to one validator at a height, ordered by delegator. For a page, add a limit, and pass the last delegator as `after`',
+  referenda_at: atHeight('v_referenda'),
+  referendum_validators:
+    "Each staked validator's own vote, and what it and its delegators add to the tally. No rows unless the vote is open after that height",
   actor_count: 'The number of actors of one type',
   params_at: atHeight('v_params'),
   fees_at: 'The message fees, and `ibc_fee_per_byte`, that the block of that height charges',

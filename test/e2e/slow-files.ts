@@ -77,6 +77,7 @@ export const SLOW_FILES: readonly string[] = [
   'test/simulation/report.test.ts',
   'test/simulation/topology/topology.test.ts',
   'test/sql/history.test.ts',
+  'test/sql/holders.test.ts',
   'test/sql/queries.test.ts',
   'test/upgrade/older-chain.test.ts',
   'wasm/ed25519/kernel.test.ts',

@@ -26,16 +26,19 @@ export async function assertHistoriesAddUp(sql: postgres.Sql): Promise<void> {
   assert.deepEqual([...wrong], []);
 }
 
-/** The sorted rows of the views that `database.sql_rows` switches, and of those that read the table of addresses. */
-export async function readViews(sql: postgres.Sql): Promise<Record<string, string[]>> {
+/** The views that `database.sql_rows` switches, and those that read the table of addresses. */
+const HISTORY_VIEWS = [
+  'v_transactions',
+  'v_account_transactions',
+  'v_balance_changes',
+  'v_balance_history',
+  'v_accounts',
+];
+
+/** The sorted rows of some views. */
+export async function readViews(sql: postgres.Sql, names = HISTORY_VIEWS): Promise<Record<string, string[]>> {
   const views: Record<string, string[]> = {};
-  for (const view of [
-    'v_transactions',
-    'v_account_transactions',
-    'v_balance_changes',
-    'v_balance_history',
-    'v_accounts',
-  ]) {
+  for (const view of names) {
     views[view] = (await sql.unsafe(`select r::text from ${view} r order by 1`)).map(({ r }) => r);
   }
   return views;

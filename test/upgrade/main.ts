@@ -21,6 +21,7 @@ import { postJson } from '../support/http.ts';
 import { LocalNetwork } from '../support/networks/local-network.ts';
 import { ROOT } from '../support/pages.ts';
 import { ReleasedValidator } from './released-validator.ts';
+import { assertHolderMessagesRefused, HOLDER_FUNDS, sendHolderMessages } from './token-holders.ts';
 
 /** Takes a network that an earlier release wrote through every kind of upgrade. See README.md. */
 
@@ -201,9 +202,11 @@ async function crossVersions(network: LocalNetwork, owner: string, from: number)
   if (from === 1) await network.reaches(UPGRADE_HEIGHT);
   for (const [name, value] of Object.entries(CHANGES)) await govern(owner, 'change-parameter', name, String(value));
   await govern(owner, 'feature', 'burn_fees', 'on', 'next');
+  await pay(network.node(1).address, HOLDER_FUNDS);
+  await assertHolderMessagesRefused(network);
   for (let version = Math.max(from, 2) + 1; version <= LATEST_VERSION; version++)
     await switchTo(network, owner, version);
-  await network.advances(8);
+  await Promise.all([network.advances(8), sendHolderMessages(network)]);
   const { protocol_version, features } = await json('query', 'params', '--dir', directory);
   assert.deepEqual([protocol_version, features[0].enabled], [LATEST_VERSION, true]);
   assert.equal((await pay(testKey(1).hex, 1)).fee, 20_000);

@@ -5,8 +5,9 @@ import { paramsAt, type Schedule } from '../chain/governance/activation.ts';
 import { type IbcNetwork, isIbcEnabled } from '../chain/governance/ibc-feature.ts';
 import { protocolVersion } from '../chain/governance/protocol-state.ts';
 import { hasRule } from '../chain/governance/versions.ts';
+import type { Epoch } from '../chain/state/epoch.ts';
 import type { ChainState } from './core/chain-state.ts';
-import type { Tip } from './protocol.ts';
+import type { EpochLeaders, Tip } from './protocol.ts';
 
 /** The chain in memory. Restoring a snapshot replaces it. */
 export class LiveChain {
@@ -44,7 +45,9 @@ export class LiveChain {
       beacon: header.beacon && beaconOf(header),
       hasIbc: isIbcEnabled(next, this.#network),
       missedBlocks: hasRule(protocolVersion(params), 'weightedLeaders') ? validators.missedBlocks : undefined,
-      epoch: hasEpochs ? (validators.epoch ?? firstEpoch(header.height + 1n, validators.active.list)) : undefined,
+      epoch: hasEpochs
+        ? leadersOf(validators.epoch ?? firstEpoch(header.height + 1n, validators.active.list), header.height)
+        : undefined,
     };
   }
 
@@ -68,4 +71,9 @@ export class LiveChain {
       tip: this.#state.tip.header.height,
     });
   }
+}
+
+/** Every commit sends this, and each list of an epoch can have tens of kilobytes. */
+function leadersOf({ number, lastHeight, seed, leaders, nextLeaders }: Epoch, tip: bigint): EpochLeaders {
+  return { number, lastHeight, seed, leaders, nextLeaders: lastHeight <= tip + 2n ? nextLeaders : [] };
 }

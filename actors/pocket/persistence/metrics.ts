@@ -22,6 +22,7 @@ export function persistenceMetrics(registry: Registry) {
     readSeconds: seconds('read', 'Time to read balances, which are all in memory'),
     height: gauge('height', 'Height of the last block in the database'),
     epoch: gauge('epoch', 'Number of the epoch of the next block; 0 before protocol version 5'),
+    delegated: gauge('delegated_upokt', 'Delegated stake that counts in this epoch, for all validators together'),
     indexedHeight: gauge(
       'indexed_height',
       'Height up to which the index is merged. Later blocks are found too, but more slowly',

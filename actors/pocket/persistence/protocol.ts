@@ -6,8 +6,8 @@ import type { IbcChange, IbcEntry, IbcKey } from '../chain/ibc/entries.ts';
 import type { Actor } from '../chain/state/actor.ts';
 import type { AccountHistory } from '../chain/state/balance-changes.ts';
 import type { AmountList, BalanceList } from '../chain/state/balance-list.ts';
-import type { Bond } from '../chain/state/bond.ts';
 import type { Claim, ClaimId } from '../chain/state/claim.ts';
+import type { StakeRecords, StakeRequest } from '../chain/state/delegation/stake-records.ts';
 import type { Epoch } from '../chain/state/epoch.ts';
 import type { Group } from '../chain/state/groups/group.ts';
 import type { Proposal } from '../chain/state/groups/proposal.ts';
@@ -73,7 +73,8 @@ export interface ValidatorsReply {
   voters: Uint8Array[];
   /** Present from protocol version 5. */
   epoch?: Epoch | undefined;
-  bonds: Bond[];
+  /** Present if they were requested. */
+  stakes?: StakeRecords | undefined;
 }
 
 /** The relay state and non-validator actors that a block needs. */
@@ -205,8 +206,11 @@ export interface Tip {
    */
   missedBlocks?: number[] | undefined;
   /** The epoch of the next height, if that height has protocol version 5 or later. */
-  epoch?: Epoch | undefined;
+  epoch?: EpochLeaders | undefined;
 }
+
+/** What consensus uses of an epoch. `nextLeaders` is empty unless one of the next two blocks ends it. */
+export type EpochLeaders = Omit<Epoch, 'delegated'>;
 
 const TIP_FIELDS = [
   'height',
@@ -293,12 +297,15 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['at', 'accounts', 'pools', 'replayKeys'],
       ['height', 'timestamp_ms', 'stateHash', 'stateBytes', 'amounts', 'stored', 'pools', 'replayed'],
     ),
-    /** All validators at the tip (`at` is null) or a staged block. @throws PARENT_UNKNOWN */
-    validators: request<{ at: Uint8Array | null }, ValidatorsReply>(
+    /**
+     * All validators at the tip (`at` is null) or a staged block, and some records of delegation and referenda.
+     * @throws PARENT_UNKNOWN
+     */
+    validators: request<{ at: Uint8Array | null; stakes?: StakeRequest | undefined }, ValidatorsReply>(
       'consensus',
       10_000,
-      ['at'],
-      ['actors', 'voters', 'epoch', 'bonds'],
+      ['at', 'stakes'],
+      ['actors', 'voters', 'epoch', 'stakes'],
     ),
     /**
      * The parameters and protocol state at the tip (`at` is null) or a staged block, with that block's height and
@@ -604,7 +611,13 @@ export const persistenceProtocol = defineProtocol('persistence', {
     ['address', 'publicKey', 'serviceUrl', 'power'],
     ['number', 'lastHeight', 'seed', 'leaders', 'nextLeaders', 'delegated'],
     ['address', 'weight'],
-    ['validator', 'tokens', 'slashes'],
+    ['number', 'lastHeight', 'seed', 'leaders', 'nextLeaders'],
+    ['validators', 'delegators', 'referenda', 'block'],
+    ['height', 'missedLimit'],
+    ['bonds', 'profiles', 'delegators', 'referenda'],
+    ['keys', 'found'],
+    ['validator', 'tokens', 'shares', 'positions', 'slashes', 'votes'],
+    ['validator', 'name', 'website', 'commission', 'pending'],
     ['block', 'commitQc'],
     ['after', 'before'],
     ['header', 'commitQc', 'validators'],

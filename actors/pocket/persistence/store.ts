@@ -179,6 +179,7 @@ export function updateGauges({ chain: { state }, metrics, memory }: Store): void
   metrics.stateBytePrice.set(Number(space?.bytePrice ?? 0));
   metrics.height.set(Number(header.height));
   metrics.epoch.set(Number(validators.epoch?.number ?? 0n));
+  metrics.delegated.set(validators.epoch?.delegated.reduce((sum, { weight }) => sum + Number(weight), 0) ?? 0);
   metrics.staged.set(state.stagedBlocks);
   metrics.replayKeys.set(state.replayKeys);
   metrics.proofHeights.set(state.proofHeights);

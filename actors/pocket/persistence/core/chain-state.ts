@@ -9,10 +9,16 @@ import { hasRule } from '../../chain/governance/versions.ts';
 import type { IbcEntry } from '../../chain/ibc/entries.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { ACTOR_VALIDATOR, type Actor, decodeActor, encodeActor } from '../../chain/state/actor.ts';
+import {
+  type StakeRecords,
+  type StakeRequest,
+  selectStakeRecords,
+} from '../../chain/state/delegation/stake-records.ts';
 import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
 import { receiptCount } from '../../chain/transactions/receipts.ts';
 import type { IbcRequest } from '../protocol.ts';
 import { BalanceEntries } from './balance-entries.ts';
+import { openedPositions } from './delegation/position-keys.ts';
 import { accountEntries, actorEntries, ibcEntries, valueEntries } from './entries.ts';
 import { completeHeader, requireBeacon } from './header.ts';
 import type { CommittedBalances } from './history/balance-pages.ts';
@@ -134,6 +140,12 @@ export class ChainState {
     return (this.#branchIndex(hash) ?? this.#index).ibc.read(request, tries);
   }
 
+  /** Records of delegation and referenda in a state that `view` returned. */
+  stakes({ hash, validators: { actors, epoch } }: StateView, request: StakeRequest): StakeRecords {
+    const branch = this.#branchState(hash);
+    return selectStakeRecords({ actors, epoch, record: (tree, key) => branch.recordByHex(tree, key) }, request);
+  }
+
   /** A branch usually grows by one block between reads, so its index is extended. Reads cost the same at any depth. */
   #branchIndex(hash: Uint8Array): StateIndex | null {
     const blocks = this.pathTo(hash);
@@ -200,8 +212,8 @@ export class ChainState {
       const voters = parent.validators.active;
       const executed = { header, hash: blockHash(header), body, receipts, balances, changes };
       const accountBytes = ENTRY_BYTES * (tries.size('account') - parent.tries.size('account'));
-      const stateBytes =
-        parent.stateBytes + accountBytes + growthOf(changes, relays, replay.groups, this.#entriesOf(parent));
+      const before = this.#entriesOf(parent);
+      const stateBytes = parent.stateBytes + accountBytes + growthOf(changes, relays, replay.groups, before);
       return {
         ...executed,
         tries,
@@ -212,6 +224,9 @@ export class ChainState {
         relays,
         values,
         replayGroups: replay.groups,
+        openedPositions: [...relays.records.delegator.values()].flatMap((one) =>
+          one === null ? [] : openedPositions(one, before.record('delegator', one.address)),
+        ),
       };
     } catch (error) {
       tries.release();
@@ -219,9 +234,13 @@ export class ChainState {
     }
   }
 
-  #entriesOf({ hash, tries, validators }: StateView): ParentEntries {
+  #branchState(hash: Uint8Array): BranchState {
     const layers = this.#staging.branch(hash).map(({ relays }) => relays);
-    const branch = new BranchState(this.#relays.state, layers);
+    return new BranchState(this.#relays.state, layers);
+  }
+
+  #entriesOf({ hash, tries, validators }: StateView): ParentEntries {
+    const branch = this.#branchState(hash);
     const { ibc } = this.#branchIndex(hash) ?? this.#index;
     return {
       actor: (key) => (key.type === ACTOR_VALIDATOR ? validators.get(key.address) : branch.actor(key)),

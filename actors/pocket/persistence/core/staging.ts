@@ -7,6 +7,7 @@ import type { Params } from '../../chain/governance/protocol-state.ts';
 import type { BalanceList } from '../../chain/state/balance-list.ts';
 import type { PackedReceipts } from '../../chain/transactions/receipts.ts';
 import type { ChangeSet } from '../protocol.ts';
+import type { PositionKey } from './delegation/position-keys.ts';
 import type { RelayLayer } from './relays/layer.ts';
 import type { ValueRow } from './relays/value-rows.ts';
 import type { KeyGroup } from './replay-window.ts';
@@ -50,6 +51,8 @@ export interface StagedBlock extends HashedBlock {
   readonly values: readonly ValueRow[];
   /** What it adds to the replay window. */
   readonly replayGroups: readonly KeyGroup[];
+  /** The delegations that its parent did not have. */
+  readonly openedPositions: readonly PositionKey[];
 }
 
 interface Entry {

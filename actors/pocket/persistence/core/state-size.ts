@@ -6,7 +6,7 @@ import type { Actor } from '../../chain/state/actor.ts';
 import { RECORD_TREES, type RecordTree, type RecordTypes } from '../../chain/state/records.ts';
 import { actorBytes, ENTRY_BYTES, ibcEntryBytes, recordBytes } from '../../chain/state/state-size.ts';
 import type { ActorKey, ChangeSet } from '../protocol.ts';
-import type { RecordMaps, RelayLayer } from './relays/layer.ts';
+import type { RecordStores, RelayLayer } from './relays/layer.ts';
 import type { KeyGroup } from './replay-window.ts';
 
 /**
@@ -25,7 +25,7 @@ export function sizeOfActors(actors: Iterable<Actor>): number {
   return sum(actors, actorBytes);
 }
 
-export function sizeOfRecords(records: RecordMaps<null>): number {
+export function sizeOfRecords(records: RecordStores<null>): number {
   return sum(RECORD_TREES, (tree) =>
     sum<RecordTypes[RecordTree] | null>(records[tree].values(), (one) => recordBytes(tree, one)),
   );
@@ -35,6 +35,7 @@ export function sizeOfIbc(entries: readonly IbcChange[]): number {
   return sum(entries, ({ key, value }) => ibcEntryBytes(key, value));
 }
 
+/** Without the delegations: only a chain from before protocol version 4 needs this size. */
 export function sizeOfLists(lists: GenesisLists): number {
   return (
     ENTRY_BYTES * lists.accounts.length +

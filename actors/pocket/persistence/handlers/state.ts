@@ -11,10 +11,11 @@ import type { Reply, Request, Store } from '../store.ts';
 /** The actor types that `relays` counts. */
 const RELAY_ACTOR_TYPES = [ACTOR_APP, ACTOR_SERVICER, ACTOR_FISHERMAN, ACTOR_GATEWAY];
 
-export function getValidators({ chain }: Store, { at }: Request<'validators'>): Reply<'validators'> {
-  const { validators, voters } = chain.state.view(at);
-  const { actors, epoch, bonds } = validators;
-  return { actors, voters: voters.list.map(({ address }) => address), epoch, bonds };
+export function getValidators({ chain }: Store, { at, stakes }: Request<'validators'>): Reply<'validators'> {
+  const view = chain.state.view(at);
+  const { actors, epoch } = view.validators;
+  const voters = view.voters.list.map(({ address }) => address);
+  return { actors, voters, epoch, stakes: stakes && chain.state.stakes(view, stakes) };
 }
 
 export function getParams({ chain }: Store, { at }: Request<'params'>): Reply<'params'> {

@@ -30,6 +30,9 @@ import type { Sql } from './pool.ts';
 import { firstCompactHeight, readReplayGroups } from './replay-rows.ts';
 import { decodeTermsJson } from './terms.ts';
 
+/** The thread can send a heartbeat after this many values. */
+const SLICE_VALUES = 5_000;
+
 interface BlockRow {
   hash: Uint8Array;
   header: Uint8Array;
@@ -95,11 +98,10 @@ export async function loadState(tx: Transaction, genesis: Genesis): Promise<Load
   try {
     requireEqual(header, tries);
     const voters = await readVoters(tx(), header, rules);
-    const relays = new RelayState();
-    relays.apply(buildRelayLayer({ actors, removedActors: [], values }));
+    const { relays, recordBytes } = await buildRelayState(actors, values);
     const byName = new Map(params.map(({ name, value }) => [name, value]));
     const validators = Validators.of(rules, actors, byName, values);
-    const stateBytes = bytes + sizeOfActors(actors) + sizeOfRecords(relays.records);
+    const stateBytes = bytes + sizeOfActors(actors) + recordBytes;
     const tip = {
       header,
       hash: block.hash,
@@ -114,6 +116,29 @@ export async function loadState(tx: Transaction, genesis: Genesis): Promise<Load
   } catch (error) {
     tries.release();
     throw error;
+  }
+}
+
+/** Works in slices, so that the delegators are never all decoded at once. */
+async function buildRelayState(
+  actors: Actor[],
+  values: ValueChange[],
+): Promise<{ relays: RelayState; recordBytes: number }> {
+  const relays = new RelayState();
+  relays.apply(buildRelayLayer({ actors, removedActors: [], values: [] }));
+  let recordBytes = 0;
+  for await (const slice of slicesOf(values)) {
+    const layer = buildRelayLayer({ actors: [], removedActors: [], values: slice });
+    relays.apply(layer);
+    recordBytes += sizeOfRecords(layer.records);
+  }
+  return { relays, recordBytes };
+}
+
+async function* slicesOf(values: readonly ValueChange[]): AsyncGenerator<ValueChange[]> {
+  for (let at = 0; at < values.length; at += SLICE_VALUES) {
+    yield values.slice(at, at + SLICE_VALUES);
+    await setImmediate();
   }
 }
 
@@ -141,9 +166,9 @@ async function rebuild(
     tries = tries.advance({
       pool: new BalanceEntries(pools),
       ...actorEntries({ actors, removedActors: [] }),
-      ...valueEntries(values),
       params: paramEntries(params),
     });
+    for await (const slice of slicesOf(values)) tries = tries.advance(valueEntries(slice));
     for await (const entries of readLatestIbcEntries(tx())) {
       tries = tries.advance(ibcEntries(entries));
       index.ibc.apply(entries);
@@ -178,7 +203,7 @@ export async function readValidators(sql: Sql, height: bigint, rules: ValidatorR
   const weight = await sql<{ name: string; value: string }[]>`
     select name, value from param where name = ${VOTE_WEIGHT_IN_FORCE} and height <= ${height} order by height desc limit 1`;
   const params = new Map(weight.map(({ name, value }) => [name, value]));
-  const values = [...(await readValuesAt(sql, 'epoch', height)), ...(await readValuesAt(sql, 'bond', height))];
+  const values = await readValuesAt(sql, 'epoch', height);
   return Validators.of(rules, await actorsAt(sql, height, ACTOR_VALIDATOR), params, values);
 }
 

@@ -19,6 +19,7 @@ import type { ReplayWindowRow, SnapshotRows } from '../core/snapshot-rows.ts';
 import type { StagedBlock } from '../core/staging.ts';
 import type { AccountRow, ActorKey, ChangeSet } from '../protocol.ts';
 import type { Transaction } from './database.ts';
+import { holderRows, positionKeyRows } from './delegation/holder-rows.ts';
 import { accountHistoryRows } from './history/account-history.ts';
 import { IBC_VALUES, ibcRows } from './ibc/ibc-rows.ts';
 import type { ColumnValue, CopyTarget } from './sql/copy.ts';
@@ -122,6 +123,7 @@ export function tablesOf(decided: readonly { block: StagedBlock; commitQc: Uint8
     { target: PARAMS, rows: all(({ changes }) => paramRows(changedParams(changes))) },
     { target: IBC_VALUES, rows: all(({ changes }, height) => ibcRows(height, changes.ibc ?? [])) },
     ...accountHistoryRows(blocks),
+    ...holderRows(blocks),
   ];
 }
 
@@ -143,7 +145,8 @@ export async function writeSnapshotBase(
 
 /** Writes rows of a state that is not built from blocks. Accounts go into a checkpoint instead. */
 export function writeRows(tx: Transaction, height: bigint, rows: SnapshotRows): Promise<void> {
-  return insertRows(tx, [snapshotTable(height, rows)]);
+  const positions = rows.table === 'state_value' ? [positionKeyRows(height, rows.rows)] : [];
+  return insertRows(tx, [snapshotTable(height, rows), ...positions]);
 }
 
 function snapshotTable(height: bigint, { table, rows }: SnapshotRows): TableRows {

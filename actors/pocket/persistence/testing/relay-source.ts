@@ -1,6 +1,7 @@
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
 import { relayRulesOf } from '../../chain/relays/relay-rules.ts';
-import { genesisEpoch, genesisRecords, listedActors } from '../core/genesis/genesis-state.ts';
+import type { RecordTree, RecordTypes } from '../../chain/state/records.ts';
+import { genesisRecords, listedActors } from '../core/genesis/genesis-state.ts';
 import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';
 import { RelayView } from '../core/relays/relay-view.ts';
@@ -24,9 +25,7 @@ export class RelaySource {
     const parsed = parseGenesis(genesis);
     this.#rules = relayRulesOf(parsed, relaysFrom)!;
     const actors = listedActors(parsed);
-    this.#state.apply(
-      buildRelayLayer({ actors, removedActors: [], values: [...genesisEpoch(parsed), ...genesisRecords(parsed)] }),
-    );
+    this.#state.apply(buildRelayLayer({ actors, removedActors: [], values: genesisRecords(parsed) }));
   }
 
   get stateBytes(): number {
@@ -36,6 +35,10 @@ export class RelaySource {
   get validatorRecords() {
     const { epoch, bond } = this.#state.records;
     return { epoch: [...epoch.values()][0], bonds: [...bond.values()] };
+  }
+
+  record<T extends RecordTree>(tree: T, hexKey: string): RecordTypes[T] | undefined {
+    return this.#state.records[tree].get(hexKey);
   }
 
   answer(request: RelayRequest, beacon: Uint8Array): RelayStateReply {

@@ -3,7 +3,7 @@ import { copyWords, equalRanges, viewOf } from '../../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { BALANCE_BYTES, type BalanceList } from '../../../chain/state/balance-list.ts';
-import { PARTIES_BYTES, thirdPartyOf } from '../../../chain/transactions/receipts.ts';
+import { PARTIES_BYTES, thirdPartiesOf } from '../../../chain/transactions/receipts.ts';
 import { compareRows } from './sort-rows.ts';
 import type { StoredReceipts } from './transaction-pages.ts';
 
@@ -165,7 +165,7 @@ export class EntryList {
   }
 }
 
-/** Visits the distinct addresses of each transaction, in block order: signer, recipient, and whom a group has paid. */
+/** Visits the distinct addresses of each transaction, in block order: signer, recipient, and other payees. */
 export function forEachParty(
   { parties, details }: StoredReceipts,
   visit: (slot: number, bytes: Uint8Array, at: number) => void,
@@ -176,8 +176,7 @@ export function forEachParty(
     const recipient = signer + ADDRESS_BYTES;
     const hasSigner = detail?.signer.length !== 0;
     if (hasSigner) visit(slot, parties, signer);
-    const payee = detail === undefined ? null : thirdPartyOf(detail);
-    if (payee !== null) visit(slot, payee, 0);
+    if (detail !== undefined) for (const payee of thirdPartiesOf(detail)) visit(slot, payee, 0);
     if (detail?.recipient.length === 0) continue;
     if (!(hasSigner && equalRanges(parties, signer, parties, recipient, ADDRESS_BYTES)))
       visit(slot, parties, recipient);

@@ -4,6 +4,7 @@ import { copyBytes, copyWords, equalRanges, viewOf } from '../../../../../wasm/s
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { BALANCE_BYTES, type BalanceList } from '../../../chain/state/balance-list.ts';
+import { thirdPartiesOf } from '../../../chain/transactions/receipts.ts';
 import {
   ADDRESS_KEY,
   type EntryList,
@@ -74,7 +75,8 @@ export function encodeTailBlock(source: IndexedBlock, hash: Uint8Array): TailBlo
 /** The address number and the transaction's slot of each party, and the addresses that have no balance. */
 function numberParties({ receipts, balances }: IndexedBlock) {
   const changed = balances.length / BALANCE_BYTES;
-  const most = (2 * receipts.hashes.length) / HASH_BYTES + receipts.details.length;
+  const payees = receipts.details.reduce((sum, detail) => sum + thirdPartiesOf(detail).length, 0);
+  const most = (2 * receipts.hashes.length) / HASH_BYTES + payees;
   const table = new KeyTable(ADDRESS_BYTES, changed);
   const numberOf = new Uint32Array(changed + most);
   for (let slot = 0; slot < changed; slot++) numberOf[table.add(balances, slot * BALANCE_BYTES)] = slot;

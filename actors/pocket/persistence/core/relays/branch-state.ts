@@ -26,7 +26,7 @@ export class BranchState {
   }
 
   record<T extends RecordTree>(tree: T, key: Uint8Array): RecordTypes[T] | undefined {
-    return this.#record(tree, toHex(key));
+    return this.recordByHex(tree, toHex(key));
   }
 
   /** In ascending order of height. There are only a few. */
@@ -74,7 +74,7 @@ export class BranchState {
     const { service: committed } = this.committed.records;
     let count = committed.size;
     for (const key of new Set(this.#writtenKeys('service'))) {
-      count += Number(this.#record('service', key) !== undefined) - Number(committed.has(key));
+      count += Number(this.recordByHex('service', key) !== undefined) - Number(committed.has(key));
     }
     return count;
   }
@@ -102,7 +102,7 @@ export class BranchState {
   /** The records with these keys, and all that a staged block wrote. */
   #records<T extends RecordTree>(tree: T, keys: Iterable<string>): RecordTypes[T][] {
     const all = new Set([...keys, ...this.#writtenKeys(tree)]);
-    return [...all].map((key) => this.#record(tree, key)).filter((record) => record !== undefined);
+    return [...all].map((key) => this.recordByHex(tree, key)).filter((record) => record !== undefined);
   }
 
   #writtenKeys(tree: RecordTree): string[] {
@@ -117,7 +117,7 @@ export class BranchState {
     return this.committed.actors.get(name);
   }
 
-  #record<T extends RecordTree>(tree: T, key: string): RecordTypes[T] | undefined {
+  recordByHex<T extends RecordTree>(tree: T, key: string): RecordTypes[T] | undefined {
     for (const { records } of this.#layers) {
       const record = records[tree].get(key);
       if (record !== undefined) return record ?? undefined;

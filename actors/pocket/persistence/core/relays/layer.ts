@@ -5,16 +5,32 @@ import { decodeSessionStart, type SessionStart } from '../../../chain/state/sess
 import type { ActorKey, ChangeSet } from '../../protocol.ts';
 
 /** One map for each record trie, by hex key. */
-export type RecordMaps<Absent = never> = { readonly [T in RecordTree]: Map<string, RecordTypes[T] | Absent> };
+type RecordMaps<Absent = never> = { readonly [T in RecordTree]: Map<string, RecordTypes[T] | Absent> };
+
+/** The part of a `Map` by hex key that holding the records of a trie needs. */
+export interface RecordStore<T> {
+  readonly size: number;
+  has(key: string): boolean;
+  get(key: string): T | undefined;
+  set(key: string, record: T): void;
+  delete(key: string): void;
+  keys(): Iterable<string>;
+  values(): Iterable<T>;
+}
+
+export type RecordStores<Absent = never> = { readonly [T in RecordTree]: RecordStore<RecordTypes[T] | Absent> };
 
 export function emptyRecordMaps<Absent = never>(): RecordMaps<Absent> {
   return {
     bond: new Map(),
     card: new Map(),
     claim: new Map(),
+    delegator: new Map(),
     epoch: new Map(),
     group: new Map(),
+    profile: new Map(),
     proposal: new Map(),
+    referendum: new Map(),
     report: new Map(),
     service: new Map(),
   };

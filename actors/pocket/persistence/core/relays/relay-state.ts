@@ -2,14 +2,15 @@ import { LruMap } from '../../../../../wasm/lru.ts';
 import { ACTOR_SERVICER, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
 import { needsRetarget } from '../../../chain/state/service.ts';
 import type { SessionStart } from '../../../chain/state/session-start.ts';
+import { DelegatorMap } from '../delegation/delegator-map.ts';
 import { HeightIndex } from './height-index.ts';
-import { emptyRecordMaps, type RelayLayer } from './layer.ts';
+import { emptyRecordMaps, type RecordStore, type RecordStores, type RelayLayer } from './layer.ts';
 
 /** The number of cached rankings: of servicers and fishermen, for all claimable sessions however short. */
 const REMEMBERED_LINES = 32;
 
 /** The records that are looked up only by key. */
-const UNINDEXED_TREES = ['bond', 'card', 'epoch', 'group', 'proposal'] as const;
+const UNINDEXED_TREES = ['bond', 'card', 'delegator', 'epoch', 'group', 'profile', 'proposal', 'referendum'] as const;
 
 /** Addresses by service, and by service and zone (see `lineName`). Each list is in ascending order of rank. */
 export type Lines = ReadonlyMap<string, readonly Uint8Array[]>;
@@ -19,12 +20,12 @@ export type Assignments = ReadonlyMap<string, readonly { application: Uint8Array
 
 /**
  * The committed non-validator actors, sessions and records. They are kept in memory because every block looks some up
- * by key or by due height. Minimum stakes and fees limit them to tens of thousands.
+ * by key or by due height. `max_state_bytes`, minimum stakes and fees limit their number.
  */
 export class RelayState {
   readonly actors = new Map<string, Actor>();
   readonly sessions = new Map<bigint, SessionStart>();
-  readonly records = emptyRecordMaps();
+  readonly records: RecordStores = { ...emptyRecordMaps(), delegator: new DelegatorMap() };
   /** Unstaking actors, by the height at which their stake is paid out. */
   readonly leaving = new HeightIndex();
   /** Paused actors that are not unstaking, by the height at which they were paused. */
@@ -75,7 +76,7 @@ export class RelayState {
 }
 
 function applySettling<T extends { readonly settleHeight: bigint }>(
-  records: Map<string, T>,
+  records: RecordStore<T>,
   changes: ReadonlyMap<string, T | null>,
   index: HeightIndex,
 ): void {
@@ -87,7 +88,7 @@ function applySettling<T extends { readonly settleHeight: bigint }>(
   }
 }
 
-function put<K, V>(map: Map<K, V>, key: K, value: V | null): void {
+function put<K, V>(map: { set(key: K, value: V): void; delete(key: K): void }, key: K, value: V | null): void {
   if (value === null) map.delete(key);
   else map.set(key, value);
 }

@@ -1,5 +1,6 @@
 import { fromHex } from '../../../chain/encoding/hex.ts';
 import { unpackBalances } from '../../../chain/state/balance-list.ts';
+import { thirdPartiesOf } from '../../../chain/transactions/receipts.ts';
 import type { ExecutedBlock } from '../../core/staging.ts';
 import type { Transaction } from '../database.ts';
 import type { Sql } from '../pool.ts';
@@ -53,7 +54,11 @@ function addressesToQueue({ receipts, balances, changes: { history } }: Executed
   // An idle block reads only its proposer, which may have no account.
   if (receipts.hashes.length === 0 && history.balanceChanges.length === 0) return [];
   const slashed = history.balanceChanges.filter(({ burned }) => burned > 0n).map(({ address }) => fromHex(address));
-  return [history.newAddresses, ...receipts.details.map(({ recipient }) => recipient), ...slashed];
+  return [
+    history.newAddresses,
+    ...receipts.details.flatMap((one) => [one.recipient, ...thirdPartiesOf(one)]),
+    ...slashed,
+  ];
 }
 
 /** Queues all addresses of a chain that begins with genesis or a snapshot. */

@@ -27,6 +27,7 @@ import { accountHistory } from './026-account-history.ts';
 import { sqlRows } from './027-sql-rows.ts';
 import { definitions } from './028-definitions.ts';
 import { indexTail } from './029-index-tail.ts';
+import { tokenHolders } from './030-token-holders.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -60,4 +61,5 @@ export const MIGRATIONS: readonly Migration[] = [
   sqlRows,
   definitions,
   indexTail,
+  tokenHolders,
 ];

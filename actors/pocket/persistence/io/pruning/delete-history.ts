@@ -3,8 +3,10 @@ import { decodeHeader } from '../../../chain/blocks/block.ts';
 import { encodeValidatorSet } from '../../../chain/consensus/validators.ts';
 import { min } from '../../../chain/encoding/bigint.ts';
 import type { Genesis } from '../../../chain/genesis/genesis.ts';
+import { REFERENDUM_INDEX_KEY } from '../../../chain/state/referenda/referendum.ts';
 import { type ValidatorRules, validatorRules } from '../../core/validators.ts';
 import type { Transaction } from '../database.ts';
+import { pruneHolderRows } from '../delegation/holder-tables.ts';
 import { writeCheckpoint } from '../history/checkpoints.ts';
 import { findCheckpoint } from '../history/read-pages.ts';
 import { dropHistoryBelow } from '../history/trim.ts';
@@ -48,6 +50,7 @@ export async function deleteHistory(
       await moveBeginning(tx, validatorRules(genesis), height);
       await deleteBlocks(tx, from, height);
       await deleteOldState(tx, height);
+      await pruneHolderRows(tx(), height);
       // Last, because index merges wait for its row locks.
       await dropHistoryBelow(tx(), height);
     });
@@ -78,7 +81,10 @@ async function deleteBlocks(tx: Transaction, from: bigint, height: bigint): Prom
   await tx()`update block set transactions = null, size_bytes = null where height = ${height}`;
 }
 
-/** Leaves each key its row at `height`, if it has one. Parameters keep their history, which dates upgrades. */
+/**
+ * Leaves each key its row at `height`, if it has one. Parameters keep their history, which dates upgrades. So do
+ * referenda, whose results stay.
+ */
 async function deleteOldState(tx: Transaction, height: bigint): Promise<void> {
   await tx()`
     delete from pool p using (select address, max(height) as height from pool where height <= ${height} group by 1) l
@@ -88,7 +94,9 @@ async function deleteOldState(tx: Transaction, height: bigint): Promise<void> {
       select actor_type, address, max(height) as height from actor where height <= ${height} group by 1, 2) l
     where (a.actor_type, a.address) = (l.actor_type, l.address) and (a.height < l.height or a.height = l.height and a.removed)`;
   await tx()`
-    delete from state_value s using (select tree, key, max(height) as height from state_value where height <= ${height} group by 1, 2) l
+    delete from state_value s using (
+      select tree, key, max(height) as height from state_value
+      where height <= ${height} and (tree <> 'referendum' or key = ${REFERENDUM_INDEX_KEY}) group by 1, 2) l
     where (s.tree, s.key) = (l.tree, l.key) and (s.height < l.height or s.height = l.height and s.gone_height <= ${height})`;
   await tx()`
     delete from ibc_value v using (select tree, key, max(height) as height from ibc_value where height <= ${height} group by 1, 2) l

@@ -6,8 +6,8 @@ import { ACTOR_SERVICER } from '../../../chain/state/actor.ts';
 import type { DatabaseConfig } from '../../config.ts';
 import { planRetention, type RetentionInputs, type RetentionPlan } from '../../core/retention.ts';
 import { isLockTimeout } from '../database-errors.ts';
+import { HOLDER_TABLES } from '../delegation/holder-rows.ts';
 import { compactIndex } from '../history/merge.ts';
-import { hasTail } from '../history/tail.ts';
 import { HISTORY_TABLES } from '../history/trim.ts';
 import { isMigrated } from '../migrate.ts';
 import { validatorChanges } from '../migrations/021-validator-changes.ts';
@@ -33,7 +33,9 @@ const SMALL_WAL_BYTES = 32 * 2 ** 20;
 const COMPACTED = [
   'block',
   ...HISTORY_TABLES,
+  ...HOLDER_TABLES,
   'tx_row',
+  'payee_row',
   ...STATE_TABLES.map(({ name }) => name),
   'ibc_key',
   'remembered',
@@ -177,7 +179,9 @@ async function returnSpace(maintenance: Maintenance, target: PruneTarget, option
 }
 
 async function compactTables(maintenance: Maintenance, { mode, onProgress }: PruneOptions): Promise<boolean> {
-  const tables = (await hasTail(maintenance.sql)) ? COMPACTED : COMPACTED.filter((table) => table !== 'index_tail');
+  // The schema of a running node of an earlier release lacks some.
+  const present = await maintenance.sql`select tablename from pg_tables where schemaname = current_schema()`;
+  const tables = COMPACTED.filter((table) => present.some(({ tablename }) => tablename === table));
   try {
     await dropUnfinishedIndexes(maintenance.sql, tables);
     for (const table of tables) await compactTable(maintenance, table, { minWaste: MIN_WASTE[mode], onProgress });

@@ -11,10 +11,10 @@ const KINDS = {
   headers: /^(block|validator_change)/,
   index: /^index_/,
   balances: /^checkpoint/,
-  state: /^(pool|actor|param|flag|state_value|ibc_value|ibc_key)$/,
+  state: /^(pool|actor|param|flag|state_value|ibc_value|ibc_key|position_key)$/,
   replay_window: /^remembered/,
-  account_history: /^(balance_change|address|address_queue)$/,
-  sql_rows: /^(tx|account)_row$/,
+  account_history: /^(balance_change|address|address_queue|referendum_vote)$/,
+  sql_rows: /^(tx|account|payee)_row$/,
   other: /^/,
 } as const;
 type Kind = keyof typeof KINDS;

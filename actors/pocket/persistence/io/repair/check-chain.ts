@@ -8,6 +8,7 @@ import { type BlockRow, findBlockFaults, isIndexed, type StoredHeader, tryDecode
 import type { StateTries } from '../../core/tries.ts';
 import { findIbcCheckpointFaults } from '../checkpoints/check.ts';
 import type { Transaction } from '../database.ts';
+import { findHolderFaults } from '../delegation/holder-tables.ts';
 import { BATCH_PAGES } from '../history/read-pages.ts';
 import { hasSoundIbcKeys } from '../ibc/ibc-rows.ts';
 import { isMigrated } from '../migrate.ts';
@@ -120,6 +121,7 @@ export async function checkChain(
       }
     }
     if (!(await hasSoundIbcKeys(tx()))) faults.add('index', 'the list of IBC keys does not match their rows', latest);
+    for (const { height, message } of await findHolderFaults(tx())) faults.add('index', message, height);
     // Damaged rows may not decode.
     if (faults.list.length === 0 && (await isMigrated(tx(), stateSize))) {
       const fault = await findStateSizeFault(tx(), latest, state.fixedEntries);

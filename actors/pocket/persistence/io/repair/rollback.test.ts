@@ -12,6 +12,7 @@ import { comparable, pay, staked } from '../../testing/fixtures.ts';
 import { address, advance, type draft, seedOf, testGenesis, VALIDATOR } from '../../testing/harness.ts';
 import { ATOM, IBC_HISTORY } from '../../testing/ibc-history.ts';
 import { suiteServer } from '../../testing/suite.ts';
+import { HOLDER_TABLES } from '../delegation/holder-rows.ts';
 import { STATE_TABLES } from '../state-tables.ts';
 import { type RollbackResult, rollBack } from './rollback.ts';
 
@@ -119,7 +120,9 @@ describe('a stopped chain', () => {
       'checkpoint_page',
       'index_tail',
       'balance_change',
+      ...HOLDER_TABLES,
       'tx_row',
+      'payee_row',
       'account_row',
       'ibc_checkpoint',
       'block',

@@ -5,6 +5,7 @@ import type { TipState } from '../../core/chain-state.ts';
 import { validatorRules } from '../../core/validators.ts';
 import { MAX_JOURNAL } from '../../protocol.ts';
 import type { Database, Transaction } from '../database.ts';
+import { HOLDER_TABLES } from '../delegation/holder-rows.ts';
 import { dropHistoryAbove } from '../history/trim.ts';
 import { rebuildIbcKeys } from '../ibc/ibc-rows.ts';
 import { loadState, readValidators } from '../load-state.ts';
@@ -46,7 +47,13 @@ export async function rollBack(
     requireState(height, { latest, stateFrom: (await readExtent(tx())).stateFrom });
     const again = await journalAgain(tx, height);
     if (again.journaled + again.dropped > 0) returned = again;
-    for (const table of [...STATE_TABLES.map(({ name }) => name), 'ibc_checkpoint', 'validator_change', 'block']) {
+    for (const table of [
+      ...STATE_TABLES.map(({ name }) => name),
+      ...HOLDER_TABLES,
+      'ibc_checkpoint',
+      'validator_change',
+      'block',
+    ]) {
       await tx()`delete from ${tx()(table)} where height > ${height}`;
     }
     await refillReplayRows(tx, height);

@@ -63,7 +63,10 @@ create or replace view account_transaction_rows as
       ([address, isListed]) => `select ${address} as address, ${isListed} as is_listed, t.* from filled_transaction t
     union all`,
     ).join('\n    ')}
-    select party.*, t.* from unfilled_transaction t cross join lateral ${values(PARTIES)} party) t
+    select p.address, true, t.* from payee_row p join filled_transaction t using (height, index)
+    union all
+    select party.*, t.height, t.index, ${detailsOf('t')}, t.payee from unfilled_transaction t
+    cross join lateral (${values(PARTIES)} union all select unnest(t.other_payees), true where t.payee is not null) party) t
   where t.is_listed;
 
 ${switchedView('v_account_transactions')}

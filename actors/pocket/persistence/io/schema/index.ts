@@ -5,6 +5,8 @@ import { BLOCKS } from './blocks.ts';
 import { FEES } from './fees.ts';
 import { GOVERNANCE } from './governance.ts';
 import { GROUPS } from './groups.ts';
+import { DELEGATIONS } from './holders/delegations.ts';
+import { REFERENDA } from './holders/referenda.ts';
 import { IBC } from './ibc.ts';
 import { LOOKUPS } from './lookups.ts';
 import { MESSAGES } from './messages.ts';
@@ -30,6 +32,8 @@ export const DEFINITIONS_SQL: string = [
   ACTORS,
   STATE_VALUES,
   VALIDATORS,
+  DELEGATIONS,
+  REFERENDA,
   RELAYS,
   GROUPS,
   IBC,

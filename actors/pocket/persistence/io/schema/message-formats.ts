@@ -2,6 +2,7 @@ import { type DescField, type DescFile, type DescMessage, ScalarType } from '@bu
 import { invariant } from '../../../../../runtime/errors.ts';
 import { file_governance } from '../../../chain/gen/governance_pb.ts';
 import { file_group, ProposedMessageSchema } from '../../../chain/gen/group_pb.ts';
+import { file_holder } from '../../../chain/gen/holder_pb.ts';
 import { file_ibc_channel } from '../../../chain/gen/ibc/channel_pb.ts';
 import { file_ibc_client } from '../../../chain/gen/ibc/client_pb.ts';
 import { file_ibc_connection } from '../../../chain/gen/ibc/connection_pb.ts';
@@ -13,6 +14,7 @@ import { file_service } from '../../../chain/gen/service_pb.ts';
 const FILES: readonly DescFile[] = [
   file_governance,
   file_group,
+  file_holder,
   file_ibc_channel,
   file_ibc_client,
   file_ibc_connection,

@@ -16,8 +16,15 @@ import { type MessageFormat, messageFormats } from './message-formats.ts';
 
 /** The last release whose migrations define views and functions. */
 const SCHEMA_OF_0_6 = 27;
-/** The definitions of that release that were changed on purpose. `v_accounts` reads through `account_pages`, and the others read the index. */
-const CHANGED: readonly string[] = ['addresses_in', 'index_positions_before', 'page_positions', 'v_accounts'];
+/** The definitions of that release that were changed on purpose. */
+const CHANGED: readonly string[] = [
+  // They read the index.
+  ...['addresses_in', 'index_positions_before', 'page_positions'],
+  // It reads through `account_pages`.
+  'v_accounts',
+  // A transaction can have several payees.
+  ...['account_transaction_rows', 'block_transaction', 'transaction_rows', 'unfilled_transaction'],
+].sort();
 const FORMATS = /(?<=formats constant jsonb := ').*(?=';)/;
 const NOTE = 'create or replace view v_note as select 1 as id;';
 

@@ -78,9 +78,12 @@ export const unpacked = (numbers: string): string => `
   cross join lateral (select fee_at('message_send_fee', p.height) as send_fee, ${timeAt('p.height')} as time offset 0) s
   cross join lateral (select t.*, ${IS_BARE} as is_bare from (${transactionsIn(numbers)}) t offset 0) t`;
 
-/** The columns of `block_transaction`. The payee is whom a group has paid, unless that is the signer or the recipient. */
-export const COLUMNS_WITH_PAYEE = `${columns('s.time')}, case when t.code = 0 and t.error <> ''
-    then nullif(nullif(substring(t.error from ' payee-([0-9a-f]{40})'), t.signer), t.recipient) end as payee`;
+/** As `thirdPartiesOf`: the addresses in the receipt's `payee-` IDs, apart from the signer and the recipient. */
+const PAYEES = `(case when t.code = 0 and t.error like '%payee-%' then array_remove(array_remove(
+    string_to_array(ltrim(regexp_replace(' ' || t.error, ' (?!payee-)[^ ]*|payee-', '', 'g')), ' '), t.signer), t.recipient) end)`;
+
+/** The columns of `block_transaction`. Table `tx_row` holds the first payee, and `payee_row` the others. */
+export const COLUMNS_WITH_PAYEE = `${columns('s.time')}, ${PAYEES}[1] as payee, ${PAYEES}[2:] as other_payees`;
 
 /** Unpacks the transactions of the pages. */
 export const TRANSACTION_PAGES = `

@@ -21,11 +21,11 @@ create or replace view filled_transaction as
   from tx_row r;
 
 create or replace view unfilled_transaction as
-  select h as height, t.index, ${detailsOf('t')}, t.payee
+  select h as height, t.index, ${detailsOf('t')}, t.payee, t.other_payees
   from ${heightsAbove('transactions_height')} cross join lateral (select * from block_transaction where height = h offset 0) t;
 
 create or replace view transaction_rows as
-  select t.height, t.index, ${detailsOf('t')} from (select * from filled_transaction union all select * from unfilled_transaction) t;
+  select t.height, t.index, ${detailsOf('t')} from (select *, null::text[] as other_payees from filled_transaction union all select * from unfilled_transaction) t;
 
 create or replace view v_sql_rows as
   select state, case when state <> 'off' then transactions_height end as height, (select latest from v_extent) as latest from sql_rows;
@@ -35,6 +35,13 @@ ${switchedView('v_transactions')}
 create or replace view v_messages as
   select height, index, time, hash, signer, code, message_type, message_json(message_type, ${messageIn('bytes')}) as message
   from v_transactions;
+
+create or replace view v_batch_messages as
+  select t.height, t.index, (m.number - 1)::integer as message_index, t.time, t.hash, t.signer, t.code, t.memo,
+    m.item->>'type' as message_type, m.item->'value' as message
+  from v_transactions t,
+    jsonb_array_elements(message_json(t.message_type, ${messageIn('t.bytes')})->'messages') with ordinality m (item, number)
+  where t.message_type = 'utility.MessageBatch';
 
 create or replace function block_transactions(block_height bigint) returns setof v_transactions language sql stable begin atomic
   select t.height, t.index, ${detailsOf('t')} from block_transaction t where t.height = block_height;

@@ -14,7 +14,7 @@ import {
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { VOTE_WEIGHT_IN_FORCE } from '../../../chain/governance/voting-rules.ts';
 import type { Actor } from '../../../chain/state/actor.ts';
-import { SLASH_COVER_BLOCKS } from '../../../chain/state/bond.ts';
+import { emptyBond, SLASH_COVER_BLOCKS } from '../../../chain/state/bond.ts';
 import { EPOCH_KEY } from '../../../chain/state/epoch.ts';
 import { bondJson, epochJson } from '../../../chain/state/record-json.ts';
 import { genesisText, testKey } from '../../../utility/testing/fixtures.ts';
@@ -72,7 +72,7 @@ test('SQL selects the same set as the ledger, with ties, empty stakes, delegatio
 test('the latest slash is shown while it bars the next block', async () => {
   const actor = GENESIS.validators[0]!;
   await reset([actor]);
-  await insertValue('bond', actor.address, 9, bondJson({ validator: actor.address, tokens: 0n, slashes: [1n, 9n] }));
+  await insertValue('bond', actor.address, 9, bondJson({ ...emptyBond(actor.address), slashes: [1n, 9n] }));
   const last = 9n + SLASH_COVER_BLOCKS;
   const at = async (height: bigint) =>
     (await sql`select slashed_until::text from validators_at(${Number(height)})`)[0]!.slashed_until;

@@ -60,10 +60,19 @@ const validators = (at: string): string => `
       when a.leader_weight > 0 or not exists (select from epoch where number > 0) then a.state_height + 1
       when a.next_leader_weight > 0 then (select last_height from epoch) + 1
       else (select last_height from epoch) + ${param('validator_epoch_blocks', at)}::bigint + 1 end as leads_from,
-    (select c.until from value_at('bond', decode(a.address, 'hex'), a.state_height) v,
-      lateral (select (v.facts->'slashes'->>-1)::bigint + ${SLASH_COVER_BLOCKS} as until) c
-      where c.until > a.state_height) as slashed_until
-  from ranked a`;
+    case when b.covered_until > a.state_height then b.covered_until end as slashed_until,
+    p.name, p.website, case when p.rise_height <= a.state_height + 1 then p.rise else p.commission end as commission,
+    case when p.rise_height > a.state_height + 1 then p.rise end as pending_commission,
+    case when p.rise_height > a.state_height + 1 then p.rise_height end as pending_commission_height,
+    coalesce(b.tokens, 0) as delegated_tokens, coalesce(b.shares, 0) as delegated_shares, coalesce(b.positions, 0) as delegators
+  from ranked a left join lateral (
+    select b.*, (b.slashes->>-1)::bigint + ${SLASH_COVER_BLOCKS} as covered_until
+    from value_at('bond', decode(a.address, 'hex'), a.state_height) v,
+      json_to_record(v.facts) b (tokens numeric, shares numeric, positions integer, slashes json)) b on true
+  left join lateral (
+    select p.*, (p.pending->>'commission')::integer as rise, (p.pending->>'height')::bigint as rise_height
+    from value_at('profile', decode(a.address, 'hex'), a.state_height) v,
+      json_to_record(v.facts) p (name text, website text, commission integer, pending json)) p on true`;
 
 /** Epochs, and the validators with their place in the next block. */
 export const VALIDATORS = `

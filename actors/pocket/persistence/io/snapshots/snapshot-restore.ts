@@ -11,6 +11,7 @@ import { LatestBalances, withHeight } from '../../core/history/balance-pages.ts'
 import { SnapshotReader } from '../../core/snapshot-rows.ts';
 import type { Validators } from '../../core/validators.ts';
 import type { Transaction } from '../database.ts';
+import { HOLDER_TABLES } from '../delegation/holder-rows.ts';
 import { queueAllAddresses } from '../history/account-history.ts';
 import { writeBaseCheckpoint } from '../history/checkpoints.ts';
 import { HISTORY_TABLES } from '../history/trim.ts';
@@ -26,6 +27,7 @@ import type { SnapshotSource } from './snapshot-files.ts';
 const EMPTIED = [
   ...STATE_TABLES.map(({ name }) => name),
   ...HISTORY_TABLES,
+  ...HOLDER_TABLES,
   'ibc_key',
   'proposal',
   'remembered',

@@ -1,5 +1,6 @@
 import type { Transaction } from '../database.ts';
 import { isLockTimeout } from '../database-errors.ts';
+import { hasHolderTables } from '../delegation/holder-tables.ts';
 import type { Sql } from '../pool.ts';
 import { type ViewSource, viewsOn } from '../schema/switched-views.ts';
 import { Statement } from '../sql/statement.ts';
@@ -10,7 +11,7 @@ import { ROW_COLUMNS, transactionRows } from './transaction-rows.ts';
  * heights in the same transaction. The views read the pages above those heights, so their answers never depend on the
  * progress.
  */
-const ROW_TABLES = ['tx_row', 'account_row'] as const;
+const ROW_TABLES = ['tx_row', 'payee_row', 'account_row'] as const;
 
 /** One step ends with the block that reaches this many transactions: about 0.2 s of work. */
 const STEP_TRANSACTIONS = 5_000;
@@ -18,13 +19,26 @@ const STEP_BLOCKS = 2_000;
 /** New queries of a view wait this long at most while it is switched. */
 const SWITCH_WAIT_MS = 50;
 
-/** By the column of `sql_rows` that it advances: the write for the blocks that a condition selects. */
+/** The rows of `payee_row` that belong to some rows of `tx_row`. */
+const payeeRows = (rows: string): string => `
+  select b.height, t.index, unnest(t.other_payees) as address
+  from (select distinct height from ${rows} where payee is not null) b
+  cross join lateral (select * from block_transaction where height = b.height offset 0) t`;
+
+/** By the column of `sql_rows` that it advances: adds the writes for the blocks that a condition selects. */
 const FILLS = {
-  transactions_height: (blocks: string) => `insert into tx_row select t.* from gate, (${transactionRows(blocks)}) t`,
-  accounts_height: (blocks: string) => `
-    insert into account_row select encode(address, 'hex'), amount_of(amount), height
-    from gate, (select distinct on (address) * from block_balance where ${blocks} order by address, height desc) b
-    on conflict (address) do update set amount = excluded.amount, height = excluded.height`,
+  transactions_height(statement: Statement, blocks: string): void {
+    const added = statement.add(
+      `insert into tx_row select t.* from gate, (${transactionRows(blocks)}) t returning height, payee`,
+    );
+    statement.add(`insert into payee_row ${payeeRows(added)}`);
+  },
+  accounts_height(statement: Statement, blocks: string): void {
+    statement.add(`
+      insert into account_row select encode(address, 'hex'), amount_of(amount), height
+      from gate, (select distinct on (address) * from block_balance where ${blocks} order by address, height desc) b
+      on conflict (address) do update set amount = excluded.amount, height = excluded.height`);
+  },
 } as const;
 
 export interface RowProgress {
@@ -65,7 +79,7 @@ export async function fillStep(sql: Sql, column: keyof typeof FILLS, from: bigin
   const statement = new Statement();
   const [above, upTo] = [statement.value(from, 'bigint'), statement.value(to, 'bigint')];
   statement.onlyIf(`exists (select from sql_rows where id = 1 and ${column} = ${above} for update skip locked)`);
-  statement.add(FILLS[column](`height > ${above} and height <= ${upTo}`));
+  FILLS[column](statement, `height > ${above} and height <= ${upTo}`);
   statement.add(`update sql_rows set ${column} = ${upTo} from gate where id = 1`);
   return (await statement.run(sql, 'lazy')) ? to : null;
 }
@@ -89,7 +103,7 @@ export async function abandonAccounts(sql: Sql): Promise<boolean> {
 }
 
 export async function analyzeRows(sql: Sql): Promise<void> {
-  await sql`analyze tx_row`;
+  await sql`analyze tx_row, payee_row`;
 }
 
 /** Lets the public views read the rows. @returns false if a query is in the way */
@@ -120,6 +134,7 @@ export async function dropRowsAbove(sql: Sql, height: bigint): Promise<void> {
     update sql_rows set transactions_height = least(transactions_height, ${height}),
       accounts_height = case when accounts_height <= ${height} then accounts_height end`;
   await sql`delete from tx_row where height > ${height}`;
+  await sql`delete from payee_row where height > ${height}`;
 }
 
 /** Call it in the transaction of pruning or a restore, after which the history begins with the state of a height. */
@@ -128,15 +143,18 @@ export async function dropRowsUpTo(sql: Sql, height: bigint): Promise<void> {
     update sql_rows set transactions_height = greatest(transactions_height, ${height}),
       accounts_height = case when accounts_height >= ${height} then accounts_height end`;
   await sql`delete from tx_row where height <= ${height}`;
+  if (await hasHolderTables(sql)) await sql`delete from payee_row where height <= ${height}`;
 }
 
 /** The first `most` heights at which the rows differ from the pages. It compares a checksum of each block. */
 export async function findRowFaults(sql: Sql, most: number): Promise<bigint[]> {
   const sums = (rows: string) => `(select height, sum(hashtextextended(r::text, 0)) from (${rows}) r group by height)`;
+  const differing = (table: string, expected: string): string => `
+    select height from ${sums(`select * from ${table}`)} stored full join ${sums(expected)} expected using (height)
+    where stored.sum is distinct from expected.sum`;
   const rows = await sql.unsafe<{ height: bigint }[]>(`
-    select height from ${sums('select * from tx_row')} stored
-    full join ${sums(`select ${ROW_COLUMNS} from block_transaction where height <= (select transactions_height from sql_rows)`)} expected using (height)
-    where stored.sum is distinct from expected.sum
+    ${differing('tx_row', `select ${ROW_COLUMNS} from block_transaction where height <= (select transactions_height from sql_rows)`)}
+    ${(await hasHolderTables(sql)) ? `union ${differing('payee_row', payeeRows('tx_row'))}` : ''}
     union
     select accounts_height from sql_rows
     where case when accounts_height is not null then

@@ -1,0 +1,68 @@
+import { decodeDelegator } from '../../../chain/state/delegation/delegator.ts';
+import { tallyJson } from '../../../chain/state/referenda/referendum-json.ts';
+import { openedPositions, type PositionKey } from '../../core/delegation/position-keys.ts';
+import type { ValueRow } from '../../core/relays/value-rows.ts';
+import type { StagedBlock } from '../../core/staging.ts';
+import type { ColumnValue, CopyTarget } from '../sql/copy.ts';
+import type { TableRows } from '../sql/insert.ts';
+
+/** What SQL knows about delegations and referenda beyond their tries. No hash covers it. */
+
+const POSITION_KEYS: CopyTarget = {
+  table: 'position_key',
+  columns: { height: 'int8', validator: 'text', delegator: 'text' },
+};
+const VOTES: CopyTarget = {
+  table: 'referendum_vote',
+  columns: {
+    height: 'int8',
+    id: 'int8',
+    index: 'int4',
+    ordinal: 'int4',
+    voter: 'text',
+    validator: 'text',
+    option: 'text',
+  },
+};
+const RESULTS: CopyTarget = {
+  table: 'referendum_result',
+  columns: { height: 'int8', id: 'int8', status: 'text', tally: 'json' },
+};
+
+export const HOLDER_TABLES: readonly string[] = [POSITION_KEYS, VOTES, RESULTS].map(({ table }) => table);
+
+export function holderRows(blocks: readonly StagedBlock[]): TableRows[] {
+  return [
+    { target: POSITION_KEYS, rows: blocks.flatMap((block) => keyRows(block.header.height, block.openedPositions)) },
+    { target: VOTES, rows: blocks.flatMap(voteRows) },
+    { target: RESULTS, rows: blocks.flatMap(resultRows) },
+  ];
+}
+
+/** The keys of all positions among some values of genesis or of a snapshot. */
+export function positionKeyRows(height: bigint, values: readonly ValueRow[]): TableRows {
+  const keys = values.flatMap(({ tree, value }) =>
+    tree === 'delegator' ? openedPositions(decodeDelegator(value)) : [],
+  );
+  return { target: POSITION_KEYS, rows: keyRows(height, keys) };
+}
+
+function keyRows(height: bigint, keys: readonly PositionKey[]): ColumnValue[][] {
+  return keys.map(({ validator, delegator }) => [height, validator, delegator]);
+}
+
+function voteRows({ header: { height }, changes }: StagedBlock): ColumnValue[][] {
+  return (changes.history?.referendumEvents ?? [])
+    .filter((event) => event.kind === 'vote')
+    .map(({ id, index, voter, validator, option }, ordinal) => [height, id, index, ordinal, voter, validator, option]);
+}
+
+function resultRows({ header: { height }, changes }: StagedBlock): ColumnValue[][] {
+  return (changes.history?.referendumEvents ?? [])
+    .filter((event) => event.kind !== 'vote')
+    .map((event) =>
+      event.kind === 'tally'
+        ? [height, event.id, event.outcome, JSON.stringify(tallyJson(event.referendum.result!))]
+        : [height, event.id, event.kind === 'execution' ? 'executed' : 'expired', null],
+    );
+}

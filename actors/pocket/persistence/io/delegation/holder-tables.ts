@@ -1,0 +1,34 @@
+import { isMigrated } from '../migrate.ts';
+import { tokenHolders } from '../migrations/030-token-holders.ts';
+import type { Sql } from '../pool.ts';
+
+/** `db prune` and `db check` also work beside a running node of 0.6.0, whose schema lacks these tables. */
+export function hasHolderTables(sql: Sql): Promise<boolean> {
+  return isMigrated(sql, tokenHolders);
+}
+
+/** Deletes the keys of the positions that are closed at a height, and the votes that were tallied by then. */
+export async function pruneHolderRows(sql: Sql, height: bigint): Promise<void> {
+  if (!(await hasHolderTables(sql))) return;
+  await sql`
+    delete from position_key k where k.height <= ${height} and not exists (
+      select from value_at('delegator', decode(k.delegator, 'hex'), ${height}) d, json_array_elements(d.facts->'positions') p
+      where p->>'validator' = k.validator)`;
+  await sql`delete from referendum_vote where id in (select id from referendum_result where height <= ${height})`;
+}
+
+/** The first height of each kind of mismatch between these tables and the tries. */
+export async function findHolderFaults(sql: Sql): Promise<{ height: bigint; message: string }[]> {
+  if (!(await hasHolderTables(sql))) return [];
+  return sql<{ height: bigint; message: string }[]>`
+    select greatest(min(height), (select state_from from v_extent)) as height, message from (
+      select d.height, 'a delegation is missing from the list of its validator' as message
+      from state_value d, json_array_elements(d.facts->'positions') p
+      where d.tree = 'delegator' and (select true from position_key k
+        where k.validator = p->>'validator' and k.delegator = encode(d.key, 'hex') and k.height <= d.height limit 1) is null
+      union all
+      select v.height, 'the result of a referendum is missing' from state_value v
+      where v.tree = 'referendum' and v.gone_height = v.height and not exists (
+        select from referendum_result r where int8send(r.id) = v.key and r.height = v.height)) faults
+    group by message order by 1`;
+}
