@@ -33,7 +33,7 @@ export const CLI_ERRORS = {
   CHAOS_NOT_RECOVERED:
     'An actor or node that --chaos killed did not recover in time. The message names it and its last state.',
   PORTS_EXHAUSTED: 'No free ports were found on the loopback interface.',
-  CHAIN_STALLED: 'All nodes are running, but no block was committed for two minutes.',
+  CHAIN_STALLED: 'All nodes are running, but the next block is two minutes overdue.',
   GUARANTEE_BROKEN: 'The run completed, but a guarantee was violated. The report names it.',
   INTERRUPTED: 'The run was interrupted before it was complete.',
   BYRON_NO_MONEY: 'The account in the local Byron network has no unspent output that is large enough.',
@@ -45,7 +45,8 @@ export const CLI_ERRORS = {
     'The key of this home is a validator in the backup, and the home has no safety record that shows how far it has signed.',
   ROLLBACK_SOLE_VALIDATOR: 'The only validator of a network cannot be rolled back.',
   SIGNER_ELSEWHERE: 'This node uses a remote signer. Run the command on the home of the signer.',
-  HOME_MISMATCH: 'The volume of this pod has another genesis file or key than the one that is mounted.',
+  HOME_MISMATCH:
+    'The volume of this pod has another genesis file or key than the one that is mounted, or is a clone of the volume of a validator.',
   POD_DUPLICATE: 'The StatefulSet of a validator or servicer was scaled beyond one pod. Scale it back.',
   KUBERNETES_NOT_IN_POD: 'The command must run in a Kubernetes pod that has a service account token.',
   KUBERNETES_UNREACHABLE: 'The Kubernetes API server could not be reached, or its certificate is not trusted.',
@@ -53,6 +54,11 @@ export const CLI_ERRORS = {
   DEVNET_INCOMPLETE: 'The genesis of a DevNet exists, but the Secret of one of its keys was deleted.',
   PEERS_UNKNOWN: 'No node of the network announces an address that this machine can reach.',
   SERVICE_URL_UNKNOWN: 'The configuration of the node contains no address that other machines can reach.',
+  PAYMENTS_INVALID: 'The file of `account send-many` has a bad row or an ambiguous amount. Nothing was signed.',
+  PAYMENTS_REPEATED: 'The file may repeat payments that were already made. Choose a run with --run.',
+  PAYMENTS_CHANGED: 'The file lacks a payment that its run has already sent. Put the row back.',
+  PAYMENTS_INCOMPLETE: 'Some rows are not paid yet. Remove the cause, and run the same command again.',
+  PAYMENTS_JOURNAL_DAMAGED: 'The record of what `account send-many` has paid cannot be read. Restore it.',
   EVIDENCE_FILE_INVALID: 'The file given to `ibc evidence` is not a JSON object with `signed_header` in hex.',
   EVIDENCE_REFUSED: 'The node accepted none of the reported signatures. The output gives the reason for each.',
 } as const;

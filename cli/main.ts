@@ -15,5 +15,9 @@ try {
 } catch (error) {
   process.exitCode = reportError(error);
 }
+// A full pipe takes the rest of the output only as its reader gets to it. The reader may also have left.
+for (const stream of [process.stdout, process.stderr]) {
+  if (stream.writableLength > 0) await new Promise((resolve) => stream.on('error', resolve).write('', resolve));
+}
 // Exit even if an abandoned request or timer is still open.
 process.exit();

@@ -31,9 +31,8 @@ async function fault(line: string): Promise<string | null> {
   const { operands, unknown } = command.parseOptions(rest);
   const wrong = unknown.find((word) => /^-/.test(word) && word !== '--help');
   if (wrong !== undefined) return `there is no option ${wrong}`;
-  return operands.length > command.registeredArguments.length && command.commands.length === 0
-    ? `takes no ${operands.at(-1)}`
-    : null;
+  const takesMore = command.commands.length > 0 || command.registeredArguments.at(-1)?.variadic;
+  return operands.length > command.registeredArguments.length && !takesMore ? `takes no ${operands.at(-1)}` : null;
 }
 
 /** Of an option without its value the parser itself complains. */

@@ -31,6 +31,11 @@ export async function readGroup(client: NodeClient, address: string, height = 0)
   throw new CodedError('GROUP_UNKNOWN', `there is no group ${address}. List them with \`potoroo group list\``);
 }
 
+/** The height before which an upgrade or a feature's switch must be executed. 0 for other messages. */
+export function activationHeightOf(message: Message): bigint {
+  return message.type === 'utility.MessageUpgrade' || message.type === 'utility.MessageFeature' ? message.height : 0n;
+}
+
 /** Wraps a group's message in a member's proposal. @throws GROUP_UNKNOWN, USAGE */
 export async function toProposal(
   client: NodeClient,
@@ -39,8 +44,7 @@ export async function toProposal(
   member: string,
 ): Promise<Message> {
   const { threshold, delayBlocks } = await readGroup(client, address);
-  const isScheduled = message.type === 'utility.MessageUpgrade' || message.type === 'utility.MessageFeature';
-  const activation = isScheduled ? message.height : 0n;
+  const activation = activationHeightOf(message);
   const earliest = (await client.height()) + 1n + delayBlocks;
   if (activation !== 0n && activation <= earliest) {
     throw usageError(

@@ -1,6 +1,6 @@
 import { Option } from 'commander';
 import { ACTOR_VALIDATOR } from '../../actors/pocket/chain/state/actor.ts';
-import { paidRecipientOf } from '../../actors/pocket/chain/transactions/message-codecs.ts';
+import { paidRecipientsOf } from '../../actors/pocket/chain/transactions/message-codecs.ts';
 import {
   isStakeOrEdit,
   type Message,
@@ -10,9 +10,16 @@ import {
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import type { CommittedTransaction } from '../../sdk/client/queries/types.ts';
+import type { Signer } from '../../sdk/client/signer.ts';
 import { awaitCommit, checkSucceeded } from '../../sdk/client/transactions/await-commit.ts';
 import { broadcastTransaction } from '../../sdk/client/transactions/broadcast.ts';
-import { feeOf, numericParams, prepareTransaction, VALID_BLOCKS } from '../../sdk/client/transactions/prepare.ts';
+import {
+  feeOf,
+  numericParams,
+  type PrepareOptions,
+  prepareTransaction,
+  VALID_BLOCKS,
+} from '../../sdk/client/transactions/prepare.ts';
 import { waitUntilReady } from '../../sdk/client/transactions/readiness.ts';
 import { type SignedTransaction, signTransaction } from '../../sdk/client/transactions/sign.ts';
 import { toTransactionFile } from '../../sdk/client/transactions/transaction-file.ts';
@@ -81,8 +88,18 @@ export function withSigning(command: Command): Command {
     );
 }
 
+/** Who sends, and through which node. */
+export interface Sending {
+  readonly client: NodeClient;
+  readonly sender: Sender;
+  /** Null with --generate-only. */
+  readonly signer: Signer | null;
+  /** The address of --group. */
+  readonly group: string | null;
+}
+
 /** A message, and the fields to print for it. */
-interface Made {
+export interface Made {
   readonly message: Message;
   readonly shown: object;
   /** Advice to print if the transaction is refused or fails. */
@@ -101,34 +118,46 @@ export async function submitMessage(
   flags: SubmitFlags,
   make: (key: Sender, client: NodeClient) => Made | Promise<Made>,
 ): Promise<void> {
-  if (!/^[1-9]\d{0,5}$/.test(flags.validFor)) throw usageError('--valid-for must be a whole number of blocks');
-  const group = flags.group === undefined ? null : await resolveAddress(flags.group, flags);
-  const wanted = await keyWithoutBech32(given, flags, nodeAddressPrefix);
-  const node = resolveNode(flags);
-  const key = flags.generateOnly ? null : await openKey(wanted, flags);
-  const sender = key ?? (await findSender(wanted, flags));
-  await withReadyNode(node, flags, async (client) => {
+  await withSender(given, flags, async ({ client, sender, signer, group }) => {
     const made = await make(group === null ? sender : groupSender(group), client);
-    if (group !== null && flags.memo && paidRecipientOf(made.message) !== null) throw groupMemoError();
+    if (group !== null && flags.memo && paidRecipientsOf(made.message).length > 0) throw groupMemoError();
     const message = group === null ? made.message : await toProposal(client, group, made.message, sender.address);
     const shown = group === null ? made.shown : { ...made.shown, group };
     const params = await client.params();
     const warning = stakesValidator(made.message) ? slashWarning(made.message.amount, numericParams(params)) : null;
     if (warning !== null) note(warning);
-    const options = { validForBlocks: Number(flags.validFor), networkId: flags.networkId, ...memoAndFeeOf(flags) };
-    const transaction = await prepareTransaction(client, message, options);
+    const transaction = await prepareTransaction(client, message, prepareOptionsOf(flags));
     const fee = feeOf(transaction, params);
     const { maxFee } = transaction;
     note(`the fee is ${fee} uPOKT${maxFee === undefined ? '' : `; the transaction allows at most ${maxFee}`}`);
-    if (key === null) return printUnsigned(transaction, flags.json);
+    if (signer === null) return printUnsigned(transaction, flags.json);
     try {
-      await broadcast(client, await signTransaction(transaction, signerOf(key)), { shown, fee, isNew: true }, flags);
+      await broadcast(client, await signTransaction(transaction, signer), { shown, fee, isNew: true }, flags);
     } catch (error) {
       const advice = hasCode(error, 'TX_REFUSED') ? await made.explainRefusal?.().catch(() => null) : null;
       if (advice) note(`warning: ${advice}`);
       throw error;
     }
   });
+}
+
+/** Opens the key, and waits until the node is ready. @param given the key, as for openKey */
+export async function withSender(
+  given: string,
+  flags: SubmitFlags,
+  use: (sending: Sending) => Promise<void>,
+): Promise<void> {
+  if (!/^[1-9]\d{0,5}$/.test(flags.validFor)) throw usageError('--valid-for must be a whole number of blocks');
+  const group = flags.group === undefined ? null : await resolveAddress(flags.group, flags);
+  const wanted = await keyWithoutBech32(given, flags, nodeAddressPrefix);
+  const node = resolveNode(flags);
+  const key = flags.generateOnly ? null : await openKey(wanted, flags);
+  const sender = key ?? (await findSender(wanted, flags));
+  await withReadyNode(node, flags, (client) => use({ client, sender, signer: key && signerOf(key), group }));
+}
+
+export function prepareOptionsOf(flags: SubmitFlags): PrepareOptions {
+  return { validForBlocks: Number(flags.validFor), networkId: flags.networkId, ...memoAndFeeOf(flags) };
 }
 
 /** Submits a transaction that was signed elsewhere. @throws as submitMessage */
@@ -224,12 +253,14 @@ function show(
 ): void {
   const result = committed && { height: committed.height, result_code: committed.resultCode, error: committed.error };
   const outcome = proposalOutcome(committed?.created ?? []);
-  if (json) printJson({ ...sent, ...result, ...outcome });
+  const [referendum] = (committed?.created ?? []).flatMap((id) => /^referendum-(\d+)$/.exec(id)?.[1] ?? []);
+  if (json) printJson({ ...sent, ...result, ...outcome, ...(referendum && { referendum: Number(referendum) }) });
   else {
     print(`hash    ${sent.hash}`);
     print(committed === null ? 'state   accepted' : `state   committed at height ${committed.height}`);
     print(`fee     ${sent.fee} uPOKT`);
     if (sent.group !== undefined) print(`group   ${sent.group}`);
     if (outcome !== null) print(`result  proposal ${outcome.proposal}${outcome.executed ? ' was executed' : ''}`);
+    if (referendum !== undefined) print(`result  referendum ${referendum}`);
   }
 }

@@ -1,4 +1,4 @@
-import { printable } from '../../runtime/logging/printable.ts';
+import { escapeCodeUnit, printable } from '../../runtime/logging/printable.ts';
 
 type Cell = string | number | bigint;
 
@@ -9,10 +9,17 @@ type Cell = string | number | bigint;
 export function formatColumns(cells: readonly (readonly Cell[])[], textColumns?: readonly number[]): string[] {
   // Escaped before they are measured, so that the columns stay aligned.
   const rows = cells.map((row) => row.map((cell) => printable(String(cell))));
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
+  const widths = (rows[0] ?? []).map((_, column) =>
+    rows.reduce((width, row) => Math.max(width, row[column]!.length), 0),
+  );
   const pad = (cell: string, column: number): string =>
     (textColumns?.includes(column) ?? true) ? cell.padEnd(widths[column]!) : cell.padStart(widths[column]!);
   return rows.map((row) => row.map(pad).join('  ').trimEnd());
+}
+
+/** Free text from the chain. Quotes and escapes keep its padding from imitating a column or a row. */
+export function quoted(text: string): string {
+  return JSON.stringify(text).replace(/(?<=\s)\s/g, escapeCodeUnit);
 }
 
 /** One line for each field: its name, padded to `width`, and its value. */

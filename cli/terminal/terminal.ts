@@ -133,6 +133,12 @@ export async function confirm(question: string): Promise<boolean> {
   }
 }
 
+/** Asks before a key signs. For an unsigned transaction, `tx sign` asks later. @throws INTERRUPTED, USAGE */
+export async function confirmSigning(question: string, flags: { yes: boolean; generateOnly?: boolean }): Promise<void> {
+  if (flags.yes || flags.generateOnly || (await confirm(question))) return;
+  throw new CodedError('INTERRUPTED', 'nothing was signed');
+}
+
 export function usageError(message: string): CodedError {
   return new CodedError('USAGE', message);
 }

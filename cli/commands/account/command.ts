@@ -6,12 +6,14 @@ import { withDenom } from '../../client/denom.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { addressCommand } from './address-command.ts';
+import { sendManyCommand } from './send-many/command.ts';
 
 export function accountCommand(): Command {
   return new Command('account')
     .description('Transfer funds between accounts, and convert addresses')
     .examples('potoroo account send alice 00c7… 1000 --wait')
     .addCommand(sendCommand())
+    .addCommand(sendManyCommand())
     .addCommand(addressCommand());
 }
 

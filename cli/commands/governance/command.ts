@@ -11,11 +11,11 @@ import { missingOwnerError, newOwnerGroupOf } from '../../../actors/pocket/chain
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, EXAMPLE_ADDRESS, prefixFor, resolveAddress } from '../../client/address.ts';
-import { type SubmitFlags, submitMessage } from '../../client/submit.ts';
+import { requireRule } from '../../client/require-rule.ts';
 import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { removeRateLimitCommand, setRateLimitCommand } from './rate-limit-commands.ts';
-import { signedCommand } from './signed-command.ts';
+import { type GovernanceFlags, signedCommand, submitGovernance } from './signed-command.ts';
 import { requireSafeActivation } from './unreleased.ts';
 
 /** With `next`, the transaction gets this many blocks to be committed before the session starts. */
@@ -23,7 +23,7 @@ const MARGIN_BLOCKS = 5n;
 const HEIGHT_HELP = 'a future session start; `next` for the nearest one; 0 cancels';
 const UNRELEASED_HELP = 'schedule it within a day although this node lacks it. Nodes that still lack it then stop';
 
-type ActivationFlags = SubmitFlags & { unreleased: boolean };
+type ActivationFlags = GovernanceFlags & { unreleased: boolean };
 
 export function governanceCommand(): Command {
   return new Command('governance')
@@ -42,15 +42,18 @@ export function governanceCommand(): Command {
 function changeParameterCommand(): Command {
   return signedCommand('change-parameter', 'Change a parameter, or its owner. `potoroo query params` lists them', [
     'owner message_send_fee 20000 --wait',
+    'alice message_send_fee 5000 --referendum "Halve the transfer fee" --wait',
     'owner message_send_fee_owner 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa --wait',
   ])
     .argument('<name>', 'name of the parameter')
-    .argument('<value>', 'a whole number, an address, or addresses separated by commas')
-    .action(async (wanted: string, name: string, text: string, flags: SubmitFlags) => {
+    .argument('<value>', 'a whole number, an address, addresses separated by commas, or `referendum` as an owner')
+    .action(async (wanted: string, name: string, text: string, flags: GovernanceFlags) => {
       const prefix = await prefixFor([text], flags);
-      const value = normalizeParamValue(name, text.trim(), (one) => convertIfBech32(one, prefix));
-      return submitMessage(wanted, flags, async (key, client) => ({
-        message: await withExistingOwner(client, messages.changeParameter({ name, value, signer: key.address })),
+      const value = normalizeParamValue(name, name.endsWith('_owner') ? ownerOf(text.trim()) : text.trim(), (one) =>
+        convertIfBech32(one, prefix),
+      );
+      return submitGovernance(wanted, flags, async (signer, client) => ({
+        message: await withExistingOwner(client, messages.changeParameter({ name, value, signer })),
         shown: { name, value },
       }));
     });
@@ -60,21 +63,27 @@ function setOwnersCommand(): Command {
   return signedCommand('set-owners', 'Give every parameter, upgrades and the treasury to one owner', [
     `owner ${EXAMPLE_ADDRESS} --wait`,
   ])
-    .argument('<owner>', `address of a group or key: ${ADDRESS_FORMS}`)
+    .argument('<owner>', `\`referendum\`, or the address of a group or key: ${ADDRESS_FORMS}`)
     .notes('acl_owner signs, and is replaced too. It needs protocol version 5.')
-    .action(async (wanted: string, given: string, flags: SubmitFlags) => {
-      const owner = await resolveAddress(given, flags);
-      return submitMessage(wanted, flags, async (key, client) => ({
-        message: await withExistingOwner(client, messages.setOwners({ owner, signer: key.address })),
+    .action(async (wanted: string, given: string, flags: GovernanceFlags) => {
+      const owner = await resolveAddress(ownerOf(given), flags);
+      return submitGovernance(wanted, flags, async (signer, client) => ({
+        message: await withExistingOwner(client, messages.setOwners({ owner, signer })),
         shown: { owner },
       }));
     });
 }
 
+function ownerOf(text: string): string {
+  return text === 'referendum' ? messages.REFERENDUM_ADDRESS : text;
+}
+
 /** Nodes of earlier releases accept a missing group as an owner. @throws PARAM_VALUE_INVALID */
 async function withExistingOwner(client: NodeClient, message: Message): Promise<Message> {
   const group = newOwnerGroupOf(message);
-  if (group !== null && (await client.group(group)) === null) throw missingOwnerError(toHex(group));
+  if (group === null) return message;
+  if (toHex(group) === messages.REFERENDUM_ADDRESS) await requireRule(client, 'referenda');
+  else if ((await client.group(group)) === null) throw missingOwnerError(toHex(group));
   return message;
 }
 
@@ -89,7 +98,7 @@ function upgradeCommand(): Command {
     .action((wanted: string, text: string, at: string, flags: ActivationFlags) => {
       if (!/^\d{1,5}$/.test(text)) throw usageError(`the version must be a whole number, not "${text}"`);
       const [version, given] = [Number(text), parseActivationHeight(at)];
-      return submitMessage(wanted, flags, async (key, client) => {
+      return submitGovernance(wanted, flags, async (signer, client) => {
         const { height, governance } = await resolveActivation(client, given);
         const { height: tip, supported_version } = governance;
         if (height !== 0n && version > supported_version) {
@@ -100,7 +109,7 @@ function upgradeCommand(): Command {
           );
         }
         return {
-          message: messages.upgrade({ version, height, signer: key.address }),
+          message: messages.upgrade({ version, height, signer }),
           shown: { version, activation_height: height },
         };
       });
@@ -118,14 +127,14 @@ function featureCommand(): Command {
     .option('--unreleased', UNRELEASED_HELP, false)
     .action((wanted: string, name: string, state: string, at: string, flags: ActivationFlags) => {
       const [enabled, given] = [state === 'on', parseActivationHeight(at)];
-      return submitMessage(wanted, flags, async (key, client) => {
+      return submitGovernance(wanted, flags, async (signer, client) => {
         const { height, governance } = await resolveActivation(client, given);
         if (height !== 0n && enabled && !Object.hasOwn(FEATURES, name)) {
           const tip = governance.height;
           await requireSafeActivation(client, { lacking: `the feature ${name}`, height, tip }, flags.unreleased);
         }
         return {
-          message: messages.feature({ name, enabled, height, signer: key.address }),
+          message: messages.feature({ name, enabled, height, signer }),
           shown: { name, enabled, activation_height: height },
         };
       });
@@ -162,7 +171,7 @@ function daoSendCommand(): Command {
   ])
     .argument('<to>', `recipient address: ${ADDRESS_FORMS}`)
     .argument('<amount>', 'amount in uPOKT, a whole number')
-    .action(async (wanted: string, to: string, amount: string, flags: SubmitFlags) =>
+    .action(async (wanted: string, to: string, amount: string, flags: GovernanceFlags) =>
       spend(wanted, flags, {
         action: 'send',
         to: fromHex(await resolveAddress(to, flags)),
@@ -174,19 +183,19 @@ function daoSendCommand(): Command {
 function daoBurnCommand(): Command {
   return signedCommand('dao-burn', 'Burn uPOKT of the DAO pool', ['owner 1000 --wait'])
     .argument('<amount>', 'amount in uPOKT, a whole number')
-    .action((wanted: string, amount: string, flags: SubmitFlags) =>
+    .action((wanted: string, amount: string, flags: GovernanceFlags) =>
       spend(wanted, flags, { action: 'burn', to: new Uint8Array(), amount: parseAmount(amount) }),
     );
 }
 
 function spend(
   wanted: string,
-  flags: SubmitFlags,
+  flags: GovernanceFlags,
   spending: { action: 'send' | 'burn'; to: Uint8Array; amount: bigint },
 ): Promise<void> {
   const build = spending.action === 'send' ? messages.daoSend : messages.daoBurn;
-  return submitMessage(wanted, flags, (key) => ({
-    message: build({ ...spending, signer: key.address }),
+  return submitGovernance(wanted, flags, (signer) => ({
+    message: build({ ...spending, signer }),
     shown: { ...spending, to: toHex(spending.to) },
   }));
 }

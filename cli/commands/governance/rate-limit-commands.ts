@@ -3,17 +3,16 @@ import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { denomOf, NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import { parseDenom } from '../../client/denom.ts';
-import { type SubmitFlags, submitMessage } from '../../client/submit.ts';
 import type { Command } from '../../command.ts';
 import { usageError } from '../../terminal/terminal.ts';
 import { parseChannelId } from '../ibc/options.ts';
 import { parseDuration } from '../peer/duration.ts';
-import { signedCommand } from './signed-command.ts';
+import { type GovernanceFlags, signedCommand, submitGovernance } from './signed-command.ts';
 
 const NO_LIMIT = 'none';
 const DAY_MS = 86_400_000;
 
-interface TokenFlags extends SubmitFlags {
+interface TokenFlags extends GovernanceFlags {
   denom: string;
 }
 
@@ -43,8 +42,8 @@ export function setRateLimitCommand(): Command {
       if (maxInflow === undefined && maxOutflow === undefined)
         throw usageError('limit at least one direction, or use `potoroo governance remove-rate-limit`');
       const maximums = { max_inflow: maxInflow?.toString() ?? null, max_outflow: maxOutflow?.toString() ?? null };
-      return submitMessage(wanted, flags, (key) => ({
-        message: messages.setRateLimit({ channel, denom, maxInflow, maxOutflow, windowMs, signer: key.address }),
+      return submitGovernance(wanted, flags, (signer) => ({
+        message: messages.setRateLimit({ channel, denom, maxInflow, maxOutflow, windowMs, signer }),
         shown: { channel, denom, ...maximums, window_ms: windowMs },
       }));
     });
@@ -54,8 +53,8 @@ export function removeRateLimitCommand(): Command {
   const description = 'Remove the rate limit of a token on an IBC channel, and forget its flow';
   return withToken(signedCommand('remove-rate-limit', description, ['owner channel-0 --wait'])).action(
     (wanted: string, channel: string, flags: TokenFlags) =>
-      submitMessage(wanted, flags, (key) => ({
-        message: messages.removeRateLimit({ channel, denom: flags.denom, signer: key.address }),
+      submitGovernance(wanted, flags, (signer) => ({
+        message: messages.removeRateLimit({ channel, denom: flags.denom, signer }),
         shown: { channel, denom: flags.denom },
       })),
   );

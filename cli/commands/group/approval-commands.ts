@@ -1,4 +1,3 @@
-import { setTimeout } from 'node:timers/promises';
 import { Option } from 'commander';
 import {
   DEFAULT_ADDRESS_PREFIX,
@@ -16,6 +15,7 @@ import { signTransaction } from '../../../sdk/client/transactions/sign.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { resolveAddress } from '../../client/address.ts';
 import { memoAndFeeOf } from '../../client/memo-and-fee.ts';
+import { requireHeight } from '../../client/require-height.ts';
 import { addressPrefixOption, localAddressPrefix, openKey } from '../../client/resolve-node.ts';
 import { signerOf } from '../../client/sender.ts';
 import {
@@ -26,15 +26,10 @@ import {
   withSigning,
 } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
-import { confirm, note } from '../../terminal/terminal.ts';
+import { confirmSigning, note } from '../../terminal/terminal.ts';
 import { describeMessage, describeTransaction } from '../tx/describe.ts';
 import { MEMBER_KEY, parseProposalId, parseWhole } from './arguments.ts';
 import { readProposal, readProposalFile } from './proposal-file.ts';
-
-/** About one block. */
-const POLL_MS = 500;
-/** `execute --wait` gives up on a node that commits nothing for this long. */
-const STANDSTILL_MS = 120_000;
 
 interface ApproveFlags extends SubmitFlags {
   offline?: string;
@@ -77,8 +72,7 @@ export function approveCommand(): Command {
         if (proposal.approvals.includes(signer))
           throw refuse('APPROVAL_EXISTS', proposal, `already has the approval of ${signer}`);
         note(describeMessage(proposal.message));
-        // `tx sign` asks for the confirmation of an unsigned transaction.
-        if (!flags.generateOnly) await requireConfirmation(flags);
+        await confirmSigning('Approve this message?', flags);
         return messages.approve({ proposal, signer });
       });
     });
@@ -105,12 +99,10 @@ export function executeCommand(): Command {
         const { executableHeight: first, lastHeight } = proposal;
         if (first === null) throw refuse('PROPOSAL_NOT_EXECUTABLE', proposal, 'needs more approvals');
         if (first > lastHeight) throw refuse('PROPOSAL_NOT_EXECUTABLE', proposal, 'expires before its delay ends');
-        if ((await client.height()) + 1n < first) {
-          const reason = `cannot be executed before height ${first}`;
-          if (!flags.wait) throw refuse('PROPOSAL_NOT_EXECUTABLE', proposal, `${reason}. Pass --wait to wait for it`);
-          note(`proposal ${id} ${reason}. Waiting …`);
-          await waitForHeight(client, first - 1n);
-        }
+        await requireHeight(client, first, flags, {
+          code: 'PROPOSAL_NOT_EXECUTABLE',
+          problem: `proposal ${id} cannot be executed`,
+        });
         return messages.execute({ proposal, signer });
       }),
     );
@@ -128,18 +120,6 @@ async function submit(
     requireNamed(proposal, { group, id });
     return { message: await make(proposal, address, client), shown: { group, proposal: id } };
   });
-}
-
-/** @throws CHAIN_STALLED */
-async function waitForHeight(client: NodeClient, wanted: bigint): Promise<void> {
-  let last = { height: -1n, sinceMs: 0 };
-  for (let height = await client.height(); height < wanted; height = await client.height()) {
-    if (height > last.height) last = { height, sinceMs: performance.now() };
-    if (performance.now() - last.sinceMs > STANDSTILL_MS) {
-      throw new CodedError('CHAIN_STALLED', `the node has been at height ${height} for two minutes. Nothing was sent`);
-    }
-    await setTimeout(POLL_MS);
-  }
 }
 
 async function approveOffline(wanted: string, named: Named, file: string, flags: ApproveFlags): Promise<void> {
@@ -162,7 +142,7 @@ async function approveOffline(wanted: string, named: Named, file: string, flags:
     ...(maxFee && { maxFee }),
   };
   note(describeTransaction(transaction));
-  await requireConfirmation(flags);
+  await confirmSigning('Approve this message?', flags);
   printTransactionFile(await signTransaction(transaction, signerOf(key)), flags.json);
   note(`Nothing was sent. Run \`potoroo tx broadcast\` before height ${validUntilHeight}.`);
 }
@@ -171,10 +151,6 @@ async function approveOffline(wanted: string, named: Named, file: string, flags:
 function requireNamed({ id, message }: Proposal, named: Named): void {
   if (id === named.id && toHex(messageSigner(message) ?? new Uint8Array()) === named.group) return;
   throw new CodedError('PROPOSAL_MISMATCH', `this is not proposal ${named.id} of the group ${named.group}`);
-}
-
-async function requireConfirmation({ yes }: ApproveFlags): Promise<void> {
-  if (!yes && !(await confirm('Approve this message?'))) throw new CodedError('INTERRUPTED', 'nothing was signed');
 }
 
 function refuse(code: string, { id }: Proposal, reason: string): CodedError {

@@ -9,12 +9,13 @@ import { ADDRESS_FORMS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode } from '../../client/query-node.ts';
 import { parseHashArgument, parseHeightArgument, withHeight, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
+import { quoted } from '../../terminal/columns.ts';
 import { print, printJsonText } from '../../terminal/terminal.ts';
 import { formatGovernance } from '../governance/state.ts';
 import { balancesCommand } from './balances-command.ts';
 import { epochCommand } from './epoch-command.ts';
 import { historyCommands } from './history-commands.ts';
-import { messageAmount } from './message-amount.ts';
+import { innerPayments, messageAmount } from './message-amount.ts';
 
 type Rows = [string, string][];
 
@@ -201,8 +202,8 @@ function showTransaction(tx: CommittedTx): Rows {
   ];
   if (tx.timestamp_ms !== undefined) rows.push(['time', new Date(tx.timestamp_ms).toISOString()]);
   if (max_fee !== undefined) rows.push(['max_fee', max_fee.amount]);
-  // In quotes, so that its padding cannot imitate a row.
-  if (memo !== undefined) rows.push(['memo', JSON.stringify(memo)]);
+  for (const one of innerPayments(tx)) rows.push(['payment', `${messageAmount(one)} from ${one.from} to ${one.to}`]);
+  if (memo !== undefined) rows.push(['memo', quoted(memo)]);
   return rows;
 }
 

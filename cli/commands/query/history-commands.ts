@@ -9,7 +9,7 @@ import { type CommonFlags, resolveNodeUrl, withNode } from '../../client/resolve
 import { Command } from '../../command.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
-import { messageAmount } from './message-amount.ts';
+import { innerPayments, messageAmount } from './message-amount.ts';
 
 const DEFAULT_LIMIT = 30;
 
@@ -35,17 +35,21 @@ interface History {
   ): Promise<{ page: { next_cursor?: string; pruned_below?: number }; rows: Row[] }>;
 }
 
-function transactionRow({ tx, ...row }: CommittedTx): Row {
-  return [
+/** A transaction that has made payments from or to the address gets a row for each. */
+function transactionRows(row: CommittedTx, address: string): Row[] {
+  const { tx } = row;
+  const payments = innerPayments(row).filter(({ from, to }) => from === address || to === address);
+  const whole = { ...tx.txMsg.message, from: row.signer_addr, to: row.recipient_addr };
+  return (payments.length > 0 ? payments : [whole]).map((part) => [
     row.height,
     tx.hash,
     row.result_code,
-    row.signer_addr || '-',
-    row.recipient_addr || '-',
-    messageAmount(tx.txMsg.message) ?? '-',
+    part.from || '-',
+    part.to || '-',
+    messageAmount(part) ?? '-',
     row.message_type,
     row.timestamp_ms === undefined ? '-' : new Date(row.timestamp_ms).toISOString(),
-  ];
+  ]);
 }
 
 const HISTORIES: readonly History[] = [
@@ -64,7 +68,7 @@ const HISTORIES: readonly History[] = [
     ],
     async read(client, request) {
       const page = await readCursorPage(client, listAccountTxs, request);
-      return { page, rows: page.txs.map(transactionRow) };
+      return { page, rows: page.txs.flatMap((tx) => transactionRows(tx, request.address)) };
     },
   },
   {

@@ -1,3 +1,4 @@
+import type { CommittedTx } from '../../../actors/pocket/api/routes/transactions.ts';
 import { NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/paths.ts';
 
 interface Tokens {
@@ -10,4 +11,9 @@ interface Tokens {
 export function messageAmount(message: object): string | undefined {
   const { amount, denom = NATIVE_DENOM } = (message as Tokens).voucher ?? (message as Tokens);
   return amount === undefined || denom === NATIVE_DENOM ? amount : `${amount} ${denom}`;
+}
+
+/** What a batch, a proposal or a referendum has paid. A message with an amount of its own shows its payment itself. */
+export function innerPayments({ tx, payments = [] }: CommittedTx): NonNullable<CommittedTx['payments']> {
+  return messageAmount(tx.txMsg.message) === undefined ? payments : [];
 }

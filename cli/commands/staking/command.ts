@@ -1,9 +1,9 @@
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
-import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { SERVICE_ID } from '../../../actors/pocket/chain/encoding/text.ts';
 import { stakesItself } from '../../../actors/pocket/chain/state/actor.ts';
 import { GEO_ZONE_FIX, isGeoZone } from '../../../actors/pocket/chain/state/actor-options.ts';
-import type { KeyProof, Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { KeyProof } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { isServiceUrl, SERVICE_URL_FIX } from '../../../actors/pocket/chain/transactions/service-url.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { addressOfKey } from '../../../sdk/client/signer.ts';
@@ -16,10 +16,7 @@ import {
   unpause,
   unstake,
 } from '../../../sdk/client/transactions/messages.ts';
-import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { EXAMPLE_ADDRESS, resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
-import { hasDefaultHome } from '../../client/resolve-node.ts';
-import type { Sender } from '../../client/sender.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { earningsCommand } from '../../relays/earnings-command.ts';
@@ -30,9 +27,11 @@ import { type ActorType, APPLICATION, SERVICER, VALIDATOR } from './actor-types.
 import { describeForeignStake } from './existing-stake.ts';
 import { readHomeServiceUrl, readHomeValidatorKey } from './home.ts';
 import { parseKeyProof, withKeyProof } from './key-proof.ts';
+import { profileCommand } from './profile-command.ts';
 import { proveKeyCommand } from './prove-key-command.ts';
 import { reportCardsCommand } from './report-cards-command.ts';
 import { revenueShareCommand } from './revenue-share-command.ts';
+import { type ActorFlags, submitForActor, withActor } from './select-actor.ts';
 import { listCommand, statusCommand } from './show-commands.ts';
 
 const KEY = 'key that signs and pays: name, address, or path of a key file';
@@ -61,7 +60,7 @@ export function servicerCommand(): Command {
 }
 
 export function validatorCommand(): Command {
-  return stakingCommand(VALIDATOR).addCommand(proveKeyCommand());
+  return stakingCommand(VALIDATOR).addCommand(profileCommand()).addCommand(proveKeyCommand());
 }
 
 /** The staking commands for one actor type. */
@@ -210,26 +209,6 @@ async function stake(
   });
 }
 
-type ActorFlags = SubmitFlags & Partial<Record<ActorType['name'], string>>;
-
-function withActor({ name }: ActorType, command: Command): Command {
-  const standard = name === VALIDATOR.name ? '<key> if it is a validator, else the validator of the home' : '<key>';
-  return withSubmit(command).option(`--${name} <address>`, `address of the ${name} (default: ${standard})`);
-}
-
-/** The actor that a transaction applies to if none is named: the key itself, else the validator of the home. */
-async function defaultActor(
-  { name }: ActorType,
-  flags: ActorFlags,
-  key: Sender,
-  client: NodeClient,
-): Promise<Uint8Array> {
-  const isOwn =
-    flags.home === undefined && (!hasDefaultHome() || (await client.actor('validator', key.address)) !== null);
-  const isKey = name !== VALIDATOR.name || isOwn;
-  return fromHex(isKey ? key.address : (await readHomeValidatorKey(flags.home)).address);
-}
-
 function editCommand(kind: ActorType): Command {
   const { name, hasChains, urlHelp } = kind;
   const [chains, url] = examplesOf(kind);
@@ -294,23 +273,6 @@ function gatewayCommand(verb: 'delegate' | 'undelegate', description: string): C
         ({ delegate, undelegate })[verb]({ application, gateway, signer }),
       );
     });
-}
-
-async function submitForActor(
-  kind: ActorType,
-  wanted: string,
-  flags: ActorFlags,
-  make: (address: Uint8Array, signer: Uint8Array, client: NodeClient) => Message | Promise<Message>,
-): Promise<void> {
-  const named = await resolveOptionalAddress(flags[kind.name], flags);
-  await submitMessage(wanted, flags, async (key, client) => {
-    const signer = fromHex(key.address);
-    const address = named === undefined ? await defaultActor(kind, flags, key, client) : fromHex(named);
-    return {
-      message: await make(address, signer, client),
-      shown: { [kind.name]: toHex(address), signer: key.address },
-    };
-  });
 }
 
 /** @throws USAGE */

@@ -3,9 +3,10 @@ import { ACTOR_ROUTES, actorsOn, type StakedActor } from '../../../actors/pocket
 import { ADDRESS_FORMS, EXAMPLE_ADDRESS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { Command } from '../../command.ts';
-import { formatColumns } from '../../terminal/columns.ts';
+import { formatColumns, quoted } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
 import { type ActorType, VALIDATOR } from './actor-types.ts';
+import { formatCommission } from './commission.ts';
 import { readHomeValidatorKey } from './home.ts';
 
 export function listCommand(kind: ActorType): Command {
@@ -18,8 +19,20 @@ export function listCommand(kind: ActorType): Command {
         readAllPages(client, ACTOR_ROUTES[name].list, { height, sort: 'asc' }, (page) => actorsOn(name, page)),
       );
       if (flags.json) printJson(actors.map(actorJson));
-      else print(formatColumns([headings(kind), ...actors.map((one) => rowOf(kind, one))], [0, 1, 4]));
+      else print(formatActors(kind, actors));
     });
+}
+
+/** Names come last, because their width on a terminal is unknown. */
+function formatActors(kind: ActorType, actors: readonly StakedActor[]): string[] {
+  const hasProfiles = actors.some(({ commission }) => commission !== undefined);
+  const profileOf = ({ delegated_tokens = '0', commission, name = '' }: StakedActor): string[] =>
+    commission === undefined
+      ? [delegated_tokens, '-', '-']
+      : [delegated_tokens, formatCommission(commission), quoted(name)];
+  const titles = [...headings(kind), ...(hasProfiles ? ['delegated uPOKT', 'commission', 'name'] : [])];
+  const rows = actors.map((one) => [...rowOf(kind, one), ...(hasProfiles ? profileOf(one) : [])]);
+  return formatColumns([titles, ...rows], [0, 1, 4, 7]);
 }
 
 function headings({ hasChains, urlHelp }: ActorType): string[] {
@@ -72,7 +85,7 @@ export function statusCommand({ name }: ActorType): Command {
 
 function statusLines(actor: ReturnType<typeof actorJson>): string[] {
   const { leads_from, slashed_until, ...fields } = actor;
-  const rows = Object.entries(fields).map(([label, value]): [string, string] => [label, formatValue(value)]);
+  const rows = Object.entries(fields).map(([label, value]): [string, string] => [label, formatValue(label, value)]);
   // Other actors, and the validators of a node before 0.7.0, have no such field.
   if (actor.voting_power !== undefined) {
     const none = 'no block, because it has no voting power';
@@ -84,7 +97,9 @@ function statusLines(actor: ReturnType<typeof actorJson>): string[] {
   return rows.map(([label, value]) => `${label.padEnd(width)}  ${value}`);
 }
 
-function formatValue(value: StakedActor[keyof StakedActor]): string {
+function formatValue(label: string, value: StakedActor[keyof StakedActor]): string {
+  if (label === 'name') return quoted(String(value));
+  if (label.endsWith('commission')) return formatCommission(Number(value));
   if (!Array.isArray(value)) return String(value);
   return value.map((one) => (typeof one === 'string' ? one : `${one.address}=${one.basis_points}`)).join(',');
 }

@@ -1,14 +1,14 @@
 import { toBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { CodedError } from '../../../runtime/errors.ts';
 import { checkSigner, signerAddress, signTransaction } from '../../../sdk/client/transactions/sign.ts';
 import { isSigned } from '../../../sdk/client/transactions/transaction-file.ts';
 import { type CommonFlags, localAddressPrefix, openKey, withKeys } from '../../client/resolve-node.ts';
 import { findSender, signerOf } from '../../client/sender.ts';
 import { type BroadcastFlags, printTransactionFile, submitSigned, withBroadcast } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
-import { confirm, note } from '../../terminal/terminal.ts';
+import { confirmSigning, note } from '../../terminal/terminal.ts';
+import { batchCommand } from './batch-command.ts';
 import { describeTransaction } from './describe.ts';
-import { readTransaction } from './read-file.ts';
+import { invalidFile, readTransaction } from './read-file.ts';
 
 interface SignFlags extends CommonFlags {
   networkId?: string;
@@ -18,14 +18,15 @@ interface SignFlags extends CommonFlags {
 
 export function txCommand(): Command {
   return new Command('tx')
-    .description('Sign a transaction offline, and broadcast it')
+    .description('Sign a transaction offline, broadcast it, or combine several')
     .examples(
       'potoroo account send 0554… 5e9c… 1000 --generate-only > unsigned.json',
       'potoroo tx sign unsigned.json > signed.json        on the machine with the key',
       'potoroo tx broadcast signed.json --wait',
     )
     .addCommand(signCommand())
-    .addCommand(broadcastCommand());
+    .addCommand(broadcastCommand())
+    .addCommand(batchCommand());
 }
 
 function signCommand(): Command {
@@ -70,8 +71,7 @@ async function sign(file: string, given: string | undefined, flags: SignFlags): 
   const lines = describeTransaction(transaction);
   note(flags.bech32 ? withBech32(lines, await localAddressPrefix(flags)) : lines);
   const key = await openKey(wanted, flags);
-  if (!flags.yes && !(await confirm('Sign this transaction?')))
-    throw new CodedError('INTERRUPTED', 'nothing was signed');
+  await confirmSigning('Sign this transaction?', flags);
   printTransactionFile(await signTransaction(transaction, signerOf(key)), flags.json);
 }
 
@@ -79,11 +79,7 @@ async function sign(file: string, given: string | undefined, flags: SignFlags): 
 function withBech32(lines: readonly string[], prefix: string): string[] {
   return lines.map((line) => {
     const [, name, address] = /^(\S+) +([0-9a-f]{40})$/.exec(line) ?? [];
-    const isAddress = address !== undefined && !/(?:memo|nonce|receiver|name|_id)$/.test(name!);
+    const isAddress = address !== undefined && !/(?:memo|nonce|receiver|name|title|_id)$/.test(name!);
     return isAddress ? `${line}  ${toBech32(address, prefix)}` : line;
   });
-}
-
-function invalidFile(message: string): CodedError {
-  return new CodedError('TX_FILE_INVALID', message);
 }

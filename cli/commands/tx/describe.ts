@@ -28,11 +28,13 @@ export function describeMessage(message: Message): string[] {
   return [...formatFields(messageFields(message)), UNITS];
 }
 
-/** The fields of a proposed message and of a group's policy get rows of their own, such as `message.amount`. */
+/** Inner messages and a group's policy get a row for each field, such as `message.amount` or `messages.0.to`. */
 function flatten(fields: Fields, prefix = ''): [string, Json][] {
-  return Object.entries(fields).flatMap(([name, value]): [string, Json][] =>
-    name === 'message' || name === 'policy' ? flatten(value as Fields, `${prefix}${name}.`) : [[prefix + name, value]],
-  );
+  return Object.entries(fields).flatMap(([name, value]): [string, Json][] => {
+    const isList = name === 'messages' && fields.type !== 'utility.MessageIbc';
+    const isNested = isList || /^(?:message|policy|\d+)$/.test(name);
+    return isNested ? flatten(value as Fields, `${prefix}${name}.`) : [[prefix + name, value]];
+  });
 }
 
 function formatFields(fields: Fields): string[] {

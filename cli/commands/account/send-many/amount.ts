@@ -1,0 +1,44 @@
+import { MAX_AMOUNT } from '../../../../actors/pocket/chain/encoding/amounts.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+
+export type Unit = 'upokt' | 'pokt';
+export type DecimalMark = 'point' | 'comma';
+
+const DECIMALS = { upokt: 0, pokt: 6 } as const;
+/** The whole part, which may have one kind of separator between thousands, and the fraction. */
+const NOTATIONS = {
+  point: /^(?<whole>\d{1,40}|[1-9]\d{0,2}([,'’\s])\d{3}(?:\2\d{3}){0,12})(?:\.(?<fraction>\d{1,40}))?$/,
+  comma: /^(?<whole>\d{1,40}|[1-9]\d{0,2}([.'’\s])\d{3}(?:\2\d{3}){0,12})(?:,(?<fraction>\d{1,40}))?$/,
+} as const;
+
+/** A spreadsheet writes a long number like this, and drops its last digits. */
+export const SCIENTIFIC = /^\d(?:[.,]\d+)?E[+-]\d+$/i;
+
+/**
+ * Reads a number as a spreadsheet formats it. It never guesses or rounds.
+ * @param mark if absent, a number must mean the same with either mark
+ * @returns uPOKT
+ * @throws AMOUNT_INVALID
+ */
+export function parseCellAmount(text: string, unit: Unit, mark?: DecimalMark): bigint {
+  const invalid = (reason: string) => new CodedError('AMOUNT_INVALID', `the amount "${text.slice(0, 60)}" ${reason}`);
+  if (SCIENTIFIC.test(text)) throw invalid('may have lost digits. Format the column as text, and enter it again');
+  const notations = mark === undefined ? Object.values(NOTATIONS) : [NOTATIONS[mark]];
+  const [reading, other] = notations.map((notation) => notation.exec(text)?.groups).filter(Boolean);
+  if (reading === undefined) throw invalid(`is not a positive number${mark ? ` with a decimal ${mark}` : ''}`);
+  if (other && other.whole !== reading.whole)
+    throw invalid('is ambiguous. Pass --decimal-mark point or --decimal-mark comma');
+  const fraction = (reading.fraction ?? '').replace(/0+$/, '');
+  if (fraction.length > DECIMALS[unit]) {
+    throw invalid(`has a fraction of a uPOKT${unit === 'upokt' ? '. For POKT, name the column "amount (POKT)"' : ''}`);
+  }
+  const amount = BigInt(reading.whole!.replace(/\D/g, '') + fraction.padEnd(DECIMALS[unit], '0'));
+  if (amount === 0n || amount > MAX_AMOUNT) throw invalid(amount === 0n ? 'is zero. Remove the row' : 'is too large');
+  return amount;
+}
+
+/** An amount in both units, so that a mistake about the unit is seen. */
+export function formatBothUnits(upokt: bigint): string {
+  const digits = String(upokt).padStart(DECIMALS.pokt + 1, '0');
+  return `${upokt} uPOKT (${digits.slice(0, -DECIMALS.pokt)}.${digits.slice(-DECIMALS.pokt)} POKT)`;
+}

@@ -1,0 +1,176 @@
+import { closeSync, openSync } from 'node:fs';
+import { join } from 'node:path';
+import { InvalidArgumentError, Option } from 'commander';
+import { hasRule } from '../../../../actors/pocket/chain/governance/versions.ts';
+import { MAX_BATCH_MESSAGES } from '../../../../actors/pocket/chain/transactions/rows/batch.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { readBytes } from '../../../../runtime/files/file.ts';
+import { feeOf, fetchNetworkId, randomNonce } from '../../../../sdk/client/transactions/prepare.ts';
+import { nodeAddressPrefix } from '../../../client/address.ts';
+import { groupMemoError, readGroup } from '../../../client/propose.ts';
+import { defaultHome } from '../../../client/resolve-node.ts';
+import { prepareOptionsOf, type SubmitFlags, withSender, withSubmit } from '../../../client/submit.ts';
+import { Command } from '../../../command.ts';
+import { formatColumns } from '../../../terminal/columns.ts';
+import { confirmSigning, note, usageError } from '../../../terminal/terminal.ts';
+import { type DecimalMark, formatBothUnits } from './amount.ts';
+import { Journal } from './journal.ts';
+import { printRun, writeUnsigned } from './output.ts';
+import { MAX_PAYMENTS, type Payment, parsePayments, totalOf } from './payments.ts';
+import { defaultRunName, progressOf, splitIntoTransactions } from './plan.ts';
+import { addAttempts, incomplete, messageOf, pay, type Run, refuseRepeated, refuseUnrecorded, resume } from './run.ts';
+import { decodeTable, invalidPayments } from './table.ts';
+
+/** The most rows with the longest memos, as UTF-16, with room for other columns. */
+const MAX_FILE_BYTES = 16 * 2 ** 20;
+
+interface Flags extends SubmitFlags {
+  decimalMark?: DecimalMark;
+  encoding?: string;
+  run?: string;
+  journal?: string;
+  outputDir?: string;
+  dryRun: boolean;
+  yes: boolean;
+}
+
+export function sendManyCommand(): Command {
+  const decimalMark = new Option('--decimal-mark <mark>', 'how to read amounts such as 1,000 and 1.000');
+  return withSubmit(new Command('send-many').addOption(new Option('--memo <text>').hideHelp()))
+    .description('Pay every row of a CSV file once. After an interruption, run the same command again')
+    .argument('<from>', 'key name, address, or path of a key file')
+    .argument('<csv>', `file with up to ${MAX_PAYMENTS} rows, and the columns address, amount and optionally memo`)
+    .addOption(decimalMark.choices(['point', 'comma']))
+    .option('--encoding <name>', 'for memos that are neither UTF-8 nor UTF-16, such as windows-1252', parseEncoding)
+    .option('--run <name>', 'continue this run, or start it (default: a digest of the payments)', parseRunName)
+    .option('--journal <directory>', 'where runs are recorded (default: payments in $POTOROO_HOME or ~/.potoroo)')
+    .option('--output-dir <directory>', 'where --generate-only writes the unsigned transactions')
+    .option('--dry-run', 'check the file and show what is left to pay; an address can replace the key', false)
+    .option('--yes', 'do not ask for confirmation', false)
+    .notes(`Amounts are in uPOKT, unless their column is named "amount (POKT)". The command always waits for the commits.
+--max-fee applies to each transaction, which has up to ${MAX_BATCH_MESSAGES} payments.`)
+    .examples(
+      'potoroo account send-many alice payouts.csv --dry-run',
+      'potoroo account send-many alice payouts.csv --run payroll-march',
+      'potoroo account send-many ADDRESS payouts.csv --generate-only --output-dir unsigned',
+    )
+    .action(sendMany);
+}
+
+async function sendMany(from: string, file: string, flags: Flags): Promise<void> {
+  if (flags.memo !== undefined) throw usageError('give each row its memo in a column named "memo"');
+  if (Boolean(flags.generateOnly) !== (flags.outputDir !== undefined))
+    throw usageError('--generate-only and --output-dir must be used together');
+  const payments = await readPayments(file, flags);
+  await withSender(from, { ...flags, generateOnly: flags.generateOnly || flags.dryRun }, async (sending) => {
+    const networkId = await fetchNetworkId(sending.client);
+    if (networkId !== (flags.networkId ?? networkId))
+      throw usageError(`the node belongs to the network ${networkId}, not ${flags.networkId}`);
+    const payer = sending.group ?? sending.sender.address;
+    const name = flags.run ?? defaultRunName(payments);
+    // Not in --home or beside the file: another node or a copy of the file must find the same journal.
+    const journal = await Journal.open(flags.journal ?? join(defaultHome(), 'payments'), networkId, payer);
+    try {
+      await advance({ ...sending, name, networkId, payer, payments, journal, attempts: journal.read(name) }, flags);
+    } finally {
+      journal.close();
+    }
+  });
+}
+
+async function readPayments(name: string, flags: Flags): Promise<Payment[]> {
+  const fd = openSync(name, 'r');
+  try {
+    const bytes = readBytes(fd, { name, code: 'PAYMENTS_INVALID', maxBytes: MAX_FILE_BYTES });
+    const notation = { prefix: await nodeAddressPrefix(flags), decimalMark: flags.decimalMark };
+    const { payments, ignoredColumns } = parsePayments(decodeTable(bytes, flags.encoding), notation);
+    if (ignoredColumns.length > 0) note(`these columns are ignored: ${ignoredColumns.join(', ')}`);
+    return payments;
+  } finally {
+    closeSync(fd);
+  }
+}
+
+async function advance(run: Run, flags: Flags): Promise<void> {
+  await resume(run);
+  const { unpaid } = progressOf(run.payments, run.attempts);
+  const transactions = await planTransactions(run, unpaid);
+  if (unpaid.length === 0) {
+    note(`run ${run.name} already covers every row. To pay them again, pass --run with a new name`);
+  } else {
+    if (flags.run === undefined) refuseRepeated(run);
+    await refuseUnrecorded(run);
+    await reviewCost(run, transactions);
+    if (!flags.dryRun) await confirmSigning('Sign these payments?', flags);
+  }
+  try {
+    if (!flags.dryRun) await send(run, transactions, flags);
+  } finally {
+    printRun(run, flags.json);
+  }
+}
+
+async function send(run: Run, transactions: readonly Payment[][], flags: Flags): Promise<void> {
+  if (flags.outputDir !== undefined) {
+    await addAttempts(run, transactions, prepareOptionsOf(flags));
+    return writeUnsigned(run, flags.outputDir);
+  }
+  await pay(run, transactions, prepareOptionsOf(flags));
+  const generated = run.attempts.findLast(({ state }) => state === 'pending');
+  if (generated !== undefined)
+    throw incomplete(`broadcast the files of --generate-only, or let them expire at height ${generated.lastHeight}`);
+}
+
+async function planTransactions({ client, group, sender }: Run, unpaid: readonly Payment[]): Promise<Payment[][]> {
+  const { protocolVersion } = await client.governance();
+  if (group !== null && !(await readGroup(client, group)).members.includes(sender.address))
+    throw new CodedError('NOT_MEMBER', `${sender.address} is not a member of the group ${group}`);
+  const line = unpaid.find(({ memo }) => memo !== '')?.line;
+  if (line !== undefined && group !== null) throw invalidPayments(`line ${line}: ${groupMemoError().message}`);
+  if (line !== undefined && !hasRule(protocolVersion, 'memoAndMaxFee'))
+    throw invalidPayments(`line ${line}: a memo needs protocol version 4, which this network does not have yet`);
+  return splitIntoTransactions(unpaid, hasRule(protocolVersion, 'batches') ? MAX_BATCH_MESSAGES : 1);
+}
+
+/** Shows the sums. @throws INSUFFICIENT_FUNDS, so that a list does not stop halfway for lack of funds */
+async function reviewCost(run: Run, transactions: readonly Payment[][]): Promise<void> {
+  const { client, networkId, payer, sender, group } = run;
+  const params = await client.params();
+  const envelope = { networkId, nonce: randomNonce(), validUntilHeight: await client.height() };
+  const fees = transactions.reduce(
+    (sum, one) => sum + feeOf({ ...envelope, message: messageOf(run, one) }, params),
+    0n,
+  );
+  const unpaid = transactions.flat();
+  const total = totalOf(unpaid);
+  note(
+    formatColumns([
+      ['run', run.name],
+      ['from', `${payer} on ${networkId}`],
+      ['rows to pay', `${unpaid.length} of ${run.payments.length}`],
+      [group === null ? 'transactions' : 'proposals', transactions.length],
+      ['total', formatBothUnits(total)],
+      ['fees', formatBothUnits(fees)],
+    ]),
+  );
+  const costs = group === null ? { [payer]: total + fees } : { [payer]: total, [sender.address]: fees };
+  for (const [address, cost] of Object.entries(costs)) {
+    const balance = await client.balance(address);
+    if (balance < cost)
+      throw new CodedError('INSUFFICIENT_FUNDS', `${address} has ${balance} uPOKT, and needs ${cost}. Fund it first`);
+  }
+}
+
+/** Lower case, because the name is also that of a file. */
+function parseRunName(text: string): string {
+  if (/^\w[\w.-]{0,63}$/.test(text)) return text.toLowerCase();
+  throw new InvalidArgumentError('Expected up to 64 letters, digits, dots, hyphens and underscores.');
+}
+
+function parseEncoding(text: string): string {
+  try {
+    return new TextDecoder(text).encoding;
+  } catch {
+    throw new InvalidArgumentError('Expected an encoding such as windows-1252, macintosh or shift_jis.');
+  }
+}

@@ -1,0 +1,48 @@
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { fromHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
+import { decodeSignBytes } from '../../../../actors/pocket/chain/transactions/transaction.ts';
+import { writeFileAtomically } from '../../../../runtime/files/atomic-write.ts';
+import { toTransactionFile } from '../../../../sdk/client/transactions/transaction-file.ts';
+import { formatColumns, quoted } from '../../../terminal/columns.ts';
+import { note, print, printJson } from '../../../terminal/terminal.ts';
+import { type Attempt, progressOf } from './plan.ts';
+import type { Run } from './run.ts';
+
+/** Prints every row with its state. */
+export function printRun({ name, payer, payments, attempts, journal }: Run, json: boolean): void {
+  const { attemptOf } = progressOf(payments, attempts);
+  const rows = payments.map((payment) => {
+    const attempt = attemptOf.get(payment);
+    const { hash, proposal } = attempt ?? {};
+    return { ...payment, amount: String(payment.amount), state: stateOf(attempt), hash, proposal };
+  });
+  const cells = rows.map(({ line, to, amount, state, hash = '-', proposal, memo }) => [
+    line,
+    to,
+    amount,
+    proposal === undefined ? state : `${state} (${proposal})`,
+    hash,
+    memo && quoted(memo),
+  ]);
+  if (json) printJson({ run: name, from: payer, journal: journal.pathOf(name), payments: rows });
+  else print(formatColumns([['line', 'to', 'uPOKT', 'state', 'transaction', 'memo'], ...cells], [1, 3, 4, 5]));
+}
+
+function stateOf(attempt: Attempt | undefined): string {
+  if (attempt === undefined) return 'unpaid';
+  if (attempt.state === 'pending') return attempt.hash === undefined ? 'generated' : 'pending';
+  return attempt.proposal === undefined ? 'paid' : 'proposed';
+}
+
+/** Writes the transactions that await a signature. A repeated command writes the same ones. */
+export function writeUnsigned({ name, attempts }: Run, directory: string): void {
+  mkdirSync(directory, { recursive: true });
+  for (const [index, attempt] of attempts.entries()) {
+    if (stateOf(attempt) !== 'generated') continue;
+    const path = join(directory, `${name}-${index + 1}.json`);
+    const file = toTransactionFile(decodeSignBytes(fromHex(attempt.bytes!)));
+    writeFileAtomically(path, `${JSON.stringify(file, null, 2)}\n`);
+    note(`run \`potoroo tx sign\` and \`potoroo tx broadcast\` on ${path} before height ${attempt.lastHeight}`);
+  }
+}

@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { toBech32 } from '../../../../actors/pocket/chain/encoding/address-text.ts';
+import { parseCellAmount } from './amount.ts';
+import { parsePayments } from './payments.ts';
+import { decodeTable } from './table.ts';
+
+const [A, B] = ['a1'.repeat(20), 'b2'.repeat(20)];
+const PLAIN = `address,amount,memo\n${A},1234500000,\n${B},7,"café, 1"\n`;
+
+function read(file: string | Buffer, encoding?: string) {
+  return parsePayments(decodeTable(Buffer.from(file), encoding), { prefix: 'poto' }).payments;
+}
+
+test('a list is the same however a spreadsheet has saved it', () => {
+  const lists = [
+    read(PLAIN),
+    read(`\ufeff${PLAIN.replaceAll('\n', '\r\n')}`),
+    read(PLAIN.replaceAll('\n', '\r')),
+    read(Buffer.from(PLAIN, 'latin1'), 'windows-1252'),
+    read(Buffer.from(`\ufeffMemo\tTo\tµPOKT\n\t${A}\t1,234,500,000\ncafé, 1\t0x${B}\t7.00`, 'utf16le')),
+    read(
+      `sep=;\n"March, from ${A}";;\n;;\n"Recipient";"Amount (POKT)";Memo;\n${A};1.234,5\n;;\n\n${B};0,000007;café, 1;`,
+    ),
+    read(`name, address, amount, memo\n"x\ny", ${toBech32(A, 'poto')}, 1 234 500 000\n5" z, ${B}, 7, "café, 1"`),
+  ];
+  for (const list of lists) {
+    assert.deepEqual(
+      list.map(({ to, amount, memo }) => [to, amount, memo]),
+      [
+        [A, 1_234_500_000n, ''],
+        [B, 7n, 'café, 1'],
+      ],
+    );
+  }
+  assert.equal(read(Buffer.from(`name,to,amount\ncafé,${A},5`, 'latin1'))[0]!.amount, 5n);
+});
+
+test('a bad row is refused with its line', () => {
+  const files: [string | Buffer, RegExp][] = [
+    [
+      `March\r\n\r\nto,amount,note\r\n${A},1,"x\r\ny"\r\n\r\nTotal,1\r\n${B},-1`,
+      /^line 7: an address.*; line 8: the amount/,
+    ],
+    [`to;amount\n${A};1.000`, /^line 2: .* is ambiguous/],
+    [`to,amount\n${A},1,5`, /^line 2: a cell has no column title/],
+    [`to,amount,memo\n${A},1,000`, /^line 2: 1,000 may be one amount/],
+    [`to,amount,memo\n${A},1,1.23457E+17`, /^line 2: the memo .* lost digits/],
+    [`to,amount,memo\n${A},1,\x1b[2J`, /^line 2: a memo must/],
+    [`to,amount,currency\n${A},1,POKT`, /^line 2: the unit is "POKT"/],
+    [`to,amount,note\n${A},1,"x\n${B},2,y"`, /^line 2: a quoted cell/],
+    [`to,amount,note\n${A},1\n${B},2,"y`, /^line 3: a cell begins with a double quote/],
+    [`to,amount\n${toBech32(A, 'test')},1`, /^line 2: the address belongs to another network/],
+    [`${A},1\nto,amount\n${B},2`, /^line 1: an address is above the header/],
+    [`to,amount,POKT\n${A},1,2`, /^line 1: both "amount" and "POKT"/],
+    [Buffer.from(PLAIN, 'latin1'), /^line 3: .*--encoding/],
+    [`to,amount ($)\n${A},1`, /no header/],
+    ['to,amount\n', /has 0 payments/],
+    ['PK\x03\x04', /workbook/],
+  ];
+  for (const [file, message] of files) assert.throws(() => read(file), { code: 'PAYMENTS_INVALID', message });
+});
+
+test('an amount is neither guessed nor rounded', () => {
+  assert.equal(parseCellAmount('1,234', 'pokt', 'point'), 1_234_000_000n);
+  assert.equal(parseCellAmount('1,234', 'pokt', 'comma'), 1_234_000n);
+  assert.equal(parseCellAmount('0.125', 'pokt'), 125_000n);
+  assert.equal(parseCellAmount('9007199254740993', 'upokt'), 9_007_199_254_740_993n);
+  for (const text of ['1,234', '', '0', '0.0000001', '1E+15', '1,23,4', '$5', '(5)', '5%', '9'.repeat(40)]) {
+    assert.throws(() => parseCellAmount(text, 'pokt'), { code: 'AMOUNT_INVALID' }, text);
+  }
+  assert.throws(() => parseCellAmount('1.5', 'upokt'), /fraction of a uPOKT/);
+  assert.throws(() => parseCellAmount('1.5', 'pokt', 'comma'), /decimal comma/);
+});

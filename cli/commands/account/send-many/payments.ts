@@ -1,0 +1,115 @@
+import { normalizeAddress } from '../../../../actors/pocket/chain/encoding/address-text.ts';
+import { isValidMemo, MAX_MEMO_BYTES } from '../../../../actors/pocket/chain/transactions/memo.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { type DecimalMark, parseCellAmount, SCIENTIFIC } from './amount.ts';
+import { findTable, invalidPayments, type Row, type Table } from './table.ts';
+
+/** The journal, which is rewritten for each round, then stays within a few megabytes. */
+export const MAX_PAYMENTS = 10_000;
+/** A mistake in a whole column would otherwise fill the screen. */
+const MAX_PROBLEMS = 10;
+
+/** The titles of the columns, after `normalizeTitle`. */
+const COLUMNS = {
+  address: /^(?:address|(?:to|recipient)(?:address)?)$/,
+  amount: /^(?:amount|(?:amount(?:in)?)?u?pokt)$/,
+  memo: /^(?:memo|tag)$/,
+  unit: /^(?:unit|denom|currency|token|asset)$/,
+} as const;
+const CONTAINS_ADDRESS = /\b(?:(?:0x)?[0-9a-f]{40}|[a-z]{2,16}1[0-9a-z]{38})\b/i;
+
+export interface Payment {
+  readonly line: number;
+  /** Hex. */
+  readonly to: string;
+  /** uPOKT. */
+  readonly amount: bigint;
+  /** Empty if there is none. */
+  readonly memo: string;
+}
+
+interface Notation {
+  /** Of Bech32 addresses. */
+  readonly prefix: string;
+  readonly decimalMark?: DecimalMark | undefined;
+}
+
+/** Reads a list of payments. No row is skipped: it is a payment, empty, or an error. @throws PAYMENTS_INVALID */
+export function parsePayments(text: string, notation: Notation): { payments: Payment[]; ignoredColumns: string[] } {
+  const table = findTable(text, isHeader);
+  if (table === null || !isHeader(table.header.cells))
+    throw invalidPayments('the file has no header. Name the columns "address" and "amount", or "amount (POKT)"');
+  const { title, header, rows, separator } = table;
+  const stray = title.findIndex((line) => CONTAINS_ADDRESS.test(line) && line.split(separator).filter(Boolean)[1]);
+  if (stray >= 0) throw invalidPayments(`line ${stray + 1}: an address is above the header. Move or remove the row`);
+  if (rows.length === 0 || rows.length > MAX_PAYMENTS)
+    throw invalidPayments(`the file has ${rows.length} payments. It must have 1 to ${MAX_PAYMENTS}`);
+  const parseRow = rowParser(table, notation);
+  const problems: string[] = [];
+  const payments = rows.flatMap((row) => {
+    try {
+      return parseRow(row);
+    } catch (error) {
+      if (!(error instanceof CodedError)) throw error;
+      problems.push(`line ${row.line}: ${error.message}`);
+      return [];
+    }
+  });
+  const more = problems.length > MAX_PROBLEMS ? `; and ${problems.length - MAX_PROBLEMS} more` : '';
+  if (problems.length > 0) throw invalidPayments(problems.slice(0, MAX_PROBLEMS).join('; ') + more);
+  const isUsed = (cell: string) => Object.values(COLUMNS).some((titles) => titles.test(normalizeTitle(cell)));
+  return { payments, ignoredColumns: header.cells.filter((cell) => cell !== '' && !isUsed(cell)) };
+}
+
+export function totalOf(payments: readonly Payment[]): bigint {
+  return payments.reduce((sum, { amount }) => sum + amount, 0n);
+}
+
+/** Only punctuation is dropped: an unknown character may be part of a unit. */
+function normalizeTitle(cell: string): string {
+  return cell
+    .replace(/[µμ]/g, 'u')
+    .toLowerCase()
+    .replace(/[\s"()[\]_:-]/g, '');
+}
+
+function isHeader(cells: readonly string[]): boolean {
+  return [COLUMNS.address, COLUMNS.amount].every((titles) => cells.some((cell) => titles.test(normalizeTitle(cell))));
+}
+
+/** -1 if there is no such column. */
+function findColumn({ line, cells }: Row, name: keyof typeof COLUMNS): number {
+  const [first, second] = cells.filter((cell) => COLUMNS[name].test(normalizeTitle(cell)));
+  if (second === undefined) return first === undefined ? -1 : cells.indexOf(first);
+  throw invalidPayments(`line ${line}: both "${first}" and "${second}" could be the ${name}. Rename one`);
+}
+
+function rowParser({ header, separator }: Table, { prefix, decimalMark }: Notation): (row: Row) => Payment {
+  const amountColumn = findColumn(header, 'amount');
+  const columns = [amountColumn, ...(['address', 'memo', 'unit'] as const).map((name) => findColumn(header, name))];
+  const unit = /(?<!u)pokt/.test(normalizeTitle(header.cells[amountColumn]!)) ? 'pokt' : 'upokt';
+  return ({ line, cells }) => {
+    const [amount = '', address = '', memo = '', ownUnit = ''] = columns.map((column) => cells[column]);
+    const to = normalizeAddress(address, prefix);
+    if (cells.some((cell, column) => cell !== '' && column > amountColumn && !header.cells[column]))
+      throw invalidPayments('a cell has no column title. Put a value that contains the separator in double quotes');
+    if (cells.some((cell) => cell.includes('\n') && CONTAINS_ADDRESS.test(cell)))
+      throw invalidPayments('a quoted cell seems to contain other rows. Check its double quotes');
+    const withNext = `${amount},${cells[amountColumn + 1]}`;
+    if (separator === ',' && decimalMark === undefined && /^\d{1,3},\d{3}(?:\.\d+)?$/.test(withNext))
+      throw invalidPayments(`${withNext} may be one amount. Remove its comma, or pass --decimal-mark for two cells`);
+    if (ownUnit !== '' && normalizeTitle(ownUnit) !== unit)
+      throw invalidPayments(`the unit is "${ownUnit.slice(0, 60)}", but the title of the amounts means ${unit}`);
+    if ((amount + memo).includes('\ufffd'))
+      throw invalidPayments('a character cannot be read. Save the file as UTF-8, or pass --encoding');
+    checkMemo(memo);
+    return { line, to, amount: parseCellAmount(amount, unit, decimalMark), memo };
+  };
+}
+
+function checkMemo(memo: string): void {
+  if (!isValidMemo(memo))
+    throw invalidPayments(`a memo must be at most ${MAX_MEMO_BYTES} bytes of UTF-8, without control characters`);
+  if (SCIENTIFIC.test(memo))
+    throw invalidPayments(`the memo ${memo} may have lost digits. Format the column as text, and enter it again`);
+}

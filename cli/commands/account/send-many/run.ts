@@ -1,0 +1,162 @@
+import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
+import { MAX_PROPOSALS_PER_MEMBER } from '../../../../actors/pocket/chain/state/groups/group.ts';
+import type { Message } from '../../../../actors/pocket/chain/transactions/messages.ts';
+import { signedBytes } from '../../../../actors/pocket/chain/transactions/transaction.ts';
+import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
+import { awaitCommit, checkSucceeded } from '../../../../sdk/client/transactions/await-commit.ts';
+import { broadcastTransaction } from '../../../../sdk/client/transactions/broadcast.ts';
+import * as messages from '../../../../sdk/client/transactions/messages.ts';
+import { type PrepareOptions, prepareTransaction } from '../../../../sdk/client/transactions/prepare.ts';
+import { decodeTransaction, signTransaction } from '../../../../sdk/client/transactions/sign.ts';
+import type { Sending } from '../../../client/submit.ts';
+import { note, progressNotes } from '../../../terminal/terminal.ts';
+import type { Journal } from './journal.ts';
+import { findRecent, recordOutcome, settleGenerated, settleSigned } from './outcomes.ts';
+import type { Payment } from './payments.ts';
+import { type Attempt, findRepeated, noncePrefix, progressOf } from './plan.ts';
+
+/** Transactions that are under way together. A round takes about two blocks. */
+const ROUND_TRANSACTIONS = 32;
+
+/**
+ * Pays each row of a list once, however often it is interrupted.
+ * Invariant: a transaction is in the journal before it leaves this process, and its rows go into another one only after
+ * it has failed.
+ */
+export interface Run extends Sending {
+  readonly name: string;
+  readonly networkId: string;
+  /** The group, else the sender. */
+  readonly payer: string;
+  readonly payments: readonly Payment[];
+  readonly journal: Journal;
+  readonly attempts: Attempt[];
+}
+
+/** For a run that the user has not named: its file may be an edited copy of another one. @throws PAYMENTS_REPEATED */
+export function refuseRepeated({ journal, name: own, payments, attempts }: Run): void {
+  const { unpaid } = progressOf(payments, attempts);
+  for (const { name, time } of journal.recentRuns().filter(({ name }) => name !== own)) {
+    const repeated = findRepeated(unpaid, journal.read(name));
+    if (repeated === undefined) continue;
+    throw new CodedError(
+      'PAYMENTS_REPEATED',
+      `line ${repeated.line} has the recipient and amount of a payment in run ${name} (${time.toISOString()}). To pay only what that run has not paid, pass --run ${name}. To pay every row, pass --run with a new name`,
+    );
+  }
+}
+
+/** Notices a journal that is missing or out of date, as on another machine. @throws PAYMENTS_REPEATED */
+export async function refuseUnrecorded({ client, sender, payer, name, attempts, journal }: Run): Promise<void> {
+  const known = new Set(attempts.map(({ nonce }) => nonce));
+  const prefix = noncePrefix(payer, name);
+  const found = await findRecent(client, sender.address, (nonce) => nonce.startsWith(prefix) && !known.has(nonce));
+  if (found === null) return;
+  throw new CodedError(
+    'PAYMENTS_REPEATED',
+    `transaction ${found.hash} belongs to run ${name}, but is not in ${journal.pathOf(name)}. To continue the run, pass its --journal. To pay every row again, pass --run with a new name`,
+  );
+}
+
+/** Finds the outcome of what an earlier command left pending. @throws PAYMENTS_CHANGED, TX_NOT_COMMITTED */
+export async function resume(run: Run): Promise<void> {
+  const { client, networkId, payments, attempts } = run;
+  const pending = attempts.filter(({ state }) => state === 'pending');
+  const signed = pending.filter(({ hash }) => hash !== undefined);
+  const generated = pending.filter(({ hash }) => hash === undefined);
+  for (const address of new Set(generated.map(({ signer }) => signer))) {
+    const ofSigner = generated.filter(({ signer }) => signer === address);
+    await settleGenerated(client, networkId, ofSigner);
+  }
+  if (signed.length > 0) note(`waiting for earlier transactions, at most until height ${signed.at(-1)!.lastHeight} …`);
+  const isWanted = run.signer !== null && progressOf(payments, attempts).unlisted.length === 0;
+  await Promise.all(signed.map((attempt) => settleSigned(client, networkId, attempt, isWanted)));
+  if (pending.length > 0) await save(run);
+  const [unlisted] = progressOf(payments, attempts).unlisted;
+  if (unlisted === undefined) return;
+  throw new CodedError(
+    'PAYMENTS_CHANGED',
+    `run ${run.name} has a payment of ${unlisted.amount} uPOKT to ${unlisted.to} (then line ${unlisted.line}) that the file now lacks. Put the row back as it was`,
+  );
+}
+
+/** Signs and submits the transactions. It stops after a round in which one fails. @throws PAYMENTS_INCOMPLETE */
+export async function pay(run: Run, transactions: readonly Payment[][], options: PrepareOptions): Promise<void> {
+  const size = run.group === null ? ROUND_TRANSACTIONS : 1;
+  const progress = progressNotes();
+  for (let done = 0; done < transactions.length; done += size) {
+    progress(`${done} of ${transactions.length} transactions are committed`);
+    await requireRoomForProposal(run);
+    const round = await addAttempts(run, transactions.slice(done, done + size), options);
+    const problems = await Promise.all(round.map((attempt) => submit(run, attempt)));
+    await save(run);
+    const problem = problems.find((one) => one !== null);
+    if (problem !== undefined) throw incomplete(problem);
+  }
+}
+
+/** Builds transactions, signs them if there is a key, and records them. */
+export async function addAttempts(
+  run: Run,
+  transactions: readonly Payment[][],
+  options: PrepareOptions,
+): Promise<Attempt[]> {
+  const { client, signer, networkId } = run;
+  const firstHeight = (await client.height()) + 1n;
+  const added: Attempt[] = [];
+  for (const payments of transactions) {
+    const { memo } = payments[0]!;
+    const prepared = await prepareTransaction(client, messageOf(run, payments), { ...options, networkId, memo });
+    const unsigned = { ...prepared, nonce: noncePrefix(run.payer, run.name) + prepared.nonce };
+    const signed = signer && (await signTransaction(unsigned, signer));
+    added.push({
+      state: 'pending',
+      payments,
+      signer: run.sender.address,
+      nonce: unsigned.nonce,
+      firstHeight,
+      lastHeight: unsigned.validUntilHeight,
+      hash: signed?.hash,
+      bytes: toHex(signed?.bytes ?? signedBytes(unsigned)),
+    });
+  }
+  run.attempts.push(...added);
+  await save(run);
+  return added;
+}
+
+export function messageOf({ payer, group, sender }: Run, payments: readonly Payment[]): Message {
+  const transfers = payments.map(({ to, amount }) => messages.send({ from: payer, to, amount }));
+  const message = transfers.length === 1 ? transfers[0]! : messages.batch({ signer: payer, messages: transfers });
+  return group === null ? message : messages.propose({ message, signer: sender.address });
+}
+
+export function incomplete(problem: string): CodedError {
+  const fix = 'To continue, run the same command again. It pays no row twice';
+  return new CodedError('PAYMENTS_INCOMPLETE', `${problem.replace(/\.$/, '')}. ${fix}`);
+}
+
+/** A refused transaction stays pending: the node has seen its signature. @returns why it has not paid, or null */
+async function submit({ client }: Run, attempt: Attempt): Promise<string | null> {
+  try {
+    const pending = await broadcastTransaction(client, decodeTransaction(attempt.bytes!), {}, true);
+    const committed = await awaitCommit(client, pending);
+    recordOutcome(attempt, committed);
+    checkSucceeded(committed);
+    return null;
+  } catch (error) {
+    if (hasCode(error, 'TX_EXPIRED')) recordOutcome(attempt, null);
+    const { code, message } = toErrorRecord(error);
+    return `the transaction that begins with line ${attempt.payments[0]!.line} ended in ${code}: ${message}`;
+  }
+}
+
+async function requireRoomForProposal({ client, group, sender }: Run): Promise<void> {
+  const open = group === null ? [] : await client.proposals(group);
+  if (open.filter(({ proposer }) => proposer === sender.address).length < MAX_PROPOSALS_PER_MEMBER) return;
+  throw incomplete(`a member can have ${MAX_PROPOSALS_PER_MEMBER} open proposals. Have the group execute them`);
+}
+
+function save({ journal, name, attempts }: Run): Promise<void> {
+  return journal.write(name, attempts);
+}

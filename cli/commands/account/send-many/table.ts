@@ -1,0 +1,76 @@
+import { CsvError, parse } from 'csv-parse/sync';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { decodeText } from '../../../../runtime/files/text.ts';
+
+/** Splits a CSV file into rows, whatever its encoding, separator and line ending. */
+
+const SEPARATORS = [',', ';', '\t', '|'];
+/** The header is searched in this many lines. */
+const MAX_TITLE_LINES = 50;
+
+export interface Row {
+  /** The line of the file on which it begins, from 1. */
+  readonly line: number;
+  readonly cells: readonly string[];
+}
+
+export interface Table {
+  readonly separator: string;
+  /** The lines above the header. */
+  readonly title: readonly string[];
+  readonly header: Row;
+  /** Without empty ones. */
+  readonly rows: readonly Row[];
+}
+
+export function invalidPayments(message: string): CodedError {
+  return new CodedError('PAYMENTS_INVALID', message);
+}
+
+/** In a file of unknown encoding, U+FFFD replaces every byte outside ASCII. @throws PAYMENTS_INVALID */
+export function decodeTable(bytes: Buffer, encoding?: string): string {
+  if (/^(?:504b0304|d0cf11e0)/.test(bytes.toString('hex', 0, 4)))
+    throw invalidPayments('the file is a workbook. Save the sheet as CSV');
+  if (encoding !== undefined) return new TextDecoder(encoding).decode(bytes);
+  try {
+    return decodeText(bytes, { name: 'the file', code: 'PAYMENTS_INVALID' });
+  } catch {
+    return bytes.toString('latin1').replace(/[\x80-\xff]/g, '\ufffd');
+  }
+}
+
+/** The header decides the separator. Null if there is none. @throws PAYMENTS_INVALID */
+export function findTable(text: string, isHeader: (cells: readonly string[]) => boolean): Table | null {
+  const lines = text.split(/\r*\n|\r/);
+  for (const [index, line] of lines.slice(0, MAX_TITLE_LINES).entries()) {
+    const separator = SEPARATORS.find((one) => isHeader(line.split(one)));
+    if (separator === undefined) continue;
+    const [header, ...rows] = splitRows(lines.slice(index).join('\n'), separator, index);
+    return { separator, title: lines.slice(0, index), header: header!, rows };
+  }
+  return null;
+}
+
+function splitRows(text: string, delimiter: string, linesAbove: number): Row[] {
+  const rows: Row[] = [];
+  let line = linesAbove + 1;
+  try {
+    parse(text, {
+      delimiter,
+      relax_column_count: true,
+      relax_quotes: true,
+      // With tabs, trimming would drop empty cells.
+      trim: delimiter !== '\t',
+      on_record(record: string[], { lines }) {
+        const cells = record.map((cell) => cell.trim());
+        if (cells.some((cell) => cell !== '')) rows.push({ line, cells });
+        line = linesAbove + lines + 1;
+        return null;
+      },
+    });
+  } catch (error) {
+    if (!(error instanceof CsvError)) throw error;
+    throw invalidPayments(`line ${line}: a cell begins with a double quote, but does not end with one`);
+  }
+  return rows;
+}

@@ -1,0 +1,148 @@
+import { Argument } from 'commander';
+import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { VOTE_OPTIONS, type VoteOption } from '../../../actors/pocket/chain/state/referenda/vote-option.ts';
+import { isGovernanceMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import type { Referendum } from '../../../sdk/client/queries/types.ts';
+import * as messages from '../../../sdk/client/transactions/messages.ts';
+import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { EXAMPLE_ADDRESS, resolveOptionalAddress } from '../../client/address.ts';
+import { requireHeight } from '../../client/require-height.ts';
+import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
+import { Command } from '../../command.ts';
+import { quoted } from '../../terminal/columns.ts';
+import { confirmSigning, note } from '../../terminal/terminal.ts';
+import { VALIDATOR } from '../staking/actor-types.ts';
+import { defaultActor } from '../staking/select-actor.ts';
+import { describeMessage } from '../tx/describe.ts';
+import { invalidFile, readParts } from '../tx/read-file.ts';
+import { idArgument, listCommand, showCommand } from './show-commands.ts';
+import { maxDepositOption, toSubmission } from './submission.ts';
+
+export function referendumCommand(): Command {
+  return new Command('referendum')
+    .description('Submit, vote on and execute referenda, in which the stake decides')
+    .examples(
+      'potoroo governance change-parameter alice message_send_fee 5000 --referendum "Halve the fee" --wait',
+      'potoroo referendum vote alice 1 yes --wait',
+      'potoroo referendum execute alice 1 --wait',
+    )
+    .addCommand(submitCommand())
+    .addCommand(voteCommand())
+    .addCommand(executeCommand())
+    .addCommand(showCommand())
+    .addCommand(listCommand());
+}
+
+function signedCommand(name: string, description: string): Command {
+  return withSubmit(new Command(name))
+    .description(description)
+    .argument('<key>', 'key that signs and pays: name, address, or path of a key file');
+}
+
+function submitCommand(): Command {
+  return signedCommand('submit', 'Submit a poll, or a referendum on several governance messages')
+    .argument('<title>', 'at most 256 bytes')
+    .argument('[files...]', 'up to 16 files from `potoroo governance … --generate-only`; none for a poll')
+    .addOption(maxDepositOption())
+    .option('--yes', 'do not ask to confirm the messages of the files', false)
+    .notes('For one message, add --referendum to its governance command instead.')
+    .examples(
+      'potoroo referendum submit alice "Should referenda own the fees?" --wait',
+      'potoroo governance dao-burn alice 1000 --generate-only > burn.json',
+      'potoroo referendum submit alice "Lower the fee, and burn" fee.json burn.json --wait',
+    )
+    .action(submit);
+}
+
+function submit(
+  wanted: string,
+  title: string,
+  files: string[],
+  flags: SubmitFlags & { maxDeposit?: bigint; yes: boolean },
+): Promise<void> {
+  if (/^\S+\.json$/.test(title)) throw invalidFile(`${title} stands in the place of the title. Put a title before it`);
+  const parts = readParts(files, flags.networkId);
+  const changes = parts.map(({ message }, index) => {
+    if (isGovernanceMessage(message)) return { ...message, signer: fromHex(messages.REFERENDUM_ADDRESS) };
+    throw invalidFile(`${files[index]} must come from \`potoroo governance\`, without --referendum and --group`);
+  });
+  return submitMessage(wanted, { networkId: parts[0]?.networkId, ...flags }, async ({ address: signer }, client) => {
+    const made = await toSubmission(client, { signer, title, messages: changes, maxDeposit: flags.maxDeposit });
+    if (changes.length > 0) {
+      note(describeMessage(made.message));
+      await confirmSigning('Submit this referendum?', flags);
+    }
+    return made;
+  });
+}
+
+function voteCommand(): Command {
+  return signedCommand('vote', 'Vote with your delegations, or for your validator. A new vote replaces the last')
+    .addArgument(idArgument())
+    .addArgument(new Argument('<option>', 'the vote').choices(VOTE_OPTIONS))
+    .option(
+      '--validator [address]',
+      'vote for a validator, as its output address (default: <key> if it is a validator, else that of the home)',
+    )
+    .notes('A validator also votes for its delegators who do not. It must vote in the first 3/4 of the period.')
+    .examples(
+      'potoroo referendum vote alice 1 yes --wait',
+      `potoroo referendum vote operator 1 no --validator ${EXAMPLE_ADDRESS} --wait`,
+    )
+    .action(vote);
+}
+
+async function vote(
+  wanted: string,
+  id: number,
+  option: VoteOption,
+  flags: SubmitFlags & { validator?: string | true },
+): Promise<void> {
+  const named = flags.validator === true || (await resolveOptionalAddress(flags.validator, flags));
+  await submitMessage(wanted, flags, async (key, client) => {
+    note(`referendum ${id} is ${quoted((await readReferendum(client, id)).title)}`);
+    const validator = named === true ? toHex(await defaultActor(VALIDATOR, flags, key, client)) : named;
+    const fields = { signer: key.address, option, validator };
+    return { message: messages.voteOnReferendum({ id: BigInt(id), ...fields }), shown: { referendum: id, ...fields } };
+  });
+}
+
+function executeCommand(): Command {
+  return signedCommand('execute', 'Execute a referendum that has passed. Any account can')
+    .addArgument(idArgument())
+    .notes('With --wait, it first waits for the end of the vote and of the delay.')
+    .examples('potoroo referendum execute alice 1 --wait')
+    .action((wanted: string, id: number, flags: SubmitFlags) =>
+      submitMessage(wanted, flags, async ({ address: signer }, client) => {
+        const referendum = await readExecutable(client, id);
+        // An unsigned transaction or a proposal may be meant for later.
+        if (!flags.generateOnly && flags.group === undefined) {
+          const code = 'REFERENDUM_NOT_EXECUTABLE';
+          await requireHeight(client, referendum.endHeight + 1n, flags, { code, problem: 'the result is not known' });
+          const { executableHeight } = await readExecutable(client, id);
+          await requireHeight(client, executableHeight, flags, {
+            code,
+            problem: 'it has passed, but cannot be executed',
+          });
+        }
+        return { message: messages.executeReferendum({ signer, referendum }), shown: { referendum: id, signer } };
+      }),
+    );
+}
+
+/** @throws REFERENDUM_UNKNOWN */
+async function readReferendum(client: NodeClient, id: number): Promise<Referendum> {
+  const referendum = await client.referendum(id);
+  if (referendum !== null) return referendum;
+  throw new CodedError('REFERENDUM_UNKNOWN', `there is no referendum ${id}. See \`potoroo referendum list\``);
+}
+
+/** @throws REFERENDUM_NOT_EXECUTABLE unless it can be executed now or later */
+async function readExecutable(client: NodeClient, id: number): Promise<Referendum> {
+  const referendum = await readReferendum(client, id);
+  const refuse = (reason: string) => new CodedError('REFERENDUM_NOT_EXECUTABLE', `referendum ${id} ${reason}`);
+  if (referendum.messages.length === 0) throw refuse('is a poll, and has nothing to execute');
+  if (referendum.status === 'voting' || referendum.status === 'passed') return referendum;
+  throw refuse(`has ended with the status ${referendum.status}`);
+}

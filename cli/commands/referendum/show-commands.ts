@@ -1,0 +1,86 @@
+import { Argument } from 'commander';
+import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
+import { getReferendum, listReferenda, MAX_REFERENDA_PER_PAGE } from '../../../actors/pocket/api/routes/referenda.ts';
+import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
+import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { decodeMessage } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
+import { Command } from '../../command.ts';
+import { formatColumns, quoted } from '../../terminal/columns.ts';
+import { wholeNumber } from '../../terminal/numbers.ts';
+import { note, print, printJson } from '../../terminal/terminal.ts';
+import { describeMessage } from '../tx/describe.ts';
+
+export function idArgument(): Argument {
+  return new Argument('<id>', 'ID of the referendum').argParser(wholeNumber(1, Number.MAX_SAFE_INTEGER));
+}
+
+export function listCommand(): Command {
+  return withQuery(new Command('list'))
+    .description('List the referenda, newest first')
+    .option('--open', 'only those that await votes or execution', false)
+    .examples('potoroo referendum list --open')
+    .action(async (flags: QueryFlags & { open: boolean }) => {
+      const status = flags.open ? 'open' : undefined;
+      const referenda = await queryNode(flags, (client, height) =>
+        readAllPages(client, listReferenda, { height, status, per_page: MAX_REFERENDA_PER_PAGE }, (page) => {
+          if (page.pruned_below !== undefined && !flags.open)
+            note(`This node may lack referenda that ended below height ${page.pruned_below}.`);
+          return page.referenda;
+        }),
+      );
+      if (flags.json) return printJson(referenda);
+      const rows = referenda.map(({ id, status, end_height, tally: { yes, no, total }, title }) => [
+        id,
+        status,
+        end_height,
+        percentOf(yes, total),
+        percentOf(no, total),
+        quoted(title),
+      ]);
+      print(formatColumns([['id', 'status', 'vote ends', 'yes', 'no', 'title'], ...rows], [1, 5]));
+    });
+}
+
+export function showCommand(): Command {
+  return withQuery(new Command('show'))
+    .description('Show a referendum with its deadlines, its tally and its messages')
+    .addArgument(idArgument())
+    .examples('potoroo referendum show 1', 'potoroo referendum show 1 --field tally.passes')
+    .action(async (id: number, flags: QueryFlags) => {
+      const referendum = await queryNode(flags, (client, height) => client.call(getReferendum, { id, height }));
+      if (flags.json) printJson(referendum);
+      else print(formatReferendum(referendum));
+    });
+}
+
+function formatReferendum(one: ResponseOf<typeof getReferendum>): string[] {
+  const { tally, messages, status } = one;
+  const rows = [
+    ['referendum', one.id],
+    ['title', quoted(one.title)],
+    ['status', status === 'voting' ? `voting; it would ${tally.passes ? 'pass' : 'fail'} now` : status],
+    ['submitter', one.submitter],
+    ['deposit', `${one.deposit} uPOKT`],
+    ['voting', `up to height ${one.end_height}, for validators up to ${one.validator_end_height}`],
+    [
+      'execution',
+      messages.length === 0 ? 'none: it is a poll' : `heights ${one.executable_height} to ${one.last_height}`,
+    ],
+    ['needs', `yes from ${one.quorum}% of all stake, and from more than ${one.threshold}% of yes and no`],
+    ...(['yes', 'no', 'abstain', 'total'] as const).map((name) => [
+      name,
+      `${tally[name]} uPOKT (${percentOf(tally[name], tally.total)})`,
+    ]),
+    ...(one.validator_votes ?? []).map(({ validator, option }) => ['validator', `${validator}  ${option ?? '-'}`]),
+  ];
+  const decoded = messages.map(({ message_type, message_bytes }) =>
+    decodeMessage(message_type, fromHex(message_bytes)),
+  );
+  return [...formatColumns(rows), ...decoded.flatMap((message) => ['', ...describeMessage(message)])];
+}
+
+/** Rounded down, so that a quorum is not shown before it is reached. */
+function percentOf(part: string, total: string): string {
+  return `${Number((BigInt(part) * 10_000n) / (BigInt(total) || 1n)) / 100}%`;
+}

@@ -1,0 +1,130 @@
+import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
+import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
+import { CodedError } from '../../../runtime/errors.ts';
+import * as messages from '../../../sdk/client/transactions/messages.ts';
+import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { ADDRESS_FORMS, EXAMPLE_ADDRESS, resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
+import { requireHeight } from '../../client/require-height.ts';
+import { requireRule } from '../../client/require-rule.ts';
+import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
+import { Command } from '../../command.ts';
+import { quoted } from '../../terminal/columns.ts';
+import { note } from '../../terminal/terminal.ts';
+import { formatCommission } from '../staking/commission.ts';
+import { listCommand } from './list-command.ts';
+
+const AMOUNT_OR_ALL = 'uPOKT, a whole number, or `all`';
+
+export function stakeCommand(): Command {
+  return new Command('stake')
+    .description('Delegate tokens to validators, move them, and withdraw them')
+    .notes('`potoroo validator list` shows the validators. To run one, see `potoroo validator stake`.')
+    .examples(`potoroo stake delegate alice ${EXAMPLE_ADDRESS} 1000000000 --wait`, 'potoroo stake list alice')
+    .addCommand(delegateCommand())
+    .addCommand(undelegateCommand())
+    .addCommand(redelegateCommand())
+    .addCommand(withdrawCommand())
+    .addCommand(listCommand());
+}
+
+function positionCommand(name: string, description: string): Command {
+  return withSubmit(new Command(name))
+    .description(description)
+    .argument('<key>', 'key that signs and pays: name, address, or path of a key file')
+    .argument('<validator>', `address of the validator: ${ADDRESS_FORMS}`);
+}
+
+function delegateCommand(): Command {
+  return positionCommand('delegate', 'Delegate tokens to a validator. They share its rewards and its slashes')
+    .argument('<amount>', 'uPOKT, a whole number', parseAmount)
+    .examples(`potoroo stake delegate alice ${EXAMPLE_ADDRESS} 1000000000 --wait`)
+    .action(async (wanted: string, given: string, amount: bigint, flags: SubmitFlags) => {
+      const validator = await resolveAddress(given, flags);
+      await submitMessage(wanted, flags, async ({ address: signer }, client) => {
+        await noteTerms(client, validator);
+        const shown = { signer, validator, amount };
+        return { message: messages.delegateStake(shown), shown };
+      });
+    });
+}
+
+function undelegateCommand(): Command {
+  return positionCommand('undelegate', 'Start to unbond delegated tokens. `stake withdraw` pays them out later')
+    .argument('<amount>', AMOUNT_OR_ALL, parseAmountOrAll)
+    .notes('They are released validator_unstaking_blocks after the end of the epoch. `stake list` shows the height.')
+    .examples(`potoroo stake undelegate alice ${EXAMPLE_ADDRESS} all --wait`)
+    .action(async (wanted: string, given: string, amount: bigint | 'all', flags: SubmitFlags) => {
+      const validator = await resolveAddress(given, flags);
+      await submitMessage(wanted, flags, ({ address: signer }) => {
+        const shown = { signer, validator, amount };
+        return { message: messages.undelegateStake(shown), shown };
+      });
+    });
+}
+
+function redelegateCommand(): Command {
+  return positionCommand('redelegate', 'Move delegated tokens to another validator')
+    .argument('<destination>', 'address of the new validator')
+    .argument('<amount>', AMOUNT_OR_ALL, parseAmountOrAll)
+    .notes('What a slash could take (double_sign_burn_percentage) stays behind and unbonds. Withdraw it later.')
+    .examples('potoroo stake redelegate alice OLD_VALIDATOR NEW_VALIDATOR all --wait')
+    .action(async (wanted: string, from: string, to: string, amount: bigint | 'all', flags: SubmitFlags) => {
+      const [validator, destination] = [await resolveAddress(from, flags), await resolveAddress(to, flags)];
+      await submitMessage(wanted, flags, async ({ address: signer }, client) => {
+        await noteTerms(client, destination);
+        const shown = { signer, validator, destination, amount };
+        return { message: messages.redelegateStake(shown), shown };
+      });
+    });
+}
+
+function withdrawCommand(): Command {
+  return positionCommand('withdraw', 'Pay out the tokens that have finished unbonding from a validator')
+    .option('--delegator <address>', 'withdraw for this account, which receives the tokens (default: <key>)')
+    .notes('With --wait, it first waits for the earliest release.')
+    .examples(`potoroo stake withdraw alice ${EXAMPLE_ADDRESS} --wait`)
+    .action(async (wanted: string, given: string, flags: SubmitFlags & { delegator?: string }) => {
+      const validator = await resolveAddress(given, flags);
+      const named = await resolveOptionalAddress(flags.delegator, flags);
+      await submitMessage(wanted, flags, async ({ address: signer }, client) => {
+        const position = { validator, delegator: named ?? signer };
+        // An unsigned transaction or a proposal may be meant for later.
+        if (!flags.generateOnly && flags.group === undefined) await requireReleased(client, position, flags);
+        return { message: messages.withdrawStake({ signer, ...position }), shown: { signer, ...position } };
+      });
+    });
+}
+
+function parseAmountOrAll(text: string): bigint | 'all' {
+  return text === 'all' ? text : parseAmount(text);
+}
+
+async function noteTerms(client: NodeClient, address: string): Promise<void> {
+  const validator = await client.actor('validator', address);
+  if (validator?.commission === undefined) return;
+  const { name = '', commission, pendingCommission: next, pendingCommissionHeight, pausedHeight } = validator;
+  const rise = next === undefined ? '' : `, and ${formatCommission(next)} from height ${pendingCommissionHeight}`;
+  note(`${address} (${quoted(name)}) takes a commission of ${formatCommission(commission)}${rise}`);
+  if (pausedHeight !== null) note('warning: this validator is paused, and earns nothing meanwhile');
+}
+
+/** @throws DELEGATION_UNKNOWN, NOTHING_TO_WITHDRAW */
+async function requireReleased(
+  client: NodeClient,
+  { delegator, validator }: { delegator: string; validator: string },
+  flags: SubmitFlags,
+): Promise<void> {
+  await requireRule(client, 'delegation');
+  const { value: position } = await client.delegations({ delegator, validator }).next();
+  if (!position)
+    throw new CodedError(
+      'DELEGATION_UNKNOWN',
+      `${delegator} has nothing with ${validator}. See \`potoroo stake list\``,
+    );
+  if (position.validatorStatus === 'retired') return;
+  const code = 'NOTHING_TO_WITHDRAW';
+  if (position.entries.length === 0)
+    throw new CodedError(code, 'no tokens are unbonding. Run `potoroo stake undelegate` first');
+  const release = position.entries.map(({ releaseHeight }) => releaseHeight).reduce(min);
+  await requireHeight(client, release + 1n, flags, { code, problem: 'nothing can be withdrawn' });
+}

@@ -1,0 +1,51 @@
+import { followCursor } from '../../../actors/pocket/api/client/paging.ts';
+import { type Delegation, listDelegations } from '../../../actors/pocket/api/routes/delegations.ts';
+import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
+import { EXAMPLE_ADDRESS, nodeAddressPrefix, resolveOptionalAddress } from '../../client/address.ts';
+import { type QueryFlags, queryAtOneHeight, withQuery } from '../../client/query-node.ts';
+import { keyWithoutBech32, withKeysDirectory } from '../../client/resolve-node.ts';
+import { findSender } from '../../client/sender.ts';
+import { Command } from '../../command.ts';
+import { formatColumns, quoted } from '../../terminal/columns.ts';
+import { print, printJson, usageError } from '../../terminal/terminal.ts';
+
+export function listCommand(): Command {
+  return withKeysDirectory(withQuery(new Command('list')))
+    .description('List the delegations of an account or to a validator, with their values and unbonding tokens')
+    .argument('[delegator]', 'address, key name, or path of a key file')
+    .option('--validator <address>', 'only the delegations to this validator')
+    .examples('potoroo stake list alice', `potoroo stake list --validator ${EXAMPLE_ADDRESS} --json`)
+    .action(list);
+}
+
+async function list(given: string | undefined, flags: QueryFlags & { validator?: string }): Promise<void> {
+  if (!given && flags.validator === undefined) throw usageError('name a delegator, or pass --validator');
+  const validator = await resolveOptionalAddress(flags.validator, flags);
+  const sender = given ? await findSender(await keyWithoutBech32(given, flags, nodeAddressPrefix), flags) : null;
+  const positions: Delegation[] = [];
+  await queryAtOneHeight(flags, async (client, height) => {
+    const request = { delegator: sender?.address, validator, height, per_page: MAX_PER_PAGE };
+    for await (const one of followCursor(client, listDelegations, request, (page) => page.delegations))
+      positions.push(one);
+  });
+  if (flags.json) printJson(positions);
+  else print(formatPositions(positions, sender === null ? 'delegator' : 'validator'));
+}
+
+function formatPositions(positions: readonly Delegation[], party: 'delegator' | 'validator'): string[] {
+  const rows = positions.map((one) => [
+    one[party],
+    one.value,
+    one.withdrawable,
+    one.validator_status,
+    one.validator_name === undefined ? '-' : quoted(one.validator_name),
+  ]);
+  const entries = positions.flatMap((one) =>
+    one.entries.map((entry) => [one[party], entry.amount, entry.slashed ? entry.at_risk : 0, entry.release_height]),
+  );
+  const unbonding = formatColumns([[party, 'unbonding uPOKT', 'of which slashed', 'released after'], ...entries], [0]);
+  return [
+    ...formatColumns([[party, 'delegated uPOKT', 'withdrawable', 'status', 'name'], ...rows], [0, 3, 4]),
+    ...(entries.length > 0 ? ['', ...unbonding] : []),
+  ];
+}

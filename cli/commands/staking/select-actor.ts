@@ -1,0 +1,47 @@
+import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { resolveOptionalAddress } from '../../client/address.ts';
+import { hasDefaultHome } from '../../client/resolve-node.ts';
+import type { Sender } from '../../client/sender.ts';
+import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
+import type { Command } from '../../command.ts';
+import { type ActorType, VALIDATOR } from './actor-types.ts';
+import { readHomeValidatorKey } from './home.ts';
+
+export type ActorFlags = SubmitFlags & Partial<Record<ActorType['name'], string>>;
+
+export function withActor({ name }: ActorType, command: Command): Command {
+  const standard = name === VALIDATOR.name ? '<key> if it is a validator, else the validator of the home' : '<key>';
+  return withSubmit(command).option(`--${name} <address>`, `address of the ${name} (default: ${standard})`);
+}
+
+/** The actor that a transaction applies to if none is named: the key itself, else the validator of the home. */
+export async function defaultActor(
+  { name }: ActorType,
+  flags: SubmitFlags,
+  key: Sender,
+  client: NodeClient,
+): Promise<Uint8Array> {
+  const isOwn =
+    flags.home === undefined && (!hasDefaultHome() || (await client.actor('validator', key.address)) !== null);
+  const isKey = name !== VALIDATOR.name || isOwn;
+  return fromHex(isKey ? key.address : (await readHomeValidatorKey(flags.home)).address);
+}
+
+export async function submitForActor(
+  kind: ActorType,
+  wanted: string,
+  flags: ActorFlags,
+  make: (address: Uint8Array, signer: Uint8Array, client: NodeClient) => Message | Promise<Message>,
+): Promise<void> {
+  const named = await resolveOptionalAddress(flags[kind.name], flags);
+  await submitMessage(wanted, flags, async (key, client) => {
+    const signer = fromHex(key.address);
+    const address = named === undefined ? await defaultActor(kind, flags, key, client) : fromHex(named);
+    return {
+      message: await make(address, signer, client),
+      shown: { [kind.name]: toHex(address), signer: key.address },
+    };
+  });
+}
