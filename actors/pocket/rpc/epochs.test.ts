@@ -4,9 +4,7 @@ import { Client } from '../../../sdk/client.ts';
 import { BIN, outputOf, potoroo, until } from '../../../test/support/command.ts';
 import { pruneAll } from '../../../test/support/real-ledger.ts';
 import { documentedQueries } from '../../../test/support/sql-page.ts';
-import { sign } from '../../../wasm/ed25519/ed25519.ts';
-import { decodeQc, encodeQc, voteSignBytes } from '../chain/consensus/consensus.ts';
-import { fromHex, toHex } from '../chain/encoding/hex.ts';
+import { toHex } from '../chain/encoding/hex.ts';
 import { epochJson } from '../chain/state/record-json.ts';
 import { connect } from '../persistence/testing/harness.ts';
 import { actorMessageOf, doubleSign, stakeOf } from '../utility/testing/chain.ts';
@@ -60,7 +58,8 @@ test('the API and SQL show the epoch and the powers that consensus gets, at ever
   for (let height = 0; height <= 10; height++) {
     if (height > 0) await api.ledger.advance(blocks[height]);
     const tip = await api.ledger.persistence.ask.tip({});
-    assert.deepEqual(await post('query/epoch', {}), { ...epochJson(tip.epoch!), height });
+    const { epoch } = await api.ledger.persistence.ask.validators({ at: null });
+    assert.deepEqual(await post('query/epoch', {}), { ...epochJson(epoch!), height });
     const { validators } = await post('query/validators', {});
     for (const { address, voting_power, leader_weight, leads_from } of validators) {
       const isOwn = (one: { address: Uint8Array }): boolean => toHex(one.address) === address;
@@ -97,12 +96,6 @@ test('the client and the commands show them, and verify their proofs', async () 
 
   const verify = async (tree: string, body: object): Promise<string> => {
     const proof = await post(`proof/${tree}`, body);
-    // The test ledger commits its blocks without real signatures.
-    const { signatures, ...vote } = decodeQc(fromHex(proof.commit_qc));
-    const signed = voteSignBytes({ ...vote, networkId: NETWORK });
-    for (const one of signatures)
-      one.signature = sign(KEYS.find(({ hex }) => hex === toHex(one.address))!.seed, signed);
-    proof.commit_qc = toHex(encodeQc({ ...vote, signatures }));
     return run(['verify', '-', '--trusted-hash', proof.block_hash], JSON.stringify(proof));
   };
   assert.match(await verify('epoch', {}), new RegExp(`^leaders .*"${NEWCOMER.hex}","weight":"${STAKE}"`, 'm'));

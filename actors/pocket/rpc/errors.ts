@@ -24,6 +24,7 @@ export const RPC_ERRORS = {
   SESSION_EMPTY: 'No servicer was staked for the service when the session started (404).',
   GROUP_UNKNOWN: 'No group has this address (404).',
   PROPOSAL_UNKNOWN: 'The group has no open proposal with this ID (404).',
+  REFERENDUM_UNKNOWN: 'No referendum with this ID was submitted up to this height (404).',
   SERVICE_UNKNOWN: 'Nobody has added a service with this ID, and no relays were paid for it recently (404).',
   EPOCH_NOT_FOUND: 'The network has no epochs at this height. They begin with protocol version 5 (404).',
   PARAM_NOT_FOUND: 'The network has no governance parameter of this name (404).',

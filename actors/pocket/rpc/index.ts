@@ -12,6 +12,7 @@ import { cached } from './core/cached.ts';
 import { NodePosition } from './core/node-position.ts';
 import { createApi } from './io/api.ts';
 import { Database } from './io/database.ts';
+import { exportHolderMetrics } from './io/holders/gauges.ts';
 import { createValidatorReader, exportValidatorMetrics } from './io/own-validator.ts';
 import { createQueries } from './io/queries/queries.ts';
 import { close, listen as serve } from './io/server.ts';
@@ -63,14 +64,15 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
   };
   const { app, hub, recent, state } = await createApi(options);
   const outputs = new OutputMonitor('validator', options.outputAddresses, log);
-  const readValidator = createValidatorReader(clock, createQueries(database), (address, output) =>
-    outputs.check(address, output),
-  );
+  const queries = createQueries(database);
+  const readValidator = createValidatorReader(clock, queries, (address, output) => outputs.check(address, output));
+  const readAddress = async (): Promise<string> => (await options.p2p.ask('peers', {})).self.address;
   const readOwnValidator = async () => {
-    const { address } = (await options.p2p.ask('peers', {})).self;
+    const address = await readAddress();
     return address === '' ? undefined : readValidator(address);
   };
   exportValidatorMetrics(clock, context.metrics, readOwnValidator);
+  exportHolderMetrics(clock, context.metrics, queries, readAddress);
   // Health reports a failing database or actor.
   const checkOutput = cached(clock, OUTPUT_CHECK_MS, () => readOwnValidator().catch(() => undefined));
   return {

@@ -93,3 +93,30 @@ export function validatorMetrics(registry: Registry, collect: () => Promise<void
     ),
   };
 }
+
+/** Metrics of delegation and referenda. `collect` sets them before each scrape. */
+export function holderMetrics(registry: Registry, collect: () => Promise<void>) {
+  const { collected } = metricFactory(registry, 'potoroo');
+  const gauge = (name: string, help: string, ...labels: 'referendum'[]) => collected(name, help, labels, collect);
+  return {
+    delegated: gauge(
+      'validator_delegated_upokt',
+      "Tokens that are delegated to this node's validator, rewards included.",
+    ),
+    delegators: gauge(
+      'validator_delegators',
+      "Accounts that have shares or unbonding tokens with this node's validator.",
+    ),
+    open: gauge('referendum_open', 'Referenda that await their tally or execution.'),
+    voteBlocks: gauge(
+      'referendum_vote_blocks_left',
+      "Blocks in which this node's validator can still vote, for each referendum on which it has not.",
+      'referendum',
+    ),
+    executionBlocks: gauge(
+      'referendum_execution_blocks_left',
+      'Blocks until it expires, for each referendum that can be executed now.',
+      'referendum',
+    ),
+  };
+}

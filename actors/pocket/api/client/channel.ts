@@ -67,7 +67,6 @@ export class Channel {
     const { url } = this.#node;
     const options = { silenceMs: SILENCE_MS, signal: controller.signal, isInsufficient: isPruned };
     let stall: ReturnType<typeof setTimeout> | undefined;
-    for (const one of this.#subscribers) one.onConnect();
     try {
       for await (const { id, data } of readEventStream(this.#node, String(query), options)) {
         // Messages that have already arrived would give a new subscriber a height without its events.

@@ -67,6 +67,16 @@ test('each event arrives once across a broken connection, and an unknown one is 
   await assert.rejects(events.next(), { code: 'HEIGHT_PRUNED' });
 });
 
+test('no event is lost if a height is resumed at a node that does not match payees', async () => {
+  const ofGroup = transfer(5, 0, BOB).replace('{', `{"payees":["${ALICE}"],`);
+  const connections: Scripted[] = [
+    { parts: [ofGroup] },
+    { parts: [transfer(5, 1), 'id: 5\n\n', transfer(6, 0)], hangs: true },
+  ];
+  const events = subscribe(nodeAt(4, () => connections.shift()).node, { events: TRANSACTIONS, recipient: ALICE });
+  assert.deepEqual(await take(events, 2).finally(() => events.return()), ['5/0', '5/1']);
+});
+
 test('a subscription that begins during an outage waits for it, up to its limit, unless no URL has responded', async () => {
   const badGateway = { status: 502, parts: ['Bad Gateway'] };
   const first = (responses: Scripted[], maxOutageMs?: number) => {

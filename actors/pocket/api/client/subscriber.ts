@@ -25,9 +25,8 @@ export class Subscriber {
   /** When it gives up connecting. */
   giveUpAtMs: number;
   readonly #maxOutageMs: number;
-  /** The events of `height` that were queued, and those that the current connection has sent. */
-  #delivered = 0;
-  #seen = 0;
+  /** The position of the last event of `height` that was queued. A count would not do: earlier nodes match no payees. */
+  #delivered = -1;
   #queue: Event[] = [];
   #end: { readonly error?: unknown } | null = null;
   #wake = (): void => undefined;
@@ -44,10 +43,6 @@ export class Subscriber {
     return this.#queue.length >= MAX_QUEUED_EVENTS || this.height > this.lastHeight;
   }
 
-  onConnect(): void {
-    this.#seen = 0;
-  }
-
   /** @param completed the height that is complete with this message */
   onMessage(event: Event | undefined, completed: number | undefined): void {
     this.giveUpAtMs = performance.now() + this.#maxOutageMs;
@@ -55,8 +50,7 @@ export class Subscriber {
       this.#queue.push(event);
       this.#wake();
     }
-    if (completed !== undefined && completed >= this.height)
-      [this.height, this.#delivered, this.#seen] = [completed + 1, 0, 0];
+    if (completed !== undefined && completed >= this.height) [this.height, this.#delivered] = [completed + 1, -1];
   }
 
   /** Ends `read` after the queued events. */
@@ -83,8 +77,14 @@ export class Subscriber {
     if (!isChainEvent(event.event)) return true;
     if ((event as { height: number }).height !== this.height) return false;
     if (event.event === 'transaction' && !matchesFilter(this.filter, event)) return false;
-    if (++this.#seen <= this.#delivered) return false;
-    this.#delivered = this.#seen;
+    if (positionOf(event) <= this.#delivered) return false;
+    this.#delivered = positionOf(event);
     return true;
   }
+}
+
+/** The order within a height: its transactions, a change of the validators, and the block. */
+function positionOf(event: Event): number {
+  if (event.event === 'transaction') return event.index;
+  return event.event === 'validators' ? Number.MAX_SAFE_INTEGER : Number.POSITIVE_INFINITY;
 }

@@ -46,6 +46,14 @@ const validatorFields = z
     slashed_until: integer(
       'The last height at which a slash for evidence bars raising its stake. Absent if none does.',
     ),
+    name: z.string().describe('From its profile, if it has one. Names are not unique: show the address too.'),
+    website: z.string().describe('From its profile. Nobody has checked it.'),
+    commission: z.int().describe("Its part of the delegators' rewards in the next block, in basis points."),
+    pending_commission: z.int().describe('An announced higher commission.'),
+    pending_commission_height: integer('The first block to which pending_commission applies.'),
+    delegated_tokens: amount.describe('The uPOKT that are delegated to it now, rewards included.'),
+    delegated_shares: z.string().describe('The shares that its delegators hold, base 10.'),
+    delegators: z.int().describe('The accounts that have shares or unbonding tokens with it.'),
   })
   .partial();
 export type ValidatorFields = z.infer<typeof validatorFields>;

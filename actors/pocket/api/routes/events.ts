@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { actorStats } from './diagnostics.ts';
 import { addressField, hex, integer, queryHeight, recentField } from './fields.ts';
 import { getConsensusState, getHealth } from './node.ts';
+import { paymentFields } from './payments.ts';
 import { defineRoute } from './route.ts';
 
 /** The events that clients can subscribe to. */
@@ -47,7 +48,7 @@ const transaction = z
     hash: hex('SHA3-256 of the transaction.'),
     type: z.string().describe('Full protobuf name.'),
     sender: hex('Signer.'),
-    recipient: hex('Recipient of a transfer, or the offender named by evidence. Otherwise empty.'),
+    recipient: hex('As recipient_addr in /v1/query/tx. May be empty.'),
     amount: z.string().nullable().describe('uPOKT of a transfer or stake, base 10. Null for a voucher.'),
     voucher: z
       .object({ denom: z.string(), amount: z.string() })
@@ -56,18 +57,23 @@ const transaction = z
     memo: z.string().optional().describe('The memo of the transaction, if it has one.'),
     code: z.int().describe('0 on success, otherwise the error code.'),
     error: z.string().describe('Error message. Empty on success.'),
-    created: z.array(z.string()).optional().describe('The IBC IDs that it created, as in /v1/query/tx.'),
+    created: z.array(z.string()).optional().describe('The IDs that it created, as in /v1/query/tx.'),
+    ...paymentFields,
   })
   .describe('A transaction was committed.');
 
-const staked = z.object({ address: hex('20 bytes.'), staked_amount: z.string().describe('uPOKT, base 10.') });
+const staked = z.object({
+  address: hex('20 bytes.'),
+  staked_amount: z.string().describe('Its own uPOKT, base 10.'),
+  total_stake: z.string().optional().describe('With the delegated uPOKT that count. Absent if there are none.'),
+});
 const validators = z
   .object({
     event: z.literal('validators'),
     height: integer('Height of the block that changed the set. The new set applies from the next height.'),
     joined: z.array(staked),
     left: z.array(hex('Address.')),
-    changed: z.array(staked).describe('Validators whose stake changed.'),
+    changed: z.array(staked).describe('Validators whose own or total stake changed.'),
   })
   .describe('The validator set changed.');
 
@@ -147,7 +153,7 @@ const subscribeQuery = z
     events: events.optional(),
     from: queryHeight('First height to send events for. Defaults to the next height.').optional(),
     sender: addressField('Only transactions from this signer.').optional(),
-    recipient: addressField('Only transactions to this address.').optional(),
+    recipient: addressField('Only transactions with this recipient or payee.').optional(),
     address: z
       .string()
       .regex(
@@ -176,7 +182,7 @@ const subscribeQuery = z
 export interface TransactionFilter {
   readonly sender?: string | undefined;
   readonly recipient?: string | undefined;
-  /** One of these is the sender or the recipient. */
+  /** One of these is the sender, the recipient or a payee. */
   readonly address?: ReadonlySet<string> | undefined;
   /** Full protobuf name, or its last part. */
   readonly type?: string | undefined;
@@ -188,11 +194,15 @@ function isFiltered({ sender, recipient, address, type }: TransactionFilter): bo
 
 export function matchesFilter(
   { sender, recipient, address, type }: TransactionFilter,
-  transaction: Pick<TransactionEvent, 'sender' | 'recipient' | 'type'>,
+  transaction: Pick<TransactionEvent, 'sender' | 'recipient' | 'type'> & {
+    readonly payees?: readonly string[] | undefined;
+  },
 ): boolean {
+  const isTo = (matches: (party: string) => boolean) =>
+    matches(transaction.recipient) || transaction.payees?.some(matches);
   if (sender !== undefined && sender !== transaction.sender) return false;
-  if (recipient !== undefined && recipient !== transaction.recipient) return false;
-  if (address !== undefined && !address.has(transaction.sender) && !address.has(transaction.recipient)) return false;
+  if (recipient !== undefined && !isTo((party) => party === recipient)) return false;
+  if (address !== undefined && !address.has(transaction.sender) && !isTo((party) => address.has(party))) return false;
   return type === undefined || type === transaction.type || transaction.type.endsWith(`.${type}`);
 }
 

@@ -7,12 +7,13 @@ import {
   reportIdSchema,
   revenueSharesSchema,
 } from '../../chain/state/record-schema.ts';
-import { coin, hex, integer } from './fields.ts';
+import { coin, hex, integer, openEnum } from './fields.ts';
 
 /** The JSON forms of the messages in transactions. */
 
 export const actorType = z.string().describe('application, servicer, fisherman, validator or gateway.');
 export const chains = z.array(z.string()).describe('Relay chain IDs.');
+export const voteOption = openEnum(['yes', 'no', 'abstain']);
 const signer = hex('Signer, who pays the fee.');
 
 const ofSend = z.strictObject({ from_addr: hex('Sender.'), to_addr: hex('Recipient.'), ...coin.shape });
@@ -109,6 +110,8 @@ const innerMessage = z.strictObject({
   packet: packet.optional(),
 });
 
+export type IbcMessageJson = z.infer<typeof innerMessage>;
+
 const ibcMessages = [
   z.strictObject({ messages: z.array(innerMessage), signer: z.string() }),
   z.strictObject({
@@ -159,6 +162,36 @@ const groupMessages = [
   }),
 ] as const;
 
+/** A message in a batch or a referendum. */
+export const nestedMessage = z.strictObject({
+  message_type: z.string().describe('Full protobuf name.'),
+  message: z.looseObject({}).describe('In the form of its message_type.'),
+});
+const messages = z.array(nestedMessage);
+const referendumId = z.int().describe('Referendum ID.');
+const onValidator = z.strictObject({ validator: hex('The validator.'), signer });
+const ofLeaving = onValidator.extend({
+  all: z.boolean().describe('True if it takes the whole delegation. It then has no amount.'),
+  ...coin.partial().shape,
+});
+
+const holderMessages = [
+  onValidator.extend({ name: z.string(), website: z.string(), commission: z.int().describe('Basis points.') }),
+  onValidator.extend(coin.shape),
+  ofLeaving,
+  ofLeaving.extend({ destination: hex('The new validator.') }),
+  onValidator.extend({ delegator: hex('The account that is paid.') }),
+  z.strictObject({ title: z.string(), messages, max_deposit: coin.shape.amount, signer }),
+  z.strictObject({
+    id: referendumId,
+    option: voteOption,
+    validator: hex("The validator that votes. Absent in a delegator's vote.").optional(),
+    signer,
+  }),
+  z.strictObject({ id: referendumId, messages, signer }),
+  z.strictObject({ messages, signer }),
+] as const;
+
 export const knownMessage = z
   .union([
     ofSend,
@@ -176,11 +209,12 @@ export const knownMessage = z
     ...governanceMessages,
     ...ibcMessages,
     ...groupMessages,
+    ...holderMessages,
   ])
   .describe(
-    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageService; MessageRevenueShare; MessageReport; MessageReportProof; MessageDoubleSign; MessageFalseCheckpoint; MessageChangeParameter; MessageOwners; MessageUpgrade; MessageFeature; MessageDaoTreasury; MessageIbc; MessageTransfer; MessageVoucherSend; MessageRateLimit; MessageGroupCreate; MessageGroupUpdate; MessageGroupPropose, MessageGroupApprove, MessageGroupRevoke, MessageGroupExecute.',
+    'By message_type: MessageSend; MessageStake; MessageEditStake; MessageUnstake, MessagePause, MessageUnpause; MessageDelegate, MessageUndelegate; MessageClaim, MessageProof; MessageService; MessageRevenueShare; MessageReport; MessageReportProof; MessageDoubleSign; MessageFalseCheckpoint; MessageChangeParameter; MessageOwners; MessageUpgrade; MessageFeature; MessageDaoTreasury; MessageIbc; MessageTransfer; MessageVoucherSend; MessageRateLimit; MessageGroupCreate; MessageGroupUpdate; MessageGroupPropose, MessageGroupApprove, MessageGroupRevoke, MessageGroupExecute; MessageValidatorProfile; MessageStakeDelegate; MessageStakeUndelegate; MessageStakeRedelegate; MessageStakeWithdraw; MessageReferendumSubmit; MessageReferendumVote; MessageReferendumExecute; MessageBatch.',
   );
-export type TxMessage = z.infer<typeof knownMessage>;
+type TxMessage = z.infer<typeof knownMessage>;
 
 const tokens = z.object({ amount: z.string().optional(), denom: z.string().optional() });
 const movedTokens = tokens.extend({ voucher: tokens.optional() });

@@ -83,6 +83,21 @@ export const proveBond = defineProof(
   "Get a validator's bond at a height, with its proof.",
   addressHeightRequest,
 );
+export const proveProfile = defineProof(
+  'profile',
+  "Get a validator's profile at a height, with its proof.",
+  addressHeightRequest,
+);
+export const proveDelegator = defineProof(
+  'delegator',
+  "Get an account's delegations and votes at a height, with their proof.",
+  addressHeightRequest,
+);
+export const proveReferendum = defineProof(
+  'referendum',
+  'Get an open referendum at a height, with its proof.',
+  heightRequest.extend({ id: z.int().min(1).optional().describe('Referendum ID. Omit it for the list of open ones.') }),
+);
 export const proveSession = defineProof(
   'session',
   'Get an unsettled session at a height, with its proof.',

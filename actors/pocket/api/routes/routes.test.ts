@@ -17,7 +17,7 @@ test('every response accepts unknown fields, except a proof', () => {
     ).includes('"additionalProperties":false'),
   );
   const proofs = [...ALL_ROUTES.values()].filter(({ summary }) => summary.includes('potoroo verify'));
-  assert.equal(proofs.length, 12);
+  assert.equal(proofs.length, 15);
   assert.deepEqual(strict, proofs);
 });
 

@@ -16,6 +16,7 @@ import {
   sortedListRequest,
 } from './fields.ts';
 import { txMessage } from './messages.ts';
+import { paymentFields } from './payments.ts';
 import { defineRoute } from './route.ts';
 
 const transaction = z.object({
@@ -49,7 +50,7 @@ const committedTx = z
     result_code: z.int().describe('0 on success, otherwise the error code. A failed transaction still pays its fee.'),
     signer_addr: hex('Signer.'),
     recipient_addr: hex(
-      'Recipient of a transfer, the offender named by evidence, or the group of a group message. Otherwise empty.',
+      'Recipient of a transfer, the delegator of a withdrawal, the offender named by evidence, or the group of a group message. Otherwise empty.',
     ),
     message_type: z.string().describe('Full protobuf name.'),
     error: z.string().describe('Error message. Empty on success. Extension of V1.'),
@@ -57,8 +58,9 @@ const committedTx = z
       .array(z.string())
       .optional()
       .describe(
-        'The IDs of the IBC clients, connections and channels that it created, or `channel/sequence` of the packet that it sent. A group message lists its events, such as `proposal-3`, `approval-3` and `execution-3`. Extension of V1.',
+        'The IDs of the IBC clients, connections and channels that it created, or `channel/sequence` of the packet that it sent. A group message lists its events, such as `proposal-3`, `approval-3` and `execution-3`, and a new referendum its ID, such as `referendum-3`. Extension of V1.',
       ),
+    ...paymentFields,
     tx: transaction,
   })
   .describe('A committed transaction.');

@@ -10,6 +10,7 @@ import { messageJson } from '../../chain/transactions/message-codecs.ts';
 import { upokt } from '../../chain/transactions/rows/row.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
 import type { Serializable } from './json.ts';
+import { renderPayments } from './payments.ts';
 
 /** An indexed transaction as read from the database. */
 export interface IndexedTransaction {
@@ -21,7 +22,7 @@ export interface IndexedTransaction {
   readonly bytes: Uint8Array;
   readonly code: number;
   readonly error: string;
-  /** The IBC IDs that it created, if any. */
+  /** The IDs that it created, if any. */
   readonly created?: string[];
   readonly signer: Uint8Array;
   readonly recipient: Uint8Array;
@@ -87,13 +88,14 @@ export function renderBlock(
 /**
  * Renders the contents of a transaction.
  * @param fees the fees at its height in uPOKT, by parameter name
+ * @param transaction the decoded bytes, if the caller has them
  */
 export function renderTransaction(
   bytes: Uint8Array,
   position: { hash: string; height: bigint; index: number },
   fees: Fees,
+  transaction = decodeTransaction(bytes),
 ): Serializable<DecodedTx> {
-  const transaction = decodeTransaction(bytes);
   const { message, memo, maxFee } = transaction;
   const fee = transactionFee(message, bytes.length, fees);
   return {
@@ -114,6 +116,7 @@ export function renderTransaction(
 }
 
 export function renderIndexed(row: IndexedTransaction, fees: Fees): Serializable<CommittedTx> {
+  const transaction = decodeTransaction(row.bytes);
   return {
     height: row.height,
     index: row.index,
@@ -124,6 +127,12 @@ export function renderIndexed(row: IndexedTransaction, fees: Fees): Serializable
     message_type: row.messageType,
     error: row.error,
     ...(row.created && { created: row.created }),
-    tx: renderTransaction(row.bytes, { hash: toHex(row.hash), height: row.height, index: row.index }, fees),
+    ...renderPayments(transaction.message, row),
+    tx: renderTransaction(
+      row.bytes,
+      { hash: toHex(row.hash), height: row.height, index: row.index },
+      fees,
+      transaction,
+    ),
   };
 }

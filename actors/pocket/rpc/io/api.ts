@@ -3,6 +3,7 @@ import { Limiter } from '../core/limiter.ts';
 import { RecentBlocks } from '../core/recent-blocks.ts';
 import type { ApiOptions } from './context.ts';
 import { FastPath } from './fast-path.ts';
+import { registerHolderRoutes } from './holders/routes.ts';
 import { Hub } from './live/hub.ts';
 import { NodeStats } from './live/node-stats.ts';
 import { Recorder } from './live/recorder.ts';
@@ -63,6 +64,7 @@ export async function createApi(
   registerGovernanceRoutes(app, context);
   registerServiceRoutes(app, queries);
   registerGroupRoutes(app, queries);
+  registerHolderRoutes(app, queries);
   const proofGate = new Limiter(config.max_concurrent_proofs, 'rpc.max_concurrent_proofs');
   registerProofRoutes(app, context, proofGate);
   registerCheckpointRoutes(app, context, proofGate);

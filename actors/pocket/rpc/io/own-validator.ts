@@ -13,11 +13,8 @@ import {
 } from '../core/validator-status.ts';
 import { validatorMetrics } from '../metrics.ts';
 import type { Queries } from './queries/queries.ts';
+import { onScrape } from './scrape.ts';
 
-/** About one block. */
-const REFRESH_MS = 500;
-/** A scrape waits this long for the database. After that it gets the previous values. */
-const SCRAPE_TIMEOUT_MS = 250;
 /** Governance and upgrades change the limits, but rarely. */
 const LIMITS_CACHE_MS = 2_000;
 
@@ -63,8 +60,8 @@ export function exportValidatorMetrics(
   registry: Registry,
   read: () => Promise<OwnValidator | null | undefined>,
 ): void {
-  const refresh = cached(clock, REFRESH_MS, async () => {
-    const validator = await read().catch(() => undefined);
+  const collect = onScrape(clock, async () => {
+    const validator = await read();
     if (validator === undefined) return;
     const current = validatorStatus(validator);
     for (const name of VALIDATOR_STATUSES) status.set({ status: name }, name === current ? 1 : 0);
@@ -72,10 +69,5 @@ export function exportValidatorMetrics(
     missedBlocksLimit.set(Number(validator?.limits.maxMissedBlocks ?? 0n));
     stake.set(Number(validator?.stake ?? 0n));
   });
-  const collect = (): Promise<void> =>
-    new Promise((resolve) => {
-      const cancel = clock.after(SCRAPE_TIMEOUT_MS, resolve);
-      void refresh().then(cancel).then(resolve);
-    });
   const { status, missedBlocks, missedBlocksLimit, stake } = validatorMetrics(registry, collect);
 }

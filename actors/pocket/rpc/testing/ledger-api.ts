@@ -2,13 +2,18 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { checkAndRollBack, RealLedger } from '../../../../test/support/real-ledger.ts';
+import { sign } from '../../../../wasm/ed25519/ed25519.ts';
+import { decodeQc, encodeQc, voteSignBytes } from '../../chain/consensus/consensus.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import { signTransaction, transactionHash } from '../../chain/transactions/transaction.ts';
+import type { ProofRequest } from '../../persistence/protocol.ts';
 import { testServer } from '../../persistence/testing/harness.ts';
-import { NETWORK, type TestKey } from '../../utility/testing/fixtures.ts';
+import { NETWORK, type TestKey, testKey } from '../../utility/testing/fixtures.ts';
 import { submitReply, submitted } from '../../utility/testing/submit.ts';
 import { healthyPeers, startNode } from './node.ts';
+
+const KEYS = Array.from({ length: 16 }, (_, n) => testKey(n));
 
 /** The API in front of a real ledger, which writes a snapshot every six blocks. Each submission gets its own block. */
 export async function startLedgerApi(genesis: string) {
@@ -28,8 +33,12 @@ export async function startLedgerApi(genesis: string) {
   let ledger = await startLedger('potoroo');
 
   const peers = healthyPeers();
-  for (const name of ['session', 'fishermanSessions', 'prove'] as const)
+  for (const name of ['session', 'fishermanSessions'] as const)
     Object.assign(peers.persistence, { [name]: (body: never) => ledger.persistence.ask[name](body) });
+  peers.persistence.prove = async (body) => {
+    const parts = await ledger.persistence.ask.prove(body as ProofRequest);
+    return { ...parts, commitQc: withSignatures(parts.commitQc) };
+  };
   peers.utility.submit = async (body) => {
     const transactions = submitted(body);
     await ledger.advance(transactions);
@@ -65,6 +74,15 @@ export async function startLedgerApi(genesis: string) {
       await server.stop();
     },
   };
+}
+
+/** The test ledger commits its blocks without real signatures. Its validators have the first test keys. */
+function withSignatures(commitQc: Uint8Array): Uint8Array {
+  if (commitQc.length === 0) return commitQc;
+  const { signatures, ...vote } = decodeQc(commitQc);
+  const signed = voteSignBytes({ ...vote, networkId: NETWORK });
+  for (const one of signatures) one.signature = sign(KEYS.find(({ hex }) => hex === toHex(one.address))!.seed, signed);
+  return encodeQc({ ...vote, signatures });
 }
 
 export function signedBy({ seed }: TestKey, message: Message, height: number, nonce = '1'): Uint8Array {

@@ -79,7 +79,8 @@ export class Feed {
 
   async #changeAt(height: bigint): Promise<Serializable<ValidatorsEvent>> {
     const [before, after] = await Promise.all([this.#queries.active(height - 1n), this.#queries.active(height)]);
-    const stakes = new Map(before.map((one) => [one.address, one.staked_amount]));
+    const stakesOf = (one: ValidatorStake): string => `${one.staked_amount} ${one.total_stake}`;
+    const stakes = new Map(before.map((one) => [one.address, stakesOf(one)]));
     const members = new Set(after.map((one) => one.address));
     const isIn = ({ address }: ValidatorStake): boolean => stakes.has(address);
     return {
@@ -87,7 +88,7 @@ export class Feed {
       height,
       joined: after.filter((one) => !isIn(one)),
       left: before.filter(({ address }) => !members.has(address)).map(({ address }) => address),
-      changed: after.filter((one) => isIn(one) && stakes.get(one.address) !== one.staked_amount),
+      changed: after.filter((one) => isIn(one) && stakes.get(one.address) !== stakesOf(one)),
     };
   }
 }

@@ -13,6 +13,7 @@ import { decodeTransaction } from '../../../chain/transactions/transaction.ts';
 import { cached } from '../../core/cached.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Subscription } from '../../core/live/subscription.ts';
+import { renderPayments } from '../../core/payments.ts';
 import type { IndexedTransaction } from '../../core/render.ts';
 import { encodeEvent, encodeEventId, type Transport } from './frames.ts';
 
@@ -115,5 +116,6 @@ function transactionEvent(row: IndexedTransaction): Serializable<TransactionEven
     code: row.code,
     error: row.error,
     ...(row.created && { created: row.created }),
+    ...renderPayments(message, row),
   };
 }

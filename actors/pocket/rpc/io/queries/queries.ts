@@ -1,4 +1,6 @@
 import type { Database } from '../database.ts';
+import { delegationQueries } from '../holders/delegation-queries.ts';
+import { referendumQueries } from '../holders/referendum-queries.ts';
 import { ibcStateQueries } from '../ibc/state-queries.ts';
 import { blockQueries } from './blocks.ts';
 import { claimQueries } from './claims.ts';
@@ -25,6 +27,8 @@ export function createQueries(database: Database) {
     ...claimQueries(database),
     ...serviceQueries(database),
     ...groupQueries(database),
+    ...delegationQueries(database),
+    ...referendumQueries(database),
     ibc: ibcStateQueries(database),
   };
 }

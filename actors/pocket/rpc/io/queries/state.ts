@@ -1,6 +1,5 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import type { StakedActor } from '../../../api/routes/actors.ts';
-import type { ValidatorStake } from '../../../api/routes/events.ts';
 import { actorOptionsJson, parseActorOptionsJson } from '../../../chain/state/actor-options.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Fees } from '../../core/render.ts';
@@ -79,16 +78,6 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
       );
       if (row !== undefined) return toStakedActor(row);
       throw new CodedError('ACTOR_NOT_FOUND', `no ${type} with this address is staked at height ${at}`, { address });
-    },
-
-    /** The validators that are eligible for the next height, sorted by address. */
-    async active(height: bigint): Promise<ValidatorStake[]> {
-      return database.query(
-        'active',
-        (sql) => sql<ValidatorStake[]>`
-        select address, staked_amount::text as staked_amount from actors_of('validator', ${height})
-        where paused_height < 0 and unstaking_height < 0 order by address`,
-      );
     },
 
     /** Message fees in the block of a height, by parameter name. */

@@ -137,7 +137,7 @@ export function isIbcRow(sql: Sql) {
 export function transactionColumns(sql: Sql) {
   return sql`height, index, hash, code, error, signer, recipient, message_type, bytes,
     (extract(epoch from time) * 1000)::bigint as timestamp_ms,
-    case when ${isIbcRow(sql)} or starts_with(message_type, 'utility.MessageGroup')
+    case when ${isIbcRow(sql)} or message_type ~ '^utility[.]Message(Group|Batch|ReferendumSubmit|ReferendumExecute)'
       then nullif(array_to_string(created_ids(height, index), ' '), '') end as created`;
 }
 

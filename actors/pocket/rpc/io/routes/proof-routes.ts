@@ -6,6 +6,7 @@ import { type ClaimId, claimKey } from '../../../chain/state/claim.ts';
 import { EPOCH_KEY } from '../../../chain/state/epoch.ts';
 import { proposalKey } from '../../../chain/state/groups/proposal.ts';
 import { type StateProofJson, stateProofJson } from '../../../chain/state/proofs/state-proof-json.ts';
+import { REFERENDUM_INDEX_KEY, referendumKey } from '../../../chain/state/referenda/referendum.ts';
 import { reportKey } from '../../../chain/state/report.ts';
 import { serviceKey } from '../../../chain/state/service.ts';
 import { sessionKey } from '../../../chain/state/session-start.ts';
@@ -47,6 +48,15 @@ export function registerProofRoutes(app: FastifyInstance, { persistence }: ApiCo
   );
   register(app, routes.proveEpoch, ({ height }) => prove({ height, tree: 'epoch', key: EPOCH_KEY }));
   register(app, routes.proveBond, ({ address, height }) => prove({ height, tree: 'bond', key: fromHex(address) }));
+  register(app, routes.proveProfile, ({ address, height }) =>
+    prove({ height, tree: 'profile', key: fromHex(address) }),
+  );
+  register(app, routes.proveDelegator, ({ address, height }) =>
+    prove({ height, tree: 'delegator', key: fromHex(address) }),
+  );
+  register(app, routes.proveReferendum, ({ id, height }) =>
+    prove({ height, tree: 'referendum', key: id === undefined ? REFERENDUM_INDEX_KEY : referendumKey(BigInt(id)) }),
+  );
   register(app, routes.proveSession, ({ session_height, height }) =>
     prove({ height, tree: 'session', key: sessionKey(session_height) }),
   );

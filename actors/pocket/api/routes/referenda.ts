@@ -1,0 +1,62 @@
+import * as z from 'zod';
+import { referendumSchema, tallySchema } from '../../chain/state/referenda/referendum-schema.ts';
+import { heightRequest, hex, listRequest, openEnum, paged, prunedBelow } from './fields.ts';
+import { nestedMessage, voteOption } from './messages.ts';
+import { defineRoute } from './route.ts';
+
+/** A referendum can take 40 kB of JSON. */
+export const MAX_REFERENDA_PER_PAGE = 100;
+
+const STATUSES = ['voting', 'passed', 'rejected', 'no_quorum', 'executed', 'expired'] as const;
+
+const { height, expiry_height, messages, result: _, ...terms } = referendumSchema.shape;
+
+const referendum = z.object({
+  ...terms,
+  status: openEnum(STATUSES).describe('A passed one awaits its execution, unless it is a poll.'),
+  submit_height: height,
+  last_height: expiry_height,
+  messages: z.array(z.object({ ...messages.element.shape, ...nestedMessage.shape })).describe(messages.description!),
+  tally: z
+    .object({ ...tallySchema.shape, has_quorum: z.boolean(), passes: z.boolean() })
+    .describe('The result. During the vote, the result if it ended at the requested height.'),
+});
+export type Referendum = z.infer<typeof referendum>;
+
+const validatorVote = z.object({
+  validator: hex('20 bytes.'),
+  name: z.string().describe('From its profile, or empty.'),
+  option: voteOption,
+});
+export type ValidatorVote = z.infer<typeof validatorVote>;
+
+export const getReferendum = defineRoute({
+  method: 'POST',
+  path: '/v1/query/referendum',
+  summary: 'Get an open or ended referendum, with its tally. Extension of V1.',
+  request: heightRequest.extend({ id: z.int().min(1).describe('Referendum ID.') }),
+  response: referendum
+    .extend({
+      validator_votes: z
+        .array(validatorVote)
+        .optional()
+        .describe('The validators that have voted, by address. Absent after the tally.'),
+    })
+    .describe('A referendum.'),
+});
+
+export const listReferenda = defineRoute({
+  method: 'POST',
+  path: '/v1/query/referenda',
+  summary: 'List open and ended referenda, newest first. Extension of V1.',
+  request: listRequest.extend({
+    per_page: z.int().min(1).max(MAX_REFERENDA_PER_PAGE).default(30).describe('Items per page.'),
+    status: z
+      .enum(['open', ...STATUSES])
+      .optional()
+      .describe('Only those with this status. `open` selects those that await their tally or execution.'),
+  }),
+  response: z
+    .object({ referenda: z.array(referendum), total_referenda: z.int(), pruned_below: prunedBelow, ...paged })
+    .describe('Referenda, newest first.'),
+});

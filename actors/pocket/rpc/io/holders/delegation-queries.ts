@@ -1,0 +1,71 @@
+import type { Delegation } from '../../../api/routes/delegations.ts';
+import { REFERENDUM_INDEX_KEY } from '../../../chain/state/referenda/referendum.ts';
+import type { Database } from '../database.ts';
+
+/** At least one party is set. */
+interface Selection {
+  readonly delegator?: string | undefined;
+  readonly validator?: string | undefined;
+  /** The hex addresses of the last delegation that was read: its delegator, then its validator. */
+  readonly cursor?: string | undefined;
+}
+
+interface BondSummary {
+  readonly tokens: string;
+  readonly delegators: number;
+  /** The referenda on which the validator itself has voted. */
+  readonly voted: readonly number[];
+}
+
+/** The SQL for delegations. No query reads more of a validator's delegators than it returns. */
+export function delegationQueries(database: Database) {
+  return {
+    async delegations(
+      { delegator, validator, cursor = '' }: Selection,
+      height: bigint,
+      limit: number,
+    ): Promise<Delegation[]> {
+      const rows = await database.query('delegations', (sql) => {
+        const selected =
+          delegator === undefined
+            ? sql`delegations_to(${validator!}, ${height}, ${cursor.slice(0, 40)})`
+            : sql`delegations_of(${delegator}, ${height})
+                where (delegator || validator) collate "C" > ${cursor} and starts_with(validator, ${validator ?? ''})
+                order by validator collate "C"`;
+        return sql<{ json: string }[]>`
+          with page as materialized (select * from ${selected} limit ${limit}),
+          voting as materialized (
+            select id from value_at('referendum', ${REFERENDUM_INDEX_KEY}, ${height}) i,
+              json_to_recordset(i.facts->'open') o (id bigint, end_height bigint) where end_height > ${height}),
+          validators as materialized (
+            select v.validator, p.facts->>'name' as validator_name,
+              case when a.address is null then 'retired' when a.unstaking_height >= 0 then 'unstaking'
+                when a.paused_height >= 0 then 'paused' else 'active' end as validator_status
+            from (select distinct validator from page) v
+            left join lateral actor_at('validator', v.validator, ${height}) a on true
+            left join lateral value_at('profile', decode(v.validator, 'hex'), ${height}) p on true)
+          select json_strip_nulls(to_json(f))::text as json from page d join validators v using (validator), lateral (
+            select d.delegator, v.*, d.shares::text, d.value::text, d.withdrawable::text,
+              array(select to_json(e) from json_to_recordset(d.entries)
+                e (amount text, at_risk text, release_height bigint, slashed boolean)) as entries,
+              array(select vote from value_at('delegator', decode(d.delegator, 'hex'), ${height}) r,
+                json_array_elements(r.facts->'votes') vote where (vote->>'id')::bigint in (table voting)) as votes) f
+          order by (d.delegator || d.validator) collate "C"`;
+      });
+      return rows.map(({ json }) => JSON.parse(json) as Delegation);
+    },
+
+    /** Null if no validator is staked at this address. */
+    async bond(validator: string, height: bigint): Promise<BondSummary | null> {
+      const [row] = await database.query(
+        'bond',
+        (sql) => sql<{ json: string }[]>`
+        select to_json(f)::text as json
+        from actor_at('validator', ${validator}, ${height}) left join bond_at(${validator}, ${height}) b on true, lateral (
+          select coalesce(b.tokens, 0)::text as tokens, coalesce(b.delegators, 0) as delegators,
+            array(select v->'id' from json_array_elements(b.votes) v where v->>'option' is not null) as voted) f`,
+      );
+      return row === undefined ? null : (JSON.parse(row.json) as BondSummary);
+    },
+  };
+}

@@ -1,0 +1,74 @@
+import { CodedError } from '../../../../../runtime/errors.ts';
+import type { Referendum, ValidatorVote } from '../../../api/routes/referenda.ts';
+import { REFERENDUM_INDEX_KEY } from '../../../chain/state/referenda/referendum.ts';
+import type { ReferendumIndexJson } from '../../../chain/state/referenda/referendum-json.ts';
+import { type ReferendumRow, renderReferendum } from '../../core/referenda.ts';
+import type { Database, Sql } from '../database.ts';
+import type { Listed, PageRange } from '../queries/list-rows.ts';
+
+/** The SQL for referenda. A node that started from a snapshot lacks those that had ended before it. */
+export function referendumQueries(database: Database) {
+  /** The last ID, and the heights of the open referenda. */
+  const referendumIndex = async (height: bigint): Promise<ReferendumIndexJson> => {
+    const [row] = await database.query(
+      'referendum_index',
+      (sql) => sql<{ json: string }[]>`
+      select facts::text as json from value_at('referendum', ${REFERENDUM_INDEX_KEY}, ${height}) where require_state(${height})`,
+    );
+    return row === undefined ? { last_id: 0, open: [] } : (JSON.parse(row.json) as ReferendumIndexJson);
+  };
+
+  return {
+    referendumIndex,
+
+    /** @throws REFERENDUM_UNKNOWN, HEIGHT_PRUNED */
+    async referendum(id: number, height: bigint): Promise<Referendum> {
+      const [row] = await database.query(
+        'referendum',
+        (sql) => sql<ReferendumRow[]>`select ${columns(sql)} from referenda_at(${height}) where id = ${id}::bigint`,
+      );
+      if (row !== undefined) return renderReferendum(row);
+      if (id > (await referendumIndex(height)).last_id)
+        throw new CodedError('REFERENDUM_UNKNOWN', `there is no referendum ${id} at height ${height}`, { id });
+      const text = `referendum ${id} ended before the first block that this node has. Use an archive node`;
+      throw new CodedError('HEIGHT_PRUNED', text, { id });
+    },
+
+    /** Newest first. `isComplete` is false if the node lacks a referendum that may have this status. */
+    async referenda(
+      height: bigint,
+      status: string | undefined,
+      page: PageRange,
+    ): Promise<Listed<Referendum> & { isComplete: boolean }> {
+      const matches = (sql: Sql) =>
+        status === undefined ? sql`true` : status === 'open' ? sql`is_open` : sql`status = ${status}`;
+      const rows = await database.query(
+        'referenda',
+        (sql) => sql<ReferendumRow[]>`
+        select ${columns(sql)} from referenda_at(${height}) where ${matches(sql)}
+        order by id desc limit ${page.limit} offset ${page.offset}`,
+      );
+      const [counts] = await database.query(
+        'referendum_count',
+        (sql) => sql<{ total: number; stored: number }[]>`
+        select count(*) filter (where ${matches(sql)})::int as total, count(*)::int as stored from referenda_at(${height})`,
+      );
+      const isInState = status === 'open' || status === 'voting';
+      const isComplete = isInState || counts!.stored === (await referendumIndex(height)).last_id;
+      return { items: rows.map(renderReferendum), total: counts!.total, isComplete };
+    },
+
+    validatorVotes: (id: number, height: bigint): Promise<ValidatorVote[]> =>
+      database.query(
+        'validator_votes',
+        (sql) => sql<ValidatorVote[]>`
+        select validator, coalesce(p.facts->>'name', '') as name, option from referendum_validators(${id}::bigint, ${height})
+        left join lateral value_at('profile', decode(validator, 'hex'), ${height}) p on true
+        where option is not null order by validator collate "C"`,
+      ),
+  };
+}
+
+function columns(sql: Sql) {
+  return sql`status, record, yes::text, no::text, abstain::text, total::text`;
+}

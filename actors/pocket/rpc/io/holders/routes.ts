@@ -1,0 +1,28 @@
+import type { FastifyInstance } from 'fastify';
+import { listDelegations } from '../../../api/routes/delegations.ts';
+import { getReferendum, listReferenda } from '../../../api/routes/referenda.ts';
+import { pageOf, rangeOf } from '../../core/paging.ts';
+import type { Queries } from '../queries/queries.ts';
+import { register } from '../register.ts';
+
+/** Routes for delegations and referenda. */
+export function registerHolderRoutes(app: FastifyInstance, queries: Queries): void {
+  register(app, listDelegations, async ({ per_page, ...request }) => {
+    const height = await queries.resolve(request.height);
+    // One more than the page shows whether more follow.
+    const found = await queries.delegations(request, height, per_page + 1);
+    const last = found.length > per_page ? found[per_page - 1] : undefined;
+    return { height, delegations: found.slice(0, per_page), next_cursor: last && last.delegator + last.validator };
+  });
+  register(app, getReferendum, async (request) => {
+    const height = await queries.resolve(request.height);
+    const referendum = await queries.referendum(request.id, height);
+    if (referendum.status !== 'voting') return referendum;
+    return { ...referendum, validator_votes: await queries.validatorVotes(request.id, height) };
+  });
+  register(app, listReferenda, async (request) => {
+    const height = await queries.resolve(request.height);
+    const list = await queries.referenda(height, request.status, rangeOf(request));
+    return { ...pageOf('referenda', request, list), ...(!list.isComplete && (await queries.prunedBelow())) };
+  });
+}
