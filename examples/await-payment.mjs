@@ -7,13 +7,15 @@ if (!/^\d+$/.test(amount) || !/^\d+$/.test(height)) {
   process.exit(2);
 }
 
-const filter = { recipient: address, type: 'MessageSend', from: BigInt(height) };
+const client = new Client(url);
+const recipient = await client.resolveAddress(address);
 let received = 0n;
-for await (const transfer of new Client(url).subscribe({ events: ['transaction'], ...filter })) {
-  // A failed transfer is in its block too.
-  if (transfer.code !== 0) continue;
-  received += transfer.amount;
-  console.log(`Block ${transfer.height}: ${transfer.amount} uPOKT from ${transfer.sender}`);
+for await (const event of client.subscribe({ events: ['transaction'], recipient, from: BigInt(height) })) {
+  // A batch pays others too. A failed transaction has no payments.
+  for (const payment of event.payments.filter(({ to, denom }) => to === recipient && denom === 'upokt')) {
+    received += payment.amount;
+    console.log(`Block ${event.height}: ${payment.amount} uPOKT from ${payment.from}`);
+  }
   if (received >= BigInt(amount)) break;
 }
 console.log(`Received ${received} uPOKT.`);

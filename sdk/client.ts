@@ -17,9 +17,11 @@ export { Client, type ClientOptions, type SendOptions } from './client/client.ts
 export { historyCursor } from './client/queries/history-cursor.ts';
 export type {
   ClaimsOptions,
+  DelegationsOptions,
   GroupsOptions,
   HistoryOptions,
   QueryOptions,
+  ReferendaOptions,
   SubscribeOptions,
 } from './client/queries/options.ts';
 export type * from './client/queries/types.ts';
@@ -44,4 +46,4 @@ export {
   type TransactionFile,
   toTransactionFile,
 } from './client/transactions/transaction-file.ts';
-export type { VerifiedBalance, VerifyOptions } from './client/verified-balance.ts';
+export type * from './client/verified/types.ts';

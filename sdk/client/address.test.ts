@@ -35,9 +35,12 @@ test("a client uses its node's prefix, and prepares no message that was built wi
   const foreign = addressToBech32(B);
   await assert.rejects(client.balance(foreign), INVALID);
   await assert.rejects(client.subscribe({ events: ['transaction'], recipient: foreign }).next(), INVALID);
-  const message = messages.send({ from: `47726f75703a${'00'.repeat(14)}`, to: foreign, amount: 1n });
+  const group = `47726f75703a${'00'.repeat(14)}`;
+  const message = messages.send({ from: group, to: foreign, amount: 1n });
   await assert.rejects(client.prepare(message), INVALID);
   await assert.rejects(client.prepare(messages.propose({ message, signer: A })), INVALID);
+  const batch = messages.batch({ signer: group, messages: [message, message] });
+  await assert.rejects(client.prepare(messages.propose({ message: batch, signer: A })), INVALID);
 });
 
 test('a node that reports no prefix has the default', async () => {

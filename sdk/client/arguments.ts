@@ -15,3 +15,9 @@ export function toBytes(name: string, value: Hex): Uint8Array {
 export function hashToHex(hash: Hex): string {
   return toHex(toBytes('hash', hash));
 }
+
+/** A number may already have lost digits. */
+export function big(name: string, value: bigint): bigint {
+  checkArgument(typeof value === 'bigint', name, 'a bigint, such as 1000n');
+  return value;
+}

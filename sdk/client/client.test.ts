@@ -13,6 +13,7 @@ import * as chain from '../../actors/pocket/chain/transactions/transaction.ts';
 import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 import * as sdk from '../client.ts';
+import { collect } from './testing/collect.ts';
 import { scriptedNode, transactionJson } from './testing/scripted-node.ts';
 
 const { Client, messages, toHex } = sdk;
@@ -26,10 +27,34 @@ const PAGE = { page: 1, total_pages: 1, total_txs: 3 };
 
 const unsigned = (message: sdk.Message) => ({ message, nonce: 'n', networkId: 'test', validUntilHeight: 9n });
 
-async function collect<T>(items: AsyncIterable<T>, into: T[] = []): Promise<T[]> {
-  for await (const item of items) into.push(item);
-  return into;
-}
+it('lists the payment of a transfer even if the node does not', async () => {
+  const paymentsWith = async (code: number) =>
+    (await scriptedNode(() => transactionJson(3, code)).transaction('ef'))!.payments;
+  assert.deepEqual(await paymentsWith(0), [{ from: 'ab', to: 'cd', amount: 2n ** 100n, denom: 'upokt' }]);
+  assert.deepEqual(await paymentsWith(7), []);
+});
+
+it('reads every page of delegations at the height of the first', async () => {
+  const fields = {
+    validator: 'cd',
+    validator_status: 'active',
+    shares: '1',
+    withdrawable: '0',
+    entries: [],
+    votes: [],
+  };
+  const client = scriptedNode((_, { cursor, height }) => ({
+    height: 7,
+    delegations: [{ ...fields, delegator: cursor ?? '', value: String(height) }],
+    ...(cursor === undefined && { next_cursor: 'next' }),
+  }));
+  const found = await collect(client.delegations({ validator: other }));
+  assert.deepEqual(
+    found.map(({ delegator, value }) => `${delegator}@${value}`),
+    ['@0', 'next@7'],
+  );
+  await assert.rejects(client.delegations({}).next(), { code: 'ARGUMENT_INVALID' });
+});
 
 describe('messages', () => {
   const actor = { signer, actorType: 'servicer' } as const;
@@ -42,7 +67,12 @@ describe('messages', () => {
   const policy = { members: [other, signer], threshold: 2, delayBlocks: 5n };
   const group = messages.groupAddress({ signer, ...policy });
   const proposal = { id: 1n, message: messages.updateGroup({ group, ...policy }) };
-  const built: Record<Exclude<keyof typeof messages, 'groupAddress' | 'updateGroup'>, () => sdk.Message> = {
+  const position = { signer, validator: other };
+  const referendum = { id: 1n, messages: [messages.daoBurn({ signer: messages.REFERENDUM_ADDRESS, amount: 1n })] };
+  const built: Record<
+    Exclude<keyof typeof messages, 'groupAddress' | 'updateGroup' | 'REFERENDUM_ADDRESS'>,
+    () => sdk.Message
+  > = {
     send: () => messages.send({ from: signer, to: other, amount: 2n ** 100n, denom: VOUCHER.toLowerCase() }),
     ibcTransfer: () => messages.ibcTransfer({ from: signer, channel: 'channel-0', receiver: 'cosmos1x', amount: 1n }),
     ibc: () => messages.ibc({ signer, messages: [packIbcMessage(create(MsgRecoverClientSchema, ids))] }),
@@ -75,6 +105,15 @@ describe('messages', () => {
     approve: () => messages.approve({ signer, proposal }),
     revoke: () => messages.revoke({ signer, proposal }),
     execute: () => messages.execute({ signer, proposal }),
+    validatorProfile: () => messages.validatorProfile({ signer, name: 'é', commission: 500 }),
+    delegateStake: () => messages.delegateStake({ ...position, amount: 5n }),
+    undelegateStake: () => messages.undelegateStake({ ...position, amount: 'all' }),
+    redelegateStake: () => messages.redelegateStake({ ...position, amount: 5n, destination: signer }),
+    withdrawStake: () => messages.withdrawStake(position),
+    submitReferendum: () => messages.submitReferendum({ signer, title: 'Burn', ...referendum, maxDeposit: 1n }),
+    voteOnReferendum: () => messages.voteOnReferendum({ signer, id: 1n, option: 'abstain' }),
+    executeReferendum: () => messages.executeReferendum({ signer, referendum }),
+    batch: () => messages.batch({ signer, messages: [built.stake(), built.undelegateStake()] }),
   };
 
   it('of every type pass through transaction files, and get the signature that OpenSSL makes', async () => {
@@ -131,6 +170,16 @@ describe('messages', () => {
     assert.throws(send({ denom: 'atom' }), { code: 'TX_IBC_INVALID' });
     assert.throws(() => messages.pause({ signer, actorType: 'app' as never }), { message: /actorType must be one of/ });
     await assert.rejects(sdk.signTransaction(unsigned(send({ from: other })()), key), { code: 'TX_WRONG_KEY' });
+    for (const build of [
+      () => messages.undelegateStake(position as never),
+      () => messages.validatorProfile({ signer, commission: 0 } as never),
+      () => messages.executeReferendum({ signer, referendum: null as never }),
+      () => messages.batch({ signer, messages: [null, null] as never }),
+    ])
+      assert.throws(build, { code: 'ARGUMENT_INVALID' });
+    assert.throws(() => messages.batch({ signer, messages: [built.stake(), built.batch()] }), {
+      code: 'TX_BATCH_INVALID',
+    });
     const secret = '07'.repeat(64);
     assert.throws(
       () => sdk.signerFromKey(secret),

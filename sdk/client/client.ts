@@ -12,7 +12,7 @@ import type { CommitOptions, PendingTransaction, StoredTransaction } from './tra
 import type { PrepareOptions } from './transactions/prepare.ts';
 import type { ReadinessOptions } from './transactions/readiness.ts';
 import type { SignedTransaction } from './transactions/sign.ts';
-import type { VerifiedBalance, VerifyOptions } from './verified-balance.ts';
+import type { VerifiedBalance, VerifiedDelegations, VerifiedReferendum, VerifyOptions } from './verified/types.ts';
 
 export type ClientOptions = ConnectionOptions;
 
@@ -20,7 +20,7 @@ export interface SendOptions extends PrepareOptions, CommitOptions {}
 
 /** A bundler makes each of these a separate file, which a page loads only when it needs it. */
 const loadTransactions = () => import('./transactions/send.ts');
-const loadProofs = () => import('./verified-balance.ts');
+const loadProofs = () => import('./verified/api.ts');
 const loadRelays = () => import('./relay.ts');
 
 /** A client for one network. It holds no connection or timer between calls, so it needs no closing. */
@@ -120,6 +120,21 @@ export class Client extends QueryClient {
    */
   async verifiedBalance(address: Hex, trust: Trust, options: VerifyOptions = {}): Promise<VerifiedBalance> {
     return (await loadProofs()).fetchVerifiedBalance(this, await this.resolveAddress(address, options), trust, options);
+  }
+
+  /** An account's delegations with their values, proven like a balance. */
+  async verifiedDelegations(address: Hex, trust: Trust, options: VerifyOptions = {}): Promise<VerifiedDelegations> {
+    const delegator = await this.resolveAddress(address, options);
+    return (await loadProofs()).fetchVerifiedDelegations(this, delegator, trust, options);
+  }
+
+  /** An open referendum, proven like a balance. A vote signs only the ID, so this shows what it is a vote for. */
+  async verifiedReferendum(
+    id: bigint | number,
+    trust: Trust,
+    options: VerifyOptions = {},
+  ): Promise<VerifiedReferendum> {
+    return (await loadProofs()).fetchVerifiedReferendum(this, id, trust, options);
   }
 
   /** Sends one relay to a servicer of the session, and verifies the response. @throws RELAY_REFUSED, SESSION_* */

@@ -5,7 +5,7 @@ import { proveAccount } from '../../actors/pocket/api/routes/proofs.ts';
 import type { ResponseOf } from '../../actors/pocket/api/routes/route.ts';
 import { decodeQc } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
-import { verifyBalance } from '../../sdk/client/verified-balance.ts';
+import { verifyBalance } from '../../sdk/client/verified/balance.ts';
 import {
   decodeHeader,
   fromHex,

@@ -9,10 +9,12 @@ export { getGovernance, listParams } from '../../../actors/pocket/api/routes/gov
 export { getGroup, getProposal, listGroups, listProposals } from '../../../actors/pocket/api/routes/groups.ts';
 export { listTokenBalances } from '../../../actors/pocket/api/routes/ibc.ts';
 export { getHealth, getRetention } from '../../../actors/pocket/api/routes/node.ts';
+export { getReferendum } from '../../../actors/pocket/api/routes/referenda.ts';
 export { getSession, listClaims } from '../../../actors/pocket/api/routes/relays.ts';
 export { listServices } from '../../../actors/pocket/api/routes/services.ts';
 export { getTx, listAccountTxs, listBlockTxs } from '../../../actors/pocket/api/routes/transactions.ts';
 export { DEFAULT_ADDRESS_PREFIX, looksLikeBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 export { addressToHex } from '../address.ts';
 export { hashToHex } from '../arguments.ts';
+export { readDelegations, readReferenda } from './holder-lists.ts';
 export * from './results.ts';

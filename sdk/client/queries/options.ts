@@ -2,7 +2,7 @@ import type { Abortable } from '../../../actors/pocket/api/client/abort.ts';
 import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
 import type { Hex } from '../arguments.ts';
-import type { ChainEvent } from './types.ts';
+import type { ChainEvent, ReferendumStatus } from './types.ts';
 
 export interface QueryOptions extends RequestOptions {
   /** Queries the state after this block. Default, and 0: the latest. */
@@ -17,6 +17,19 @@ export interface ClaimsOptions extends QueryOptions {
 export interface GroupsOptions extends QueryOptions {
   /** Lists only the groups of this member. */
   readonly member?: Hex | undefined;
+}
+
+/** Set `delegator`, `validator` or both. */
+export interface DelegationsOptions extends QueryOptions {
+  readonly delegator?: Hex | undefined;
+  readonly validator?: Hex | undefined;
+}
+
+export interface ReferendaOptions extends QueryOptions {
+  /** `open` selects those that await their tally or execution. */
+  readonly status?: ReferendumStatus | 'open' | undefined;
+  /** Accepts a list without the referenda that had ended before the snapshot from which the node started. */
+  readonly allowPruned?: boolean | undefined;
 }
 
 export interface HistoryOptions extends RequestOptions {
@@ -34,7 +47,7 @@ export interface SubscribeOptions<Name extends ChainEvent['event']> extends Abor
   readonly from?: bigint | number | undefined;
   /** Only transactions from this signer. */
   readonly sender?: Hex | undefined;
-  /** Only transactions to this address. */
+  /** Only transactions with this recipient or payee. */
   readonly recipient?: Hex | undefined;
   /** Only transactions of this message type, such as `MessageSend`. */
   readonly type?: string | undefined;

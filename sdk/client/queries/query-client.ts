@@ -5,9 +5,11 @@ import type { Hex } from '../arguments.ts';
 import { newerThan, parseCursor } from './history-cursor.ts';
 import {
   type ClaimsOptions,
+  type DelegationsOptions,
   type GroupsOptions,
   type HistoryOptions,
   type QueryOptions,
+  type ReferendaOptions,
   type SubscribeOptions,
   toJsonHeight,
 } from './options.ts';
@@ -19,11 +21,13 @@ import type {
   ChainEvent,
   Claim,
   CommittedTransaction,
+  Delegation,
   Epoch,
   Governance,
   Group,
   Health,
   Proposal,
+  Referendum,
   Retention,
   Service,
   Session,
@@ -152,6 +156,24 @@ export class QueryClient extends Connection {
     const { getEpoch, toEpoch } = await loadApi();
     // A release without the route cannot run that version.
     return orNull(this.call(getEpoch, atHeight(options), options).then(toEpoch), 'EPOCH_NOT_FOUND', 'ROUTE_NOT_FOUND');
+  }
+
+  /** The delegations of an account, or those to a validator, which can be very many. */
+  async *delegations(options: DelegationsOptions): AsyncGenerator<Delegation, void> {
+    const [delegator, validator] = await this.#filters([options?.delegator, options?.validator], options);
+    yield* (await loadApi()).readDelegations(this, { delegator, validator, ...atHeight(options) }, options);
+  }
+
+  /** An open or ended referendum. Null if none has this ID. @throws HEIGHT_PRUNED */
+  async referendum(id: bigint | number, options?: QueryOptions): Promise<Referendum | null> {
+    const { getReferendum, toReferendum } = await loadApi();
+    const request = { id: toJsonHeight('id', id), ...atHeight(options) };
+    return orNull(this.call(getReferendum, request, options).then(toReferendum), 'REFERENDUM_UNKNOWN');
+  }
+
+  /** Open and ended referenda, newest first. @throws HEIGHT_PRUNED */
+  async referenda(options: ReferendaOptions = {}): Promise<Referendum[]> {
+    return (await loadApi()).readReferenda(this, { status: options.status, ...atHeight(options) }, options);
   }
 
   async services(options?: QueryOptions): Promise<Service[]> {

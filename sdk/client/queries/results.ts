@@ -2,15 +2,18 @@ import type { Event } from '../../../actors/pocket/api/client/subscriber.ts';
 import type { getSupply } from '../../../actors/pocket/api/routes/accounts.ts';
 import type { getEpoch, StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
 import type { Block } from '../../../actors/pocket/api/routes/blocks.ts';
+import type { Delegation } from '../../../actors/pocket/api/routes/delegations.ts';
 import type { StateSize } from '../../../actors/pocket/api/routes/fields.ts';
 import type { Governance } from '../../../actors/pocket/api/routes/governance.ts';
 import type { getGroup, Proposal } from '../../../actors/pocket/api/routes/groups.ts';
 import type { getRetention, Health } from '../../../actors/pocket/api/routes/node.ts';
+import type { getReferendum, Referendum } from '../../../actors/pocket/api/routes/referenda.ts';
 import type { Claim, Session } from '../../../actors/pocket/api/routes/relays.ts';
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import type { getService } from '../../../actors/pocket/api/routes/services.ts';
 import type { CommittedTx } from '../../../actors/pocket/api/routes/transactions.ts';
-import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { POOL_DAO } from '../../../actors/pocket/chain/state/pools.ts';
 import { decodeMessage } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type * as types from './types.ts';
@@ -91,14 +94,37 @@ function toVoucher({ denom, amount }: Voucher) {
   return { denom, amount: toBigInt(amount) };
 }
 
+/** The outer message of a transaction. */
+interface Outer {
+  readonly type: string;
+  readonly code: number;
+  readonly sender: string;
+  readonly recipient: string;
+  readonly amount?: string | null | undefined;
+  readonly voucher?: Voucher | undefined;
+}
+
+function toPaid({ payments, payees = [] }: Pick<CommittedTx, 'payments' | 'payees'>, outer: Outer): types.Paid {
+  return { payments: (payments ?? ownPayments(outer)).map((one) => ({ ...one, ...bigints(one, 'amount') })), payees };
+}
+
+/** For a node before 0.7.0, which lists none. Of its messages, only a payment has both a recipient and an amount. */
+function ownPayments({ type, code, sender, recipient, amount, voucher }: Outer): NonNullable<CommittedTx['payments']> {
+  const tokens = voucher ?? (amount ? { amount, denom: 'upokt' } : null);
+  if (code !== 0 || recipient === '' || tokens === null) return [];
+  return [{ from: type === 'utility.MessageDaoTreasury' ? toHex(POOL_DAO) : sender, to: recipient, ...tokens }];
+}
+
 export function toTransaction(json: CommittedTx): types.CommittedTransaction {
   const { fee, max_fee, message } = json.tx.txMsg;
   const { amount, voucher } = message as { amount?: string; voucher?: Voucher };
+  const { message_type: type, result_code: code, signer_addr: sender, recipient_addr: recipient } = json;
   return {
     hash: json.tx.hash,
     ...bigints(json, 'height'),
     ...pick(json, 'index', 'timestamp_ms', 'result_code', 'error', 'signer_addr', 'recipient_addr', 'message_type'),
     created: json.created ?? [],
+    ...toPaid(json, { type, code, sender, recipient, amount, voucher }),
     fee: toBigInt(fee.amount),
     message: {
       ...pick(message as Record<string, unknown>, ...Object.keys(message)),
@@ -125,6 +151,8 @@ export function toActor(json: StakedActor): types.Actor {
     ...bigints(json, 'staked_amount', 'punished_height'),
     ...optionalBigints(json, 'total_stake', 'voting_power', 'leader_weight', 'next_leader_weight'),
     ...optionalBigints(json, 'leads_from', 'slashed_until'),
+    ...pick(json, 'name', 'website', 'commission', 'pending_commission', 'delegators'),
+    ...optionalBigints(json, 'pending_commission_height', 'delegated_tokens', 'delegated_shares'),
     actorType: json.actor_type as types.ActorType,
     pausedHeight: toHeight(json.paused_height),
     unstakingHeight: toHeight(json.unstaking_height),
@@ -143,6 +171,41 @@ export function toEpoch(json: ResponseOf<typeof getEpoch>): types.Epoch {
     leaders: toWeights(json.leaders),
     nextLeaders: toWeights(json.next_leaders),
     delegated: toWeights(json.delegated),
+  };
+}
+
+export function toDelegation(json: Delegation): types.Delegation {
+  return {
+    ...pick(json, 'delegator', 'validator', 'validator_name'),
+    validatorStatus: json.validator_status as types.Delegation['validatorStatus'],
+    ...bigints(json, 'shares', 'value', 'withdrawable'),
+    entries: json.entries.map((one) => ({
+      ...bigints(one, 'amount', 'at_risk', 'release_height'),
+      slashed: one.slashed,
+    })),
+    votes: json.votes.map(({ id, option }) => ({ id: BigInt(id), option: option as types.VoteOption })),
+  };
+}
+
+type EncodedMessages = { messages: readonly { message_type: string; message_bytes: string }[] };
+
+/** @throws TX_* if a message cannot be decoded */
+export function toReferendumTerms(
+  json: Omit<Referendum, 'status' | 'tally' | 'messages'> & EncodedMessages,
+): types.ReferendumTerms {
+  return {
+    ...bigints(json, 'id', 'deposit', 'submit_height', 'validator_end_height', 'end_height'),
+    ...bigints(json, 'executable_height', 'last_height'),
+    ...pick(json, 'title', 'submitter', 'quorum', 'threshold'),
+    messages: json.messages.map((one) => decodeMessage(one.message_type, fromHex(one.message_bytes))),
+  };
+}
+
+export function toReferendum(json: ResponseOf<typeof getReferendum>): types.Referendum {
+  return {
+    ...toReferendumTerms(json),
+    ...(pick(json, 'status', 'validator_votes') as Pick<types.Referendum, 'status' | 'validatorVotes'>),
+    tally: { ...bigints(json.tally, 'yes', 'no', 'abstain', 'total'), ...pick(json.tally, 'has_quorum', 'passes') },
   };
 }
 
@@ -209,10 +272,15 @@ export function toEvent(json: Extract<Event, { event: types.ChainEvent['event'] 
         ...pick(json, 'event', 'index', 'timestamp_ms', 'hash', 'type', 'sender', 'recipient', 'memo', 'code', 'error'),
         amount: json.amount === null ? null : toBigInt(json.amount),
         voucher: json.voucher ? toVoucher(json.voucher) : null,
+        ...toPaid(json, json),
       };
     case 'validators': {
       const stakes = (list: typeof json.joined) =>
-        list.map((one) => ({ address: one.address, ...bigints(one, 'staked_amount') }));
+        list.map((one) => ({
+          address: one.address,
+          ...bigints(one, 'staked_amount'),
+          ...optionalBigints(one, 'total_stake'),
+        }));
       return { height, ...pick(json, 'event', 'left'), joined: stakes(json.joined), changed: stakes(json.changed) };
     }
     case 'consensus':

@@ -39,7 +39,25 @@ export interface Block {
   readonly transactions: readonly string[];
 }
 
-export interface CommittedTransaction {
+/** A transfer or treasury payment on this chain that has taken place. */
+export interface Payment {
+  /** An account, a group or the DAO pool. */
+  readonly from: string;
+  readonly to: string;
+  readonly amount: bigint;
+  /** `upokt`, or the name of an IBC voucher. */
+  readonly denom: string;
+}
+
+/** Who a transaction has paid. Nodes before 0.7.0 do not report what a group has paid. */
+export interface Paid {
+  /** In order, also from a batch or an executed proposal or referendum. Empty if the transaction failed. */
+  readonly payments: readonly Payment[];
+  /** The accounts that its inner messages paid. */
+  readonly payees: readonly string[];
+}
+
+export interface CommittedTransaction extends Paid {
   readonly hash: string;
   readonly height: bigint;
   /** The index in its block. */
@@ -70,7 +88,7 @@ export interface CommittedTransaction {
     readonly [field: string]: unknown;
   };
   readonly nonce: string;
-  /** The IBC IDs that it created, `channel-0/7` for the packet that it sent, or group events such as `proposal-3`. */
+  /** The IBC IDs that it created, `channel-0/7` for the packet that it sent, or `proposal-3`, `referendum-3` and so on. */
   readonly created: readonly string[];
 }
 
@@ -157,6 +175,89 @@ export interface Actor {
   readonly leadsFrom?: bigint;
   /** The last height at which a slash bars raising its stake. Absent if none does. */
   readonly slashedUntil?: bigint;
+  /** From its profile, if it has one. Names are not unique, and nobody checks the website. */
+  readonly name?: string;
+  readonly website?: string;
+  /** In the next block, in basis points. */
+  readonly commission?: number;
+  /** An announced rise, and the first block that it applies to. */
+  readonly pendingCommission?: number;
+  readonly pendingCommissionHeight?: bigint;
+  /** What is delegated to it now, rewards included. `totalStake` follows at the end of an epoch. */
+  readonly delegatedTokens?: bigint;
+  readonly delegatedShares?: bigint;
+  /** The accounts that have shares or unbonding tokens with it. */
+  readonly delegators?: number;
+}
+
+/** Tokens that have left a validator, and can still be slashed. */
+export interface UnbondingEntry {
+  readonly amount: bigint;
+  /** The part that a slash for evidence burns. */
+  readonly atRisk: bigint;
+  /** It can be withdrawn after this block. */
+  readonly releaseHeight: bigint;
+  /** True if `atRisk` is lost. */
+  readonly slashed: boolean;
+}
+
+/** What an account has with one validator. */
+export interface Position {
+  readonly validator: string;
+  readonly shares: bigint;
+  /** The uPOKT that the shares are worth, rewards included. */
+  readonly value: bigint;
+  readonly entries: readonly UnbondingEntry[];
+}
+
+export interface Delegation extends Position {
+  readonly delegator: string;
+  readonly validatorName?: string;
+  /** A retired validator has been paid out, and everything can be withdrawn at once. */
+  readonly validatorStatus: 'active' | 'paused' | 'unstaking' | 'retired';
+  /** The uPOKT that a withdrawal in the next block pays. */
+  readonly withdrawable: bigint;
+  /** The delegator's own votes on the referenda that are not tallied yet. */
+  readonly votes: readonly { readonly id: bigint; readonly option: VoteOption }[];
+}
+
+export type VoteOption = 'yes' | 'no' | 'abstain';
+
+/** A passed referendum awaits its execution, unless it is a poll. */
+export type ReferendumStatus = 'voting' | 'passed' | 'rejected' | 'no_quorum' | 'executed' | 'expired';
+
+/** What is fixed when a referendum is submitted. */
+export interface ReferendumTerms {
+  readonly id: bigint;
+  /** The submitter's text. Only `messages` says what the referendum does. */
+  readonly title: string;
+  /** Empty for a poll. */
+  readonly messages: readonly Message[];
+  readonly submitter: string;
+  readonly deposit: bigint;
+  readonly submitHeight: bigint;
+  /** The last blocks for a validator's vote and for a delegator's. */
+  readonly validatorEndHeight: bigint;
+  readonly endHeight: bigint;
+  /** The first and the last block that can execute it. */
+  readonly executableHeight: bigint;
+  readonly lastHeight: bigint;
+  /** The percentage of all stake that must vote yes. */
+  readonly quorum: number;
+  /** Yes must exceed this percentage of yes and no together. */
+  readonly threshold: number;
+}
+
+export interface Referendum extends ReferendumTerms {
+  readonly status: ReferendumStatus;
+  /** In uPOKT. During the vote, it is the result if the vote ended now. */
+  readonly tally: Readonly<Record<VoteOption | 'total', bigint> & { hasQuorum: boolean; passes: boolean }>;
+  /** Only from `client.referendum`, and only during the vote. */
+  readonly validatorVotes?: readonly {
+    readonly validator: string;
+    readonly name: string;
+    readonly option: VoteOption;
+  }[];
 }
 
 export interface ValidatorWeight {
@@ -260,7 +361,7 @@ export interface BlockEvent {
 }
 
 /** A transaction was committed. */
-export interface TransactionEvent {
+export interface TransactionEvent extends Paid {
   readonly event: 'transaction';
   readonly height: bigint;
   readonly index: number;
@@ -283,13 +384,20 @@ export interface TransactionEvent {
   readonly error: string;
 }
 
+export interface ValidatorStake {
+  readonly address: string;
+  readonly stakedAmount: bigint;
+  /** With what is delegated. Absent if nothing is. */
+  readonly totalStake?: bigint;
+}
+
 /** The validator set changed for the next height. */
 export interface ValidatorsEvent {
   readonly event: 'validators';
   readonly height: bigint;
-  readonly joined: readonly { readonly address: string; readonly stakedAmount: bigint }[];
+  readonly joined: readonly ValidatorStake[];
   readonly left: readonly string[];
-  readonly changed: readonly { readonly address: string; readonly stakedAmount: bigint }[];
+  readonly changed: readonly ValidatorStake[];
 }
 
 /** The node's consensus entered a step. These events are not repeated after an outage. */

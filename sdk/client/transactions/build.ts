@@ -1,6 +1,7 @@
 import { looksLikeBech32, normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import {
+  carriedBy,
   checkMessage,
   decodeMessage,
   encodeMessage,
@@ -29,17 +30,14 @@ export type ReadAddress = (address: Hex) => Uint8Array;
 const bech32Sources = new WeakMap<Message, readonly string[]>();
 
 /** Makes a message from a builder's fields, and returns it as a node will decode it. */
-export function build(
-  fields: Prefixed & { readonly message?: Message },
-  make: (address: ReadAddress) => Message,
-): Message {
-  const sources = [...((fields.message && bech32Sources.get(fields.message)) ?? [])];
-  const message = checked(
-    make((address) => {
-      if (typeof address === 'string' && looksLikeBech32(address)) sources.push(address);
-      return fromHex(addressToHex(address, fields.addressPrefix));
-    }),
-  );
+export function build(fields: Prefixed, make: (address: ReadAddress) => Message): Message {
+  const sources: string[] = [];
+  const made = make((address) => {
+    if (typeof address === 'string' && looksLikeBech32(address)) sources.push(address);
+    return fromHex(addressToHex(address, fields.addressPrefix));
+  });
+  const message = checked(made);
+  sources.push(...carriedBy(made).flatMap((inner) => bech32Sources.get(inner) ?? []));
   if (sources.length > 0) bech32Sources.set(message, sources);
   return message;
 }

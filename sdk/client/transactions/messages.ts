@@ -13,9 +13,11 @@ import type { ProposedMessage } from '../../../actors/pocket/chain/transactions/
 import { DEFAULT_TRANSFER_TIMEOUT_MS } from '../../../actors/pocket/chain/transactions/ibc-messages.ts';
 import { recipientOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { type Hex, toBytes } from '../arguments.ts';
+import { big, type Hex, toBytes } from '../arguments.ts';
 import type { ActorType } from '../queries/types.ts';
 import { build, buildSigned, type Prefixed, type ReadAddress, type Signed } from './build.ts';
+
+export * from './holder-messages.ts';
 
 /**
  * Builders of messages. They take addresses as bytes, hex or Bech32, and amounts as bigint in uPOKT. They run the
@@ -446,10 +448,4 @@ function typeNumber(type: ActorType): number {
   const number = ACTOR_TYPE_NAMES.indexOf(type);
   checkArgument(number > 0, 'actorType', `one of ${ACTOR_TYPE_NAMES.slice(1).join(', ')}`);
   return number;
-}
-
-/** A number may already have lost digits. */
-function big(name: string, value: bigint): bigint {
-  checkArgument(typeof value === 'bigint', name, 'a bigint, such as 1000n');
-  return value;
 }

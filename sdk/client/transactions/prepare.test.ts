@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '../client.ts';
 import { healthJson, message, notFoundJson, scriptedNode, signer } from '../testing/scripted-node.ts';
+import { batch, validatorProfile } from './messages.ts';
 import type { PrepareOptions } from './prepare.ts';
 import { parseTransactionFile, toTransactionFile } from './transaction-file.ts';
 
@@ -30,6 +31,13 @@ test('the default maximum fee is twice the cost, with growth, and is set only on
   assert.equal((await prepare(nodeWith(10_000, 0), { maxFee: 5n })).maxFee, 5n);
   assert.equal((await prepare(nodeWith(10_000, 0), { maxFee: null })).maxFee, undefined);
   assert.equal((await prepare(nodeWith(10_000, null))).maxFee, undefined);
+});
+
+test("a batch's maximum fee covers the fee and growth of each message", async () => {
+  const profile = validatorProfile({ signer: signer.address, name: '', commission: 0 });
+  const three = batch({ signer: signer.address, messages: [message, message, profile] });
+  const { maxFee } = await nodeWith(10_000, 40).prepare(three, { networkId: 'test' });
+  assert.equal(maxFee, 2n * (20_000n + (2n * 256n + 4_096n + 1_024n) * 40n));
 });
 
 test('a field that cannot be honoured is refused and never left out', async () => {
