@@ -20,6 +20,7 @@ import { Ibc } from './views/ibc.tsx';
 import { Network } from './views/network.tsx';
 import { Node } from './views/node.tsx';
 import { Parameters } from './views/parameters.tsx';
+import { Referenda, Referendum } from './views/referenda.tsx';
 import { Relays } from './views/relays.tsx';
 import { Reports } from './views/reports.tsx';
 import { Services } from './views/services.tsx';
@@ -40,6 +41,8 @@ const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
   account: acceptingBech32(Account),
   balances: acceptingBech32(Balances),
   staked: Staked,
+  referenda: Referenda,
+  referendum: Referendum,
   services: Services,
   relays: Relays,
   reports: Reports,

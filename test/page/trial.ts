@@ -40,6 +40,12 @@ let browser: Browser;
 let url = '';
 /** Two transactions of the fourth account. */
 let examples: Record<'succeeded' | 'failed', { readonly hash: string; readonly height: bigint }>;
+/** A batch of the same account, and the submission of referendum 1. */
+let holderHashes: Record<'batch' | 'referendum', string>;
+
+const MARKUP = '<img src="x" onerror="document.title=1"><b>bold</b>';
+const WEBSITE = `https://a.example/"><b>${'w'.repeat(100)}`;
+const PAYEE = '5e'.repeat(20);
 
 describe('the web page', { skip }, () => {
   before(async () => {
@@ -56,6 +62,7 @@ describe('the web page', { skip }, () => {
       // The account has no stake.
       failed: await commit(3, ({ address }) => messages.unstake({ actorType: 'application', signer: address })),
     };
+    holderHashes = await delegateAndVote();
     browser = await launchBrowser();
     if (screenshots !== '') mkdirSync(screenshots, { recursive: true });
   });
@@ -88,6 +95,50 @@ describe('the web page', { skip }, () => {
     const [client, signer] = [new Client(url), signerFromKey(seed)];
     const signed = await signTransaction(await client.prepare(build(signer), { memo }), signer);
     return client.waitForCommit(await client.broadcast(signed));
+  }
+
+  /** Gives the first validator a hostile profile, a delegator and a referendum to vote on. */
+  async function delegateAndVote(): Promise<typeof holderHashes> {
+    const { home, address: validator } = network.node(1);
+    const signer = network.accounts[3]!;
+    const succeed = async (key: number | string, message: Message): Promise<string> => {
+      const { hash, error } = await commit(key, () => message);
+      assert.equal(error, '');
+      return hash;
+    };
+    // The vote must outlast the scenario.
+    for (const [name, value] of Object.entries({
+      referendum_blocks: '100000',
+      message_send_fee_owner: messages.REFERENDUM_ADDRESS,
+    }))
+      await commit(network.status.governance!.owner, ({ address }) =>
+        messages.changeParameter({ signer: address, name, value }),
+      );
+    const change = messages.changeParameter({
+      signer: messages.REFERENDUM_ADDRESS,
+      name: 'message_send_fee',
+      value: '5000',
+    });
+    const referendum = await succeed(
+      3,
+      messages.submitReferendum({ signer, title: MARKUP, messages: [change], maxDeposit: 1_000_000_000n }),
+    );
+    const pay = (to: string, amount: bigint) => messages.send({ from: signer, to, amount });
+    const ofDelegator = [
+      pay(validator, 1_000_000n),
+      pay(PAYEE, 3_000_000n),
+      pay(PAYEE, 250_000n),
+      messages.delegateStake({ signer, validator, amount: 700_000_000n }),
+      messages.undelegateStake({ signer, validator, amount: 123_000_000n }),
+      messages.voteOnReferendum({ signer, id: 1n, option: 'no' }),
+    ];
+    const batch = await succeed(3, messages.batch({ signer, messages: ofDelegator }));
+    const ofValidator = [
+      messages.validatorProfile({ signer: validator, name: `${MARKUP}\u200b`, website: WEBSITE, commission: 125 }),
+      messages.voteOnReferendum({ signer: validator, validator, id: 1n, option: 'yes' }),
+    ];
+    await succeed(homeLayout(home).validatorKey, messages.batch({ signer: validator, messages: ofValidator }));
+    return { batch, referendum };
   }
 
   async function latest(page: Page): Promise<string> {
@@ -168,10 +219,30 @@ describe('the web page', { skip }, () => {
     await page.getByRole('heading', { name: /utility crashed/ }).waitFor();
   });
 
+  test('a batch shows its messages, and each account its own part and its delegations', async (t) => {
+    const page = await open(t, `#/transaction/${holderHashes.batch}`, { locale: 'en-GB' });
+    await page.getByRole('heading', { name: 'Batch' }).waitFor();
+    const names = await page.locator('.messages strong').allTextContents();
+    assert.equal(names.join(), 'Transfer,Transfer,Transfer,Delegation,Undelegation,Referendum vote');
+    await page.getByRole('link', { name: PAYEE }).first().click();
+    await page.getByText('+3.25 POKT').waitFor();
+    await page.goto(`${url}#/account/${network.accounts[3]}`);
+    await page.getByText('-4.25 POKT').waitFor();
+    const delegation = page.locator('tr', { hasText: /123 POKT.*until block/ });
+    await delegation.locator(`a[title="${network.node(1).address}"]`).click();
+    await page.getByText('1.25 %').waitFor();
+    await delegation.locator(`a[title="${network.accounts[3]}"]`).waitFor();
+    await page.goto(`${url}#/account/${messages.REFERENDUM_ADDRESS}`);
+    await page.getByRole('link', { name: 'Only a referendum' }).click();
+    await page.getByRole('link', { name: 'Referendum 1' }).click();
+    await page.locator('tr', { hasText: /^No57[67]/ }).waitFor();
+    await page.locator('.messages').getByText('message_send_fee').waitFor();
+    await page.locator('tr', { hasText: MARKUP }).getByRole('cell', { name: 'yes' }).waitFor();
+  });
+
   test('user-supplied chain data is rendered as text', async (t) => {
-    const markup = '<img src="x" onerror="document.title=1"><b>bold</b>';
     // Nobody calls an application, so the chain takes any text as its URL.
-    const stake = { actorType: 'application', amount: 15_000_000_000n, chains: ['0001'], serviceUrl: markup } as const;
+    const stake = { actorType: 'application', amount: 15_000_000_000n, chains: ['0001'], serviceUrl: MARKUP } as const;
     const { hash } = await commit(
       2,
       ({ address, publicKey }) => messages.stake({ ...stake, signer: address, publicKey }),
@@ -179,11 +250,16 @@ describe('the web page', { skip }, () => {
     );
     const page = await open(t);
     const views = [`transaction/${hash}`, `account/${network.accounts[2]}`, 'staked/apps'];
+    views.push('network', 'staked/validators', `account/${network.accounts[3]}`, 'referenda', 'referendum/1');
+    views.push(`transaction/${holderHashes.referendum}`, `account/${network.node(1).address}`);
     for (const view of views) {
       await page.goto(`${url}#/${view}`);
-      await page.getByText(markup).waitFor();
+      await page.getByText(MARKUP).first().waitFor();
       assert.equal(await page.locator('main img, main b').count(), 0, view);
     }
+    await page.getByText(WEBSITE).waitFor();
+    await page.getByText(`${MARKUP}\\u{200b}`).waitFor();
+    assert.equal(await page.locator('main a:not([href^="#"])').count(), 0, 'the website is no link');
     await page.goto(`${url}#/transaction/${hash}`);
     await page.getByText('<b>memo</b>\\u{200b}').waitFor();
   });
@@ -348,6 +424,7 @@ describe('the web page', { skip }, () => {
           ],
           ...['staked/validators', 'staked/apps', 'staked/servicers', 'relays', 'supply', 'parameters', 'nothing'],
           ...['staked/gateways', 'services', 'reports', 'broadcasts', 'ibc'],
+          ...['referenda', 'referendum/1', `transaction/${holderHashes.batch}`],
         ];
         for (const view of views) {
           await page.goto(`${url}#/${view}`);

@@ -1,10 +1,15 @@
-import { formatNsTime, formatNumber } from '../text/format.ts';
-import { fieldName } from '../text/message.ts';
+import { formatBasisPoints, formatNsTime, formatNumber } from '../text/format.ts';
+import { fieldName, messageName } from '../text/message.ts';
 import { Properties } from './properties.tsx';
 import { Address, Amount, ChainText, Hex } from './values.tsx';
 
 /** Free text, even if it looks like an address or a hash of this chain. */
-const TEXT_FIELDS = ['service_url', 'name', 'receiver', 'memo'];
+const TEXT_FIELDS = ['service_url', 'name', 'receiver', 'memo', 'title', 'website'];
+
+interface Nested {
+  readonly message_type: string;
+  readonly message: object;
+}
 
 /**
  * The value of a field of any message type.
@@ -12,10 +17,15 @@ const TEXT_FIELDS = ['service_url', 'name', 'receiver', 'memo'];
  */
 export function Field({ name, value, denom }: { name: string; value: unknown; denom?: string | undefined }) {
   if (name === 'amount' && typeof value === 'string') return <Amount value={value} denom={denom} />;
+  if (name === 'max_deposit' && typeof value === 'string') return <Amount value={value} />;
+  if (name === 'commission' && typeof value === 'number') return <>{formatBasisPoints(value)}</>;
   if (name === 'timeout_ns' && typeof value === 'string') return <>{formatNsTime(value)}</>;
-  if (Array.isArray(value)) return <ChainText value={value.map(formatItem).join(', ')} />;
+  if (Array.isArray(value) && value[0]?.message_type !== undefined) return <NestedMessages messages={value} />;
+  if (Array.isArray(value)) return <ChainText value={value.map(formatItem).join(', ') || 'none'} />;
   if (typeof value === 'object' && value !== null) {
-    const fields = Object.entries(value);
+    const fields = Object.entries(value).filter(
+      ([field, one]) => field !== 'denom' || one !== 'upokt' || !('amount' in value),
+    );
     const own = 'denom' in value ? String(value.denom) : undefined;
     return (
       <Properties
@@ -32,6 +42,20 @@ export function Field({ name, value, denom }: { name: string; value: unknown; de
   if (/^[0-9a-f]{40}$/.test(text)) return <Address value={text} isWhole />;
   if (/^[0-9a-f]{64,}$/.test(text)) return <Hex value={text} what={fieldName(name).toLowerCase()} isWhole />;
   return <ChainText value={text} />;
+}
+
+/** The messages of a batch or a referendum. They are numbered from 0, as in the error of one that fails. */
+export function NestedMessages({ messages }: { messages: readonly Nested[] }) {
+  return (
+    <ol class="messages" start={0}>
+      {messages.map(({ message_type, message }, index) => (
+        <li key={index}>
+          <strong>{messageName(message_type)}</strong>
+          <Field name="message" value={message} />
+        </li>
+      ))}
+    </ol>
+  );
 }
 
 /** An item with several fields, such as a method and its price, is shown as `name = value`. */

@@ -1,6 +1,7 @@
 import { getGroup, listProposals, type Proposal } from '../../actors/pocket/api/routes/groups.ts';
 import { useQuery } from '../data/api.ts';
 import { refreshCount } from '../data/live.ts';
+import { toHref } from '../data/route.ts';
 import { formatNumber } from '../text/format.ts';
 import { messageName } from '../text/message.ts';
 import { Field } from './field.tsx';
@@ -11,6 +12,9 @@ import { Address } from './values.tsx';
 /** A group has at most 80 open proposals. */
 const ALL = 100;
 
+/** "Group:Referendum" in ASCII. Importing it would add the chain's codecs to the page. */
+const REFERENDUM_ADDRESS = '47726f75703a5265666572656e64756d00000000';
+
 /** True for the addresses that are reserved for groups: "Group:" in ASCII, and a hash. */
 export function isGroup(address: string): boolean {
   return address.startsWith('47726f75703a');
@@ -18,7 +22,14 @@ export function isGroup(address: string): boolean {
 
 /** A group's members, rules and open proposals. */
 export function GroupAccount({ address }: { address: string }) {
-  const query = useQuery(getGroup, { address }, refreshCount.value);
+  const query = useQuery(getGroup, address === REFERENDUM_ADDRESS ? null : { address }, refreshCount.value);
+  if (address === REFERENDUM_ADDRESS) {
+    return (
+      <p>
+        <a href={toHref('referenda')}>Only a referendum can act for this address.</a>
+      </p>
+    );
+  }
   return (
     <section>
       <h2>Group</h2>

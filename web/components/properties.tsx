@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 
-type Entry = readonly [name: string, value: ComponentChildren];
+export type Entry = readonly [name: string, value: ComponentChildren];
 
 /** A list of names and values. An entry that is `false` is left out. */
 export function Properties({ entries }: { entries: readonly (Entry | false)[] }) {

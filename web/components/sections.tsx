@@ -7,6 +7,7 @@ const SECTIONS = [
   ['Blocks', 'blocks', ''],
   ['Transactions', 'transactions', ''],
   ['Validators', 'staked', 'validators'],
+  ['Referenda', 'referenda', ''],
   ['Applications', 'staked', 'apps'],
   ['Servicers', 'staked', 'servicers'],
   ['Gateways', 'staked', 'gateways'],
@@ -19,7 +20,11 @@ const SECTIONS = [
 ] as const;
 
 /** The list that each detail view belongs to. */
-const LISTS: Readonly<Record<string, string>> = { block: 'blocks', transaction: 'transactions' };
+const LISTS: Readonly<Record<string, string>> = {
+  block: 'blocks',
+  transaction: 'transactions',
+  referendum: 'referenda',
+};
 
 export function Sections({ view, id }: Route) {
   const nav = useRef<HTMLElement>(null);

@@ -1,5 +1,5 @@
 import type { CommittedTx } from '../../actors/pocket/api/routes/transactions.ts';
-import { executedBy, messageOf, tokensOf } from '../data/message.ts';
+import { movedBy } from '../data/message.ts';
 import { UNKNOWN } from '../text/format.ts';
 import { messageName } from '../text/message.ts';
 import { type Column, Table } from './table.tsx';
@@ -23,7 +23,7 @@ const COLUMNS: readonly Column<CommittedTx>[] = [
   { name: 'Type', hasLabel: false, cell: ({ message_type }) => messageName(message_type) },
   { name: 'Result', hasLabel: false, cell: ({ result_code }) => <Result code={result_code} /> },
   { name: 'From', class: 'wide', cell: ({ signer_addr }) => <Address value={signer_addr} /> },
-  { name: 'To', class: 'wide', cell: ({ recipient_addr }) => <Address value={recipient_addr} /> },
+  { name: 'To', class: 'wide', cell: (row) => <Recipient {...row} /> },
 ];
 
 export function Transactions({ transactions, of, hasHeights = true }: TransactionsProps) {
@@ -41,24 +41,18 @@ export function Result({ code }: { code: number }) {
 }
 
 function Sum({ transaction, of }: { transaction: CommittedTx; of: string | undefined }) {
-  const executed = executedBy(transaction);
-  const payee = executed === null ? transaction.recipient_addr : payeeOf(transaction);
-  const tokens = tokensOf(executed ?? messageOf(transaction));
+  const tokens = movedBy(transaction, of);
   if (tokens === null) return <span class="soft">{UNKNOWN}</span>;
   const amount = <Amount value={tokens.amount} denom={tokens.denom} />;
   if (transaction.result_code !== 0) return <s>{amount}</s>;
-  const isReceived = of !== undefined && payee === of && transaction.signer_addr !== of;
-  const isSent = of !== undefined && tokens.from_addr === of && payee !== of;
   return (
-    <span class={isReceived ? 'received' : undefined}>
-      {isReceived && '+'}
-      {isSent && '-'}
+    <span class={tokens.sign === '+' ? 'received' : undefined}>
+      {tokens.sign}
       {amount}
     </span>
   );
 }
 
-/** Who receives the funds of a group's executed message. */
-function payeeOf({ created = [] }: CommittedTx): string | undefined {
-  return created.find((id) => id.startsWith('payee-'))?.slice('payee-'.length);
+function Recipient({ recipient_addr, payees = [] }: CommittedTx) {
+  return payees.length > 1 ? `${payees.length} accounts` : <Address value={payees[0] ?? recipient_addr} />;
 }

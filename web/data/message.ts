@@ -14,22 +14,30 @@ export function messageOf({ message_type, tx }: CommittedTx): TypedMessageJson {
 
 /** The tokens that a message moves or stakes. */
 export function tokensOf({ type, fields }: TypedMessageJson): Tokens | null {
-  switch (type) {
-    case 'utility.MessageSend':
-    case 'utility.MessageTransfer':
-    case 'utility.MessageStake':
-    case 'utility.MessageEditStake':
-    case 'utility.MessageDaoTreasury':
-      return fields;
-    case 'utility.MessageVoucherSend':
-      return { ...fields.voucher, from_addr: fields.from_addr };
-    default:
-      return null;
+  if (type === 'utility.MessageVoucherSend') return { ...fields.voucher, from_addr: fields.from_addr };
+  return (fields as Partial<Tokens>).amount === undefined ? null : (fields as Tokens);
+}
+
+/**
+ * The amount that a list shows for a transaction. Of a batch, an account sees only its own part.
+ * @param account the one whose list it is. What it sent or received gets a sign
+ */
+export function movedBy(transaction: CommittedTx, account?: string): (Tokens & { sign: '+' | '-' | '' }) | null {
+  const { payments = [], result_code } = transaction;
+  if (payments.length === 0) {
+    const tokens = tokensOf(executedBy(transaction) ?? messageOf(transaction));
+    const isSent = result_code === 0 && account !== undefined && tokens?.from_addr === account;
+    return tokens && { ...tokens, sign: isSent ? '-' : '' };
   }
+  // The payments of one transaction have one payer and one denomination.
+  const { from, denom } = payments[0]!;
+  const own = payments.filter(({ to }) => (from === account) !== (to === account));
+  const amount = String((own.length > 0 ? own : payments).reduce((sum, one) => sum + BigInt(one.amount), 0n));
+  return { amount, denom, sign: own.length === 0 ? '' : from === account ? '-' : '+' };
 }
 
 /** The group's message that a member's transaction has executed, if any. */
-export function executedBy(transaction: CommittedTx): TypedMessageJson | null {
+function executedBy(transaction: CommittedTx): TypedMessageJson | null {
   const { type, fields } = messageOf(transaction);
   const canExecute =
     type === 'utility.MessageGroupPropose' ||

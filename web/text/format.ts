@@ -28,6 +28,10 @@ export function formatPercent(share: number): string {
   return `${formatDecimal(share * 100, 0)} %`;
 }
 
+export function formatBasisPoints(points: number): string {
+  return `${exact.format(points / 100)} %`;
+}
+
 /** A share with three significant digits, so that a very small one is not shown as 0. */
 export function formatShare(share: number): string {
   return `${Number((share * 100).toPrecision(3))} %`;

@@ -1,4 +1,4 @@
-/** Display names, by the suffix of the message type. */
+/** Display names, by the suffix of the message type. Any other suffix is split into its words. */
 const NAMES: Readonly<Record<string, string>> = {
   Send: 'Transfer',
   Stake: 'Stake',
@@ -31,11 +31,17 @@ const NAMES: Readonly<Record<string, string>> = {
   GroupApprove: 'Group approval',
   GroupRevoke: 'Revoked approval',
   GroupExecute: 'Proposal execution',
+  StakeDelegate: 'Delegation',
+  StakeUndelegate: 'Undelegation',
+  StakeRedelegate: 'Redelegation',
+  StakeWithdraw: 'Withdrawal',
+  ReferendumSubmit: 'New referendum',
+  ReferendumExecute: 'Referendum execution',
 };
 
 export function messageName(type: string): string {
   const name = type.replace(/^.*\bMessage/, '');
-  return NAMES[name] ?? name;
+  return NAMES[name] ?? name.replaceAll(/(?<=.)[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 }
 
 /** The display name of an API field: `from_addr` becomes `From address`. */
@@ -44,6 +50,6 @@ export function fieldName(field: string): string {
     .replace(/_ns$/, '')
     .replaceAll('_', ' ')
     .replaceAll(/\baddr\b/g, 'address')
-    .replaceAll(/\burl\b/g, 'URL');
+    .replaceAll(/\b(?:url|id)\b/g, (word) => word.toUpperCase());
   return words.charAt(0).toUpperCase() + words.slice(1);
 }

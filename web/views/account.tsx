@@ -3,6 +3,8 @@ import { ACTOR_ROUTES, type ActorTypeName } from '../../actors/pocket/api/routes
 import { listAccountTxs } from '../../actors/pocket/api/routes/transactions.ts';
 import { Bech32Address } from '../components/address-forms.tsx';
 import { GroupAccount, isGroup } from '../components/group.tsx';
+import { Delegations } from '../components/holders/delegations.tsx';
+import { profileEntries } from '../components/holders/profile.tsx';
 import { Vouchers } from '../components/ibc/vouchers.tsx';
 import { PagedResult } from '../components/paged-result.tsx';
 import { Proof } from '../components/proof.tsx';
@@ -19,7 +21,7 @@ import { Address, Amount, ChainText, Height, Hex } from '../components/values.ts
 import { useQuery } from '../data/api.ts';
 import { networkId, refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
-import { formatNumber, formatPokt, UNKNOWN } from '../text/format.ts';
+import { formatBasisPoints, formatNumber, formatPokt, UNKNOWN } from '../text/format.ts';
 
 const PER_PAGE = 25;
 /** The number of balances shown next to the transactions. The full history has its own view. */
@@ -49,6 +51,8 @@ export function Account({ id: address, page }: Route) {
             {ROLES.map(([type, name]) => (
               <Role key={type} type={type} name={name} address={address} />
             ))}
+            <Delegations address={address} side="delegator" />
+            <Delegations address={address} side="validator" />
             <History address={address} page={page} />
             <section>
               <header class="title">
@@ -144,7 +148,8 @@ function Role({ type, name, address }: { type: ActorTypeName; name: string; addr
       </header>
       <Properties
         entries={[
-          ['Stake', <Amount key="stake" value={actor.staked_amount} />],
+          ...profileEntries(actor),
+          [type === 'validator' ? 'Self-stake' : 'Stake', <Amount key="stake" value={actor.staked_amount} />],
           ['Service URL', <ChainText key="url" value={actor.service_url || 'none'} />],
           ['Services', <ChainText key="services" value={chains.join(', ') || 'none'} />],
           ['Output address', <Address key="output" value={actor.output_addr} isWhole />],
@@ -160,7 +165,7 @@ function Role({ type, name, address }: { type: ActorTypeName; name: string; addr
               [
                 `Revenue share ${i + 1}`,
                 <span key={share.address}>
-                  {share.basis_points / 100} % to <Address value={share.address} />
+                  {formatBasisPoints(share.basis_points)} to <Address value={share.address} />
                 </span>,
               ] as const,
           ),

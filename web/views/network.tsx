@@ -1,10 +1,11 @@
 import { getEpoch, listValidators, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 import { BlockBars } from '../components/block-bars.tsx';
 import { Chart } from '../components/chart.tsx';
+import { ValidatorName } from '../components/holders/validator-name.tsx';
 import { Legend } from '../components/legend.tsx';
 import { QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
-import { Address, Amount, Height } from '../components/values.tsx';
+import { Amount, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { getParticipation, getSignedShare, type Participation } from '../data/blocks.ts';
 import { blocks, connection, nowMs, refreshCount, samples } from '../data/live.ts';
@@ -155,13 +156,14 @@ function ValidatorRow({ validator, recent }: { validator: StakedActor; recent: t
   return (
     <tr>
       <td>
-        <Address value={validator.address} /> {state && <span class="tag warn">{state}</span>}
+        <ValidatorName address={validator.address} name={validator.name} />{' '}
+        {state && <span class="tag warn">{state}</span>}
         {validator.leader_weight === '0' && validator.leads_from !== undefined && (
           <span class="tag">leads from {formatNumber(validator.leads_from)}</span>
         )}
       </td>
       <td class="wide end">
-        <Amount value={validator.staked_amount} />
+        <Amount value={validator.total_stake ?? validator.staked_amount} />
       </td>
       <td class="participation">
         <svg

@@ -1,5 +1,7 @@
 import { getSupply } from '../../actors/pocket/api/routes/accounts.ts';
 import { ACTOR_ROUTES, type ActorTypeName, actorsOn, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
+import { formatCommission } from '../components/holders/profile.tsx';
+import { ValidatorName } from '../components/holders/validator-name.tsx';
 import { PagedResult } from '../components/paged-result.tsx';
 import { QueryResult } from '../components/query-result.tsx';
 import { StakingStatus } from '../components/staking-status.tsx';
@@ -21,17 +23,33 @@ const LISTS: Readonly<Record<string, readonly [type: ActorTypeName, title: strin
   fishermen: ['fisherman', 'Fishermen'],
 };
 
+const STATUS: Column<StakedActor> = {
+  name: 'Status',
+  hasLabel: false,
+  cell: (actor) => <StakingStatus actor={actor} />,
+};
+const SERVICE_URL: Column<StakedActor> = {
+  name: 'Service URL',
+  class: 'wide',
+  cellClass: 'wide written',
+  cell: ({ service_url }) => <ChainText value={service_url} />,
+};
+
 const COLUMNS: readonly Column<StakedActor>[] = [
   { name: 'Address', hasLabel: false, cell: ({ address }) => <Address value={address} /> },
   { name: 'Stake', class: 'end', hasLabel: false, cell: ({ staked_amount }) => <Amount value={staked_amount} /> },
-  { name: 'Status', hasLabel: false, cell: (actor) => <StakingStatus actor={actor} /> },
+  STATUS,
   { name: 'Services', class: 'wide', cell: ({ chains }) => <ChainText value={chains.join(', ')} /> },
-  {
-    name: 'Service URL',
-    class: 'wide',
-    cellClass: 'wide written',
-    cell: ({ service_url }) => <ChainText value={service_url} />,
-  },
+  SERVICE_URL,
+];
+
+const VALIDATOR_COLUMNS: readonly Column<StakedActor>[] = [
+  { name: 'Validator', hasLabel: false, cell: ({ address, name }) => <ValidatorName address={address} name={name} /> },
+  STATUS,
+  { name: 'Self-stake', class: 'end', cell: ({ staked_amount }) => <Amount value={staked_amount} /> },
+  { name: 'Delegated', class: 'end', cell: ({ delegated_tokens = '0' }) => <Amount value={delegated_tokens} /> },
+  { name: 'Commission', cell: formatCommission },
+  SERVICE_URL,
 ];
 
 export function Staked({ id, page }: Route) {
@@ -43,7 +61,12 @@ export function Staked({ id, page }: Route) {
       <Title>{title}</Title>
       <PagedResult query={query} what={title.toLowerCase()} view="staked" id={list} page={page}>
         {(found) => (
-          <Table rows={actorsOn(type, found)} columns={COLUMNS} keyOf={(row) => row.address} empty="None are staked." />
+          <Table
+            rows={actorsOn(type, found)}
+            columns={type === 'validator' ? VALIDATOR_COLUMNS : COLUMNS}
+            keyOf={(row) => row.address}
+            empty="None are staked."
+          />
         )}
       </PagedResult>
     </>

@@ -30,13 +30,18 @@ export function Transaction({ id }: Route) {
 }
 
 function Contents({ transaction }: { transaction: CommittedTx }) {
-  const { height, index, timestamp_ms, result_code, error, created, tx } = transaction;
+  const { height, index, timestamp_ms, result_code, error, tx } = transaction;
+  // The messages name the payees.
+  const created = transaction.created?.filter((id) => !id.startsWith('payee-')) ?? [];
   const { fee, max_fee, memo, nonce, signature, valid_until_height } = tx.txMsg;
   const message = messageOf(transaction);
   const tokens = tokensOf(message);
   // An amount is shown with its unit, but the name of a voucher is shortened there.
   const fields = Object.entries({ ...message.fields, ...tokens }).filter(
-    ([field]) => field !== 'messages' && field !== 'voucher' && (field !== 'denom' || tokens?.denom !== 'upokt'),
+    ([field]) =>
+      (field !== 'messages' || message.type !== 'utility.MessageIbc') &&
+      field !== 'voucher' &&
+      (field !== 'denom' || tokens?.denom !== 'upokt'),
   );
   return (
     <>
@@ -68,7 +73,7 @@ function Contents({ transaction }: { transaction: CommittedTx }) {
             ],
             ['Time', timestamp_ms !== undefined && <Time key="time" atMs={timestamp_ms} isWhole />],
             !!memo && ['Memo', <ChainText key="memo" value={memo} />],
-            !!created && ['Created', <ChainText key="created" value={created.join(', ')} />],
+            created.length > 0 && ['Created', <ChainText key="created" value={created.join(', ')} />],
             ['Fee', <Amount key="fee" value={fee.amount} />],
             !!max_fee && ['Maximum fee', <Amount key="max" value={max_fee.amount} />],
             ['Valid until block', formatNumber(valid_until_height)],

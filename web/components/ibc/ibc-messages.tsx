@@ -1,12 +1,10 @@
-import type { TxMessage } from '../../../actors/pocket/api/routes/messages.ts';
+import type { IbcMessageJson } from '../../../actors/pocket/api/routes/messages.ts';
 import { formatNumber } from '../../text/format.ts';
 import { Properties } from '../properties.tsx';
 import { ChainText } from '../values.tsx';
 
-type Messages = Extract<TxMessage, { readonly messages: unknown }>['messages'];
-
 /** The messages that a relayer's transaction carries, in order. Their proofs and headers are left out. */
-export function IbcMessages({ messages }: { messages: Messages }) {
+export function IbcMessages({ messages }: { messages: readonly IbcMessageJson[] }) {
   return (
     <>
       {messages.map((message, index) => (
@@ -23,7 +21,7 @@ export function IbcMessages({ messages }: { messages: Messages }) {
   );
 }
 
-function describe({ id, packet, value }: Messages[number]): [string, string][] {
+function describe({ id, packet, value }: IbcMessageJson): [string, string][] {
   const { amount, path, sender, receiver, memo } = packet?.transfer ?? {};
   const fields = {
     ID: id,

@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { listTokenBalances } from '../../../actors/pocket/api/routes/ibc.ts';
 import { useQuery } from '../../data/api.ts';
 import { refreshCount } from '../../data/live.ts';
+import { CursorButton } from '../cursor-button.tsx';
 import { Table } from '../table.tsx';
 import { Amount, ChainText, Hex } from '../values.tsx';
 
@@ -18,11 +19,7 @@ export function Vouchers({ address }: { address: string }) {
     <section>
       <header class="title">
         <h2>IBC vouchers</h2>
-        {(cursor ?? value?.next_cursor) !== undefined && (
-          <button type="button" onClick={() => setCursor(value?.next_cursor)}>
-            {value?.next_cursor === undefined ? 'First page' : 'Next page'}
-          </button>
-        )}
+        <CursorButton current={cursor} next={value?.next_cursor} onChange={setCursor} />
       </header>
       <Table
         rows={vouchers}

@@ -1,0 +1,88 @@
+import { useState } from 'preact/hooks';
+import { type Delegation, listDelegations } from '../../../actors/pocket/api/routes/delegations.ts';
+import { useQuery } from '../../data/api.ts';
+import { refreshCount } from '../../data/live.ts';
+import { toHref } from '../../data/route.ts';
+import { formatNumber, UNKNOWN } from '../../text/format.ts';
+import { CursorButton } from '../cursor-button.tsx';
+import { Failure } from '../query-result.tsx';
+import { type Column, Table } from '../table.tsx';
+import { Address, Amount } from '../values.tsx';
+import { ValidatorName } from './validator-name.tsx';
+
+const PER_PAGE = 25;
+
+const DELEGATOR: Column<Delegation> = {
+  name: 'Delegator',
+  hasLabel: false,
+  cell: ({ delegator }) => <Address value={delegator} />,
+};
+const VALIDATOR: Column<Delegation> = {
+  name: 'Validator',
+  hasLabel: false,
+  cell: ({ validator, validator_name, validator_status }) => (
+    <>
+      <ValidatorName address={validator} name={validator_name} />{' '}
+      {validator_status !== 'active' && <span class="tag warn">{validator_status}</span>}
+    </>
+  ),
+};
+const COLUMNS: readonly Column<Delegation>[] = [
+  { name: 'Value', class: 'end', cell: ({ value }) => <Amount value={value} /> },
+  {
+    name: 'Unbonding',
+    class: 'end',
+    cell: ({ entries }) => (entries.length === 0 ? UNKNOWN : entries.map((entry, i) => <Entry key={i} {...entry} />)),
+  },
+  { name: 'Withdrawable', class: 'end', cell: ({ withdrawable }) => <Amount value={withdrawable} /> },
+  {
+    name: 'Own votes',
+    cell: ({ votes }) => (votes.length === 0 ? UNKNOWN : votes.map((vote) => <Vote key={vote.id} {...vote} />)),
+  },
+];
+
+/** The delegations in which an address has this side. It shows nothing if there are none. */
+export function Delegations({ address, side }: { address: string; side: 'delegator' | 'validator' }) {
+  const [cursor, setCursor] = useState<string>();
+  const { value, error } = useQuery(
+    listDelegations,
+    { [side]: address, cursor, per_page: PER_PAGE },
+    refreshCount.value,
+  );
+  if (value === undefined && error !== undefined) return <Failure error={error} />;
+  const rows = value?.delegations ?? [];
+  if (rows.length === 0 && cursor === undefined) return null;
+  return (
+    <section>
+      <header class="title">
+        <h2>{side === 'delegator' ? 'Delegations' : 'Delegators'}</h2>
+        <CursorButton current={cursor} next={value?.next_cursor} onChange={setCursor} />
+      </header>
+      <Table
+        rows={rows}
+        keyOf={(row) => row.delegator + row.validator}
+        columns={[side === 'delegator' ? VALIDATOR : DELEGATOR, ...COLUMNS]}
+      />
+    </section>
+  );
+}
+
+function Entry({ amount, at_risk, slashed, release_height }: Delegation['entries'][number]) {
+  return (
+    <div>
+      <Amount value={slashed ? String(BigInt(amount) - BigInt(at_risk)) : amount} />{' '}
+      <span class="soft">until block {formatNumber(release_height)}</span>{' '}
+      {slashed && <span class="tag down">slashed</span>}
+    </div>
+  );
+}
+
+function Vote({ id, option }: Delegation['votes'][number]) {
+  return (
+    <div>
+      <a href={toHref('referendum', id)}>
+        {option} on referendum {id}
+      </a>
+    </div>
+  );
+}
