@@ -90,6 +90,27 @@ groups:
           summary: "The validator of {{ $labels.instance }} is unstaking: potoroo status shows the cause"
           page: docs/operate/troubleshooting.md#the-validator-is-unstaking
 
+      # One alert for each referendum, so that silencing one does not hide the next.
+      - alert: PotorooReferendumNotVoted
+        expr: potoroo_referendum_vote_blocks_left unless on (instance) potoroo_consensus_syncing == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            The validator of {{ $labels.instance }} has {{ $value | printf "%.0f" }} blocks left to vote on
+            referendum {{ $labels.referendum }}
+          page: docs/operate/troubleshooting.md#a-referendum-needs-action
+
+      - alert: PotorooReferendumNotExecuted
+        expr: potoroo_referendum_execution_blocks_left unless on (instance) potoroo_consensus_syncing == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            Referendum {{ $labels.referendum }} has passed, and expires in {{ $value | printf "%.0f" }} blocks unless
+            someone executes it
+          page: docs/operate/troubleshooting.md#a-referendum-needs-action
+
       - alert: PotorooKeyUsedTwice
         expr: increase(potoroo_consensus_own_key_abuses_total[10m]) > 0
         labels: { severity: critical }

@@ -25,6 +25,36 @@ tests:
         eval_time: 30m
         exp_samples: [{ labels: "{}", value: 0 }]
 
+  - name: a referendum that waits for a vote or its execution, but not on a node that is syncing
+    interval: 1m
+    input_series:
+      - { series: 'potoroo_referendum_vote_blocks_left{instance="a", referendum="3"}', values: 2000000-100x15 stale }
+      - { series: 'potoroo_referendum_vote_blocks_left{instance="a", referendum="4"}', values: 900x5 stale }
+      - { series: 'potoroo_referendum_vote_blocks_left{instance="b", referendum="1"}', values: 900x20 }
+      - { series: 'potoroo_referendum_execution_blocks_left{instance="a", referendum="2"}', values: 5000-100x15 stale }
+      - { series: 'potoroo_referendum_execution_blocks_left{instance="b", referendum="2"}', values: 900x20 }
+      - { series: 'potoroo_consensus_syncing{instance="a"}', values: 0x20 }
+      - { series: 'potoroo_consensus_syncing{instance="b"}', values: 1x20 }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: PotorooReferendumNotVoted }
+      - { eval_time: 5m, alertname: PotorooReferendumNotExecuted }
+      - eval_time: 12m
+        alertname: PotorooReferendumNotVoted
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, referendum: "3" }
+            exp_annotations:
+              summary: The validator of a has 1998800 blocks left to vote on referendum 3
+              page: docs/operate/troubleshooting.md#a-referendum-needs-action
+      - eval_time: 12m
+        alertname: PotorooReferendumNotExecuted
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, referendum: "2" }
+            exp_annotations:
+              summary: Referendum 2 has passed, and expires in 3800 blocks unless someone executes it
+              page: docs/operate/troubleshooting.md#a-referendum-needs-action
+      - { eval_time: 17m, alertname: PotorooReferendumNotVoted }
+      - { eval_time: 17m, alertname: PotorooReferendumNotExecuted }
+
   - name: a node that is down
     interval: 1m
     input_series:

@@ -18,7 +18,7 @@ export const CHAIN_DASHBOARD: Dashboard = {
   isSql: true,
   rows: {
     Activity: [
-      overTime('Transfer volume (POKT)', 'Successful transfers, without those of groups and IBC.', {
+      overTime('Transfer volume (POKT)', 'Successful transfers, without those of batches, groups and IBC.', {
         values: `${pokt('sum(amount)')} as volume`,
         from: 'v_transactions',
         where: 'code = 0 and amount is not null',

@@ -47,6 +47,26 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
           gauge('potoroo_validator_stake_upokt'),
         ]),
       ],
+      'Delegation and referenda': [
+        panel('Delegated stake (uPOKT)', 'none', "What is delegated to each node's validator, rewards included.", [
+          gauge('potoroo_validator_delegated_upokt'),
+        ]),
+        panel('Delegated in the network (uPOKT)', 'none', 'The delegated stake that counts in this epoch.', [
+          gauge('potoroo_persistence_delegated_upokt'),
+        ]),
+        panel('Delegators', 'none', 'Accounts with shares or unbonding tokens.', [
+          gauge('potoroo_validator_delegators'),
+        ]),
+        panel('Open referenda', 'none', 'At most 16. Each doubles the deposit of the next.', [
+          gauge('potoroo_referendum_open'),
+        ]),
+        panel('Blocks left to vote', 'none', 'For each referendum on which the validator has not voted.', [
+          query('potoroo_referendum_vote_blocks_left{instance=~"$node"}', 'referendum'),
+        ]),
+        panel('Blocks left to execute', 'none', 'A passed referendum expires unless someone executes it.', [
+          query('potoroo_referendum_execution_blocks_left{instance=~"$node"}', 'referendum'),
+        ]),
+      ],
       Peers: [
         panel('Connected peers', 'none', 'A node without peers receives no blocks.', [
           gauge('potoroo_p2p_peers_connected'),
