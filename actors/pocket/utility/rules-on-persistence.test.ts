@@ -88,7 +88,7 @@ test('proposers and syncing nodes read all that delegations, a tally and an exec
   while (blocks.length < 22) blocks.push(await proposer.advance([]));
   blocks.push(await proposer.advance([by(B, executionOf(B, 1n, changes)), by(B, withdrawOf(ALICE, A, B))]));
 
-  assert.deepEqual(await proposer.balances(ALICE, BOB), [alice! + 5_000n * POKT, bob! + POKT]);
+  assert.deepEqual(await proposer.balances(ALICE, BOB), [alice! + 5_000n * POKT, bob! + POKT, 125_000n * POKT]);
   assert.equal(new Map((await proposer.persistence.ask.params({ at: null })).params).get('message_send_fee'), '7');
   assert.equal(await syncing.executeRun(blocks), blocks.length);
 });

@@ -21,6 +21,7 @@ import {
   upgradeOf,
 } from './testing/fixtures.ts';
 import { policyOf, propose, TestGroup } from './testing/groups.ts';
+import { batchMessageOf } from './testing/holders.ts';
 
 const STAKE = 15_000_000_000n;
 const validators = [1, 2, 3, 4].map(testKey);
@@ -153,6 +154,8 @@ it('admission refuses a missing owner from version 4 on, and a stake without con
       const proven = { ...stake, keyProof: signKeyProof(listed.seed, { networkId: NETWORK, output, height: 1n }) };
       if (version === 4) await assert.rejects(submit(wrap(proven)), /TX_UNKNOWN_MESSAGE/);
       else await assert.rejects(submit(wrap(stake)), /KEY_PROOF_INVALID/);
+      const batch = batchMessageOf({ address: output }, [proven, stake]);
+      await assert.rejects(submit(wrap(batch)), version === 4 ? /TX_UNKNOWN_MESSAGE/ : /KEY_PROOF_INVALID/);
       await submit(wrap(version === 4 ? stake : proven));
     }
     await ledger.advance();

@@ -91,7 +91,8 @@ test('a slash covers 100,000 blocks, in which the stake cannot be raised', () =>
   slash(chain, a);
   const codeAt = (height: bigint, transaction: ReturnType<typeof evidence>) => {
     const { view, block } = chain.execute({});
-    return applyBlock(view, { ...block, height, transactions: [transaction] }, chain.rules).receipts[0]!.code;
+    const later = { ...block, height, transactions: [transaction] };
+    return applyBlock({ ...view, stakes: chain.stakesFor(later) }, later, chain.rules).receipts[0]!.code;
   };
   const report = (offence: bigint) => codeAt(100_003n, evidence(a, offence));
   const edit = (height: bigint, amount: bigint) => codeAt(height, chain.sign(editOf(a, amount), a, height));

@@ -222,11 +222,11 @@ export class TestChain {
       relays,
       ibc,
       groups,
-      stakes: this.#stakesFor(block),
+      stakes: this.stakesFor(block),
     };
   }
 
-  #stakesFor(block: LedgerBlock): MapState['stakes'] {
+  stakesFor(block: LedgerBlock): MapState['stakes'] {
     const request = stakeRequest(block.transactions, this.rules, block);
     const { validators, epoch } = this.view;
     const record: RelayStore['record'] = (tree, key) => this.#relays!.record(tree, key);

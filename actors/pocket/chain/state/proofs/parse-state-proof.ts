@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { fromHex } from '../../encoding/hex.ts';
+import { fromHex, toHex } from '../../encoding/hex.ts';
+import { REFERENDUM_INDEX_KEY } from '../referenda/referendum.ts';
 import { hasTextKeys, type ProvableTree } from '../state-values.ts';
 import type { StateProof, Voter } from './state-proof.ts';
 import { type StateProofJson, stateProofJson } from './state-proof-json.ts';
@@ -56,10 +57,12 @@ const KEY_DIGITS: Partial<Record<ProvableTree, number>> = {
   report: 64,
   service: 64,
   proposal: 56,
+  referendum: 16,
 };
 
 function keyBytes(tree: ProvableTree, key: string): Uint8Array {
   if (hasTextKeys(tree)) return new TextEncoder().encode(key);
+  if (tree === 'referendum' && key === toHex(REFERENDUM_INDEX_KEY)) return fromHex(key);
   const digits = KEY_DIGITS[tree] ?? 40;
   if (key.length === digits && /^[0-9a-f]+$/.test(key)) return fromHex(key);
   throw new CodedError('PROOF_MALFORMED', `key: must be ${digits} lower-case hex digits in the tree ${tree}`, {

@@ -16,10 +16,18 @@ import { encodeAccount } from '../account.ts';
 import { encodeActor } from '../actor.ts';
 import { encodeBond } from '../bond.ts';
 import { claimKey, encodeClaim } from '../claim.ts';
+import { encodeDelegator } from '../delegation/delegator.ts';
+import { encodeProfile } from '../delegation/profile.ts';
 import { EPOCH_KEY, encodeEpoch } from '../epoch.ts';
 import { encodeGroup, groupAddress, newGroup } from '../groups/group.ts';
 import { encodeProposal, proposalKey } from '../groups/proposal.ts';
 import { encodeParam } from '../params.ts';
+import {
+  encodeReferendumRecord,
+  type ReferendumRecord,
+  referendumKey,
+  referendumRecordKey,
+} from '../referenda/referendum.ts';
 import { encodeReport, reportKey } from '../report.ts';
 import { addToCards, encodeReportCards } from '../report-cards.ts';
 import { defaultService, encodeService, serviceKey } from '../service.ts';
@@ -81,6 +89,34 @@ const proposal = {
   message: Uint8Array.of(1),
   approvals: [address(1)],
 };
+const vote = { id: 1n, option: 'no', yes: 1n, no: 2n, abstain: 3n } as const;
+const position = {
+  validator: address(1),
+  shares: 9n,
+  entries: [{ amount: 20n, atRisk: 1n, slashes: 1, release: 30n }],
+};
+const profile = {
+  validator: address(1),
+  name: 'Zürich',
+  website: '',
+  commission: 5,
+  pending: { commission: 6, height: 9n },
+};
+const period = { id: 1n, height: 2n, blocks: 20n, delayBlocks: 3n };
+const referenda: ReferendumRecord[] = [
+  { kind: 'index', lastId: 1n, open: [period] },
+  {
+    kind: 'referendum',
+    ...period,
+    submitter: address(2),
+    deposit: 5n,
+    title: 'Fees',
+    messages: [{ type: 'utility.MessageUpgrade', value: Uint8Array.of(1) }],
+    quorum: 40,
+    threshold: 50,
+    result: { yes: 5n, no: 1n, abstain: 0n, total: 9n },
+  },
+];
 
 const values: Record<ProvableTree, [Uint8Array, Uint8Array][]> = {
   account: Array.from({ length: 60 }, (_, n) => {
@@ -88,7 +124,15 @@ const values: Record<ProvableTree, [Uint8Array, Uint8Array][]> = {
     return [account.address, encodeAccount(account)];
   }),
   app: [],
-  bond: [[address(1), encodeBond({ validator: address(1), tokens: 0n, slashes: [5n] })]],
+  bond: [
+    [
+      address(1),
+      encodeBond({ validator: address(1), tokens: 7n, shares: 9n, positions: 1, slashes: [5n], votes: [vote] }),
+    ],
+  ],
+  delegator: [[address(2), encodeDelegator({ address: address(2), positions: [position], votes: [vote] })]],
+  profile: [[address(1), encodeProfile(profile)]],
+  referendum: referenda.map((record) => [referendumRecordKey(record), encodeReferendumRecord(record)]),
   epoch: [[EPOCH_KEY, encodeEpoch(firstEpoch(1n, [{ ...validators[0]!, power: 2n }]))]],
   claim: [[claimKey(claim), encodeClaim(claim)]],
   fish: [],
@@ -164,6 +208,7 @@ describe('a state proof', () => {
         report: hash,
         service: hash,
         proposal: hash.subarray(4),
+        referendum: referendumKey(2n),
       };
       const missing = tree in keys ? keys[tree as keyof typeof keys] : address(200);
       assert.equal(check(text(proofOf(tree, missing))).value, null, tree);

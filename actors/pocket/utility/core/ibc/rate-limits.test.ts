@@ -11,7 +11,8 @@ import { encodeUint64 } from '../../../chain/ibc/values.ts';
 import { ibcEntryBytes } from '../../../chain/state/state-size.ts';
 import { checkMessage, decodeMessage, encodeMessage } from '../../../chain/transactions/message-codecs.ts';
 import { isDecodable } from '../../../persistence/core/ibc/facts.ts';
-import { featureOf } from '../../testing/fixtures.ts';
+import { changeOf, featureOf } from '../../testing/fixtures.ts';
+import { executionOf, REFERENDUM, submitOf, voteOf } from '../../testing/holders.ts';
 import { type Endpoint, escrowAt, linkChains, voucherAt, withChannel } from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../testing/ibc/ibc-chain.ts';
 import { WriteJournal } from '../growth/write-journal.ts';
@@ -276,4 +277,16 @@ test('an entry stays small under steady traffic and changing windows, and no sen
     assert.ok(limit.journal.growth <= 0);
   });
   assert.ok(largest > 1_024 && largest <= 3_500, String(largest));
+});
+
+test('a referendum can set a limit', () => {
+  const chain = new IbcChain(ibcGenesis('voted-1', { protocol_version: 5 }));
+  const [a] = linkChains(chain);
+  const terms = Object.entries({ referendum_blocks: 20, referendum_delay_blocks: 0, acl_owner: REFERENDUM.hex });
+  chain.do(...terms.map(([name, value]) => changeOf(name, value, OWNER)));
+  const messages = [a.rateLimitOf({ maxOutflow: 150n, signer: REFERENDUM.address })];
+  const validator = chain.signers[0]!;
+  chain.do(submitOf(ALICE, messages), voteOf(validator, 1n, 'yes', validator));
+  assert.deepEqual(chain.to(chain.height + 20n).do(executionOf(BOB, 1n, messages)), ['ok']);
+  assert.equal(availableAt(a, 'outflow'), 150n);
 });
