@@ -29,7 +29,7 @@ export function runSeed({ args, seed }: { args: Choices; seed: number }): Tally 
     tally.blocks++;
     tally.upgrades += Number(observation.height === upgradeHeight);
     tally.led += Number(hostile.has(observation.proposer));
-    tally.epochs += Number(observation.after.epoch !== observation.before.epoch);
+    tally.epochs += Number(observation.after.epoch?.number !== observation.before.epoch?.number);
     tally.transactions += observation.transactions.length;
   });
   if (failed === null) return tally;

@@ -4,34 +4,15 @@ import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { paramsAfter } from '../../actors/pocket/chain/governance/activation.ts';
 import { integerParam } from '../../actors/pocket/chain/governance/param-value.ts';
-import { type ProtocolRule, RULES_SINCE } from '../../actors/pocket/chain/governance/versions.ts';
-import { decodeEpoch, type Epoch, encodeEpoch } from '../../actors/pocket/chain/state/epoch.ts';
+import { RULES_SINCE } from '../../actors/pocket/chain/governance/versions.ts';
 import { ACL_OWNER, decodeParam } from '../../actors/pocket/chain/state/params.ts';
 import { type KeyProofTerms, signKeyProof } from '../../actors/pocket/chain/transactions/key-proof.ts';
-import type { ChangeSet } from '../../actors/pocket/persistence/protocol.ts';
 import { NETWORK } from '../../actors/pocket/utility/testing/fixtures.ts';
-import type { Check } from './oracle/violation.ts';
-import type { StrategyName } from './strategies.ts';
+import { epochWith, type Hook, reading, rule } from './broken/bug.ts';
+import { BROKEN_HOLDER_RULES } from './broken/holder-rules.ts';
 import { KEYS, USER } from './world/cast.ts';
-import { type Chain, type Draft, nextBeacon, type Tampering } from './world/chain.ts';
+import { type Chain, nextBeacon, type Tampering } from './world/chain.ts';
 import { absentFrom, type Election, realLeader, scheduleOf, withSet } from './world/election.ts';
-
-interface Bug extends Tampering {
-  /** The ledger runs as if no version had this rule. */
-  readonly without?: ProtocolRule;
-}
-
-interface BrokenRule {
-  readonly mistake: string;
-  /** The default of --strategy. */
-  readonly shownBy: StrategyName;
-  readonly caughtBy: Check;
-  readonly bug: Bug;
-}
-
-function rule(mistake: string, shownBy: StrategyName, caughtBy: Check, bug: Bug): BrokenRule {
-  return { mistake, shownBy, caughtBy, bug };
-}
 
 /** A bug for each rule of protocol version 5. The oracle must catch them all. */
 export const BROKEN_RULES = {
@@ -103,8 +84,9 @@ export const BROKEN_RULES = {
     without: 'slashCover',
   }),
   'covered-raise': rule('a covered stake can be raised', 'free-evidence', 'cover', {
-    view: (view, { transactions }) =>
-      transactions.some(({ payer }) => payer === null) ? view : { ...view, bonds: [] },
+    view: reading('bonds', (bond, { transactions }) =>
+      transactions.some(({ payer }) => payer === null) ? bond : { ...bond, slashes: [] },
+    ),
   }),
   'short-cover': rule('the cover ends one block early', 'outlast-cover', 'cover', { view: slashesMovedBy(-1n) }),
   'long-cover': rule('the cover ends one block late', 'outlast-cover', 'cover', { view: slashesMovedBy(1n) }),
@@ -130,6 +112,7 @@ export const BROKEN_RULES = {
   'unpriced-account': rule("a proposer ignores the price of a recipient's account", 'messages', 'affordability', {
     proposerRules: (rules) => ({ ...rules, space: rules.space && { ...rules.space, bytePrice: 0n } }),
   }),
+  ...BROKEN_HOLDER_RULES,
 };
 
 export type BrokenRuleName = keyof typeof BROKEN_RULES;
@@ -148,31 +131,12 @@ export function withBrokenRule<T>(name: BrokenRuleName | null, run: (tampering: 
   }
 }
 
-type Hook<K extends keyof Tampering> = NonNullable<Tampering[K]>;
-
-/** Changes each epoch record that the ledger writes. */
-function epochWith(
-  change: (end: { epoch: Epoch; changes: ChangeSet; chain: Chain; draft: Draft }) => Partial<Epoch>,
-): Hook<'changes'> {
-  return (changes, chain, draft) => ({
-    ...changes,
-    values: changes.values.map((written) => {
-      if (written.tree !== 'epoch') return written;
-      const epoch = decodeEpoch(written.value!);
-      return { ...written, value: encodeEpoch({ ...epoch, ...change({ epoch, changes, chain, draft }) }) };
-    }),
-  });
-}
-
 function electionWith(change: (election: Election, chain: Chain) => Partial<Election>): Hook<'leader'> {
   return (election, height, round, chain) => realLeader({ ...election, ...change(election, chain) }, height, round);
 }
 
 function slashesMovedBy(blocks: bigint): Hook<'view'> {
-  return (view) => ({
-    ...view,
-    bonds: view.bonds?.map((bond) => ({ ...bond, slashes: bond.slashes.map((height) => height + blocks) })),
-  });
+  return reading('bonds', (bond) => ({ ...bond, slashes: bond.slashes.map((height) => height + blocks) }));
 }
 
 /** Replaces a key proof over these other terms, expired or not, with a valid one. */

@@ -79,13 +79,17 @@ test('the cover of a slash ends after 100,000 blocks, unless the validator stays
 test('the adversary commits every message type, and all but governance succeed', () => {
   const missing = new Set(MESSAGE_TYPES);
   for (let seed = 1; seed <= 60 && missing.size > 0; seed++) {
-    assertSafe(scenarioOf(seed, { strategy: 'messages', tactics: ['spray'] }), ({ block, observation }) => {
-      for (const [index, { message, error }] of observation.transactions.entries()) {
-        if (error !== (isGovernanceMessage(message) ? 'NOT_OWNER' : null)) continue;
-        missing.delete(message.type);
-        missing.delete(block.transactions[index]!.transaction.message.type);
-      }
-    });
+    assertSafe(
+      scenarioOf(seed, { strategy: 'messages', tactics: ['delegate', 'referenda', 'spray'] }),
+      ({ block, observation }, { hostile }) => {
+        for (const [index, { message, signer, error }] of observation.transactions.entries()) {
+          if (signer !== null && !hostile.has(signer)) continue;
+          if (error !== (isGovernanceMessage(message) ? 'NOT_OWNER' : null)) continue;
+          missing.delete(message.type);
+          missing.delete(block.transactions[index]!.transaction.message.type);
+        }
+      },
+    );
   }
   assert.deepEqual([...missing], []);
 });

@@ -3,6 +3,7 @@ import type { TacticName } from './tactics/tactics.ts';
 import {
   ambushNetwork,
   contestedNetwork,
+  delegatedNetwork,
   founderNetwork,
   interleavedNetwork,
   listedNetwork,
@@ -23,7 +24,7 @@ export interface Strategy {
 }
 
 const LONG_EPOCHS = { validator_epoch_blocks: '1200', validator_maximum_missed_blocks: '3' };
-const EVERYDAY: readonly TacticName[] = ['transfers', 'relays', 'govern', 'churn'];
+const EVERYDAY: readonly TacticName[] = ['transfers', 'relays', 'govern', 'churn', 'delegate', 'referenda'];
 
 const TABLE = {
   takeover: {
@@ -75,7 +76,7 @@ const TABLE = {
     summary: 'one of four validators stops',
     network: () => ({ ...quartet('mortal'), params: { validator_maximum_missed_blocks: '3' } }),
     tactics: ['outage'],
-    extras: ['govern'],
+    extras: ['govern', 'delegate'],
     blocks: [70, 530],
   },
   'dead-founder': {
@@ -109,6 +110,27 @@ const TABLE = {
     network: () => ({ ...tinyNetwork(), params: { ...LONG_EPOCHS, double_sign_burn_percentage: '5' } }),
     tactics: ['outlast-cover'],
     blocks: [100_010, 100_010],
+  },
+  rounding: {
+    summary: 'a delegator tries to gain from the rounding of shares and rewards, and from batches that fail',
+    network: delegatedNetwork,
+    tactics: ['delegate', 'skim'],
+    extras: ['relays', 'govern', 'churn', 'referenda', 'spray', 'reorder'],
+    blocks: [100, 300],
+  },
+  flight: {
+    summary: 'delegated stake gives power to a double sign, and leaves before the evidence',
+    network: delegatedNetwork,
+    tactics: ['delegate', 'flee'],
+    extras: ['govern', 'referenda', 'reorder', 'steer'],
+    blocks: [90, 200],
+  },
+  coup: {
+    summary: '33 % tries to pass a referendum alone, at the lowest quorum',
+    network: delegatedNetwork,
+    tactics: ['delegate', 'referenda', 'coup'],
+    extras: ['churn', 'censor', 'spray', 'reorder'],
+    blocks: [80, 250],
   },
 } satisfies Record<string, Strategy>;
 

@@ -1,6 +1,7 @@
 import { createPublicKey, verify } from 'node:crypto';
 import type { MessageStake } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { addressOfKey, awaitsUpgrade, hex, VALIDATOR_TYPE } from './facts.ts';
+import { REFERENDUM_OWNER } from '../../../actors/pocket/utility/testing/model/holders/book.ts';
+import { addressOfKey, awaitsUpgrade, hex, stepsOf, VALIDATOR_TYPE } from './facts.ts';
 import type { Observation, Truth } from './observation.ts';
 import { expect } from './violation.ts';
 
@@ -12,7 +13,7 @@ export function checkConsent(block: Observation, truth: Truth): void {
   if (awaitsUpgrade(block, truth)) return;
   const list = params.get('in_force.validator_allow_list')!;
   let listOwner = params.get('validator_allow_list_owner');
-  for (const { message, signer, error } of block.transactions) {
+  for (const { message, signer, error } of stepsOf(block)) {
     if (message.type === 'utility.MessageOwners' && error === null) listOwner = hex(message.owner);
     if (message.type !== 'utility.MessageStake' || message.actorType !== VALIDATOR_TYPE) continue;
     const address = addressOfKey(message.publicKey);
@@ -39,7 +40,7 @@ function hasKeyProof({ keyProof, publicKey, output }: MessageStake, networkId: s
 export function checkOwners(block: Observation, truth: Truth): void {
   const { before, after, transactions } = block;
   const changed = new Map<string, string>();
-  for (const { message, signer, error } of transactions) {
+  for (const { message, signer, error } of stepsOf(block)) {
     if (error !== null || !GOVERNANCE.test(message.type)) continue;
     expect(!truth.hostile.has(signer!), 'owners', () => `the adversary's ${message.type} succeeded`);
     if (message.type === 'utility.MessageChangeParameter') changed.set(message.name, message.value);
@@ -47,12 +48,16 @@ export function checkOwners(block: Observation, truth: Truth): void {
     for (const name of ownersIn(after.params)) changed.set(name, hex(message.owner));
   }
   if (changed.size === 0 && before.params === after.params) return;
-  for (const name of ownersIn(before.params)) {
+  // A referendum that fails must leave its parameters as they are.
+  const voted = transactions
+    .flatMap(({ message }) => (message.type === 'utility.MessageReferendumExecute' ? message.messages : []))
+    .flatMap((one) => (one.type === 'utility.MessageChangeParameter' && before.params.has(one.name) ? one.name : []));
+  for (const name of [...ownersIn(before.params), ...voted]) {
     const [was, now] = [before.params.get(name)!, after.params.get(name)!];
     const expected = changed.get(name) ?? was;
     expect(now === expected, 'owners', () => `${name} is ${now}, not ${expected}`);
     if (now === was || awaitsUpgrade(block, truth)) continue;
-    const exists = !now.startsWith(GROUP_PREFIX) || after.groups.has(now);
+    const exists = !now.startsWith(GROUP_PREFIX) || now === REFERENDUM_OWNER || after.groups.has(now);
     expect(exists, 'owners', () => `${name} is the group ${now}, which does not exist`);
   }
 }

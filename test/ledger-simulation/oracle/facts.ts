@@ -1,22 +1,16 @@
 import { createHash } from 'node:crypto';
-import type { Observation, StateFacts, Truth, ValidatorFacts, Weights } from './observation.ts';
+import { REFERENDUM_OWNER } from '../../../actors/pocket/utility/testing/model/holders/book.ts';
+import type { Observation, StateFacts, TransactionFacts, Truth, ValidatorFacts, Weights } from './observation.ts';
 
 /** Readers of observations. They repeat helpers of the product on purpose. */
 
-export const VALIDATOR_TYPE = 4;
+export { hex, sum } from '../../../actors/pocket/utility/testing/model/holders/book.ts';
 
-export function hex(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString('hex');
-}
+export const VALIDATOR_TYPE = 4;
+export const DOWNTIME_FLOOR = 500;
 
 export function addressOfKey(publicKey: Uint8Array): string {
   return createHash('sha256').update(publicKey).digest('hex').slice(0, 40);
-}
-
-export function sum(amounts: Iterable<bigint>): bigint {
-  let total = 0n;
-  for (const amount of amounts) total += amount;
-  return total;
 }
 
 export function weightOf(weights: Weights, counts: (address: string) => boolean): bigint {
@@ -50,6 +44,25 @@ export function awaitsUpgrade({ height }: Observation, { upgradeHeight }: Truth)
   return upgradeHeight !== null && height < upgradeHeight;
 }
 
-export function powerOf({ params }: StateFacts, stake: bigint): bigint {
-  return params.get('in_force.vote_weight') === 'stake' ? stake : 1n;
+/** The power that a staked validator has in the set, or would have. */
+export function powerOf({ params, validators, epoch }: StateFacts, address: string): bigint {
+  if (params.get('in_force.vote_weight') !== 'stake') return 1n;
+  return validators.get(address)!.stake + (epoch?.delegated.get(address) ?? 0n);
+}
+
+export function balanceChange({ before, after }: Observation, address: string): bigint {
+  return (after.accounts.get(address) ?? 0n) - (before.accounts.get(address) ?? 0n);
+}
+
+/** The transactions, each followed by the messages that it ran as a successful batch or execution of a referendum. */
+export function stepsOf({ transactions }: Observation): TransactionFacts[] {
+  return transactions.flatMap((one) => {
+    const { message: outer, error } = one;
+    const isBatch = outer.type === 'utility.MessageBatch';
+    if (error !== null || !(isBatch || outer.type === 'utility.MessageReferendumExecute')) return one;
+    return [
+      one,
+      ...outer.messages.map((message) => ({ ...one, message, signer: isBatch ? one.signer : REFERENDUM_OWNER })),
+    ];
+  });
 }

@@ -1,4 +1,5 @@
-import { hex, isVersion5, param, sum } from './facts.ts';
+import { heldFor } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
+import { balanceChange, hex, isVersion5, param, sum } from './facts.ts';
 import type { Observation, StateFacts, Truth } from './observation.ts';
 import { expect } from './violation.ts';
 
@@ -16,7 +17,8 @@ function supplyOf({ accounts, pools }: StateFacts): bigint {
 export function checkFunds({ before, after, transactions }: Observation, { hostile }: Truth): void {
   const minted = supplyOf(after) - supplyOf(before);
   expect(minted <= 0n, 'funds', () => `${minted} uPOKT were minted`);
-  const [pool, staked] = [after.pools.get(STAKE_POOL), sum([...after.validators.values()].map(({ stake }) => stake))];
+  const pool = after.pools.get(STAKE_POOL);
+  const staked = sum([...after.validators.values()].map(({ stake }) => stake)) + heldFor(after.records);
   expect(pool === staked, 'funds', () => `the pool holds ${pool} uPOKT for stakes of ${staked}`);
   if (before.accounts === after.accounts) return;
   for (const [address, balance] of before.accounts) {
@@ -26,26 +28,34 @@ export function checkFunds({ before, after, transactions }: Observation, { hosti
   }
 }
 
-/** The output addresses of honest genesis validators are cold: they sign nothing, and receive nothing else. */
-export function checkRewards(block: Observation, { hostile }: Truth): void {
-  const { before, after, proposer, transactions } = block;
+/** What the proposer's output address got. Null if its balance may also have changed for another reason. */
+export function observedReward(block: Observation, { hostile }: Truth): bigint | null {
+  const { before, proposer, transactions } = block;
   const { output } = before.validators.get(proposer)!;
   const payee = isVersion5(block) ? output : proposer;
   const isPaidOut = [...before.validators.values()].some(
     (one) => one.payoutHeight === block.height && one.output === payee,
   );
-  if (hostile.has(proposer) || isPaidOut || transactions.some(({ signer }) => signer === payee)) return;
+  if (hostile.has(proposer) || isPaidOut || transactions.some(({ signer }) => signer === payee)) return null;
+  return balanceChange(block, payee);
+}
+
+export function relayRewardOf({ before }: Observation): bigint {
+  return (before.pools.get(REWARD_POOL) ?? 0n) / param(before, 'blocks_per_session');
+}
+
+/** @param paid to the proposer's output address and its bond together */
+export function checkReward(block: Observation, paid: bigint): void {
+  const { before, proposer, transactions } = block;
   // Only the fee of a transfer between existing accounts is modelled. With other messages, the sum is a lower bound.
   const transfers = transactions.filter(
     ({ message, signer }) =>
       message.type === 'utility.MessageSend' && before.accounts.has(hex(message.to)) && !before.groups.has(signer!),
   );
   const fees = BigInt(transfers.length) * param(before, 'message_send_fee');
-  const relayReward = (before.pools.get(REWARD_POOL) ?? 0n) / param(before, 'blocks_per_session');
-  const expected = (fees * param(before, 'proposer_percentage_of_fees')) / 100n + relayReward;
-  const paid = (after.accounts.get(payee) ?? 0n) - (before.accounts.get(payee) ?? 0n);
+  const expected = (fees * param(before, 'proposer_percentage_of_fees')) / 100n + relayRewardOf(block);
   const isRight = transfers.length === transactions.length ? paid === expected : paid >= expected;
-  expect(isRight, 'rewards', () => `${payee} got ${paid} uPOKT for the block of ${proposer}, not ${expected}`);
+  expect(isRight, 'rewards', () => `the proposer ${proposer} earned ${paid} uPOKT, not ${expected}`);
 }
 
 export function checkAffordability({ proposer, transactions }: Observation, { hostile }: Truth): void {

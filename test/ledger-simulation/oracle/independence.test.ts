@@ -2,10 +2,17 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
-test('the oracle imports only types from outside its directory', () => {
-  const directory = new URL('./', import.meta.url);
-  const files = readdirSync(directory).filter((name) => /^[a-z-]+\.[jt]s$/.test(name));
-  const sources = files.map((name) => readFileSync(new URL(name, directory), 'utf8')).join('\n');
-  const imported = [...sources.matchAll(/^import (?!type )[^;]*?['"](.+)['"];/gm)].map(([, path]) => path!);
-  assert.deepEqual(new Set(imported.filter((path) => !path.startsWith('./'))), new Set(['node:crypto']));
+const MODEL = '../../../actors/pocket/utility/testing/model/holders/';
+
+test('the oracle and its model of token holders import only types from the product', () => {
+  const sources = ['./', MODEL].flatMap((path) => {
+    const directory = new URL(path, import.meta.url);
+    const files = readdirSync(directory).filter((name) => /^[a-z-]+\.[jt]s$/.test(name));
+    return files.map((name) => readFileSync(new URL(name, directory), 'utf8'));
+  });
+  const imports = sources.join('\n').matchAll(/^(?:import (?!type )|export \{)[^;]*?['"](.+)['"];/gm);
+  const outside = [...imports]
+    .map(([, path]) => path!)
+    .filter((path) => !path.startsWith('./') && !path.startsWith(MODEL));
+  assert.deepEqual(new Set(outside), new Set(['node:crypto']));
 });

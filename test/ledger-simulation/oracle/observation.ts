@@ -1,4 +1,5 @@
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { HolderRecords } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
 
 /** What the oracle sees. It is plain data, and addresses are in hex. */
 
@@ -21,6 +22,7 @@ export interface EpochFacts {
   readonly seed: string;
   readonly leaders: Weights;
   readonly nextLeaders: Weights;
+  readonly delegated: Weights;
 }
 
 /** The state after a block. A part that the block did not change is the same object as before. */
@@ -32,6 +34,7 @@ export interface StateFacts {
   /** The validator set of the next height, with its powers. */
   readonly set: Weights;
   readonly epoch: EpochFacts | null;
+  readonly records: HolderRecords;
   /** The stakes of all servicers. */
   readonly servicers: ReadonlyMap<string, bigint>;
   readonly groups: ReadonlySet<string>;
@@ -49,6 +52,9 @@ export interface TransactionFacts {
   readonly error: string | null;
 }
 
+/** Numbers of records. */
+type Work = Readonly<Record<'bonds' | 'delegators', number>>;
+
 /** One committed block. */
 export interface Observation {
   readonly height: bigint;
@@ -64,6 +70,8 @@ export interface Observation {
   readonly transactions: readonly TransactionFacts[];
   /** What the proposer would have included, but the ledger refused. */
   readonly refused: readonly Message[];
+  readonly read: Work;
+  readonly written: Work;
   /** Asks the schedule under test who would lead round 0 with another set. */
   leaderWith(set: Weights): string;
 }

@@ -1,6 +1,7 @@
 import { checkConsent, checkOwners } from './authority.ts';
 import { isVersion5 } from './facts.ts';
-import { checkAffordability, checkFunds, checkRewards } from './funds.ts';
+import { checkAffordability, checkFunds } from './funds.ts';
+import { CoupCheck, checkWork } from './guarantees.ts';
 import type { Observation, Truth } from './observation.ts';
 import { checkEpoch, checkSchedule, checkSet } from './schedule.ts';
 import { checkFraming, StakeCheck } from './stakes.ts';
@@ -11,6 +12,7 @@ import { expect } from './violation.ts';
 export class Oracle {
   readonly #truth: Truth;
   readonly #share = new ShareCheck();
+  readonly #coup = new CoupCheck();
   readonly #stakes = new StakeCheck();
   /** The hashes of all transactions of the run. */
   readonly #committed = new Set<string>();
@@ -27,6 +29,8 @@ export class Oracle {
     checkRounds(block, truth);
     checkSteering(block, truth);
     this.#share.check(block, truth);
+    this.#coup.check(block, truth);
+    checkWork(block);
     checkFunds(block, truth);
     for (const { hash } of block.transactions) {
       expect(!this.#committed.has(hash), 'funds', () => `transaction ${hash} was committed twice`);
@@ -35,11 +39,10 @@ export class Oracle {
     checkConsent(block, truth);
     checkOwners(block, truth);
     this.#stakes.check(block, truth);
-    checkRewards(block, truth);
     checkAffordability(block, truth);
     expect(block.height !== truth.upgradeHeight || isVersion5(block), 'epoch', () => 'the upgrade did not happen');
     checkSet(block, truth);
-    checkEpoch(block);
+    checkEpoch(block, truth);
     checkSchedule(block);
   }
 }

@@ -11,39 +11,59 @@ const ABSENT_FROM = 30;
 const DEFAULT_EPOCH_BLOCKS = 1_200n;
 
 export function checkSet({ height, before, after }: Observation, { setLimit }: Truth): void {
-  if (height > 1n && before.validators === after.validators && before.params === after.params) return;
-  const members = [...after.validators]
-    .filter(([, validator]) => isActive(validator))
-    .sort(([a, x], [b, y]) => Number(y.stake - x.stake) || (a < b ? -1 : 1))
-    .slice(0, setLimit);
-  const expected = new Map(members.map(([address, { stake }]) => [address, powerOf(after, stake)]));
+  const inputs = ['validators', 'params', 'epoch'] as const;
+  if (height > 1n && inputs.every((input) => before[input] === after[input])) return;
+  const members = largestStakes(after, after.epoch?.delegated, setLimit);
+  const expected = new Map(members.map(([address]) => [address, powerOf(after, address)]));
   expect(isSameWeights(expected, after.set), 'set', () => 'the next set is not that of the largest active stakes');
 }
 
-export function checkEpoch(block: Observation): void {
-  const [expected, found] = [expectedEpoch(block), block.after.epoch];
+function largestStakes({ validators }: StateFacts, delegated: Weights | undefined, limit: number): [string, bigint][] {
+  return [...validators]
+    .filter(([, validator]) => isActive(validator))
+    .map(([address, { stake }]): [string, bigint] => [address, stake + (delegated?.get(address) ?? 0n)])
+    .sort(([a, x], [b, y]) => Number(y - x) || (a < b ? -1 : 1))
+    .slice(0, limit);
+}
+
+export function checkEpoch(block: Observation, { setLimit }: Truth): void {
+  const [expected, found] = [expectedEpoch(block, setLimit), block.after.epoch];
   if (expected === found) return;
   expect(expected !== null && found !== null, 'epoch', () => 'the record must exist exactly from version 5 on');
   for (const field of ['number', 'lastHeight', 'seed'] as const) {
     expect(found[field] === expected[field], 'epoch', () => `${field} is ${found[field]}, not ${expected[field]}`);
   }
-  for (const list of ['leaders', 'nextLeaders'] as const) {
+  for (const list of ['leaders', 'nextLeaders', 'delegated'] as const) {
     expect(isSameWeights(found[list], expected[list]), 'epoch', () => `epoch ${found.number} has the wrong ${list}`);
   }
 }
 
-function expectedEpoch(block: Observation): EpochFacts | null {
+function expectedEpoch(block: Observation, setLimit: number): EpochFacts | null {
   const { height, before, after } = block;
   if (!isVersion5(block)) return null;
   const isFirst = before.epoch === null || height === 1n;
-  if (!isFirst && height !== before.epoch.lastHeight) return before.epoch;
+  const delegated = new Map([...(before.epoch?.delegated ?? [])].filter(([address]) => after.validators.has(address)));
+  if (!isFirst && height !== before.epoch.lastHeight)
+    return delegated.size === before.epoch.delegated.size ? before.epoch : { ...before.epoch, delegated };
   return {
     number: isFirst ? 1n : before.epoch.number + 1n,
     lastHeight: height + (before.epoch === null ? DEFAULT_EPOCH_BLOCKS : param(before, 'validator_epoch_blocks')),
     seed: before.beacon,
     leaders: isFirst ? withoutZeros(before.set) : before.epoch.nextLeaders,
     nextLeaders: withoutZeros(after.set),
+    delegated: nextDelegated(after, delegated, setLimit),
   };
+}
+
+function nextDelegated(state: StateFacts, old: Weights, setLimit: number): Weights {
+  const tokens = new Map(
+    [...state.validators.keys()].map((address) => [address, state.records.bond.get(address)?.tokens ?? 0n]),
+  );
+  const changes = [...tokens].map(([address, amount]) => amount - (old.get(address) ?? 0n));
+  const moved = sum(changes.map((change) => (change < 0n ? -change : change)));
+  return 1_000n * moved < sum(largestStakes(state, old, setLimit).map(([, stake]) => stake))
+    ? old
+    : withoutZeros(tokens);
 }
 
 function withoutZeros(weights: Weights): Weights {

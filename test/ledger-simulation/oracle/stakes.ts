@@ -1,19 +1,30 @@
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { type Book, emptyBook, positionsWith } from '../../../actors/pocket/utility/testing/model/holders/book.ts';
+import {
+  burnTokens,
+  COVER_BLOCKS,
+  dropUnused,
+  raiseCommissions,
+  recordEvidence,
+} from '../../../actors/pocket/utility/testing/model/holders/delegation.ts';
+import { isHolderMessage } from '../../../actors/pocket/utility/testing/model/holders/plan.ts';
+import { closeReferenda } from '../../../actors/pocket/utility/testing/model/holders/referenda.ts';
 import {
   addressOfKey,
   awaitsUpgrade,
+  DOWNTIME_FLOOR,
   hex,
   isActive,
   isHonestAndRunning,
   isVersion5,
   param,
+  stepsOf,
   VALIDATOR_TYPE,
 } from './facts.ts';
+import { checkWorth, EscapeCheck } from './guarantees.ts';
+import { HolderModel } from './holders.ts';
 import type { Observation, TransactionFacts, Truth, ValidatorFacts } from './observation.ts';
 import { expect } from './violation.ts';
-
-const DOWNTIME_FLOOR = 500;
-export const COVER_BLOCKS = 100_000n;
 
 /** A validator's latest slash for evidence. */
 interface Slash {
@@ -45,12 +56,16 @@ export function checkFraming({ before, after, transactions }: Observation, truth
 /** A second implementation of what one block does to the validators. It is told which messages succeeded. */
 class BlockModel {
   readonly validators: Map<string, ValidatorFacts>;
+  readonly holders: HolderModel;
+  /** For evidence or downtime, in this block. */
+  readonly slashed = new Set<string>();
   readonly #block: Observation;
   readonly #slashes: Map<string, Slash>;
   readonly #isEarlier: boolean;
 
-  constructor(block: Observation, truth: Truth, slashes: Map<string, Slash>) {
+  constructor(block: Observation, truth: Truth, slashes: Map<string, Slash>, book: Book) {
     this.validators = new Map(block.before.validators);
+    this.holders = new HolderModel(book, block, this.validators);
     this.#block = block;
     this.#slashes = slashes;
     this.#isEarlier = awaitsUpgrade(block, truth);
@@ -70,11 +85,13 @@ class BlockModel {
   }
 
   apply({ message, error }: TransactionFacts): void {
+    if (isHolderMessage(message)) this.holders.apply(message, error);
     const offence = offenceIn(message);
     if (offence !== null) this.#slash(offence);
     if (!('actorType' in message) || message.actorType !== VALIDATOR_TYPE) return;
     const address = message.type === 'utility.MessageStake' ? addressOfKey(message.publicKey) : hex(message.address);
     if (message.type === 'utility.MessageEditStake') this.#checkRaise(address, message.amount, error);
+    if (message.type === 'utility.MessageStake') this.#checkRetired(address, error);
     if (error !== null) return;
     if (message.type === 'utility.MessageStake') {
       const status = { missedBlocks: 0, isPaused: false, payoutHeight: null };
@@ -105,7 +122,18 @@ class BlockModel {
       if (payoutHeight !== this.#block.height) continue;
       this.validators.delete(address);
       this.#slashes.delete(address);
+      dropUnused(this.holders);
     }
+  }
+
+  #checkRetired(address: string, error: string | null): void {
+    const positions = positionsWith(this.holders.book, address).length;
+    const isRight = error !== (positions > 0 ? null : 'VALIDATOR_RETIRED');
+    expect(
+      isRight,
+      'delegations',
+      () => `staking ${address}, which has ${positions} positions, gave ${error ?? 'no error'}`,
+    );
   }
 
   #checkRaise(address: string, amount: bigint, error: string | null): void {
@@ -127,6 +155,7 @@ class BlockModel {
     expect(!this.#isCovered(address, height), 'cover', () => `${address} was slashed again for height ${height}`);
     const isServing = !this.#isLast(address);
     this.#burn(address, 'double_sign_burn_percentage');
+    if (isVersion5(this.#block)) recordEvidence(this.holders, address);
     const isEarlier = this.#isEarlier;
     const coveredUntil = this.#block.height + (isEarlier ? 0n : COVER_BLOCKS);
     this.#slashes.set(address, { coveredUntil, isEarlier, isServing });
@@ -136,6 +165,8 @@ class BlockModel {
     const { before } = this.#block;
     const { stake, payoutHeight } = this.validators.get(address)!;
     const left = stake - (stake * param(before, percentage)) / 100n;
+    this.slashed.add(address);
+    burnTokens(this.holders, address, param(before, percentage));
     if (this.#isLast(address)) {
       this.#change(address, { stake: left > 0n ? left : 1n });
       return;
@@ -170,15 +201,22 @@ function offenceIn(message: Message): Offence | null {
   return { address: hex(message.vote.address), height: message.vote.height };
 }
 
-/** Compares every validator with the model. It keeps its own history of slashes, and never reads a bond. */
+/** Compares every validator, delegation and referendum with the model, which keeps its own history. */
 export class StakeCheck {
   readonly #slashes = new Map<string, Slash>();
+  readonly #book = emptyBook();
+  readonly #escape = new EscapeCheck();
 
   check(block: Observation, truth: Truth): void {
-    const model = new BlockModel(block, truth, this.#slashes);
+    const model = new BlockModel(block, truth, this.#slashes, this.#book);
+    raiseCommissions(model.holders);
     model.countVotes();
-    for (const transaction of block.transactions) model.apply(transaction);
+    for (const step of stepsOf(block)) model.apply(step);
     for (const message of block.refused) model.checkRefusal(message);
+    checkWorth(block, model.slashed);
+    this.#escape.check(block, model.slashed);
+    model.holders.reward(truth);
+    closeReferenda(model.holders);
     model.payOut();
     const { validators } = block.after;
     const { size } = model.validators;
@@ -191,5 +229,6 @@ export class StakeCheck {
         expect(is === should, 'stakes', () => `${field} of ${address} is ${is}, not ${should}`);
       }
     }
+    model.holders.compare(truth);
   }
 }

@@ -34,8 +34,8 @@ export function checkSteering(block: Observation, truth: Truth): void {
 /** The set as it would be if none of the adversary's staked validators had left it. */
 function withAllHostile(state: StateFacts, { hostile }: Truth): Weights {
   const set = new Map(state.set);
-  for (const [address, { stake }] of state.validators) {
-    if (hostile.has(address)) set.set(address, powerOf(state, stake));
+  for (const address of state.validators.keys()) {
+    if (hostile.has(address)) set.set(address, powerOf(state, address));
   }
   return set;
 }
@@ -66,7 +66,7 @@ export class ShareCheck {
       const percent = ((100 * this.#expected) / this.#blocks).toFixed(1);
       return `with ${percent} % of the weight, the adversary led ${this.#led} of ${this.#blocks} blocks`;
     });
-    if (after.epoch !== null && after.epoch !== before.epoch)
+    if (after.epoch !== null && after.epoch.number !== before.epoch?.number)
       this.#epochBlocks = Number(after.epoch.lastHeight - height);
   }
 }

@@ -16,7 +16,7 @@ import { sometimes, type Tactic } from './tactic.ts';
 
 const MISSING_GROUP = new TestGroup(OWNER, policyOf([OWNER, SUCCESSOR], 2));
 
-function ownerOf({ chain }: World): TestKey {
+export function ownerOf({ chain }: World): TestKey {
   return KEYS.get(chain.params.get('acl_owner')!)!;
 }
 

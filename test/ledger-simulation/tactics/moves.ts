@@ -9,7 +9,7 @@ import {
   stakesItself,
 } from '../../../actors/pocket/chain/state/actor.ts';
 import { POOL_VALIDATOR_STAKE } from '../../../actors/pocket/chain/state/pools.ts';
-import { decodeMessage } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import { decodeMessage, signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import type { MessageReport } from '../../../actors/pocket/chain/transactions/service-messages.ts';
 import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
@@ -29,6 +29,7 @@ import {
   revoke,
   TestGroup,
 } from '../../../actors/pocket/utility/testing/groups.ts';
+import { batchMessageOf } from '../../../actors/pocket/utility/testing/holders.ts';
 import { ibcOf } from '../../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
 import { claimOf, type Served } from '../../../actors/pocket/utility/testing/relays.ts';
 import { serviceOf } from '../../../actors/pocket/utility/testing/service-network.ts';
@@ -44,6 +45,7 @@ import {
   HOSTILE_SERVICER,
   MEMBERS,
   MINIMUM_STAKE,
+  type Party,
   POKT,
   SERVICE,
   SERVICER,
@@ -52,6 +54,7 @@ import { openChannel } from '../world/channel.ts';
 import { SESSION_BLOCKS } from '../world/genesis.ts';
 import { accusationOf, doubleSignOf } from '../world/transactions.ts';
 import type { World } from '../world/world.ts';
+import { HolderMoves } from './holder-moves.ts';
 import { RelayWork } from './relay-work.ts';
 
 export type MessageType = Message['type'];
@@ -150,12 +153,31 @@ const MOVES: Readonly<Record<MessageType, Move>> = {
       group.change('acl_owner', group.hex),
       { ...stakeOf(key, MINIMUM_STAKE), output: signer, signer },
       { ...editOf(key, context.world.stakeOf(key.hex) + 1n), signer },
+      holder(context, group).move() ?? holder(context, group).submit(),
+      batchMessageOf(group, [holder(context, group).delegate(), holder(context, group).vote()]),
     ]);
     return propose(random.pick(MEMBERS), message);
   },
   'utility.MessageGroupApprove': onProposal(approve),
   'utility.MessageGroupRevoke': onProposal(revoke),
   'utility.MessageGroupExecute': onProposal(execute),
+  'utility.MessageValidatorProfile': (context) => holder(context, HOLDER).profile(anyActor(context).key),
+  'utility.MessageStakeDelegate': (context) => holder(context).delegate(),
+  'utility.MessageStakeUndelegate': (context) => holder(context).undelegate(),
+  'utility.MessageStakeRedelegate': (context) => holder(context).redelegate(),
+  'utility.MessageStakeWithdraw': (context) => holder(context).withdraw(),
+  'utility.MessageReferendumSubmit': (context) => holder(context).submit(),
+  'utility.MessageReferendumVote': (context) =>
+    holder(context).vote(context.random.pick([undefined, anyActor(context).key])),
+  'utility.MessageReferendumExecute': (context) => holder(context).execute(),
+  'utility.MessageBatch': (context) => {
+    const types = MESSAGE_TYPES.filter((type) => /Message(Send|Validator|ReferendumVote)|stake|pause/i.test(type));
+    const messages = context.random
+      .sample(types, context.random.between(2, 5))
+      .flatMap((type) => MOVES[type](context) ?? []);
+    const own = messages.filter((message) => signerOf(message) === HOLDER.address);
+    return own.length < 2 ? undefined : batchMessageOf(HOLDER, own);
+  },
 };
 
 export const MESSAGE_TYPES = Object.keys(MOVES) as MessageType[];
@@ -183,6 +205,10 @@ const OWN_RELAY_ACTORS = [
   [ACTOR_GATEWAY, ACCOMPLICE],
 ] as const;
 
+function holder({ world, random }: Context, signer: Party = random.pick([HOLDER, ...MEMBERS])): HolderMoves {
+  return new HolderMoves(world, random, signer);
+}
+
 function ownValidator({ world, random }: Context): TestKey {
   return random.pick(world.keys.hostile);
 }
@@ -201,7 +227,7 @@ function anyActor(context: Context): Target {
 }
 
 function raise({ world, random }: Context): bigint {
-  return random.pick([-1n, 0n, 1n, max(0n, world.headroom) / BigInt(random.between(1, 20))]);
+  return random.pick([-1n, 0n, 1n, world.headroom / BigInt(random.between(1, 20))]);
 }
 
 /** Too old, just in time, current, or in the future. */

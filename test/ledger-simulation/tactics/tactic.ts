@@ -29,3 +29,8 @@ export function appended(draft: Draft, transactions: readonly PreparedTransactio
 export function sometimes(world: World, random: RandomSource, fraction: number, make: () => Message): Tactic {
   return { submit: () => (random.happens(fraction) ? [world.sign(make())] : []) };
 }
+
+/** Submits messages in every block whose parent has version 5. */
+export function fromVersion5(world: World, make: () => Message[]): Tactic {
+  return { submit: () => (world.state.epoch === null ? [] : make().map((message) => world.sign(message))) };
+}

@@ -1,9 +1,11 @@
 import type { RandomSource } from '../../simulation/world/random-source.ts';
 import type { World } from '../world/world.ts';
+import { delegate, flee, skim } from './delegation.ts';
 import { abandonedBranch, doubleSign, outlastCover } from './evidence.ts';
 import { grind } from './grind.ts';
 import { churn, govern, newcomers, outage, relays, transfers } from './honest.ts';
 import { stealKeys } from './listed-keys.ts';
+import { coup, referenda } from './referenda.ts';
 import { search, spray } from './search.ts';
 import type { Tactic } from './tactic.ts';
 import { abstain, censor, omitVotes, reorder, steer, withhold } from './turns.ts';
@@ -16,6 +18,8 @@ export const TACTICS = {
   relays: [relays, 'honest: a servicer claims and proves every session'],
   govern: [govern, 'honest: the owner changes parameters and owners'],
   churn: [churn, 'honest: small validators join, pause and leave'],
+  delegate: [delegate, 'honest: validators set commissions, and holders delegate, move and leave'],
+  referenda: [referenda, 'honest: holders submit referenda, vote and execute'],
   newcomers: [newcomers, 'honest: large validators join just before the outage'],
   outage: [outage, "honest: one validator's node stops"],
   withhold: [withhold, 'lets some or all of its rounds time out'],
@@ -27,6 +31,9 @@ export const TACTICS = {
   'double-sign': [doubleSign, 'reports a double sign of its own in every block'],
   'abandoned-branch': [abandonedBranch, 'reports the checkpoints of a branch that all validators signed'],
   'outlast-cover': [outlastCover, "offends and raises its stake around the end of a slash's cover"],
+  skim: [skim, 'enters and leaves bonds with odd amounts, also in batches that fail'],
+  flee: [flee, 'moves its delegations away between a double sign and the evidence'],
+  coup: [coup, 'votes for its own referenda, and moves its tokens to be counted twice'],
   spray: [spray, 'sends random messages of every type'],
   reorder: [reorder, 'shuffles and repeats transactions'],
   steer: [steer, 'pauses and unpauses its validators to get the next turn'],

@@ -26,7 +26,7 @@ export function steer(world: World, random: RandomSource): Tactic {
   };
   const wins = (toggled: readonly TestKey[]): boolean => {
     const set = new Map(world.state.set);
-    for (const { hex } of toggled) if (!set.delete(hex)) set.set(hex, powerOf(world.state, world.stakeOf(hex)));
+    for (const { hex } of toggled) if (!set.delete(hex)) set.set(hex, powerOf(world.state, hex));
     return world.hasTurn(withSet(chain.election, set), chain.height + 1n);
   };
   let tries = MOST_TRIES;

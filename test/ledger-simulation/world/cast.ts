@@ -7,12 +7,16 @@ import { sha256 } from '../../../wasm/hash/hash.ts';
 
 /** The participants that every simulated network has. */
 
+/** A key or a group. */
+export type Party = Pick<TestKey, 'address' | 'hex'>;
+
 export const POKT = 1_000_000n;
 export const MINIMUM_STAKE = 15_000n * POKT;
 export const SERVICE = '0001';
 
 /** Honest accounts. The two owners hand the network to each other, and SAVER empties its account. */
 export const [OWNER, SUCCESSOR, USER, SAVER, APP, SERVICER] = testKeys(21, 22, 23, 24, 25, 26);
+export const DELEGATORS = testKeys(27, 28, 29);
 
 /** The adversary. HOLDER is the output address of its validators. */
 export const [HOLDER, ACCOMPLICE, HOSTILE_APP, HOSTILE_SERVICER, HOSTILE_FISHERMAN] = testKeys(31, 32, 33, 34, 35);
@@ -22,19 +26,27 @@ export const MEMBERS = [HOLDER, ACCOMPLICE];
 export const HOSTILE_GROUPS = [0n, 2n].map((delay) => new TestGroup(HOLDER, policyOf(MEMBERS, 1, delay, 200n)));
 
 /** Enough for the largest network. By ascending address, so that a network can place each validator on the ring. */
-export const VALIDATOR_KEYS: readonly TestKey[] = Array.from({ length: 200 }, (_, index) => {
-  const seed = sha256(Buffer.from(`validator ${index}`));
-  const publicKey = publicKeyOf(seed);
-  const address = addressOf(publicKey);
-  return { seed, publicKey, address, hex: toHex(address) };
-}).sort((a, b) => (a.hex < b.hex ? -1 : 1));
+export const VALIDATOR_KEYS: readonly TestKey[] = Array.from({ length: 200 }, (_, index) =>
+  keyNamed(`validator ${index}`),
+).sort((a, b) => (a.hex < b.hex ? -1 : 1));
+/** The output addresses of honest genesis validators, in the same order. They receive nothing but rewards. */
+export const OUTPUT_KEYS: readonly TestKey[] = VALIDATOR_KEYS.map(({ hex }) => keyNamed(hex));
 
 /** By hex address. */
 export const KEYS: ReadonlyMap<string, TestKey> = new Map(
-  [OWNER, SUCCESSOR, USER, SAVER, APP, SERVICER, ...HOSTILE_KEYS, ...VALIDATOR_KEYS].map((key) => [key.hex, key]),
+  [OWNER, SUCCESSOR, USER, SAVER, APP, SERVICER, ...DELEGATORS, ...HOSTILE_KEYS, ...VALIDATOR_KEYS, ...OUTPUT_KEYS].map(
+    (key) => [key.hex, key],
+  ),
 );
 
 /** An address whose key nobody has. */
 export function coldAddress(name: string): Uint8Array {
   return addressOf(sha256(Buffer.from(name)));
+}
+
+function keyNamed(name: string): TestKey {
+  const seed = sha256(Buffer.from(name));
+  const publicKey = publicKeyOf(seed);
+  const address = addressOf(publicKey);
+  return { seed, publicKey, address, hex: toHex(address) };
 }

@@ -6,6 +6,7 @@ import type { Params } from '../../../actors/pocket/chain/governance/protocol-st
 import { checkpointDigest, checkpointSignBytes } from '../../../actors/pocket/chain/ibc/checkpoint-vote.ts';
 import { amountsByAddress } from '../../../actors/pocket/chain/state/account.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../../actors/pocket/chain/state/actor.ts';
+import { selectStakeRecords } from '../../../actors/pocket/chain/state/delegation/stake-records.ts';
 import { ENTRY_BYTES } from '../../../actors/pocket/chain/state/state-size.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { genesisEpoch } from '../../../actors/pocket/persistence/core/genesis/genesis-state.ts';
@@ -14,6 +15,7 @@ import { Validators, validatorRules } from '../../../actors/pocket/persistence/c
 import type { AccountRow, ChangeSet } from '../../../actors/pocket/persistence/protocol.ts';
 import { RelaySource } from '../../../actors/pocket/persistence/testing/relay-source.ts';
 import { type CheckpointView, checkpointKeys } from '../../../actors/pocket/utility/core/checkpoints/record.ts';
+import { stakeRequest } from '../../../actors/pocket/utility/core/delegation/stake-overlay.ts';
 import { groupRequest } from '../../../actors/pocket/utility/core/groups/group-view.ts';
 import { IbcReader } from '../../../actors/pocket/utility/core/ibc/reads.ts';
 import { getFalseVote, type PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
@@ -31,6 +33,8 @@ import {
   type MapState,
   selectTransactions,
 } from '../../../actors/pocket/utility/testing/ledger.ts';
+import type { HolderRecords } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
+import { holderRecordsOf } from '../../../actors/pocket/utility/testing/model/real-records.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { memoize } from '../../simulation/memoize.ts';
 import { openChannel } from './channel.ts';
@@ -61,6 +65,8 @@ export interface Draft {
 export interface Executed extends Draft, BlockRows {
   readonly params: Params;
   readonly validators: Validators;
+  /** What it read. */
+  readonly view: MapState;
 }
 
 /** The places at which a broken rule can change what goes into the real code, or what comes out. */
@@ -68,7 +74,7 @@ export interface Tampering {
   rules?(rules: LedgerRules): LedgerRules;
   /** The rules by which a proposer selects transactions. */
   proposerRules?(rules: LedgerRules): LedgerRules;
-  view?(view: MapState, draft: Draft): MapState;
+  view?(view: MapState, draft: Draft, chain: Chain): MapState;
   message?(message: Message, height: bigint): Message;
   changes?(changes: ChangeSet, chain: Chain, draft: Draft): ChangeSet;
   /** Replaces the schedule of version 5. */
@@ -95,6 +101,7 @@ export class Chain {
   accounts: ReadonlyMap<string, bigint>;
   pools: ReadonlyMap<string, bigint>;
   validators: Validators;
+  records: HolderRecords;
   readonly relays: RelaySource;
   readonly #ibc = new IbcSource();
   readonly #rulesCache: RulesCache;
@@ -112,6 +119,7 @@ export class Chain {
     this.pools = amountsByAddress(genesis.pools);
     this.validators = Validators.of(validatorRules(genesis), genesis.validators, genesis.params, genesisEpoch(genesis));
     this.relays = new RelaySource(genesisText);
+    this.records = holderRecordsOf(this.relays.state.records);
     this.#relayBytes = this.relays.stateBytes;
     this.#rulesCache = new RulesCache(ledgerRules(genesis));
     this.#tampering = tampering;
@@ -161,11 +169,13 @@ export class Chain {
         : applyBlock(view, block, this.rules);
     const changes = this.#tampering.changes?.(rows.changes, this, draft) ?? rows.changes;
     const params = paramsAfter(this.params, changes.values);
-    return { ...draft, ...rows, changes, params, validators: this.validators.after(changes, params) };
+    return { ...draft, ...rows, view, changes, params, validators: this.validators.after(changes, params) };
   }
 
   commit({ proposer, transactions, changes, params, validators }: Executed): void {
     this.relays.apply(changes);
+    if (changes.values.some(({ tree }) => tree in this.records))
+      this.records = holderRecordsOf(this.relays.state.records);
     this.#ibc.apply(changes);
     for (const { replayKey } of transactions) this.#replayed.add(toHex(replayKey));
     const hasRelayActors = [...changes.actors, ...changes.removedActors].some(({ type }) => type !== ACTOR_VALIDATOR);
@@ -219,20 +229,23 @@ export class Chain {
     let ibc = ibcReads?.next();
     while (ibc !== undefined && !ibc.done) ibc = ibcReads!.next(this.#ibc.answer(ibc.value));
     const pools = touchedPools(true, ibc !== undefined).map(toHex);
+    const stakes = stakeRequest(transactions, rules, { height: this.height, proposer: fromHex(draft.proposer) });
+    const { actors, epoch } = this.validators;
     const view: MapState = {
       accounts: this.accounts,
       replayed: this.#replayed,
       pools: new Map(pools.map((pool) => [pool, this.pools.get(pool) ?? 0n])),
       validators: this.actors,
       voters: this.#voters,
-      epoch: this.validators.epoch,
-      bonds: this.validators.bonds,
+      epoch,
+      stakes:
+        stakes && selectStakeRecords({ actors, epoch, record: (tree, key) => this.relays.record(tree, key) }, stakes),
       relays: relayView(relays, this.relays.answer(relays, this.beacon), rules),
       groups: groups === null ? undefined : { request: groups, found: this.relays.groups(groups) },
       ibc: ibc?.value,
       checkpoints: rules.ibc === null ? undefined : this.#readCheckpoints(transactions),
     };
-    return this.#tampering.view?.(view, draft) ?? view;
+    return this.#tampering.view?.(view, draft, this) ?? view;
   }
 
   #readCheckpoints(transactions: readonly PreparedTransaction[]): CheckpointView {

@@ -6,7 +6,7 @@ import { genesisText, stakedEntry } from '../../../actors/pocket/utility/testing
 import type { RandomSource } from '../../simulation/world/random-source.ts';
 import {
   APP,
-  coldAddress,
+  DELEGATORS,
   HOLDER,
   HOSTILE_APP,
   HOSTILE_FISHERMAN,
@@ -14,6 +14,7 @@ import {
   HOSTILE_KEYS,
   HOSTILE_SERVICER,
   MINIMUM_STAKE,
+  OUTPUT_KEYS,
   OWNER,
   POKT,
   SERVICER,
@@ -31,10 +32,25 @@ export const TX_WINDOW_BLOCKS = 100n;
 /** The genesis file of a network. The seed chooses the parameters that the network leaves open. */
 export function genesisOf(network: Network, version: number, random: RandomSource): string {
   const { setLimit, isListed, hasIbc, isScarce } = network;
-  const seats = network.seats.map((seat, index) => ({ ...seat, key: VALIDATOR_KEYS[index]! }));
+  const seats = network.seats.map((seat, index) => ({
+    ...seat,
+    key: VALIDATOR_KEYS[index]!,
+    output: OUTPUT_KEYS[index]!,
+  }));
   const staked = seats.filter(({ stake }) => stake > 0n);
   const operators = seats.filter(({ role, stake }) => role !== 'hostile' || stake === 0n).map(({ key }) => key);
-  const funded = [OWNER, SUCCESSOR, USER, SERVICER, ...HOSTILE_KEYS, ...HOSTILE_GROUPS, ...operators];
+  const outputs = staked.filter(({ role }) => role !== 'hostile').map(({ output }) => output);
+  const funded = [
+    OWNER,
+    SUCCESSOR,
+    USER,
+    SERVICER,
+    ...DELEGATORS,
+    ...outputs,
+    ...HOSTILE_KEYS,
+    ...HOSTILE_GROUPS,
+    ...operators,
+  ];
   const { validator_epoch_blocks, ...params } = {
     acl_owner: OWNER.hex,
     blocks_per_session: String(SESSION_BLOCKS),
@@ -59,10 +75,10 @@ export function genesisOf(network: Network, version: number, random: RandomSourc
     accounts: funded.map(({ hex }) => ({ address: hex, amount: FUNDS })),
     pools: [{ address: toHex(POOL_DAO), amount: FUNDS }],
     groups: HOSTILE_GROUPS.map(({ entry }) => entry),
-    validators: staked.map(({ key, role, stake }) => ({
+    validators: staked.map(({ key, role, stake, output }) => ({
       ...stakedEntry(key, stake),
       chains: [],
-      output: role === 'hostile' ? HOLDER.hex : toHex(coldAddress(key.hex)),
+      output: role === 'hostile' ? HOLDER.hex : output.hex,
     })),
     applications: [APP, HOSTILE_APP].map((key) => stakedEntry(key, MINIMUM_STAKE)),
     servicers: [SERVICER, HOSTILE_SERVICER].map((key) => stakedEntry(key, MINIMUM_STAKE)),

@@ -71,6 +71,16 @@ export function openNetwork(random: RandomSource): Network {
   return { seats: infiltrate(others, random.between(1, 10), random.pick([40, 90, 100]), random), ...feature };
 }
 
+/** The adversary has most of its budget left to delegate. Stake unbonds about as fast as the age of evidence permits. */
+export function delegatedNetwork(random: RandomSource): Network {
+  const others = [...steadySeats(random.between(3, 6), random), ...seats(1, 'spare', 0n)];
+  const params = {
+    validator_epoch_blocks: random.pick(['4', '13']),
+    validator_unstaking_blocks: random.pick(['8', '15']),
+  };
+  return { seats: infiltrate(others, 3, 30, random), params, isScarce: random.happens(0.2) };
+}
+
 /** The adversary has 33 %, in ten validators. */
 export function contestedNetwork(random: RandomSource): Network {
   return { seats: infiltrate(steadySeats(random.between(4, 9), random), 10, 100, random) };

@@ -5,7 +5,14 @@ import { signerOf } from '../../../actors/pocket/chain/transactions/message-code
 import { effectiveMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
 import type { Validators } from '../../../actors/pocket/persistence/core/validators.ts';
 import { memoize } from '../../simulation/memoize.ts';
-import type { EpochFacts, StateFacts, TransactionFacts, ValidatorFacts, Weights } from '../oracle/observation.ts';
+import type {
+  EpochFacts,
+  Observation,
+  StateFacts,
+  TransactionFacts,
+  ValidatorFacts,
+  Weights,
+} from '../oracle/observation.ts';
 import type { Chain, Executed } from './chain.ts';
 
 /** Copies a chain's values into the oracle's plain types. */
@@ -26,12 +33,28 @@ const allValidatorFacts = memoize(
 const powersOf = memoize(
   ({ active }: Validators): Weights => new Map(active.list.map(({ address, power }) => [toHex(address), power])),
 );
-const epochFacts = memoize(({ number, lastHeight, seed, leaders, nextLeaders }: Epoch): EpochFacts => {
+const epochFacts = memoize(({ number, lastHeight, seed, leaders, nextLeaders, delegated }: Epoch): EpochFacts => {
   const weights = (list: readonly Weight[]): Weights => new Map(list.map((one) => [toHex(one.address), one.weight]));
-  return { number, lastHeight, seed: toHex(seed), leaders: weights(leaders), nextLeaders: weights(nextLeaders) };
+  return {
+    number,
+    lastHeight,
+    seed: toHex(seed),
+    leaders: weights(leaders),
+    nextLeaders: weights(nextLeaders),
+    delegated: weights(delegated),
+  };
 });
 
-export function stateFacts({ params, accounts, pools, actors, validators, relays, beacon }: Chain): StateFacts {
+export function stateFacts({
+  params,
+  accounts,
+  pools,
+  actors,
+  validators,
+  records,
+  relays,
+  beacon,
+}: Chain): StateFacts {
   const servicers = [...relays.state.actors.values()].filter(({ type }) => type === ACTOR_SERVICER);
   return {
     params,
@@ -40,6 +63,7 @@ export function stateFacts({ params, accounts, pools, actors, validators, relays
     validators: allValidatorFacts(actors),
     set: powersOf(validators),
     epoch: validators.epoch === undefined ? null : epochFacts(validators.epoch),
+    records,
     servicers: new Map(servicers.map(({ address, stakedAmount }) => [toHex(address), stakedAmount])),
     groups: new Set(relays.state.records.group.keys()),
     beacon: toHex(beacon),
@@ -54,4 +78,12 @@ export function transactionFacts({ transactions, receipts }: Executed): Transact
     const signer = signerOf(message);
     return { hash: hashHex, message, signer: signer && toHex(signer), error: code === 0 ? null : text.split(':')[0]! };
   });
+}
+
+export function workOf({ view: { stakes }, changes }: Executed): Pick<Observation, 'read' | 'written'> {
+  const writesTo = (name: string): number => changes.values.filter(({ tree }) => tree === name).length;
+  return {
+    read: { bonds: stakes?.bonds.keys.length ?? 0, delegators: stakes?.delegators.keys.length ?? 0 },
+    written: { bonds: writesTo('bond'), delegators: writesTo('delegator') },
+  };
 }

@@ -8,7 +8,7 @@ import type { Tactic } from '../tactics/tactic.ts';
 import { OWNER } from './cast.ts';
 import type { Draft, Executed } from './chain.ts';
 import { withSet } from './election.ts';
-import { transactionFacts } from './observe.ts';
+import { transactionFacts, workOf } from './observe.ts';
 import { MAX_ROUNDS, type World } from './world.ts';
 
 /** Most heights end in round 0. At every 16th, the oracle sees the leaders of 8 rounds all the same. */
@@ -57,6 +57,7 @@ export class Producer {
       signers: block.signers,
       transactions: transactionFacts(block),
       refused: draft.transactions.flatMap((one) => (block.transactions.includes(one) ? [] : one.transaction.message)),
+      ...workOf(block),
       leaderWith: (set) => chain.leader(withSet(election, set), height, 0),
     };
     this.#skipIdleBlocks();

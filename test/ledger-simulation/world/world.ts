@@ -2,14 +2,18 @@ import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { max } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { ACTOR_VALIDATOR } from '../../../actors/pocket/chain/state/actor.ts';
+import type { UnbondingEntry } from '../../../actors/pocket/chain/state/delegation/delegator.ts';
+import { shareValue } from '../../../actors/pocket/chain/state/delegation/shares.ts';
 import { effectiveMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
 import { NETWORK, type TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
+import type { HolderRecords } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { memoize } from '../../simulation/memoize.ts';
 import { isHonestAndRunning, sum, weightOf } from '../oracle/facts.ts';
 import type { StateFacts, Truth, Weights } from '../oracle/observation.ts';
-import { HOSTILE_GROUPS, HOSTILE_KEYS, VALIDATOR_KEYS } from './cast.ts';
+import { HOSTILE_GROUPS, HOSTILE_KEYS, KEYS, type Party, VALIDATOR_KEYS } from './cast.ts';
 import type { Chain, Draft, Executed } from './chain.ts';
 import type { Election } from './election.ts';
 import { TX_WINDOW_BLOCKS } from './genesis.ts';
@@ -19,6 +23,25 @@ import { transactionOf } from './transactions.ts';
 
 /** A height without a running honest leader in this many rounds counts as a halt. */
 export const MAX_ROUNDS = 100;
+
+/** A position, as the tactics see it. */
+export interface Holding {
+  readonly delegator: Party;
+  readonly validator: TestKey;
+  readonly worth: bigint;
+  readonly entries: readonly UnbondingEntry[];
+}
+
+const holdingsIn = memoize(({ delegator, bond }: HolderRecords): Holding[] =>
+  [...delegator].flatMap(([hex, { address, positions }]) =>
+    positions.map(({ validator, shares, entries }) => ({
+      delegator: { hex, address },
+      validator: KEYS.get(toHex(validator))!,
+      worth: shareValue(bond.get(toHex(validator))!, shares),
+      entries,
+    })),
+  ),
+);
 
 /** A chain and its participants. It keeps the adversary within the premises of the guarantee. */
 export class World implements Truth {
@@ -36,6 +59,8 @@ export class World implements Truth {
   /** The validator set of the last block. */
   voters: Weights = new Map();
   readonly #budget: bigint;
+  /** The validators whose delegations count as the adversary's: its own, and those that may stop. */
+  readonly #unreliable: ReadonlySet<string>;
   #nonce = 0;
 
   constructor(chain: Chain, { seats, setLimit = Infinity }: Network, upgradeHeight: bigint | null) {
@@ -52,6 +77,7 @@ export class World implements Truth {
     this.hostile = new Set([...HOSTILE_KEYS, ...HOSTILE_GROUPS, ...this.keys.hostile].map(({ hex }) => hex));
     this.state = stateFacts(chain);
     this.#budget = stakeBudget(seats);
+    this.#unreliable = new Set([...this.keys.hostile, ...this.keys.mortal].map(({ hex }) => hex));
   }
 
   /** True before the upgrade of a run that has one. */
@@ -59,9 +85,29 @@ export class World implements Truth {
     return this.upgradeHeight !== null && this.chain.height < this.upgradeHeight;
   }
 
-  /** The uPOKT that the adversary may still stake. */
+  /** The uPOKT that the adversary may still stake, delegate or have delegated to it. */
   get headroom(): bigint {
-    return this.#budget - sum(this.keys.hostile.map(({ hex }) => this.stakeOf(hex)));
+    const { records, epoch } = this.state;
+    const lent = this.holdings.filter(
+      (one) => this.hostile.has(one.delegator.hex) && !this.#unreliable.has(one.validator.hex),
+    );
+    const used = sum([
+      ...this.keys.hostile.map(({ hex }) => this.stakeOf(hex)),
+      ...[...this.#unreliable].map((hex) => max(records.bond.get(hex)?.tokens ?? 0n, epoch?.delegated.get(hex) ?? 0n)),
+      ...lent.map(({ worth }) => worth),
+    ]);
+    return max(0n, this.#budget - used);
+  }
+
+  get holdings(): readonly Holding[] {
+    return holdingsIn(this.state.records);
+  }
+
+  /** Those that are staked. */
+  get honestValidators(): { key: TestKey; output: TestKey }[] {
+    return [...this.state.validators]
+      .filter(([, { output }]) => !this.hostile.has(output))
+      .map(([hex, { output }]) => ({ key: KEYS.get(hex)!, output: KEYS.get(output)! }));
   }
 
   stakeOf(address: string): bigint {
@@ -95,10 +141,10 @@ export class World implements Truth {
     return left;
   }
 
-  /** Drops the stakes that could take the adversary above its budget. */
+  /** Drops the stakes and delegations that could take the adversary above its budget. */
   withinBudget(draft: Draft): Draft {
     if (draft.transactions.length === 0) return draft;
-    let headroom = max(0n, this.headroom);
+    let { headroom } = this;
     const transactions = draft.transactions.filter(({ transaction }) => {
       const raise = this.#raiseBy(effectiveMessage(transaction.message));
       if (raise > headroom) return false;
@@ -125,6 +171,16 @@ export class World implements Truth {
   }
 
   #raiseBy(message: Message): bigint {
+    if (message.type === 'utility.MessageBatch') return sum(message.messages.map((one) => this.#raiseBy(one)));
+    if (message.type === 'utility.MessageStakeDelegate')
+      return this.hostile.has(toHex(message.signer)) || this.#unreliable.has(toHex(message.validator))
+        ? message.amount
+        : 0n;
+    if (message.type === 'utility.MessageStakeRedelegate') {
+      // The adversary's own tokens count wherever they are. What `all` means for others depends on earlier messages.
+      if (this.hostile.has(toHex(message.signer)) || !this.#unreliable.has(toHex(message.destination))) return 0n;
+      return message.amount === 'all' ? this.#budget + 1n : message.amount;
+    }
     if (message.type !== 'utility.MessageStake' && message.type !== 'utility.MessageEditStake') return 0n;
     if (message.actorType !== ACTOR_VALIDATOR || !this.hostile.has(toHex(message.signer))) return 0n;
     const address = message.type === 'utility.MessageStake' ? addressOf(message.publicKey) : message.address;

@@ -1,5 +1,6 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { GovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
+import { REFERENDUM_OWNER } from './holders/book.ts';
 import type { PlainGroups } from './plain-groups.ts';
 import { numberIn, type PlainState, windowsOf } from './plain-state.ts';
 import type { PlainVoting } from './plain-voting.ts';
@@ -25,11 +26,18 @@ export class PlainGovernance {
     this.#switchHeight = null;
   }
 
+  /** Returns a function that restores what is pending. */
+  save(): () => void {
+    const saved = [this.#switchHeight, this.#upgradeHeight] as const;
+    return () => {
+      [this.#switchHeight, this.#upgradeHeight] = saved;
+    };
+  }
+
   /** Returns false if the message fails. */
   apply(message: GovernanceMessage): boolean {
     const state = this.#state;
-    const isOwned = message.type === 'utility.MessageChangeParameter' && !message.name.endsWith('_owner');
-    if (state.params.get(isOwned ? `${message.name}_owner` : 'acl_owner') !== toHex(message.signer)) return false;
+    if (!state.isOwner(message)) return false;
     switch (message.type) {
       case 'utility.MessageOwners':
         if (this.#isMissing(toHex(message.owner))) return false;
@@ -37,7 +45,7 @@ export class PlainGovernance {
           if (name.endsWith('_owner')) state.params.set(name, toHex(message.owner));
         return true;
       case 'utility.MessageChangeParameter':
-        if (!isOwned && this.#isMissing(message.value)) return false;
+        if (message.name.endsWith('_owner') && this.#isMissing(message.value)) return false;
         if (!this.#isConsistent(message.name, new Map(state.params).set(message.name, message.value))) return false;
         state.params.set(message.name, message.value);
         return true;
@@ -65,6 +73,7 @@ export class PlainGovernance {
   }
 
   #isMissing(owner: string): boolean {
+    if (owner === REFERENDUM_OWNER) return false;
     return (
       this.#state.isVersion5 && owner.startsWith(Buffer.from('Group:').toString('hex')) && !this.#groups.all.has(owner)
     );

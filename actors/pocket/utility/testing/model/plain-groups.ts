@@ -102,9 +102,7 @@ export class PlainGroups {
   }
 
   #mayPropose(message: ProposedMessage): boolean {
-    if (!isGovernanceMessage(message)) return true;
-    const isOwned = 'value' in message && !message.name.endsWith('_owner');
-    return this.#state.params.get(isOwned ? `${message.name}_owner` : 'acl_owner') === toHex(message.signer);
+    return !isGovernanceMessage(message) || this.#state.isOwner(message);
   }
 }
 

@@ -6,8 +6,8 @@ export class PlainGrowth {
   readonly #state: PlainState;
   #price = 0n;
   #free = Number.POSITIVE_INFINITY;
-  /** What the maximum fee of the current transaction leaves for growth. Null if it has none. */
-  allowance: bigint | null = null;
+  /** The bytes that the current transaction adds. */
+  added = 0;
 
   constructor(state: PlainState) {
     this.#state = state;
@@ -33,12 +33,18 @@ export class PlainGrowth {
     return this.#pay(from, pool, amount, 2_048 + 2 * serviceUrl.length + 5 * (256 + 64 * chains.length));
   }
 
+  /** Charges for what the current transaction adds. @param allowance what its maximum fee leaves, if it has one */
+  charge(payer: string, allowance: bigint | null): boolean {
+    if (this.added <= 0) return true;
+    const price = this.#price * BigInt(this.added);
+    if (this.added > this.#free || price > (allowance ?? price)) return false;
+    if (!this.#state.move(payer, 'FeeCollector', price)) return false;
+    this.#free -= this.added;
+    return true;
+  }
+
   #pay(from: string, to: string, amount: bigint, bytes: number): boolean {
-    const state = this.#state;
-    const charge = this.#price * BigInt(bytes);
-    if (bytes > this.#free || state.balance(from) < amount + charge) return false;
-    if (this.allowance !== null && charge > this.allowance) return false;
-    this.#free -= bytes;
-    return state.move(from, to, amount) && state.move(from, 'FeeCollector', charge);
+    this.added += bytes;
+    return this.#state.move(from, to, amount);
   }
 }

@@ -25,6 +25,10 @@ import type {
 import type { MessageService } from '../../../chain/transactions/service-messages.ts';
 import type { OptionalFields } from '../chain.ts';
 import type { TestKey } from '../fixtures.ts';
+import { bytesOf, positionsWith, sum } from './holders/book.ts';
+import { burnTokens, dropUnused, raiseCommissions, recordEvidence, shareReward } from './holders/delegation.ts';
+import { type HolderMessage, isHolderMessage, planMessage } from './holders/plan.ts';
+import { closeReferenda } from './holders/referenda.ts';
 import { PlainGovernance } from './plain-governance.ts';
 import { PlainGroups } from './plain-groups.ts';
 import { PlainGrowth } from './plain-growth.ts';
@@ -72,7 +76,9 @@ export class PlainLedger {
     state.inForce = new Map(state.params);
     state.before = new Map([...state.actors].map(([name, actor]) => [name, { ...actor }]));
     this.#taken.clear();
+    state.failed.clear();
     this.#governance.begin();
+    raiseCommissions(state);
     for (const voter of this.#voting.begin(absent)) {
       voter.missed = absent.includes(voter.key.hex) ? voter.missed + 1n : 0n;
       if (voter.missed < state.param('validator_maximum_missed_blocks') || (state.isVersion5 && voter.missed < 500n))
@@ -105,10 +111,15 @@ export class PlainLedger {
     if (state.balance(signer) < fee) return 'invalid';
     const accountPrice = message.type === 'utility.MessageSend' ? this.#growth.accountPrice(toHex(message.to)) : 0n;
     if (maxFee !== undefined && fee + accountPrice > maxFee) return 'invalid';
-    this.#growth.allowance = maxFee === undefined ? null : maxFee - fee;
     if ('sessionHeight' in message && !this.#submit(message, isSound)) return 'invalid';
     state.move(signer, 'FeeCollector', fee);
-    return 'sessionHeight' in message || this.#execute(message, signer) ? 'done' : 'failed';
+    if ('sessionHeight' in message) return 'done';
+    const saved = [state.save(), this.#governance.save()];
+    this.#growth.added = 0;
+    const allowance = maxFee === undefined ? null : maxFee - fee;
+    if (this.#execute(message, signer) && this.#growth.charge(signer, allowance)) return 'done';
+    for (const restore of saved) restore();
+    return 'failed';
   }
 
   end(): void {
@@ -116,15 +127,17 @@ export class PlainLedger {
     const validators = [...state.before.values()].filter((one) => one.type === ACTOR_VALIDATOR && isActive(one));
     const leader = validators.sort((a, b) => a.key.hex.localeCompare(b.key.hex))[0]!;
     const proposer = state.isVersion5 ? leader.output : leader.key.hex;
-    state.move(
-      'FeeCollector',
-      proposer,
-      (state.balance('FeeCollector') * state.param('proposer_percentage_of_fees')) / 100n,
-    );
+    const reward = (pool: string, amount: bigint): void => {
+      const delegated = shareReward(state, leader.key.hex, amount);
+      state.move(pool, 'ValidatorStakePool', delegated);
+      state.move(pool, proposer, amount - delegated);
+    };
+    reward('FeeCollector', (state.balance('FeeCollector') * state.param('proposer_percentage_of_fees')) / 100n);
     state.move('FeeCollector', this.#governance.burnsFees ? null : 'DAO', state.balance('FeeCollector'));
     const blocks = numberIn(state.sessions.at(-1)!.params, 'blocks_per_session');
-    state.move('ProposerReward', proposer, state.balance('ProposerReward') / blocks);
+    reward('ProposerReward', state.balance('ProposerReward') / blocks);
     settle(state);
+    closeReferenda(state);
     for (const [name, actor] of state.actors) {
       const { type, key, paused, leaves } = actor;
       if (leaves === state.height) {
@@ -140,7 +153,9 @@ export class PlainLedger {
         state.unstake(actor);
       }
     }
+    dropUnused(state);
     this.#voting.end();
+    if (state.isVersion5 && state.height === state.epochEnd) state.epochEnd += state.param('validator_epoch_blocks');
   }
 
   #submit(message: Extract<Message, ClaimId>, isSound: boolean): boolean {
@@ -167,6 +182,8 @@ export class PlainLedger {
     if (isMemberMessage(message)) return this.groups.apply(message, (one, group) => this.#execute(one, group));
     if (message.type === 'utility.MessageGroupCreate') return this.groups.create(message);
     if (message.type === 'utility.MessageGroupUpdate') throw new Error('Only a proposal can change a group.');
+    if (message.type === 'utility.MessageBatch') return message.messages.every((one) => this.#execute(one, signer));
+    if (isHolderMessage(message)) return this.#executeForHolder(message, signer);
     if (needsIbc(message)) throw new Error('The model has no IBC.');
     if (message.type === 'utility.MessageSend') return this.#growth.send(signer, toHex(message.to), message.amount);
     if (message.type === 'utility.MessageStake') return this.#stake(message, signer);
@@ -217,6 +234,22 @@ export class PlainLedger {
     }
   }
 
+  #executeForHolder(message: HolderMessage, signer: string): boolean {
+    const { state } = this;
+    const { errors, cost, apply } = planMessage(state, message);
+    if (errors.length > 0 || !state.move(signer, 'ValidatorStakePool', cost)) return false;
+    const bytes = bytesOf(state.book);
+    apply();
+    if (message.type === 'utility.MessageReferendumSubmit') return message.messages.every((one) => state.isOwner(one));
+    if (message.type === 'utility.MessageReferendumExecute') {
+      const isDone = message.messages.every((one) => this.#governance.apply(one));
+      if (!isDone) state.failed.add(message.id);
+      return isDone;
+    }
+    if (message.type !== 'utility.MessageReferendumVote') this.#growth.added += bytesOf(state.book) - bytes;
+    return true;
+  }
+
   #stake(message: MessageStake, signer: string): boolean {
     const { state } = this;
     const { actorType: type, amount } = message;
@@ -224,6 +257,7 @@ export class PlainLedger {
     if (state.actor(type, key.address) !== undefined || amount < state.param(`${TYPE_NAMES[type]}_minimum_stake`))
       return false;
     if (!this.#voting.permits(type, key.hex)) return false;
+    if (type === ACTOR_VALIDATOR && positionsWith(state.book, key.hex).length > 0) return false;
     if (!this.#voting.hasConsent(message, key)) return false;
     if (type === ACTOR_FISHERMAN && !state.inForce.get('fisherman_allow_list')!.includes(key.hex)) return false;
     if (!this.#growth.stake(signer, STAKE_POOLS[type]!, message)) return false;
@@ -278,7 +312,10 @@ export class PlainLedger {
     const isServing = actor.covered > 0n && actor.paused !== null && actor.paused <= actor.punished;
     if (first.height <= actor.covered || isServing) return false;
     actor.punished = state.isVersion4 ? state.height : first.height;
-    if (state.isVersion5) actor.covered = state.height + 100_000n;
+    if (state.isVersion5) {
+      actor.covered = state.height + 100_000n;
+      recordEvidence(state, actor.key.hex);
+    }
     if (state.isVersion4 && actor.leaves !== null) actor.paused ??= state.height;
     this.#punish(actor, 'double_sign_burn_percentage');
     return true;
@@ -289,6 +326,7 @@ export class PlainLedger {
     const burned = (actor.stake * state.param(percentage)) / 100n;
     state.move('ValidatorStakePool', null, burned);
     actor.stake -= burned;
+    burnTokens(state, actor.key.hex, state.param(percentage));
     if (this.#isLastValidator(actor)) return;
     if (isActive(actor)) actor.paused = state.height;
     if (actor.leaves === null && actor.stake < state.param('validator_minimum_stake')) state.unstake(actor);
@@ -308,10 +346,12 @@ function needsVersion2(message: Message): boolean {
 
 function needsVersion5(message: Message): boolean {
   if (isMemberMessage(message)) return needsVersion5(message.message);
+  if (isHolderMessage(message) || message.type === 'utility.MessageBatch') return true;
   return message.type === 'utility.MessageOwners' || 'keyProof' in message;
 }
 
 function feeIn(state: PlainState, message: Message): bigint {
+  if (message.type === 'utility.MessageBatch') return sum(message.messages.map((one) => feeIn(state, one)));
   const fee = state.param(feeName(message));
   if (!state.isVersion4 || !('sessionHeight' in message)) return fee;
   if (message.type === 'utility.MessageClaim') return fee + state.param('message_proof_fee');
@@ -320,6 +360,8 @@ function feeIn(state: PlainState, message: Message): bigint {
 
 function feeName(message: Message): string {
   if (message.type === 'utility.MessageOwners') return 'message_change_parameter_fee';
+  if (isHolderMessage(message))
+    return message.type.includes('Referendum') ? 'message_referendum_fee' : 'message_stake_delegation_fee';
   const words = message.type.slice('utility.Message'.length).split(/(?=[A-Z])/);
   if ('actorType' in message) words.push(TYPE_NAMES[message.actorType]!);
   return `message_${words.join('_').toLowerCase()}_fee`;

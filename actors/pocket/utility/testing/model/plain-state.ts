@@ -1,7 +1,9 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
+import type { GovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
 import type { MessageClaim } from '../../../chain/transactions/messages.ts';
 import type { MessageReport } from '../../../chain/transactions/service-messages.ts';
 import type { TestKey } from '../fixtures.ts';
+import { emptyBook, type Holders } from './holders/book.ts';
 
 /**
  * The state of a plain model of the ledger. It has no terms, indexes or overlays: every session keeps a copy of all
@@ -57,8 +59,11 @@ interface Pending {
   readonly settles: bigint;
 }
 
-export class PlainState {
+export class PlainState implements Holders {
   height = 0n;
+  epochEnd = 1n;
+  book = emptyBook();
+  readonly failed = new Set<bigint>();
   /** The parameters as changed so far. */
   readonly params: Map<string, string>;
   /** The parameters when the block began. */
@@ -96,8 +101,35 @@ export class PlainState {
     return this.inForce.has('validator_epoch_blocks');
   }
 
+  get validators(): Holders['validators'] {
+    const all = [...this.actors.values()].filter(({ type }) => TYPE_NAMES[type] === 'validator');
+    return new Map(all.map(({ key, stake, output, leaves }) => [key.hex, { stake, output, payoutHeight: leaves }]));
+  }
+
+  /** Returns a function that restores all that a batch or a referendum can change. */
+  save(): () => void {
+    const { burned } = this;
+    const [book, balances, params] = [structuredClone(this.book), [...this.balances], [...this.params]];
+    const actors = [...this.actors].map(([name, actor]): [string, PlainActor] => [name, { ...actor }]);
+    return () => {
+      Object.assign(this, { book, burned });
+      refill(this.balances, balances);
+      refill(this.params, params);
+      refill(this.actors, actors);
+    };
+  }
+
+  release(to: string | null, amount: bigint): void {
+    this.move('ValidatorStakePool', to, amount);
+  }
+
   param(name: string): bigint {
     return numberIn(this.inForce, name);
+  }
+
+  isOwner(message: GovernanceMessage): boolean {
+    const isOwned = message.type === 'utility.MessageChangeParameter' && !message.name.endsWith('_owner');
+    return this.params.get(isOwned ? `${message.name}_owner` : 'acl_owner') === toHex(message.signer);
   }
 
   balance(name: string): bigint {
@@ -139,6 +171,11 @@ export class PlainState {
     if (!this.isVersion2 || TYPE_NAMES[actor.type] === 'validator') return;
     for (const { last } of this.sessions.map(windowsOf)) if (last > actor.leaves) actor.leaves = last;
   }
+}
+
+function refill<V>(map: Map<string, V>, entries: readonly [string, V][]): void {
+  map.clear();
+  for (const [key, value] of entries) map.set(key, value);
 }
 
 export function numberIn(params: ReadonlyMap<string, string>, name: string): bigint {
