@@ -22,7 +22,7 @@ function holderMessages(signer: string): Message[] {
     messages.delegateStake({ ...own, amount: AMOUNT }),
     messages.undelegateStake({ ...own, amount: AMOUNT / 2n }),
     messages.submitReferendum({ signer, title: 'A poll', maxDeposit: AMOUNT }),
-    messages.voteOnReferendum({ signer, id: 1, option: 'yes' }),
+    messages.voteOnReferendum({ signer, id: 1n, option: 'yes' }),
     messages.batch({ signer, messages: PAYEES.map(({ hex }) => messages.send({ from: signer, to: hex, amount: 1n })) }),
   ];
 }
@@ -43,7 +43,7 @@ export async function sendHolderMessages(network: LocalNetwork): Promise<void> {
   const client = new Client(network.node(2).rpc_url);
   const signer = signerFromKey((await loadKey(network.home(1).validatorKey)).seed);
   for (const message of holderMessages(signer.address)) await client.send(signer, message);
-  const [delegation] = await Array.fromAsync(client.delegations({ validator: signer.address }));
+  const { value: delegation } = await client.delegations({ validator: signer.address }).next();
   assert.equal(delegation?.entries[0]?.amount, AMOUNT / 2n);
   assert.ok((await client.referendum(1))!.tally.yes >= AMOUNT / 2n - 1n);
   for (const { hex } of PAYEES) assert.equal(await client.balance(hex), 1n);

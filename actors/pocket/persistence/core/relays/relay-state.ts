@@ -25,7 +25,7 @@ export type Assignments = ReadonlyMap<string, readonly { application: Uint8Array
 export class RelayState {
   readonly actors = new Map<string, Actor>();
   readonly sessions = new Map<bigint, SessionStart>();
-  readonly records: RecordStores = { ...emptyRecordMaps(), delegator: new DelegatorMap() };
+  readonly records: RecordStores = { ...emptyRecordMaps<never>(), delegator: new DelegatorMap() };
   /** Unstaking actors, by the height at which their stake is paid out. */
   readonly leaving = new HeightIndex();
   /** Paused actors that are not unstaking, by the height at which they were paused. */

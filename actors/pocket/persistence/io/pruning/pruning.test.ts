@@ -183,7 +183,8 @@ test('a pruned chain', async (t) => {
         const schema = paths[path].post?.requestBody.content['application/json'].schema;
         if (schema?.properties.height === undefined) continue;
         const valueFor = (name: string) => (schema.properties[name].type === 'integer' ? 1 : (values[name] ?? PAYEE));
-        const fields = (schema.required ?? []).map((name: string) => [name, valueFor(name)]);
+        const required = path.endsWith('/delegations') ? ['validator'] : (schema.required ?? []);
+        const fields = required.map((name: string) => [name, valueFor(name)]);
         const { status, body } = await node.post(path, { ...Object.fromEntries(fields), height: 79 });
         assert.deepEqual([status, body.code], [410, 'HEIGHT_PRUNED'], path);
         routes++;

@@ -5,7 +5,7 @@ import { walkKeys } from '../state-values.ts';
 export const shareValue = (shares: string): string => `coalesce(div((${shares}) * b.tokens, nullif(b.shares, 0)), 0)`;
 
 /** The last height as the column `tip.at`. A function with a subquery as its argument would not be inlined. */
-export const AT_TIP = `(select ${TIP} as at offset 0) tip`;
+const AT_TIP = `(select ${TIP} as at offset 0) tip`;
 
 /** The columns of `v_bonds` after `validator`, from the value `v`. A removal has no facts. */
 const BOND_COLUMNS = `v.height, coalesce((v.facts->>'tokens')::numeric, 0) as tokens, coalesce((v.facts->>'shares')::numeric, 0) as shares,

@@ -1,8 +1,8 @@
 import { toHex } from '../../../../chain/encoding/hex.ts';
 import { REFERENDUM_INDEX_KEY } from '../../../../chain/state/referenda/referendum.ts';
 import { VOTE_OPTIONS } from '../../../../chain/state/referenda/vote-option.ts';
-import { timeAt, unlessPruned } from '../fragments.ts';
-import { AT_TIP, shareValue } from './delegations.ts';
+import { TIP, timeAt, unlessPruned } from '../fragments.ts';
+import { shareValue } from './delegations.ts';
 
 const COUNTS = [...VOTE_OPTIONS, 'total'];
 
@@ -22,18 +22,19 @@ const referenda = (at: string): string => `
     f.height as submit_height, f.validator_end_height, f.end_height, f.executable_height, f.expiry_height as last_height, f.quorum, f.threshold,
     ${COUNTS.map((name) => `(t.tally->>'${name}')::numeric as ${name}`).join(', ')}, closed.height as closed_height, r.value as record
   from (
-    select id from value_at('referendum', '\\x${toHex(REFERENDUM_INDEX_KEY)}', ${at}) i, heights_between(1, (i.facts->>'last_id')::bigint) id
+    select id, h.state_height from (select ${at} as state_height offset 0) h,
+      value_at('referendum', '\\x${toHex(REFERENDUM_INDEX_KEY)}', h.state_height) i, heights_between(1, (i.facts->>'last_id')::bigint) id
     order by id desc) n
   cross join lateral (
     select s.value, s.facts from state_value s
-    where s.tree = 'referendum' and s.key = int8send(n.id) and s.height <= ${at} and s.gone_height > s.height order by s.height desc limit 1) r
+    where s.tree = 'referendum' and s.key = int8send(n.id) and s.height <= n.state_height and s.gone_height > s.height order by s.height desc limit 1) r
   cross join lateral json_to_record(r.facts) f (title text, submitter text, deposit numeric, messages json, height bigint,
     validator_end_height bigint, end_height bigint, executable_height bigint, expiry_height bigint, quorum integer, threshold integer, result json)
-  left join lateral (select * from referendum_result e where e.id = n.id and e.height <= ${at} order by e.height desc limit 1) e on true
+  left join lateral (select * from referendum_result e where e.id = n.id and e.height <= n.state_height order by e.height desc limit 1) e on true
   cross join lateral (select case when e.status <> 'passed' or f.result is null then e.height end as height) closed
   cross join lateral (select coalesce(f.result, e.tally, (
     select json_build_object(${COUNTS.map((name) => `'${name}', sum(v.${name})`).join(', ')})
-    from referendum_validators(n.id, ${at}) v)) as tally offset 0) t`;
+    from referendum_validators(n.id, n.state_height) v)) as tally offset 0) t`;
 
 const laterVote = (sameVoter: string): string => `(select true from referendum_vote n
       where ${sameVoter} and n.validator = v.validator and n.id = v.id and (n.height, n.ordinal) > (v.height, v.ordinal) limit 1)`;
@@ -51,7 +52,7 @@ create or replace function referendum_validators(referendum_id bigint, at bigint
   where (select (r.facts->>'end_height')::bigint > at from value_at('referendum', int8send(referendum_id), at) r)`)};
 end;
 
-create or replace view v_referenda as select r.* from ${AT_TIP} cross join lateral (${referenda('tip.at')}) r;
+create or replace view v_referenda as ${referenda(TIP)};
 
 create or replace function referenda_at(at bigint) returns setof v_referenda language sql stable begin atomic ${unlessPruned(referenda('at'))};
 end;
