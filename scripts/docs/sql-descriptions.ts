@@ -234,6 +234,9 @@ export const DERIVED_REASONS = {
 const atHeight = (view: string) => `As \`${view}\`, at a height`;
 
 export const FUNCTIONS: Readonly<Record<string, string>> = {
+  address_hex:
+    'The lower-case hex form of a Bech32 or hex address. Null for the empty text, and `ADDRESS_INVALID` for any other',
+  address_bech32: "The same for the Bech32 form, with the network's prefix",
   block_by_hash: 'One block',
   transaction_by_hash: 'One transaction, found by index on every node',
   transaction_at: 'One transaction, without unpacking its whole block',

@@ -12,6 +12,12 @@ export const hex = (column: string): string => `encode(${column}, 'hex')`;
 
 export const timeAt = (height: string): string => `(select b.time from v_blocks b where b.height = ${height})`;
 
+/** The canonical genesis file has its settings in these first characters. Its lists can have many megabytes. */
+const GENESIS_HEAD = 1_024;
+
+export const genesisSetting = (name: string): string =>
+  `(select substring(substr(g.json, 1, ${GENESIS_HEAD}) from '\\n  "${name}": "?(\\w+)') from genesis g)`;
+
 /** The key of a hex address in the packed index. */
 export const addressKey = (address: string): string => `'\\x01'::bytea || decode(${address}, 'hex')`;
 

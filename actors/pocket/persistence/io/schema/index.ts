@@ -1,5 +1,6 @@
 import { ACCOUNT_HISTORY } from './account-history.ts';
 import { ACTORS } from './actors.ts';
+import { ADDRESSES } from './addresses/addresses.ts';
 import { BALANCES } from './balances.ts';
 import { BLOCKS } from './blocks.ts';
 import { FEES } from './fees.ts';
@@ -19,6 +20,7 @@ import { VALIDATORS } from './validators.ts';
 
 /** The statements that create or replace all views and functions. Each uses only tables and what stands before it. */
 export const DEFINITIONS_SQL: string = [
+  ADDRESSES,
   BLOCKS,
   PAGES,
   LOOKUPS,

@@ -8,7 +8,7 @@ import { RULES_SINCE } from '../../../chain/governance/versions.ts';
 import { VOTE_WEIGHT_IN_FORCE } from '../../../chain/governance/voting-rules.ts';
 import { SLASH_COVER_BLOCKS } from '../../../chain/state/bond.ts';
 import { EPOCH_KEY } from '../../../chain/state/epoch.ts';
-import { TIP, unlessPruned } from './fragments.ts';
+import { genesisSetting, TIP, unlessPruned } from './fragments.ts';
 
 const KEY = `'\\x${toHex(EPOCH_KEY)}'::bytea`;
 
@@ -16,12 +16,6 @@ const KEY = `'\\x${toHex(EPOCH_KEY)}'::bytea`;
 const EPOCH_NUMBER = `(v.facts->>'number')::bigint as number`;
 const EPOCH_DETAILS = `(v.facts->>'last_height')::bigint as last_height, v.facts->>'seed' as seed, v.facts->'leaders' as leaders,
     v.facts->'next_leaders' as next_leaders, v.facts->'delegated' as delegated`;
-
-/** The canonical genesis file has its settings in these first characters. Its lists can have many megabytes. */
-const GENESIS_HEAD = 1_024;
-
-const genesisSetting = (name: string): string =>
-  `(select substring(substr(g.json, 1, ${GENESIS_HEAD}) from '\\n  "${name}": "?(\\w+)') from genesis g)`;
 
 const param = (name: string, at: string): string =>
   `(select p.value from param p where p.name = '${name}' and p.height <= ${at} order by p.height desc limit 1)`;
