@@ -36,6 +36,9 @@ test('a backup taken under load', async (t) => {
 
   await network.until('transfers are committed', () => network.driver.figures().committed > LOAD_TPS);
   const backup = await besideNode(() => run('db', 'backup', '--out', directory));
+  const file = `${directory}.gz`;
+  const compressed = await besideNode(() => run('db', 'backup', '--compress', '--out', file));
+  assert.deepEqual(await potorooJson('db', 'verify-backup', file), compressed);
   await network.reaches(backup.height + 3);
 
   await step('replaces neither the chain of a running node nor that of a stopped one', async () => {
@@ -66,7 +69,7 @@ test('a backup taken under load', async (t) => {
       await network.reaches(signed - 1, network.clients.slice(0, 1));
       const { floor } = await run('signer', 'accept', '--sole-signer', '--height', String(await network.top()));
       assert.ok(floor >= signed);
-      await run('db', 'restore', directory);
+      assert.deepEqual(await run('db', 'restore', file), compressed);
       await catchUpAndVote();
       await network.settle();
       assert.equal((await besideNode(() => run('db', 'check'))).sound, true);

@@ -8,7 +8,7 @@ import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import { signTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { createBackup } from '../../actors/pocket/persistence/io/backup/create-backup.ts';
-import { readManifest } from '../../actors/pocket/persistence/io/backup/manifest.ts';
+import { directorySource, directoryTarget } from '../../actors/pocket/persistence/io/backup/directory.ts';
 import { restoreBackup } from '../../actors/pocket/persistence/io/backup/restore-backup.ts';
 import { withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
 import { silent } from '../../actors/pocket/persistence/testing/harness.ts';
@@ -245,10 +245,10 @@ test('database.sql_rows gives the same answers through a backup, a snapshot, a r
 
   const directory = join(server.home, 'backup');
   const onBytes = () => undefined;
-  await withDatabase(server.url, 'potoroo', (database) =>
-    createBackup(database, directory, { networkId: 'a-1', onBytes }),
+  await withDatabase(server.url, 'potoroo', async (database) =>
+    createBackup(database, await directoryTarget(directory), { networkId: 'a-1', onBytes }),
   );
-  const backup = { directory, manifest: readManifest(directory), genesis: keptText(GENESIS), log: silent, onBytes };
+  const backup = { source: directorySource(directory), genesis: keptText(GENESIS), log: silent, onBytes };
   await withDatabase(server.url, 'restored', (database) => restoreBackup(database, { ...backup, schema: 'restored' }));
   const [restored, joined] = [server.connect('restored'), server.connect('joined')];
   const others = [await start(true, 'restored'), await start(true, 'joined')] as const;

@@ -39,8 +39,9 @@ export const PERSISTENCE_ERRORS = {
   SNAPSHOT_RESTORING: 'A snapshot is being restored. Request the tip when it has finished.',
   DISK_FULL:
     'The disk of the database is full, so the node commits no blocks. Free the space that the message names, or run `potoroo db prune`.',
-  BACKUP_INVALID:
-    'The directory is not a complete backup, or one of its files is damaged. Copy it again, or use another one.',
+  BACKUP_INTERRUPTED:
+    'The connection to the database was lost in the middle of a backup stream. Run the command again.',
+  BACKUP_INVALID: 'The directory or stream is not a complete backup, or is damaged. Copy it again, or use another one.',
   DATABASE_NOT_EMPTY: 'A backup is restored only into a database or schema that holds no chain.',
   DATABASE_UNREACHABLE: 'The database cannot be reached.',
   DATABASE_REFUSED:

@@ -1,94 +1,132 @@
-import type { BackupManifest, OnBytes } from '../../../actors/pocket/persistence/io/backup/manifest.ts';
+import type { BackupSource, BackupSummary, OnBytes } from '../../../actors/pocket/persistence/io/backup/backup.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { formatBytes } from '../../terminal/numbers.ts';
-import { note, print, printJson, progressNotes } from '../../terminal/terminal.ts';
+import { note, print, printJson, progressNotes, usageError } from '../../terminal/terminal.ts';
+
+const BACKUP_ARGUMENT = 'the directory or file that `potoroo db backup` wrote, or - for standard input';
 
 export function backupCommand(): Command {
   return withNode(new Command('backup'))
-    .description('Write all blocks and states of a node to a directory; safe while the node runs')
-    .requiredOption('--out <directory>', 'directory to create; must not exist')
+    .description('Write all blocks and states of a node to a directory, file or pipe; safe while the node runs')
+    .requiredOption('--out <path>', 'a new or empty directory, or - for a compressed stream on standard output')
+    .option('--compress', 'write one compressed file instead of a directory')
     .jsonOption()
     .notes(`
 The backup is the database at one height, and can be restored into any supported version of PostgreSQL, embedded or external.
 It holds no keys, no configuration and no safety record. The command changes nothing, and does not migrate the database.
 `)
-    .examples('potoroo db backup --home ./node --out /mnt/backups/monday')
-    .action(async ({ out, json, ...target }: CommonFlags & { out: string }) => {
-      const [{ withChain }, { createBackup }] = await Promise.all([
+    .examples(
+      'potoroo db backup --home ./node --out /mnt/backups/monday',
+      'potoroo db backup --home ./node --compress --out monday.gz',
+      "potoroo db backup --home ./node --out - | ssh vault 'cat > monday.gz'",
+    )
+    .action(async ({ out, compress = false, json, ...target }: CommonFlags & { out: string; compress?: boolean }) => {
+      if (out === '-' && (json || process.stdout.isTTY)) {
+        throw usageError('--out - writes the backup to standard output: redirect it, and leave out --json');
+      }
+      const [{ withChain }, { createBackup }, { openTarget }] = await Promise.all([
         import('../../chain/home-chain.ts'),
         import('../../../actors/pocket/persistence/io/backup/create-backup.ts'),
+        import('./backup-location.ts'),
       ]);
-      const manifest = await withChain({ ...target, mayRun: true, keepsSchema: true }, ({ database, genesis }) =>
-        createBackup(database, out, { networkId: genesis.networkId, onBytes: reportProgress('written') }),
+      const summary = await withChain({ ...target, mayRun: true, keepsSchema: true }, async ({ database, genesis }) =>
+        createBackup(database, await openTarget(out, compress), {
+          networkId: genesis.networkId,
+          onBytes: reportProgress('written'),
+        }),
       );
-      show(out, manifest, json);
+      if (out === '-') note(summaryLines(out, summary));
+      else show(out, summary, json);
+    });
+}
+
+export function verifyBackupCommand(): Command {
+  return new Command('verify-backup')
+    .description('Check that a backup is complete and undamaged; needs no node and no database')
+    .argument('<backup>', BACKUP_ARGUMENT)
+    .jsonOption()
+    .notes(`
+Checks every byte against the backup's checksums, and that this release knows its schema. Damage that the database had before
+the backup is found only by \`potoroo db check\`. Exits with 1 if the backup cannot be used.
+`)
+    .examples('potoroo db verify-backup /mnt/backups/monday', 'ssh vault cat monday.gz | potoroo db verify-backup -')
+    .action(async (path: string, { json }: CommonFlags) => {
+      const [{ verifyBackup }, { withSource }] = await Promise.all([
+        import('../../../actors/pocket/persistence/io/backup/verify-backup.ts'),
+        import('./backup-location.ts'),
+      ]);
+      await withSource(path, async (source) => {
+        show(path, await verifyBackup(source, reportProgress('verified', source.bytes)), json);
+      });
+      note('The backup is intact.');
     });
 }
 
 export function restoreCommand(): Command {
   return withNode(new Command('restore'))
     .description('Fill the empty database of a stopped node from a backup')
-    .argument('<directory>', 'output of `potoroo db backup`')
+    .argument('<backup>', BACKUP_ARGUMENT)
     .jsonOption()
     .notes(`
 The restore is atomic: a damaged backup or an interruption leaves the database empty. The node then syncs the later blocks from
 its peers. The signer's safety record is not touched. A validator's home must have one, so that it cannot sign a height twice.
 `)
     .examples('potoroo db restore /mnt/backups/monday --home ./node')
-    .action(async (directory: string, { json, ...target }: CommonFlags) => {
-      const [{ withDatabase }, { readManifest }, { restoreBackup }, { checkSigner }, { signerHome }] =
-        await Promise.all([
-          import('../../chain/home-chain.ts'),
-          import('../../../actors/pocket/persistence/io/backup/manifest.ts'),
-          import('../../../actors/pocket/persistence/io/backup/restore-backup.ts'),
-          import('./restore-signer.ts'),
-          import('../signer/home.ts'),
-        ]);
-      const manifest = readManifest(directory);
-      const home = signerHome(target);
-      if (manifest.network_id !== home.genesis.networkId) {
-        const message = `The backup is of network ${manifest.network_id}, but this home is on ${home.genesis.networkId}.`;
-        throw new CodedError('GENESIS_MISMATCH', message);
-      }
-      const advice = await checkSigner(home, manifest);
-      const onBytes = reportProgress(`of ${formatBytes(sizeOf(manifest))} restored`);
-      const skipped = await withDatabase(
-        { ...target, mayBeNew: true },
-        ({ database, settings: { schema }, log }, genesis) =>
-          restoreBackup(database, { directory, manifest, schema, genesis, log, onBytes }),
-      );
-      show(directory, manifest, json);
-      if (skipped.length > 0) note(`Not restored, because they are not the node's: tables ${skipped.join(', ')}.`);
-      if (advice !== null) note(advice);
-      note(`Start the node in ${home.layout.home} to sync the later blocks.`);
+    .action(async (path: string, flags: CommonFlags) => {
+      const { withSource } = await import('./backup-location.ts');
+      await withSource(path, (source) => restore(path, source, flags));
     });
 }
 
-function reportProgress(suffix: string): OnBytes {
+async function restore(path: string, source: BackupSource, { json, ...target }: CommonFlags): Promise<void> {
+  const [{ withDatabase }, { restoreBackup }, { checkSigner }, { signerHome }] = await Promise.all([
+    import('../../chain/home-chain.ts'),
+    import('../../../actors/pocket/persistence/io/backup/restore-backup.ts'),
+    import('./restore-signer.ts'),
+    import('../signer/home.ts'),
+  ]);
+  const { header } = source;
+  const home = signerHome(target);
+  if (header.network_id !== home.genesis.networkId) {
+    const message = `The backup is of network ${header.network_id}, but this home is on ${home.genesis.networkId}.`;
+    throw new CodedError('GENESIS_MISMATCH', message);
+  }
+  const advice = await checkSigner(home, header);
+  const onBytes = reportProgress('restored', source.bytes);
+  const { skipped, ...summary } = await withDatabase(
+    { ...target, mayBeNew: true },
+    ({ database, settings: { schema }, log }, genesis) =>
+      restoreBackup(database, { source, schema, genesis, log, onBytes }),
+  );
+  show(path, summary, json);
+  if (skipped.length > 0) note(`Not restored, because they are not the node's: tables ${skipped.join(', ')}.`);
+  if (advice !== null) note(advice);
+  note(`Start the node in ${home.layout.home} to sync the later blocks.`);
+}
+
+function reportProgress(verb: string, totalBytes?: number): OnBytes {
   const progress = progressNotes();
-  let total = 0;
+  const suffix = totalBytes === undefined ? verb : `of ${formatBytes(totalBytes)} ${verb}`;
+  let done = 0;
   return (table, bytes) => {
-    total += bytes;
-    progress(`${formatBytes(total)} ${suffix}, at table ${table}`);
+    done += bytes;
+    progress(`${formatBytes(done)} ${suffix}, at table ${table}`);
   };
 }
 
-function sizeOf({ tables }: BackupManifest): number {
-  return tables.reduce((sum, { bytes }) => sum + bytes, 0);
+function show(path: string, summary: BackupSummary, json: boolean): void {
+  const { network_id, height, block_hash, migrations, bytes } = summary;
+  if (json) printJson({ directory: path, network_id, height, block_hash, schema_version: migrations.length, bytes });
+  else print(summaryLines(path, summary));
 }
 
-function show(directory: string, manifest: BackupManifest, json: boolean): void {
-  const { network_id, height, block_hash, migrations } = manifest;
-  const bytes = sizeOf(manifest);
-  if (json) printJson({ directory, network_id, height, block_hash, schema_version: migrations.length, bytes });
-  else {
-    print([
-      `backup   ${directory}, ${formatBytes(bytes)}`,
-      `network  ${network_id}`,
-      `height   ${height}`,
-      `block    ${block_hash}`,
-    ]);
-  }
+function summaryLines(path: string, { network_id, height, block_hash, bytes }: BackupSummary): string[] {
+  return [
+    `backup   ${path}, ${formatBytes(bytes)} of tables`,
+    `network  ${network_id}`,
+    `height   ${height}`,
+    `block    ${block_hash}`,
+  ];
 }

@@ -2,7 +2,7 @@ import type { ChainReport } from '../../../actors/pocket/persistence/io/repair/c
 import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { displayPath, EXIT_FAILED, print, printJson, programName, progressNotes } from '../../terminal/terminal.ts';
-import { backupCommand, restoreCommand } from './backup-commands.ts';
+import { backupCommand, restoreCommand, verifyBackupCommand } from './backup-commands.ts';
 import { pruneCommand } from './prune-command.ts';
 import { readerCommand } from './reader-command.ts';
 import { statsCommand } from './stats-command.ts';
@@ -22,6 +22,7 @@ export function dbCommand(): Command {
     )
     .addCommand(checkCommand())
     .addCommand(backupCommand())
+    .addCommand(verifyBackupCommand())
     .addCommand(restoreCommand())
     .addCommand(statsCommand())
     .addCommand(pruneCommand())

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import type { BackupManifest } from '../../../actors/pocket/persistence/io/backup/manifest.ts';
+import type { BackupHeader } from '../../../actors/pocket/persistence/io/backup/backup.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { displayPath, programName } from '../../terminal/terminal.ts';
 import { recordOwner, type SignerHome } from '../signer/home.ts';
@@ -12,12 +12,12 @@ import { recordStatus } from '../signer/status.ts';
  * @returns what the operator should know, if anything
  * @throws RESTORE_SIGNER_UNSAFE
  */
-export async function checkSigner(home: SignerHome, manifest: BackupManifest): Promise<string | null> {
+export async function checkSigner(home: SignerHome, backup: BackupHeader): Promise<string | null> {
   const { remote, key_file, record_file } = home.config.signer;
   if (remote !== '' || !existsSync(key_file)) return null;
   const owner = await recordOwner(home);
   const status = recordStatus(record_file, owner);
-  const height = BigInt(manifest.height);
+  const height = BigInt(backup.height);
   const accept = `\`${programName()} signer accept --home ${displayPath(home.layout.home)} --sole-signer --height HEIGHT\``;
   if (status?.verdict === 'ready' && (status.height > 0n || status.floor >= height)) {
     const last = status.height > status.floor ? status.height : status.floor;
@@ -25,7 +25,7 @@ export async function checkSigner(home: SignerHome, manifest: BackupManifest): P
     return `The validator signs again when the node has synced to height ${last}. A peer must have the blocks after ${height}.`;
   }
   const address = toHex(owner.address);
-  if (!manifest.validators.includes(address)) {
+  if (!backup.validators.includes(address)) {
     return `If key ${address} became a validator after this backup, run ${accept} with the network's current height first.`;
   }
   throw new CodedError(

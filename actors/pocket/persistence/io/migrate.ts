@@ -93,7 +93,7 @@ export async function createSchemaLike(
   applied: readonly AppliedMigration[],
   { schema, log }: { schema: string; log: Logger },
 ): Promise<void> {
-  check(applied, MIGRATIONS, schema);
+  requireKnownMigrations(applied, schema);
   if ((await openSchema(tx, schema)).length > 0) {
     throw new CodedError(
       'DATABASE_NOT_EMPTY',
@@ -102,7 +102,9 @@ export async function createSchemaLike(
       { schema },
     );
   }
-  for (const migration of MIGRATIONS.slice(0, applied.length)) await apply(tx, migration, log);
+  await withReaderSchemaRebuilt(tx, schema, async () => {
+    for (const migration of MIGRATIONS.slice(0, applied.length)) await apply(tx, migration, log);
+  });
 }
 
 class SlowMigration extends Error {
@@ -122,7 +124,7 @@ async function applyBatch(
 ): Promise<Migration | undefined> {
   const { schema, log, prepared, slow } = run;
   const applied = await openSchema(tx, schema);
-  check(applied, migrations, schema);
+  requireKnownMigrations(applied, schema, migrations);
   const pending = migrations.slice(applied.length);
   // A new schema has no rows and no readers.
   const isNew = applied.length === 0;
@@ -214,7 +216,12 @@ export async function requireServerSettings(sql: Sql): Promise<void> {
   }
 }
 
-function check(applied: readonly AppliedMigration[], migrations: readonly Migration[], schema: string): void {
+/** @throws DATABASE_SCHEMA_NEWER, DATABASE_SCHEMA_CHANGED */
+export function requireKnownMigrations(
+  applied: readonly AppliedMigration[],
+  schema: string,
+  migrations: readonly Migration[] = MIGRATIONS,
+): void {
   const newest = applied.at(-1)?.version ?? 0;
   if (newest > migrations.length) {
     throw new CodedError(

@@ -1,15 +1,33 @@
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  createReadStream,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
+import { PassThrough, Readable } from 'node:stream';
 import { before, describe, it } from 'node:test';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import fc from 'fast-check';
 import { keptText } from '../../../../../runtime/testing/kept-text.ts';
 import { until } from '../../../../../test/support/command.ts';
 import { withDatabase } from '../../testing/earlier-rows.ts';
 import { address, advance, silent, startActor, type TestActor, testGenesis } from '../../testing/harness.ts';
 import { suiteServer } from '../../testing/suite.ts';
+import { grantReader } from '../reader/reader-role.ts';
+import type { BackupSource, BackupTarget, OnBytes } from './backup.ts';
 import { createBackup } from './create-backup.ts';
-import { MANIFEST_FILE, type OnBytes, readManifest, tablePath } from './manifest.ts';
+import { directorySource, directoryTarget, MANIFEST_FILE, tablePath } from './directory.ts';
 import { restoreBackup } from './restore-backup.ts';
+import { fileTarget, pipeTarget, streamSource } from './stream.ts';
+import { verifyBackup } from './verify-backup.ts';
 
 const server = await suiteServer();
 const sql = server.connect();
@@ -18,13 +36,26 @@ const first = join(server.home, 'first');
 describe('backups', () => {
   let actor: TestActor;
 
-  const backUp = (directory: string, onBytes: OnBytes = () => undefined, schema = 'potoroo') =>
-    withDatabase(server.url, schema, (database) => createBackup(database, directory, { networkId: 'test', onBytes }));
-  const restore = (directory: string, schema: string, genesis = testGenesis()) =>
-    withDatabase(server.url, schema, async (database) => {
-      const options = { directory, manifest: readManifest(directory), schema, genesis: keptText(genesis) };
-      return restoreBackup(database, { ...options, log: silent, onBytes: () => undefined });
-    });
+  const ignore = () => undefined;
+  const write = (target: BackupTarget, onBytes: OnBytes = ignore, schema = 'potoroo') =>
+    withDatabase(server.url, schema, (database) => createBackup(database, target, { networkId: 'test', onBytes }));
+  const backUp = async (path: string, onBytes?: OnBytes, schema?: string) =>
+    write(await (path.endsWith('.gz') ? fileTarget : directoryTarget)(path), onBytes, schema);
+  const open = async (backup: string | Buffer): Promise<BackupSource> => {
+    if (typeof backup !== 'string') return streamSource(Readable.from([backup]), 'input');
+    return backup.endsWith('.gz') ? streamSource(createReadStream(backup), backup) : directorySource(backup);
+  };
+  const verify = async (backup: string | Buffer) => verifyBackup(await open(backup), ignore);
+  const restore = (backup: string | Buffer, schema: string, genesis = testGenesis()) =>
+    withDatabase(server.url, schema, async (database) =>
+      restoreBackup(database, {
+        source: await open(backup),
+        schema,
+        genesis: keptText(genesis),
+        log: silent,
+        onBytes: ignore,
+      }),
+    );
   const pay = async (to: TestActor) => {
     const { height } = await to.ask.tip({});
     return advance(to, { payments: [{ to: address(2), balance: height + 1n, validUntil: height + 3n }] });
@@ -44,27 +75,66 @@ describe('backups', () => {
       await sql`select tablename from pg_tables where schemaname = 'potoroo' and tablename not in ('migration', 'definitions')`;
     await sql.unsafe('create table mine (id int); create table "My notes" ("a,b" int)');
     await actor.stop();
-    const directory = join(server.home, 'tables');
-    await backUp(directory);
-    assert.deepEqual(await restore(directory, 'equal'), ['mine']);
-    for (const { tablename } of tables) {
-      const rows = (schema: string) => sql`select md5(t::text) from ${sql(schema)}.${sql(tablename)} t order by 1`;
-      assert.deepEqual([...(await rows('equal'))], [...(await rows('potoroo'))], tablename);
+    for (const [name, copy] of [
+      ['tables', 'equal'],
+      ['tables.gz', 'streamed'],
+    ] as const) {
+      const path = join(server.home, name);
+      const { bytes } = await backUp(path);
+      const restored = await restore(path, copy);
+      assert.deepEqual([restored.skipped, restored.bytes, (await verify(path)).bytes], [['mine'], bytes, bytes]);
+      for (const { tablename } of tables) {
+        const rows = (schema: string) => sql`select md5(t::text) from ${sql(schema)}.${sql(tablename)} t order by 1`;
+        assert.deepEqual([...(await rows(copy))], [...(await rows('potoroo'))], tablename);
+      }
     }
+    assert.ok(statSync(join(server.home, 'tables.gz')).size < directorySource(first).bytes! / 2);
     actor = await server.startActor();
   });
 
-  it('are complete after the connection was lost halfway', async () => {
-    const directory = join(server.home, 'interrupted');
-    let ending: Promise<unknown[]> | undefined;
-    await backUp(directory, (table) => {
-      if (table !== 'journal') return;
-      ending ??=
-        sql`select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'potoroo backup'`.execute();
-    });
-    assert.equal((await ending)?.length, 1);
-    await restore(directory, 'interrupted');
+  it('are complete after the connection was lost halfway, or fail if they went into a pipe', async () => {
+    const interrupt = async (target: BackupTarget) => {
+      let ended: readonly unknown[] | undefined;
+      const interrupted: BackupTarget['write'] = (header, copy) =>
+        target.write(header, (table, send) =>
+          copy(table, async (chunk) => {
+            await send(chunk);
+            if (table.name !== 'journal') return;
+            ended ??=
+              await sql`select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'potoroo backup'`;
+          }),
+        );
+      await write({ ...target, write: interrupted });
+      assert.equal(ended?.length, 1);
+    };
+    const path = join(server.home, 'interrupted');
+    await interrupt(await directoryTarget(path));
+    await restore(path, 'interrupted');
     assert.deepEqual((await server.check('interrupted')).faults, []);
+    await interrupt(await fileTarget(`${path}.gz`));
+    await verify(`${path}.gz`);
+    await assert.rejects(interrupt(pipeTarget(new PassThrough().resume(), 'output')), { code: 'BACKUP_INTERRUPTED' });
+  });
+
+  it('give a reader its views back, and so does granting them again', async () => {
+    const grant = () =>
+      withDatabase(server.url, 'read', (database) =>
+        database.longTransaction((tx) => grantReader(tx, { schema: 'read', role: 'analyst' })),
+      );
+    const read = () =>
+      sql.begin(async (tx) => {
+        await tx`set local role analyst`;
+        return (await tx`select from read_reader.v_blocks, read_reader.require_block(5) where height = 5`).length;
+      });
+    await restore(first, 'read');
+    await sql`create role analyst`;
+    await grant();
+    await sql`drop schema read cascade`;
+    await restore(first, 'read');
+    assert.equal(await read(), 1);
+    await sql.unsafe('drop view read_reader.v_blocks; drop function read_reader.require_block');
+    await grant();
+    assert.equal(await read(), 1);
   });
 
   it('show one height while blocks are committed, and restore to a chain that goes on', async () => {
@@ -103,17 +173,51 @@ describe('backups', () => {
 
   it('never replace a chain or a directory', async () => {
     await assert.rejects(restore(first, 'potoroo'), { code: 'DATABASE_NOT_EMPTY' });
+    await assert.rejects(fileTarget(join(first, MANIFEST_FILE)), { code: 'FILE_UNUSABLE', message: /exists/ });
     await assert.rejects(backUp(first), { code: 'FILE_UNUSABLE', message: /exists/ });
-    assert.equal(readManifest(first).height, 5);
+    assert.equal(directorySource(first).header.height, 5);
   });
 
-  it('leave no directory if their disk fills up', async () => {
-    const directory = join(server.home, 'full');
-    const failing = backUp(directory, (table) => {
-      if (table === 'journal') throw Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
-    });
-    await assert.rejects(failing, { code: 'FILE_UNUSABLE', message: /no space left/ });
-    assert.equal(existsSync(directory), false);
+  it('leave nothing if their disk fills up, and keep a mount point', async () => {
+    const [directory, file, mount] = ['full', 'full.gz', 'mount'].map((name) => join(server.home, name)) as [
+      string,
+      string,
+      string,
+    ];
+    mkdirSync(join(mount, 'lost+found'), { recursive: true });
+    for (const path of [directory, file, mount]) {
+      const failing = backUp(path, (table) => {
+        if (table === 'journal') throw Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
+      });
+      await assert.rejects(failing, { code: 'FILE_UNUSABLE', message: /no space left/ });
+    }
+    assert.deepEqual([existsSync(directory), existsSync(file), readdirSync(mount)], [false, false, ['lost+found']]);
+  });
+
+  it('fail verification wherever a stream is changed or cut, or if a manifest is edited', async () => {
+    const invalid = { code: 'BACKUP_INVALID' };
+    const pipe = new PassThrough();
+    const { header } = directorySource(first);
+    const writing = pipeTarget(pipe, 'output').write(
+      { ...header, migrations: header.migrations.slice(0, 1) },
+      ({ name }, send) => send(Buffer.from(name)),
+    );
+    const [parts] = await Promise.all([pipe.toArray(), writing.then(() => pipe.end())]);
+    const stream = Buffer.concat(parts);
+    const content = gunzipSync(stream);
+    await verify(gzipSync(content));
+    const isRefused = async (offset: number) => {
+      await assert.rejects(verify(stream.subarray(0, offset % stream.length)), invalid);
+      await assert.rejects(verify(gzipSync(content.subarray(0, offset))), invalid);
+      await assert.rejects(verify(gzipSync(content.with(offset, content[offset]! ^ 1))), invalid);
+    };
+    await fc.assert(fc.asyncProperty(fc.nat(content.length - 1), isRefused));
+    await assert.rejects(verify(Buffer.concat([stream, stream])), invalid);
+
+    const edited = join(server.home, 'edited');
+    cpSync(first, edited, { recursive: true });
+    writeFileSync(join(edited, MANIFEST_FILE), JSON.stringify({ ...header, tables: header.tables.slice(1) }));
+    await assert.rejects(verify(edited), invalid);
   });
 
   it('are refused if damaged, unfinished, newer or of another chain, and leave the schema empty', async () => {
@@ -125,7 +229,9 @@ describe('backups', () => {
     };
     const edit = (from: string | RegExp, to: string) => () => {
       const file = join(copy, MANIFEST_FILE);
-      writeFileSync(file, readFileSync(file, 'utf8').replace(from, to));
+      // As 0.6.0 writes it.
+      const unchecked = readFileSync(file, 'utf8').replace(/,\s+"manifest_sha256.*/, '');
+      writeFileSync(file, unchecked.replace(from, to));
     };
     const damages: [string, () => void][] = [
       ['BACKUP_INVALID', flip('journal', 20)],
@@ -143,6 +249,10 @@ describe('backups', () => {
       damage();
       await assert.rejects(restore(copy, 'empty'), { code });
     }
+    await backUp(`${copy}.gz`);
+    const stream = readFileSync(`${copy}.gz`);
+    for (const end of [stream.length >> 1, -1])
+      await assert.rejects(restore(stream.subarray(0, end), 'empty'), { code: 'BACKUP_INVALID' });
     await assert.rejects(restore(first, 'empty', testGenesis({ accounts: 4 })), { code: 'GENESIS_MISMATCH' });
     assert.equal((await sql`select from pg_namespace where nspname = 'empty'`).length, 0);
   });

@@ -1,5 +1,5 @@
 import type { Sql } from '../pool.ts';
-import { IDENTIFIER } from './manifest.ts';
+import { IDENTIFIER } from './backup.ts';
 
 export interface TableLayout {
   readonly name: string;

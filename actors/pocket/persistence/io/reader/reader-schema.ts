@@ -42,10 +42,10 @@ export function readerSchemaOf(schema: string): string {
   return `${schema}_reader`;
 }
 
-/** Creates the reader schema if it is missing. @throws DATABASE_READER_REFUSED */
+/** Creates the reader schema, or what is missing in it. @throws DATABASE_READER_REFUSED */
 export async function createReaderSchema(tx: Transaction, schema: string): Promise<void> {
   const name = readerSchemaOf(schema);
-  if (await hasReaderSchema(tx, schema)) return;
+  if (await hasReaderSchema(tx, schema)) return addForwarders(tx, schema);
   if ((await tx()`select from pg_namespace where nspname = ${name}`).length > 0) {
     throw new CodedError('DATABASE_READER_REFUSED', `Schema ${name} already exists for another purpose. Rename it.`);
   }
@@ -106,13 +106,14 @@ function addForwarders(tx: Transaction, schema: string): Promise<void> {
     select format('create view %1$I.%2$I as select * from %3$I.%2$I; grant select on %1$I.%2$I to public',
       ${name}::text, relname, ${schema}::text) as statement
     from pg_class where relnamespace = ${schema}::text::regnamespace and relkind = 'v' and starts_with(relname, 'v_')
-      and pg_has_role(relowner, 'usage')
+      and pg_has_role(relowner, 'usage') and to_regclass(format('%I.%I', ${name}::text, relname)) is null
     union all
     select format('create function %1$I.%2$I(%4$s) returns %5$s language sql stable begin atomic select * from %3$I.%2$I(%6$s); end',
       ${name}::text, proname, ${schema}::text, pg_get_function_arguments(oid), pg_get_function_result(oid),
       (select string_agg('$' || n, ', ' order by n) from generate_series(1, pronargs) n))
     from pg_proc where pronamespace = ${schema}::text::regnamespace and prosqlbody is not null and prokind = 'f' and provolatile <> 'v'
-      and pg_has_role(proowner, 'usage') and proname <> all (string_to_array(${INTERNAL_FUNCTIONS.join()}, ','))`,
+      and pg_has_role(proowner, 'usage') and proname <> all (string_to_array(${INTERNAL_FUNCTIONS.join()}, ','))
+      and (proname, proargtypes) not in (select proname, proargtypes from pg_proc where pronamespace = ${name}::text::regnamespace)`,
   );
 }
 
