@@ -103,6 +103,11 @@ export function spentBy(message: Message): bigint {
   return rowOf(message).spends?.(message) ?? 0n;
 }
 
+/** True for a message with which a delegator votes or leaves. */
+export function isVoteOrExit(message: Message): boolean {
+  return rowOf(message).isVoteOrExit ?? false;
+}
+
 /** In uPOKT, unless the message moves a voucher. */
 export function amountOf(message: Message): bigint | null {
   return rowOf(message).amount?.(message) ?? null;

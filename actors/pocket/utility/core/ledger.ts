@@ -22,9 +22,9 @@ import { ActorOverlay } from './actor-overlay.ts';
 import { type Accounts, Balances } from './balances.ts';
 import type { BlockState } from './block-state.ts';
 import { CheckpointRecord } from './checkpoints/record.ts';
-import { delegateStake, redelegateStake, undelegateStake, withdrawStake } from './delegation/messages.ts';
+import { DELEGATION_HANDLERS } from './delegation/messages.ts';
 import { StakeOverlay } from './delegation/stake-overlay.ts';
-import { payReward, setProfile } from './delegation/validators.ts';
+import { payReward } from './delegation/validators.ts';
 import { epochChanges, epochOfBlock } from './epoch.ts';
 import { applyGovernanceMessage } from './governance/messages.ts';
 import { paramChanges } from './governance/param-changes.ts';
@@ -42,7 +42,7 @@ import { ALL_KEYS } from './overlay.ts';
 import { checkStatelessRules, ibcBytesOf, type PreparedTransaction } from './prepared-transaction.ts';
 import { RecordedAccounts } from './recorded-accounts.ts';
 import { endReferenda } from './referenda/end-referenda.ts';
-import { castVote, executeReferendum, submitReferendum } from './referenda/messages.ts';
+import { REFERENDUM_HANDLERS } from './referenda/messages.ts';
 import { delegate, undelegate } from './relays/delegation.ts';
 import { RelayOverlay } from './relays/relay-overlay.ts';
 import { setRevenueShares } from './relays/revenue-shares.ts';
@@ -339,14 +339,8 @@ const HANDLERS: {
   'utility.MessageDaoTreasury': applyGovernanceMessage,
   'utility.MessageRateLimit': applyGovernanceMessage,
   'utility.MessageGroupCreate': createGroup,
-  'utility.MessageValidatorProfile': setProfile,
-  'utility.MessageStakeDelegate': delegateStake,
-  'utility.MessageStakeUndelegate': undelegateStake,
-  'utility.MessageStakeRedelegate': redelegateStake,
-  'utility.MessageStakeWithdraw': withdrawStake,
-  'utility.MessageReferendumSubmit': submitReferendum,
-  'utility.MessageReferendumVote': castVote,
-  'utility.MessageReferendumExecute': executeReferendum,
+  ...DELEGATION_HANDLERS,
+  ...REFERENDUM_HANDLERS,
   'utility.MessageBatch': runBatch,
 };
 

@@ -13,7 +13,7 @@ const MAX_NAME_BYTES = 64;
 const MAX_WEBSITE_BYTES = 128;
 
 /** What a validator publishes. Nothing verifies the text, and names are not unique. */
-export interface ProfileFields {
+interface ProfileFields {
   readonly name: string;
   readonly website: string;
   /** Its part of the delegators' rewards, in basis points. */

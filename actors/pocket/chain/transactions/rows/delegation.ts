@@ -56,6 +56,7 @@ const delegate = row('utility.MessageStakeDelegate', MessageStakeDelegateSchema,
 
 const undelegate = row('utility.MessageStakeUndelegate', MessageStakeUndelegateSchema, {
   ...delegation,
+  isVoteOrExit: true,
   reads: ({ signer }) => ({ delegators: [signer] }),
   json: leavingJson,
   wire: writeLeaving,
@@ -78,6 +79,7 @@ const redelegate = row('utility.MessageStakeRedelegate', MessageStakeRedelegateS
 
 const withdraw = row('utility.MessageStakeWithdraw', MessageStakeWithdrawSchema, {
   ...delegation,
+  isVoteOrExit: true,
   reads: ({ delegator }) => ({ accounts: [delegator], delegators: [delegator] }),
   recipient: ({ delegator }) => delegator,
   payees: ({ delegator }) => [delegator],

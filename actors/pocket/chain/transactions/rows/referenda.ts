@@ -68,6 +68,7 @@ const submit = row('utility.MessageReferendumSubmit', MessageReferendumSubmitSch
 
 export const VOTE_ROW = row('utility.MessageReferendumVote', MessageReferendumVoteSchema, {
   ...referendum,
+  isVoteOrExit: true,
   reads: ({ signer, validator }) => (validator ? { bonds: [validator] } : { delegators: [signer] }),
   json: ({ id, option, validator, signer }) => ({
     id: Number(id),

@@ -75,6 +75,8 @@ export interface MessageTraits<M, J> {
   carries?(message: M): readonly Message[];
   /** True if it may execute those. */
   readonly runsCarried?: boolean;
+  /** True if a group can propose it in a full state. It must be small, and add nothing to the state itself. */
+  readonly isVoteOrExit?: boolean;
   /** The addresses that it pays, now or later. None may be a pool. */
   payees?(message: M): Uint8Array[];
   /** The second address that its transaction is indexed by, beside the signer. */

@@ -15,14 +15,20 @@ import type { BlockState } from '../block-state.ts';
 import { withCountedShares } from '../referenda/vote-counts.ts';
 import { stakingRules } from '../rules.ts';
 import { payIntoPool, requireNotUnstaking, requireUncovered } from '../staking.ts';
-import { requireValidator, STAKE_POOL, validatorError } from './validators.ts';
+import { requireValidator, STAKE_POOL, setProfile, validatorError } from './validators.ts';
 
-/** The handlers of a delegator's messages. One that fails changes nothing. */
+export const DELEGATION_HANDLERS = {
+  'utility.MessageValidatorProfile': setProfile,
+  'utility.MessageStakeDelegate': delegateStake,
+  'utility.MessageStakeUndelegate': undelegateStake,
+  'utility.MessageStakeRedelegate': redelegateStake,
+  'utility.MessageStakeWithdraw': withdrawStake,
+};
 
 type Leaving = MessageStakeUndelegate | MessageStakeRedelegate;
 
 /** @throws INSUFFICIENT_FUNDS, and as buyShares */
-export function delegateStake(state: BlockState, { signer, validator, amount }: MessageStakeDelegate): void {
+function delegateStake(state: BlockState, { signer, validator, amount }: MessageStakeDelegate): void {
   state.journal.atomically(() => {
     buyShares(state, signer, validator, amount);
     payIntoPool(state, STAKE_POOL, signer, amount, { reason: 'delegation', counterparty: toHex(validator) });
@@ -30,7 +36,7 @@ export function delegateStake(state: BlockState, { signer, validator, amount }: 
 }
 
 /** @throws UNBONDINGS_TOO_MANY, and as quoteSale */
-export function undelegateStake(state: BlockState, message: MessageStakeUndelegate): void {
+function undelegateStake(state: BlockState, message: MessageStakeUndelegate): void {
   const { rest, amount, atRisk } = quoteSale(state, message);
   putPosition(state, message.signer, amount === 0n ? rest : withEntry(state, rest, amount, atRisk), -amount);
 }
@@ -40,7 +46,7 @@ export function undelegateStake(state: BlockState, message: MessageStakeUndelega
  * tracking.
  * @throws UNBONDINGS_TOO_MANY, and as quoteSale and buyShares
  */
-export function redelegateStake(state: BlockState, message: MessageStakeRedelegate): void {
+function redelegateStake(state: BlockState, message: MessageStakeRedelegate): void {
   const { rest, amount, atRisk } = quoteSale(state, message);
   const kept = max(atRisk, 1n);
   state.journal.atomically(() => {
@@ -50,7 +56,7 @@ export function redelegateStake(state: BlockState, message: MessageStakeRedelega
 }
 
 /** A validator that was paid out cannot be slashed, so all is due. @throws DELEGATION_UNKNOWN, NOTHING_TO_WITHDRAW */
-export function withdrawStake(state: BlockState, { delegator, validator }: MessageStakeWithdraw): void {
+function withdrawStake(state: BlockState, { delegator, validator }: MessageStakeWithdraw): void {
   const { stakes, accounts, height } = state;
   const position = positionOf(state, delegator, validator);
   if (isEmpty(position)) throw unknownDelegation(delegator, validator);

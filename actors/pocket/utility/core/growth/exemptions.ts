@@ -2,6 +2,7 @@ import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { withChanges } from '../../../chain/governance/activation.ts';
 import type { Params } from '../../../chain/governance/protocol-state.ts';
 import type { MemberMessage, ProposedMessage } from '../../../chain/transactions/group-messages.ts';
+import { isVoteOrExit } from '../../../chain/transactions/message-codecs.ts';
 import { isGovernanceMessage, isMemberMessage } from '../../../chain/transactions/message-kinds.ts';
 import type { BlockState } from '../block-state.ts';
 import { isGovernanceByOwner, ownersIn } from '../governance/owners.ts';
@@ -9,12 +10,6 @@ import { requireMember } from '../groups/group-view.ts';
 import { canRecover } from '../ibc/clients.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import { hasSlot } from '../slots.ts';
-
-const VOTES_AND_EXITS: ReadonlySet<ProposedMessage['type']> = new Set([
-  'utility.MessageReferendumVote',
-  'utility.MessageStakeUndelegate',
-  'utility.MessageStakeWithdraw',
-]);
 
 /**
  * True for a transaction that is never refused or charged for growth. Claims, reports and proofs expire, evidence burns
@@ -25,7 +20,7 @@ export function isExemptFromGrowth(prepared: PreparedTransaction, state: BlockSt
   const { rules, changedParams } = state;
   const { message } = prepared.transaction;
   if (!isMemberMessage(message)) return hasSlot(prepared) || isGovernanceMessage(message);
-  if (isRecovery(message.message, rules.params) || isVoteOrExit(message, state)) return true;
+  if (isRecovery(message.message, rules.params) || isFreeProposal(message, state)) return true;
   return isGovernanceByOwner(message, ownersIn(withChanges(rules.params, changedParams)));
 }
 
@@ -33,8 +28,8 @@ export function isExemptFromGrowth(prepared: PreparedTransaction, state: BlockSt
  * A group can vote and leave in a full state, like any delegator. These proposals are small, and only a member without
  * another open proposal gets one for free, which bounds what they add.
  */
-function isVoteOrExit(message: MemberMessage, { groups, height }: BlockState): boolean {
-  if (!VOTES_AND_EXITS.has(message.message.type)) return false;
+function isFreeProposal(message: MemberMessage, { groups, height }: BlockState): boolean {
+  if (!isVoteOrExit(message.message)) return false;
   if (message.type !== 'utility.MessageGroupPropose') return true;
   const { proposals } = requireMember(groups, message);
   return !proposals.some(({ proposer, lastHeight }) => lastHeight >= height && equalBytes(proposer, message.signer));

@@ -18,8 +18,14 @@ import { applyGovernanceMessage, checkAuthority } from '../governance/messages.t
 import { payIntoPool } from '../staking.ts';
 import { bondVote, withCountedShares, withVote } from './vote-counts.ts';
 
+export const REFERENDUM_HANDLERS = {
+  'utility.MessageReferendumSubmit': submitReferendum,
+  'utility.MessageReferendumVote': castVote,
+  'utility.MessageReferendumExecute': executeReferendum,
+};
+
 /** @throws REFERENDA_FULL, DEPOSIT_TOO_LOW, INSUFFICIENT_FUNDS, and as checkAuthority */
-export function submitReferendum(
+function submitReferendum(
   state: BlockState,
   { signer, title, messages, maxDeposit }: MessageReferendumSubmit,
 ): string[] {
@@ -56,7 +62,7 @@ export function submitReferendum(
 }
 
 /** @throws REFERENDUM_UNKNOWN, VOTING_CLOSED, DELEGATION_UNKNOWN, ACTOR_UNKNOWN, TX_SIGNER_INVALID */
-export function castVote(state: BlockState, message: MessageReferendumVote): void {
+function castVote(state: BlockState, message: MessageReferendumVote): void {
   const { id, option, validator, signer } = message;
   const { referenda } = state.stakes;
   const last = referenda.heightsOf(id)[validator ? 'validatorEnd' : 'end'];
@@ -102,7 +108,7 @@ function voteAsDelegator({ stakes }: BlockState, { id, option, signer }: Message
 }
 
 /** @throws REFERENDUM_UNKNOWN, REFERENDUM_NOT_EXECUTABLE, PROPOSAL_MISMATCH, and the errors of its messages */
-export function executeReferendum(state: BlockState, execution: MessageReferendumExecute): string[] {
+function executeReferendum(state: BlockState, execution: MessageReferendumExecute): string[] {
   const { id, messages } = execution;
   const { journal } = state;
   const { referenda } = state.stakes;
