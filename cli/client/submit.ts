@@ -156,6 +156,11 @@ export async function withSender(
   await withReadyNode(node, flags, (client) => use({ client, sender, signer: key && signerOf(key), group }));
 }
 
+/** An unsigned transaction or a proposal runs later, so today's state is no reason to refuse it. */
+export function runsAtOnce({ generateOnly, group }: SubmitFlags): boolean {
+  return !generateOnly && group === undefined;
+}
+
 export function prepareOptionsOf(flags: SubmitFlags): PrepareOptions {
   return { validForBlocks: Number(flags.validFor), networkId: flags.networkId, ...memoAndFeeOf(flags) };
 }

@@ -8,7 +8,7 @@ import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { EXAMPLE_ADDRESS, resolveOptionalAddress } from '../../client/address.ts';
 import { requireHeight } from '../../client/require-height.ts';
-import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
+import { runsAtOnce, type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { quoted } from '../../terminal/columns.ts';
 import { confirmSigning, note } from '../../terminal/terminal.ts';
@@ -101,7 +101,15 @@ async function vote(
 ): Promise<void> {
   const named = flags.validator === true || (await resolveOptionalAddress(flags.validator, flags));
   await submitMessage(wanted, flags, async (key, client) => {
-    note(`referendum ${id} is ${quoted((await readReferendum(client, id)).title)}`);
+    const { title, endHeight, validatorEndHeight } = await readReferendum(client, id);
+    note(`referendum ${id} is ${quoted(title)}`);
+    const last = named === undefined ? endHeight : validatorEndHeight;
+    if ((await client.height()) >= last) throw new CodedError('VOTING_CLOSED', `this vote was due by height ${last}`);
+    if (named === undefined && runsAtOnce(flags) && (await client.delegations({ delegator: key.address }).next()).done)
+      throw new CodedError(
+        'DELEGATION_UNKNOWN',
+        `${key.address} has no delegation. A validator votes with --validator`,
+      );
     const validator = named === true ? toHex(await defaultActor(VALIDATOR, flags, key, client)) : named;
     const fields = { signer: key.address, option, validator };
     return { message: messages.voteOnReferendum({ id: BigInt(id), ...fields }), shown: { referendum: id, ...fields } };
@@ -116,8 +124,7 @@ function executeCommand(): Command {
     .action((wanted: string, id: number, flags: SubmitFlags) =>
       submitMessage(wanted, flags, async ({ address: signer }, client) => {
         const referendum = await readExecutable(client, id);
-        // An unsigned transaction or a proposal may be meant for later.
-        if (!flags.generateOnly && flags.group === undefined) {
+        if (runsAtOnce(flags)) {
           const code = 'REFERENDUM_NOT_EXECUTABLE';
           await requireHeight(client, referendum.endHeight + 1n, flags, { code, problem: 'the result is not known' });
           const { executableHeight } = await readExecutable(client, id);

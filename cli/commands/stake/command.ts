@@ -6,7 +6,7 @@ import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, EXAMPLE_ADDRESS, resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
 import { requireHeight } from '../../client/require-height.ts';
 import { requireRule } from '../../client/require-rule.ts';
-import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
+import { runsAtOnce, type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { quoted } from '../../terminal/columns.ts';
 import { note } from '../../terminal/terminal.ts';
@@ -41,7 +41,7 @@ function delegateCommand(): Command {
     .action(async (wanted: string, given: string, amount: bigint, flags: SubmitFlags) => {
       const validator = await resolveAddress(given, flags);
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
-        await noteTerms(client, validator);
+        await reviewValidator(client, validator, flags);
         const shown = { signer, validator, amount };
         return { message: messages.delegateStake(shown), shown };
       });
@@ -71,7 +71,7 @@ function redelegateCommand(): Command {
     .action(async (wanted: string, from: string, to: string, amount: bigint | 'all', flags: SubmitFlags) => {
       const [validator, destination] = [await resolveAddress(from, flags), await resolveAddress(to, flags)];
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
-        await noteTerms(client, destination);
+        await reviewValidator(client, destination, flags);
         const shown = { signer, validator, destination, amount };
         return { message: messages.redelegateStake(shown), shown };
       });
@@ -88,8 +88,7 @@ function withdrawCommand(): Command {
       const named = await resolveOptionalAddress(flags.delegator, flags);
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
         const position = { validator, delegator: named ?? signer };
-        // An unsigned transaction or a proposal may be meant for later.
-        if (!flags.generateOnly && flags.group === undefined) await requireReleased(client, position, flags);
+        if (runsAtOnce(flags)) await requireReleased(client, position, flags);
         return { message: messages.withdrawStake({ signer, ...position }), shown: { signer, ...position } };
       });
     });
@@ -99,9 +98,15 @@ function parseAmountOrAll(text: string): bigint | 'all' {
   return text === 'all' ? text : parseAmount(text);
 }
 
-async function noteTerms(client: NodeClient, address: string): Promise<void> {
+/** Shows its terms. @throws ACTOR_UNKNOWN, DELEGATION_CLOSED */
+async function reviewValidator(client: NodeClient, address: string, flags: SubmitFlags): Promise<void> {
+  await requireRule(client, 'delegation');
   const validator = await client.actor('validator', address);
-  if (validator?.commission === undefined) return;
+  if (validator?.commission === undefined) {
+    const problem = `${address} is not a validator that accepts delegations. See \`potoroo validator list\``;
+    if (runsAtOnce(flags)) throw new CodedError(validator === null ? 'ACTOR_UNKNOWN' : 'DELEGATION_CLOSED', problem);
+    return note(`warning: ${problem}`);
+  }
   const { name = '', commission, pendingCommission: next, pendingCommissionHeight, pausedHeight } = validator;
   const rise = next === undefined ? '' : `, and ${formatCommission(next)} from height ${pendingCommissionHeight}`;
   note(`${address} (${quoted(name)}) takes a commission of ${formatCommission(commission)}${rise}`);

@@ -1,7 +1,10 @@
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { MAX_COMMISSION_RISE } from '../../../actors/pocket/chain/state/delegation/profile.ts';
+import { CodedError } from '../../../runtime/errors.ts';
 import { validatorProfile } from '../../../sdk/client/transactions/messages.ts';
 import { EXAMPLE_ADDRESS } from '../../client/address.ts';
 import { requireRule } from '../../client/require-rule.ts';
+import { runsAtOnce } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { VALIDATOR } from './actor-types.ts';
@@ -42,6 +45,9 @@ function setProfile(wanted: string, flags: Flags): Promise<void> {
     if (name === undefined || commission === undefined)
       throw usageError(`${toHex(validator)} has no profile yet. Pass --name and --commission, or another --validator`);
     if (old?.commission !== undefined && commission > old.commission && commission !== kept) {
+      const highest = old.commission + MAX_COMMISSION_RISE;
+      if (commission > highest && runsAtOnce(flags))
+        throw new CodedError('COMMISSION_RISE', `the commission can rise to at most ${formatCommission(highest)} now`);
       const delay = (await client.params()).get('commission_delay_blocks');
       note(`the commission stays at ${formatCommission(old.commission)} for ${delay} blocks`);
     }

@@ -30,7 +30,8 @@ export function describeMessage(message: Message): string[] {
 
 /** Inner messages and a group's policy get a row for each field, such as `message.amount` or `messages.0.to`. */
 function flatten(fields: Fields, prefix = ''): [string, Json][] {
-  return Object.entries(fields).flatMap(([name, value]): [string, Json][] => {
+  const typeFirst = { ...(fields.type !== undefined && prefix !== '' && { type: fields.type }), ...fields };
+  return Object.entries(typeFirst).flatMap(([name, value]): [string, Json][] => {
     const isList = name === 'messages' && fields.type !== 'utility.MessageIbc';
     const isNested = isList || /^(?:message|policy|\d+)$/.test(name);
     return isNested ? flatten(value as Fields, `${prefix}${name}.`) : [[prefix + name, value]];
