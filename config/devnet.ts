@@ -3,6 +3,7 @@ import { addressOf } from '../actors/pocket/chain/encoding/address.ts';
 import { fromHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
 import { genesisJson } from '../actors/pocket/chain/genesis/genesis.ts';
 import { hasRule, LATEST_VERSION } from '../actors/pocket/chain/governance/versions.ts';
+import { SHARES_PER_UPOKT } from '../actors/pocket/chain/state/delegation/shares.ts';
 import { POOL_DAO } from '../actors/pocket/chain/state/pools.ts';
 import { publicKeyOf } from '../wasm/ed25519/ed25519.ts';
 import { parseGenesisFile } from './genesis-file.ts';
@@ -41,7 +42,16 @@ const V2_PARAMS = {
   gateway_unstaking_blocks: '30',
 } as const;
 /** A new validator leads within a minute. Such short epochs are not safe on an open network. */
-const V5_PARAMS = { validator_epoch_blocks: '20' } as const;
+const V5_PARAMS = {
+  validator_epoch_blocks: '20',
+  commission_delay_blocks: '20',
+  referendum_blocks: '60',
+  referendum_delay_blocks: '5',
+} as const;
+/** In basis points. */
+const COMMISSION = 1_000;
+/** Small beside a validator's stake, so that any one of four can still fail. */
+const DELEGATION_UPOKT = 1_000_000_000n;
 /** Claim and proof fees are minimal, so that a single relay is worth claiming. */
 const RELAY_PARAMS = { message_claim_fee: '1', message_proof_fee: '1' } as const;
 
@@ -73,6 +83,8 @@ export interface DevnetPlan {
   readonly validatorStake?: bigint;
   /** The address that owns every parameter. It is funded. Protocol version 1 has no owner. */
   readonly owner?: string | undefined;
+  /** From protocol version 5 on, gives the validators profiles, and this address a delegation to the first. */
+  readonly delegator?: string | undefined;
   /** Other addresses to fund. */
   readonly funded: readonly string[];
   readonly relays?: DevnetRelays | undefined;
@@ -104,12 +116,15 @@ export function devnetGenesis(plan: DevnetPlan, source = 'genesis'): string {
   const { accounts = [], params, ...staked } = plan.relays ? relayEntries(plan.relays) : {};
   const funded = [...plan.funded, ...(owner === undefined ? [] : [owner])];
   const version = plan.version ?? LATEST_VERSION;
+  const effectiveVersion = Number(entries.protocol_version ?? version);
+  const validators = plan.validators.map((one) => genesisActor(one.publicKey, one.serviceUrl, String(validatorStake)));
   const file = {
     genesis_time: new Date().toISOString(),
     chain_id: plan.chainId,
     ...staked,
     accounts: [...funded.map((address) => ({ address, amount: BALANCE_UPOKT })), ...accounts],
-    validators: plan.validators.map((one) => genesisActor(one.publicKey, one.serviceUrl, validatorStake.toString())),
+    validators,
+    ...(plan.delegator && hasRule(effectiveVersion, 'delegation') && delegationEntries(plan, validators)),
     relays_from_height: 0,
     vote_weight: 'stake',
     protocol_version: version,
@@ -118,13 +133,25 @@ export function devnetGenesis(plan: DevnetPlan, source = 'genesis'): string {
     params: {
       ...PARAMS,
       ...(owner && { ...V2_PARAMS, acl_owner: owner }),
-      ...(hasRule(Number(entries.protocol_version ?? version), 'epochs') && V5_PARAMS),
+      ...(hasRule(effectiveVersion, 'epochs') && V5_PARAMS),
       ...params,
       ...(entries.params as object | undefined),
     },
   };
   // Parsing validates the entries, and serializing writes out every default.
   return genesisJson(parseGenesisFile(JSON.stringify(file), source));
+}
+
+function delegationEntries({ delegator, validators }: DevnetPlan, actors: readonly object[]): object {
+  const validator = addressOfHex(validators[0]!.publicKey);
+  return {
+    validators: actors.map((actor, index) => ({
+      ...actor,
+      profile: { name: `Node ${index + 1}`, website: '', commission: COMMISSION },
+      ...(index === 0 && { delegated_tokens: String(DELEGATION_UPOKT) }),
+    })),
+    delegations: [{ delegator, validator, shares: String(DELEGATION_UPOKT * SHARES_PER_UPOKT) }],
+  };
 }
 
 function relayEntries({ services: chains, application, servicers, fisherman }: DevnetRelays) {

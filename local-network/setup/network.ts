@@ -297,6 +297,7 @@ async function writeGenesis(
     chainId: networkId,
     validators,
     owner,
+    delegator: owner,
     funded: [...play.map((key) => key.address), ...loadAccounts(seed).map((one) => toHex(one.address))],
     relays: serving && stakedRelays(serving.keys, serving.relays),
     version,
