@@ -281,6 +281,7 @@ test('the answers stay through database.sql_rows, a backup, a rollback and pruni
   await createBackup(database, directory, { networkId: parseGenesis(GENESIS).networkId, onBytes });
   const backup = { directory, manifest: readManifest(directory), genesis: keptText(GENESIS), log: silent, onBytes };
   await restoreBackup(server.open('restored'), { ...backup, schema: 'restored' });
+  assert.deepEqual((await server.check('restored')).faults, []);
   await (await start(true, 'restored')).stop();
   assert.deepEqual(await readViews(server.connect('restored'), ALL_VIEWS), pages);
   for (const [table, fault] of [

@@ -159,6 +159,7 @@ test('a pruned chain', async (t) => {
       block_index: '0',
       before_index: '0',
       most: '1',
+      referendum_id: '1',
     };
     for (const [call, ...parameters] of calls) {
       const at = (wanted: number) => {

@@ -85,12 +85,14 @@ const PAYEES = `(case when t.code = 0 and t.error like '%payee-%' then array_rem
 /** The columns of `block_transaction`. Table `tx_row` holds the first payee, and `payee_row` the others. */
 export const COLUMNS_WITH_PAYEE = `${columns('s.time')}, ${PAYEES}[1] as payee, ${PAYEES}[2:] as other_payees`;
 
+/** The query of `block_transaction`. A restored backup has an earlier form of that view until its first start. */
+export const BLOCK_TRANSACTIONS = `select ${COLUMNS_WITH_PAYEE} from committed_page p ${unpacked(ALL_SLOTS)} where p.kind = 0`;
+
 /** Unpacks the transactions of the pages. */
 export const TRANSACTION_PAGES = `
 -- The pages drive this one.
 create or replace view block_transaction as
-  select ${COLUMNS_WITH_PAYEE}
-  from committed_page p ${unpacked(ALL_SLOTS)} where p.kind = 0;
+  ${BLOCK_TRANSACTIONS};
 
 -- A join, so that a condition on the time can use its index. The planner would take an equality of the hashes for a rare match.
 create or replace view transaction_pages as

@@ -3,6 +3,7 @@ import { isLockTimeout } from '../database-errors.ts';
 import { hasHolderTables } from '../delegation/holder-tables.ts';
 import type { Sql } from '../pool.ts';
 import { type ViewSource, viewsOn } from '../schema/switched-views.ts';
+import { BLOCK_TRANSACTIONS } from '../schema/transaction-pages.ts';
 import { Statement } from '../sql/statement.ts';
 import { ROW_COLUMNS, transactionRows } from './transaction-rows.ts';
 
@@ -23,7 +24,7 @@ const SWITCH_WAIT_MS = 50;
 const payeeRows = (rows: string): string => `
   select b.height, t.index, unnest(t.other_payees) as address
   from (select distinct height from ${rows} where payee is not null) b
-  cross join lateral (select * from block_transaction where height = b.height offset 0) t`;
+  cross join lateral (select * from (${BLOCK_TRANSACTIONS}) t where height = b.height offset 0) t`;
 
 /** By the column of `sql_rows` that it advances: adds the writes for the blocks that a condition selects. */
 const FILLS = {
@@ -153,7 +154,7 @@ export async function findRowFaults(sql: Sql, most: number): Promise<bigint[]> {
     select height from ${sums(`select * from ${table}`)} stored full join ${sums(expected)} expected using (height)
     where stored.sum is distinct from expected.sum`;
   const rows = await sql.unsafe<{ height: bigint }[]>(`
-    ${differing('tx_row', `select ${ROW_COLUMNS} from block_transaction where height <= (select transactions_height from sql_rows)`)}
+    ${differing('tx_row', `select ${ROW_COLUMNS} from (${BLOCK_TRANSACTIONS}) t where height <= (select transactions_height from sql_rows)`)}
     ${(await hasHolderTables(sql)) ? `union ${differing('payee_row', payeeRows('tx_row'))}` : ''}
     union
     select accounts_height from sql_rows

@@ -43,13 +43,13 @@ const laterVote = (sameVoter: string): string => `(select true from referendum_v
 export const REFERENDA = `
 create or replace function referendum_validators(referendum_id bigint, at bigint)
   returns table (validator text, option text, yes numeric, no numeric, abstain numeric, total numeric)
-  language sql stable begin atomic ${unlessPruned(`
+  language sql stable begin atomic
   select a.address, v.option, ${VOTE_OPTIONS.map(stakeFor).join(',\n    ')}, a.staked_amount + coalesce(b.tokens, 0)
   from actors_of('validator', at) a left join lateral bond_at(a.address, at) b on true
   left join lateral (
     select * from json_to_recordset(b.votes) v (id bigint, option text, yes numeric, no numeric, abstain numeric)
     where v.id = referendum_id limit 1) v on true
-  where (select (r.facts->>'end_height')::bigint > at from value_at('referendum', int8send(referendum_id), at) r)`)};
+  where case when require_state(at) then (select (r.facts->>'end_height')::bigint > at from value_at('referendum', int8send(referendum_id), at) r) end;
 end;
 
 create or replace view v_referenda as ${referenda(TIP)};
