@@ -81,7 +81,7 @@ export const BROKEN_RULES = {
     rules: (rules) => ({ ...rules, doubleSignBurnPercentage: rules.missedBlocksBurnPercentage }),
   }),
   'no-cover': rule('each checkpoint of a branch is a new offence', 'abandoned-branch', 'cover', {
-    without: 'slashCover',
+    view: reading('bonds', (bond) => ({ ...bond, slashes: [] })),
   }),
   'covered-raise': rule('a covered stake can be raised', 'free-evidence', 'cover', {
     view: reading('bonds', (bond, { transactions }) =>

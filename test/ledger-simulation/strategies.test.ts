@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { isGovernanceMessage } from '../../actors/pocket/chain/transactions/message-kinds.ts';
 import { runSeed } from './batch.ts';
 import type { Weights } from './oracle/observation.ts';
-import { scenarioOf } from './scenario.ts';
+import { type Choices, scenarioOf } from './scenario.ts';
 import { simulate } from './simulate.ts';
 import { STRATEGIES } from './strategies.ts';
 import { MESSAGE_TYPES } from './tactics/moves.ts';
@@ -76,20 +76,24 @@ test('the cover of a slash ends after 100,000 blocks, unless the validator stays
   assert.deepEqual(slashes, [1n, 1n, 100_002n]);
 });
 
-test('the adversary commits every message type, and all but governance succeed', () => {
+test('the adversary commits every message type, and all but governance succeed', (t) => {
   const missing = new Set(MESSAGE_TYPES);
-  for (let seed = 1; seed <= 60 && missing.size > 0; seed++) {
-    assertSafe(
-      scenarioOf(seed, { strategy: 'messages', tactics: ['delegate', 'referenda', 'spray'] }),
-      ({ block, observation }, { hostile }) => {
-        for (const [index, { message, signer, error }] of observation.transactions.entries()) {
-          if (signer !== null && !hostile.has(signer)) continue;
-          if (error !== (isGovernanceMessage(message) ? 'NOT_OWNER' : null)) continue;
-          missing.delete(message.type);
-          missing.delete(block.transactions[index]!.transaction.message.type);
-        }
-      },
-    );
+  let seed = 0;
+  while (++seed <= 60 && missing.size > 0) {
+    // These need others to open bonds and pass referenda, which makes a run slower.
+    const needsOthers = [...missing].some((type) => /MessageStake.|Referendum/.test(type));
+    const choices: Choices = needsOthers
+      ? { strategy: 'rounding', tactics: ['delegate', 'referenda', 'spray'] }
+      : { strategy: 'messages', tactics: ['spray'] };
+    assertSafe(scenarioOf(seed, choices), ({ block, observation }, { hostile }) => {
+      for (const [index, { message, signer, error }] of observation.transactions.entries()) {
+        if (signer !== null && !hostile.has(signer)) continue;
+        if (error !== (isGovernanceMessage(message) ? 'NOT_OWNER' : null)) continue;
+        missing.delete(message.type);
+        missing.delete(block.transactions[index]!.transaction.message.type);
+      }
+    });
   }
+  t.diagnostic(`${seed - 1} seeds`);
   assert.deepEqual([...missing], []);
 });

@@ -1,5 +1,6 @@
 import { vectorBuild } from '../../wasm/kernel.ts';
 import { checkEpochVectors, isEpochVectors } from './epoch-vectors.ts';
+import { checkHolderVectors, isHolderVectors } from './holder-vectors.ts';
 import { readVectors } from './read.ts';
 import { checkRelayMiningVectors, isRelayMiningVectors } from './relay-mining-vectors.ts';
 import { checkRelayVectors, isRelayVectors } from './relay-vectors.ts';
@@ -14,10 +15,12 @@ export function checkFile(file: string | URL, tally: Tally): void {
     const builds = new Set(['plain', vectorBuild()] as const);
     if (isTrieVectors(content)) for (const build of builds) checkTrieVectors(content, build, tally);
     else if (isRelayMiningVectors(content)) for (const build of builds) checkRelayMiningVectors(content, build, tally);
-    else if (isEpochVectors(content)) checkEpochVectors(content, tally);
-    else if (isRelayVectors(content) && isSessionVectors(content)) {
+    else if (isEpochVectors(content) && isHolderVectors(content)) {
+      checkEpochVectors(content, tally);
+      checkHolderVectors(content, tally);
+    } else if (isRelayVectors(content) && isSessionVectors(content)) {
       checkRelayVectors(content, tally);
       checkSessionVectors(content, tally);
-    } else throw new Error('neither vectors of tries nor of relays nor of relay mining nor of epochs');
+    } else throw new Error('neither vectors of tries nor of relays nor of relay mining nor of protocol version 5');
   });
 }

@@ -80,6 +80,7 @@ export function coup(world: World, random: RandomSource): Tactic {
       batchMessageOf(member, [delegateOf(member, from!, world.headroom || 1n), vote]),
       batchMessageOf(member, [vote, redelegateOf(member, from!, to ?? HOLDER), vote]),
       voteOf(member, id, 'yes', from),
+      submitOf(member, [], referendum.deposit),
       executionOf(member, id, [HOSTILE_CHANGE]),
     ];
     return random.sample(attempts, 1);

@@ -29,8 +29,11 @@ export const HOSTILE_GROUPS = [0n, 2n].map((delay) => new TestGroup(HOLDER, poli
 export const VALIDATOR_KEYS: readonly TestKey[] = Array.from({ length: 200 }, (_, index) =>
   keyNamed(`validator ${index}`),
 ).sort((a, b) => (a.hex < b.hex ? -1 : 1));
-/** The output addresses of honest genesis validators, in the same order. They receive nothing but rewards. */
-export const OUTPUT_KEYS: readonly TestKey[] = VALIDATOR_KEYS.map(({ hex }) => keyNamed(hex));
+/**
+ * The output addresses of honest genesis validators, in the same order. They receive nothing but rewards. They sign only
+ * transactions, whose signatures are blank, so a hash does for a public key.
+ */
+export const OUTPUT_KEYS: readonly TestKey[] = VALIDATOR_KEYS.map(({ hex }) => keyNamed(hex, sha256));
 
 /** By hex address. */
 export const KEYS: ReadonlyMap<string, TestKey> = new Map(
@@ -44,9 +47,9 @@ export function coldAddress(name: string): Uint8Array {
   return addressOf(sha256(Buffer.from(name)));
 }
 
-function keyNamed(name: string): TestKey {
+function keyNamed(name: string, derive = publicKeyOf): TestKey {
   const seed = sha256(Buffer.from(name));
-  const publicKey = publicKeyOf(seed);
+  const publicKey = derive(seed);
   const address = addressOf(publicKey);
   return { seed, publicKey, address, hex: toHex(address) };
 }

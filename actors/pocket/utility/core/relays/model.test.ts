@@ -1,3 +1,7 @@
+import { holderRecordsOf, mapOf } from '../../testing/model/real-records.ts';
+import { describeBook, describeRecords, heldFor } from '../../testing/model/holders/compare.ts';
+import { RandomHolders } from '../../testing/model/random-holders.ts';
+import { REFERENDUM } from '../../testing/holders.ts';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
@@ -166,6 +170,7 @@ class Pair {
     const pools = ALL_POOLS.map(({ name, address }) => [name, view.pools.get(toHex(address)) ?? 0n] as const);
     return {
       height,
+      ...describeRecords(holderRecordsOf(records), height),
       balances: lines([...view.accounts, ...pools].filter(([, amount]) => amount !== 0n)),
       params: lines([...params].filter(([name]) => isModelled(name))),
       actors: lines(
@@ -190,7 +195,7 @@ class Pair {
         ]),
       ),
       groups: lines(
-        [...records.group].map(([hex, { policy, lastProposal, proposals }]) => [
+        [...mapOf(records.group)].map(([hex, { policy, lastProposal, proposals }]) => [
           hex,
           JSON.stringify(policyJson(policy)),
           lastProposal,
@@ -206,8 +211,8 @@ class Pair {
           one.executableHeight,
         ]),
       ),
-      claims: lines([...records.claim].map(([key, one]) => [key, one.amount, one.proved, one.settleHeight])),
-      reports: lines([...records.report].map(([key, one]) => [key, one.proved, one.settleHeight])),
+      claims: lines([...mapOf(records.claim)].map(([key, one]) => [key, one.amount, one.proved, one.settleHeight])),
+      reports: lines([...mapOf(records.report)].map(([key, one]) => [key, one.proved, one.settleHeight])),
       cards: lines(
         completeCards([...records.card.values()]).flatMap(({ servicer, cards }) =>
           cards.map((card) => [`${toHex(servicer)}/${card.service}`, cardScore(card)]),
@@ -221,6 +226,7 @@ class Pair {
     const groups = [...this.plain.groups.all];
     return {
       height,
+      ...describeBook(this.plain.state.book),
       balances: lines([...balances].filter(([, amount]) => amount !== 0n)),
       params: lines([...params].filter(([name]) => isModelled(name))),
       actors: lines(
@@ -271,13 +277,14 @@ class Pair {
     };
   }
 
-  /** Nothing is minted, and each stake pool holds exactly its stakes, plus the open claims for applications. */
+  /** Nothing is minted, and each stake pool holds exactly its stakes, plus open claims, delegations and deposits. */
   #checkSupply(): void {
     const { state } = this.plain;
     assert.equal(this.#chain.supply, this.#supply - state.burned);
     const held = STAKE_POOLS.map(() => 0n);
     for (const { type, stake } of state.actors.values()) held[type]! += stake;
     for (const { amount } of state.claims.values()) held[ACTOR_APP]! += amount;
+    held[ACTOR_VALIDATOR]! += heldFor(holderRecordsOf(this.#chain.source.state.records));
     assert.deepEqual(
       STAKE_POOLS.map((pool) => state.balance(pool)),
       held,
@@ -373,6 +380,76 @@ test('it equals the model under random key proofs and changes of owners, which v
   requireSeen(seen, ['keyProof', 'Owners', 'GroupPropose'], ['done', 'failed']);
   assert.ok(seen.has('KEY_PROOF_INVALID') && seen.has('PARAM_VALUE_INVALID'));
   requireSeen(run(4, BLOCKS), ['keyProof', 'Owners', 'GroupRevoke'], ['invalid']);
+});
+
+/** Short periods, and amounts that the accounts can afford. */
+const HOLDER_PARAMS = {
+  validator_epoch_blocks: '4',
+  validator_unstaking_blocks: '8',
+  proposer_percentage_of_fees: '90',
+  minimum_delegation: '1000',
+  commission_delay_blocks: '3',
+  referendum_deposit: '1000',
+  referendum_blocks: '21',
+  referendum_delay_blocks: '2',
+  minimum_delegation_owner: REFERENDUM.hex,
+  proofs_per_block_owner: REFERENDUM.hex,
+};
+
+/** Random messages of token holders. Then every delegator leaves, and every validator but the last, which cannot. */
+function compareHolders(seed: bigint, params: object, group?: TestGroup): Map<string, number> {
+  const seen = new Map<string, number>();
+  const pair = new Pair(genesisOf(5, { ...HOLDER_PARAMS, ...params }), seen);
+  const { state } = pair.plain;
+  const messages = new RandomHolders(seededRandom(seed), state, KEYS, group);
+  for (let block = 0; block < 100; block++) pair.next(8, () => ({ message: messages.next(), isSound: true }));
+  for (let block = 0; block < 50; block++) {
+    const exits = messages.exits();
+    pair.next(exits.length, (i) => ({ message: exits[i]!, isSound: true }));
+  }
+  assert.deepEqual([state.book.positions, state.book.referenda.size], [[], 0]);
+  assert.deepEqual(
+    [...state.validators.values()].map(({ stake }) => stake),
+    [state.balance('ValidatorStakePool')],
+  );
+  return seen;
+}
+
+const DELEGATION_TYPES = ['ValidatorProfile', 'StakeDelegate', 'StakeUndelegate', 'StakeRedelegate', 'StakeWithdraw'];
+const HOLDER_TYPES = [...DELEGATION_TYPES, 'ReferendumSubmit', 'ReferendumVote', 'ReferendumExecute', 'Batch'];
+
+test('it equals the model under random delegations, referenda and batches, and nothing stays in the pool', () => {
+  const seen = compareHolders(1n, {}, new TestGroup(KEYS[0]!, policyOf(KEYS, 1)));
+  requireSeen(seen, [...HOLDER_TYPES, 'GroupPropose'], ['done', 'failed']);
+  const errors = ['VALIDATOR_SLASHED', 'VALIDATOR_RETIRED', 'UNBONDINGS_TOO_MANY', 'VOTING_CLOSED', 'PARAM_CONFLICT'];
+  assert.deepEqual(
+    errors.filter((error) => !seen.has(error)),
+    [],
+  );
+});
+
+test('it equals the model while delegations fill the state, and slashes take everything', () => {
+  const params = { max_state_bytes: '30000', state_byte_price: '1', double_sign_burn_percentage: '100' };
+  const seen = compareHolders(2n, params);
+  requireSeen(
+    seen,
+    ['StakeDelegate', 'StakeUndelegate', 'StakeWithdraw', 'ReferendumVote', 'Batch'],
+    ['done', 'failed'],
+  );
+  assert.ok(seen.has('STATE_FULL') && seen.has('MAX_FEE_EXCEEDED'));
+});
+
+test('in version 4, every message of token holders makes a block invalid', () => {
+  const seen = new Map<string, number>();
+  const pair = new Pair(genesisOf(4), seen);
+  const messages = new RandomHolders(
+    seededRandom(1n),
+    pair.plain.state,
+    KEYS,
+    new TestGroup(KEYS[0]!, policyOf(KEYS, 1)),
+  );
+  for (let block = 0; block < 20; block++) pair.next(8, () => ({ message: messages.next(), isSound: true }));
+  requireSeen(seen, [...HOLDER_TYPES, 'GroupPropose'], ['invalid']);
 });
 
 test('it equals the model while a validator is down, up to its slash', () => {
