@@ -11,7 +11,7 @@ import { loadConfig } from '../../../config/load.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { potorooSync } from '../../testing/potoroo-sync.ts';
-import { filterDialable, parsePeerAddress } from './peers.ts';
+import { explainPortMismatch, filterDialable, parsePeerAddress } from './peers.ts';
 
 const directory = temporaryDirectory();
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
@@ -62,6 +62,12 @@ describe('potoroo init', () => {
     const before = readFileSync(join(home, 'config.json'), 'utf8');
     assert.match(init(home, '--unencrypted').stderr, /^error HOME_EXISTS: /m);
     assert.equal(readFileSync(join(home, 'config.json'), 'utf8'), before);
+  });
+
+  it("warns if the genesis file names another port than the validator's own", () => {
+    const explain = (url: string) => explainPortMismatch(url, '/ip4/0.0.0.0/tcp/42069');
+    for (const url of ['example.org:7', '[::1]:7', '/dns/example.org/tcp/7']) assert.match(explain(url)!, /port 7, /);
+    for (const url of ['example.org:42069', '/ip6/::1/tcp/42069', '']) assert.equal(explain(url), null);
   });
 
   it('keeps an existing validator key if the node could open it', () => {

@@ -1,3 +1,4 @@
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { Option } from 'commander';
 import { requireNoHome } from '../../../config/home.ts';
 import { loadConfig } from '../../../config/load.ts';
@@ -13,7 +14,7 @@ import { type ActivationHeights, fetchActivationHeights } from './activation-hei
 import { fetchGenesis, type LoadedGenesis, loadGenesisFile, requireHash, withGenesisClient } from './genesis.ts';
 import { type GenesisOrigin, installStateFile } from './genesis-state.ts';
 import { type HomeOptions, initializeHome } from './home.ts';
-import { fetchPeerAddresses, parsePeerAddress } from './peers.ts';
+import { explainPortMismatch, fetchPeerAddresses, parsePeerAddress } from './peers.ts';
 import { parseKeyProtection } from './validator-key.ts';
 
 interface InitFlags {
@@ -109,6 +110,9 @@ async function init(flags: InitFlags): Promise<void> {
     );
   }
   if (made.peers === 0) note('This node has no peers. Add some to p2p.peers in its config.json.');
+  const own = genesis.validators.find(({ address }) => toHex(address) === key.address);
+  const mismatch = own && explainPortMismatch(own.serviceUrl, p2p.listen[0]!);
+  if (mismatch) note(mismatch);
   note(`Next: ${programName()} start${flags.home === undefined ? '' : ` --home ${flags.home}`}`);
 }
 

@@ -39,6 +39,14 @@ export function hostAndPort(address: string): { host: string; port: string } | n
   return host === undefined || port === undefined ? null : { host, port };
 }
 
+/** A warning if other validators would dial a port on which the node does not listen. */
+export function explainPortMismatch(serviceUrl: string, listen: string): string | null {
+  const dialled = hostAndPort(serviceUrl)?.port ?? /:(\d+)\/?$/.exec(serviceUrl)?.[1];
+  const port = hostAndPort(listen)?.port;
+  if (dialled === undefined || dialled === port) return null;
+  return `The genesis file gives this validator port ${dialled}, but it will listen on ${port}. Change p2p.listen, or forward that port.`;
+}
+
 /** Converts `host:port` to a multiaddr. A multiaddr is returned unchanged. @throws USAGE */
 export function parsePeerAddress(text: string): string {
   if (text.startsWith('/')) return text;
