@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, before, describe, test } from 'node:test';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { chooseAdditionalPorts } from '../../local-network/ports.ts';
 import { orNull } from '../../runtime/errors.ts';
@@ -10,6 +11,7 @@ import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts
 import { addressToBech32, Client, type Message, messages, signerFromKey } from '../../sdk/client.ts';
 import { until } from '../support/command.ts';
 import { editConfig, editGenesis } from '../support/edit-config.ts';
+import { killAtFirstBroadcast } from '../support/faults/killed-sender.ts';
 import { pasteIntoShell, shellBlocks } from '../support/pages.ts';
 import { RunningCommand } from '../support/running-command.ts';
 
@@ -102,4 +104,84 @@ potoroo governance change-parameter ${from} message_send_fee_owner ${to} --group
       assert.deepEqual([exported.address_prefix, exported.params.acl_owner], ['test', carol.address]);
     },
   );
+});
+
+/** Writes a CSV file that pays 7 uPOKT to each of several new accounts. `balances` has their distinct balances. */
+function writePayments(name: string, count: number) {
+  const path = join(directory, `${name}.csv`);
+  const payees = Array.from({ length: count }, (_, row) => hash('sha1', `${name} ${row}`));
+  writeFileSync(path, ['address,amount', ...payees.map((payee) => `${payee},7`)].join('\n'));
+  const balances = async () => {
+    const found = new Set<bigint>();
+    for (const payee of payees) found.add(await client.balance(payee));
+    return [...found];
+  };
+  return { path, balances };
+}
+
+describe('token holders on the same network', { concurrency: true }, () => {
+  test('send-many pays each row once, after a kill and from an edited file', async () => {
+    const { path, balances } = writePayments('killed', 130);
+    const options = ['--yes', '--keys-dir', layout.keys, '--journal', join(layout.home, 'payments')];
+    await killAtFirstBroadcast(client.url, 'account', 'send-many', 'bob', path, ...options);
+    const send = 'potoroo account send-many bob killed.csv --yes';
+    const run = (await paste(`${send} --field run`)).trim();
+    assert.deepEqual(await balances(), [7n]);
+    await assert.rejects(paste(`${send} --journal lost`), /PAYMENTS_REPEATED: transaction/);
+
+    writePayments('killed', 129);
+    await assert.rejects(paste(`${send} --run ${run}`), /PAYMENTS_CHANGED: .*line 131/);
+    const longer = writePayments('killed', 131);
+    await assert.rejects(paste(send), new RegExp(`PAYMENTS_REPEATED: line 2 .*--run ${run}`));
+    await paste(`${send} --run ${run}`);
+    assert.deepEqual(await longer.balances(), [7n]);
+  });
+
+  test('send-many replaces an offline transaction only once it has expired', async () => {
+    const { balances } = writePayments('offline', 65);
+    const generate = 'potoroo account send-many "$DAVE" offline.csv --run cold --generate-only --output-dir';
+    await paste(`${generate} expired --valid-for 1`);
+    const last = (await client.height()) + 1n;
+    await until('they have expired', async () => (await client.height()) >= last);
+    await paste(`
+${generate} unsigned
+potoroo tx sign unsigned/cold-3.json --yes > cold.json
+potoroo tx broadcast cold.json --wait
+${generate} rest`);
+    assert.deepEqual(readdirSync(join(directory, 'rest')), ['cold-4.json']);
+    await assert.rejects(paste('potoroo account send-many dave offline.csv --run cold --yes'), /PAYMENTS_INCOMPLETE/);
+    assert.deepEqual(await balances(), [7n, 0n]);
+  });
+
+  test('a group pays a list, and delegates and votes in a batch that is signed offline', async () => {
+    const { balances } = writePayments('fund', 2);
+    const output = await paste(`
+FUND=$(potoroo group create alice 1 "$ALICE" --wait --field group)
+NODE=$(potoroo validator status --field address)
+potoroo account send alice "$FUND" 600000000
+potoroo account send alice "$NODE" 1000000
+potoroo account send carol "$FUND" 600000000 --wait
+potoroo validator profile validator --name 'A   "B"' --commission 7.5%
+potoroo referendum submit alice 'A poll' --group "$FUND"
+potoroo account send-many alice fund.csv --group "$FUND" --yes
+potoroo stake delegate "$ALICE" "$NODE" 5000000 --group "$FUND" --generate-only > delegate.json
+potoroo referendum vote "$ALICE" 1 no --group "$FUND" --generate-only > vote.json
+potoroo tx batch delegate.json vote.json --generate-only > batch.json
+potoroo tx sign batch.json --yes 2>&1 > batch-signed.json
+potoroo tx broadcast batch-signed.json --wait
+potoroo validator list`);
+    assert.deepEqual(await balances(), [7n]);
+    assert.match(output, /^message\.messages\.1\.option +no$/m);
+    assert.match(output, / 7\.5% {2}"A \\u0020\\u0020\\"B\\""$/m);
+    assert.ok((await client.referendum(1))!.tally.no >= 5_000_000n);
+    await assert.rejects(paste('potoroo referendum vote validator 1 yes'), /DELEGATION_UNKNOWN: .*--validator/);
+    await assert.rejects(paste('potoroo validator profile validator --commission 9%'), /COMMISSION_RISE: .* 8\.5%/);
+    await assert.rejects(paste('potoroo stake delegate alice "$BOB" 5000000'), /ACTOR_UNKNOWN/);
+  });
+
+  test('a slow reader gets all of an output that is larger than its pipe', async () => {
+    writePayments('long', 2_000);
+    const reader = '{ read -r; sleep 0.2; grep -c unpaid; }';
+    assert.equal(await paste(`potoroo account send-many carol long.csv --dry-run | ${reader}`), '2000\n');
+  });
 });
