@@ -8,7 +8,7 @@ import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts
 import { locateRecord } from '../../actors/pocket/chain/state/records.ts';
 import { referendumKey } from '../../actors/pocket/chain/state/referenda/referendum.ts';
 import { createBackup } from '../../actors/pocket/persistence/io/backup/create-backup.ts';
-import { readManifest } from '../../actors/pocket/persistence/io/backup/manifest.ts';
+import { directorySource, directoryTarget } from '../../actors/pocket/persistence/io/backup/directory.ts';
 import { restoreBackup } from '../../actors/pocket/persistence/io/backup/restore-backup.ts';
 import { exportChain } from '../../actors/pocket/persistence/io/genesis/export-chain.ts';
 import { createReaderSchema, grantTables } from '../../actors/pocket/persistence/io/reader/reader-schema.ts';
@@ -278,8 +278,11 @@ test('the answers stay through database.sql_rows, a backup, a rollback and pruni
   assert.deepEqual(await readViews(sql, ALL_VIEWS).finally(() => sql`rollback`), pages, 'while the rows lag');
 
   const [directory, onBytes] = [join(server.home, 'backup'), () => undefined];
-  await createBackup(database, directory, { networkId: parseGenesis(GENESIS).networkId, onBytes });
-  const backup = { directory, manifest: readManifest(directory), genesis: keptText(GENESIS), log: silent, onBytes };
+  await createBackup(database, await directoryTarget(directory), {
+    networkId: parseGenesis(GENESIS).networkId,
+    onBytes,
+  });
+  const backup = { source: directorySource(directory), genesis: keptText(GENESIS), log: silent, onBytes };
   await restoreBackup(server.open('restored'), { ...backup, schema: 'restored' });
   assert.deepEqual((await server.check('restored')).faults, []);
   await (await start(true, 'restored')).stop();
