@@ -97,6 +97,7 @@ function serviceBytes(service: Service): number {
 /** What it costs to grow a state. */
 export interface StateSpace {
   readonly maxBytes: number;
+  readonly stateBytes: number;
   /** The room below the limit. */
   readonly freeBytes: number;
   /** True above half of the limit. */
@@ -112,7 +113,7 @@ export function stateSpaceOf(params: Params, stateBytes: number): StateSpace | n
   const isScarce = 2 * stateBytes > maxBytes;
   const step = (PRICE_STEPS * BigInt(2 * Math.min(stateBytes, maxBytes - 1) - maxBytes)) / BigInt(maxBytes);
   const bytePrice = isScarce ? BigInt(params.get(STATE_BYTE_PRICE)!) << step : 0n;
-  return { maxBytes, freeBytes: Math.max(0, maxBytes - stateBytes), isScarce, bytePrice };
+  return { maxBytes, stateBytes, freeBytes: Math.max(0, maxBytes - stateBytes), isScarce, bytePrice };
 }
 
 /** At the switch to version 4, raises the new limit to four times the state, so that growth stays free at first. */

@@ -186,3 +186,17 @@ test('in a full state, a validator without a bond votes, and a group votes and l
   assert.equal(pass(4n, withdrawOf(group, A)), 'ok ok');
   assert.equal(chain.balance(group), POKT);
 });
+
+test("a group's proposal to vote is free only in a full state, and up to 64 MiB above its limit", () => {
+  const [limit, overdraft] = [2 ** 30, 64 * 2 ** 20];
+  const group = new TestGroup(ALICE, policyOf([ALICE, BOB], 2));
+  const outcomeAt = (stateBytes: number): string => {
+    const chain = new HolderChain({ max_state_bytes: String(limit) }, { groups: [group.entry] });
+    Object.defineProperty(chain, 'stateBytes', { value: stateBytes });
+    const balance = chain.balance(ALICE);
+    const result = chain.run(propose(ALICE, voteOf(group, 1n, 'yes', A)));
+    return balance - chain.balance(ALICE) > 20_000n ? 'charged' : result;
+  };
+  const sizes = [limit / 2 + 1, limit - 4_096, limit - 4_095, limit + overdraft - 1, limit + overdraft];
+  assert.deepEqual(sizes.map(outcomeAt), ['charged', 'charged', 'ok', 'ok', 'STATE_FULL']);
+});

@@ -11,6 +11,11 @@ import { canRecover } from '../ibc/clients.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import { hasSlot } from '../slots.ts';
 
+/** A proposal to vote or leave fits into this. With less room, the state counts as full. */
+const PROPOSAL_BYTES = 4_096;
+/** How far free proposals can take the state above its limit, plus one block. About 20,000 of them fit. */
+const OVERDRAFT_BYTES = 64 * 2 ** 20;
+
 /**
  * True for a transaction that is never refused or charged for growth. Claims, reports and proofs expire, evidence burns
  * a stake, and governance and client recovery succeed only for their owners. ibc/messages.ts has the exemptions within
@@ -25,11 +30,14 @@ export function isExemptFromGrowth(prepared: PreparedTransaction, state: BlockSt
 }
 
 /**
- * A group can vote and leave in a full state, like any delegator. These proposals are small, and only a member without
- * another open proposal gets one for free, which bounds what they add.
+ * A group can vote and leave in a full state, like any delegator. Each member gets one such proposal for free.
+ * Anyone can create groups, whose proposals can be 20 times their own size. So they pay while there is room, or they
+ * would fill the state for fees alone, and their total has a limit.
  */
-function isFreeProposal(message: MemberMessage, { groups, height }: BlockState): boolean {
-  if (!isVoteOrExit(message.message)) return false;
+function isFreeProposal(message: MemberMessage, { rules, groups, height }: BlockState): boolean {
+  const { maxBytes, stateBytes, freeBytes } = rules.space!;
+  const isInOverdraft = freeBytes < PROPOSAL_BYTES && stateBytes < maxBytes + OVERDRAFT_BYTES;
+  if (!isInOverdraft || !isVoteOrExit(message.message)) return false;
   if (message.type !== 'utility.MessageGroupPropose') return true;
   const { proposals } = requireMember(groups, message);
   return !proposals.some(({ proposer, lastHeight }) => lastHeight >= height && equalBytes(proposer, message.signer));
