@@ -1,10 +1,10 @@
-import { EPOCH_KEY, encodeEpoch } from '../../actors/pocket/chain/state/epoch.ts';
 import assert from 'node:assert/strict';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { Actor } from '../../actors/pocket/chain/state/actor.ts';
 import { type Bond, emptyBond } from '../../actors/pocket/chain/state/bond.ts';
 import type { Position } from '../../actors/pocket/chain/state/delegation/delegator.ts';
 import { shareValue } from '../../actors/pocket/chain/state/delegation/shares.ts';
+import { EPOCH_KEY, encodeEpoch } from '../../actors/pocket/chain/state/epoch.ts';
 import { POOL_FEE_COLLECTOR, POOL_VALIDATOR_STAKE } from '../../actors/pocket/chain/state/pools.ts';
 import { decodeReferendumRecord, type Tally } from '../../actors/pocket/chain/state/referenda/referendum.ts';
 import { tallyVotes } from '../../actors/pocket/chain/state/referenda/tally.ts';
@@ -120,9 +120,8 @@ export class ExampleChain extends Chain {
 
   /** A block of this validator, in which the founder has paid this much in fees. */
   reward({ hex: proposer }: TestKey, amount: bigint): Executed {
-    const { accounts, pools } = this;
-    this.accounts = new Map(accounts).set(OWNER.hex, this.balance(OWNER) - amount);
-    this.pools = new Map(pools).set(toHex(POOL_FEE_COLLECTOR), amount);
+    this.accounts = new Map(this.accounts).set(OWNER.hex, this.balance(OWNER) - amount);
+    this.pools = new Map(this.pools).set(toHex(POOL_FEE_COLLECTOR), amount);
     return this.attempt([], { proposer });
   }
 

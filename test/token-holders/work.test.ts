@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { delegateOf, POKT, profileOf, voteOf } from '../../actors/pocket/utility/testing/holders.ts';
 import { genesisText } from '../../actors/pocket/utility/testing/fixtures.ts';
+import { delegateOf, POKT, profileOf, voteOf } from '../../actors/pocket/utility/testing/holders.ts';
 import { Chain, type Executed } from '../ledger-simulation/world/chain.ts';
 import { doubleSignOf, transactionOf } from '../ledger-simulation/world/transactions.ts';
 import { CAST, ExampleChain } from './example-chain.ts';

@@ -1,7 +1,3 @@
-import { holderRecordsOf, mapOf } from '../../testing/model/real-records.ts';
-import { describeBook, describeRecords, heldFor } from '../../testing/model/holders/compare.ts';
-import { RandomHolders } from '../../testing/model/random-holders.ts';
-import { REFERENDUM } from '../../testing/holders.ts';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
@@ -21,13 +17,17 @@ import { evidenceTransaction } from '../../../chain/transactions/transaction.ts'
 import { type OptionalFields, stakeOf } from '../../testing/chain.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from '../../testing/fixtures.ts';
 import { policyOf, TestGroup } from '../../testing/groups.ts';
+import { REFERENDUM } from '../../testing/holders.ts';
+import { describeBook, describeRecords, heldFor } from '../../testing/model/holders/compare.ts';
 import { PlainLedger, type Verdict } from '../../testing/model/plain-ledger.ts';
 import { scoreOf } from '../../testing/model/plain-relays.ts';
 import { STAKE_POOLS, TYPE_NAMES } from '../../testing/model/plain-state.ts';
 import { RandomAuthority } from '../../testing/model/random-authority.ts';
 import { randomFields } from '../../testing/model/random-fields.ts';
 import { GROUP_OWNED_PARAM, RandomGroups } from '../../testing/model/random-groups.ts';
+import { RandomHolders } from '../../testing/model/random-holders.ts';
 import { type Action, RandomMessages, SERVICES } from '../../testing/model/random-messages.ts';
+import { holderRecordsOf, mapOf } from '../../testing/model/real-records.ts';
 import { MessageChain } from '../../testing/service-chain.ts';
 import { type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
 

@@ -246,7 +246,11 @@ export class PlainLedger {
       if (!isDone) state.failed.add(message.id);
       return isDone;
     }
-    if (message.type !== 'utility.MessageReferendumVote') this.#growth.added += bytesOf(state.book) - bytes;
+    const added = bytesOf(state.book) - bytes;
+    const delegator = message.type === 'utility.MessageStakeWithdraw' ? toHex(message.delegator) : signer;
+    // A record that shrinks makes room for the rest of a batch. One that is deleted does not.
+    if (added < 0 && state.book.positions.some((one) => one.delegator === delegator)) this.#growth.added -= 512;
+    if (added > 0 && message.type !== 'utility.MessageReferendumVote') this.#growth.added += added;
     return true;
   }
 
