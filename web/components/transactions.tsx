@@ -22,7 +22,11 @@ const COLUMNS: readonly Column<CommittedTx>[] = [
   { name: 'Transaction', hasLabel: false, cell: ({ tx }) => <Hex value={tx.hash} what="hash" view="transaction" /> },
   { name: 'Type', hasLabel: false, cell: ({ message_type }) => messageName(message_type) },
   { name: 'Result', hasLabel: false, cell: ({ result_code }) => <Result code={result_code} /> },
-  { name: 'From', class: 'wide', cell: ({ signer_addr }) => <Address value={signer_addr} /> },
+  {
+    name: 'From',
+    class: 'wide',
+    cell: (row) => <Address value={row.payees && row.payments ? row.payments[0]!.from : row.signer_addr} />,
+  },
   { name: 'To', class: 'wide', cell: (row) => <Recipient {...row} /> },
 ];
 

@@ -105,30 +105,32 @@ function Validators() {
       </header>
       <QueryResult query={query} what="validators">
         {({ validators, total_validators }) => (
-          <div class="scroll">
-            <table class="validators">
-              <thead>
-                <tr>
-                  <th>Validator</th>
-                  <th class="wide end">Stake</th>
-                  <th class="participation">Last {formatCount(recent.length, 'block')}</th>
-                  <th class="end">Signed</th>
-                  <th class="wide end">Proposed</th>
-                </tr>
-              </thead>
-              <tbody>
-                {validators.map((one) => (
-                  <ValidatorRow key={one.address} validator={one} recent={recent} />
-                ))}
-              </tbody>
-            </table>
+          <>
+            <div class="scroll">
+              <table class="validators">
+                <thead>
+                  <tr>
+                    <th>Validator</th>
+                    <th class="wide end">Stake</th>
+                    <th class="participation">Last {formatCount(recent.length, 'block')}</th>
+                    <th class="end">Signed</th>
+                    <th class="wide end">Proposed</th>
+                  </tr>
+                </thead>
+                <tbody>
+                  {validators.map((one) => (
+                    <ValidatorRow key={one.address} validator={one} recent={recent} />
+                  ))}
+                </tbody>
+              </table>
+            </div>
             {validators[0]?.leader_weight !== undefined && <Epoch />}
             {total_validators > SHOWN && (
               <p>
                 <a href={toHref('staked', 'validators')}>All {formatNumber(total_validators)} validators</a>
               </p>
             )}
-          </div>
+          </>
         )}
       </QueryResult>
     </section>

@@ -31,7 +31,6 @@ const COLUMNS: readonly Column<Delegation>[] = [
   { name: 'Value', class: 'end', cell: ({ value }) => <Amount value={value} /> },
   {
     name: 'Unbonding',
-    class: 'end',
     cell: ({ entries }) => (entries.length === 0 ? UNKNOWN : entries.map((entry, i) => <Entry key={i} {...entry} />)),
   },
   { name: 'Withdrawable', class: 'end', cell: ({ withdrawable }) => <Amount value={withdrawable} /> },
