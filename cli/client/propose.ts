@@ -1,7 +1,7 @@
 import { NS_PER_MS } from '../../actors/pocket/chain/ibc/tendermint/time.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import type { Group } from '../../sdk/client/queries/types.ts';
+import type { CommittedTransaction, Group } from '../../sdk/client/queries/types.ts';
 import { propose } from '../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../sdk/node/node-client.ts';
 import { note, usageError } from '../terminal/terminal.ts';
@@ -69,4 +69,46 @@ export async function toProposal(
 export function proposalOutcome(created: readonly string[]): { proposal: number; executed: boolean } | null {
   const id = /^(?:proposal|approval|revocation|execution)-(\d+)$/.exec(created[0] ?? '')?.[1];
   return id === undefined ? null : { proposal: Number(id), executed: created.includes(`execution-${id}`) };
+}
+
+/** Where an open proposal stands, as --json prints it. */
+interface Progress {
+  readonly approvals: number;
+  readonly threshold: number;
+  /** Null below the threshold. */
+  readonly executable_height: bigint | null;
+  readonly last_height: bigint;
+}
+
+/** The proposal that a transaction was about, after its block. Null if it is closed, or the node cannot tell. */
+export async function readProgress(
+  client: NodeClient,
+  { created, recipientAddr, height }: CommittedTransaction,
+): Promise<Progress | null> {
+  const outcome = proposalOutcome(created);
+  if (outcome === null || outcome.executed) return null;
+  // The transaction is committed, so a failed query must not fail the command.
+  const [group, proposal] = await Promise.all([
+    client.group(recipientAddr, { height }),
+    client.proposal(recipientAddr, BigInt(outcome.proposal), { height }),
+  ]).catch(() => [null, null] as const);
+  if (group === null || proposal === null) return null;
+  return {
+    approvals: proposal.approvals.length,
+    threshold: group.threshold,
+    executable_height: proposal.executableHeight,
+    last_height: proposal.lastHeight,
+  };
+}
+
+/** @param created the IDs in the receipt */
+export function describeProposal(id: number, created: readonly string[], progress: Progress | null): string {
+  if (created.includes(`execution-${id}`)) return `proposal ${id} was executed`;
+  if (created.includes(`cancellation-${id}`)) return `proposal ${id} was cancelled`;
+  if (progress === null) return `proposal ${id}`;
+  const { approvals, threshold, executable_height: first, last_height: last } = progress;
+  if (first === null) return `proposal ${id} has ${approvals} of the ${threshold} approvals that it needs`;
+  const reached = `proposal ${id} has reached its threshold of ${threshold}`;
+  if (first > last) return `${reached}, but expires after height ${last}, before its delay ends`;
+  return `${reached}. Run \`potoroo group execute\` from height ${first} to ${last}`;
 }

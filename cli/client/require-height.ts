@@ -14,10 +14,10 @@ const LONGEST_INTERVAL_MS = 3_600_000;
 export async function requireHeight(
   client: NodeClient,
   first: bigint,
-  { wait }: { wait: boolean },
+  { wait, dryRun }: { wait: boolean; dryRun?: boolean },
   { code, problem }: { code: string; problem: string },
 ): Promise<void> {
-  if ((await client.height()) + 1n >= first) return;
+  if (dryRun || (await client.height()) + 1n >= first) return;
   if (!wait) throw new CodedError(code, `${problem} before height ${first}. Pass --wait to wait for it`);
   note(`${problem} before height ${first}. Waiting …`);
   await waitForHeight(client, first - 1n);

@@ -9,10 +9,11 @@ import {
 } from '../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
-import type { CommittedTransaction } from '../../sdk/client/queries/types.ts';
 import type { Signer } from '../../sdk/client/signer.ts';
 import { awaitCommit, checkSucceeded } from '../../sdk/client/transactions/await-commit.ts';
 import { broadcastTransaction } from '../../sdk/client/transactions/broadcast.ts';
+import { requestDryRun } from '../../sdk/client/transactions/dry-run.ts';
+import { checkAllPayees } from '../../sdk/client/transactions/payees.ts';
 import {
   feeOf,
   numericParams,
@@ -29,7 +30,8 @@ import { slashWarning } from '../commands/staking/slash-warning.ts';
 import { note, print, printJson, usageError } from '../terminal/terminal.ts';
 import { nodeAddressPrefix, resolveAddress } from './address.ts';
 import { type MemoAndFeeFlags, maxFeeOption, memoAndFeeOf, memoOption } from './memo-and-fee.ts';
-import { groupMemoError, groupSender, proposalOutcome, toProposal } from './propose.ts';
+import { groupMemoError, groupSender, toProposal } from './propose.ts';
+import { printDryRun, printReceipt } from './receipt.ts';
 import {
   type CommonFlags,
   keyWithoutBech32,
@@ -51,6 +53,7 @@ const CHECK_FIRST = 'Send it again only if `potoroo query tx` finds no such tran
 
 export interface BroadcastFlags extends CommonFlags {
   wait: boolean;
+  dryRun?: boolean;
 }
 
 export interface SubmitFlags extends BroadcastFlags, MemoAndFeeFlags {
@@ -62,8 +65,10 @@ export interface SubmitFlags extends BroadcastFlags, MemoAndFeeFlags {
 
 /** Adds the options of a command that broadcasts a transaction. */
 export function withBroadcast(command: Command): Command {
+  const dryRun = 'show the result and the full cost on the latest state, and send nothing; needs no private key';
   return withNode(command)
     .option('--wait', 'wait until the node is ready, and until the transaction is committed or expires', false)
+    .addOption(new Option('--dry-run', dryRun).conflicts(['wait', 'generateOnly']))
     .jsonOption();
 }
 
@@ -92,7 +97,7 @@ export function withSigning(command: Command): Command {
 export interface Sending {
   readonly client: NodeClient;
   readonly sender: Sender;
-  /** Null with --generate-only. */
+  /** Null with --generate-only or --dry-run. */
   readonly signer: Signer | null;
   /** The address of --group. */
   readonly group: string | null;
@@ -108,7 +113,7 @@ export interface Made {
 
 /**
  * Signs and submits a message, then prints its hash, state and fee. With --generate-only, it prints the unsigned
- * transaction.
+ * transaction, and with --dry-run what it would do.
  * @param given the key, as for openKey
  * @param make builds the message for its signer: the key, or the group of --group
  * @throws NODE_SYNCING, TX_REFUSED, TX_EXPIRED, TX_NOT_COMMITTED, and key and node errors
@@ -127,6 +132,7 @@ export async function submitMessage(
     const warning = stakesValidator(made.message) ? slashWarning(made.message.amount, numericParams(params)) : null;
     if (warning !== null) note(warning);
     const transaction = await prepareTransaction(client, message, prepareOptionsOf(flags));
+    if (flags.dryRun) return printDryRun(await requestDryRun(client, transaction), shown, flags.json);
     const fee = feeOf(transaction, params);
     const { maxFee } = transaction;
     note(`the fee is ${fee} uPOKT${maxFee === undefined ? '' : `; the transaction allows at most ${maxFee}`}`);
@@ -151,7 +157,7 @@ export async function withSender(
   const group = flags.group === undefined ? null : await resolveAddress(flags.group, flags);
   const wanted = await keyWithoutBech32(given, flags, nodeAddressPrefix);
   const node = resolveNode(flags);
-  const key = flags.generateOnly ? null : await openKey(wanted, flags);
+  const key = flags.generateOnly || flags.dryRun ? null : await openKey(wanted, flags);
   const sender = key ?? (await findSender(wanted, flags));
   await withReadyNode(node, flags, (client) => use({ client, sender, signer: key && signerOf(key), group }));
 }
@@ -167,10 +173,18 @@ export function prepareOptionsOf(flags: SubmitFlags): PrepareOptions {
 
 /** Submits a transaction that was signed elsewhere. @throws as submitMessage */
 export async function submitSigned(transaction: SignedTransaction, flags: BroadcastFlags): Promise<void> {
+  checkAllPayees(transaction.message);
   await withReadyNode(resolveNode(flags), flags, async (client) => {
     const fee = feeOf(transaction, await client.params());
     await broadcast(client, transaction, { shown: {}, fee, isNew: false }, flags);
   });
+}
+
+/** Prints what a transaction from a file would do. @throws TX_REFUSED, and node errors */
+export async function dryRunFile(transaction: UnsignedTransaction, flags: BroadcastFlags): Promise<void> {
+  await withReadyNode(resolveNode(flags), flags, async (client) =>
+    printDryRun(await requestDryRun(client, transaction), {}, flags.json),
+  );
 }
 
 /** Prints a transaction file: indented for people, or on one line with --json. */
@@ -239,7 +253,12 @@ async function broadcast(
     const onMaxFeeExceeded = (reason: string): void =>
       note([reason, `It may still be committed up to height ${pending.lastHeight}. Waiting …`]);
     const committed = wait ? await awaitCommit(client, pending, { onMaxFeeExceeded }) : null;
-    show({ hash: pending.hash, ...shown, fee: committed?.fee ?? fee, node: client.url }, committed, json);
+    await printReceipt(
+      client,
+      { hash: pending.hash, ...shown, fee: committed?.fee ?? fee, node: client.url },
+      committed,
+      json,
+    );
     if (committed !== null) checkSucceeded(committed);
   } catch (error) {
     // The other errors are about the connection, and say nothing about the transaction.
@@ -248,24 +267,5 @@ async function broadcast(
         `Transaction ${transaction.hash} may still be committed up to height ${transaction.validUntilHeight}. ${CHECK_FIRST}`,
       );
     throw error;
-  }
-}
-
-function show(
-  sent: { hash: string; fee: bigint; node: string; group?: string },
-  committed: CommittedTransaction | null,
-  json: boolean,
-): void {
-  const result = committed && { height: committed.height, result_code: committed.resultCode, error: committed.error };
-  const outcome = proposalOutcome(committed?.created ?? []);
-  const [referendum] = (committed?.created ?? []).flatMap((id) => /^referendum-(\d+)$/.exec(id)?.[1] ?? []);
-  if (json) printJson({ ...sent, ...result, ...outcome, ...(referendum && { referendum: Number(referendum) }) });
-  else {
-    print(`hash    ${sent.hash}`);
-    print(committed === null ? 'state   accepted' : `state   committed at height ${committed.height}`);
-    print(`fee     ${sent.fee} uPOKT`);
-    if (sent.group !== undefined) print(`group   ${sent.group}`);
-    if (outcome !== null) print(`result  proposal ${outcome.proposal}${outcome.executed ? ' was executed' : ''}`);
-    if (referendum !== undefined) print(`result  referendum ${referendum}`);
   }
 }

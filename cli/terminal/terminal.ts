@@ -134,8 +134,11 @@ export async function confirm(question: string): Promise<boolean> {
 }
 
 /** Asks before a key signs. For an unsigned transaction, `tx sign` asks later. @throws INTERRUPTED, USAGE */
-export async function confirmSigning(question: string, flags: { yes: boolean; generateOnly?: boolean }): Promise<void> {
-  if (flags.yes || flags.generateOnly || (await confirm(question))) return;
+export async function confirmSigning(
+  question: string,
+  flags: { yes: boolean; generateOnly?: boolean; dryRun?: boolean },
+): Promise<void> {
+  if (flags.yes || flags.generateOnly || flags.dryRun || (await confirm(question))) return;
   throw new CodedError('INTERRUPTED', 'nothing was signed');
 }
 

@@ -1,11 +1,12 @@
 import type { ConnectionOptions, RequestOptions } from '../../actors/pocket/api/client/connection.ts';
+import { checkArgument } from '../../actors/pocket/api/client/errors.ts';
 import type { NodeUrls } from '../../actors/pocket/api/client/transport.ts';
 import type { Trust } from '../../actors/pocket/chain/state/proofs/state-proof.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import type { Hex } from './arguments.ts';
 import { QueryClient } from './queries/query-client.ts';
-import type { CommittedTransaction } from './queries/types.ts';
+import type { CommittedTransaction, DryRun } from './queries/types.ts';
 import type { RelayOptions, RelayRequest, RelayResponse } from './relay.ts';
 import type { Signer } from './signer.ts';
 import type { CommitOptions, PendingTransaction, StoredTransaction } from './transactions/pending.ts';
@@ -39,11 +40,22 @@ export class Client extends QueryClient {
     return this.#networkId;
   }
 
-  /** The current fee of a message in uPOKT, without the price of state growth. */
+  /** The current fee of a message in uPOKT, without the price of state growth. `dryRun` gives the full cost. */
   async fee(message: Message, options?: RequestOptions): Promise<bigint> {
     const { feeOf, prepareTransaction } = await loadTransactions();
     const networkId = await this.networkId(options);
     return feeOf(await prepareTransaction(this, message, { ...options, networkId }), await this.params(options));
+  }
+
+  /**
+   * Executes a message on the latest state, without a key and without any effect. Check `resultCode`.
+   * @param subject a message, which is prepared with these options, or a transaction, which is taken as it is
+   * @throws DRY_RUN_UNSUPPORTED, and the errors of `prepare`
+   */
+  async dryRun(subject: Message | UnsignedTransaction, options: PrepareOptions = {}): Promise<DryRun> {
+    checkArgument(typeof subject === 'object' && subject !== null, 'the subject', 'a message or a transaction');
+    const transaction = 'nonce' in subject ? subject : await this.prepare(subject, options);
+    return (await loadTransactions()).dryRunTransaction(this, transaction, options);
   }
 
   /** Waits until the node is in sync. @throws NODE_SYNCING */

@@ -5,10 +5,13 @@ import { IBC_TREES } from '../../actors/pocket/chain/ibc/entries.ts';
 import { denomOf, encodeAck, pathPrefix } from '../../actors/pocket/chain/ibc/packet.ts';
 import { rateLimitKey } from '../../actors/pocket/chain/ibc/paths.ts';
 import { POOL_IBC_ESCROW } from '../../actors/pocket/chain/state/pools.ts';
+import { signedPart } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { connect, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
+import type { DryRunReply } from '../../actors/pocket/utility/protocol.ts';
 import { SHORT_SESSIONS } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { withChannel, withClients, withConnection } from '../../actors/pocket/utility/testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
+import { systemClock } from '../../runtime/clock.ts';
 import { checkAndRollBack, pruneAll, RealLedger } from '../support/real-ledger.ts';
 
 /** What release 0.4, which has no IBC, computes for the last block before the activation. */
@@ -55,15 +58,19 @@ function buildChain(): IbcChain {
   return chain;
 }
 
-test('a chain passes the activation height, and proposals, runs and replays on the database agree with the pure ledger', async () => {
+test('a chain passes the activation height, and proposals, runs and replays on the database agree with the pure ledger', async (t) => {
   const chain = buildChain();
   const start = async (schema: string): Promise<RealLedger> => {
     ledgers.push(await RealLedger.start(server.url, { schema, genesis: chain.genesis }));
     return ledgers.at(-1)!;
   };
   const proposer = await start('proposer');
+  const dryRuns: DryRunReply[] = [];
   const blocks: Uint8Array[] = [];
   for (const { transactions, timestamp_ms } of chain.blocks) {
+    const now = t.mock.method(systemClock, 'now', () => Number(timestamp_ms));
+    if (transactions.length > 0) dryRuns.push(await proposer.dryRun(signedPart(transactions[0]!)));
+    now.mock.restore();
     blocks.push(await proposer.advance(transactions, [], timestamp_ms));
     const { height, blockHash, hasIbc } = await proposer.persistence.ask.tip({});
     assert.equal(hasIbc, height >= 9n);
@@ -81,7 +88,14 @@ test('a chain passes the activation height, and proposals, runs and replays on t
   const sql = connect(server.url, 'proposer');
   const [pool] = await sql`select amount from v_pools where address = ${toHex(POOL_IBC_ESCROW)}`;
   const [fee] = await sql`select value from fees_at(10) where name = 'ibc_fee_per_byte'`;
+  const receipts = await sql`
+    select code, fee::text, coalesce(array_to_string(created_ids(height, index), ' '), '') as created
+    from v_transactions where index = 0 order by height`;
   await sql.end();
+  assert.deepEqual(
+    dryRuns.map(({ code, charges, created }) => ({ code, fee: String(charges.fee), created: created.join(' ') })),
+    [...receipts],
+  );
   assert.deepEqual([pool!.amount, fee!.value], ['70', '1']);
 
   // Each block of a run reads what the staged blocks before it wrote.

@@ -52,10 +52,9 @@ test('a 2-of-3 group owns a network as in docs/operate/groups.md, and one member
   const refuses = (key: typeof alice, message: Message, reason: RegExp) =>
     assert.rejects(client.send(key, message), { code: 'TX_REFUSED', message: reason });
 
-  assert.match(
-    await paste(propose!),
-    /^proposal 1 +utility\.MessageChangeParameter, approvals: 1, below the threshold/m,
-  );
+  const proposed = await paste(propose!);
+  assert.match(proposed, /^result +proposal 1 has 1 of the 2 approvals that it needs$/m);
+  assert.match(proposed, /^proposal 1 +utility\.MessageChangeParameter, approvals: 1, below the threshold/m);
   const first = { proposal: (await client.proposal(group, 1))!, signer: alice.address };
   await refuses(alice, messages.approve(first), /APPROVAL_EXISTS/);
   await refuses(alice, messages.execute(first), /has 1 of the 2 approvals/);
@@ -68,9 +67,13 @@ test('a 2-of-3 group owns a network as in docs/operate/groups.md, and one member
   await refuses(dave, messages.approve({ ...first, signer: dave.address }), /NOT_MEMBER/);
   assert.equal((await client.params()).get('message_send_fee'), '10000');
 
+  const tried = await paste(`potoroo group approve ${bob.address} ${group} 1 --dry-run`);
+  assert.match(tried, /^result +would succeed: approval-1$/m);
   const output = await paste(approve!);
+  assert.equal(/^cost .*/m.exec(output)![0], /^cost .*/m.exec(tried)![0]);
   const [approved, executed] = [...output.matchAll(/committed at height (\d+)/g)].map(([, height]) => Number(height));
   assert.ok(executed! >= approved! + 10, output);
+  assert.match(output, new RegExp(`reached its threshold of 2\\. .* from height ${approved! + 10} to`));
   assert.match(output, /proposal 1 was executed\n.*^value +20000$/ms);
 
   assert.match(await paste(replace!), new RegExp(`^${group} +2 of 3 +10$`, 'm'));
@@ -93,10 +96,13 @@ test('a 2-of-3 group owns a network as in docs/operate/groups.md, and one member
 potoroo account send alice ${addressToBech32(carol.address)} 1 2>&1 || echo "exit $?"
 potoroo account send ${from} ${to!.toUpperCase()} 5 --generate-only > bech32.json
 potoroo tx sign bech32.json ${from} --bech32 --yes 2>&1 > bech32-signed.json
+potoroo tx broadcast bech32.json --dry-run
 potoroo tx broadcast bech32-signed.json --wait
+potoroo tx broadcast bech32-signed.json --dry-run 2>&1 || true
 potoroo genesis export exported.json --chain-id again --owner ${to}
 potoroo governance change-parameter ${from} message_send_fee_owner ${to} --group ${owner} --wait --field value`);
       assert.match(output, /^error ADDRESS_INVALID: .* its prefix is poto, not test\nexit 2$/m);
+      assert.match(output, /would succeed\ncost +20000 uPOKT\n.*^error TX_REFUSED: .* would be rejected \(code 95/ms);
       assert.match(output, new RegExp(`^to +${carol.address} +${to}$`, 'm'));
       assert.match(output, new RegExp(`^${carol.address}$`, 'm'));
       assert.equal(await client.balance(carol.address), funds + 5n);

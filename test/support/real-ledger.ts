@@ -19,7 +19,7 @@ import { withDatabase } from '../../actors/pocket/persistence/testing/earlier-ro
 import { silent, startActor, type TestActor } from '../../actors/pocket/persistence/testing/harness.ts';
 import { type UtilityStart, utilityConfigSchema } from '../../actors/pocket/utility/config.ts';
 import utility from '../../actors/pocket/utility/index.ts';
-import type { UtilityProtocol } from '../../actors/pocket/utility/protocol.ts';
+import type { DryRunReply, Refusal, UtilityProtocol } from '../../actors/pocket/utility/protocol.ts';
 import { testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import type { Behaviour, Envelope, Peer } from '../../runtime/actor/actor.ts';
 import { systemClock } from '../../runtime/clock.ts';
@@ -74,9 +74,12 @@ export class RealLedger {
   /** Submits transactions, which must all be accepted. */
   async submit(all: readonly Uint8Array[]): Promise<void> {
     for (let first = 0; first < all.length; first += SUBMISSION_TRANSACTIONS) {
-      const transactions = joinByteList(all.slice(first, first + SUBMISSION_TRANSACTIONS));
-      assert.deepEqual((await this.#utility.ask.submit({ transactions }, envelope())).refusals, []);
+      assert.deepEqual(await this.trySubmit(all.slice(first, first + SUBMISSION_TRANSACTIONS)), []);
     }
+  }
+
+  async trySubmit(all: readonly Uint8Array[]): Promise<Refusal[]> {
+    return (await this.#utility.ask.submit({ transactions: joinByteList(all) }, envelope())).refusals;
   }
 
   /** Submits, proposes on the tip, commits, and returns the block. The validators in `absent` do not sign it. */
@@ -108,6 +111,10 @@ export class RealLedger {
     await this.persistence.ask.commit({ blockHash, commitQc });
     await this.#utility.rebound?.('persistence');
     return block;
+  }
+
+  dryRun(signBytes: Uint8Array): Promise<DryRunReply> {
+    return Promise.resolve(this.#utility.ask.dryRun({ signBytes }, envelope()));
   }
 
   execute(block: Uint8Array): Promise<{ blockHash: Uint8Array }> {

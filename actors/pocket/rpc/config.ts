@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { PinnedText } from '../../../runtime/files/pinned-text.ts';
+import { MAX_DRY_RUNS } from '../utility/protocol.ts';
 
 const timeoutMs = (standard: number, meaning: string) =>
   z.int().min(10).max(600_000).default(standard).describe(meaning);
@@ -68,6 +69,12 @@ export const rpcConfigSchema = z.strictObject({
     .describe(
       'Maximum proof requests in flight. Further requests get 503. Proofs are built on the thread that also reads blocks for peers.',
     ),
+  max_concurrent_dry_runs: z
+    .int()
+    .min(1)
+    .max(MAX_DRY_RUNS)
+    .default(8)
+    .describe('Maximum running or queued dry runs. Further ones get 503. They run one at a time, between blocks.'),
   max_body_bytes: z
     .int()
     .min(1_024)

@@ -30,7 +30,6 @@ import {
   signersOf,
   TRANSACTION_OVERHEAD_BYTES,
 } from './core/header.ts';
-import type { IbcView } from './core/ibc/overlay.ts';
 import { IbcReader } from './core/ibc/reads.ts';
 import type { BlockTerms } from './core/ledger.ts';
 import type { Entry } from './core/mempool/entry-store.ts';
@@ -46,6 +45,7 @@ import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import { readCheckpoints } from './read-checkpoints.ts';
 import { readGroups } from './read-groups.ts';
+import { readIbc } from './read-ibc.ts';
 import type { Verifier } from './verifier.ts';
 
 /** Ends the search for includable transactions after 17 reads, even if new ones keep arriving. */
@@ -282,7 +282,7 @@ export class BlockExecutor {
       persistence.ask('read', { at, ...keys }, { trace }),
       persistence.ask('validators', { at, stakes }, { trace }),
       withRelays ? this.#readRelays(at, relayRequest(batch.decodeOthers(), rules, height), rules, trace) : null,
-      ibcReader === null ? undefined : this.#readIbc(at, ibcReader, trace),
+      ibcReader === null ? undefined : readIbc(persistence, at, ibcReader, trace),
       rules.ibc === null ? undefined : readCheckpoints(persistence, at, batch.decodeOthers()),
       readGroups(persistence, at, batch.decodeOthers(), rules),
     ]);
@@ -305,14 +305,6 @@ export class BlockExecutor {
     const answer = await this.#persistence.ask('relays', { at, ...request }, { trace });
     this.#sessions = answer.sessions;
     return relayView(request, answer, rules);
-  }
-
-  async #readIbc(at: Uint8Array, reader: IbcReader, trace: string): Promise<IbcView> {
-    const reads = reader.read();
-    let step = reads.next();
-    while (!step.done)
-      step = reads.next((await this.#persistence.ask('ibc', { at, ...step.value }, { trace })).entries);
-    return step.value;
   }
 
   /** @param batch whose buffer is the block's body */

@@ -11,17 +11,18 @@ import { BlockExecutor } from './block-executor.ts';
 import type { UtilityStart } from './config.ts';
 import { ibcBytesOf } from './core/prepared-transaction.ts';
 import { ledgerRules } from './core/rules.ts';
+import { DryRunner } from './dry-run/dry-runner.ts';
 import { GossipIntake } from './gossip-intake.ts';
 import { Intake } from './intake.ts';
 import { MempoolSync } from './mempool-sync.ts';
 import { utilityMetrics } from './metrics.ts';
-import { type PendingTransaction, utilityProtocol } from './protocol.ts';
+import { MAX_DRY_RUNS, type PendingTransaction, utilityProtocol } from './protocol.ts';
 import { Regossip } from './regossip.ts';
 import { executeRun } from './run-executor.ts';
 import { Verifier } from './verifier.ts';
 
-/** Concurrent requests on the bulk lane, so that submissions from many clients share a batch. */
-const PARALLEL_BULK = 64;
+/** Concurrent requests on the bulk lane, so that submissions from many clients share a batch. Dry runs wait beside them. */
+const PARALLEL_BULK = 64 + MAX_DRY_RUNS;
 /** The largest page of the mempool. */
 const MAX_PER_PAGE = 1_000;
 
@@ -43,6 +44,7 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
     const blocks = executorFor(context.peer(persistenceProtocol));
     const intake: Intake = new Intake(context, mempoolSync, admitter, gossip, blocks);
     const regossip = new Regossip(context.clock, mempoolSync, admitter, metrics);
+    const dryRuns = new DryRunner(context, rules, () => blocks.idle());
     return {
       tell: {},
       ask: {
@@ -53,6 +55,7 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
         }),
         execute: ({ block, isDecided = false, isBodyVerified = false }, { trace }) =>
           blocks.execute(block, isDecided, trace, isBodyVerified),
+        dryRun: ({ signBytes }, { deadlineMs }) => dryRuns.run(signBytes, deadlineMs),
         pending: ({ page, perPage }) => {
           const { mempool } = mempoolSync;
           if (!isPage(page, perPage)) {

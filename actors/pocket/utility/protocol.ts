@@ -2,6 +2,10 @@ import { defineProtocol, message, request } from '../../../runtime/messaging/pro
 import type { BeaconProof } from '../chain/blocks/block.ts';
 import type { ByteList } from '../chain/encoding/byte-list.ts';
 import { type HashList, hexHashes } from '../chain/encoding/hash-list.ts';
+import type { Charges } from '../chain/transactions/charges.ts';
+
+/** The most `dryRun` requests that may be in flight. */
+export const MAX_DRY_RUNS = 32;
 
 /** The most transactions in one `submit`. */
 export const MAX_SUBMITTED = 4_000;
@@ -34,6 +38,23 @@ export function submitResults({ hashes, refusals }: SubmitReply): SubmitResult[]
   const results = hexHashes(hashes).map((hash) => ({ code: 0, hash, message: '' }));
   for (const { index, code, message } of refusals) results[index] = { code, hash: results[index]!.hash, message };
   return results;
+}
+
+/** What a transaction would do as the first of the next block. */
+export interface DryRunReply {
+  /** Of the state that it ran on. */
+  height: bigint;
+  /** False if it could not enter a block. It then pays nothing. */
+  isAccepted: boolean;
+  code: number;
+  /** Empty if `code` is 0. */
+  error: string;
+  /** The IDs in its receipt. */
+  created: string[];
+  charges: Charges;
+  /** The signer's uPOKT. */
+  balanceBefore: bigint;
+  balanceAfter: bigint;
 }
 
 export interface PendingTransaction {
@@ -107,6 +128,17 @@ export const utilityProtocol = defineProtocol('utility', {
      * before the first failure. `execute` reports the reason for that one. The caller has checked the body roots.
      */
     executeRun: request<{ blocks: Uint8Array[] }, { executed: number }>('consensus', 30_000, ['blocks'], ['executed']),
+    /**
+     * Executes an unsigned transaction on the tip, and keeps nothing. The caller has decoded it: it has at most
+     * MAX_TRANSACTION_BYTES, and is no claim, report, proof or evidence.
+     * @throws NOT_READY
+     */
+    dryRun: request<{ signBytes: Uint8Array }, DryRunReply>(
+      'bulk',
+      10_000,
+      ['signBytes'],
+      ['height', 'balanceBefore', 'balanceAfter', 'isAccepted', 'code', 'error', 'created', 'charges'],
+    ),
     /** A page of the mempool, oldest first. Pages start at 1. */
     pending: request<{ page: number; perPage: number }, { transactions: PendingTransaction[]; total: number }>(
       'bulk',
@@ -125,6 +157,7 @@ export const utilityProtocol = defineProtocol('utility', {
   records: [
     ['index', 'code', 'message'],
     ['hash', 'bytes'],
+    ['fee', 'stateGrowth', 'serviceFee'],
     ['transactions', 'seconds', 'cause'],
   ],
 });

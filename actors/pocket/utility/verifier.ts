@@ -10,8 +10,7 @@ import { toHex } from '../chain/encoding/hex.ts';
 import { verifyCheckpointVote } from '../chain/ibc/checkpoint-vote.ts';
 import type { Actor } from '../chain/state/actor.ts';
 import { verifyEvidence } from '../chain/transactions/evidence.ts';
-import { needsKeyProof, requireKeyProof } from '../chain/transactions/key-proof.ts';
-import { messagesRunBy } from '../chain/transactions/message-codecs.ts';
+import { requireKeyProof, stakesNeedingProof } from '../chain/transactions/key-proof.ts';
 import { isEvidence } from '../chain/transactions/message-kinds.ts';
 import { offenceOf } from '../chain/transactions/messages.ts';
 import type { RecentTransfers } from './core/batch/recent-transfers.ts';
@@ -138,9 +137,7 @@ export class Verifier {
     refuse: Refuse,
   ): Promise<void> {
     return this.#forEachSliced(indexes, (index) => {
-      const stakes = messagesRunBy(batch.decode(index).transaction.message)
-        .filter((message) => message.type === 'utility.MessageStake')
-        .filter((message) => needsKeyProof(message, params));
+      const stakes = stakesNeedingProof(batch.decode(index).transaction.message, params);
       try {
         for (const message of stakes) requireKeyProof(message, networkId, height);
       } catch (error) {

@@ -27,6 +27,7 @@ function sendCommand(): Command {
     .argument('<amount>', "amount in uPOKT, or in the voucher's smallest unit; a whole number")
     .examples(
       'potoroo account send alice 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa 1000 --wait',
+      'potoroo account send alice 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa 1000 --dry-run',
       'potoroo account send 0554f492a74730076d738a63bf7a4a8e581dbc15 5e9c4ab5ae2e2d4f3dbb0f1e0a83d0e4c1a3f7aa 1 --dir ./localnet',
     )
     .action(send);

@@ -56,7 +56,9 @@ export function approveCommand(): Command {
     'use no node: read the proposal from the output of `group show GROUP ID --json`, and print the signed transaction',
   );
   return proposalCommand('approve', 'Show the message of a proposal, and approve it after confirmation')
-    .addOption(offline.conflicts(['wait', 'generateOnly']).implies({ validFor: String(OFFLINE_VALID_BLOCKS) }))
+    .addOption(
+      offline.conflicts(['wait', 'generateOnly', 'dryRun']).implies({ validFor: String(OFFLINE_VALID_BLOCKS) }),
+    )
     .addOption(addressPrefixOption(`with --offline, that of the home, else ${DEFAULT_ADDRESS_PREFIX}`))
     .option('--yes', 'do not ask for confirmation', false)
     .notes('The approval signs the message that is shown, so it cannot count for another one.')

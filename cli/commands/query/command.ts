@@ -201,6 +201,11 @@ function showTransaction(tx: CommittedTx): Rows {
     ['nonce', tx.tx.txMsg.nonce],
   ];
   if (tx.timestamp_ms !== undefined) rows.push(['time', new Date(tx.timestamp_ms).toISOString()]);
+  rows.push(['fee', tx.tx.txMsg.fee.amount]);
+  if (tx.cost !== undefined) {
+    const { state_growth, service_fee, total } = tx.cost;
+    rows.push(...Object.entries({ state_growth, service_fee }).filter(([, amount]) => amount !== '0'), ['cost', total]);
+  }
   if (max_fee !== undefined) rows.push(['max_fee', max_fee.amount]);
   for (const one of innerPayments(tx)) rows.push(['payment', `${messageAmount(one)} from ${one.from} to ${one.to}`]);
   if (memo !== undefined) rows.push(['memo', quoted(memo)]);

@@ -198,7 +198,7 @@ async function stake(
     const explainRefusal = () => describeForeignStake(client, name, address, fields.output);
     const conflict = await explainRefusal();
     if (conflict !== null) throw new CodedError('ACTOR_EXISTS', conflict, { actor: address });
-    if (!flags.wait && !stakesItself(type))
+    if (!flags.wait && !flags.dryRun && !stakesItself(type))
       note(`once it is committed, check that \`potoroo ${name} status ${address}\` shows your output address`);
     const terms = { actorType: name, publicKey, chains, serviceUrl, geoZone, keyProof: flags.keyProof };
     return {

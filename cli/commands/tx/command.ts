@@ -3,7 +3,13 @@ import { checkSigner, signerAddress, signTransaction } from '../../../sdk/client
 import { isSigned } from '../../../sdk/client/transactions/transaction-file.ts';
 import { type CommonFlags, localAddressPrefix, openKey, withKeys } from '../../client/resolve-node.ts';
 import { findSender, signerOf } from '../../client/sender.ts';
-import { type BroadcastFlags, printTransactionFile, submitSigned, withBroadcast } from '../../client/submit.ts';
+import {
+  type BroadcastFlags,
+  dryRunFile,
+  printTransactionFile,
+  submitSigned,
+  withBroadcast,
+} from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { confirmSigning, note } from '../../terminal/terminal.ts';
 import { batchCommand } from './batch-command.ts';
@@ -47,10 +53,11 @@ function signCommand(): Command {
 function broadcastCommand(): Command {
   return withBroadcast(new Command('broadcast'))
     .description('Submit a signed transaction. Submitting it again is harmless')
-    .argument('<file>', 'file written by `potoroo tx sign`')
-    .examples('potoroo tx broadcast signed.json --wait')
+    .argument('<file>', 'file written by `potoroo tx sign`; with --dry-run, also an unsigned one')
+    .examples('potoroo tx broadcast signed.json --wait', 'potoroo tx broadcast unsigned.json --dry-run')
     .action(async (file: string, flags: BroadcastFlags) => {
       const transaction = readTransaction(file);
+      if (flags.dryRun) return dryRunFile(transaction, flags);
       if (!isSigned(transaction)) throw invalidFile(`${file} is not signed. Sign it with \`potoroo tx sign\``);
       await submitSigned(transaction, flags);
     });

@@ -2,7 +2,9 @@ import type { Event } from '../../../actors/pocket/api/client/subscriber.ts';
 import type { getSupply } from '../../../actors/pocket/api/routes/accounts.ts';
 import type { getEpoch, StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
 import type { Block } from '../../../actors/pocket/api/routes/blocks.ts';
+import type { Cost } from '../../../actors/pocket/api/routes/cost.ts';
 import type { Delegation } from '../../../actors/pocket/api/routes/delegations.ts';
+import type { DryRunResult } from '../../../actors/pocket/api/routes/dry-run.ts';
 import type { StateSize } from '../../../actors/pocket/api/routes/fields.ts';
 import type { Governance } from '../../../actors/pocket/api/routes/governance.ts';
 import type { getGroup, Proposal } from '../../../actors/pocket/api/routes/groups.ts';
@@ -126,6 +128,7 @@ export function toTransaction(json: CommittedTx): types.CommittedTransaction {
     created: json.created ?? [],
     ...toPaid(json, { type, code, sender, recipient, amount, voucher }),
     fee: toBigInt(fee.amount),
+    ...(json.cost && { cost: toCost(json.cost) }),
     message: {
       ...pick(message as Record<string, unknown>, ...Object.keys(message)),
       ...(amount !== undefined && { amount: toBigInt(amount) }),
@@ -133,6 +136,20 @@ export function toTransaction(json: CommittedTx): types.CommittedTransaction {
     },
     ...pick(json.tx.txMsg, 'nonce', 'memo'),
     ...(max_fee && { maxFee: toBigInt(max_fee.amount) }),
+  };
+}
+
+function toCost(json: Cost): types.TransactionCost {
+  return bigints(json, 'total', 'fee', 'state_growth', 'service_fee');
+}
+
+export function toDryRun({ payments = [], payees = [], ...json }: DryRunResult): types.DryRun {
+  return {
+    ...pick(json, 'accepted', 'result_code', 'error', 'created'),
+    ...bigints(json, 'height', 'balance_before', 'balance_after'),
+    cost: toCost(json.cost),
+    payments: payments.map((one) => ({ ...one, ...bigints(one, 'amount') })),
+    payees,
   };
 }
 

@@ -68,8 +68,10 @@ export interface CommittedTransaction extends Paid {
   readonly resultCode: number;
   /** Empty on success. */
   readonly error: string;
-  /** uPOKT, without the price of state growth. */
+  /** uPOKT. It is only the fixed part of `cost`. */
   readonly fee: bigint;
+  /** Absent if the node runs an earlier release, or did not record it. */
+  readonly cost?: TransactionCost;
   /** Absent if the signer has set no limit. */
   readonly maxFee?: bigint;
   /** Text from the signer, if any. */
@@ -90,6 +92,30 @@ export interface CommittedTransaction extends Paid {
   readonly nonce: string;
   /** The IBC IDs that it created, `channel-0/7` for the packet that it sent, or `proposal-3`, `referendum-3` and so on. */
   readonly created: readonly string[];
+}
+
+/** All uPOKT that a signer pays for a transaction, apart from the amounts, stakes and deposits that it moves. */
+export interface TransactionCost {
+  /** The sum of the other fields. */
+  readonly total: bigint;
+  readonly fee: bigint;
+  /** The price of the bytes that it adds to the state. */
+  readonly stateGrowth: bigint;
+  /** `add_service_fee`, if the signer adds a service. */
+  readonly serviceFee: bigint;
+}
+
+/** What a transaction would do as the first of the next block. */
+export interface DryRun extends Paid, Pick<CommittedTransaction, 'resultCode' | 'error' | 'created'> {
+  /** Of the state that it ran on. */
+  readonly height: bigint;
+  /** False if it could not enter a block. It would then cost nothing. */
+  readonly accepted: boolean;
+  readonly cost: TransactionCost;
+  /** The signer's uPOKT. */
+  readonly balanceBefore: bigint;
+  /** After the cost, and after all that the message moves. */
+  readonly balanceAfter: bigint;
 }
 
 /** An account that M of N members control. */

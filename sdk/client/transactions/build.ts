@@ -5,11 +5,13 @@ import {
   checkMessage,
   decodeMessage,
   encodeMessage,
+  payeesOf,
 } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { addressToHex } from '../address.ts';
 import type { Hex } from '../arguments.ts';
+import { checkPayee } from './payees.ts';
 
 export interface Prefixed {
   /** The prefix that Bech32 addresses must have, as `client.addressPrefix()` returns it. Default: `poto`. */
@@ -37,6 +39,7 @@ export function build(fields: Prefixed, make: (address: ReadAddress) => Message)
     return fromHex(addressToHex(address, fields.addressPrefix));
   });
   const message = checked(made);
+  for (const payee of payeesOf(message)) checkPayee(payee);
   sources.push(...carriedBy(made).flatMap((inner) => bech32Sources.get(inner) ?? []));
   if (sources.length > 0) bech32Sources.set(message, sources);
   return message;

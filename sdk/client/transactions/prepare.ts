@@ -2,11 +2,13 @@ import type { RequestOptions } from '../../../actors/pocket/api/client/connectio
 import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
 import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../../../actors/pocket/chain/encoding/sizes.ts';
 import { transactionFee } from '../../../actors/pocket/chain/transactions/fees.ts';
 import { signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { encodeTransaction, type UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
+import {
+  encodeWithBlankSignature,
+  type UnsignedTransaction,
+} from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError, orNull } from '../../../runtime/errors.ts';
 import { errorWithFix } from '../errors.ts';
 import type { QueryClient } from '../queries/query-client.ts';
@@ -99,8 +101,7 @@ export async function fetchNetworkId(node: QueryClient, { signal, timeoutMs }: R
 
 /** The fee in uPOKT, without the price of state growth. The chain charges by the parameters at the commit. */
 export function feeOf(transaction: UnsignedTransaction, params: ReadonlyMap<string, string>): bigint {
-  const blank = { publicKey: new Uint8Array(PUBLIC_KEY_BYTES), signature: new Uint8Array(SIGNATURE_BYTES) };
-  const { length } = encodeTransaction({ ...transaction, ...blank });
+  const { length } = encodeWithBlankSignature(transaction);
   return transactionFee(transaction.message, length, numericParams(params));
 }
 

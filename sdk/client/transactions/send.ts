@@ -16,6 +16,7 @@ import { decodeTransaction, signTransaction } from './sign.ts';
 export { awaitCommit, awaitHash } from './await-commit.ts';
 export { broadcastTransaction } from './broadcast.ts';
 export { checkPrefixes } from './build.ts';
+export { dryRunTransaction } from './dry-run.ts';
 export { feeOf, fetchNetworkId, prepareTransaction } from './prepare.ts';
 export { waitUntilReady } from './readiness.ts';
 

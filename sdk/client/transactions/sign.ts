@@ -4,6 +4,7 @@ import * as chain from '../../../actors/pocket/chain/transactions/transaction.ts
 import { CodedError } from '../../../runtime/errors.ts';
 import { type Hex, toBytes } from '../arguments.ts';
 import { addressOfKey, type Signer } from '../signer.ts';
+import { checkAllPayees } from './payees.ts';
 
 export interface SignedTransaction extends chain.Transaction {
   /** The canonical encoding, which is what a node receives. */
@@ -23,6 +24,7 @@ export async function signTransaction(
   signer: Signer,
 ): Promise<SignedTransaction> {
   const bytes = chain.signedBytes(transaction);
+  checkAllPayees(transaction.message);
   const { publicKey } = signer;
   checkSigner(transaction, addressOfKey(publicKey));
   const signature = toBytes('the signature', await signer.sign(bytes, { kind: 'transaction', transaction }));

@@ -7,7 +7,7 @@ import { defineRoute } from './route.ts';
 /** Transactions per batch. With the largest allowed body, that leaves about 4 KB for each. */
 export const MAX_BATCH = 1_000;
 
-const HEX = /^(?:[0-9a-fA-F]{2})+$/;
+export const HEX = /^(?:[0-9a-fA-F]{2})+$/;
 export const NOT_HEX = 'must be hex, two digits per byte';
 
 /**

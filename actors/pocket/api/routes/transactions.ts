@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { cost } from './cost.ts';
 import {
   coin,
   errorResponse,
@@ -61,6 +62,11 @@ const committedTx = z
         'The IDs of the IBC clients, connections and channels that it created, or `channel/sequence` of the packet that it sent. A group message lists its events, such as `proposal-3`, `approval-3` and `execution-3`, and a new referendum its ID, such as `referendum-3`. Extension of V1.',
       ),
     ...paymentFields,
+    cost: cost
+      .optional()
+      .describe(
+        'All that the signer paid, apart from amounts, stakes and deposits. `txMsg.fee` is only its fixed part. Absent from nodes before 0.7.0, and for a MessageService that this node executed before 0.6.0. Extension of V1.',
+      ),
     tx: transaction,
   })
   .describe('A committed transaction.');

@@ -7,7 +7,9 @@ import { KeyProofTermsSchema } from '../gen/message_pb.ts';
 import type { Params } from '../governance/protocol-state.ts';
 import { canStakeAnyKey } from '../governance/voting-rules.ts';
 import { ACTOR_VALIDATOR } from '../state/actor.ts';
+import { messagesRunBy } from './message-codecs.ts';
 import type { KeyProof, MessageStake } from './account-messages.ts';
+import type { Message } from './messages.ts';
 
 /**
  * An allow list names keys, and public keys are public. Without the key's consent, anyone could stake a listed key that
@@ -52,4 +54,11 @@ function findProblem({ keyProof, publicKey, output }: MessageStake, networkId: s
   if (keyProof.height < height) return `the key proof expired at height ${keyProof.height}`;
   const isValid = verify(publicKey, keyProofBytes({ networkId, output, height: keyProof.height }), keyProof.signature);
   return isValid ? null : 'the key proof is for another key, network, output address or height';
+}
+
+/** The stakes in a message, also proposed and batched ones, that need a key proof. */
+export function stakesNeedingProof(message: Message, params: Params): MessageStake[] {
+  return messagesRunBy(message)
+    .filter((one) => one.type === 'utility.MessageStake')
+    .filter((one) => needsKeyProof(one, params));
 }

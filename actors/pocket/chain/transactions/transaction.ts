@@ -102,6 +102,12 @@ export function encodeTransaction(transaction: Transaction): Uint8Array {
   return encodeCanonical(TransactionSchema, { ...unsignedFields(transaction), ...signed });
 }
 
+/** An encoding of the size that the signed transaction will have, which some fees depend on. @throws TX_* */
+export function encodeWithBlankSignature(transaction: UnsignedTransaction): Uint8Array {
+  const blank = { publicKey: new Uint8Array(PUBLIC_KEY_BYTES), signature: new Uint8Array(SIGNATURE_BYTES) };
+  return encodeTransaction({ ...transaction, ...blank });
+}
+
 /**
  * The one transaction that carries this evidence.
  * @param maxAgeBlocks `validator_max_evidence_age_in_blocks` of the network

@@ -1,7 +1,9 @@
+import type { Cost } from '../../api/routes/cost.ts';
 import type { Payment } from '../../api/routes/payments.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { NATIVE_DENOM } from '../../chain/ibc/packet.ts';
 import { POOL_DAO } from '../../chain/state/pools.ts';
+import type { Charges } from '../../chain/transactions/charges.ts';
 import { amountOf, messagesRunBy, paidRecipientOf, signerOf } from '../../chain/transactions/message-codecs.ts';
 import { isMemberMessage } from '../../chain/transactions/message-kinds.ts';
 import { type Message, voucherOf } from '../../chain/transactions/messages.ts';
@@ -22,6 +24,11 @@ export function renderPayments(
   const payments = messagesRunBy(message).flatMap((one) => paymentOf(one) ?? []);
   const payees = created.flatMap((id) => /^payee-(.+)/.exec(id)?.[1] ?? []);
   return { ...(payments.length > 0 && { payments }), ...(payees.length > 0 && { payees }) };
+}
+
+export function renderCost({ fee, stateGrowth, serviceFee }: Charges): Cost {
+  const total = fee + stateGrowth + serviceFee;
+  return { total: `${total}`, fee: `${fee}`, state_growth: `${stateGrowth}`, service_fee: `${serviceFee}` };
 }
 
 function paymentOf(message: Message): Payment | null {

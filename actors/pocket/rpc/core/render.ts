@@ -5,12 +5,13 @@ import { blockHash, type Header } from '../../chain/blocks/block.ts';
 import { decodeQc } from '../../chain/consensus/consensus.ts';
 import { stepName } from '../../chain/consensus/step-name.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import type { Charges } from '../../chain/transactions/charges.ts';
 import { transactionFee } from '../../chain/transactions/fees.ts';
 import { messageJson } from '../../chain/transactions/message-codecs.ts';
 import { upokt } from '../../chain/transactions/rows/row.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
 import type { Serializable } from './json.ts';
-import { renderPayments } from './payments.ts';
+import { renderCost, renderPayments } from './payments.ts';
 
 /** An indexed transaction as read from the database. */
 export interface IndexedTransaction {
@@ -27,6 +28,8 @@ export interface IndexedTransaction {
   readonly signer: Uint8Array;
   readonly recipient: Uint8Array;
   readonly messageType: string;
+  /** What the signer paid beside the fee. Absent if that was not recorded. */
+  readonly charges?: Omit<Charges, 'fee'>;
 }
 
 /** Message fees in uPOKT, by parameter name. */
@@ -117,6 +120,7 @@ export function renderTransaction(
 
 export function renderIndexed(row: IndexedTransaction, fees: Fees): Serializable<CommittedTx> {
   const transaction = decodeTransaction(row.bytes);
+  const fee = transactionFee(transaction.message, row.bytes.length, fees);
   return {
     height: row.height,
     index: row.index,
@@ -128,6 +132,7 @@ export function renderIndexed(row: IndexedTransaction, fees: Fees): Serializable
     error: row.error,
     ...(row.created && { created: row.created }),
     ...renderPayments(transaction.message, row),
+    ...(row.charges && { cost: renderCost({ ...row.charges, fee }) }),
     tx: renderTransaction(
       row.bytes,
       { hash: toHex(row.hash), height: row.height, index: row.index },

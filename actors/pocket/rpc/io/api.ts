@@ -16,6 +16,7 @@ import { registerBroadcastRoutes } from './routes/broadcast-routes.ts';
 import { registerCheckpointRoutes } from './routes/checkpoint-routes.ts';
 import { registerClientRoutes } from './routes/client-routes.ts';
 import { registerDiagnosticRoutes } from './routes/diagnostic-routes.ts';
+import { registerDryRunRoute } from './routes/dry-run-routes.ts';
 import { registerGovernanceRoutes } from './routes/governance-routes.ts';
 import { registerGroupRoutes } from './routes/group-routes.ts';
 import { registerHistoryRoutes } from './routes/history-routes.ts';
@@ -56,6 +57,7 @@ export async function createApi(
   const submitter = new Submitter(context);
   app.addHook('preClose', async () => submitter.flush());
   registerClientRoutes(app, submitter, config.max_body_bytes);
+  registerDryRunRoute(app, context);
   registerChainRoutes(app, context, recent);
   registerAccountRoutes(app, context);
   registerHistoryRoutes(app, context);

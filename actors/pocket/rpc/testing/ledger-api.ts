@@ -39,6 +39,7 @@ export async function startLedgerApi(genesis: string) {
     const parts = await ledger.persistence.ask.prove(body as ProofRequest);
     return { ...parts, commitQc: withSignatures(parts.commitQc) };
   };
+  Object.assign(peers.utility, { dryRun: (body: { signBytes: Uint8Array }) => ledger.dryRun(body.signBytes) });
   peers.utility.submit = async (body) => {
     const transactions = submitted(body);
     await ledger.advance(transactions);

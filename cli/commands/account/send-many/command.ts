@@ -14,6 +14,7 @@ import { Command } from '../../../command.ts';
 import { formatColumns } from '../../../terminal/columns.ts';
 import { confirmSigning, note, usageError } from '../../../terminal/terminal.ts';
 import { type DecimalMark, formatBothUnits } from './amount.ts';
+import { dryRunAll } from './dry-run.ts';
 import { Journal } from './journal.ts';
 import { printRun, writeUnsigned } from './output.ts';
 import { MAX_PAYMENTS, type Payment, parsePayments, totalOf } from './payments.ts';
@@ -30,7 +31,6 @@ interface Flags extends SubmitFlags {
   run?: string;
   journal?: string;
   outputDir?: string;
-  dryRun: boolean;
   yes: boolean;
 }
 
@@ -45,7 +45,6 @@ export function sendManyCommand(): Command {
     .option('--run <name>', 'continue this run, or start it (default: a digest of the payments)', parseRunName)
     .option('--journal <directory>', 'where runs are recorded (default: payments in $POTOROO_HOME or ~/.potoroo)')
     .option('--output-dir <directory>', 'where --generate-only writes the unsigned transactions')
-    .option('--dry-run', 'check the file and show what is left to pay; an address can replace the key', false)
     .option('--yes', 'do not ask for confirmation', false)
     .notes(`Amounts are in uPOKT, unless their column is named "amount (POKT)". The command always waits for the commits.
 --max-fee applies to each transaction, which has up to ${MAX_BATCH_MESSAGES} payments.`)
@@ -62,7 +61,7 @@ async function sendMany(from: string, file: string, flags: Flags): Promise<void>
   if (Boolean(flags.generateOnly) !== (flags.outputDir !== undefined))
     throw usageError('--generate-only and --output-dir must be used together');
   const payments = await readPayments(file, flags);
-  await withSender(from, { ...flags, generateOnly: flags.generateOnly || flags.dryRun }, async (sending) => {
+  await withSender(from, flags, async (sending) => {
     const networkId = await fetchNetworkId(sending.client);
     if (networkId !== (flags.networkId ?? networkId))
       throw usageError(`the node belongs to the network ${networkId}, not ${flags.networkId}`);
@@ -100,8 +99,9 @@ async function advance(run: Run, flags: Flags): Promise<void> {
   } else {
     if (flags.run === undefined) refuseRepeated(run);
     await refuseUnrecorded(run);
-    await reviewCost(run, transactions);
-    if (!flags.dryRun) await confirmSigning('Sign these payments?', flags);
+    const growth = flags.dryRun ? await dryRunAll(run, transactions, prepareOptionsOf(flags)) : 0n;
+    await reviewCost(run, transactions, growth);
+    await confirmSigning('Sign these payments?', flags);
   }
   try {
     if (!flags.dryRun) await send(run, transactions, flags);
@@ -133,13 +133,13 @@ async function planTransactions({ client, group, sender }: Run, unpaid: readonly
 }
 
 /** Shows the sums. @throws INSUFFICIENT_FUNDS, so that a list does not stop halfway for lack of funds */
-async function reviewCost(run: Run, transactions: readonly Payment[][]): Promise<void> {
+async function reviewCost(run: Run, transactions: readonly Payment[][], growth: bigint): Promise<void> {
   const { client, networkId, payer, sender, group } = run;
   const params = await client.params();
   const envelope = { networkId, nonce: randomNonce(), validUntilHeight: await client.height() };
   const fees = transactions.reduce(
     (sum, one) => sum + feeOf({ ...envelope, message: messageOf(run, one) }, params),
-    0n,
+    growth,
   );
   const unpaid = transactions.flat();
   const total = totalOf(unpaid);
@@ -151,6 +151,7 @@ async function reviewCost(run: Run, transactions: readonly Payment[][]): Promise
       [group === null ? 'transactions' : 'proposals', transactions.length],
       ['total', formatBothUnits(total)],
       ['fees', formatBothUnits(fees)],
+      ...(growth > 0n ? [['of which state growth', formatBothUnits(growth)]] : []),
     ]),
   );
   const costs = group === null ? { [payer]: total + fees } : { [payer]: total, [sender.address]: fees };

@@ -1,6 +1,8 @@
 import { normalizeAddress } from '../../../../actors/pocket/chain/encoding/address-text.ts';
+import { fromHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
 import { isValidMemo, MAX_MEMO_BYTES } from '../../../../actors/pocket/chain/transactions/memo.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { checkPayee } from '../../../../sdk/client/transactions/payees.ts';
 import { type DecimalMark, parseCellAmount, SCIENTIFIC } from './amount.ts';
 import { findTable, invalidPayments, type Row, type Table } from './table.ts';
 
@@ -91,6 +93,7 @@ function rowParser({ header, separator }: Table, { prefix, decimalMark }: Notati
   return ({ line, cells }) => {
     const [amount = '', address = '', memo = '', ownUnit = ''] = columns.map((column) => cells[column]);
     const to = normalizeAddress(address, prefix);
+    checkPayee(fromHex(to));
     if (cells.some((cell, column) => cell !== '' && column > amountColumn && !header.cells[column]))
       throw invalidPayments('a cell has no column title. Put a value that contains the separator in double quotes');
     if (cells.some((cell) => cell.includes('\n') && CONTAINS_ADDRESS.test(cell)))

@@ -1,7 +1,7 @@
 import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
 import { MAX_PROPOSALS_PER_MEMBER } from '../../../../actors/pocket/chain/state/groups/group.ts';
 import type { Message } from '../../../../actors/pocket/chain/transactions/messages.ts';
-import { signedBytes } from '../../../../actors/pocket/chain/transactions/transaction.ts';
+import { signedBytes, type UnsignedTransaction } from '../../../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import { awaitCommit, checkSucceeded } from '../../../../sdk/client/transactions/await-commit.ts';
 import { broadcastTransaction } from '../../../../sdk/client/transactions/broadcast.ts';
@@ -101,13 +101,11 @@ export async function addAttempts(
   transactions: readonly Payment[][],
   options: PrepareOptions,
 ): Promise<Attempt[]> {
-  const { client, signer, networkId } = run;
+  const { client, signer } = run;
   const firstHeight = (await client.height()) + 1n;
   const added: Attempt[] = [];
   for (const payments of transactions) {
-    const { memo } = payments[0]!;
-    const prepared = await prepareTransaction(client, messageOf(run, payments), { ...options, networkId, memo });
-    const unsigned = { ...prepared, nonce: noncePrefix(run.payer, run.name) + prepared.nonce };
+    const unsigned = await prepareUnsigned(run, payments, options);
     const signed = signer && (await signTransaction(unsigned, signer));
     added.push({
       state: 'pending',
@@ -123,6 +121,16 @@ export async function addAttempts(
   run.attempts.push(...added);
   await save(run);
   return added;
+}
+
+export async function prepareUnsigned(
+  run: Run,
+  payments: readonly Payment[],
+  options: PrepareOptions,
+): Promise<UnsignedTransaction> {
+  const terms = { ...options, networkId: run.networkId, memo: payments[0]!.memo };
+  const prepared = await prepareTransaction(run.client, messageOf(run, payments), terms);
+  return { ...prepared, nonce: noncePrefix(run.payer, run.name) + prepared.nonce };
 }
 
 export function messageOf({ payer, group, sender }: Run, payments: readonly Payment[]): Message {

@@ -13,6 +13,7 @@ const INTERNAL_FUNCTIONS = [
   'actor_addresses',
   'actor_key',
   'addresses_in',
+  'amount_charged',
   'amount_of',
   'base_balance',
   'block_transactions',

@@ -30,4 +30,11 @@ create or replace function message_fee(at bigint, at_index integer, message_type
   return coalesce((select -c.amount from balance_change c where c.height = at and c.index = at_index and c.reason || '' = 'fee'),
     case when at >= (select first_height from reason_start) then 0
       else unrecorded_fee(at, lower(regexp_replace(substr(message_type, 16), '(.)([A-Z])', '\\1_\\2', 'g')), bytes) end);
+
+-- What a transaction took from an account for one reason. Null in a block without reasons. Only the primary key is used.
+create or replace function amount_charged(at bigint, at_index integer, payer text, wanted text) returns numeric
+  language sql stable parallel safe security definer
+  return coalesce((select -sum(c.amount) from balance_change c
+      where c.height = at and c.index = at_index and c.address || '' = payer and c.reason || '' = wanted),
+    (select 0 from reason_start where at >= first_height));
 `;

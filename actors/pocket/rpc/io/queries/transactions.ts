@@ -20,6 +20,9 @@ export interface TransactionRow {
   error: string;
   /** IDs separated by spaces. */
   created: string | null;
+  state_growth: string;
+  /** Null if it was not recorded. */
+  service_fee: string | null;
   signer: string;
   recipient: string;
   message_type: string;
@@ -134,9 +137,13 @@ export function isIbcRow(sql: Sql) {
   return sql`message_type in ('utility.MessageIbc', 'utility.MessageTransfer')`;
 }
 
+/** The releases that recorded no reasons had no price of growth either. */
 export function transactionColumns(sql: Sql) {
   return sql`height, index, hash, code, error, signer, recipient, message_type, bytes,
     (extract(epoch from time) * 1000)::bigint as timestamp_ms,
+    coalesce(amount_charged(height, index, signer, 'state_growth'), 0)::text as state_growth,
+    case when message_type = 'utility.MessageService'
+      then amount_charged(height, index, signer, 'service_fee')::text else '0' end as service_fee,
     case when ${isIbcRow(sql)} or message_type ~ '^utility[.]Message(Group|Batch|ReferendumSubmit|ReferendumExecute)'
       then nullif(array_to_string(created_ids(height, index), ' '), '') end as created`;
 }
@@ -154,5 +161,8 @@ export function toIndexedTransaction(row: TransactionRow): IndexedTransaction {
     signer: fromHex(row.signer),
     recipient: fromHex(row.recipient),
     messageType: row.message_type,
+    ...(row.service_fee !== null && {
+      charges: { stateGrowth: BigInt(row.state_growth), serviceFee: BigInt(row.service_fee) },
+    }),
   };
 }

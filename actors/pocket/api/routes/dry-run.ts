@@ -1,0 +1,35 @@
+import * as z from 'zod';
+import { HEX, NOT_HEX } from './broadcast.ts';
+import { cost } from './cost.ts';
+import { integer } from './fields.ts';
+import { paymentFields } from './payments.ts';
+import { defineRoute } from './route.ts';
+
+const dryRunResult = z
+  .object({
+    height: integer('Height of the state. The transaction ran as the first of the next block.'),
+    accepted: z.boolean().describe('False if it could not enter a block. It would then cost nothing.'),
+    result_code: z.int().describe('0 on success, otherwise the code of its rejection or failure.'),
+    error: z.string().describe('Error message. Empty on success.'),
+    cost: cost.describe('All that the signer would pay, apart from amounts, stakes and deposits.'),
+    balance_before: z.string().describe("The signer's uPOKT, base 10."),
+    balance_after: z.string().describe('The same after the cost, and after all that the message moves.'),
+    created: z.array(z.string()).describe('As in a committed transaction.'),
+    ...paymentFields,
+  })
+  .describe('What the transaction would do.');
+export type DryRunResult = z.infer<typeof dryRunResult>;
+
+export const dryRunTx = defineRoute({
+  method: 'POST',
+  path: '/v1/client/dry_run',
+  summary: 'Execute an unsigned transaction on the latest state, and keep nothing. Extension of V1.',
+  request: z.strictObject({
+    sign_bytes: z
+      .string()
+      .regex(HEX, NOT_HEX)
+      .describe('Canonical bytes of the transaction without its signature, hex.'),
+  }),
+  response: dryRunResult,
+  errors: [400, 413, 415, 503, 504],
+});

@@ -1,0 +1,119 @@
+import { joinByteList, splitByteList } from '../../chain/encoding/byte-list.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
+import { decodeTokenAmount } from '../../chain/ibc/values.ts';
+import type { BalanceCause } from '../../chain/state/balance-changes.ts';
+import { AMOUNT_BYTES, setAmount } from '../../chain/state/balance-list.ts';
+import { POOL_DAO } from '../../chain/state/pools.ts';
+import { requireKeyProof, stakesNeedingProof } from '../../chain/transactions/key-proof.ts';
+import { RESULT_OK } from '../../chain/transactions/submission-codes.ts';
+import { decodeSignBytes, encodeWithBlankSignature } from '../../chain/transactions/transaction.ts';
+import { viewOf } from '../../../../wasm/slices.ts';
+import type { DryRunReply } from '../protocol.ts';
+import type { BatchView } from './batch/batch-ledger.ts';
+import { TransactionBatch } from './batch/transaction-batch.ts';
+import { groupOverlay } from './groups/group-view.ts';
+import { BlockLedger } from './ledger.ts';
+import { Admission, type TipView } from './mempool/admission.ts';
+import type { Mempool } from './mempool/mempool.ts';
+import { voucherSpending } from './mempool/pending-vouchers.ts';
+import { RelayOverlay } from './relays/relay-overlay.ts';
+import { toResult } from './result-codes.ts';
+import { feeOf, type LedgerRules } from './rules.ts';
+
+/** The block that would follow the tip, as far as one transaction needs it. */
+export interface NextBlock {
+  readonly height: bigint;
+  readonly timestampMs: bigint;
+  readonly rules: LedgerRules;
+  readonly view: BatchView;
+}
+
+/** A batch of one transaction, as if its payer had signed it. @throws TX_* */
+export function assumeSigned(signBytes: Uint8Array, networkId: string): TransactionBatch {
+  const bytes = encodeWithBlankSignature(decodeSignBytes(signBytes));
+  const batch = new TransactionBatch(splitByteList(joinByteList([bytes])), networkId).hash();
+  batch.adopt(0, { ...batch.decode(0), isPayersKey: true });
+  return batch;
+}
+
+/**
+ * Admits a transaction as a node would, and applies it as the first of a block that is never ended.
+ * @param scratch an empty mempool, which is empty again afterwards
+ */
+export function dryRun(batch: TransactionBatch, next: NextBlock, scratch: Mempool): DryRunReply {
+  const { height, timestampMs, rules, view } = next;
+  const prepared = batch.decode(0);
+  const balance = view.accounts.get(prepared.sender);
+  const unchanged = { height: height - 1n, balanceBefore: balance, balanceAfter: balance };
+  const refused = ({ code, message }: { code: number; message: string }): DryRunReply => ({
+    ...unchanged,
+    isAccepted: false,
+    code,
+    error: message,
+    created: [],
+    charges: { fee: 0n, stateGrowth: 0n, serviceFee: 0n },
+  });
+  const [refusal] = admit(batch, next, scratch).reply.refusals;
+  if (refusal !== undefined) return refused(refusal);
+  const terms = { height, timestamp_ms: timestampMs, proposer: new Uint8Array(), parentSigners: null };
+  const ledger = new BlockLedger(view, view.accounts, rules, terms);
+  try {
+    ledger.admit(prepared, view.replayed.length > 0);
+  } catch (error) {
+    return refused(toResult(error));
+  }
+  const { code, error: text } = ledger.apply(prepared, 0);
+  const paidFor = (wanted: BalanceCause['reason']): bigint =>
+    ledger.history.balanceChanges
+      .filter(({ address, reason }) => address === prepared.sender && reason === wanted)
+      .reduce((sum, { amount }) => sum - amount, 0n);
+  return {
+    ...unchanged,
+    balanceAfter: view.accounts.get(prepared.sender),
+    isAccepted: true,
+    code,
+    error: code === RESULT_OK ? '' : text,
+    created: code === RESULT_OK && text !== '' ? text.split(' ') : [],
+    charges: { fee: feeOf(rules, prepared), stateGrowth: paidFor('state_growth'), serviceFee: paidFor('service_fee') },
+  };
+}
+
+/** The steps of `BatchAdmitter`, without the signature. */
+function admit(batch: TransactionBatch, next: NextBlock, scratch: Mempool): Admission {
+  const { rules, height } = next;
+  const admission = new Admission(batch, 'submit', scratch);
+  admission.precheck(rules, height);
+  if (admission.remaining().length === 0) return admission;
+  try {
+    for (const stake of stakesNeedingProof(batch.decode(0).transaction.message, rules.params))
+      requireKeyProof(stake, rules.networkId, height);
+  } catch (error) {
+    admission.refuse(0, error);
+  }
+  admission.admit(tipViewOf(batch, next), rules);
+  scratch.drop(scratch.page(0, scratch.size));
+  return admission;
+}
+
+function tipViewOf(batch: TransactionBatch, { height, rules, view }: NextBlock): TipView {
+  const prepared = batch.decode(0);
+  const { message } = prepared.transaction;
+  const balances = new Uint8Array(AMOUNT_BYTES);
+  setAmount(viewOf(balances), 0, view.accounts.get(prepared.sender));
+  const hasRecipient = message.type !== 'utility.MessageSend' || view.accounts.exists(toHex(message.to));
+  const voucher = voucherSpending(prepared);
+  const held = voucher && view.ibc?.token.get(voucher.key);
+  return {
+    height: height - 1n,
+    validators: view.validators,
+    epoch: view.epoch,
+    stakes: view.stakes,
+    balances,
+    hasRecipient: Uint8Array.of(Number(hasRecipient)),
+    replayed: new Set(view.replayed),
+    relays: view.relays && new RelayOverlay(view.relays, rules.relays!, height),
+    groups: groupOverlay(view.groups),
+    daoBalance: view.pools.get(toHex(POOL_DAO)) ?? 0n,
+    vouchers: new Map(held ? [[voucher.key, decodeTokenAmount(held)]] : []),
+  };
+}

@@ -1,0 +1,69 @@
+import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { max } from '../../chain/encoding/bigint.ts';
+import { findHaltReason } from '../../chain/governance/halt.ts';
+import { persistenceProtocol } from '../../persistence/protocol.ts';
+import type { TransactionBatch } from '../core/batch/transaction-batch.ts';
+import { assumeSigned, dryRun, type NextBlock } from '../core/dry-run.ts';
+import { Mempool } from '../core/mempool/mempool.ts';
+import { type LedgerRules, rulesAt } from '../core/rules.ts';
+import type { UtilityContext } from '../mempool-sync.ts';
+import type { DryRunReply } from '../protocol.ts';
+import { readView } from './read-view.ts';
+import { SpareTime } from './spare-time.ts';
+
+/** A commit can come between two reads. Only on a syncing node does that happen several times in a row. */
+const MAX_ATTEMPTS = 3;
+
+/** Serves dry runs. It only reads from persistence, and shares no object with the mempool or the block executor. */
+export class DryRunner {
+  readonly #context: UtilityContext;
+  readonly #genesisRules: LedgerRules;
+  readonly #idle: () => Promise<void>;
+  readonly #spareTime: SpareTime;
+  #scratch: Mempool | undefined;
+
+  /** @param idle resolves when no block is in progress */
+  constructor(context: UtilityContext, genesisRules: LedgerRules, idle: () => Promise<void>) {
+    this.#context = context;
+    this.#genesisRules = genesisRules;
+    this.#idle = idle;
+    this.#spareTime = new SpareTime(context.clock, idle);
+  }
+
+  /** @throws NOT_READY, DEADLINE_EXCEEDED */
+  run(signBytes: Uint8Array, deadlineMs: number): Promise<DryRunReply> {
+    const { networkId } = this.#genesisRules;
+    return this.#spareTime.run(deadlineMs, async () => {
+      const batch = assumeSigned(signBytes, networkId);
+      const next = await this.#readNextBlock(batch);
+      // A block may have arrived during the reads.
+      await this.#idle();
+      this.#scratch ??= new Mempool(this.#context.config.utility, networkId);
+      return dryRun(batch, next, this.#scratch);
+    });
+  }
+
+  async #readNextBlock(batch: TransactionBatch): Promise<NextBlock> {
+    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      try {
+        return await this.#readAtTip(batch);
+      } catch (error) {
+        if (!hasCode(error, 'PARENT_UNKNOWN')) throw error;
+      }
+    }
+    throw new CodedError('NOT_READY', 'The state changes too fast for a dry run. Retry when the node is in sync.');
+  }
+
+  async #readAtTip(batch: TransactionBatch): Promise<NextBlock> {
+    const { clock, config } = this.#context;
+    const persistence = this.#context.peer(persistenceProtocol);
+    const tip = await persistence.ask('tip', {});
+    const stored = await persistence.ask('params', { at: tip.blockHash });
+    const [params, height] = [new Map(stored.params), tip.height + 1n];
+    const halt = findHaltReason(params, height, config);
+    if (halt !== null) throw new CodedError('NOT_READY', halt.message);
+    const rules = rulesAt(this.#genesisRules, params, height, stored.stateBytes);
+    const timestampMs = max(BigInt(Math.floor(clock.now())), tip.timestamp_ms + 1n);
+    return { height, timestampMs, rules, view: await readView(persistence, tip, batch, rules) };
+  }
+}

@@ -1,0 +1,25 @@
+import type { Connection, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
+import { type DryRunResult, dryRunTx } from '../../../actors/pocket/api/routes/dry-run.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { signedBytes, type UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
+import { CodedError, orNull } from '../../../runtime/errors.ts';
+import { toDryRun } from '../queries/results.ts';
+import type { DryRun } from '../queries/types.ts';
+import { checkAllPayees } from './payees.ts';
+
+/** A signature is never sent, so the node cannot broadcast the transaction. @throws DRY_RUN_UNSUPPORTED, TX_* */
+export async function requestDryRun(
+  node: Connection,
+  transaction: UnsignedTransaction,
+  options?: RequestOptions,
+): Promise<DryRunResult> {
+  const request = { sign_bytes: toHex(signedBytes(transaction)) };
+  checkAllPayees(transaction.message);
+  const result = await orNull(node.call(dryRunTx, request, options), 'ROUTE_NOT_FOUND');
+  if (result !== null) return result;
+  throw new CodedError('DRY_RUN_UNSUPPORTED', `${node.url} has no dry runs. Use a node of version 0.7.0 or later.`);
+}
+
+export async function dryRunTransaction(...args: Parameters<typeof requestDryRun>): Promise<DryRun> {
+  return toDryRun(await requestDryRun(...args));
+}
