@@ -16,6 +16,7 @@ export type { Hex } from './client/arguments.ts';
 export { Client, type ClientOptions, type SendOptions } from './client/client.ts';
 export { historyCursor } from './client/queries/history-cursor.ts';
 export type {
+  BalanceChangesOptions,
   ClaimsOptions,
   DelegationsOptions,
   GroupsOptions,

@@ -12,6 +12,7 @@ import { Command } from '../../command.ts';
 import { quoted } from '../../terminal/columns.ts';
 import { print, printJsonText } from '../../terminal/terminal.ts';
 import { formatGovernance } from '../governance/state.ts';
+import { balanceChangesCommand } from './balance-changes-command.ts';
 import { balancesCommand } from './balances-command.ts';
 import { epochCommand } from './epoch-command.ts';
 import { historyCommands } from './history-commands.ts';
@@ -134,7 +135,13 @@ export function queryCommand(): Command {
   const command = new Command('query')
     .description('Query the chain')
     .examples('potoroo query height --node http://127.0.0.1:50832');
-  for (const one of [...queryCommands(), epochCommand(), balancesCommand(), ...historyCommands()])
+  for (const one of [
+    ...queryCommands(),
+    epochCommand(),
+    balancesCommand(),
+    ...historyCommands(),
+    balanceChangesCommand(),
+  ])
     command.addCommand(one);
   return command;
 }

@@ -16,5 +16,6 @@ export { getTx, listAccountTxs, listBlockTxs } from '../../../actors/pocket/api/
 export { DEFAULT_ADDRESS_PREFIX, looksLikeBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 export { addressToHex } from '../address.ts';
 export { hashToHex } from '../arguments.ts';
+export { readBalanceChanges } from './balance-changes.ts';
 export { readDelegations, readReferenda } from './holder-lists.ts';
 export * from './results.ts';

@@ -41,11 +41,38 @@ export interface HistoryOptions extends RequestOptions {
   readonly allowPruned?: boolean | undefined;
 }
 
+export interface BalanceChangesOptions extends RequestOptions {
+  /** Only this account. Its list begins with its balance in the genesis. */
+  readonly address?: Hex | undefined;
+  /** Only this block. 0 means the latest. */
+  readonly height?: bigint | number | undefined;
+  readonly fromHeight?: bigint | number | undefined;
+  /** Default, and 0: the latest block when the first page is read. */
+  readonly toHeight?: bigint | number | undefined;
+  /** Only blocks at or after this time, in ms since 1970. */
+  readonly fromTimeMs?: number | undefined;
+  /** Only blocks before this time. The chain must have reached it. */
+  readonly toTimeMs?: number | undefined;
+  readonly reason?: string | undefined;
+  /** Only credits, or only debits. */
+  readonly direction?: 'in' | 'out' | undefined;
+  /** Default: `asc`, oldest first. */
+  readonly sort?: 'asc' | 'desc' | undefined;
+  /** Continues after the change with this cursor. */
+  readonly cursor?: string | undefined;
+  /** If no URL has the earliest blocks, one `opening_balance` stands for them. */
+  readonly allowPruned?: boolean | undefined;
+}
+
 export interface SubscribeOptions<Name extends ChainEvent['event']> extends Abortable {
   readonly events: readonly Name[];
   /** The first height, in the past or the future. Default: the next one. */
   readonly from?: bigint | number | undefined;
-  /** Only transactions from this signer. */
+  /** Only balance changes after the one with this cursor. It also sets the default of `from`. */
+  readonly cursor?: string | undefined;
+  /** Only the transactions and balance changes of these accounts. */
+  readonly address?: Hex | readonly Hex[] | undefined;
+  /** Only transactions with this signer, or with a payment from this account, such as a group. */
   readonly sender?: Hex | undefined;
   /** Only transactions with this recipient or payee. */
   readonly recipient?: Hex | undefined;

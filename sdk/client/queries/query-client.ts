@@ -4,6 +4,7 @@ import { orNull } from '../../../runtime/errors.ts';
 import type { Hex } from '../arguments.ts';
 import { newerThan, parseCursor } from './history-cursor.ts';
 import {
+  type BalanceChangesOptions,
   type ClaimsOptions,
   type DelegationsOptions,
   type GroupsOptions,
@@ -17,6 +18,7 @@ import type {
   Actor,
   ActorType,
   BalanceChange,
+  BalanceEntry,
   Block,
   ChainEvent,
   Claim,
@@ -118,6 +120,13 @@ export class QueryClient extends Connection {
     const request = await this.#historyRequest(address, options);
     const all = followCursor(this, listBalances, request, (page) => page.balances.map(toBalanceChange), options);
     yield* newerThan(all, options.after);
+  }
+
+  /** Every change of a uPOKT balance with its reason, oldest first. @throws HEIGHT_PRUNED, BLOCK_NOT_FOUND */
+  async *balanceChanges(options: BalanceChangesOptions = {}): AsyncGenerator<BalanceEntry, void> {
+    checkArgument(Object(options).length === undefined, 'options', 'an object, such as { address }');
+    const [address] = await this.#filters([options.address], options);
+    yield* (await loadApi()).readBalanceChanges(this, address, options);
   }
 
   async supply(options?: QueryOptions): Promise<Supply> {
@@ -234,13 +243,21 @@ export class QueryClient extends Connection {
   ): AsyncGenerator<Extract<ChainEvent, { event: Name }>, void> {
     const { subscribe, toEvent } = await loadApi();
     const [sender, recipient] = await this.#filters([options.sender, options.recipient], options);
+    const addresses = options.address === undefined ? undefined : await this.#resolveAll(options.address, options);
     const from = options.from === undefined ? undefined : toJsonHeight('from', options.from);
-    for await (const event of subscribe<ChainEvent['event']>(this, { ...options, from, sender, recipient }))
+    for await (const event of subscribe<ChainEvent['event']>(this, { ...options, from, sender, recipient, addresses }))
       yield toEvent(event) as Extract<ChainEvent, { event: Name }>;
   }
 
   #filters(addresses: readonly (Hex | undefined)[], options: RequestOptions): Promise<(string | undefined)[]> {
     return Promise.all(addresses.map((one) => (one === undefined ? one : this.resolveAddress(one, options))));
+  }
+
+  /** In turn, so that only the first Bech32 address needs a request. */
+  async #resolveAll(addresses: Hex | readonly Hex[], options: RequestOptions): Promise<string[]> {
+    const resolved: string[] = [];
+    for (const address of [addresses].flat()) resolved.push(await this.resolveAddress(address, options));
+    return resolved;
   }
 
   async #addressAt(address: Hex, options: QueryOptions | undefined): Promise<{ address: string; height: number }> {

@@ -1,6 +1,7 @@
 import type { Event } from '../../../actors/pocket/api/client/subscriber.ts';
 import type { getSupply } from '../../../actors/pocket/api/routes/accounts.ts';
 import type { getEpoch, StakedActor } from '../../../actors/pocket/api/routes/actors.ts';
+import type { BalanceEntry } from '../../../actors/pocket/api/routes/balance-changes.ts';
 import type { Block } from '../../../actors/pocket/api/routes/blocks.ts';
 import type { Cost } from '../../../actors/pocket/api/routes/cost.ts';
 import type { Delegation } from '../../../actors/pocket/api/routes/delegations.ts';
@@ -72,6 +73,15 @@ export function toRetention(json: ResponseOf<typeof getRetention>): types.Retent
 
 export function toBalanceChange(json: { height: number; amount: string }): types.BalanceChange {
   return bigints(json, 'height', 'amount');
+}
+
+export function toBalanceEntry(json: BalanceEntry): types.BalanceEntry {
+  return {
+    ...pick(json, 'cursor', 'timestamp_ms', 'address', 'reason', 'counterparty', 'foreign_address', 'detail'),
+    ...pick(json, 'memo', 'hash', 'index', 'message_type'),
+    ...bigints(json, 'height', 'burned'),
+    amount: json.amount.startsWith('-') ? -toBigInt(json.amount.slice(1)) : toBigInt(json.amount),
+  };
 }
 
 export function toTokenBalance(json: { denom: string; path: string; amount: string }): types.TokenBalance {
@@ -291,6 +301,8 @@ export function toEvent(json: Extract<Event, { event: types.ChainEvent['event'] 
         voucher: json.voucher ? toVoucher(json.voucher) : null,
         ...toPaid(json, json),
       };
+    case 'balance_change':
+      return { event: json.event, ...toBalanceEntry(json) };
     case 'validators': {
       const stakes = (list: typeof json.joined) =>
         list.map((one) => ({

@@ -154,6 +154,33 @@ export interface TokenBalance {
   readonly amount: bigint;
 }
 
+/** One change of a uPOKT balance. The amounts of an account add up to its balance. */
+export interface BalanceEntry {
+  /** Identifies the change on every node. Pass it as `cursor` to continue after it. */
+  readonly cursor: string;
+  readonly height: bigint;
+  readonly timestampMs: number;
+  readonly address: string;
+  /** uPOKT. Negative for a debit. */
+  readonly amount: bigint;
+  /** Such as `transfer`, `fee`, `block_reward` or `ibc_receive`. Later releases may add reasons. */
+  readonly reason: string;
+  /** The other account or the actor, depending on the reason. May be empty. */
+  readonly counterparty: string;
+  /** For an IBC transfer: the account on the other chain. */
+  readonly foreignAddress?: string;
+  /** The service, channel, actor type, offence or referendum. May be empty. */
+  readonly detail: string;
+  /** uPOKT of stake that a slash destroyed. */
+  readonly burned: bigint;
+  /** The transaction's memo, or empty. For an IBC transfer, the packet's: null if the node did not record it. */
+  readonly memo: string | null;
+  /** Of its transaction. All three are null if the block itself caused the change. */
+  readonly hash: string | null;
+  readonly index: number | null;
+  readonly messageType: string | null;
+}
+
 export interface BalanceChange {
   /** The height from which the balance applies. */
   readonly height: bigint;
@@ -436,4 +463,8 @@ export interface ConsensusEvent {
   readonly leader: string;
 }
 
-export type ChainEvent = BlockEvent | TransactionEvent | ValidatorsEvent | ConsensusEvent;
+export interface BalanceChangeEvent extends BalanceEntry {
+  readonly event: 'balance_change';
+}
+
+export type ChainEvent = BlockEvent | TransactionEvent | BalanceChangeEvent | ValidatorsEvent | ConsensusEvent;

@@ -1,4 +1,5 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { toCursor } from '../balance-changes/position.ts';
 import { DIAGNOSTIC_EVENTS, EVENTS, isChainEvent, liveEvent, MAX_ADDRESSES } from '../routes/events.ts';
 import { sleep } from './abort.ts';
 import type { Connection } from './connection.ts';
@@ -93,7 +94,9 @@ export class Channel {
     const from = Math.min(...all.map(({ height }) => height));
     if (isPruned(error) || hasCode(error, 'BLOCK_NOT_FOUND')) return all.filter(({ height }) => height === from);
     const diagnostic = all.filter(({ events }) => events.some((name) => DIAGNOSTIC_EVENTS.includes(name)));
-    return diagnostic.length > 0 ? diagnostic : all;
+    if (diagnostic.length > 0) return diagnostic;
+    // A node of an earlier release has no balance changes.
+    return all.some(wantsChanges) ? all.filter(wantsChanges) : all;
   }
 
   /** The narrowest query that covers every subscriber. Each applies its own filter again. */
@@ -107,12 +110,23 @@ export class Channel {
       const [value, ...others] = new Set(filters.map((filter) => filter[name]));
       if (value !== undefined && others.length === 0) query.set(name, value);
     }
-    const addresses = new Set(filters.map(({ sender, recipient }) => recipient ?? sender));
-    const isNarrower = !query.has('sender') && !query.has('recipient') && !addresses.has(undefined);
+    const ofChanges = all.filter(wantsChanges).map(({ filter }) => filter);
+    // Height 0 is another subscriber's. A node sends it with balance changes only after a cursor.
+    if (from === 0 && ofChanges.length > 0) query.set('cursor', toCursor(0n));
+    const addresses = new Set([
+      ...filters.flatMap(({ sender, recipient, address }) => [...(address ?? [recipient ?? sender])]),
+      ...ofChanges.flatMap(({ address }) => [...(address ?? [undefined])]),
+    ]);
+    const isNarrow = ofChanges.length === 0 && (query.has('sender') || query.has('recipient'));
+    const isNarrower = !isNarrow && !addresses.has(undefined);
     if (this.#hasAddressFilter && isNarrower && addresses.size > 0 && addresses.size <= MAX_ADDRESSES)
       query.set('address', String([...addresses]));
     return query;
   }
+}
+
+function wantsChanges({ events }: Subscriber): boolean {
+  return events.includes('balance_change');
 }
 
 function isPruned(error: unknown): boolean {

@@ -3,7 +3,7 @@ import { type EventName, isChainEvent, subscribeEvents, type TransactionFilter }
 import { type Abortable, abortedError, type Signal, sleep } from './abort.ts';
 import { Channel, canReconnect, RECONNECT_MS } from './channel.ts';
 import type { Connection } from './connection.ts';
-import { checkTimeout, isOutage } from './errors.ts';
+import { checkArgument, checkTimeout, isOutage } from './errors.ts';
 import { type Event, Subscriber } from './subscriber.ts';
 
 /** Long enough for a node to restart. */
@@ -15,6 +15,10 @@ export interface SubscriptionOptions<Name extends EventName> extends Abortable, 
   readonly events: readonly Name[];
   /** The first height, in the past or the future. Default: the next one. */
   readonly from?: bigint | number | undefined;
+  /** Hex addresses whose transactions and balance changes are wanted. There may be any number. */
+  readonly addresses?: readonly string[] | undefined;
+  /** Only balance changes after this cursor. */
+  readonly cursor?: string | undefined;
   /** How long to keep trying while no node responds. Default: two minutes. */
   readonly maxOutageMs?: number | undefined;
 }
@@ -28,13 +32,17 @@ const channels = new WeakMap<Connection, { readonly live: Channel; readonly past
  */
 export async function* subscribe<Name extends EventName>(
   node: Connection,
-  { events, from, sender, recipient, type, maxOutageMs = MAX_OUTAGE_MS, signal }: SubscriptionOptions<Name>,
+  options: SubscriptionOptions<Name>,
 ): AsyncGenerator<Extract<Event, { event: Name }>, void> {
+  const { events, from, cursor, sender, recipient, addresses, type, maxOutageMs = MAX_OUTAGE_MS, signal } = options;
+  checkArgument(addresses?.length !== 0, 'address', 'at least one address');
   checkTimeout('maxOutageMs', maxOutageMs);
   // The node's refusal of one bad query would end every subscription on the connection.
   const { data: query, error } = subscribeEvents.request!.safeParse({
     events: String(events),
     from,
+    cursor,
+    address: addresses?.[0],
     sender,
     recipient,
     type,
@@ -42,8 +50,9 @@ export async function* subscribe<Name extends EventName>(
   if (error) throw new CodedError('INVALID_REQUEST', `${error.issues[0]!.path.join('.')}: ${error.issues[0]!.message}`);
   const isOfChain = query.events.some(isChainEvent);
   let tip = isOfChain ? await waitForTip(node, maxOutageMs, signal) : 0;
-  const first = isOfChain ? Number(from ?? tip + 1) : Number.POSITIVE_INFINITY;
-  const subscriber = new Subscriber(query.events, query, first, maxOutageMs);
+  const first = isOfChain ? Number(query.from ?? tip + 1) : Number.POSITIVE_INFINITY;
+  const filter = { ...query, address: addresses && new Set(addresses) };
+  const subscriber = new Subscriber(query.events, filter, first, maxOutageMs);
   if (!channels.has(node)) channels.set(node, { live: new Channel(node), past: new Channel(node) });
   for (;;) {
     const isFarBehind = tip - subscriber.height > MAX_SHARED_LAG_BLOCKS;

@@ -1,9 +1,11 @@
+import { fromCursor, positionAt } from '../balance-changes/position.ts';
 import {
+  type EventFilter,
   type EventName,
   isChainEvent,
   type LiveEvent,
+  matchesChangeEvent,
   matchesFilter,
-  type TransactionFilter,
 } from '../routes/events.ts';
 
 /** A subscriber that has this many unread events leaves its connection, and resumes when it has read them. */
@@ -17,7 +19,7 @@ export type Event = Exclude<LiveEvent, { event: 'end' }>;
  */
 export class Subscriber {
   readonly events: readonly EventName[];
-  readonly filter: TransactionFilter;
+  readonly filter: EventFilter;
   /** The first height that is not complete. It is infinite if the subscription has no events of the chain. */
   height: number;
   /** It leaves its connection when this height is complete. */
@@ -31,7 +33,7 @@ export class Subscriber {
   #end: { readonly error?: unknown } | null = null;
   #wake = (): void => undefined;
 
-  constructor(events: readonly EventName[], filter: TransactionFilter, height: number, maxOutageMs: number) {
+  constructor(events: readonly EventName[], filter: EventFilter, height: number, maxOutageMs: number) {
     this.events = events;
     this.filter = filter;
     this.height = height;
@@ -77,14 +79,17 @@ export class Subscriber {
     if (!isChainEvent(event.event)) return true;
     if ((event as { height: number }).height !== this.height) return false;
     if (event.event === 'transaction' && !matchesFilter(this.filter, event)) return false;
+    if (event.event === 'balance_change' && !matchesChangeEvent(this.filter, event)) return false;
     if (positionOf(event) <= this.#delivered) return false;
     this.#delivered = positionOf(event);
     return true;
   }
 }
 
-/** The order within a height: its transactions, a change of the validators, and the block. */
+/** The order within a height: its transactions, its balance changes, a change of the validators, and the block. */
 function positionOf(event: Event): number {
   if (event.event === 'transaction') return event.index;
+  // Counted from the block before, so that they lie above every index.
+  if (event.event === 'balance_change') return Number(fromCursor(event.cursor) - positionAt(BigInt(event.height) - 1n));
   return event.event === 'validators' ? Number.MAX_SAFE_INTEGER : Number.POSITIVE_INFINITY;
 }

@@ -1,4 +1,6 @@
 import * as z from 'zod';
+import { fromCursor, splitPosition } from '../balance-changes/position.ts';
+import { balanceEntry, changeCursorField } from './balance-changes.ts';
 import { actorStats } from './diagnostics.ts';
 import { addressField, hex, integer, queryHeight, recentField } from './fields.ts';
 import { getConsensusState, getHealth } from './node.ts';
@@ -6,7 +8,7 @@ import { paymentFields } from './payments.ts';
 import { defineRoute } from './route.ts';
 
 /** The events that clients can subscribe to. */
-export const EVENTS = ['block', 'transaction', 'validators', 'consensus', 'actor', 'node'] as const;
+export const EVENTS = ['block', 'transaction', 'balance_change', 'validators', 'consensus', 'actor', 'node'] as const;
 export type EventName = (typeof EVENTS)[number];
 
 /** Diagnostic events. They describe this node, not the chain, and are not public. */
@@ -14,7 +16,7 @@ export const DIAGNOSTIC_EVENTS: readonly EventName[] = ['actor', 'node'];
 
 /** True for the events of a height. A node can send them again, unlike the others. */
 export function isChainEvent(name: string): boolean {
-  return name === 'block' || name === 'transaction' || name === 'validators';
+  return name === 'block' || name === 'transaction' || name === 'balance_change' || name === 'validators';
 }
 
 /** The addresses of one subscription. They fit the request line that proxies accept. */
@@ -61,6 +63,10 @@ const transaction = z
     ...paymentFields,
   })
   .describe('A transaction was committed.');
+
+const balanceChange = z
+  .object({ event: z.literal('balance_change'), ...balanceEntry.shape })
+  .describe('A block changed a balance. The fields are those of /v1/query/balance_changes.');
 
 const staked = z.object({
   address: hex('20 bytes.'),
@@ -131,10 +137,20 @@ const end = z
   })
   .describe('The node closes the subscription.');
 
-export const liveEvent = z.discriminatedUnion('event', [block, transaction, validators, consensus, actor, node, end]);
+export const liveEvent = z.discriminatedUnion('event', [
+  block,
+  transaction,
+  balanceChange,
+  validators,
+  consensus,
+  actor,
+  node,
+  end,
+]);
 export type LiveEvent = z.infer<typeof liveEvent>;
 export type BlockEvent = z.infer<typeof block>;
 export type TransactionEvent = z.infer<typeof transaction>;
+export type BalanceChangeEvent = z.infer<typeof balanceChange>;
 export type ValidatorsEvent = z.infer<typeof validators>;
 export type NodeEvent = z.infer<typeof node>;
 export type ValidatorStake = z.infer<typeof staked>;
@@ -152,7 +168,8 @@ const subscribeQuery = z
   .strictObject({
     events: events.optional(),
     from: queryHeight('First height to send events for. Defaults to the next height.').optional(),
-    sender: addressField('Only transactions from this signer.').optional(),
+    cursor: changeCursorField('Only balance changes after this cursor. It also sets the default of `from`.'),
+    sender: addressField('Only transactions with this signer, or with a payment from this account.').optional(),
     recipient: addressField('Only transactions with this recipient or payee.').optional(),
     address: z
       .string()
@@ -163,7 +180,7 @@ const subscribeQuery = z
       .transform((text) => new Set(text.split(',')))
       .meta({
         type: 'string',
-        description: `Only transactions from or to one of these addresses: up to ${MAX_ADDRESSES}, in lower-case hex and separated by commas.`,
+        description: `Only transactions and balance changes of these addresses: up to ${MAX_ADDRESSES}, in lower-case hex and separated by commas.`,
       })
       .optional(),
     type: z
@@ -172,20 +189,50 @@ const subscribeQuery = z
       .optional()
       .describe('Only transactions of this message type.'),
   })
-  .refine((query) => query.events === undefined || query.events.includes('transaction') || !isFiltered(query), {
-    error: 'must include transaction when sender, recipient, address or type is given',
+  .refine(({ events, ...filter }) => events === undefined || appliesTo(filter, events), {
+    error:
+      'must include transaction when sender, recipient, address or type is given. address also fits balance_change',
     path: ['events'],
   })
-  .transform((query) => ({ ...query, events: query.events ?? [isFiltered(query) ? 'transaction' : 'block'] }));
+  .refine(({ events, cursor }) => cursor === undefined || events?.includes('balance_change'), {
+    error: 'must include balance_change when cursor is given',
+    path: ['events'],
+  })
+  .refine(({ events, from, cursor }) => from !== 0n || cursor !== undefined || !events?.includes('balance_change'), {
+    error: 'must be at least 1 for balance_change: /v1/query/balance_changes lists the balances of the genesis',
+    path: ['from'],
+  })
+  .transform((query) => ({
+    ...query,
+    events: query.events ?? [isFiltered(query) ? 'transaction' : 'block'],
+    from: query.from ?? (query.cursor === undefined ? undefined : splitPosition(query.cursor + 1n).height),
+  }));
 
 /** An undefined field matches any value. */
 export interface TransactionFilter {
   readonly sender?: string | undefined;
   readonly recipient?: string | undefined;
-  /** One of these is the sender, the recipient or a payee. */
+  /** One of these is the signer, the recipient, a payer or a payee. */
   readonly address?: ReadonlySet<string> | undefined;
   /** Full protobuf name, or its last part. */
   readonly type?: string | undefined;
+}
+
+/** Balance changes are filtered only by `address` and `cursor`. */
+export interface EventFilter extends TransactionFilter {
+  readonly cursor?: bigint | undefined;
+}
+
+function appliesTo(filter: TransactionFilter, events: readonly EventName[]): boolean {
+  if (events.includes('transaction')) return true;
+  return !isFiltered(events.includes('balance_change') ? { ...filter, address: undefined } : filter);
+}
+
+export function matchesChangeEvent(
+  { address, cursor }: EventFilter,
+  change: Pick<BalanceChangeEvent, 'address' | 'cursor'>,
+): boolean {
+  return (address?.has(change.address) ?? true) && (cursor === undefined || fromCursor(change.cursor) > cursor);
 }
 
 function isFiltered({ sender, recipient, address, type }: TransactionFilter): boolean {
@@ -196,13 +243,17 @@ export function matchesFilter(
   { sender, recipient, address, type }: TransactionFilter,
   transaction: Pick<TransactionEvent, 'sender' | 'recipient' | 'type'> & {
     readonly payees?: readonly string[] | undefined;
+    readonly payments?: readonly { readonly from: string }[] | undefined;
   },
 ): boolean {
+  const isFrom = (matches: (party: string) => boolean) =>
+    matches(transaction.sender) || transaction.payments?.some(({ from }) => matches(from));
   const isTo = (matches: (party: string) => boolean) =>
     matches(transaction.recipient) || transaction.payees?.some(matches);
-  if (sender !== undefined && sender !== transaction.sender) return false;
+  if (sender !== undefined && !isFrom((party) => party === sender)) return false;
   if (recipient !== undefined && !isTo((party) => party === recipient)) return false;
-  if (address !== undefined && !address.has(transaction.sender) && !isTo((party) => address.has(party))) return false;
+  if (address !== undefined && !isFrom((party) => address.has(party)) && !isTo((party) => address.has(party)))
+    return false;
   return type === undefined || type === transaction.type || transaction.type.endsWith(`.${type}`);
 }
 

@@ -27,6 +27,13 @@ export const BALANCE_REASONS = {
   deposit_refund: 'The returned deposit of the referendum whose ID is in `detail`',
 } as const;
 
+/** What the packet of an IBC transfer says. */
+export interface PacketNote {
+  /** The sender or the receiver on the other chain. */
+  readonly account: string;
+  readonly memo: string;
+}
+
 export interface BalanceCause {
   readonly reason: keyof typeof BALANCE_REASONS;
   /** A hex address. */
@@ -34,10 +41,11 @@ export interface BalanceCause {
   readonly detail?: string;
   /** The stake that a slash destroyed. */
   readonly burned?: bigint;
+  readonly packet?: PacketNote;
 }
 
 /** One entry in the history of an account. Absent text is empty. */
-export interface BalanceChange extends Required<BalanceCause> {
+export interface BalanceChange extends Required<Omit<BalanceCause, 'packet'>>, Pick<BalanceCause, 'packet'> {
   /** Of its transaction in the block, or `NO_TRANSACTION`. */
   readonly index: number;
   /** In hex. */
@@ -51,7 +59,10 @@ export const NO_TRANSACTION = -1;
 
 /** What a block adds to the histories of accounts. It is not part of the state, and no hash covers it. */
 export interface AccountHistory {
-  /** In the order of execution. A `MessageSend` transaction's fee and amount are omitted, as its bytes give them. */
+  /**
+   * In the order of execution, on which the API's cursors depend. A `MessageSend` transaction's fee and amount are
+   * omitted, as its bytes give them.
+   */
   readonly balanceChanges: readonly BalanceChange[];
   /** Concatenated addresses that the block touched, and that had no account before it. */
   readonly newAddresses: Uint8Array;

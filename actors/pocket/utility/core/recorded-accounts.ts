@@ -47,8 +47,9 @@ export class RecordedAccounts {
   }
 
   #record(address: string, amount: bigint, cause: BalanceCause): void {
-    const { reason, counterparty = '', detail = '', burned = 0n } = cause;
-    this.changes.push({ index: this.#index, address, amount, reason, counterparty, detail, burned });
+    const { reason, counterparty = '', detail = '', burned = 0n, packet } = cause;
+    const change = { index: this.#index, address, amount, reason, counterparty, detail, burned };
+    this.changes.push(packet ? { ...change, packet } : change);
     this.#journal.record(() => this.changes.pop());
   }
 }

@@ -20,6 +20,7 @@ const BALANCE_CHANGES: CopyTarget = {
     counterparty: 'text',
     detail: 'text',
     burned: 'numeric',
+    packet: 'text',
   },
 };
 const ADDRESS_QUEUE: CopyTarget = { table: 'address_queue', columns: { addresses: 'bytea' } };
@@ -41,10 +42,11 @@ export function queuesAddresses(tables: readonly TableRows[]): boolean {
   return tables.some(({ target, rows }) => target === ADDRESS_QUEUE && rows.length > 0);
 }
 
-function balanceChangeRows({ header, changes }: ExecutedBlock): ColumnValue[][] {
+function balanceChangeRows({ header: { height, timestamp_ms }, changes }: ExecutedBlock): ColumnValue[][] {
   return (changes.history?.balanceChanges ?? []).map((one, ordinal) => {
     const { index, address, reason, amount, counterparty, detail, burned } = one;
-    return [header.height, header.timestamp_ms, index, ordinal, address, reason, amount, counterparty, detail, burned];
+    const packet = one.packet ? JSON.stringify(one.packet) : null;
+    return [height, timestamp_ms, index, ordinal, address, reason, amount, counterparty, detail, burned, packet];
   });
 }
 

@@ -28,6 +28,7 @@ import { sqlRows } from './027-sql-rows.ts';
 import { definitions } from './028-definitions.ts';
 import { indexTail } from './029-index-tail.ts';
 import { tokenHolders } from './030-token-holders.ts';
+import { packetNotes } from './031-packet-notes.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -62,4 +63,5 @@ export const MIGRATIONS: readonly Migration[] = [
   definitions,
   indexTail,
   tokenHolders,
+  packetNotes,
 ];

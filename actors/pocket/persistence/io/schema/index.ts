@@ -1,6 +1,7 @@
 import { ACCOUNT_HISTORY } from './account-history.ts';
 import { ACTORS } from './actors.ts';
 import { ADDRESSES } from './addresses/addresses.ts';
+import { BALANCE_CHANGE_SCANS } from './balance-changes/scans.ts';
 import { BALANCES } from './balances.ts';
 import { BLOCKS } from './blocks.ts';
 import { FEES } from './fees.ts';
@@ -31,6 +32,7 @@ export const DEFINITIONS_SQL: string = [
   TRANSACTIONS,
   BALANCES,
   ACCOUNT_HISTORY,
+  BALANCE_CHANGE_SCANS,
   ACTORS,
   STATE_VALUES,
   VALIDATORS,

@@ -2,6 +2,10 @@
 const numberAt = (offset: string): string =>
   `(get_byte(bytes, ${offset}) << 16) + (get_byte(bytes, ${offset} + 1) << 8) + get_byte(bytes, ${offset} + 2)`;
 
+/** The columns `height` and `slot` of the index entry `e.item`, for a `kind`. */
+export const ITEM_POSITION = `case when e.item < 0 then (e.item >> 29) & 8589934591 else (e.item >> 24) & 274877906943 end as height,
+      case when e.item >= 0 then e.item & 16777215 when kind = 0 then (e.item >> 15) & 16383 else e.item & 32767 end::integer as slot`;
+
 /** Finds hashes and addresses in the index. The layouts of keys, positions, pages and tail rows are in `core/history`. */
 export const LOOKUPS = `
 -- The positions of a key in an index page, from high down to low.
@@ -49,8 +53,7 @@ create or replace function segment_positions(key bytea, kind integer, before_hei
       order by p.first desc limit 1) p
     where position(substr(key, 2) in p.data) > 0 offset 0) top
   cross join lateral (
-    select case when e.item < 0 then (e.item >> 29) & 8589934591 else (e.item >> 24) & 274877906943 end as height,
-      case when e.item >= 0 then e.item & 16777215 when kind = 0 then (e.item >> 15) & 16383 else e.item & 32767 end::integer as slot
+    select ${ITEM_POSITION}
     from (values
       ((kind::bigint << 62) + (s.first_height << 24), (kind::bigint << 62) + (s.end_height << 24) + s.end_slot - 1),
       (case when length(key) = 21 then (3::bigint << 62) + (least(s.first_height, 8589934592) << 29) end,

@@ -1,10 +1,9 @@
-import { type EventName, isChainEvent, type TransactionFilter } from '../../../api/routes/events.ts';
+import { type EventFilter, type EventName, isChainEvent } from '../../../api/routes/events.ts';
 
 /** The events that one client subscribed to. */
 export interface Subscription {
   readonly events: ReadonlySet<EventName>;
-  /** Applies to transactions. */
-  readonly filter: TransactionFilter;
+  readonly filter: EventFilter;
 }
 
 /** True if the subscription has per-height events, which can be replayed. All others are transient. */

@@ -73,6 +73,7 @@ export class Feed {
     return new HeightEvents(this.#clock, {
       block: { event: 'block', ...block },
       transactions: () => pace(() => this.#queries.blockTransactions(height, page)),
+      changes: () => pace(() => this.#queries.blockChanges(height)),
       validators: async () => (isOther ? pace(() => this.#changeAt(height)) : null),
     });
   }

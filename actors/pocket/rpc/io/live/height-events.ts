@@ -1,7 +1,10 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
+import type { BalanceEntry } from '../../../api/routes/balance-changes.ts';
 import {
+  type BalanceChangeEvent,
   type BlockEvent,
   type LiveEvent,
+  matchesChangeEvent,
   matchesFilter,
   type TransactionEvent,
   type ValidatorsEvent,
@@ -24,6 +27,7 @@ const PIECE_BYTES = 64 * 1024;
 interface HeightSource {
   readonly block: Serializable<BlockEvent>;
   transactions(): Promise<IndexedTransaction[]>;
+  changes(): Promise<Serializable<BalanceEntry>[]>;
   /** Null if the validator set is unchanged. */
   validators(): Promise<Serializable<ValidatorsEvent> | null>;
 }
@@ -32,12 +36,16 @@ interface HeightSource {
 export class HeightEvents {
   readonly #block: Encoded<Serializable<BlockEvent>>;
   readonly #transactions: () => Promise<Encoded<Serializable<TransactionEvent>>[]>;
+  readonly #changes: () => Promise<Encoded<Serializable<BalanceChangeEvent>>[]>;
   readonly #validators: () => Promise<Encoded<Serializable<ValidatorsEvent>> | null>;
 
-  constructor(clock: Clock, { block, transactions, validators }: HeightSource) {
+  constructor(clock: Clock, { block, transactions, changes, validators }: HeightSource) {
     this.#block = new Encoded(block);
     this.#transactions = cached(clock, Number.POSITIVE_INFINITY, async () =>
       (await transactions()).map((row) => new Encoded(transactionEvent(row))),
+    );
+    this.#changes = cached(clock, Number.POSITIVE_INFINITY, async () =>
+      (await changes()).map((change) => new Encoded({ event: 'balance_change' as const, ...change })),
     );
     this.#validators = cached(clock, Number.POSITIVE_INFINITY, async () => {
       const event = await validators();
@@ -52,17 +60,20 @@ export class HeightEvents {
   /** The encoded events for a subscription, in order. Chunks are built lazily. */
   async pieces(subscription: Subscription, transport: Transport): Promise<Iterable<Buffer>> {
     const transactions = subscription.events.has('transaction') ? await this.#transactions() : [];
+    const changes = subscription.events.has('balance_change') ? await this.#changes() : [];
     const validators = subscription.events.has('validators') ? await this.#validators() : null;
-    return joined(this.#frames(subscription, transport, transactions, validators));
+    return joined(this.#frames(subscription, transport, transactions, changes, validators));
   }
 
   *#frames(
     { events, filter }: Subscription,
     transport: Transport,
     transactions: readonly Encoded<Serializable<TransactionEvent>>[],
+    changes: readonly Encoded<Serializable<BalanceChangeEvent>>[],
     validators: Encoded<Serializable<ValidatorsEvent>> | null,
   ): Generator<Buffer> {
     for (const one of transactions) if (matchesFilter(filter, one.event)) yield one.frame(transport);
+    for (const one of changes) if (matchesChangeEvent(filter, one.event)) yield one.frame(transport);
     if (validators !== null) yield validators.frame(transport);
     if (events.has('block')) yield this.#block.frame(transport);
     else if (transport === 'sse') yield encodeEventId(this.block.height);

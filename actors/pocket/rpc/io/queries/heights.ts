@@ -83,7 +83,7 @@ export function heightQueries(database: Database) {
 }
 export type HeightQueries = ReturnType<typeof heightQueries>;
 
-function present(tip: bigint | null | undefined): bigint {
+export function present(tip: bigint | null | undefined): bigint {
   if (tip !== null && tip !== undefined) return tip;
   throw new CodedError('DATABASE_UNAVAILABLE', 'the database has no genesis block yet: retry later');
 }
@@ -100,7 +100,7 @@ export function prunedHint({ pruned_below }: { pruned_below?: bigint }): string 
     : ` from height ${pruned_below} on. This node lacks the earlier blocks: use an archive node`;
 }
 
-function prunedHeight(height: bigint, earliest: bigint): CodedError {
+export function prunedHeight(height: bigint, earliest: bigint): CodedError {
   const message = `height ${height} is pruned: this node has data from height ${earliest} on. Use an archive node`;
   return new CodedError('HEIGHT_PRUNED', message, { height, earliest });
 }

@@ -1,3 +1,4 @@
+import { balanceChangeQueries } from '../balance-changes/pages.ts';
 import type { Database } from '../database.ts';
 import { delegationQueries } from '../holders/delegation-queries.ts';
 import { referendumQueries } from '../holders/referendum-queries.ts';
@@ -24,6 +25,7 @@ export function createQueries(database: Database) {
     ...transactionQueries(database),
     ...stateQueries(database, heights),
     ...validatorQueries(database),
+    ...balanceChangeQueries(database),
     ...claimQueries(database),
     ...serviceQueries(database),
     ...groupQueries(database),

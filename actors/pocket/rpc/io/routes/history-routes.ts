@@ -1,5 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import { listBalances } from '../../../api/routes/accounts.ts';
+import { listBalanceChanges } from '../../../api/routes/balance-changes.ts';
 import { listBlocks } from '../../../api/routes/blocks.ts';
 import { listAccountTxs, listTxs } from '../../../api/routes/transactions.ts';
 import { type CursorRequest, cursorRangeOf, cutPage } from '../../core/cursor.ts';
@@ -39,6 +40,7 @@ export function registerHistoryRoutes(app: FastifyInstance, { database, queries 
   });
   register(app, listTxs, (request) => transactions(null, request));
   register(app, listAccountTxs, (request) => transactions(request.address, request));
+  register(app, listBalanceChanges, (request) => queries.balanceChanges(request));
   register(app, listBalances, async (request) => {
     const total = await history.balanceCount(request.address);
     const page = paginate(request, total);

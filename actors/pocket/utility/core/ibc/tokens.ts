@@ -18,7 +18,7 @@ import {
 } from '../../../chain/ibc/packet.ts';
 import { balanceKey, type ChannelEnd, denomKey, escrowKey } from '../../../chain/ibc/paths.ts';
 import { decodeDenom, decodeTokenAmount, encodeDenom, encodeTokenAmount } from '../../../chain/ibc/values.ts';
-import type { BalanceCause } from '../../../chain/state/balance-changes.ts';
+import type { BalanceCause, PacketNote } from '../../../chain/state/balance-changes.ts';
 import { POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
 import type { MessageTransfer, MessageVoucherSend } from '../../../chain/transactions/ibc-messages.ts';
 import { isPool, type LedgerRules } from '../rules.ts';
@@ -28,6 +28,8 @@ import { admitInflow, reserveOutflow, settleOutflow } from './rate-limits.ts';
 /** Token transfers (ICS-20). A voucher that goes back the way it came is burned. Any other token is escrowed. */
 
 const ESCROW_POOL = toHex(POOL_IBC_ESCROW);
+/** Keeps a page of balance changes small. The transaction has the whole packet. */
+const MAX_NOTE_CHARACTERS = 512;
 
 /** The tokens in a packet, as this chain sees them. */
 export interface Movement {
@@ -69,7 +71,7 @@ export function sendTokens(context: IbcContext, own: ChannelEnd, transfer: Messa
   const { version, addressPrefix } = context.rules;
   const account = toHex(transfer.from);
   const sender = hasRule(version, 'bech32Packets') ? toBech32(account, addressPrefix) : account;
-  debit(context, account, denom, amount, { reason: 'ibc_send', detail: own.channelId });
+  debit(context, account, denom, amount, { reason: 'ibc_send', detail: own.channelId, packet: noteOf(receiver, memo) });
   const path = denom === NATIVE_DENOM ? denom : decodeDenom(context.store.token.get(denomKey(denom))!).path;
   const data = { amount, denom: path, memo, receiver, sender };
   const movement = sentOn(own, account, data);
@@ -89,7 +91,9 @@ export function receiveTokens(context: IbcContext, packet: Packet): AckError | n
   if (amount > available || !admitInflow(context, movement)) return 'IBC_AMOUNT_INVALID';
   if (isEscrowed) addEscrow(context, movement, -amount);
   else addSupply(context, movement, amount);
-  addBalance(context, account, denom, amount, { reason: 'ibc_receive', detail: movement.channelId });
+  const { sender, memo } = parseTransferData(packet.data)!;
+  const cause = { reason: 'ibc_receive', detail: movement.channelId, packet: noteOf(sender, memo) } as const;
+  addBalance(context, account, denom, amount, cause);
   return null;
 }
 
@@ -109,7 +113,14 @@ export function refundTokens(context: IbcContext, packet: Packet): void {
   }
   settleOutflow(context, movement, packet.sequence, 'refunded');
   if (isEscrowed) addEscrow(context, movement, -amount);
-  addBalance(context, account, denom, amount, { reason: 'ibc_refund', detail: channelId });
+  const { receiver, memo } = parseTransferData(packet.data)!;
+  const cause = { reason: 'ibc_refund', detail: channelId, packet: noteOf(receiver, memo) } as const;
+  addBalance(context, account, denom, amount, cause);
+}
+
+function noteOf(account: string, memo: string): PacketNote {
+  const cut = (text: string): string => text.slice(0, MAX_NOTE_CHARACTERS).toWellFormed();
+  return { account: cut(account), memo: cut(memo) };
 }
 
 /** @throws INSUFFICIENT_FUNDS */

@@ -1,0 +1,23 @@
+import type { BalanceEntry } from '../routes/balance-changes.ts';
+
+export const CSV_HEADER = 'time,height,address,amount,reason,counterparty,memo,hash,detail,burned,cursor';
+
+/** One record of RFC 4180, without its line break. Amounts are in uPOKT. */
+export function toCsvLine(change: BalanceEntry, formatAddress = (hex: string): string => hex): string {
+  const { timestamp_ms, height, address, amount, reason, counterparty, memo, hash, detail, burned, cursor } = change;
+  const other = change.foreign_address ?? (counterparty && formatAddress(counterparty));
+  const time = new Date(timestamp_ms).toISOString();
+  return [time, height, formatAddress(address), amount, reason, other, memo, hash, detail, burned, cursor]
+    .map((value) => toCell(String(value ?? '')))
+    .join(',');
+}
+
+/**
+ * An apostrophe keeps a spreadsheet from running text as a formula. Some locales split at semicolons and ignore the
+ * quotes, so a formula can also begin after one. A negative integer stays a number.
+ */
+function toCell(text: string): string {
+  if (/^-\d+$/.test(text)) return text;
+  const inert = text.replace(/(^|[;\t\r\n])(?=[\s"]*[=+\-@＝＋－＠])/g, "$1'");
+  return /[",;\s]/.test(inert) ? `"${inert.replaceAll('"', '""')}"` : inert;
+}

@@ -1,0 +1,87 @@
+import { LAST_ORDINAL, positionAt, splitPosition, toCursor } from '../../../api/balance-changes/position.ts';
+import type { BalanceEntry } from '../../../api/routes/balance-changes.ts';
+import type { PacketNote } from '../../../chain/state/balance-changes.ts';
+import type { Serializable } from '../json.ts';
+
+/** Users store cursors, so these numbers never change. The block's own changes follow its transactions. */
+export const BLOCK_INDEX = LAST_ORDINAL - 1;
+/** Then comes what a block of an earlier release left unexplained. */
+export const UNRECORDED_INDEX = LAST_ORDINAL;
+/** The first ordinals of a transaction belong to the fee, the debit and the credit of a MessageSend. */
+export const TRANSFER_PARTS = 3;
+
+export interface Change {
+  readonly position: bigint;
+  readonly timestamp_ms: bigint;
+  readonly address: string;
+  readonly amount: string;
+  readonly reason: string;
+  readonly counterparty?: string;
+  readonly detail?: string;
+  readonly burned?: string;
+  /** A `PacketNote` in JSON. */
+  readonly packet?: string | null;
+}
+
+export interface ChangeTransaction {
+  readonly height: bigint;
+  readonly index: number;
+  readonly timestamp_ms: bigint;
+  readonly hash: string;
+  readonly code: number;
+  readonly signer: string;
+  readonly recipient: string;
+  readonly message_type: string;
+  readonly memo: string;
+  /** Both are null unless it is a MessageSend. */
+  readonly amount: string | null;
+  readonly fee: string | null;
+}
+
+export interface ChangeFilter {
+  readonly address?: string | undefined;
+  readonly reason?: string | undefined;
+  readonly direction?: 'in' | 'out' | undefined;
+}
+
+export function matchesChange({ address, reason, direction }: ChangeFilter, change: Change): boolean {
+  if (address !== undefined && address !== change.address) return false;
+  if (reason !== undefined && reason !== change.reason) return false;
+  return direction === undefined || (direction === 'in' ? BigInt(change.amount) > 0n : BigInt(change.amount) < 0n);
+}
+
+/** The changes that the ledger does not record, because the bytes of a MessageSend give them. */
+export function transferChanges(transaction: ChangeTransaction): Change[] {
+  const { height, index, timestamp_ms, code, signer, recipient, amount, fee } = transaction;
+  if (amount === null || fee === null) return [];
+  const moved = code === 0 ? BigInt(amount) : 0n;
+  return [
+    { address: signer, reason: 'fee', amount: String(-BigInt(fee)) },
+    { address: signer, reason: 'transfer', amount: String(-moved), counterparty: recipient },
+    { address: recipient, reason: 'transfer', amount: String(moved), counterparty: signer },
+  ]
+    .map((part, ordinal) => ({ ...part, position: positionAt(height, index, ordinal), timestamp_ms }))
+    .filter((change) => change.amount !== '0');
+}
+
+export function renderChange(change: Change, transaction?: ChangeTransaction): Serializable<BalanceEntry> {
+  const { position, timestamp_ms, address, amount, reason, counterparty = '', detail = '', burned = '0' } = change;
+  const packet: PacketNote | null = JSON.parse(change.packet ?? 'null');
+  return {
+    cursor: toCursor(position),
+    height: splitPosition(position).height,
+    timestamp_ms,
+    address,
+    amount,
+    reason,
+    counterparty,
+    ...(packet && { foreign_address: packet.account }),
+    detail,
+    burned,
+    // A relayer writes the memo of its transaction, and must not be able to choose who is credited for a deposit.
+    memo: reason.startsWith('ibc_') ? (packet?.memo ?? null) : (transaction?.memo ?? ''),
+    hash: transaction?.hash ?? null,
+    index: transaction?.index ?? null,
+    message_type: transaction?.message_type ?? null,
+  };
+}

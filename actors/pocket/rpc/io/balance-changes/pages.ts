@@ -1,0 +1,109 @@
+import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
+import { endOfBlock, fromCursor, positionAt, splitPosition, toCursor } from '../../../api/balance-changes/position.ts';
+import type { BalanceEntry, listBalanceChanges } from '../../../api/routes/balance-changes.ts';
+import type { ParsedRequestOf } from '../../../api/routes/route.ts';
+import { max, min } from '../../../chain/encoding/bigint.ts';
+import { after, isEmpty, type Range, startOf } from '../../core/balance-changes/range.ts';
+import type { Reply, Serializable } from '../../core/json.ts';
+import type { Database } from '../database.ts';
+import { prunedHeight, unknownHeight } from '../queries/heights.ts';
+import { scanChanges } from './scan.ts';
+import { type Bounds, type ChangeSources, changeSources } from './sources.ts';
+
+/** If a filter leaves a page short, one more scan reads this many rows of each source. That bounds a request's work. */
+const SEARCH_ROWS = 2_000;
+/** A full block of transfers takes about ten such pages. */
+const BLOCK_PAGE_ITEMS = 6_000;
+
+type Request = ParsedRequestOf<typeof listBalanceChanges>;
+type Page = Reply<typeof listBalanceChanges>;
+
+export function balanceChangeQueries(database: Pick<Database, 'query'>) {
+  const sources = changeSources(database);
+  return {
+    /** @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
+    async balanceChanges(request: Request): Promise<Page> {
+      try {
+        return await readPage(sources, request);
+      } catch (error) {
+        if (!hasCode(error, 'HEIGHT_PRUNED')) throw error;
+        // Pruning may have advanced between two queries, without reaching this page.
+        return readPage(sources, request);
+      }
+    },
+
+    /** All changes of a committed block, in order. @throws HEIGHT_PRUNED */
+    async blockChanges(height: bigint): Promise<Serializable<BalanceEntry>[]> {
+      if (height === 0n) return [];
+      const request = { height, sort: 'asc', per_page: BLOCK_PAGE_ITEMS, allow_pruned: false } as const;
+      const all: Serializable<BalanceEntry>[] = [];
+      for (let cursor: bigint | undefined; ; ) {
+        const { changes, next_cursor } = await readPage(sources, { ...request, cursor });
+        all.push(...changes);
+        if (next_cursor === undefined) return all;
+        cursor = fromCursor(next_cursor);
+      }
+    },
+  };
+}
+
+async function readPage(sources: ChangeSources, request: Request): Promise<Page> {
+  const bounds = await sources.bounds(request.from_time_ms, request.to_time_ms);
+  const { wanted, stored, ...fields } = resolveRange(request, bounds);
+  const terms = { filter: request, stateFrom: bounds.state_from, reasonsFrom: bounds.reasons_from };
+  const found: Serializable<BalanceEntry>[] = [];
+  let reached = startOf(wanted) + (wanted.isAscending ? -1n : 1n);
+  for (const most of [Math.min(request.per_page + 1, SEARCH_ROWS), SEARCH_ROWS]) {
+    const range = after(stored, reached);
+    if (isEmpty(range) || found.length >= request.per_page) break;
+    const scanned = await scanChanges(sources, { ...terms, range, most });
+    found.push(...scanned.entries);
+    reached = scanned.reached;
+  }
+  const changes = found.slice(0, request.per_page);
+  if (changes.length < found.length) reached = fromCursor(changes.at(-1)!.cursor);
+  return {
+    changes,
+    ...fields,
+    ...(!isEmpty(after(wanted, reached)) && { next_cursor: toCursor(reached) }),
+    ...(wanted.isAscending && { resume_cursor: toCursor(max(reached, 0n)) }),
+  };
+}
+
+/**
+ * What remains to be listed, and the part of it that this node has. A list that runs into pruned blocks gets a cursor
+ * there, which this node refuses and an archive accepts.
+ * @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED
+ */
+function resolveRange(
+  request: Request,
+  bounds: Bounds,
+): { wanted: Range; stored: Range; to_height: bigint; pruned_below?: bigint } {
+  const { cursor, allow_pruned, sort } = request;
+  const { blocks_from, state_from } = bounds;
+  const [first, last] = resolveHeights(request, bounds);
+  const whole = { low: positionAt(first), high: endOfBlock(last), isAscending: sort === 'asc' };
+  const rest = cursor === undefined ? whole : after(whole, cursor);
+  if (rest.low >= positionAt(blocks_from)) return { wanted: rest, stored: rest, to_height: last };
+  // After earlier pages, an opening balance would count their changes again.
+  const opens = allow_pruned && last >= blocks_from && (cursor === undefined || !rest.isAscending);
+  const stored = { ...rest, low: opens ? endOfBlock(state_from) : positionAt(blocks_from) };
+  if (isEmpty(stored) || (rest.isAscending && !opens))
+    throw prunedHeight(splitPosition(max(startOf(rest), 0n)).height, blocks_from);
+  return { wanted: opens ? stored : rest, stored, to_height: last, pruned_below: blocks_from };
+}
+
+/** The first and the last block that the heights and times select. @throws BLOCK_NOT_FOUND */
+function resolveHeights(request: Request, { latest, at_from_time, at_to_time }: Bounds): [bigint, bigint] {
+  const { height, from_height = 0n, to_height, cursor = 0n, from_time_ms, to_time_ms } = request;
+  const last = height || to_height || latest;
+  const first = height === undefined ? from_height : last;
+  const highest = [first, last, splitPosition(cursor).height].reduce(max);
+  if (highest > latest) throw unknownHeight(highest, latest);
+  if ((from_time_ms !== undefined && at_from_time === null) || (to_time_ms !== undefined && at_to_time === null)) {
+    const time = new Date(Number(to_time_ms ?? from_time_ms)).toISOString();
+    const message = `no block is committed at or after ${time} yet: the latest is ${latest}. Retry later, or leave this time out`;
+    throw new CodedError('BLOCK_NOT_FOUND', message, { latest });
+  }
+  return [max(first, at_from_time ?? 0n), at_to_time === null ? last : min(last, at_to_time - 1n)];
+}

@@ -1,0 +1,79 @@
+import { endOfBlock, LAST_ORDINAL, positionAt, splitPosition } from '../../../api/balance-changes/position.ts';
+import type { BalanceEntry } from '../../../api/routes/balance-changes.ts';
+import { max, min } from '../../../chain/encoding/bigint.ts';
+import {
+  type Change,
+  type ChangeFilter,
+  type ChangeTransaction,
+  matchesChange,
+  renderChange,
+  transferChanges,
+} from '../../core/balance-changes/entries.ts';
+import { contains, endOf, isEmpty, type Range, through } from '../../core/balance-changes/range.ts';
+import type { Serializable } from '../../core/json.ts';
+import type { ChangeSources } from './sources.ts';
+
+/** An unrecorded change takes two lookups in the index, and so costs as much as ten transfers. */
+const MAX_UNRECORDED = 200;
+
+interface Scan {
+  readonly range: Range;
+  readonly filter: ChangeFilter;
+  /** The rows to read from each source. At least 2, because the first may lie before the range. */
+  readonly most: number;
+  /** The height of the opening balances. */
+  readonly stateFrom: bigint;
+  readonly reasonsFrom: bigint;
+}
+
+/** All matching changes from the start of a range through the position `reached`, in order. */
+export async function scanChanges(
+  sources: ChangeSources,
+  scan: Scan,
+): Promise<{ entries: Serializable<BalanceEntry>[]; reached: bigint }> {
+  const { range, filter, stateFrom } = scan;
+  const blocks = { ...range, low: max(range.low, positionAt(stateFrom + 1n)) };
+  const { changes, transactions, read } = await scanBlocks(sources, { ...scan, range: blocks });
+  const covered = endOf(read) === endOf(blocks) ? range : through(range, endOf(read));
+  if (filter.address !== undefined && contains(covered, endOfBlock(stateFrom)))
+    changes.push(...(await sources.opening(filter.address, stateFrom)));
+  const byPosition = new Map(transactions.map((one) => [positionAt(one.height, one.index), one]));
+  const entries = changes
+    .filter((change) => contains(covered, change.position) && matchesChange(filter, change))
+    .sort((a, b) => Number(range.isAscending ? a.position - b.position : b.position - a.position))
+    .map((change) => renderChange(change, byPosition.get(startOfTransaction(change.position))));
+  return { entries, reached: endOf(covered) };
+}
+
+/** A source that fills its limit may have more, so `read` ends at its last row. Within `read`, nothing is missing. */
+async function scanBlocks(
+  sources: ChangeSources,
+  { range, filter, most, reasonsFrom }: Scan,
+): Promise<{ changes: Change[]; transactions: ChangeTransaction[]; read: Range }> {
+  let read = range;
+  if (isEmpty(read)) return { changes: [], transactions: [], read };
+  const { address, reason } = filter;
+  const wants = (...reasons: string[]): boolean => reason === undefined || reasons.includes(reason);
+
+  const recorded = await sources.recorded(read, most, address);
+  if (recorded.length === most) read = through(read, recorded.at(-1)!.position);
+
+  const signed = wants('fee', 'transfer') ? await sources.transactionPositions(read, most, address) : [];
+  if (signed.length === most) read = through(read, signed.at(-1)! + BigInt(read.isAscending ? LAST_ORDINAL : 0));
+
+  const early = { ...read, high: min(read.high, positionAt(reasonsFrom) - 1n) };
+  const limit = Math.min(most, MAX_UNRECORDED);
+  const balances = wants('unrecorded') && !isEmpty(early) ? await sources.balancePositions(early, limit, address) : [];
+  if (balances.length === limit) read = through(read, balances.at(-1)!);
+
+  const kept = recorded.filter((change) => contains(read, change.position) && matchesChange(filter, change));
+  const begun = signed.filter((position) => startOfTransaction(read.low) <= position && position <= read.high);
+  const transactions = await sources.transactions(read, [...begun, ...kept.map(({ position }) => position)]);
+  const unexplained = balances.filter((position) => contains(read, position));
+  const changes = [...kept, ...transactions.flatMap(transferChanges), ...(await sources.unrecorded(read, unexplained))];
+  return { changes, transactions, read };
+}
+
+function startOfTransaction(position: bigint): bigint {
+  return position - BigInt(splitPosition(position).ordinal);
+}

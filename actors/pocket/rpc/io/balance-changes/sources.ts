@@ -1,0 +1,149 @@
+import { endOfBlock, positionAt, splitPosition } from '../../../api/balance-changes/position.ts';
+import {
+  BLOCK_INDEX,
+  type Change,
+  type ChangeTransaction,
+  TRANSFER_PARTS,
+  UNRECORDED_INDEX,
+} from '../../core/balance-changes/entries.ts';
+import { endOf, type Range, startOf } from '../../core/balance-changes/range.ts';
+import type { Database, Sql } from '../database.ts';
+import { present } from '../queries/heights.ts';
+
+/** The kinds of the packed index. */
+const [TRANSACTIONS, BALANCES] = [0, 1];
+
+export interface Bounds {
+  readonly state_from: bigint;
+  readonly blocks_from: bigint;
+  readonly latest: bigint;
+  /** Earlier blocks may have unrecorded changes. */
+  readonly reasons_from: bigint;
+  /** The first blocks at or after the two times. Null without that time, or without such a block. */
+  readonly at_from_time: bigint | null;
+  readonly at_to_time: bigint | null;
+}
+
+interface Slot {
+  readonly height: bigint;
+  readonly slot: number;
+}
+
+type ChangeRow = Omit<Change, 'position'>;
+
+/**
+ * The SQL behind balance changes. Committed blocks never change, so the queries of a page need no common snapshot. Each
+ * fails if pruning has reached its range, and so cannot return a part.
+ */
+export function changeSources(database: Pick<Database, 'query'>) {
+  const slots = (kind: number, range: Range, slot: number, most: number, address: string | undefined) => {
+    const [start, end] = [splitPosition(startOf(range)).height, splitPosition(endOf(range)).height];
+    const source = (sql: Sql) => {
+      if (address === undefined)
+        return sql`scan_positions(${kind}, ${start}, ${slot}, ${end}, ${range.isAscending}, ${most})`;
+      const key = sql`decode(${`01${address}`}, 'hex')`;
+      if (range.isAscending) return sql`index_positions_from(${key}, ${kind}, ${start}, ${slot}, ${end}, ${most})`;
+      return sql`index_positions_before(${key}, ${kind}, ${start}, ${slot + 1}, ${most})`;
+    };
+    return database.query(
+      'change_positions',
+      (sql) => sql<Slot[]>`select height, slot from ${source(sql)} where ${isKept(sql, range)}`,
+    );
+  };
+
+  return {
+    async bounds(fromTimeMs: bigint | undefined, toTimeMs: bigint | undefined): Promise<Bounds> {
+      const firstAt = (sql: Sql, timeMs: bigint | undefined) =>
+        timeMs === undefined
+          ? sql`null`
+          : sql`(select height from v_blocks where time >= to_timestamp(${timeMs}::bigint / 1000.0) order by time limit 1)`;
+      const [row] = await database.query(
+        'change_bounds',
+        (sql) => sql<Bounds[]>`
+        select state_from, blocks_from, latest, (select first_height from reason_start) as reasons_from,
+          ${firstAt(sql, fromTimeMs)} as at_from_time, ${firstAt(sql, toTimeMs)} as at_to_time from v_extent`,
+      );
+      return { ...row!, latest: present(row?.latest) };
+    },
+
+    /** The first positions of `most` transactions from the start of a range on. They may reach beyond it. */
+    async transactionPositions(range: Range, most: number, address: string | undefined): Promise<bigint[]> {
+      const found = await slots(TRANSACTIONS, range, splitPosition(startOf(range)).index, most, address);
+      return found.map(({ height, slot }) => positionAt(height, slot));
+    },
+
+    /** Likewise, where unrecorded changes can be. The first may lie before the range. */
+    async balancePositions(range: Range, most: number, address: string | undefined): Promise<bigint[]> {
+      const { index, ordinal } = splitPosition(startOf(range));
+      // The index finds an account's balance only by its block.
+      const edge = range.isAscending ? 0 : UNRECORDED_INDEX;
+      const slot = index === UNRECORDED_INDEX ? ordinal : -1;
+      const found = await slots(BALANCES, range, address === undefined ? slot : edge, most, address);
+      return found.map(({ height, slot }) => positionAt(height, UNRECORDED_INDEX, slot));
+    },
+
+    async recorded(range: Range, most: number, address: string | undefined): Promise<Change[]> {
+      const { height, index, ordinal } = splitPosition(startOf(range));
+      const rows = await database.query(
+        'recorded_changes',
+        (sql) => sql<(ChangeRow & ReturnType<typeof splitPosition>)[]>`
+        select * from scan_recorded_changes(${address ?? null}, ${height}, ${index}, ${ordinal - TRANSFER_PARTS},
+          ${splitPosition(endOf(range)).height}, ${range.isAscending}, ${most}, ${BLOCK_INDEX})
+        where ${isKept(sql, range)}`,
+      );
+      return rows.map((row) => ({ ...row, position: positionAt(row.height, row.index, row.ordinal + TRANSFER_PARTS) }));
+    },
+
+    /** The transactions that these positions belong to, each once. */
+    async transactions(range: Range, positions: readonly bigint[]): Promise<ChangeTransaction[]> {
+      const wanted = positions.filter((position) => splitPosition(position).index < BLOCK_INDEX);
+      if (wanted.length === 0) return [];
+      return database.query(
+        'change_transactions',
+        (sql) => sql<ChangeTransaction[]>`
+        select t.* from (
+          select height, slot / 128 as page, array_agg(distinct slot % 128) as slots from ${listOf(sql, wanted, 'index')} group by 1, 2) p
+        cross join lateral (
+          select height, index, (extract(epoch from time) * 1000)::bigint as timestamp_ms, hash, code, signer, recipient,
+            message_type, memo, amount, case when message_type = 'utility.MessageSend' then fee end as fee
+          from page_transactions(p.height, p.page, p.slots) offset 0) t
+        where ${isKept(sql, range)}`,
+      );
+    },
+
+    async unrecorded(range: Range, positions: readonly bigint[]): Promise<Change[]> {
+      if (positions.length === 0) return [];
+      const rows = await database.query(
+        'unrecorded_changes',
+        (sql) => sql<(ChangeRow & Slot)[]>`
+        select l.*, u.*, 'unrecorded' as reason, (select timestamp_ms from v_blocks b where b.height = l.height)
+        from ${listOf(sql, positions, 'ordinal')} cross join lateral (select * from unrecorded_change_at(l.height, l.slot) offset 0) u
+        where u.amount <> 0 and ${isKept(sql, range)}`,
+      );
+      return rows.map((row) => ({ ...row, position: positionAt(row.height, UNRECORDED_INDEX, row.slot) }));
+    },
+
+    /** The balance with which the history begins, unless it is 0. */
+    async opening(address: string, height: bigint): Promise<Change[]> {
+      const rows = await database.query(
+        'opening_balance',
+        (sql) => sql<ChangeRow[]>`
+        select amount, 'opening_balance' as reason, (select timestamp_ms from v_blocks b where b.height = ${height})
+        from base_balance(${address}) where amount > 0 and require_state(${height})`,
+      );
+      return rows.map((row) => ({ ...row, address, position: endOfBlock(height) }));
+    },
+  };
+}
+export type ChangeSources = ReturnType<typeof changeSources>;
+
+function isKept(sql: Sql, { low }: Range) {
+  return sql`require_block(${splitPosition(low).height})`;
+}
+
+/** A relation `l` with the height and one other part of each position. */
+function listOf(sql: Sql, positions: readonly bigint[], part: 'index' | 'ordinal') {
+  const parts = positions.map(splitPosition);
+  const [heights, slots] = [parts.map(({ height }) => height).join(), parts.map((one) => one[part]).join()];
+  return sql`unnest(string_to_array(${heights}, ',')::bigint[], string_to_array(${slots}, ',')::integer[]) l (height, slot)`;
+}
