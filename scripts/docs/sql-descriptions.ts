@@ -281,6 +281,6 @@ export const FUNCTIONS: Readonly<Record<string, string>> = {
   proposal_events:
     "A group's history. `event` is `proposal`, `approval`, `revocation`, `execution`, `cancellation` or `expiry`",
   vouchers_of: 'The vouchers of one account, ordered by denom. `after` skips up to that denom',
-  require_state: 'True, or `HEIGHT_PRUNED` if the state of that height is gone. For your own queries',
+  require_state: 'True, or an error if the state of that height is pruned or not there yet. For your own queries',
   require_block: 'The same, for the full block of that height',
 };

@@ -5,6 +5,7 @@ import type { Trust } from '../../actors/pocket/chain/state/proofs/state-proof.t
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import type { Hex } from './arguments.ts';
+import { refuseHeight } from './queries/options.ts';
 import { QueryClient } from './queries/query-client.ts';
 import type { CommittedTransaction, DryRun } from './queries/types.ts';
 import type { RelayOptions, RelayRequest, RelayResponse } from './relay.ts';
@@ -54,6 +55,7 @@ export class Client extends QueryClient {
    */
   async dryRun(subject: Message | UnsignedTransaction, options: PrepareOptions = {}): Promise<DryRun> {
     checkArgument(typeof subject === 'object' && subject !== null, 'the subject', 'a message or a transaction');
+    refuseHeight(options);
     const transaction = 'nonce' in subject ? subject : await this.prepare(subject, options);
     return (await loadTransactions()).dryRunTransaction(this, transaction, options);
   }

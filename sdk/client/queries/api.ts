@@ -19,3 +19,4 @@ export { hashToHex } from '../arguments.ts';
 export { readBalanceChanges } from './balance-changes.ts';
 export { readDelegations, readReferenda } from './holder-lists.ts';
 export * from './results.ts';
+export { checkTypeFilter } from '../../../actors/pocket/chain/transactions/message-codecs.ts';

@@ -35,5 +35,9 @@ export function readReferenda(
     const message = `${node.url} lacks referenda that ended below height ${pruned_below}. Use an archive node, or set allowPruned.`;
     throw new CodedError('HEIGHT_PRUNED', message, { prunedBelow: BigInt(pruned_below) });
   };
-  return readAllPages(node, listReferenda, { ...request, per_page: MAX_REFERENDA_PER_PAGE }, itemsOf, options);
+  const isMissing = (result: unknown): boolean => Object(result).pruned_below !== undefined;
+  return readAllPages(node, listReferenda, { ...request, per_page: MAX_REFERENDA_PER_PAGE }, itemsOf, {
+    ...options,
+    isMissing,
+  });
 }

@@ -88,3 +88,8 @@ export function toJsonHeight(name: string, height: bigint | number): number {
   checkArgument(isNumeric && Number.isSafeInteger(Number(height)) && height >= 0, name, 'a whole number, 0 or more');
   return Number(height);
 }
+
+/** For a method that takes no height. A program without types would otherwise mistake the latest answer for an old one. */
+export function refuseHeight(options: object = {}): void {
+  checkArgument(!(options as QueryOptions).height, 'height', 'left out: this method takes none');
+}

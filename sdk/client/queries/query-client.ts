@@ -1,6 +1,6 @@
 import { Connection, type RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
-import { orNull } from '../../../runtime/errors.ts';
+import { hasCode, orNull } from '../../../runtime/errors.ts';
 import type { Hex } from '../arguments.ts';
 import { newerThan, parseCursor } from './history-cursor.ts';
 import {
@@ -12,6 +12,7 @@ import {
   type QueryOptions,
   type ReferendaOptions,
   type SubscribeOptions,
+  refuseHeight,
   toJsonHeight,
 } from './options.ts';
 import type {
@@ -45,6 +46,7 @@ const loadApi = () => import('./api.ts');
 
 /** Typed queries and subscriptions. They trust the node. */
 export class QueryClient extends Connection {
+  protected override missingCodes = ['BLOCK_NOT_FOUND'];
   #addressPrefix: string | undefined;
 
   async health(options?: RequestOptions): Promise<Health> {
@@ -84,10 +86,15 @@ export class QueryClient extends Connection {
     return readAllPages(this, listBlockTxs, request, (page) => page.transactions.map(toTransaction), options);
   }
 
-  /** Null if this node has no committed transaction with this hash. That does not prove that no node has. */
+  /** Null if none of the URLs has a committed transaction with this hash. They may all be pruned or behind. */
   async transaction(hash: Hex, options?: RequestOptions): Promise<CommittedTransaction | null> {
     const { getTx, hashToHex, toTransaction } = await loadApi();
-    return orNull(this.call(getTx, { hash: hashToHex(hash) }, options).then(toTransaction), 'TX_NOT_FOUND');
+    refuseHeight(options);
+    const isMissing = (result: unknown): boolean => hasCode(result, 'TX_NOT_FOUND');
+    return orNull(
+      this.call(getTx, { hash: hashToHex(hash) }, { ...options, isMissing }).then(toTransaction),
+      'TX_NOT_FOUND',
+    );
   }
 
   /** The balance in uPOKT. It is 0 for an address that never received funds. */
@@ -110,7 +117,7 @@ export class QueryClient extends Connection {
   async *history(address: Hex, options: HistoryOptions = {}): AsyncGenerator<CommittedTransaction, void> {
     const { followCursor, listAccountTxs, toTransaction } = await loadApi();
     const request = await this.#historyRequest(address, options);
-    const all = followCursor(this, listAccountTxs, request, (page) => page.txs.map(toTransaction), options);
+    const all = followCursor(this, listAccountTxs, request, (page) => page.txs.map(toTransaction), toPaging(options));
     yield* newerThan(all, options.after);
   }
 
@@ -118,7 +125,13 @@ export class QueryClient extends Connection {
   async *balanceHistory(address: Hex, options: HistoryOptions = {}): AsyncGenerator<BalanceChange, void> {
     const { followCursor, listBalances, toBalanceChange } = await loadApi();
     const request = await this.#historyRequest(address, options);
-    const all = followCursor(this, listBalances, request, (page) => page.balances.map(toBalanceChange), options);
+    const all = followCursor(
+      this,
+      listBalances,
+      request,
+      (page) => page.balances.map(toBalanceChange),
+      toPaging(options),
+    );
     yield* newerThan(all, options.after);
   }
 
@@ -136,6 +149,7 @@ export class QueryClient extends Connection {
 
   /** The latest chain parameters, by name. */
   async params(options?: RequestOptions): Promise<Map<string, string>> {
+    refuseHeight(options);
     const list = await this.call((await loadApi()).listParams, undefined, options);
     return new Map(list.map((one) => [one.parameter_name, one.parameter_value]));
   }
@@ -241,7 +255,9 @@ export class QueryClient extends Connection {
   async *subscribe<Name extends ChainEvent['event']>(
     options: SubscribeOptions<Name>,
   ): AsyncGenerator<Extract<ChainEvent, { event: Name }>, void> {
-    const { subscribe, toEvent } = await loadApi();
+    const { checkTypeFilter, subscribe, toEvent } = await loadApi();
+    refuseHeight(options);
+    checkTypeFilter(options.type);
     const [sender, recipient] = await this.#filters([options.sender, options.recipient], options);
     const addresses = options.address === undefined ? undefined : await this.#resolveAll(options.address, options);
     const from = options.from === undefined ? undefined : toJsonHeight('from', options.from);
@@ -265,6 +281,7 @@ export class QueryClient extends Connection {
   }
 
   async #historyRequest(address: Hex, options: HistoryOptions) {
+    refuseHeight(options);
     if (options.before !== undefined) parseCursor('before', options.before);
     return {
       address: await this.resolveAddress(address, options),
@@ -272,6 +289,10 @@ export class QueryClient extends Connection {
       cursor: options.before,
     };
   }
+}
+
+function toPaging(options: HistoryOptions): HistoryOptions & { lowestHeight: bigint } {
+  return { ...options, lowestHeight: options.after === undefined ? 0n : parseCursor('after', options.after).height };
 }
 
 function atHeight(options: QueryOptions = {}): { height: number } {

@@ -368,7 +368,7 @@ export function approve(fields: OnProposal): Message {
   return build(fields, (address) => ({ type: 'utility.MessageGroupApprove', ...proposalFields(fields, address) }));
 }
 
-/** Withdraws an approval. A proposal that loses its last one is cancelled. */
+/** Withdraws an approval. If the proposer does, the proposal is cancelled. */
 export function revoke(fields: OnProposal): Message {
   return build(fields, (address) => ({ type: 'utility.MessageGroupRevoke', ...proposalFields(fields, address) }));
 }

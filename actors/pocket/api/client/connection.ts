@@ -73,6 +73,8 @@ export interface CallOptions extends RequestOptions {
   readonly isBehind?: ((result: unknown) => boolean) | undefined;
   /** Looks for a node with a better result than this response or error. If there is none, this one stands. */
   readonly isInsufficient?: ((result: unknown) => boolean) | undefined;
+  /** True if a response or error says that its node lacks the data. The other URLs are asked once before it stands. */
+  readonly isMissing?: ((result: unknown) => boolean) | undefined;
   /** Called with the response or error of each try, even if another try replaces it. */
   readonly onTry?: ((result: unknown, position: NodePosition) => void) | undefined;
 }
@@ -101,6 +103,8 @@ export class Connection {
   /** The advice in NODE_UNREACHABLE. */
   protected unreachableFix =
     'Check the URL and that the node is running. A web page must be listed in rpc.cors_origins';
+  /** The errors that every request treats as `isMissing`. */
+  protected missingCodes: readonly string[] = [];
   readonly #pool: NodePool;
   readonly #headers: Readonly<Record<string, string>>;
   readonly #timeoutMs: number;
@@ -205,13 +209,14 @@ export class Connection {
   }
 
   async #request<T>(exchange: Exchange<T>): Promise<T> {
-    const { signal, isBehind, isInsufficient, onTry, close } = exchange;
+    const { signal, isBehind, isInsufficient, isMissing, onTry, close } = exchange;
     const retries = new Retries(checkRetries(exchange.retries ?? this.#retries));
     const rank = (): Promise<Endpoint[]> => this.#pool.ranked((endpoint) => this.#probe(endpoint));
     const drop = (outcome: Outcome<T> | undefined): void =>
       void (outcome && 'value' in outcome && close?.(outcome.value));
     /** The latest response of a node that is behind. It is the result if no better node responds. */
     let fallback: Outcome<T> | undefined;
+    let missing: Outcome<T> | undefined;
     let failure: CodedError | undefined;
     let objection: CodedError | null = null;
     try {
@@ -232,6 +237,11 @@ export class Connection {
           this.#pool.check(endpoint.name, position, minHeight) ??
           (isInsufficient?.(result) || this.#pool.doubts(position) ? lacking() : null);
         const error = objection ?? ('error' in outcome ? outcome.error : null);
+        if (objection === null && (isMissing?.(result) || this.missingCodes.includes(error?.code ?? ''))) {
+          missing ??= outcome;
+          retries.onMissing(endpoint);
+          continue;
+        }
         if (error === null || !retries.onFailure(endpoint, error)) return unwrap(outcome);
         endpoint.isAvoided ||= objection !== null || isOutage(error) || error.code === 'NODE_ANSWER';
         // A node's own reason says more than another URL's silence.
@@ -240,6 +250,7 @@ export class Connection {
         drop(isFallback ? fallback : outcome);
         if (isFallback) fallback = outcome;
       }
+      if (missing !== undefined) return unwrap(missing);
       if (fallback === undefined) throw failure;
       this.#pool.adopt(fallback.position);
       const adopted = fallback;

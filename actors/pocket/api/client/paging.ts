@@ -24,6 +24,8 @@ export interface PageOptions extends CallOptions {
 export interface CursorOptions extends CallOptions {
   /** Ends without an error where the node's history ends, if it was pruned or started from a snapshot. */
   readonly allowPruned?: boolean | undefined;
+  /** The caller needs no item below this height. */
+  readonly lowestHeight?: bigint | undefined;
 }
 
 /** Reads one page of a list. It is shorter than requested if its transactions are very large. */
@@ -31,11 +33,12 @@ export async function readCursorPage<R extends Route<Schema>>(
   node: Connection,
   route: R,
   request: RequestOf<R>,
-  options?: CallOptions,
+  options: CursorOptions = {},
 ): Promise<ResponseOf<R>> {
   // A node that has not reached a history's cursor would skip the items in between.
   const [, height] = /^(\d+)-\d+$/.exec((request as { cursor?: string }).cursor ?? '') ?? [];
-  const atCursor = { ...options, ...(height !== undefined && { requiredHeight: BigInt(height) }) };
+  const isMissing = (result: unknown): boolean => endsEarly(Object(result), options);
+  const atCursor = { isMissing, ...options, ...(height !== undefined && { requiredHeight: BigInt(height) }) };
   try {
     return await callWith(node, route, request, {}, atCursor);
   } catch (error) {
@@ -105,15 +108,19 @@ function callWith<R extends Route<Schema>>(
   return node.call<Route<Schema<object>>>(route as Route<Schema<object>>, { ...request!, ...paging }, options);
 }
 
+function endsEarly({ next_cursor, pruned_below = 0 }: CursorPage, { lowestHeight = 0n }: CursorOptions): boolean {
+  return next_cursor === undefined && pruned_below > lowestHeight;
+}
+
 function checkComplete(
   { url }: Connection,
-  { total_pages = 1, pruned_below }: CursorPage,
+  { total_pages = 1, pruned_below = 0 }: CursorPage,
   isFirstPage: boolean,
-  { allowPruned }: CursorOptions,
+  options: CursorOptions,
 ): void {
   if (isFirstPage && total_pages > 1)
     throw new CodedError('NODE_ANSWER', `${url} returns no cursor for the rest. Use a node of version 0.5 or later`);
-  if (pruned_below === undefined || allowPruned) return;
+  if (options.allowPruned || !endsEarly({ pruned_below }, options)) return;
   const message = `${url} does not have the history below height ${pruned_below}. Use an archive node, or set allowPruned.`;
   throw new CodedError('HEIGHT_PRUNED', message, { prunedBelow: BigInt(pruned_below) });
 }

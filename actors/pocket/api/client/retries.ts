@@ -28,7 +28,7 @@ interface Tries {
 
 /** Decides where and when one request is sent again. */
 export class Retries {
-  readonly #limit: number;
+  #limit: number;
   readonly #tries = new Map<Endpoint, Tries>();
 
   /** @param limit the retries for each URL */
@@ -53,6 +53,12 @@ export class Retries {
     const isGivenUp = isLocal || isSpent || (!endpoint.hasResponded && error.data.isRefused === true);
     tries.dueMs = isGivenUp ? Number.POSITIVE_INFINITY : performance.now() + pauseMs;
     return true;
+  }
+
+  /** A node has responded that it lacks the data. Each other URL gets one try, so a dead one delays that result little. */
+  onMissing(endpoint: Endpoint): void {
+    this.#limit = 0;
+    this.#tries.set(endpoint, { failures: 1, misrouted: 0, timeouts: 0, dueMs: Number.POSITIVE_INFINITY });
   }
 
   /** The endpoint that is due first, and the pause before it. Null if all are given up. */

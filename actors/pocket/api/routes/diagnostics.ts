@@ -127,7 +127,7 @@ export const listTreeBroadcasts = defineRoute({
   method: 'GET',
   path: '/v1/node/broadcasts',
   summary: "List this node's part in recent tree broadcasts. Extension of V1.",
-  request: z.object({
+  request: z.strictObject({
     id: z
       .string()
       .regex(/^[0-9a-f]{64}$/i)

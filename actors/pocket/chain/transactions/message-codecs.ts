@@ -117,6 +117,12 @@ export function messageJson(message: Message): MessageJson {
   return rowOf(message).json(message);
 }
 
+/** A filter for an unknown type would silently match nothing. The package is optional. @throws INVALID_REQUEST */
+export function checkTypeFilter(name: string | undefined): void {
+  if (name === undefined || ROWS.some(({ type }) => type === name || type.endsWith(`.${name}`))) return;
+  throw new CodedError('INVALID_REQUEST', 'type: must be the name of a message, such as MessageSend');
+}
+
 /** This does not compile if a message type has no row. */
 function rowOf(message: Message): MessageRow<Message, MessageJson> {
   return ROWS_BY_TYPE.get(message.type) as MessageRow<Message, MessageJson>;

@@ -134,8 +134,8 @@ function timeoutError(limitMs: number): CodedError {
   return new CodedError('DATABASE_UNAVAILABLE', `the database did not respond within ${limitMs} ms: retry later`);
 }
 
-/** The SQLSTATE with which the schema's functions refuse a pruned height. */
-const PRUNED = 'PT410';
+/** The SQLSTATEs with which the schema's functions refuse a height. */
+const MISSING_HEIGHT: Readonly<Record<string, string>> = { PT404: 'BLOCK_NOT_FOUND', PT410: 'HEIGHT_PRUNED' };
 /** The SQLSTATEs of the statement timeout and of a transaction timeout that the server may also have. */
 const TIMEOUTS = ['57014', '25P04'];
 /**
@@ -147,7 +147,8 @@ const UNAVAILABLE = /^(08...|53...|57...|42P01|42883|3F000|3D000|E[A-Z]+|EAI_AGA
 function databaseError(error: unknown): unknown {
   if (error instanceof CodedError) return error;
   const { code, message } = toErrorRecord(error);
-  if (code === PRUNED) return new CodedError('HEIGHT_PRUNED', message.replace(/^HEIGHT_PRUNED: /, ''));
+  const missing = MISSING_HEIGHT[code];
+  if (missing !== undefined) return new CodedError(missing, message.replace(`${missing}: `, ''));
   if (TIMEOUTS.includes(code)) {
     return new CodedError('QUERY_TIMEOUT', 'the query ran longer than rpc.statement_timeout_ms: request less data');
   }

@@ -1,4 +1,5 @@
 import type { FastifyInstance, FastifyReply, RouteShorthandOptions } from 'fastify';
+import { CodedError } from '../../../../runtime/errors.ts';
 import { errorResponse } from '../../api/routes/fields.ts';
 import type { ParsedRequestOf, Route } from '../../api/routes/route.ts';
 import type { Reply } from '../core/json.ts';
@@ -27,6 +28,7 @@ export function registerRaw<R extends Route>(
   const { method, path, tag = path.split('/')[2]!, summary, request, binaryRequest, errors = QUERY_ERRORS } = route;
   const part = method === 'POST' ? 'body' : path.includes(':') ? 'params' : 'query';
   const failures = Object.fromEntries(errors.map((status) => [status, errorResponse]));
+  const fields = Object.keys((request as { shape?: object } | undefined)?.shape ?? {});
   app.route({
     ...options,
     method,
@@ -38,8 +40,19 @@ export function registerRaw<R extends Route>(
       ...(binaryRequest && { binaryRequest }),
       response: { 200: successOf(route), ...failures, ...route.errorResponses },
     },
-    handler: (incoming, reply) => handler(incoming[part] as ParsedRequestOf<R>, reply),
+    handler: (incoming, reply) => {
+      if (part !== 'query' || !request) refuseIgnoredQuery(incoming.query as object, fields);
+      return handler(incoming[part] as ParsedRequestOf<R>, reply);
+    },
   });
+}
+
+/** Other parameters are let through, because they may be meant for a proxy. @throws INVALID_REQUEST */
+function refuseIgnoredQuery(query: object, fields: readonly string[]): void {
+  const name = Object.keys(query).find((key) => key === 'height' || fields.includes(key));
+  if (name === undefined) return;
+  const fix = fields.includes(name) ? 'send it in the JSON body, not in the URL' : 'this route takes none';
+  throw new CodedError('INVALID_REQUEST', `${name}: ${fix}`);
 }
 
 function successOf({ response, contentType }: Route): object {

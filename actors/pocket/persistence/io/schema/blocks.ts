@@ -1,3 +1,8 @@
+import { ANY_HEIGHT, TIP } from './fragments.ts';
+
+/** Fails above the latest block. The greatest `bigint` stands for the latest. */
+const NOT_AHEAD = `case when wanted < ${ANY_HEIGHT} and wanted > ${TIP} then raise_ahead(wanted, ${TIP}) else true end`;
+
 /** Blocks, and the range of heights that the node has. */
 export const BLOCKS = `
 create or replace view v_blocks as
@@ -25,11 +30,18 @@ begin
     'HEIGHT_PRUNED: height %s is pruned: this node has data from height %s on. Use an archive node', height, first);
 end $$;
 
+create or replace function raise_ahead(height bigint, latest bigint) returns boolean language plpgsql stable parallel safe
+  set search_path = pg_catalog as $$
+begin
+  raise exception using errcode = 'PT404', message = format(
+    'BLOCK_NOT_FOUND: no block is committed at height %s: the latest is %s. Retry when this node has it', height, latest);
+end $$;
+
 -- True, or an error. As part of a query they see its snapshot, so pruning cannot come between the check and the read.
 -- They run as their owner, so that existing readers need no new grants.
 create or replace function require_state(wanted bigint) returns boolean language sql stable parallel safe security definer
-  return coalesce((select raise_pruned(wanted, b.height) from beginning b where wanted < b.height), true);
+  return coalesce((select raise_pruned(wanted, b.height) from beginning b where wanted < b.height), ${NOT_AHEAD});
 
 create or replace function require_block(wanted bigint) returns boolean language sql stable parallel safe security definer
-  return coalesce((select raise_pruned(wanted, b.height + 1) from beginning b where wanted <= b.height), true);
+  return coalesce((select raise_pruned(wanted, b.height + 1) from beginning b where wanted <= b.height), ${NOT_AHEAD});
 `;

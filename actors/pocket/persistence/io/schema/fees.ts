@@ -1,3 +1,4 @@
+import { allowingNext } from './fragments.ts';
 import { field, messageIn, text } from './messages.ts';
 
 /** The fees of a block, and the fee that a transaction paid. */
@@ -5,7 +6,7 @@ export const FEES = `
 -- The fees charged in the block of a height. A change applies from the next block, and a new fee at once.
 create or replace function fees_at(at bigint) returns table (name text, value text) language sql stable begin atomic
   select distinct on (p.name) p.name, p.value from param p
-  where p.height <= at and (p.name like 'message%fee' or p.name = 'ibc_fee_per_byte') and require_state(at)
+  where p.height <= at and (p.name like 'message%fee' or p.name = 'ibc_fee_per_byte') and require_state(${allowingNext('at')})
   order by p.name, p.height = at, p.height desc;
 end;
 

@@ -21,8 +21,11 @@ export const genesisSetting = (name: string): string =>
 /** The key of a hex address in the packed index. */
 export const addressKey = (address: string): string => `'\\x01'::bytea || decode(${address}, 'hex')`;
 
-/** The body of a function that fails if the node no longer has the state of its parameter `at`. */
+/** The body of a function that fails if the node lacks the state of its parameter `at`. */
 export const unlessPruned = (query: string): string => `select * from (${query}) kept where require_state(at)`;
+
+/** For the check of a function that can also answer for the block after the latest. */
+export const allowingNext = (height: string): string => `nullif(${height}, ${TIP} + 1)`;
 
 /** The heights `h` above one of the columns of `sql_rows`. */
 export const heightsAbove = (column: string): string =>

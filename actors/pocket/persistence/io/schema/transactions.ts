@@ -1,4 +1,4 @@
-import { ANY_HEIGHT, addressKey, heightsAbove, hex, SEND } from './fragments.ts';
+import { ANY_HEIGHT, addressKey, allowingNext, heightsAbove, hex, SEND } from './fragments.ts';
 import { messageIn } from './messages.ts';
 import { switchedView } from './switched-views.ts';
 import { ALL_SLOTS, columns, detailsOf, transactionsIn, unpacked } from './transaction-pages.ts';
@@ -83,7 +83,7 @@ end;
 create or replace function latest_before(address text, before_height bigint, before_index integer, most bigint)
   returns table (height bigint, index integer) language sql stable begin atomic
   select * from index_positions_before(${addressKey('address')}, 0, before_height, before_index, most)
-  where require_block(before_height);
+  where require_block(case when before_index = 0 then ${allowingNext('before_height')} else before_height end);
 end;
 
 -- The transactions that an address sent or received, in the order of the chain.

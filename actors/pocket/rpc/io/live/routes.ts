@@ -3,6 +3,7 @@ import type { FastifyInstance, FastifyReply } from 'fastify';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { DIAGNOSTIC_EVENTS, subscribeEvents } from '../../../api/routes/events.ts';
 import type { ParsedRequestOf } from '../../../api/routes/route.ts';
+import { checkTypeFilter } from '../../../chain/transactions/message-codecs.ts';
 import type { RpcConfig } from '../../config.ts';
 import { Limiter } from '../../core/limiter.ts';
 import { checkHost, checkOrigin } from '../../core/live/origin-check.ts';
@@ -42,6 +43,7 @@ export function registerSubscribeRoute(app: FastifyInstance, { config, queries }
 function admit({ headers }: IncomingMessage, query: Query, { cors_origins, page }: RpcConfig): Subscription {
   checkOrigin(headers, cors_origins);
   const { events, from: _, ...filter } = query;
+  checkTypeFilter(filter.type);
   if (DIAGNOSTIC_EVENTS.some((event) => events.includes(event))) {
     if (!page)
       throw new CodedError('INVALID_REQUEST', `events: ${DIAGNOSTIC_EVENTS.join(' and ')} are disabled (rpc.page)`);

@@ -116,7 +116,8 @@ export function transactionQueries(database: Database) {
         from (
           select height, hash, beacon, state_hash, timestamp_ms, transactions,
             sum(transactions) over (order by height) as running
-          from v_blocks where height between ${from} and ${to} and transactions is not null and require_block(${from})
+          from v_blocks where height between ${from} and ${to} and transactions is not null
+            and (select ${from} > latest or require_block(${from}) from v_extent)
         ) b
         where b.running <= ${MAX_HASHES} or b.height = ${from} order by b.height`,
       );

@@ -34,7 +34,8 @@ create or replace function index_positions_from(key bytea, kind integer, start_h
   select f.height, f.slot
   from (
     select s.id, key || '\\x000000'::bytea as padded, greatest(start_height, s.first_height) as first_height,
-      case when start_height < s.first_height then 0 else start_slot end as first_slot, least(end_height, s.last_height) + 1 as above
+      case when start_height < s.first_height then 0 else least(greatest(start_slot, 0), 16777216) end as first_slot,
+      least(end_height, s.last_height) + 1 as above
     from index_segment s where s.state = 'ready' and s.last_height >= start_height and s.first_height <= end_height
     order by s.last_height offset 0) s
   cross join lateral (
