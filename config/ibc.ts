@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
 import * as z from 'zod';
-import { GAS_PRICE, ibcRelayerConfigSchema } from '../actors/pocket/ibc-relayer/config.ts';
+import { type EndpointConfig, GAS_PRICE, ibcRelayerConfigSchema } from '../actors/pocket/ibc-relayer/config.ts';
 import { parseGasPrice } from '../actors/pocket/ibc-relayer/core/cosmos/gas-price.ts';
 import { telemetryConfigSchema } from '../actors/telemetry/config.ts';
 import { CodedError, hasCode } from '../runtime/errors.ts';
@@ -61,9 +61,20 @@ export function loadIbcConfig(file: string): IbcConfig {
   }
   const config = checkConfig(ibcConfigSchema, parsed, file);
   const at = (path: string): string => (path === '' ? '' : resolve(dirname(file), path));
+  const credentialsAt = ({ url, login_file, headers_file }: EndpointConfig): EndpointConfig => ({
+    url,
+    ...(login_file && { login_file: at(login_file) }),
+    ...(headers_file && { headers_file: at(headers_file) }),
+  });
   const chains = Object.entries(config.chains).map(([name, chain]) => [
     name,
-    { ...chain, key_file: at(chain.key_file), password_file: at(chain.password_file) },
+    {
+      ...chain,
+      ...credentialsAt(chain),
+      fallback_urls: chain.fallback_urls.map((one) => (typeof one === 'string' ? one : credentialsAt(one))),
+      key_file: at(chain.key_file),
+      password_file: at(chain.password_file),
+    },
   ]);
   const metricsAddress =
     at(config.telemetry.address_file) || homeLayout(dirname(file)).partMetricsAddress('ibc-relayer');

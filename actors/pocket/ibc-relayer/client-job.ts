@@ -44,6 +44,8 @@ export class ClientJob implements Job {
   #id = '';
   #cursor: string | null = null;
   #refreshedAtMs = -Infinity;
+  /** When the followed chain was last woken, because it had no newer header to keep the client alive with. */
+  #wokenAtMs = -Infinity;
   /** True once a pass over the stored states has ended. */
   #hasSeenAll = false;
   /**
@@ -80,6 +82,11 @@ export class ClientJob implements Job {
     }
     this.#client.requireActive(view);
     const nowMs = this.#options.clock.monotonicMs();
+    if (newest.header.height === view.latest.height && this.#isAging(view, nowMs - this.#wokenAtMs)) {
+      this.#wokenAtMs = nowMs;
+      await this.#client.source.wake();
+      return 'waiting';
+    }
     if (!(await this.#isRefreshDue(view, newest.header, nowMs - this.#refreshedAtMs))) return 'idle';
     await this.#client.submit(await this.#client.updatesTo(view, newest));
     this.#refreshedAtMs = nowMs;
@@ -89,10 +96,16 @@ export class ClientJob implements Job {
 
   async #isRefreshDue(view: ClientView, newest: Header, sinceLastMs: number): Promise<boolean> {
     if (newest.height <= view.latest.height) return false;
-    const shortestMs = Number(toNs(view.state.trustingPeriod) / MAX_REFRESHES / NS_PER_MS);
-    if (needsRefresh(view) && sinceLastMs >= shortestMs) return true;
+    if (this.#isAging(view, sinceLastMs)) return true;
     if (sinceLastMs < PRUNING_REFRESH_MS || trustsValidatorsOf(view, newest)) return false;
     return isAboutToBePruned(view, newest, (await this.#client.source.head()).earliestHeight);
+  }
+
+  /** @param sinceLastMs the time since the last fee for this purpose */
+  #isAging(view: ClientView, sinceLastMs: number): boolean {
+    const trustingNs = toNs(view.state.trustingPeriod);
+    if (sinceLastMs < Number(trustingNs / MAX_REFRESHES / NS_PER_MS)) return false;
+    return needsRefresh(toNs(view.latest.state.timestamp), trustingNs, this.#client.nextBlockTimeNs(view));
   }
 
   #reset(id: string): void {

@@ -18,14 +18,20 @@ const MAX_FALLBACK_URLS = 8;
 const httpUrl = z.url({ protocol: /^https?$/ });
 const cosmosUrl = httpUrl.refine(
   (url) => !/^[^/]*\/\/[^/]*@|[?#]/.test(url),
-  'must have no user name, password or query',
+  'must have no user name, password or query: use login_file or headers_file',
 );
 const gasPrice = z.string().regex(GAS_PRICE, 'must be an amount and a denomination, such as 0.025uatom');
 const clientId = z.string().regex(ID_FORMATS.client, 'must be an ID like 07-tendermint-0');
 
-const endpointFields = (url: z.ZodURL) => ({
+const credentialFields = {
+  login_file: z.string().optional().describe('File with user:password, for this URL only. Relative to ibc.json'),
+  headers_file: z.string().optional().describe('File with a "Name: value" on each line, for this URL only'),
+};
+const endpointSchema = z.strictObject({ url: cosmosUrl, ...credentialFields });
+
+const endpointFields = <Fallback extends z.ZodType>(url: z.ZodURL, fallback: Fallback) => ({
   url: url.describe("A Potoroo node's HTTP API, or a Cosmos node's CometBFT RPC"),
-  fallback_urls: z.array(url).max(MAX_FALLBACK_URLS).default([]).describe('Other nodes of the same chain'),
+  fallback_urls: z.array(fallback).max(MAX_FALLBACK_URLS).default([]).describe('Other nodes of the same chain'),
   min_balance: z
     .union([z.int().min(0), z.string().regex(/^\d{1,40}$/)])
     .optional()
@@ -34,11 +40,12 @@ const endpointFields = (url: z.ZodURL) => ({
   password_file: z.string().default('').describe('File with the password of the key. Empty if the key is unencrypted'),
 });
 
-const potorooChainSchema = z.strictObject({ type: z.literal('potoroo'), ...endpointFields(httpUrl) });
+const potorooChainSchema = z.strictObject({ type: z.literal('potoroo'), ...endpointFields(httpUrl, httpUrl) });
 
 const cosmosChainSchema = z.strictObject({
   type: z.literal('cosmos'),
-  ...endpointFields(cosmosUrl),
+  ...endpointFields(cosmosUrl, z.union([cosmosUrl, endpointSchema])),
+  ...credentialFields,
   address_prefix: z
     .string()
     .regex(ADDRESS_PREFIX, 'must be lower-case letters and digits, such as cosmos')
@@ -90,11 +97,20 @@ export type IbcRelayerConfig = z.infer<typeof ibcRelayerConfigSchema>;
 export type ChainConfig = IbcRelayerConfig['chains'][string];
 export type CosmosChainConfig = z.infer<typeof cosmosChainSchema>;
 export type PotorooChainConfig = z.infer<typeof potorooChainSchema>;
+export type EndpointConfig = z.infer<typeof endpointSchema>;
 export type Substitute = IbcRelayerConfig['substitutes'][number];
 /** A link lacks IDs until its handshake is complete. */
 export type Link = IbcRelayerConfig['links'][number];
 export type LinkEnd = Link['a'];
 export type CompleteLink = Record<keyof Link, Record<Exclude<keyof LinkEnd, 'pending_tx'>, string>>;
+
+/** The chain's `url` first, and then its fallbacks. Each has only its own credentials. */
+export function endpointsOf(chain: ChainConfig): EndpointConfig[] {
+  return [chain, ...chain.fallback_urls].map((one) => {
+    const { url, login_file, headers_file }: EndpointConfig = typeof one === 'string' ? { url: one } : one;
+    return { url, login_file, headers_file };
+  });
+}
 
 export function hasAllIds(link: Link): link is CompleteLink {
   return [link.a, link.b].every(({ client, connection, channel }) => client && connection && channel);

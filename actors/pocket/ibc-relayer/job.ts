@@ -7,7 +7,10 @@ import { IBC_RELAYER_ERRORS } from './errors.ts';
 import type { IbcRelayerMetrics } from './metrics.ts';
 
 /** A node can make up error codes, and each label value would be a new time series. */
-const COUNTED_CODES = new Set(Object.keys({ ...IBC_RELAYER_ERRORS, ...IBC_ERRORS, ...HTTP_ERRORS }));
+const COUNTED_CODES = new Set([
+  ...Object.keys({ ...IBC_RELAYER_ERRORS, ...IBC_ERRORS, ...HTTP_ERRORS }),
+  'NODE_BEHIND',
+]);
 
 export interface JobOptions {
   readonly clock: Clock;

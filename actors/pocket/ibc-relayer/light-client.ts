@@ -1,7 +1,7 @@
 import { create } from '@bufbuild/protobuf';
 import { CodedError, hasCode, orNull } from '../../../runtime/errors.ts';
 import { printable } from '../api/client/node-error.ts';
-import { min } from '../chain/encoding/bigint.ts';
+import { max, min } from '../chain/encoding/bigint.ts';
 import { equalBytes } from '../chain/encoding/hex.ts';
 import { MsgUpdateClientSchema } from '../chain/gen/ibc/client_pb.ts';
 import type { ValidatorSet } from '../chain/gen/ibc/cometbft_pb.ts';
@@ -40,6 +40,8 @@ export class LightClient {
 
   /** @throws IBC_LINK_INVALID */
   async load(): Promise<ClientView> {
+    // Reads never go back, so the state is at least as new as the time by which its expiry is judged.
+    const { timeNs: hostTimeNs } = await this.host.head();
     const id = await this.host.clientInUse(this.id);
     const stored = await this.host.read(clientStateKey(id));
     if (stored === null) throw new CodedError('IBC_LINK_INVALID', `${this.host.name} has no client ${id}.`);
@@ -47,7 +49,7 @@ export class LightClient {
     const latest = await this.storedState({ id, state }, state.latestHeight?.revisionHeight ?? 0n);
     // ibc-go deletes expired states, and nothing is left of a client that expired. It counts as expired long ago.
     const none = { height: 0n, state: create(ConsensusStateSchema) };
-    return { id, state, latest: latest ?? none, hostTimeNs: (await this.host.head()).timeNs };
+    return { id, state, latest: latest ?? none, hostTimeNs };
   }
 
   /** @throws IBC_CLIENT_FROZEN, IBC_CLIENT_EXPIRED */
@@ -62,6 +64,11 @@ export class LightClient {
     if (status === 'active') return;
     const code = status === 'frozen' ? 'IBC_CLIENT_FROZEN' : 'IBC_CLIENT_EXPIRED';
     throw new CodedError(code, `The client ${view.id} on ${this.host.name} is ${status}. It must be recovered.`);
+  }
+
+  /** The time at which the host would execute an update that is sent now, however long it has been idle. */
+  nextBlockTimeNs({ hostTimeNs }: ClientView): bigint {
+    return max(hostTimeNs, this.host.nowNs());
   }
 
   async storedState({ id, state }: Pick<ClientView, 'id' | 'state'>, height: bigint): Promise<StoredState | null> {
@@ -134,7 +141,7 @@ export class LightClient {
       const trustedHeight = heightOf(chainId, trusted.height);
       const update = create(HeaderSchema, { signedHeader, validatorSet, trustedHeight, trustedValidators });
       try {
-        trusted = { height, state: verifyUpdate(view.state, trusted.state, update, view.hostTimeNs) };
+        trusted = { height, state: verifyUpdate(view.state, trusted.state, update, this.nextBlockTimeNs(view)) };
       } catch (error) {
         if (hasCode(error, 'IBC_HEADER_INVALID')) this.source.failOver();
         if (!hasCode(error, 'IBC_NOT_ENOUGH_TRUST')) throw error;

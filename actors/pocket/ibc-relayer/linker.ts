@@ -6,7 +6,13 @@ import { heightOf } from '../chain/ibc/tendermint/height.ts';
 import { toNs } from '../chain/ibc/tendermint/time.ts';
 import type { Link, LinkEnd } from './config.ts';
 import type { Chain, CreatedIds } from './core/chain.ts';
-import { choosePeriods, createClientMessage, type GivenPeriods, type TrustPeriods } from './core/client.ts';
+import {
+  choosePeriods,
+  createClientMessage,
+  type GivenPeriods,
+  needsRefresh,
+  type TrustPeriods,
+} from './core/client.ts';
 import { endKey, initMessage, type Layer, nextStep, replyMessage, type Step, stateOfEnd } from './core/handshake.ts';
 import { invalidResponse } from './core/untrusted.ts';
 import { poll } from './io/poll.ts';
@@ -16,6 +22,8 @@ import { sendMessages } from './send-batch.ts';
 
 /** The time for a header that covers the previous step. */
 const PROOF_TIMEOUT_MS = 120_000;
+/** A chain that has no such header after this time may be idle, and is woken. */
+const WAKE_AFTER_MS = 15_000;
 /** The wait for a transaction of an interrupted run. If it is committed later, it leaves an unused ID behind. */
 const PENDING_TIMEOUT_MS = 15_000;
 /** A handshake has four steps. More means that an endpoint does not show what it has committed. */
@@ -28,6 +36,8 @@ export interface LinkOptions {
   readonly trustingPeriodNs?: bigint | undefined;
   /** For a chain that does not tell its own. */
   readonly unbondingPeriodNs?: bigint | undefined;
+  /** The default is a minute. */
+  readonly clockDriftNs?: bigint | undefined;
   /** Called for each new ID, and for the transaction that will create it, so that a handshake can be resumed. */
   save(link: Link): void;
   report(progress: string): void;
@@ -62,7 +72,10 @@ export async function completeLink(start: Link, chains: ChainSource, options: Li
   const lacking = (['a', 'b'] as const).filter((side) => link[side].client === undefined);
   const periods = await Promise.all(
     lacking.map((side) =>
-      periodsFor(hosts[opposite(side)], options.trustingPeriodNs, { assumedNs: options.unbondingPeriodNs }),
+      periodsFor(hosts[opposite(side)], options.trustingPeriodNs, {
+        assumedNs: options.unbondingPeriodNs,
+        clockDriftNs: options.clockDriftNs,
+      }),
     ),
   );
   for (const [i, side] of lacking.entries()) {
@@ -131,10 +144,15 @@ export async function createClient(
   periods: TrustPeriods,
   { like, onSent }: { like?: ClientState; onSent?: (hash: string) => void } = {},
 ): Promise<string> {
+  let firstHeight: bigint | undefined;
   const { header } = await waitFor(source, async () => {
     const latest = await source.latestHeader();
+    const { height, time } = latest.header;
+    firstHeight ??= height;
+    // The last header of an idle chain could give a client that is about to expire.
+    if (height === firstHeight && needsRefresh(toNs(time), periods.trustingNs, source.nowNs())) return undefined;
     // The first header of a Cosmos chain may have no app hash.
-    return latest.header.height > 1n ? latest : undefined;
+    return height > 1n ? latest : undefined;
   });
   const message = createClientMessage(header, source.proofSpecs, periods, like);
   return requireId(await sendMessages(host, [message], onSent), 'client');
@@ -185,7 +203,8 @@ async function waitFor<T>(source: Chain, check: () => Promise<T | undefined>): P
   const ignoreNotYet = (error: unknown): undefined => {
     if (!NOT_YET.some((code) => hasCode(error, code))) throw error;
   };
-  const found = await poll(() => check().catch(ignoreNotYet), PROOF_TIMEOUT_MS);
+  const wait = (timeoutMs: number): Promise<T | undefined> => poll(() => check().catch(ignoreNotYet), timeoutMs);
+  const found = (await wait(WAKE_AFTER_MS)) ?? (await source.wake().then(() => wait(PROOF_TIMEOUT_MS)));
   if (found !== undefined) return found;
   const problem = `${source.name} produced no new signed header in ${PROOF_TIMEOUT_MS / 1_000} s`;
   throw new CodedError(

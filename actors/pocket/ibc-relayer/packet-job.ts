@@ -9,8 +9,8 @@ import { TRANSFER_PORT } from '../chain/ibc/paths.ts';
 import type { Commitment, ProvenValue } from './core/chain.ts';
 import { Failures } from './core/failures.ts';
 import { isProven, keyToProve, packetMessage } from './core/packet-messages.ts';
-import { planRound, type Task, taskKey } from './core/plan.ts';
-import { isOutage } from './io/endpoints.ts';
+import { findOverdue, planRound, type Task, taskKey } from './core/plan.ts';
+import { isOutage } from './core/repeats.ts';
 import { type Job, type JobOptions, type Outcome, reportFailure } from './job.ts';
 import type { LightClient } from './light-client.ts';
 import { type Item, sendBatch } from './send-batch.ts';
@@ -45,6 +45,7 @@ export class PacketJob implements Job {
   /** What the pages of the current pass have shown so far. */
   #pass = { open: 0, stuck: 0, filtered: 0, newest: 0n };
   #lastSequence: bigint | undefined;
+  #wokenAtNs = 0n;
 
   /** @param isBacklogOnly ignores the packets that are sent after the first pass */
   constructor(
@@ -99,19 +100,44 @@ export class PacketJob implements Job {
     const [received, head] = await Promise.all([destination.received(this.#to.channel, sequences), destination.head()]);
     const nowMs = this.#options.clock.monotonicMs();
     const maxPacketBytes = this.#maxPacketBytes;
-    const plan = planRound({ open, received, destination: head, failures: this.#failures, nowMs, maxPacketBytes });
+    const unreceived = open.filter(({ sequence }) => !received.has(sequence));
+    const { overdue, needsBlock } = findOverdue(unreceived, head, destination.nowNs(), this.#wokenAtNs);
+    const ready = open.filter((packet) => !overdue.includes(packet));
+    const plan = planRound({
+      open: ready,
+      received,
+      destination: head,
+      failures: this.#failures,
+      nowMs,
+      maxPacketBytes,
+    });
     this.#pass.stuck += plan.stuck;
     this.#pass.filtered += plan.filtered;
     // Refunds go on while the destination's client is expired, and the other way round.
     const results = await Promise.allSettled([
       this.#deliverAll(this.#to.client, plan.toDestination),
       this.#deliverAll(this.#from.client, plan.toSource),
+      needsBlock && this.#wakeDestination(),
     ]);
     const hasWorked = results.some((result) => result.status === 'fulfilled' && result.value);
     const failure = results.find((result) => result.status === 'rejected');
     if (failure !== undefined && !hasWorked) throw failure.reason;
     if (failure !== undefined) reportFailure(this.#options, this, failure.reason);
     return hasWorked;
+  }
+
+  /** Returns true, because the next round can refund. */
+  async #wakeDestination(): Promise<boolean> {
+    const { host } = this.#to.client;
+    const nowNs = host.nowNs();
+    await host.wake().catch((error: unknown) => {
+      // A chain that refuses the transfer is not asked again for these packets.
+      if (hasCode(error, 'IBC_TX_FAILED')) this.#wokenAtNs = nowNs;
+      throw error;
+    });
+    this.#wokenAtNs = nowNs;
+    this.#options.log.info({ chain: host.name }, 'woke an idle chain, to prove a timeout');
+    return true;
   }
 
   /** The packets behind the commitments. One that cannot be found, or does not match, is looked up again later. */
@@ -209,7 +235,10 @@ export class PacketJob implements Job {
       return packetMessage(task, proven.proof, header, await this.#findAcknowledgement(task.packet, proven.value!));
     } catch (error) {
       if (isOutage(error)) throw error;
-      this.#fail([task], error);
+      this.#failures.record([taskKey(task)], this.#options.clock.monotonicMs());
+      // A search may have reached a node that is behind, so the first misses are no failure.
+      if (!hasCode(error, 'IBC_PACKET_UNAVAILABLE') || this.#failures.isStuck(taskKey(task)))
+        reportFailure(this.#options, this, error, toLogFields([taskKey(task)]));
       return null;
     }
   }

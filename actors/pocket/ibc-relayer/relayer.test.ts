@@ -49,6 +49,7 @@ test('the trusting period is half of the unstaking time, and less than a day onl
   assert.equal(choosePeriods('a', 2n * day, undefined).trustingNs, day);
   assert.equal(choosePeriods('a', day, 5n).trustingNs, 5n);
   assert.throws(() => choosePeriods('a', 2n * day - 2n, undefined), { code: 'IBC_TRUSTING_PERIOD' });
+  assert.throws(() => choosePeriods('a', 2n * day, day, { clockDriftNs: day }), /--max-clock-drift/);
   assert.throws(() => choosePeriods('a', day, day), { code: 'IBC_TRUSTING_PERIOD' });
 });
 

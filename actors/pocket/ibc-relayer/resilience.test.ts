@@ -1,4 +1,4 @@
-/** The relayer with nodes that refuse, lose and prune. */
+/** The relayer with nodes that refuse, lose and prune, and with chains that are idle. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { systemClock } from '../../../runtime/clock.ts';
@@ -41,6 +41,55 @@ function prune(chain: LedgerChain): void {
     return validators(height);
   };
 }
+
+/** The chain makes blocks only for transactions. */
+function makeIdle(chain: LedgerChain): void {
+  const snapshot = chain.snapshot.bind(chain);
+  let last = snapshot();
+  chain.snapshot = () => {
+    if (last.height.revisionHeight !== chain.ledger.height) last = snapshot();
+    return last;
+  };
+  chain.head = async () => ({
+    chainId: chain.name,
+    height: chain.ledger.height,
+    timeNs: chain.ledger.timestamp_ms * NS_PER_MS,
+  });
+}
+
+test('an idle chain gets its packets at once, and is woken only to prove a timeout', async (context) => {
+  const { a, b, clock, relayer, metrics } = await linked();
+  const wake = context.mock.method(b, 'wake');
+  makeIdle(b);
+  clock.nowMs += 600_000n;
+  send(a, times(1));
+  assert.deepEqual([await relayer().runOnce(), wake.mock.callCount()], [[], 0]);
+  send(a, [{ amount: 1_000n, timeoutNs: (clock.nowMs + 30_000n) * NS_PER_MS }]);
+  clock.nowMs += 60_000n;
+  assert.deepEqual([await relayer().runOnce(), wake.mock.callCount()], [[], 1]);
+  assert.deepEqual([sizesOf(b), escrowOf(a)], [[2], 1n]);
+  assert.doesNotMatch(await metrics(), /failures_total\{/);
+});
+
+test('the client of an idle chain is kept alive on another idle chain', async () => {
+  const { a, b, clock, jobOptions, clientOnB } = await linked();
+  for (const chain of [a, b]) makeIdle(chain);
+  await clientOnB.update();
+  clock.nowMs += 3n * DAY_MS;
+  const job = new ClientJob(clientOnB, jobOptions());
+  for (const _ of times(3)) await job.runRound();
+  clock.nowMs += 6n * DAY_MS;
+  await b.wake();
+  assert.deepEqual([clientStatus(await clientOnB.load()), sizesOf(b)], ['active', [1, 1]]);
+});
+
+test('a relayer whose clock is hours ahead still delivers', async () => {
+  const { a, b, clock, relayer } = await linked();
+  makeIdle(b);
+  b.nowNs = () => clock.nowMs * NS_PER_MS + DAY_NS / 2n;
+  send(a, [{ timeoutNs: (clock.nowMs + 600_000n) * NS_PER_MS }]);
+  assert.deepEqual([await relayer().runOnce(), b.ledger.vouchers(BOB, VOUCHER)], [[], 1n]);
+});
 
 test('a batch is halved until the chain takes it, with the proofs that it has', async (context) => {
   const { a, b, relayer } = await linked();

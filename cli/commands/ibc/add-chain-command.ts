@@ -1,5 +1,6 @@
 import { dirname, isAbsolute, relative } from 'node:path';
 import { CHAIN_NAME, GAS_PRICE } from '../../../actors/pocket/ibc-relayer/config.ts';
+import { readCredentials } from '../../../actors/pocket/ibc-relayer/io/credentials.ts';
 import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { updateIbcConfig } from '../../../config/ibc.ts';
 import { CodedError } from '../../../runtime/errors.ts';
@@ -14,6 +15,8 @@ interface Flags extends ConfigFlags {
   gasPrice?: string;
   maxGasPrice?: string;
   addressPrefix?: string;
+  loginFile?: string;
+  headersFile?: string;
   fallbackUrl?: string[];
 }
 
@@ -30,17 +33,24 @@ export function addChainCommand(): Command {
     .option('--gas-price <price>', 'fee per unit of gas; marks the chain as a Cosmos chain', parseGasPrice)
     .option('--max-gas-price <price>', "follow the chain's minimum gas price up to this", parseGasPrice)
     .option('--address-prefix <prefix>', 'Bech32 prefix on a Cosmos chain (default: cosmos)', parsePrefix)
+    .option('--login-file <file>', 'file with user:password for the URL of a Cosmos chain; not sent to fallbacks')
+    .option('--headers-file <file>', 'likewise, a file with a "Name: value" on each line, such as an API key')
     .examples(
       'potoroo ibc add-chain pocket http://127.0.0.1:50832 --key-file relayer.json --password-file ./secret',
       'potoroo ibc add-chain hub http://127.0.0.1:26657 --key-file hub.json --password-file ./secret --gas-price 0.025uatom',
+      'potoroo ibc add-chain hub https://rpc.example.com --headers-file ./hub.headers --key-file hub.json --gas-price 0.025uatom',
     )
     .action(addChain);
 }
 
 async function addChain(name: string, url: string, flags: Flags): Promise<void> {
-  const { config: file, keyFile, passwordFile, gasPrice, maxGasPrice, addressPrefix } = flags;
+  const { config: file, keyFile, passwordFile, gasPrice, maxGasPrice, addressPrefix, loginFile, headersFile } = flags;
   if (gasPrice === undefined && (addressPrefix ?? maxGasPrice) !== undefined)
     throw usageError('a Cosmos chain needs --gas-price');
+  if (gasPrice === undefined && (loginFile ?? headersFile) !== undefined)
+    throw usageError('--login-file and --headers-file are for a Cosmos chain, which needs --gas-price');
+  // A malformed URL is reported with the rest of the configuration.
+  if (URL.canParse(url)) readCredentials({ url, login_file: loginFile, headers_file: headersFile });
   if ((await readKeyInfo(keyFile)).encrypted && passwordFile === undefined) {
     throw usageError(`${keyFile} is encrypted. Pass --password-file, so that the relayer can start unattended`);
   }
@@ -57,6 +67,8 @@ async function addChain(name: string, url: string, flags: Flags): Promise<void> 
       : {
           type: 'cosmos' as const,
           ...endpoint,
+          login_file: loginFile && fromFile(loginFile),
+          headers_file: headersFile && fromFile(headersFile),
           address_prefix: addressPrefix,
           gas_price: gasPrice,
           max_gas_price: maxGasPrice,

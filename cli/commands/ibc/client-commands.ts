@@ -18,7 +18,7 @@ export function createClientCommand(): Command {
     .description('Create a client without a connection, as the substitute for an expired or frozen one')
     .argument('<host>', 'name of the chain that gets the client')
     .argument('<chain>', 'name of the chain that the client follows')
-    .addOption(like.argParser(parseClientId).conflicts('unbondingPeriod'))
+    .addOption(like.argParser(parseClientId).conflicts(['unbondingPeriod', 'maxClockDrift']))
     .notes(`
 A Cosmos chain accepts only a substitute with the parameters of the old client, so pass --like. The new client is added to
 \`substitutes\` in ibc.json, and a running relayer keeps it alive.
@@ -33,7 +33,10 @@ A Cosmos chain accepts only a substitute with the parameters of the old client, 
         const [host, source] = [chains.get(hostName), chains.get(sourceName)];
         if (flags.like !== undefined)
           return createSubstitute(new LightClient(host, source, flags.like), flags.trustingPeriod);
-        const periods = await periodsFor(source, flags.trustingPeriod, { unbondingNs: flags.unbondingPeriod });
+        const periods = await periodsFor(source, flags.trustingPeriod, {
+          unbondingNs: flags.unbondingPeriod,
+          clockDriftNs: flags.maxClockDrift,
+        });
         return createClient(host, source, periods);
       });
       if (flags.json) printJson({ client });

@@ -1,11 +1,16 @@
 import { randomBytes } from 'node:crypto';
+import { InvalidArgumentError } from 'commander';
 import { cosmosAddress } from '../../../actors/pocket/ibc-relayer/core/cosmos/address.ts';
-import { cosmosKeyOfMnemonic } from '../../../actors/pocket/ibc-relayer/core/cosmos/mnemonic.ts';
+import {
+  cosmosKeyOfMnemonic,
+  DEFAULT_HD_PATH,
+  parseHdPath,
+} from '../../../actors/pocket/ibc-relayer/core/cosmos/mnemonic.ts';
 import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { type LoadedKey, loadKey, readKeyInfo, writeSecretFile } from '../../../actors/pocket/keys/keystore.ts';
 import { Command } from '../../command.ts';
 import { checkNewKeyFlags, chooseProtection, type PasswordFlags, unlockWithPassword } from '../../terminal/password.ts';
-import { print, printJson } from '../../terminal/terminal.ts';
+import { print, printJson, usageError } from '../../terminal/terminal.ts';
 import { readMnemonic } from '../keys/mnemonic-commands.ts';
 import { parsePrefix } from './options.ts';
 
@@ -33,21 +38,31 @@ function createCommand(): Command {
   return withKeyOptions(new Command('create'))
     .description('Create a key file. Prompts for a password to encrypt it')
     .argument('<file>', 'key file to write')
-    .option('--mnemonic-file <file>', "import the first account (m/44'/118'/0'/0/0) of a Cosmos wallet's mnemonic")
+    .option('--mnemonic-file <file>', "import an account of a Cosmos wallet's mnemonic")
+    .option('--hd-path <path>', `derivation path of that account (default: ${DEFAULT_HD_PATH})`, parsePath)
     .option('--unencrypted', 'store the key unencrypted (for test networks)', false)
     .examples(
       'potoroo ibc key create hub.json --password-file ./secret',
       'potoroo ibc key create hub.json --mnemonic-file ./words.txt --password-file ./secret',
+      `potoroo ibc key create hub.json --mnemonic-file ./words.txt --hd-path "m/44'/118'/0'/0/1" --password-file ./secret`,
     )
-    .action(async (path: string, flags: Flags & { mnemonicFile?: string }) => {
+    .action(async (path: string, flags: Flags & { mnemonicFile?: string; hdPath?: string }) => {
+      if (flags.hdPath !== undefined && flags.mnemonicFile === undefined)
+        throw usageError('--hd-path needs --mnemonic-file');
       checkNewKeyFlags(flags);
       const seed =
         flags.mnemonicFile === undefined
           ? Uint8Array.from(randomBytes(32))
-          : cosmosKeyOfMnemonic(await readMnemonic(flags.mnemonicFile));
+          : cosmosKeyOfMnemonic(await readMnemonic(flags.mnemonicFile), flags.hdPath);
       await writeSecretFile(path, await encodeKeyFile(seed, await chooseProtection(flags)));
       show({ ...(await readKeyInfo(path)), seed }, flags);
     });
+}
+
+function parsePath(text: string): string {
+  const path = parseHdPath(text);
+  if (path === null) throw new InvalidArgumentError(`Expected a path such as "${DEFAULT_HD_PATH}", in double quotes.`);
+  return path;
 }
 
 function showCommand(): Command {

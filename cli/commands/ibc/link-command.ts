@@ -28,6 +28,7 @@ client trusts the header that the other chain's URL serves, so use nodes that yo
       const options = {
         trustingPeriodNs: flags.trustingPeriod,
         unbondingPeriodNs: flags.unbondingPeriod,
+        clockDriftNs: flags.maxClockDrift,
         isNew: flags.new,
         isChecked: flags.check,
         report: note,

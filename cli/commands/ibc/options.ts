@@ -18,6 +18,7 @@ export function withConfig(command: Command): Command {
 export interface PeriodFlags {
   trustingPeriod?: bigint;
   unbondingPeriod?: bigint;
+  maxClockDrift?: bigint;
 }
 
 /** Adds the options of a command that creates clients. */
@@ -29,7 +30,12 @@ export function withPeriods(command: Command, unbondingHelp: string): Command {
       'how long a client stays usable without an update, such as 10m or 7d (default: half of the unstaking time, which must give a day or more)',
       parse,
     )
-    .option('--unbonding-period <duration>', unbondingHelp, parse);
+    .option('--unbonding-period <duration>', unbondingHelp, parse)
+    .option(
+      '--max-clock-drift <duration>',
+      "how far a header may be ahead of the receiving chain's latest block; raise it for a Cosmos chain with rare blocks (default: 60s)",
+      parse,
+    );
 }
 
 /** Returns a parser that accepts only text of this format. */

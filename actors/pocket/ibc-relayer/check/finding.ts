@@ -2,7 +2,7 @@ import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { NS_PER_MS } from '../../chain/ibc/tendermint/time.ts';
 import { type CompleteLink, ID_FORMATS } from '../config.ts';
 import type { Funds, Head } from '../core/chain.ts';
-import { isOutage } from '../io/endpoints.ts';
+import { isOutage } from '../core/repeats.ts';
 
 /** `failed` needs the operator. `unavailable` may pass by itself, as when a node is down or syncing. */
 type Status = 'ok' | 'warning' | 'unavailable' | 'failed';
@@ -57,15 +57,16 @@ export function problemsOf({ a, b }: CompleteLink, findings: readonly Finding[])
   return findings.filter(isProblem).filter(concerns);
 }
 
-export function checkHead({ chainId, height, timeNs }: Head, isSyncing: boolean): CheckResult {
+/** @param idleMs how long the chain waits for a transaction before it makes an empty block */
+export function checkHead({ chainId, height, timeNs }: Head, isSyncing: boolean, idleMs = 0): CheckResult {
   const where = `${chainId} at height ${height}`;
   if (isSyncing) return ['unavailable', `${where} is still syncing. Wait, or use another node.`];
   const ageMs = Date.now() - Number(timeNs / NS_PER_MS);
-  if (Math.abs(ageMs) <= MAX_DRIFT_MS) return ['ok', where];
+  if (ageMs >= -MAX_DRIFT_MS && ageMs <= idleMs + MAX_DRIFT_MS) return ['ok', where];
   const age = `${Math.round(Math.abs(ageMs) / 1_000)} s ${ageMs > 0 ? 'old' : 'in the future'}`;
   return [
     'warning',
-    `The latest block of ${where} is ${age}. Check that the node follows its chain, and this machine's clock.`,
+    `The latest block of ${where} is ${age}. Unless the chain is idle, check that the node follows it, and this machine's clock.`,
   ];
 }
 

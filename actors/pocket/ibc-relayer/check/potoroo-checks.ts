@@ -9,7 +9,10 @@ export function potorooChecks(chain: PotorooChain, purpose: Purpose): Checks {
   return {
     async node() {
       const { sync_state } = await chain.api.call(getHealth);
-      return checkHead(await chain.head(), sync_state === 'sync_mode');
+      const head = await chain.head();
+      const result = checkHead(head, sync_state === 'sync_mode');
+      // The genesis file can be large, so it is read only if it matters.
+      return result[0] === 'warning' ? checkHead(head, false, Number((await chain.intervalsMs()).empty)) : result;
     },
     async feature() {
       const { features } = await chain.api.call(getGovernance, {});

@@ -77,6 +77,10 @@ export interface Chain {
   readonly limits: TransactionLimits;
 
   head(): Promise<Head>;
+  /** The present by this machine's clock. On an idle chain, the latest block is much older. */
+  nowNs(): bigint;
+  /** Makes an idle chain commit a block with the present time, by a transfer from the account to itself. */
+  wake(): Promise<void>;
   /** How long a validator's stake stays at risk after it leaves. @throws IBC_UNBONDING_UNKNOWN */
   unbondingPeriodNs(): Promise<bigint>;
   /** The newest header at which `prove` works. */

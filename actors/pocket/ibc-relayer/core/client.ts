@@ -21,7 +21,7 @@ import { consensusStateOf } from '../../chain/ibc/tendermint/verify-header.ts';
 import type { StoredState } from './chain.ts';
 
 const TRUST_LEVEL = { numerator: 1n, denominator: 3n };
-const MAX_CLOCK_DRIFT_NS = 60n * NS_PER_SECOND;
+const DEFAULT_CLOCK_DRIFT_NS = 60n * NS_PER_SECOND;
 /** With less, an outage of a few hours would lock the channel's tokens. */
 const SHORTEST_DEFAULT_TRUST_NS = 86_400n * NS_PER_SECOND;
 
@@ -45,8 +45,8 @@ export function expiryNs({ state, latest }: ClientView): bigint {
 }
 
 /** An idle client is updated after a third of its trusting period, which leaves two thirds to repair an outage. */
-export function needsRefresh({ state, latest, hostTimeNs }: ClientView): boolean {
-  return 3n * (hostTimeNs - toNs(latest.state.timestamp)) >= toNs(state.trustingPeriod);
+export function needsRefresh(timeNs: bigint, trustingNs: bigint, nowNs: bigint): boolean {
+  return 3n * (nowNs - timeNs) >= trustingNs;
 }
 
 /** True if the client's height is in the older half of a pruning node's history, or before it. */
@@ -76,6 +76,7 @@ function isSameState(a: ConsensusState, b: ConsensusState): boolean {
 export interface TrustPeriods {
   readonly trustingNs: bigint;
   readonly unbondingNs: bigint;
+  readonly clockDriftNs?: bigint | undefined;
 }
 
 /** What a new client takes from the user, or from the client that it replaces. */
@@ -84,6 +85,8 @@ export interface GivenPeriods {
   readonly unbondingNs?: bigint | undefined;
   /** Kept, unless the chain's unbonding period has become too short for it. */
   readonly oldTrustingNs?: bigint | undefined;
+  /** How far a header's time may be ahead of the host's block. */
+  readonly clockDriftNs?: bigint | undefined;
 }
 
 /**
@@ -95,7 +98,7 @@ export function choosePeriods(
   chain: string,
   ownNs: bigint,
   wantedNs: bigint | undefined,
-  { unbondingNs = ownNs, oldTrustingNs }: GivenPeriods = {},
+  { unbondingNs = ownNs, oldTrustingNs, clockDriftNs }: GivenPeriods = {},
 ): TrustPeriods {
   const limitNs = min(ownNs, unbondingNs);
   const isOldSafe = oldTrustingNs !== undefined && (limitNs === unbondingNs || 2n * oldTrustingNs <= limitNs);
@@ -107,7 +110,11 @@ export function choosePeriods(
   if (chosenNs === undefined && trustingNs < SHORTEST_DEFAULT_TRUST_NS) {
     throw refuse('A client would expire after less than a day. Raise the unstaking time, or pass --trusting-period.');
   }
-  return { trustingNs, unbondingNs };
+  // A header from the future is trusted for that much longer.
+  if (trustingNs + (clockDriftNs ?? 0n) >= limitNs) {
+    throw refuse('The trusting period and --max-clock-drift together must be shorter.');
+  }
+  return { trustingNs, unbondingNs, clockDriftNs };
 }
 
 /** @param like the client whose other parameters are copied */
@@ -122,7 +129,7 @@ export function createClientMessage(
     trustLevel: like?.trustLevel ?? TRUST_LEVEL,
     trustingPeriod: fromNs(periods.trustingNs),
     unbondingPeriod: fromNs(periods.unbondingNs),
-    maxClockDrift: like?.maxClockDrift ?? fromNs(MAX_CLOCK_DRIFT_NS),
+    maxClockDrift: like?.maxClockDrift ?? fromNs(periods.clockDriftNs ?? DEFAULT_CLOCK_DRIFT_NS),
     frozenHeight: {},
     latestHeight: heightOf(header.chainId, header.height),
     proofSpecs: like?.proofSpecs ?? [...specs],

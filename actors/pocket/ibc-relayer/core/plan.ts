@@ -1,4 +1,6 @@
 /** Decides what a round does with the open packets of one direction. */
+
+import { max } from '../../chain/encoding/bigint.ts';
 import type { Packet } from '../../chain/gen/ibc/channel_pb.ts';
 import { hasTimedOut } from '../../chain/ibc/packet.ts';
 import { heightOf } from '../../chain/ibc/tendermint/height.ts';
@@ -9,6 +11,8 @@ import { batchLimit, type Failures } from './failures.ts';
 /** A packet is not sent this close to its timeout, because it would arrive late and fail its whole batch. */
 const MARGIN_NS = 2n * NS_PER_SECOND;
 const MARGIN_BLOCKS = 2n;
+/** The latest block of a busy chain is younger than this, even if clocks differ a little. */
+const IDLE_NS = 15n * NS_PER_SECOND;
 /** For each chain and number of failures. The state is read again afterwards, since another relayer may be at work. */
 const BATCHES_PER_ROUND = 2;
 
@@ -64,6 +68,23 @@ export function planRound(state: RoundState): Plan {
     stuck: tasks.filter((task) => failures.isStuck(taskKey(task))).length,
     filtered: all.length - tasks.length,
   };
+}
+
+/**
+ * Finds the packets that have timed out by the clock, but not by the destination's latest block. A delivery would fail,
+ * and a refund needs a newer block.
+ * @param wokenAtNs when the destination was last woken. Its blocks alone decide about the packets that were due then,
+ * so a wrong clock delays a packet only once.
+ */
+export function findOverdue(
+  unreceived: readonly Packet[],
+  destination: Head,
+  nowNs: bigint,
+  wokenAtNs: bigint,
+): { overdue: Packet[]; needsBlock: boolean } {
+  const decidedNs = max(destination.timeNs, wokenAtNs - IDLE_NS);
+  const overdue = unreceived.filter(({ timeoutTimestamp: ns }) => ns > decidedNs && ns <= nowNs + MARGIN_NS);
+  return { overdue, needsBlock: overdue.some(({ timeoutTimestamp }) => timeoutTimestamp <= nowNs - IDLE_NS) };
 }
 
 /**

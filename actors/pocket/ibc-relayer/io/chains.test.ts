@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { create, toBinary } from '@bufbuild/protobuf';
@@ -67,14 +70,64 @@ test('a broken response is a coded error, and the next request works', async (co
     ['HTTP_BROKEN', (_, response) => response.write('{"result":', () => response.destroy())],
     ['HTTP_TOO_LARGE', (_, response) => response.end(Buffer.alloc(17 * 2 ** 20))],
   ];
-  let handle: Handler;
-  const chain = await cosmosAt(context, (call, response) => handle(call, response));
-  for (const [code, fault] of faults) {
-    handle = fault;
+  const check = async ([code, fault]: (typeof faults)[number]): Promise<void> => {
+    let handle = fault;
+    const chain = await cosmosAt(context, (call, response) => handle(call, response));
     await assert.rejects(chain.latestHeader(), { code, message: /^\P{Cc}{1,600}$/u });
+    handle = answering(() => undefined);
+    assert.equal((await chain.head()).chainId, 'peer-1');
+  };
+  await Promise.all(faults.map(check));
+});
+
+test("no read is older than an earlier read, or than the relayer's own transaction", async (context) => {
+  const heights = [19, 20, 30, 28, 29, 30];
+  const chain = await cosmosAnswering(context, ({ method }) => {
+    if (method !== 'abci_query') return undefined;
+    const height = String(heights.shift());
+    return { response: { code: 0, height, value: btoa(height) } };
+  });
+  // The recorded transaction is in block 20.
+  await chain.createdBy('0');
+  const read = async (): Promise<string> => new TextDecoder().decode((await chain.read('key'))!);
+  assert.deepEqual([await read(), await read(), await read()], ['20', '30', '30']);
+});
+
+test('a login and headers go only to their own URL, and no error shows them', async (context) => {
+  const directory = mkdtempSync(join(tmpdir(), 'potoroo-credentials-'));
+  context.after(() => rmSync(directory, { recursive: true }));
+  const [login_file, headers_file] = [join(directory, 'login'), join(directory, 'headers')];
+  writeFileSync(login_file, 'me:s3cret:ü\r\n');
+  writeFileSync(headers_file, '\ufeff# The provider\r\nX-Project:  s3cret/key \r\n');
+  const received: unknown[] = [];
+  const quote: Handler = (_, response) => {
+    const { authorization, 'x-project': project } = response.req.headers;
+    received.push([authorization, project]);
+    response.writeHead(401).end(JSON.stringify({ error: { message: `${authorization} s3cret:ü ${project}` } }));
+  };
+  const fallback_urls = [await serve(context, quote), { url: await serve(context, quote), headers_file }];
+  const chain = await cosmosAt(context, quote, { login_file, headers_file, fallback_urls });
+  await assert.rejects(chain.head(), { message: /^status failed: \W+ Check the login_file/ });
+  const basic = `Basic ${Buffer.from('me:s3cret:ü').toString('base64')}`;
+  assert.deepEqual(received, [
+    [basic, 's3cret/key'],
+    [undefined, undefined],
+    [undefined, 's3cret/key'],
+  ]);
+
+  const message = /^(?!.*s3cret)/;
+  for (const text of [
+    '',
+    's3cret',
+    'A: s3cret\na: b',
+    'Content-Length: s3cret',
+    'A: s3cret\rB: c',
+    'Authorization: s3cret',
+  ]) {
+    writeFileSync(headers_file, text);
+    await assert.rejects(cosmosAt(context, quote, { login_file, headers_file }), { code: 'CONFIG_INVALID', message });
   }
-  handle = answering(() => undefined);
-  assert.equal((await chain.head()).chainId, 'peer-1');
+  await assert.rejects(cosmosAt(context, quote, { login_file: 'me:s3cret' }), { code: 'CONFIG_UNREADABLE', message });
 });
 
 test('closing a chain ends a request that gets no response', async (context) => {
@@ -153,6 +206,16 @@ test('a transaction takes the sequence that the node expects, and pays for the s
     authInfo!.fee!.amount,
   ]);
   assert.deepEqual(paid, [[5n, 150_000n, [{ denom: 'uatom', amount: '15000' }]]]);
+});
+
+test('a transaction whose response was lost is not signed again, although the index does not show it yet', async (context) => {
+  const mismatch = (expected: number) => ({ code: 32, log: `account sequence mismatch, expected ${expected}, got 5` });
+  const admissions = [mismatch(4), 502, mismatch(6)];
+  const misses = [{ txs: [] }];
+  const answer = ({ method }: Call): unknown => (method === 'tx_search' ? misses.shift() : undefined);
+  const { chain, sent } = await busyNode(context, 1n, () => admissions.shift() ?? { code: 0 }, { answer });
+  await chain.submit(UPDATE);
+  assert.deepEqual(sent, Array(3).fill(sent[0]));
 });
 
 test('a node cannot make the relayer pay for more than max_gas, or retry for ever', async (context) => {

@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { loadKey, readPasswords } from '../../keys/keystore.ts';
-import type { ChainConfig, IbcRelayerConfig } from '../config.ts';
+import { type ChainConfig, endpointsOf, type IbcRelayerConfig } from '../config.ts';
 import { CosmosChain } from './cosmos-chain.ts';
 import type { Warn } from './endpoints.ts';
 import { PotorooChain } from './potoroo-chain.ts';
@@ -26,18 +26,19 @@ export class Chains {
   /** The chain as each of its endpoints alone shows it. @throws IBC_CHAIN_UNKNOWN */
   eachEndpoint(name: string): { host: string; chain: CosmosChain | PotorooChain }[] {
     const config = this.#config(name);
-    return [config.url, ...config.fallback_urls].map((url, i) => ({
-      host: new URL(url).host,
+    return endpointsOf(config).map((endpoint, i) => ({
+      host: new URL(endpoint.url).host,
       chain: this.#connect(config.fallback_urls.length === 0 ? name : `${name}/${i}`, name, {
         ...config,
-        url,
+        ...endpoint,
         fallback_urls: [],
       }),
     }));
   }
 
-  /** Reads the keys of these chains now, so that a bad one is reported before any work begins. @throws KEY_* */
+  /** Reads keys and credentials now, so that a bad one is reported before any work begins. @throws KEY_*, CONFIG_* */
   async unlock(names: readonly string[]): Promise<void> {
+    for (const name of names) this.get(name);
     // One at a time, because decrypting a key takes 128 MiB.
     for (const name of names) await this.#key(name);
   }

@@ -1,137 +1,142 @@
-import * as z from 'zod';
+import type * as z from 'zod';
 import { CodedError, orNull } from '../../../../runtime/errors.ts';
-import { HttpClient } from '../../../../runtime/http/client.ts';
 import { printable } from '../../api/client/node-error.ts';
+import { max } from '../../chain/encoding/bigint.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import type { EndpointConfig } from '../config.ts';
+import type { CommittedHeader } from '../core/chain.ts';
 import {
   type AbciResponse,
   abciQueryResult,
+  commitResult,
   type IndexedTransaction,
   type NodeStatus,
   statusResult,
   txSearchResult,
 } from '../core/cosmos/comet-json.ts';
+import { MAY_PASS } from '../core/repeats.ts';
 import { invalidResponse } from '../core/untrusted.ts';
+import { CometEndpoint } from './comet-endpoint.ts';
 import { Endpoints, type Warn } from './endpoints.ts';
+import { requireHeight, SeenHeight } from './seen-height.ts';
 
-/** A transaction of 1 MB has events of several times its size. */
-const MAX_RESPONSE_BYTES = 16 * 2 ** 20;
 /** A proof has a few KB, and those of a whole batch are in memory together. */
 const MAX_PROOF_BYTES = 2 ** 20;
-const CONNECTIONS = 4;
-const TIMEOUT_MS = 30_000;
 /** Each search is for one transaction. Repeats by other relayers may match it too. */
 const SEARCH_RESULTS = 4;
-/** Some providers report their limit as a JSON-RPC error with status 200. */
-const RATE_LIMIT = /rate.?limit|too many requests/i;
-
-const envelope = z.object({
-  result: z.unknown().optional(),
-  error: z.object({ message: z.string(), data: z.string().catch('') }).optional(),
-});
+/** The Cosmos SDK's errors for a height whose state it lacks. They do not all tell a future one from a pruned one. */
+const NO_STATE = /in the future|proof is unexpectedly empty|version does not exist|failed to load state/;
 
 type Conditions = Readonly<Record<string, string | bigint>>;
 
-/** A client of CometBFT's JSON-RPC. All methods throw IBC_ENDPOINT_* and HTTP_*. */
+/** A client of CometBFT's JSON-RPC, whose reads never go back. All methods throw IBC_ENDPOINT_*, NODE_BEHIND, HTTP_*. */
 export class CometRpc {
-  readonly endpoints: Endpoints<HttpClient>;
+  readonly endpoints: Endpoints<CometEndpoint>;
+  /** A node stores a block before it executes it, so its state can be one height behind its header. */
+  readonly #seen = { state: new SeenHeight(), header: new SeenHeight() };
 
-  constructor(urls: readonly string[], warn?: Warn) {
-    const options = { connections: CONNECTIONS, maxBytes: MAX_RESPONSE_BYTES };
-    this.endpoints = new Endpoints(urls, (url) => new HttpClient(url, options), warn);
+  /** @throws CONFIG_UNREADABLE, CONFIG_INVALID */
+  constructor(configs: readonly EndpointConfig[], warn?: Warn) {
+    const urls = configs.map(({ url }) => url);
+    this.endpoints = new Endpoints(urls, (_, index) => new CometEndpoint(configs[index]!), warn);
   }
 
   call<T>(method: string, params: object, schema: z.ZodType<T>): Promise<T> {
-    return this.endpoints.call((http) => exchange(http, method, params, schema));
+    return this.endpoints.call((node) => node.call(method, params, schema));
   }
 
-  status(): Promise<NodeStatus> {
-    return this.endpoints.head((http) => exchange(http, 'status', {}, statusResult));
+  async status(): Promise<NodeStatus> {
+    const seen = this.#seen.state.height;
+    const latest = await this.endpoints.head(async (node) => {
+      const status = await node.call('status', {}, statusResult);
+      requireHeight(status.height, seen);
+      return status;
+    });
+    this.#seen.state.record(latest.height - 1n);
+    return latest;
+  }
+
+  latestHeader(): Promise<CommittedHeader> {
+    const seen = max(this.#seen.state.height, this.#seen.header.height);
+    return this.endpoints.call(async (node) => {
+      const signed = await node.call('commit', {}, commitResult);
+      requireHeight(signed.header.height, seen);
+      this.#seen.header.record(signed.header.height);
+      this.#seen.state.record(signed.header.height - 1n);
+      return signed;
+    });
   }
 
   /** Reads the latest state. The response has the application's error, if there is one. */
   query(path: string, data: Uint8Array): Promise<AbciResponse> {
-    return this.call('abci_query', { path, data: toHex(data) }, abciQueryResult);
+    return this.#queryLatest(path, data, (response) => response);
   }
 
-  /**
-   * As `query`, but it throws the application's error, after it has tried the other endpoints.
-   * @param provenAt asks for a proof in the state after this height
-   */
-  read(path: string, data: Uint8Array, provenAt?: bigint): Promise<AbciResponse> {
-    const params = {
-      path,
-      data: toHex(data),
-      ...(provenAt !== undefined && { height: String(provenAt), prove: true }),
-    };
-    const maxBytes = provenAt === undefined ? MAX_RESPONSE_BYTES : MAX_PROOF_BYTES;
-    return this.endpoints.call(async (http) => {
-      const response = await exchange(http, 'abci_query', params, abciQueryResult, maxBytes);
-      if (response.code === 0) return response;
-      throw new CodedError('IBC_ENDPOINT_ERROR', `The query ${path} failed: ${printable(response.log)}`);
+  /** As `query`, but it throws the application's error, after it has tried the other endpoints. */
+  read(path: string, data: Uint8Array): Promise<AbciResponse> {
+    return this.#queryLatest(path, data, (response) => requireSuccess(path, response));
+  }
+
+  /** As `read`, with a proof in the state after this height. */
+  prove(path: string, data: Uint8Array, height: bigint): Promise<AbciResponse> {
+    const params = { path, data: toHex(data), height: String(height), prove: true };
+    return this.endpoints.call(async (node) => {
+      const response = await node.call('abci_query', params, abciQueryResult, MAX_PROOF_BYTES);
+      if (NO_STATE.test(response.log)) requireHeight((await node.call('status', {}, statusResult)).height, height);
+      if ([0n, height].includes(requireSuccess(path, response).height)) return response;
+      throw invalidResponse(`it proves height ${response.height} instead of ${height}`);
     });
   }
 
   /** The oldest transactions that meet all conditions, from the first endpoint with any. No value may have a quote. */
   async search(conditions: Conditions): Promise<IndexedTransaction[]> {
-    const searching = this.endpoints.call(async (http) => {
-      const found = await exchange(http, 'tx_search', searchParams(conditions), txSearchResult);
+    const searching = this.endpoints.call(async (node) => {
+      const found = await this.#search(node, conditions);
       if (found.length > 0) return found;
       throw new CodedError('IBC_PACKET_UNAVAILABLE', 'The index has no such transaction.');
     });
     return (await orNull(searching, 'IBC_PACKET_UNAVAILABLE')) ?? [];
   }
 
-  /** A recent transaction, so one endpoint is enough. */
+  /** A recent transaction, so one endpoint is enough. A miss proves nothing, because the node may be behind. */
   async transaction(hash: string): Promise<IndexedTransaction | undefined> {
-    return (await this.call('tx_search', searchParams({ 'tx.hash': hash }), txSearchResult))[0];
+    return (await this.endpoints.call((node) => this.#search(node, { 'tx.hash': hash })))[0];
+  }
+
+  /** Leaves an endpoint that has returned false data. Its heights may be false too. */
+  failOver(): void {
+    for (const seen of Object.values(this.#seen)) seen.forget();
+    this.endpoints.failOver();
   }
 
   close(): Promise<void> {
     return this.endpoints.close();
   }
-}
 
-function searchParams(conditions: Conditions): object {
-  const query = Object.entries(conditions)
-    .map(([key, value]) => `${key}='${value}'`)
-    .join(' AND ');
-  return { query, per_page: String(SEARCH_RESULTS), order_by: 'asc' };
-}
-
-async function exchange<T>(
-  http: HttpClient,
-  method: string,
-  params: object,
-  schema: z.ZodType<T>,
-  maxBytes = MAX_RESPONSE_BYTES,
-): Promise<T> {
-  const { status, headers, body } = await http.call({
-    method: 'POST',
-    path: '/',
-    headers: ['content-type', 'application/json'],
-    body: Buffer.from(JSON.stringify({ jsonrpc: '2.0', id: 1, method, params })),
-    timeoutMs: TIMEOUT_MS,
-    maxBytes,
-  });
-  const { result, error } = parseEnvelope(body) ?? {};
-  const data = { status, retryAfter: headers['retry-after'] };
-  if (error !== undefined) {
-    if (RATE_LIMIT.test(error.message)) data.status = 429;
-    throw new CodedError('IBC_ENDPOINT_ERROR', `${method} failed: ${printable(error.data || error.message)}`, data);
+  #queryLatest(path: string, data: Uint8Array, check: (response: AbciResponse) => AbciResponse): Promise<AbciResponse> {
+    const seen = this.#seen.state.height;
+    return this.endpoints.call(async (node) => {
+      const response = await node.call('abci_query', { path, data: toHex(data) }, abciQueryResult);
+      // Some errors have no height.
+      if (response.height > 0n) requireHeight(response.height, seen);
+      this.#seen.state.record(response.height);
+      return check(response);
+    });
   }
-  if (result === undefined)
-    throw invalidResponse(`${method} returned HTTP status ${status} and no JSON-RPC result`, data);
-  const parsed = schema.safeParse(result);
-  if (parsed.success) return parsed.data;
-  const { path, message } = parsed.error.issues[0]!;
-  throw invalidResponse(`${method}: ${path.join('.')}: ${message}`);
+
+  async #search(node: CometEndpoint, conditions: Conditions): Promise<IndexedTransaction[]> {
+    const query = Object.entries(conditions)
+      .map(([key, value]) => `${key}='${value}'`)
+      .join(' AND ');
+    const params = { query, per_page: String(SEARCH_RESULTS), order_by: 'asc' };
+    const found = await node.call('tx_search', params, txSearchResult);
+    for (const { height } of found) this.#seen.state.record(height);
+    return found;
+  }
 }
 
-function parseEnvelope(body: Uint8Array): z.infer<typeof envelope> | undefined {
-  try {
-    return envelope.parse(JSON.parse(new TextDecoder().decode(body)));
-  } catch {
-    return undefined;
-  }
+function requireSuccess(path: string, response: AbciResponse): AbciResponse {
+  if (response.code === 0) return response;
+  const data = NO_STATE.test(response.log) ? MAY_PASS : {};
+  throw new CodedError('IBC_ENDPOINT_ERROR', `The query ${path} failed: ${printable(response.log)}`, data);
 }

@@ -1,5 +1,6 @@
 import { create, toBinary } from '@bufbuild/protobuf';
-import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
+import { BoundedMap } from '../../../../runtime/bounded-map.ts';
+import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { printable } from '../../api/client/node-error.ts';
@@ -13,19 +14,14 @@ import {
 import type { Packed } from '../../chain/ibc/messages.ts';
 import type { CosmosChainConfig } from '../config.ts';
 import { cosmosAddress } from '../core/cosmos/address.ts';
-import {
-  type AbciResponse,
-  broadcastResult,
-  type CometEvent,
-  type IndexedTransaction,
-} from '../core/cosmos/comet-json.ts';
+import { type AbciResponse, broadcastResult, type IndexedTransaction } from '../core/cosmos/comet-json.ts';
 import { raiseGasPrice } from '../core/cosmos/gas-price.ts';
 import { classifyRefusal, type Refusal } from '../core/cosmos/refusals.ts';
 import { type CosmosTransaction, expectedSequence, signCosmosTransaction } from '../core/cosmos/transaction.ts';
+import { ignoreOutage, isOutage, MAY_PASS } from '../core/repeats.ts';
 import { MAY_BE_TOO_LARGE } from '../core/transactions.ts';
 import { decodeResponse } from '../core/untrusted.ts';
 import type { CometRpc } from './comet-rpc.ts';
-import { ignoreOutage, isOutage } from './endpoints.ts';
 import { poll } from './poll.ts';
 
 /** After this many blocks a transaction is invalid, so that its fate is known. */
@@ -36,6 +32,12 @@ const COMMIT_TIMEOUT_MS = 180_000;
 const RESEND_BLOCKS = 2n;
 /** A node that takes the same transaction as new this often keeps losing it. */
 const MAX_READMISSIONS = 3;
+/** An idle chain makes no blocks for a transaction that it has lost, so that is also sent again after this time. */
+const RESEND_MS = 10_000;
+/** The searches for a transaction whose sequence is used, about 15 s. Any of them may reach a node that is behind. */
+const MAX_MISSES = 20;
+/** More than can be pending. Forgetting the oldest only makes a lost transaction wait for MAX_MISSES. */
+const MAX_SEQUENCES = 1_000;
 const STATUS_INTERVAL_MS = 1_000;
 /** Each corrects the sequence, the gas price or the timeout height. */
 const MAX_ATTEMPTS = 8;
@@ -65,6 +67,8 @@ export class CosmosAccount {
   readonly #secretKey: Uint8Array;
   /** Each caller awaits its transaction, so the queue is no longer than the number of loops. */
   readonly #queue = new SerialQueue();
+  /** The sequences of the latest transactions that were found in a block. */
+  readonly #committed = new BoundedMap<bigint, true>(MAX_SEQUENCES);
   #raised = { gasPrice: '', untilMs: 0 };
 
   constructor(rpc: CometRpc, config: CosmosChainConfig, secretKey: Uint8Array) {
@@ -79,14 +83,15 @@ export class CosmosAccount {
     return performance.now() < this.#raised.untilMs ? this.#raised.gasPrice : this.#config.gas_price;
   }
 
-  /** Resolves with the events of the committed transaction. @throws IBC_TX_*, IBC_ACCOUNT_UNFUNDED */
-  async send(messages: readonly Packed[], onSent?: (hash: string) => void): Promise<CometEvent[]> {
+  /** Waits for the commit. Null if another relayer has done its work. @throws IBC_TX_*, IBC_ACCOUNT_UNFUNDED */
+  async send(messages: readonly Packed[], onSent?: (hash: string) => void): Promise<IndexedTransaction | null> {
     const sent = await this.#queue.run(() => this.#admit(messages));
-    if (sent === null) return [];
+    if (sent === null) return null;
     onSent?.(sent.hash);
     const committed = await this.#confirm(sent);
-    if (committed === null) return [];
-    if (committed.code === 0) return committed.events;
+    if (committed === null) return null;
+    this.#committed.set(sent.transaction.sequence, true);
+    if (committed.code === 0) return committed;
     const problem = `Transaction ${sent.hash} failed: ${printable(committed.log)}`;
     if (classifyRefusal(committed) !== 'fee') throw new CodedError('IBC_TX_FAILED', problem);
     // A fee market checks the fee again in the block.
@@ -118,7 +123,7 @@ export class CosmosAccount {
       // The committed sequence does not count the account's transactions in the mempool.
       const sequence = expectedSequence(refused.log);
       if (sequence !== null) {
-        // The first endpoint may have taken these bytes before it failed.
+        // A load balancer may have given these bytes to another node first.
         if (sent !== null && sequence > draft.sequence && (await this.#rpc.transaction(sent.hash))) return sent;
         draft = { ...draft, sequence };
       } else if (refused.kind === 'fee') {
@@ -169,8 +174,6 @@ export class CosmosAccount {
     const { gas_multiplier, max_gas } = this.#config;
     const response = await this.#simulate(draft).catch((error: unknown) => {
       const { code, message } = toErrorRecord(error);
-      // Some proxies cut the connection instead of answering with status 413.
-      if (code === 'HTTP_BROKEN') throw new CodedError(code, message, MAY_BE_TOO_LARGE);
       if (code !== 'HTTP_TOO_LARGE' && refusalIn(error).kind !== 'size') throw error;
       throw toError({ kind: 'size', log: message }, true);
     });
@@ -188,15 +191,25 @@ export class CosmosAccount {
   }
 
   /** `pending` means that the mempool had the transaction already, or may have it. */
-  async #broadcast({ bytes }: Sent): Promise<Refused | 'admitted' | 'pending'> {
+  async #broadcast({ bytes, transaction }: Sent): Promise<Refused | 'admitted' | 'pending'> {
+    const params = { tx: Buffer.from(bytes).toString('base64') };
+    let tries = 0;
     try {
-      const params = { tx: Buffer.from(bytes).toString('base64') };
-      const admission = await this.#rpc.call('broadcast_tx_sync', params, broadcastResult);
-      return admission.code === 0 ? 'admitted' : { kind: classifyRefusal(admission), log: admission.log };
+      return await this.#rpc.endpoints.call(async (node) => {
+        tries++;
+        const admission = await node.call('broadcast_tx_sync', params, broadcastResult);
+        if (admission.code === 0) return 'admitted';
+        const expected = expectedSequence(admission.log) ?? transaction.sequence;
+        // The simulation has accepted the sequence, so this node may only lack the account's previous transaction.
+        if (expected < transaction.sequence) throw new CodedError('IBC_ENDPOINT_ERROR', admission.log, MAY_PASS);
+        // An earlier try may have arrived although its response did not.
+        if (expected > transaction.sequence && tries > 1) return 'pending';
+        return { kind: classifyRefusal(admission), log: admission.log };
+      });
     } catch (error) {
+      if (tries === 0) throw error;
       const refused = refusalIn(error);
       if (refused.kind === 'size') return refused;
-      if (hasCode(error, 'IBC_ENDPOINT_LIMITED') || hasCode(error, 'HTTP_UNREACHABLE')) throw error;
       return isOutage(error) || refused.log.includes('tx already exists in cache') ? 'pending' : refused;
     }
   }
@@ -207,27 +220,29 @@ export class CosmosAccount {
    */
   async #confirm(sent: Sent): Promise<IndexedTransaction | null> {
     const { transaction, hash } = sent;
-    let lastHeight = transaction.timeoutHeight!;
-    let resendHeight = sent.height + RESEND_BLOCKS;
+    let resend = { height: sent.height + RESEND_BLOCKS, atMs: performance.now() + RESEND_MS };
     let readmissions = 0;
+    let isUsed = false;
+    let misses = 0;
     let statusDueMs = performance.now() + STATUS_INTERVAL_MS;
     const check = async (): Promise<IndexedTransaction | 'dropped' | 'redundant' | undefined> => {
-      // The height is read first: a transaction that is missing afterwards is in no earlier block.
-      const height = performance.now() < statusDueMs ? 0n : (await this.#rpc.status()).height;
-      if (height > 0n) statusDueMs = performance.now() + STATUS_INTERVAL_MS;
       const found = await this.#rpc.transaction(hash);
-      if (found !== undefined || height < resendHeight) return found;
-      if (height >= lastHeight + RESEND_BLOCKS) return 'dropped';
-      resendHeight = height + RESEND_BLOCKS;
+      if (found !== undefined) return found;
+      if (isUsed) return this.#committed.has(transaction.sequence) || ++misses >= MAX_MISSES ? 'dropped' : undefined;
+      if (performance.now() < statusDueMs) return undefined;
+      const { height } = await this.#rpc.status();
+      statusDueMs = performance.now() + STATUS_INTERVAL_MS;
+      if (height < resend.height && performance.now() < resend.atMs) return undefined;
+      // Unlike a search, this read is as new as the height. Only an unused sequence shows that no block has it.
+      isUsed = (await this.#readAccount()).sequence > transaction.sequence;
+      if (isUsed) return undefined;
+      if (height >= transaction.timeoutHeight! + RESEND_BLOCKS) return 'dropped';
+      resend = { height: height + RESEND_BLOCKS, atMs: performance.now() + RESEND_MS };
       const refused = await this.#broadcast(sent);
       if (refused === 'admitted') return ++readmissions < MAX_READMISSIONS ? undefined : 'dropped';
       if (refused === 'pending' || refused.kind === 'busy' || refused.kind === 'expired') return undefined;
       if (refused.kind === 'redundant') return 'redundant';
-      if ((expectedSequence(refused.log) ?? 0n) <= transaction.sequence) return 'dropped';
-      // A transaction has used the sequence. If that is this one, the index will show it soon.
-      const isUsed = height < lastHeight && (await this.#readAccount()).sequence > transaction.sequence;
-      if (isUsed) lastHeight = height;
-      return undefined;
+      return (expectedSequence(refused.log) ?? 0n) <= transaction.sequence ? 'dropped' : undefined;
     };
     const result = await poll(() => check().catch(ignoreOutage), COMMIT_TIMEOUT_MS, this.#rpc.endpoints.signal);
     if (result === 'redundant') return null;

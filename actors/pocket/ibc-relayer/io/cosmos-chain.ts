@@ -1,6 +1,6 @@
 import { create, type DescMessage, type MessageInitShape, type MessageShape, toBinary } from '@bufbuild/protobuf';
 import { EmptySchema } from '@bufbuild/protobuf/wkt';
-import { CodedError, hasCode, orNull } from '../../../../runtime/errors.ts';
+import { CodedError, hasCode, orNull, toErrorRecord } from '../../../../runtime/errors.ts';
 import { MAX_VALIDATORS } from '../../chain/consensus/validators.ts';
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
 import * as sdk from '../../chain/gen/cosmos/sdk_pb.ts';
@@ -13,9 +13,9 @@ import { PROOF_SPECS } from '../../chain/ibc/ics23/specs.ts';
 import { type IbcMessage, packIbcMessage } from '../../chain/ibc/messages.ts';
 import { COMMITMENT_PREFIX, TRANSFER_PORT } from '../../chain/ibc/paths.ts';
 import type { IbcHeight } from '../../chain/ibc/tendermint/height.ts';
-import { toNs } from '../../chain/ibc/tendermint/time.ts';
+import { NS_PER_MS, toNs } from '../../chain/ibc/tendermint/time.ts';
 import { MAX_IBC_MESSAGES } from '../../chain/transactions/ibc-messages.ts';
-import type { CosmosChainConfig } from '../config.ts';
+import { type CosmosChainConfig, endpointsOf } from '../config.ts';
 import type {
   Chain,
   Commitment,
@@ -36,6 +36,7 @@ import { decodeResponse, invalidResponse, updatesIn } from '../core/untrusted.ts
 import { CometRpc } from './comet-rpc.ts';
 import { CosmosAccount } from './cosmos-account.ts';
 import type { Warn } from './endpoints.ts';
+import { poll } from './poll.ts';
 
 const STORE_PATH = `store/${COMMITMENT_PREFIX}/key`;
 /** CometBFT's largest page. */
@@ -50,6 +51,10 @@ const PROVING_MS = 30_000;
 const USUAL_GAS = 400_000n;
 /** By default, a balance is low if it pays for fewer transactions of max_gas. */
 const RESERVE_TRANSACTIONS = 10n;
+/** CometBFT's light client compares a header with the time of the host's latest block. */
+const FUTURE_HEADER = /new header has a time from the future/;
+/** The wait for the block after a transaction. */
+const NEXT_BLOCK_MS = 180_000;
 
 /** A Cosmos SDK chain with ibc-go 8.5 or later, through CometBFT's RPC alone. */
 export class CosmosChain implements Chain {
@@ -59,12 +64,14 @@ export class CosmosChain implements Chain {
   readonly rpc: CometRpc;
   readonly config: CosmosChainConfig;
   readonly account: () => Promise<CosmosAccount>;
+  /** Jobs that find the chain idle at the same time share one transaction. */
+  #waking: Promise<void> | undefined;
 
   constructor(name: string, config: CosmosChainConfig, secretKey: () => Promise<Uint8Array>, warn?: Warn) {
     this.name = name;
     this.config = config;
     this.limits = { maxMessages: MAX_IBC_MESSAGES, maxBytes: config.max_tx_bytes - ENVELOPE_BYTES };
-    this.rpc = new CometRpc([config.url, ...config.fallback_urls], warn);
+    this.rpc = new CometRpc(endpointsOf(config), warn);
     let account: CosmosAccount | undefined;
     this.account = async () => {
       const key = await secretKey();
@@ -77,6 +84,28 @@ export class CosmosChain implements Chain {
     return this.rpc.status();
   }
 
+  nowNs(): bigint {
+    return BigInt(Date.now()) * NS_PER_MS;
+  }
+
+  wake(): Promise<void> {
+    this.#waking ??= this.#sendToSelf().finally(() => (this.#waking = undefined));
+    return this.#waking;
+  }
+
+  async #sendToSelf(): Promise<void> {
+    const account = await this.account();
+    const amount = [{ denom: parseGasPrice(account.gasPrice).denom, amount: '1' }];
+    const send = create(sdk.MsgSendSchema, { fromAddress: account.address, toAddress: account.address, amount });
+    const value = toBinary(sdk.MsgSendSchema, send);
+    const committed = await account.send([{ typeUrl: '/cosmos.bank.v1beta1.MsgSend', value }]);
+    // A block's time is that of the votes for its parent, so only the next one is current. The new app hash causes it.
+    const hasNext = async (): Promise<true | undefined> =>
+      (await this.rpc.read(STORE_PATH, Buffer.from('nextClientSequence'))).height > (committed?.height ?? 0n) ||
+      undefined;
+    await poll(hasNext, NEXT_BLOCK_MS, this.rpc.endpoints.signal);
+  }
+
   async unbondingPeriodNs(): Promise<bigint> {
     const method = 'cosmos.staking.v1beta1.Query/Params';
     const query = this.query(method, sdk.QueryStakingParamsResponseSchema);
@@ -87,7 +116,7 @@ export class CosmosChain implements Chain {
   }
 
   latestHeader(): Promise<CommittedHeader> {
-    return this.rpc.call('commit', {}, commitResult);
+    return this.rpc.latestHeader();
   }
 
   header(height: bigint): Promise<CommittedHeader | null> {
@@ -136,7 +165,7 @@ export class CosmosChain implements Chain {
   }
 
   async #proveKey(key: string, height: bigint): Promise<ProvenValue> {
-    const { value, proofs } = await this.rpc.read(STORE_PATH, Buffer.from(key), height);
+    const { value, proofs } = await this.rpc.prove(STORE_PATH, Buffer.from(key), height);
     const proof = create(MerkleProofSchema, { proofs: proofs.map((op) => decodeResponse(CommitmentProofSchema, op)) });
     return { value: value.length === 0 ? null : value, proof: toBinary(MerkleProofSchema, proof) };
   }
@@ -236,7 +265,12 @@ export class CosmosChain implements Chain {
   async submit(messages: readonly IbcMessage[], onSent?: (hash: string) => void): Promise<CreatedIds> {
     const account = await this.account();
     const signed = messages.map((message) => packIbcMessage({ ...message, signer: account.address }));
-    return createdIds(await account.send(signed, onSent));
+    const committed = await account.send(signed, onSent).catch(async (error: unknown) => {
+      if (!FUTURE_HEADER.test(toErrorRecord(error).message)) throw error;
+      await this.wake();
+      return account.send(signed, onSent);
+    });
+    return createdIds(committed?.events ?? []);
   }
 
   async createdBy(hash: string): Promise<CreatedIds | null> {
@@ -266,7 +300,7 @@ export class CosmosChain implements Chain {
   }
 
   failOver(): void {
-    this.rpc.endpoints.failOver();
+    this.rpc.failOver();
   }
 
   close(): Promise<void> {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { NS_PER_MS } from '../../chain/ibc/tendermint/time.ts';
+import { Repeats } from '../core/repeats.ts';
 import { rateLimitPauseMs } from '../core/retry-after.ts';
 import { Endpoints } from './endpoints.ts';
 
@@ -46,6 +47,22 @@ test('a long pause fails requests without sending them, unless another endpoint 
   for (const _ of [1, 2]) await assert.rejects(alone.call(), { code: 'IBC_ENDPOINT_LIMITED' });
   assert.deepEqual(alone.calls, ['a']);
   assert.equal(await endpointsWith({ a: [limited('600')], b: [] }).call(), 'b');
+});
+
+test('an endpoint that has worked is given 15 s to recover, and a wrong URL or login is reported at once', () => {
+  const secondsFor = (code: string, hasServed: boolean, status?: number): number => {
+    const repeats = new Repeats();
+    const next = () => repeats.nextPauseMs(new CodedError(code, '', { status }), hasServed);
+    let totalMs = 0;
+    for (let pauseMs = next(); pauseMs !== null; pauseMs = next()) totalMs += pauseMs;
+    return Math.round(totalMs / 1_000);
+  };
+  assert.deepEqual([secondsFor('NODE_BEHIND', true), secondsFor('INTERNAL_ERROR', true, 500)], [15, 15]);
+  assert.deepEqual([secondsFor('HTTP_UNREACHABLE', true), secondsFor('HTTP_UNREACHABLE', false)], [15, 0]);
+  assert.deepEqual(
+    [502, 200, 401].map((status) => secondsFor('IBC_ENDPOINT_INVALID', true, status)),
+    [15, 1, 0],
+  );
 });
 
 test('closing ends a pause', async () => {

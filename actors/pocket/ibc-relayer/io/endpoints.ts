@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { NS_PER_MS } from '../../chain/ibc/tendermint/time.ts';
 import type { Head } from '../core/chain.ts';
+import { isOutage, Repeats } from '../core/repeats.ts';
 import { rateLimitPauseMs } from '../core/retry-after.ts';
 
 /** The others wait in order, so none is sent into a pause. Each job has only a few, which bounds the queue. */
@@ -12,15 +13,6 @@ const MAX_WAIT_MS = 90_000;
 const STALE_MS = 30_000;
 const WARNING_INTERVAL_MS = 30_000;
 
-/** The endpoint is out of order. Status 502 and above means the same. */
-const BROKEN = [
-  'HTTP_UNREACHABLE',
-  'HTTP_TIMEOUT',
-  'HTTP_BROKEN',
-  'IBC_ENDPOINT_INVALID',
-  'NODE_ANSWER',
-  'NODE_BEHIND',
-];
 /** The endpoint works, but another one may have more history. */
 const LACKING = ['IBC_ENDPOINT_ERROR', 'IBC_PACKET_UNAVAILABLE', 'HEIGHT_PRUNED', 'CHECKPOINT_NOT_FOUND'];
 
@@ -34,35 +26,28 @@ interface Endpoint<Client> {
   refusals: number;
 }
 
-/** True if the error says nothing about the request, so that the same one can succeed later. */
-export function isOutage(error: unknown): boolean {
-  const { code, data } = toErrorRecord(error);
-  return (
-    code === 'IBC_ENDPOINT_LIMITED' || (data.status !== 413 && (BROKEN.includes(code) || Number(data.status) >= 502))
-  );
-}
-
-/** Throws any other error again. */
-export function ignoreOutage(error: unknown): undefined {
-  if (!isOutage(error)) throw error;
-}
-
 /**
  * The nodes of one chain. Requests go to one of them until it fails, so that successive reads agree.
  * A client's errors give the HTTP `status` and `retryAfter` in their data.
  */
-export class Endpoints<Client extends { close(): Promise<void> }> {
+export class Endpoints<Client extends { close(): Promise<void>; leaveNode?(): void }> {
   readonly #all: readonly Endpoint<Client>[];
   readonly #warn: Warn;
   readonly #warnedAtMs = new Map<string, number>();
   readonly #closing = new AbortController();
   readonly #waiting: (() => void)[] = [];
   #inFlight = 0;
+  #hasServed = false;
   #current: Endpoint<Client>;
   #nextComparisonMs = 0;
 
-  constructor(urls: readonly string[], connect: (url: string) => Client, warn: Warn = () => undefined) {
-    this.#all = urls.map((url) => ({ host: new URL(url).host, client: connect(url), resumeAtMs: 0, refusals: 0 }));
+  constructor(urls: readonly string[], connect: (url: string, index: number) => Client, warn: Warn = () => undefined) {
+    this.#all = urls.map((url, index) => ({
+      host: new URL(url).host,
+      client: connect(url, index),
+      resumeAtMs: 0,
+      refusals: 0,
+    }));
     this.#current = this.#all[0]!;
     this.#warn = warn;
   }
@@ -74,10 +59,25 @@ export class Endpoints<Client extends { close(): Promise<void> }> {
 
   /** @param request may be repeated, also on another endpoint @throws its errors, and IBC_ENDPOINT_LIMITED */
   async call<T>(request: (client: Client) => Promise<T>): Promise<T> {
+    const deadlineMs = performance.now() + MAX_WAIT_MS;
+    const repeats = new Repeats();
+    for (;;) {
+      try {
+        return await this.#inTurn(() => this.#tryEach(request, deadlineMs));
+      } catch (error) {
+        const pauseMs = repeats.nextPauseMs(error, this.#hasServed);
+        if (pauseMs === null || this.signal.aborted) throw error;
+        await sleep(pauseMs, undefined, { signal: this.signal });
+        this.#current.client.leaveNode?.();
+      }
+    }
+  }
+
+  async #inTurn<T>(send: () => Promise<T>): Promise<T> {
     if (this.#inFlight < MAX_IN_FLIGHT) this.#inFlight++;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
     try {
-      return await this.#tryEach(request);
+      return await send();
     } finally {
       const next = this.#waiting.shift();
       if (next === undefined) this.#inFlight--;
@@ -91,8 +91,8 @@ export class Endpoints<Client extends { close(): Promise<void> }> {
     const isStale = Date.now() - Number(best.timeNs / NS_PER_MS) > STALE_MS;
     if (!isStale || performance.now() < this.#nextComparisonMs) return best;
     this.#nextComparisonMs = performance.now() + STALE_MS;
-    const others = this.#all.filter((one) => one !== this.#current && one.resumeAtMs <= performance.now());
-    for (const endpoint of others) {
+    // The current one is asked again too, because it may be a load balancer.
+    for (const endpoint of this.#inOrder().filter(({ resumeAtMs }) => resumeAtMs <= performance.now())) {
       const head = await request(endpoint.client).catch(() => null);
       if (head?.chainId !== best.chainId || head.height <= best.height) continue;
       this.#switchTo(endpoint, 'is behind');
@@ -111,10 +111,8 @@ export class Endpoints<Client extends { close(): Promise<void> }> {
     await Promise.all(this.#all.map(({ client }) => client.close()));
   }
 
-  async #tryEach<T>(request: (client: Client) => Promise<T>): Promise<T> {
-    const deadlineMs = performance.now() + MAX_WAIT_MS;
+  async #tryEach<T>(request: (client: Client) => Promise<T>, deadlineMs: number): Promise<T> {
     const failed = new Map<Endpoint<Client>, unknown>();
-    let canRepeat = true;
     for (;;) {
       const candidates = this.#inOrder().filter((one) => !failed.has(one));
       if (candidates.length === 0)
@@ -123,6 +121,7 @@ export class Endpoints<Client extends { close(): Promise<void> }> {
       try {
         const result = await request(endpoint.client);
         endpoint.refusals = 0;
+        this.#hasServed = true;
         return result;
       } catch (error) {
         if (this.signal.aborted) throw error;
@@ -131,9 +130,7 @@ export class Endpoints<Client extends { close(): Promise<void> }> {
           this.#pause(endpoint, data.retryAfter, data.status === 429 ? 'has a rate limit' : 'is busy');
         } else if (isOutage(error)) {
           if (endpoint === this.#current) this.#switchTo(this.#inOrder()[1], `failed with ${code}`);
-          // A load balancer may have one bad backend, and a server may close an idle connection just as it is used.
-          if (candidates.length === 1 && canRepeat && code !== 'HTTP_TIMEOUT') canRepeat = false;
-          else failed.set(endpoint, error);
+          failed.set(endpoint, error);
         } else if (LACKING.includes(code)) {
           failed.set(endpoint, error);
         } else {
@@ -176,7 +173,7 @@ export class Endpoints<Client extends { close(): Promise<void> }> {
   }
 
   #switchTo(next: Endpoint<Client> | undefined, reason: string): void {
-    if (next === undefined) return;
+    if (next === undefined || next === this.#current) return;
     this.#report('IBC_FAILOVER', `${this.#current.host} ${reason}; switching to ${next.host}`);
     this.#current = next;
   }

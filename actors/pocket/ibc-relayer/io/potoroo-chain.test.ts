@@ -30,7 +30,8 @@ test('a committed transaction is not taken for expired, and no later read is old
   });
   assert.deepEqual([...(await chain.received('channel-0', [1n]))], [1n]);
   balancer.hasSyncedNode = false;
-  await assert.rejects(chain.commitments('channel-0', null, 10), { code: 'NODE_BEHIND' });
+  setTimeout(() => (balancer.hasSyncedNode = true), 400);
+  assert.deepEqual([...(await chain.received('channel-0', [1n]))], [1n]);
 });
 
 test('a transaction has expired once every block of its window is known to lack it', async (t) => {

@@ -13,6 +13,7 @@ import { getGenesis, getHealth } from '../../api/routes/node.ts';
 import type { RequestOf, ResponseOf, ResponseSchema, Route } from '../../api/routes/route.ts';
 import { type CommittedTx, getTx } from '../../api/routes/transactions.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
+import { min } from '../../chain/encoding/bigint.ts';
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
 import { MAX_IBC_TRANSACTION_BYTES } from '../../chain/encoding/sizes.ts';
 import { type Packet, PacketSchema } from '../../chain/gen/ibc/channel_pb.ts';
@@ -35,6 +36,7 @@ import {
 import type { IbcHeight } from '../../chain/ibc/tendermint/height.ts';
 import { NS_PER_MS } from '../../chain/ibc/tendermint/time.ts';
 import { MAX_IBC_MESSAGES } from '../../chain/transactions/ibc-messages.ts';
+import type { Message } from '../../chain/transactions/messages.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
 import { type Caller, convertAnswer, NodeApi, PINNED } from '../../node-api/node-api.ts';
 import { type SignedSubmission, Submitter } from '../../node-api/submitter.ts';
@@ -52,10 +54,12 @@ import type {
 } from '../core/chain.ts';
 import { reduceToEvidence } from '../core/evidence.ts';
 import { type Entry, lastNumber, toCommittedHeader, toCreatedIds, toEntry } from '../core/potoroo-responses.ts';
+import { ignoreOutage } from '../core/repeats.ts';
 import { MAY_BE_TOO_LARGE } from '../core/transactions.ts';
 import { decodeResponse, decodeStored, invalidResponse, uint64, updatesIn } from '../core/untrusted.ts';
-import { Endpoints, ignoreOutage, type Warn } from './endpoints.ts';
+import { Endpoints, type Warn } from './endpoints.ts';
 import { poll } from './poll.ts';
+import { requireHeight, SeenHeight } from './seen-height.ts';
 
 /** A transaction's signature, key, nonce and network ID. */
 const ENVELOPE_BYTES = 512;
@@ -70,20 +74,27 @@ const RESERVE_TRANSACTIONS = 10n;
 const MAX_SUBSTITUTES = 16;
 /** A genesis file with a million accounts, or a full block in hex. */
 const LARGE_RESPONSE_BYTES = 256 * 2 ** 20;
-/** A height that no node has shown again for this long was false, or was rolled back. */
-const SEEN_HEIGHT_MS = 300_000;
 const ACKNOWLEDGEMENTS = [null, ...ACK_ERRORS].map(encodeAck);
 
 type StatePage = ResponseOf<typeof listIbcEntries>;
 
-/** Repeats only a request whose node is behind. Endpoints handles the other failures, as it does for a Cosmos chain. */
+/** Refuses a response from below the seen height. Endpoints handles other failures, as it does for a Cosmos chain. */
 class EndpointApi extends NodeApi {
-  override async requestJson<T>(path: string, body: unknown, schema: ResponseSchema<T>, options?: CallOptions) {
+  readonly #seen: SeenHeight;
+
+  constructor(url: string, seen: SeenHeight) {
+    super({ url, address_file: '' });
+    this.#seen = seen;
+  }
+
+  override async requestJson<T>(path: string, body: unknown, schema: ResponseSchema<T>, given?: CallOptions) {
+    const options = { ...given, requiredHeight: this.#seen.height };
     try {
       return await super.requestJson(path, body, schema, { ...options, retries: 0 });
     } catch (error) {
       if (!hasCode(error, 'NODE_BEHIND')) throw error;
-      return super.requestJson(path, body, schema, options);
+      // These tries open new connections, which a TCP balancer may give to another node.
+      return super.requestJson(path, body, schema, { ...options, retries: 1 });
     }
   }
 }
@@ -98,11 +109,10 @@ export class PotorooChain implements Chain {
   readonly #submitter: Submitter;
   readonly #seed: () => Promise<Uint8Array>;
   readonly #minBalance: PotorooChainConfig['min_balance'];
-  /**
-   * The newest state that was read or written. An older one would show paid work as undone, or a client without its
-   * latest consensus state, so it is refused.
-   */
-  #seen = { height: 0, atMs: 0 };
+  /** A checkpoint is complete only some time after its block. */
+  readonly #seen = { state: new SeenHeight(), header: new SeenHeight() };
+  /** Jobs that find the chain idle at the same time share one transaction. */
+  #waking: Promise<unknown> | undefined;
 
   constructor(
     name: string,
@@ -112,7 +122,7 @@ export class PotorooChain implements Chain {
     warn?: Warn,
   ) {
     this.name = name;
-    this.#endpoints = new Endpoints([url, ...fallback_urls], (url) => new EndpointApi({ url, address_file: '' }), warn);
+    this.#endpoints = new Endpoints([url, ...fallback_urls], (url) => new EndpointApi(url, this.#seen.state), warn);
     this.api = { call: (route, ...rest) => this.#endpoints.call((api) => api.call(route, ...rest)) };
     this.#submitter = new Submitter(this.api);
     this.#seed = seed;
@@ -121,25 +131,39 @@ export class PotorooChain implements Chain {
 
   async head(): Promise<Head> {
     const chainId = await this.#submitter.networkId();
-    return this.#endpoints.head(async (api) => {
+    const head = await this.#endpoints.head(async (api) => {
       const { height, block_time, network_id = chainId } = await api.call(getHealth);
       const timeNs = convertAnswer('health', () => BigInt(Date.parse(block_time)) * NS_PER_MS);
       return { chainId: printable(network_id), height: BigInt(height), timeNs };
     });
+    this.#seen.state.record(head.height);
+    return head;
+  }
+
+  nowNs(): bigint {
+    return BigInt(Date.now()) * NS_PER_MS;
   }
 
   /** Unstaking is counted in blocks, so this assumes the shortest block interval. */
   async unbondingPeriodNs(): Promise<bigint> {
     const blocks = await this.#integerParam('validator_unstaking_blocks');
-    // With the defaults of the genesis format.
-    const toIntervalMs = ({ block_interval_ms = 500, empty_block_interval_ms = 1_000 }: Record<string, unknown>) =>
-      uint64.parse(String(Math.min(Number(block_interval_ms), Number(empty_block_interval_ms))));
-    const intervalMs = await this.#call(getGenesis, undefined, toIntervalMs, { maxBytes: LARGE_RESPONSE_BYTES });
-    return blocks * intervalMs * NS_PER_MS;
+    const { busy, empty } = await this.intervalsMs();
+    return blocks * min(busy, empty) * NS_PER_MS;
   }
 
-  latestHeader(): Promise<CommittedHeader> {
-    return this.#call(getCheckpoint, {}, toCommittedHeader);
+  /** The time between blocks, with transactions and without. */
+  intervalsMs(): Promise<{ busy: bigint; empty: bigint }> {
+    // With the defaults of the genesis format.
+    const convert = ({ block_interval_ms = 500, empty_block_interval_ms = 1_000 }: Record<string, unknown>) => ({
+      busy: uint64.parse(String(block_interval_ms)),
+      empty: uint64.parse(String(empty_block_interval_ms)),
+    });
+    return this.#call(getGenesis, undefined, convert, { maxBytes: LARGE_RESPONSE_BYTES });
+  }
+
+  async latestHeader(): Promise<CommittedHeader> {
+    return (await this.#callLatest(getCheckpoint, {}, (found) => ({ signedHeader: toCommittedHeader(found) })))
+      .signedHeader;
   }
 
   header(height: bigint): Promise<CommittedHeader | null> {
@@ -175,7 +199,7 @@ export class PotorooChain implements Chain {
   }
 
   prove(keys: readonly string[]): Promise<Proofs> {
-    return this.#call(proveIbcKeys, { keys: [...keys] }, ({ checkpoint, proofs }) => ({
+    return this.#callLatest(proveIbcKeys, { keys: [...keys] }, ({ checkpoint, proofs }) => ({
       signedHeader: toCommittedHeader(checkpoint),
       values: proofs.map(({ value, proof }) => ({
         value: value === null ? null : fromHex(value),
@@ -245,12 +269,18 @@ export class PotorooChain implements Chain {
   }
 
   async submit(messages: readonly IbcMessage[], onSent?: (hash: string) => void): Promise<CreatedIds> {
+    return this.#send((signer) => ({ type: 'utility.MessageIbc', messages: [...messages], signer }), onSent);
+  }
+
+  async wake(): Promise<void> {
+    const toSelf = (from: Uint8Array): Message => ({ type: 'utility.MessageSend', from, to: from, amount: 1n });
+    this.#waking ??= this.#send(toSelf).finally(() => (this.#waking = undefined));
+    await this.#waking;
+  }
+
+  async #send(messageFrom: (signer: Uint8Array) => Message, onSent?: (hash: string) => void): Promise<CreatedIds> {
     const seed = await this.#seed();
-    const message = {
-      type: 'utility.MessageIbc' as const,
-      messages: [...messages],
-      signer: addressOf(publicKeyOf(seed)),
-    };
+    const message = messageFrom(addressOf(publicKeyOf(seed)));
     const lastHeight = (await this.head()).height + VALID_BLOCKS;
     const signed = await this.#submitter
       .sign(message, randomBytes(12).toString('hex'), lastHeight, seed)
@@ -262,11 +292,10 @@ export class PotorooChain implements Chain {
       });
     const hash = toHex(signed.hash);
     const refusal = await this.#submitter.submit(signed.bytes).catch((error: unknown) => {
-      const { code, message, data } = toErrorRecord(error);
+      const { message, data } = toErrorRecord(error);
       if (data.status === 413) throw new CodedError('IBC_TX_FAILED', message, MAY_BE_TOO_LARGE);
-      // The node may have taken the transaction before the connection broke.
-      if (code !== 'HTTP_BROKEN' && code !== 'HTTP_TIMEOUT') throw error;
-      return null;
+      // The node may have taken the transaction although its response was lost.
+      return ignoreOutage(error) ?? null;
     });
     if (refusal !== null) {
       // A smaller transaction also has a smaller fee.
@@ -307,7 +336,7 @@ export class PotorooChain implements Chain {
 
   async #receipt(hash: string, options?: CallOptions): Promise<CommittedTx | null> {
     const receipt = await orNull(this.api.call(getTx, { hash }, options), 'TX_NOT_FOUND');
-    if (receipt !== null) this.#recordSeen(receipt.height);
+    if (receipt !== null) this.#seen.state.record(BigInt(receipt.height));
     return receipt;
   }
 
@@ -325,7 +354,7 @@ export class PotorooChain implements Chain {
   }
 
   failOver(): void {
-    this.#seen = { height: 0, atMs: 0 };
+    for (const seen of Object.values(this.#seen)) seen.forget();
     this.#endpoints.failOver();
   }
 
@@ -354,6 +383,23 @@ export class PotorooChain implements Chain {
     });
   }
 
+  /** As `#call`, for a response with the latest checkpoint. A client may already have any that was seen before. */
+  #callLatest<R extends Route, T extends Pick<Proofs, 'signedHeader'>>(
+    route: R,
+    request: RequestOf<R>,
+    convert: (response: ResponseOf<R>) => T,
+  ): Promise<T> {
+    const lowest = this.#seen.header.height;
+    return this.#endpoints.call(async (api) => {
+      const response = await api.call<Route>(route, request as never);
+      const result = convertAnswer(route.path, () => convert(response));
+      const { height } = result.signedHeader.header;
+      requireHeight(height, lowest);
+      for (const seen of Object.values(this.#seen)) seen.record(height);
+      return result;
+    });
+  }
+
   #integerParam(name: string): Promise<bigint> {
     return this.#call(getParam, { param_name: name }, ({ parameter_value }) => uint64.parse(parameter_value));
   }
@@ -379,20 +425,13 @@ export class PotorooChain implements Chain {
 
   #entriesOn({ height, entries, next_cursor }: StatePage, limit: number): Entry[] {
     if (entries.length === 0 && next_cursor !== undefined) throw invalidResponse('an empty page has a cursor');
-    this.#recordSeen(height);
+    this.#seen.state.record(BigInt(height));
     return entries.slice(0, limit).map(toEntry);
   }
 
-  #recordSeen(height: number): void {
-    if (height >= this.#seenHeight()) this.#seen = { height, atMs: performance.now() };
-  }
-
-  #seenHeight(): number {
-    return performance.now() - this.#seen.atMs < SEEN_HEIGHT_MS ? this.#seen.height : 0;
-  }
-
+  /** Released nodes name their height only in the page. */
   #atLeastSeen(): CallOptions {
-    const height = this.#seenHeight();
+    const { height } = this.#seen.state;
     return { isBehind: (result) => (result as StatePage).height < height };
   }
 }

@@ -58,7 +58,9 @@ export async function startCosmosPeer(
   const chain = new CosmosChain(chainId, config, async () => USER_KEY);
   const account = await chain.account();
   // The application answers queries from its first block on, and proves them from its third.
-  await poll(async () => (await chain.head()).height > 2n || undefined, 120_000);
+  const isIdle = flags.includes('--idle');
+  await poll(async () => (await chain.head()).height > (isIdle ? 1n : 2n) || undefined, 120_000);
+  if (isIdle) await chain.wake();
   return {
     url,
     release,

@@ -38,7 +38,15 @@ export class LedgerChain implements Chain {
   }
 
   async head(): Promise<Head> {
-    return { chainId: this.name, height: this.ledger.height, timeNs: this.ledger.clock.nowMs * NS_PER_MS };
+    return { chainId: this.name, height: this.ledger.height, timeNs: this.nowNs() };
+  }
+
+  nowNs(): bigint {
+    return this.ledger.clock.nowMs * NS_PER_MS;
+  }
+
+  async wake() {
+    this.ledger.do();
   }
 
   async unbondingPeriodNs() {

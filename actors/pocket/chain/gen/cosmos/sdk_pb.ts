@@ -17,7 +17,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file cosmos/sdk.proto.
  */
 export const file_cosmos_sdk: GenFile = /*@__PURE__*/
-  fileDesc("ChBjb3Ntb3Mvc2RrLnByb3RvEgpjb3Ntb3Muc2RrIiUKBENvaW4SDQoFZGVub20YASABKAkSDgoGYW1vdW50GAIgASgJIhUKBlB1YktleRILCgNrZXkYASABKAwiSAoGVHhCb2R5EiYKCG1lc3NhZ2VzGAEgAygLMhQuZ29vZ2xlLnByb3RvYnVmLkFueRIWCg50aW1lb3V0X2hlaWdodBgDIAEoBCJPCghNb2RlSW5mbxIrCgZzaW5nbGUYASABKAsyGy5jb3Ntb3Muc2RrLk1vZGVJbmZvLlNpbmdsZRoWCgZTaW5nbGUSDAoEbW9kZRgBIAEoBSJxCgpTaWduZXJJbmZvEigKCnB1YmxpY19rZXkYASABKAsyFC5nb29nbGUucHJvdG9idWYuQW55EicKCW1vZGVfaW5mbxgCIAEoCzIULmNvc21vcy5zZGsuTW9kZUluZm8SEAoIc2VxdWVuY2UYAyABKAQiOgoDRmVlEiAKBmFtb3VudBgBIAMoCzIQLmNvc21vcy5zZGsuQ29pbhIRCglnYXNfbGltaXQYAiABKAQiVgoIQXV0aEluZm8SLAoMc2lnbmVyX2luZm9zGAEgAygLMhYuY29zbW9zLnNkay5TaWduZXJJbmZvEhwKA2ZlZRgCIAEoCzIPLmNvc21vcy5zZGsuRmVlImAKB1NpZ25Eb2MSEgoKYm9keV9ieXRlcxgBIAEoDBIXCg9hdXRoX2luZm9fYnl0ZXMYAiABKAwSEAoIY2hhaW5faWQYAyABKAkSFgoOYWNjb3VudF9udW1iZXIYBCABKAQiSAoFVHhSYXcSEgoKYm9keV9ieXRlcxgBIAEoDBIXCg9hdXRoX2luZm9fYnl0ZXMYAiABKAwSEgoKc2lnbmF0dXJlcxgDIAMoDCIjCg9TaW11bGF0ZVJlcXVlc3QSEAoIdHhfYnl0ZXMYAiABKAwiZwoQU2ltdWxhdGVSZXNwb25zZRI2CghnYXNfaW5mbxgBIAEoCzIkLmNvc21vcy5zZGsuU2ltdWxhdGVSZXNwb25zZS5HYXNJbmZvGhsKB0dhc0luZm8SEAoIZ2FzX3VzZWQYAiABKAQiKgoXUXVlcnlBY2NvdW50SW5mb1JlcXVlc3QSDwoHYWRkcmVzcxgBIAEoCSKTAQoYUXVlcnlBY2NvdW50SW5mb1Jlc3BvbnNlEj4KBGluZm8YASABKAsyMC5jb3Ntb3Muc2RrLlF1ZXJ5QWNjb3VudEluZm9SZXNwb25zZS5CYXNlQWNjb3VudBo3CgtCYXNlQWNjb3VudBIWCg5hY2NvdW50X251bWJlchgDIAEoBBIQCghzZXF1ZW5jZRgEIAEoBCItChRCZWNoMzJQcmVmaXhSZXNwb25zZRIVCg1iZWNoMzJfcHJlZml4GAEgASgJIjUKE1F1ZXJ5QmFsYW5jZVJlcXVlc3QSDwoHYWRkcmVzcxgBIAEoCRINCgVkZW5vbRgCIAEoCSI5ChRRdWVyeUJhbGFuY2VSZXNwb25zZRIhCgdiYWxhbmNlGAEgASgLMhAuY29zbW9zLnNkay5Db2luIi8KEk5vZGVDb25maWdSZXNwb25zZRIZChFtaW5pbXVtX2dhc19wcmljZRgBIAEoCSJ8ChlRdWVyeUNsaWVudFBhcmFtc1Jlc3BvbnNlEjwKBnBhcmFtcxgBIAEoCzIsLmNvc21vcy5zZGsuUXVlcnlDbGllbnRQYXJhbXNSZXNwb25zZS5QYXJhbXMaIQoGUGFyYW1zEhcKD2FsbG93ZWRfY2xpZW50cxgBIAMoCSKWAQobUXVlcnlUcmFuc2ZlclBhcmFtc1Jlc3BvbnNlEj4KBnBhcmFtcxgBIAEoCzIuLmNvc21vcy5zZGsuUXVlcnlUcmFuc2ZlclBhcmFtc1Jlc3BvbnNlLlBhcmFtcxo3CgZQYXJhbXMSFAoMc2VuZF9lbmFibGVkGAEgASgIEhcKD3JlY2VpdmVfZW5hYmxlZBgCIAEoCCKYAQoaUXVlcnlTdGFraW5nUGFyYW1zUmVzcG9uc2USPQoGcGFyYW1zGAEgASgLMi0uY29zbW9zLnNkay5RdWVyeVN0YWtpbmdQYXJhbXNSZXNwb25zZS5QYXJhbXMaOwoGUGFyYW1zEjEKDnVuYm9uZGluZ190aW1lGAEgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uIikKC1BhZ2VSZXF1ZXN0EgsKA2tleRgBIAEoDBINCgVsaW1pdBgDIAEoBCIgCgxQYWdlUmVzcG9uc2USEAoIbmV4dF9rZXkYASABKAwicQodUXVlcnlQYWNrZXRDb21taXRtZW50c1JlcXVlc3QSDwoHcG9ydF9pZBgBIAEoCRISCgpjaGFubmVsX2lkGAIgASgJEisKCnBhZ2luYXRpb24YAyABKAsyFy5jb3Ntb3Muc2RrLlBhZ2VSZXF1ZXN0IsoBCh5RdWVyeVBhY2tldENvbW1pdG1lbnRzUmVzcG9uc2USSwoLY29tbWl0bWVudHMYASADKAsyNi5jb3Ntb3Muc2RrLlF1ZXJ5UGFja2V0Q29tbWl0bWVudHNSZXNwb25zZS5QYWNrZXRTdGF0ZRIsCgpwYWdpbmF0aW9uGAIgASgLMhguY29zbW9zLnNkay5QYWdlUmVzcG9uc2UaLQoLUGFja2V0U3RhdGUSEAoIc2VxdWVuY2UYAyABKAQSDAoEZGF0YRgEIAEoDCJpCh1RdWVyeVVucmVjZWl2ZWRQYWNrZXRzUmVxdWVzdBIPCgdwb3J0X2lkGAEgASgJEhIKCmNoYW5uZWxfaWQYAiABKAkSIwobcGFja2V0X2NvbW1pdG1lbnRfc2VxdWVuY2VzGAMgAygEIjMKHlF1ZXJ5VW5yZWNlaXZlZFBhY2tldHNSZXNwb25zZRIRCglzZXF1ZW5jZXMYASADKAQiXQobUXVlcnlDb25zZW5zdXNTdGF0ZXNSZXF1ZXN0EhEKCWNsaWVudF9pZBgBIAEoCRIrCgpwYWdpbmF0aW9uGAIgASgLMhcuY29zbW9zLnNkay5QYWdlUmVxdWVzdCKgAgocUXVlcnlDb25zZW5zdXNTdGF0ZXNSZXNwb25zZRJbChBjb25zZW5zdXNfc3RhdGVzGAEgAygLMkEuY29zbW9zLnNkay5RdWVyeUNvbnNlbnN1c1N0YXRlc1Jlc3BvbnNlLkNvbnNlbnN1c1N0YXRlV2l0aEhlaWdodBIsCgpwYWdpbmF0aW9uGAIgASgLMhguY29zbW9zLnNkay5QYWdlUmVzcG9uc2UadQoYQ29uc2Vuc3VzU3RhdGVXaXRoSGVpZ2h0EioKBmhlaWdodBgBIAEoCzIaLmliYy5jb3JlLmNsaWVudC52MS5IZWlnaHQSLQoPY29uc2Vuc3VzX3N0YXRlGAIgASgLMhQuZ29vZ2xlLnByb3RvYnVmLkFueWIGcHJvdG8z", [file_google_protobuf_any, file_google_protobuf_duration, file_ibc_client]);
+  fileDesc("ChBjb3Ntb3Mvc2RrLnByb3RvEgpjb3Ntb3Muc2RrIiUKBENvaW4SDQoFZGVub20YASABKAkSDgoGYW1vdW50GAIgASgJIhUKBlB1YktleRILCgNrZXkYASABKAwiSAoGVHhCb2R5EiYKCG1lc3NhZ2VzGAEgAygLMhQuZ29vZ2xlLnByb3RvYnVmLkFueRIWCg50aW1lb3V0X2hlaWdodBgDIAEoBCJPCghNb2RlSW5mbxIrCgZzaW5nbGUYASABKAsyGy5jb3Ntb3Muc2RrLk1vZGVJbmZvLlNpbmdsZRoWCgZTaW5nbGUSDAoEbW9kZRgBIAEoBSJxCgpTaWduZXJJbmZvEigKCnB1YmxpY19rZXkYASABKAsyFC5nb29nbGUucHJvdG9idWYuQW55EicKCW1vZGVfaW5mbxgCIAEoCzIULmNvc21vcy5zZGsuTW9kZUluZm8SEAoIc2VxdWVuY2UYAyABKAQiOgoDRmVlEiAKBmFtb3VudBgBIAMoCzIQLmNvc21vcy5zZGsuQ29pbhIRCglnYXNfbGltaXQYAiABKAQiVgoIQXV0aEluZm8SLAoMc2lnbmVyX2luZm9zGAEgAygLMhYuY29zbW9zLnNkay5TaWduZXJJbmZvEhwKA2ZlZRgCIAEoCzIPLmNvc21vcy5zZGsuRmVlImAKB1NpZ25Eb2MSEgoKYm9keV9ieXRlcxgBIAEoDBIXCg9hdXRoX2luZm9fYnl0ZXMYAiABKAwSEAoIY2hhaW5faWQYAyABKAkSFgoOYWNjb3VudF9udW1iZXIYBCABKAQiSAoFVHhSYXcSEgoKYm9keV9ieXRlcxgBIAEoDBIXCg9hdXRoX2luZm9fYnl0ZXMYAiABKAwSEgoKc2lnbmF0dXJlcxgDIAMoDCIjCg9TaW11bGF0ZVJlcXVlc3QSEAoIdHhfYnl0ZXMYAiABKAwiZwoQU2ltdWxhdGVSZXNwb25zZRI2CghnYXNfaW5mbxgBIAEoCzIkLmNvc21vcy5zZGsuU2ltdWxhdGVSZXNwb25zZS5HYXNJbmZvGhsKB0dhc0luZm8SEAoIZ2FzX3VzZWQYAiABKAQiKgoXUXVlcnlBY2NvdW50SW5mb1JlcXVlc3QSDwoHYWRkcmVzcxgBIAEoCSKTAQoYUXVlcnlBY2NvdW50SW5mb1Jlc3BvbnNlEj4KBGluZm8YASABKAsyMC5jb3Ntb3Muc2RrLlF1ZXJ5QWNjb3VudEluZm9SZXNwb25zZS5CYXNlQWNjb3VudBo3CgtCYXNlQWNjb3VudBIWCg5hY2NvdW50X251bWJlchgDIAEoBBIQCghzZXF1ZW5jZRgEIAEoBCItChRCZWNoMzJQcmVmaXhSZXNwb25zZRIVCg1iZWNoMzJfcHJlZml4GAEgASgJIlUKB01zZ1NlbmQSFAoMZnJvbV9hZGRyZXNzGAEgASgJEhIKCnRvX2FkZHJlc3MYAiABKAkSIAoGYW1vdW50GAMgAygLMhAuY29zbW9zLnNkay5Db2luIjUKE1F1ZXJ5QmFsYW5jZVJlcXVlc3QSDwoHYWRkcmVzcxgBIAEoCRINCgVkZW5vbRgCIAEoCSI5ChRRdWVyeUJhbGFuY2VSZXNwb25zZRIhCgdiYWxhbmNlGAEgASgLMhAuY29zbW9zLnNkay5Db2luIi8KEk5vZGVDb25maWdSZXNwb25zZRIZChFtaW5pbXVtX2dhc19wcmljZRgBIAEoCSJ8ChlRdWVyeUNsaWVudFBhcmFtc1Jlc3BvbnNlEjwKBnBhcmFtcxgBIAEoCzIsLmNvc21vcy5zZGsuUXVlcnlDbGllbnRQYXJhbXNSZXNwb25zZS5QYXJhbXMaIQoGUGFyYW1zEhcKD2FsbG93ZWRfY2xpZW50cxgBIAMoCSKWAQobUXVlcnlUcmFuc2ZlclBhcmFtc1Jlc3BvbnNlEj4KBnBhcmFtcxgBIAEoCzIuLmNvc21vcy5zZGsuUXVlcnlUcmFuc2ZlclBhcmFtc1Jlc3BvbnNlLlBhcmFtcxo3CgZQYXJhbXMSFAoMc2VuZF9lbmFibGVkGAEgASgIEhcKD3JlY2VpdmVfZW5hYmxlZBgCIAEoCCKYAQoaUXVlcnlTdGFraW5nUGFyYW1zUmVzcG9uc2USPQoGcGFyYW1zGAEgASgLMi0uY29zbW9zLnNkay5RdWVyeVN0YWtpbmdQYXJhbXNSZXNwb25zZS5QYXJhbXMaOwoGUGFyYW1zEjEKDnVuYm9uZGluZ190aW1lGAEgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uIikKC1BhZ2VSZXF1ZXN0EgsKA2tleRgBIAEoDBINCgVsaW1pdBgDIAEoBCIgCgxQYWdlUmVzcG9uc2USEAoIbmV4dF9rZXkYASABKAwicQodUXVlcnlQYWNrZXRDb21taXRtZW50c1JlcXVlc3QSDwoHcG9ydF9pZBgBIAEoCRISCgpjaGFubmVsX2lkGAIgASgJEisKCnBhZ2luYXRpb24YAyABKAsyFy5jb3Ntb3Muc2RrLlBhZ2VSZXF1ZXN0IsoBCh5RdWVyeVBhY2tldENvbW1pdG1lbnRzUmVzcG9uc2USSwoLY29tbWl0bWVudHMYASADKAsyNi5jb3Ntb3Muc2RrLlF1ZXJ5UGFja2V0Q29tbWl0bWVudHNSZXNwb25zZS5QYWNrZXRTdGF0ZRIsCgpwYWdpbmF0aW9uGAIgASgLMhguY29zbW9zLnNkay5QYWdlUmVzcG9uc2UaLQoLUGFja2V0U3RhdGUSEAoIc2VxdWVuY2UYAyABKAQSDAoEZGF0YRgEIAEoDCJpCh1RdWVyeVVucmVjZWl2ZWRQYWNrZXRzUmVxdWVzdBIPCgdwb3J0X2lkGAEgASgJEhIKCmNoYW5uZWxfaWQYAiABKAkSIwobcGFja2V0X2NvbW1pdG1lbnRfc2VxdWVuY2VzGAMgAygEIjMKHlF1ZXJ5VW5yZWNlaXZlZFBhY2tldHNSZXNwb25zZRIRCglzZXF1ZW5jZXMYASADKAQiXQobUXVlcnlDb25zZW5zdXNTdGF0ZXNSZXF1ZXN0EhEKCWNsaWVudF9pZBgBIAEoCRIrCgpwYWdpbmF0aW9uGAIgASgLMhcuY29zbW9zLnNkay5QYWdlUmVxdWVzdCKgAgocUXVlcnlDb25zZW5zdXNTdGF0ZXNSZXNwb25zZRJbChBjb25zZW5zdXNfc3RhdGVzGAEgAygLMkEuY29zbW9zLnNkay5RdWVyeUNvbnNlbnN1c1N0YXRlc1Jlc3BvbnNlLkNvbnNlbnN1c1N0YXRlV2l0aEhlaWdodBIsCgpwYWdpbmF0aW9uGAIgASgLMhguY29zbW9zLnNkay5QYWdlUmVzcG9uc2UadQoYQ29uc2Vuc3VzU3RhdGVXaXRoSGVpZ2h0EioKBmhlaWdodBgBIAEoCzIaLmliYy5jb3JlLmNsaWVudC52MS5IZWlnaHQSLQoPY29uc2Vuc3VzX3N0YXRlGAIgASgLMhQuZ29vZ2xlLnByb3RvYnVmLkFueWIGcHJvdG8z", [file_google_protobuf_any, file_google_protobuf_duration, file_ibc_client]);
 
 /**
  * @generated from message cosmos.sdk.Coin
@@ -371,6 +371,33 @@ export const Bech32PrefixResponseSchema: GenMessage<Bech32PrefixResponse> = /*@_
   messageDesc(file_cosmos_sdk, 13);
 
 /**
+ * @generated from message cosmos.sdk.MsgSend
+ */
+export type MsgSend = Message<"cosmos.sdk.MsgSend"> & {
+  /**
+   * @generated from field: string from_address = 1;
+   */
+  fromAddress: string;
+
+  /**
+   * @generated from field: string to_address = 2;
+   */
+  toAddress: string;
+
+  /**
+   * @generated from field: repeated cosmos.sdk.Coin amount = 3;
+   */
+  amount: Coin[];
+};
+
+/**
+ * Describes the message cosmos.sdk.MsgSend.
+ * Use `create(MsgSendSchema)` to create a new message.
+ */
+export const MsgSendSchema: GenMessage<MsgSend> = /*@__PURE__*/
+  messageDesc(file_cosmos_sdk, 14);
+
+/**
  * @generated from message cosmos.sdk.QueryBalanceRequest
  */
 export type QueryBalanceRequest = Message<"cosmos.sdk.QueryBalanceRequest"> & {
@@ -390,7 +417,7 @@ export type QueryBalanceRequest = Message<"cosmos.sdk.QueryBalanceRequest"> & {
  * Use `create(QueryBalanceRequestSchema)` to create a new message.
  */
 export const QueryBalanceRequestSchema: GenMessage<QueryBalanceRequest> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 14);
+  messageDesc(file_cosmos_sdk, 15);
 
 /**
  * @generated from message cosmos.sdk.QueryBalanceResponse
@@ -407,7 +434,7 @@ export type QueryBalanceResponse = Message<"cosmos.sdk.QueryBalanceResponse"> & 
  * Use `create(QueryBalanceResponseSchema)` to create a new message.
  */
 export const QueryBalanceResponseSchema: GenMessage<QueryBalanceResponse> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 15);
+  messageDesc(file_cosmos_sdk, 16);
 
 /**
  * @generated from message cosmos.sdk.NodeConfigResponse
@@ -424,7 +451,7 @@ export type NodeConfigResponse = Message<"cosmos.sdk.NodeConfigResponse"> & {
  * Use `create(NodeConfigResponseSchema)` to create a new message.
  */
 export const NodeConfigResponseSchema: GenMessage<NodeConfigResponse> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 16);
+  messageDesc(file_cosmos_sdk, 17);
 
 /**
  * @generated from message cosmos.sdk.QueryClientParamsResponse
@@ -441,7 +468,7 @@ export type QueryClientParamsResponse = Message<"cosmos.sdk.QueryClientParamsRes
  * Use `create(QueryClientParamsResponseSchema)` to create a new message.
  */
 export const QueryClientParamsResponseSchema: GenMessage<QueryClientParamsResponse> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 17);
+  messageDesc(file_cosmos_sdk, 18);
 
 /**
  * @generated from message cosmos.sdk.QueryClientParamsResponse.Params
@@ -458,7 +485,7 @@ export type QueryClientParamsResponse_Params = Message<"cosmos.sdk.QueryClientPa
  * Use `create(QueryClientParamsResponse_ParamsSchema)` to create a new message.
  */
 export const QueryClientParamsResponse_ParamsSchema: GenMessage<QueryClientParamsResponse_Params> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 17, 0);
+  messageDesc(file_cosmos_sdk, 18, 0);
 
 /**
  * @generated from message cosmos.sdk.QueryTransferParamsResponse
@@ -475,7 +502,7 @@ export type QueryTransferParamsResponse = Message<"cosmos.sdk.QueryTransferParam
  * Use `create(QueryTransferParamsResponseSchema)` to create a new message.
  */
 export const QueryTransferParamsResponseSchema: GenMessage<QueryTransferParamsResponse> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 18);
+  messageDesc(file_cosmos_sdk, 19);
 
 /**
  * @generated from message cosmos.sdk.QueryTransferParamsResponse.Params
@@ -497,7 +524,7 @@ export type QueryTransferParamsResponse_Params = Message<"cosmos.sdk.QueryTransf
  * Use `create(QueryTransferParamsResponse_ParamsSchema)` to create a new message.
  */
 export const QueryTransferParamsResponse_ParamsSchema: GenMessage<QueryTransferParamsResponse_Params> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 18, 0);
+  messageDesc(file_cosmos_sdk, 19, 0);
 
 /**
  * @generated from message cosmos.sdk.QueryStakingParamsResponse
@@ -514,7 +541,7 @@ export type QueryStakingParamsResponse = Message<"cosmos.sdk.QueryStakingParamsR
  * Use `create(QueryStakingParamsResponseSchema)` to create a new message.
  */
 export const QueryStakingParamsResponseSchema: GenMessage<QueryStakingParamsResponse> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 19);
+  messageDesc(file_cosmos_sdk, 20);
 
 /**
  * @generated from message cosmos.sdk.QueryStakingParamsResponse.Params
@@ -531,7 +558,7 @@ export type QueryStakingParamsResponse_Params = Message<"cosmos.sdk.QueryStaking
  * Use `create(QueryStakingParamsResponse_ParamsSchema)` to create a new message.
  */
 export const QueryStakingParamsResponse_ParamsSchema: GenMessage<QueryStakingParamsResponse_Params> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 19, 0);
+  messageDesc(file_cosmos_sdk, 20, 0);
 
 /**
  * @generated from message cosmos.sdk.PageRequest
@@ -553,7 +580,7 @@ export type PageRequest = Message<"cosmos.sdk.PageRequest"> & {
  * Use `create(PageRequestSchema)` to create a new message.
  */
 export const PageRequestSchema: GenMessage<PageRequest> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 20);
+  messageDesc(file_cosmos_sdk, 21);
 
 /**
  * @generated from message cosmos.sdk.PageResponse
@@ -570,7 +597,7 @@ export type PageResponse = Message<"cosmos.sdk.PageResponse"> & {
  * Use `create(PageResponseSchema)` to create a new message.
  */
 export const PageResponseSchema: GenMessage<PageResponse> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 21);
+  messageDesc(file_cosmos_sdk, 22);
 
 /**
  * @generated from message cosmos.sdk.QueryPacketCommitmentsRequest
@@ -597,7 +624,7 @@ export type QueryPacketCommitmentsRequest = Message<"cosmos.sdk.QueryPacketCommi
  * Use `create(QueryPacketCommitmentsRequestSchema)` to create a new message.
  */
 export const QueryPacketCommitmentsRequestSchema: GenMessage<QueryPacketCommitmentsRequest> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 22);
+  messageDesc(file_cosmos_sdk, 23);
 
 /**
  * @generated from message cosmos.sdk.QueryPacketCommitmentsResponse
@@ -619,7 +646,7 @@ export type QueryPacketCommitmentsResponse = Message<"cosmos.sdk.QueryPacketComm
  * Use `create(QueryPacketCommitmentsResponseSchema)` to create a new message.
  */
 export const QueryPacketCommitmentsResponseSchema: GenMessage<QueryPacketCommitmentsResponse> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 23);
+  messageDesc(file_cosmos_sdk, 24);
 
 /**
  * @generated from message cosmos.sdk.QueryPacketCommitmentsResponse.PacketState
@@ -641,7 +668,7 @@ export type QueryPacketCommitmentsResponse_PacketState = Message<"cosmos.sdk.Que
  * Use `create(QueryPacketCommitmentsResponse_PacketStateSchema)` to create a new message.
  */
 export const QueryPacketCommitmentsResponse_PacketStateSchema: GenMessage<QueryPacketCommitmentsResponse_PacketState> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 23, 0);
+  messageDesc(file_cosmos_sdk, 24, 0);
 
 /**
  * @generated from message cosmos.sdk.QueryUnreceivedPacketsRequest
@@ -668,7 +695,7 @@ export type QueryUnreceivedPacketsRequest = Message<"cosmos.sdk.QueryUnreceivedP
  * Use `create(QueryUnreceivedPacketsRequestSchema)` to create a new message.
  */
 export const QueryUnreceivedPacketsRequestSchema: GenMessage<QueryUnreceivedPacketsRequest> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 24);
+  messageDesc(file_cosmos_sdk, 25);
 
 /**
  * @generated from message cosmos.sdk.QueryUnreceivedPacketsResponse
@@ -685,7 +712,7 @@ export type QueryUnreceivedPacketsResponse = Message<"cosmos.sdk.QueryUnreceived
  * Use `create(QueryUnreceivedPacketsResponseSchema)` to create a new message.
  */
 export const QueryUnreceivedPacketsResponseSchema: GenMessage<QueryUnreceivedPacketsResponse> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 25);
+  messageDesc(file_cosmos_sdk, 26);
 
 /**
  * @generated from message cosmos.sdk.QueryConsensusStatesRequest
@@ -707,7 +734,7 @@ export type QueryConsensusStatesRequest = Message<"cosmos.sdk.QueryConsensusStat
  * Use `create(QueryConsensusStatesRequestSchema)` to create a new message.
  */
 export const QueryConsensusStatesRequestSchema: GenMessage<QueryConsensusStatesRequest> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 26);
+  messageDesc(file_cosmos_sdk, 27);
 
 /**
  * @generated from message cosmos.sdk.QueryConsensusStatesResponse
@@ -729,7 +756,7 @@ export type QueryConsensusStatesResponse = Message<"cosmos.sdk.QueryConsensusSta
  * Use `create(QueryConsensusStatesResponseSchema)` to create a new message.
  */
 export const QueryConsensusStatesResponseSchema: GenMessage<QueryConsensusStatesResponse> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 27);
+  messageDesc(file_cosmos_sdk, 28);
 
 /**
  * @generated from message cosmos.sdk.QueryConsensusStatesResponse.ConsensusStateWithHeight
@@ -751,5 +778,5 @@ export type QueryConsensusStatesResponse_ConsensusStateWithHeight = Message<"cos
  * Use `create(QueryConsensusStatesResponse_ConsensusStateWithHeightSchema)` to create a new message.
  */
 export const QueryConsensusStatesResponse_ConsensusStateWithHeightSchema: GenMessage<QueryConsensusStatesResponse_ConsensusStateWithHeight> = /*@__PURE__*/
-  messageDesc(file_cosmos_sdk, 27, 0);
+  messageDesc(file_cosmos_sdk, 28, 0);
 

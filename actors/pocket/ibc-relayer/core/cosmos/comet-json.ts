@@ -133,6 +133,7 @@ export const abciQueryResult = z
     response: z.object({
       code: z.int(),
       log: z.string().default(''),
+      height: int64.default(0n),
       value: base64Bytes,
       proofOps: z.object({ ops: z.array(z.object({ data: base64Bytes })) }).nullish(),
     }),
@@ -153,8 +154,17 @@ const event = z
 export type CometEvent = z.infer<typeof event>;
 
 const indexedTransaction = z
-  .object({ tx: base64Bytes, tx_result: z.object({ ...outcome, events: z.array(event).nullish() }) })
-  .transform(({ tx, tx_result: { events, ...result } }) => ({ bytes: tx, ...result, events: events ?? [] }));
+  .object({
+    tx: base64Bytes,
+    height: int64.default(0n),
+    tx_result: z.object({ ...outcome, events: z.array(event).nullish() }),
+  })
+  .transform(({ tx, height, tx_result: { events, ...result } }) => ({
+    bytes: tx,
+    height,
+    ...result,
+    events: events ?? [],
+  }));
 export type IndexedTransaction = z.infer<typeof indexedTransaction>;
 
 export const txSearchResult = z.object({ txs: z.array(indexedTransaction) }).transform(({ txs }) => txs);

@@ -18,7 +18,7 @@ import { packetMessage } from '../packet-messages.ts';
 import { cosmosAddress } from './address.ts';
 import { abciQueryResult, commitResult, statusResult, txSearchResult, validatorsResult } from './comet-json.ts';
 import { createdIds, sentPackets, writtenAcknowledgements } from './events.ts';
-import { cosmosKeyOfMnemonic } from './mnemonic.ts';
+import { cosmosKeyOfMnemonic, parseHdPath } from './mnemonic.ts';
 import { expectedSequence, feeCoins, signCosmosTransaction } from './transaction.ts';
 
 const { header, commit } = commitResult.parse(COMET_RESULTS.commit);
@@ -95,6 +95,12 @@ const SECRET_KEY = fromHex('c4a48e2fce1481cd3294b4490f6678090ea98d3d0e5cd984558a
 test('a mnemonic gives the account of a Cosmos wallet', () => {
   assert.equal(toHex(cosmosKeyOfMnemonic(`${'abandon '.repeat(11)}about`)), toHex(SECRET_KEY));
   assert.equal(cosmosAddress(SECRET_KEY, 'cosmos'), 'cosmos19rl4cm2hmr8afy4kldpxz3fka4jguq0auqdal4');
+});
+
+test('another derivation path gives the key that other wallets derive, and a malformed one is refused', () => {
+  const key = cosmosKeyOfMnemonic(`${'abandon '.repeat(11)}about`, parseHdPath('m/44h/60h/0h/0/0')!);
+  assert.equal(toHex(key), '1ab42cc412b618bdea3a599e3c9bae199ebf030895b039e9db1e30dafb12b727');
+  for (const path of ['', 'm', '44/0', 'm/1/', 'm/-1', "m/1''", 'm/2147483648']) assert.equal(parseHdPath(path), null);
 });
 
 test('a transaction has the bytes that cosmjs-types encodes, and a signature that OpenSSL accepts', () => {
