@@ -1,12 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { readGenesis } from '../config/genesis-file.ts';
 import { CodedError } from '../runtime/errors.ts';
+import { homeLayout } from '../runtime/files/home-layout.ts';
 import type { Chaos } from './chaos/chaos.ts';
 import type { Localnet } from './localnet.ts';
 
 /** The interval between checks of the stop condition. */
 export const STEP_MS = 500;
-/** The chain is considered halted if running nodes commit nothing for this long. */
-const STALL_MS = 120_000;
+/** The chain is considered halted if all nodes run, and an empty block is overdue by this much. */
+const OVERDUE_MS = 120_000;
 
 export interface Limits {
   /** Stop after every node has committed this many more blocks. Undefined runs until interrupted. */
@@ -34,11 +36,13 @@ export function goalOf({ blocks, seconds }: Limits, from: number): Goal {
 
 /** Waits for the target height or time, and for the chaos coverage phase to complete. @throws CHAIN_STALLED */
 export async function untilGoal(
-  network: Localnet,
+  network: Pick<Localnet, 'status' | 'heights' | 'allRunning' | 'slowdown'>,
   chaos: Chaos | undefined,
   goal: Goal,
   over: AbortSignal,
 ): Promise<void> {
+  const { genesis } = readGenesis(homeLayout(network.status.nodes[0]!.home).genesis);
+  const stallMs = genesis.emptyBlockInterval_ms + OVERDUE_MS;
   let best = 0;
   let since = performance.now();
   while (!over.aborted) {
@@ -50,10 +54,10 @@ export async function untilGoal(
     if (top > best || !network.allRunning) {
       best = top;
       since = performance.now();
-    } else if (performance.now() - since > STALL_MS) {
+    } else if (performance.now() - since > stallMs) {
       throw new CodedError(
         'CHAIN_STALLED',
-        `No block after height ${top} for ${STALL_MS / 1_000} s. See the node logs.`,
+        `No block after height ${top} for ${Math.round(stallMs / 1_000)} s. See the node logs.`,
         { height: top },
       );
     }
