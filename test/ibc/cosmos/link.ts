@@ -55,8 +55,13 @@ export class Link {
     this.#ends = sidesOf(link, this.#chains).map((side, index) => ({ ...side, user: parties[index]!.user }));
   }
 
-  /** `a` begins the handshakes. @param trustingPeriod of the client on `a` alone */
-  static async open(directory: string, a: Party, b: Party, trustingPeriod?: string): Promise<Link> {
+  /** `a` begins the handshakes. `trustingPeriod` is that of the client on `a` alone */
+  static async open(
+    directory: string,
+    a: Party,
+    b: Party,
+    { trustingPeriod, linkOptions = [] }: { trustingPeriod?: string; linkOptions?: readonly string[] } = {},
+  ): Promise<Link> {
     mkdirSync(directory);
     const file = join(directory, 'ibc.json');
     const names = [a.user.chain, b.user.chain] as const;
@@ -68,7 +73,10 @@ export class Link {
       const links = [{ a: { chain: names[0], client }, b: { chain: names[1] } }];
       updateIbcConfig(file, (content) => ({ ...content, links }));
     }
-    return new Link(directory, await cli<CompleteLink>('ibc', 'link', ...names, '--config', file), [a, b]);
+    return new Link(directory, await cli<CompleteLink>('ibc', 'link', ...names, ...linkOptions, '--config', file), [
+      a,
+      b,
+    ]);
   }
 
   /** The direction away from this user's chain. */

@@ -68,10 +68,11 @@ export function withNetwork(
   directory: string,
   use: (network: Network) => Promise<void>,
   validators = VALIDATORS,
+  genesisEntries: object = {},
 ): Promise<void> {
   const layout = localnetLayout(join(directory, 'potoroo'));
   const genesis = join(directory, 'genesis.json');
-  writeFileSync(genesis, JSON.stringify(GENESIS));
+  writeFileSync(genesis, JSON.stringify({ ...GENESIS, ...genesisEntries }));
   const options = { validators, databaseUrl: undefined, genesis, relays: false };
   return withLocalnet(layout, options, { script: BIN, note: console.log }, async (localnet) => {
     const network = new Network(layout, localnet);

@@ -46,7 +46,7 @@ export async function withWorld(directory: string, use: (world: World) => Promis
 
   const openLink: World['openLink'] = (a, b, trustingPeriod) => {
     const name = `link-${links.length}-${a.user.chain}-${b.user.chain}`;
-    links.push(Link.open(join(directory, name), a, b, trustingPeriod));
+    links.push(Link.open(join(directory, name), a, b, { trustingPeriod }));
     return links.at(-1)!;
   };
 

@@ -3,11 +3,10 @@ import { QuerySupplyOfRequest, QuerySupplyOfResponse } from 'cosmjs-types/cosmos
 import { QueryValidatorsResponse } from 'cosmjs-types/cosmos/staking/v1beta1/query';
 import { MsgDelegate } from 'cosmjs-types/cosmos/staking/v1beta1/tx';
 import { QueryEscrowAddressRequest, QueryEscrowAddressResponse } from 'cosmjs-types/ibc/applications/transfer/v1/query';
-import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Finding } from '../../../actors/pocket/ibc-relayer/check/finding.ts';
 import { type CosmosPeer, startCosmosPeer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
-import { type LoadedKey, listKeys, loadKey } from '../../../actors/pocket/keys/keystore.ts';
+import { listKeys, loadKey } from '../../../actors/pocket/keys/keystore.ts';
 import { updateIbcConfig } from '../../../config/ibc.ts';
 import { until } from '../../support/command.ts';
 import { step } from '../../support/step.ts';
@@ -16,12 +15,16 @@ import { type Leg, outbound, send } from '../cosmos/leg.ts';
 import { Link } from '../cosmos/link.ts';
 import { cosmosUser, potorooUser } from '../cosmos/users.ts';
 import { PotorooNode } from '../support/potoroo-node.ts';
-import { startCosmosProxy, startPotorooProxy } from './proxy.ts';
+import { cosmosDialect } from './proxy/cosmos.ts';
+import { potorooDialect } from './proxy/potoroo.ts';
+import { FaultyProxy } from './proxy/proxy.ts';
 import type { Setup } from './setup.ts';
+import { sendFromPotoroo, transferOn } from './transfers.ts';
 
 /** They fit into a block of the Cosmos chain, and into one account's share of Potoroo's mempool. */
 const TRANSFERS_AT_ONCE = 15;
 const KEPT_BLOCKS = 60;
+const FAULTS = { burst: 100, maxBodyBytes: 100_000, dropEvery: 5, keptBlocks: KEPT_BLOCKS };
 /** The chain asks for twice the relayer's `gas_price`, and a block has too little gas for a full batch. */
 const CHAIN_FLAGS = ['--min-gas-price', '0.05stake', '--max-gas', '2000000'];
 
@@ -30,7 +33,10 @@ export async function testBacklog(setup: Setup, packets: number): Promise<void> 
   assert.ok(packets > 0 && packets % TRANSFERS_AT_ONCE === 0, `--packets must be a multiple of ${TRANSFERS_AT_ONCE}`);
   const { network, program, keyFile, relayerAddress, directory } = setup;
   const peer = await startCosmosPeer(program, 'public-1', [relayerAddress], CHAIN_FLAGS);
-  const proxies = [await startPotorooProxy(network.url), await startCosmosProxy(peer.url, KEPT_BLOCKS)] as const;
+  const proxies = [
+    await FaultyProxy.start(network.url, potorooDialect()),
+    await FaultyProxy.start(peer.url, cosmosDialect()),
+  ] as const;
   const node = new PotorooNode(network.url);
   const key = (await listKeys(network.layout.accounts)).keys[0]!;
   const potoroo = {
@@ -46,12 +52,16 @@ export async function testBacklog(setup: Setup, packets: number): Promise<void> 
 
   await step(`backlog: send ${packets} transfers in each direction`, async () => {
     const sender = await loadKey(key.path);
+    const batchOn = (leg: Leg) => Array.from({ length: TRANSFERS_AT_ONCE }, () => transferOn(leg));
     for (let sent = 0; sent < packets; sent += TRANSFERS_AT_ONCE)
-      await Promise.all([sendFromPotoroo(node, sender, legs[0]), sendFromCosmos(peer, legs[1])]);
+      await Promise.all([
+        ...batchOn(legs[0]).map((one) => sendFromPotoroo(node, sender, one)),
+        peer.transfer(...batchOn(legs[1])),
+      ]);
   });
-  for (const proxy of proxies) proxy.isFaulty = true;
+  for (const proxy of proxies) proxy.faults = FAULTS;
   // A broken endpoint comes first.
-  const dead = await startCosmosProxy(peer.url, 0);
+  const dead = await FaultyProxy.start(peer.url, cosmosDialect());
   dead.alter = () => '<html>Bad Gateway</html>';
   await step('backlog: ibc check passes, and warns of the short history and of a broken endpoint', async () => {
     updateIbcConfig(link.config, (content) => {
@@ -68,9 +78,9 @@ export async function testBacklog(setup: Setup, packets: number): Promise<void> 
     await step('backlog: it clears through endpoints that limit, drop and prune', () =>
       untilCleared(direct, legs, packets),
     );
-    console.log(`       faults: ${JSON.stringify({ potoroo: proxies[0].faults, cosmos: proxies[1].faults })}`);
-    for (const [fault, count] of Object.entries(proxies[1].faults)) assert.ok(count > 0, `no request was ${fault}`);
-    assert.ok(proxies[0].faults.dropped > 0 && proxies[0].faults.limited > 0);
+    console.log(`       faults: ${JSON.stringify({ potoroo: proxies[0].counts, cosmos: proxies[1].counts })}`);
+    assert.deepEqual(Object.keys(proxies[1].counts).sort(), ['dropped', 'limited', 'pruned', 'tooLarge']);
+    assert.ok(proxies[0].counts.dropped && proxies[0].counts.limited);
     await step("backlog: each escrow equals the other side's supply", () => assertTotals(direct, legs, packets));
 
     await step(
@@ -91,25 +101,6 @@ export async function testBacklog(setup: Setup, packets: number): Promise<void> 
 interface Direct {
   readonly potoroo: PotorooNode;
   readonly cosmos: CosmosPeer;
-}
-
-async function sendFromPotoroo(node: PotorooNode, { address, seed }: LoadedKey, { from, to, sent }: Leg) {
-  const terms = { channel: from.channel, denom: sent.denom, amount: 1n, receiver: to.user.address, memo: '' };
-  const timeoutNs = BigInt(Date.now() + 3_600_000) * NS_PER_MS;
-  const sendOne = async (): Promise<void> => {
-    const signed = await node.sign(
-      { type: 'utility.MessageTransfer', from: fromHex(address), ...terms, timeoutNs },
-      seed,
-    );
-    await node.submit(signed);
-    assert.equal((await until('a receipt', () => node.receipt(signed), WAIT_LIMIT_MS))?.code, 0);
-  };
-  await Promise.all(Array.from({ length: TRANSFERS_AT_ONCE }, sendOne));
-}
-
-async function sendFromCosmos(peer: CosmosPeer, { from, to, sent }: Leg): Promise<void> {
-  const transfer = { channel: from.channel, receiver: to.user.address, denom: sent.denom, amount: 1n };
-  await peer.transfer(...Array(TRANSFERS_AT_ONCE).fill(transfer));
 }
 
 /** Waits until the proxy no longer serves this height. */

@@ -8,7 +8,8 @@ import { relayerProcess } from '../../../local-network/ibc/relayer.ts';
 import { BIN, until } from '../../support/command.ts';
 import { step } from '../../support/step.ts';
 import { cli, WAIT_LIMIT_MS } from '../cosmos/cli.ts';
-import { type FaultyProxy, startCosmosProxy } from './proxy.ts';
+import { cosmosDialect } from './proxy/cosmos.ts';
+import { FaultyProxy } from './proxy/proxy.ts';
 import type { Setup } from './setup.ts';
 
 type Alter = FaultyProxy['alter'];
@@ -44,7 +45,7 @@ const FAULTS: readonly (readonly [Alter, object, RegExp])[] = [
 /** A real node behind a proxy that hides one thing at a time. */
 export async function testChecks({ network, program, keyFile, relayerAddress, directory }: Setup): Promise<void> {
   const peer = await startCosmosPeer(program, 'checked-1', [relayerAddress], ['--min-gas-price', '0.01stake']);
-  const proxy = await startCosmosProxy(peer.url, Infinity);
+  const proxy = await FaultyProxy.start(peer.url, cosmosDialect());
   const file = join(directory, 'ibc.json');
   const ibc = (...parameters: string[]) => cli('ibc', ...parameters, '--config', file);
   const configure = (settings: object): void => {

@@ -32,7 +32,9 @@ export async function testRecoveryManual({ network, program, keyFile, relayerAdd
     user: { ...cosmosUser(peer), chain: 'hub' },
     endpoint: [peer.url, '--key-file', keyFile, '--gas-price', '0.025stake'],
   };
-  const link = await step('recovery: open a channel', () => Link.open(directory, hub, pocket, TRUSTING_PERIOD));
+  const link = await step('recovery: open a channel', () =>
+    Link.open(directory, hub, pocket, { trustingPeriod: TRUSTING_PERIOD }),
+  );
   const there = outbound(link.from(pocket.user));
   const { client } = there.to;
   const follow = (heading: string) => pasteIntoShell(directory, codeBlocks(PAGE, 'sh').get(heading)!);

@@ -33,6 +33,7 @@ var (
 	gasPrice  = flag.String("min-gas-price", "", "lowest gas price that the mempool admits, such as 0.05stake")
 	maxGas    = flag.Int64("max-gas", -1, "most gas in a block")
 	blockTime = flag.Duration("block", 300*time.Millisecond, "pause between blocks")
+	isIdle    = flag.Bool("idle", false, "make no empty blocks")
 	lifetime  = flag.Duration("for", 10*time.Minute, "end after this time")
 )
 
@@ -115,5 +116,6 @@ func loopbackConfig(home string) (*cmtconfig.Config, error) {
 	config.P2P.MaxNumInboundPeers, config.P2P.MaxNumOutboundPeers = 0, 0
 	config.Instrumentation.Prometheus = false
 	config.Consensus.TimeoutCommit = *blockTime
+	config.Consensus.CreateEmptyBlocks = !*isIdle
 	return config, nil
 }

@@ -1,0 +1,40 @@
+import { broadcastTxSync } from '../../../../actors/pocket/api/routes/broadcast.ts';
+import { getCheckpoint, getCheckpointValidators } from '../../../../actors/pocket/api/routes/checkpoints.ts';
+import { HEIGHT_HEADER } from '../../../../actors/pocket/api/routes/route.ts';
+import { getTx } from '../../../../actors/pocket/api/routes/transactions.ts';
+import { BoundedMap } from '../../../../runtime/bounded-map.ts';
+import { type Dialect, jsonReply, type Reply } from './proxy.ts';
+
+const KEPT_REQUESTS = 1_000;
+const KEPT_HEIGHTS = 8;
+/** The error of a node that lacks the block. */
+const MISSING: Readonly<Record<string, string>> = {
+  [getTx.path]: 'TX_NOT_FOUND',
+  [getCheckpoint.path]: 'CHECKPOINT_NOT_FOUND',
+  [getCheckpointValidators.path]: 'BLOCK_NOT_FOUND',
+};
+
+const heightOf = ({ headers }: Reply): number => Number(headers?.[HEIGHT_HEADER]);
+
+/** A node serves only its latest IBC state, so a backend that is behind repeats an earlier response to the request. */
+export function potorooDialect(): Dialect {
+  const history = new BoundedMap<string, Reply[]>(KEPT_REQUESTS);
+  return {
+    transactionIn: ({ path, body }) => (path === broadcastTxSync.path ? JSON.parse(body).raw_hex_bytes : undefined),
+    accepted: jsonReply({ code: 0, message: '' }),
+    failure: jsonReply({ code: 'INTERNAL_ERROR', message: 'The database is restarting.' }, 500),
+    async answer({ path, body, lagBlocks, forward }) {
+      const latest = await forward();
+      const earlier = (history.get(path + body) ?? []).filter((reply) => heightOf(reply) < heightOf(latest));
+      history.setNewest(path + body, [...earlier, latest].slice(-KEPT_HEIGHTS));
+      if (lagBlocks === 0) return latest;
+      const height = Math.max(1, heightOf(latest) - lagBlocks);
+      const code = MISSING[path];
+      if (code !== undefined && JSON.parse(path === getTx.path ? latest.body : body).height > height) {
+        const headers = { ...latest.headers, [HEIGHT_HEADER]: String(height) };
+        return { ...jsonReply({ code, message: 'The node does not have it.' }, 404), headers };
+      }
+      return earlier.find((reply) => heightOf(reply) >= height) ?? earlier.at(-1) ?? latest;
+    },
+  };
+}
