@@ -15,6 +15,8 @@ export const P2P_ERRORS = {
   HELLO_MALFORMED: 'The first frame of a consensus stream is not a handshake.',
   HELLO_WRONG_VERSION: 'The peer uses another p2p protocol version. Upgrade the older node.',
   HELLO_WRONG_NETWORK: 'The peer belongs to another network.',
+  PEER_ID_SHARED:
+    'Two nodes have the same node key, as after a home was copied. Stop one, delete its keys/node.key (p2p.key_file), and start it again.',
   HELLO_ADDRESS_FULL: 'The node has reached its limit of peers with the same validator key.',
   HELLO_OBSERVERS_FULL: 'The node has reached its limit of non-validator peers (p2p.max_observers).',
 } as const;

@@ -25,3 +25,20 @@ function prefers(selfIsSmaller: boolean, older: KnownConnection, newer: KnownCon
   if (newer.openedMs - older.openedMs > SIMULTANEOUS_MS) return false;
   return older.outbound === selfIsSmaller;
 }
+
+/** A restart or a broken link causes one such dial. Two nodes with one key cause several each second. */
+const SHARED_ID_DIALS = 6;
+const SHARED_ID_WINDOW_MS = 60_000;
+
+/** Notices that a peer keeps dialling although it is connected: two nodes with one ID displace each other. */
+export class SharedIdDetector {
+  #dialsMs: readonly number[] = [];
+
+  onDialWhileConnected(nowMs: number): void {
+    this.#dialsMs = [...this.#dialsMs, nowMs].slice(-SHARED_ID_DIALS);
+  }
+
+  isShared(nowMs: number): boolean {
+    return this.#dialsMs.length === SHARED_ID_DIALS && nowMs - this.#dialsMs[0]! <= SHARED_ID_WINDOW_MS;
+  }
+}

@@ -29,7 +29,7 @@ export interface Hello {
 /** The response to a hello. It gives the reason for a refusal, for the log of the refused node. */
 export interface Verdict {
   readonly accepted: boolean;
-  /** Stable code of the refusal; empty when accepted. */
+  /** Stable code of the refusal. When accepted, it is empty or a warning, which releases before 0.7.0 ignore. */
   readonly code: string;
   readonly reason: string;
 }
@@ -93,6 +93,8 @@ export type HelloResult =
       readonly listings: ReadonlyMap<string, Uint8Array>;
       /** When the first of its certificates expires. */
       readonly expiresMs: number;
+      /** The code of a warning for the peer. */
+      readonly warning?: string;
     }
   | { readonly accepted: false; readonly offence: Violation; readonly code: string; readonly reason: string };
 

@@ -377,6 +377,7 @@ export class Network {
       banned: (peerId) => this.#offences.isBanned(peerId),
       // Any other peer would share the address of a hidden node.
       admitsInbound: (peerId) => !this.#isHidden || this.#isOwnSentry(peerId) || this.#sessions.isPrivate(peerId),
+      arrived: () => this.#dialer?.onInbound(),
       upgradeFailed: (host) => this.#offences.count(host, 'upgrade_failed'),
       tooManyPending: (host) => this.#offences.count(host, 'too_many_pending'),
     });

@@ -5,7 +5,7 @@ import { splitByteList } from '../../chain/encoding/byte-list.ts';
 import '../../../../runtime/libp2p/promise-with-resolvers.ts';
 import { generateKeyPair } from '@libp2p/crypto/keys';
 import type { PrivateKey } from '@libp2p/interface';
-import { pino } from 'pino';
+import { type Logger, pino } from 'pino';
 import { Registry } from 'prom-client';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
 import { type Clock, systemClock } from '../../../../runtime/clock.ts';
@@ -127,6 +127,7 @@ export interface TestNodeOptions {
   onCheckpointVote?: (id: number, vote: Uint8Array) => void;
   onAnnouncement?: (from: Uint8Array, announcement: Announcement) => void;
   clock?: Clock;
+  log?: Logger;
 }
 
 /** Four validators. */
@@ -168,7 +169,7 @@ export async function testNode(options: TestNodeOptions) {
       checkpointer: testCheckpointer(options.checkpointVotes),
       clock: options.clock ?? systemClock,
       random: systemRandom,
-      log: pino({ level: process.env.TEST_LOG ?? 'silent' }),
+      log: options.log ?? pino({ level: process.env.TEST_LOG ?? 'silent' }),
       metrics,
     },
     {

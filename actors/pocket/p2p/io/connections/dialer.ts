@@ -8,6 +8,7 @@ import { peerIdOf } from '../../core/address.ts';
 import { inDialOrder } from '../../core/dial-order.ts';
 import { DialQueue } from '../../core/dial-queue.ts';
 import { unpinned } from '../../core/reach.ts';
+import { P2P_ERRORS } from '../../errors.ts';
 import type { Host } from '../libp2p-host.ts';
 import type { P2pMetrics } from '../metrics.ts';
 
@@ -59,6 +60,7 @@ export class Dialer {
   readonly #queue: DialQueue;
   /** By address. */
   readonly #targets = new Map<string, Target>();
+  #inboundCount = 0;
   #stopped = false;
 
   constructor(options: DialerOptions) {
@@ -109,6 +111,11 @@ export class Dialer {
   /** True for the peer of a configured address, once that is known. */
   isConfigured(peerId: string): boolean {
     return [...this.#targets.values()].some((one) => one.peerId === peerId);
+  }
+
+  /** An inbound connection began. If none does during a dial, that dial has not reached this node. */
+  onInbound(): void {
+    this.#inboundCount++;
   }
 
   /** A peer disconnected: schedules the next dial. */
@@ -174,6 +181,7 @@ export class Dialer {
   async #dial(one: Target, onConnected: () => void): Promise<boolean> {
     const { host, metrics, log } = this.#options;
     one.failures++;
+    const inboundBefore = this.#inboundCount;
     try {
       const connection = await host.dial(one.address, {
         onProgress: ({ type }) => {
@@ -186,7 +194,13 @@ export class Dialer {
     } catch (error) {
       if (this.#stopped) return false;
       if (isSelf(error)) {
-        log.info({ address: one.address.toString() }, 'skipping an address in p2p.peers that points to this node');
+        const address = one.address.toString();
+        if (this.#inboundCount === inboundBefore) {
+          const fields = { address, code: 'PEER_ID_SHARED', reason: P2P_ERRORS.PEER_ID_SHARED };
+          log.warn(fields, "skipping a peer that has this node's peer ID");
+        } else {
+          log.info({ address }, 'skipping an address in p2p.peers that points to this node');
+        }
         return false;
       }
       metrics.dials.inc({ outcome: 'failed' });

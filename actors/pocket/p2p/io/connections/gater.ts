@@ -12,6 +12,8 @@ export interface GaterEvents {
   banned(peerId: string): boolean;
   /** False for a peer that may not connect to this node. */
   admitsInbound(peerId: string): boolean;
+  /** An inbound connection began. */
+  arrived(): void;
   /** An inbound connection ended before it was encrypted and multiplexed. */
   upgradeFailed(host: string): void;
   tooManyPending(host: string): void;
@@ -35,6 +37,7 @@ export function createConnectionGater(events: GaterEvents): ConnectionGater {
   };
   return {
     denyInboundConnection(connection) {
+      events.arrived();
       const host = hostOf(connection);
       if (ofHost(host).length >= MAX_PENDING_PER_HOST) makeRoom(host);
       if (pending.size >= MAX_PENDING) makeRoom(mostFrequent([...pending.values()]));

@@ -1,7 +1,7 @@
 import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
 import type { Multiaddr } from '@multiformats/multiaddr';
-import { chooseConnection, type KnownConnection } from '../../core/duplicates.ts';
+import { chooseConnection, type KnownConnection, SharedIdDetector } from '../../core/duplicates.ts';
 import type { Credentials } from '../../core/sentries/roles.ts';
 import type { PeerInfo } from '../../protocol.ts';
 import type { InboundStream } from '../consensus/inbound-stream.ts';
@@ -16,6 +16,7 @@ export interface OpenConnection extends KnownConnection {
 /** The state of one connected peer. */
 export class Session {
   readonly peerId: string;
+  readonly sharedId = new SharedIdDetector();
   readonly #self: string;
   readonly #open = new Map<string, OpenConnection>();
   /** The connection that is kept if there are several. */
@@ -82,6 +83,7 @@ export class Session {
 
   opened(connection: Connection, nowMs: number): void {
     const outbound = connection.direction === 'outbound';
+    if (!outbound && this.connected) this.sharedId.onDialWhileConnected(nowMs);
     this.#open.set(connection.id, { id: connection.id, outbound, openedMs: nowMs, connection, admitted: false });
     this.#choose();
   }

@@ -146,7 +146,7 @@ export class InboundStream {
   #onHello(payload: Uint8Array, delegations: readonly Uint8Array[]): void {
     const verdict = this.#events.validate(payload, delegations);
     const { accepted } = verdict;
-    const { code, reason } = accepted ? { code: '', reason: '' } : verdict;
+    const { code, reason } = accepted ? { code: verdict.warning ?? '', reason: '' } : verdict;
     this.#framed.write(encodeFrame(FRAME_VERDICT, encodeVerdict({ accepted, code, reason })));
     this.#cancelExpiry();
     if (!verdict.accepted) {

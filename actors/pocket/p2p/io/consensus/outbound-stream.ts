@@ -40,6 +40,8 @@ export interface OutboundEvents {
   hello(hasOffers: boolean): Uint8Array | undefined;
   accepted(): void;
   refused(verdict: Verdict): void;
+  /** The peer sees a second node with this node's ID. */
+  sharesId(): void;
   /** An accepted stream closed. It is reopened automatically. */
   lost(): void;
   sent(bytes: number, messages: number): void;
@@ -218,6 +220,7 @@ export class OutboundStream {
       this.#events.refused(verdict);
       return;
     }
+    if (verdict.code === 'PEER_ID_SHARED') this.#events.sharesId();
     this.#failures = 0;
     if (this.#accepted) return;
     this.#accepted = true;

@@ -22,6 +22,7 @@ import { MAX_TRACKED_PEERS } from '../../core/score.ts';
 import { maxMessageBytesFor, sendQueueLimits } from '../../core/send-queue.ts';
 import type { Credentials } from '../../core/sentries/roles.ts';
 import type { TreeFrame } from '../../core/tree/frames.ts';
+import { P2P_ERRORS } from '../../errors.ts';
 import type { Session } from '../connections/session.ts';
 import type { CompactStreamsOptions } from './compact-streams.ts';
 import { Forwarding } from './forwarding.ts';
@@ -41,6 +42,7 @@ const MESSAGE_RATE = { perSecond: 2_000, burst: 10_000 };
 const AUTHORS_PER_SHARE = 16;
 /** Hellos per peer: one per stream and one per renewal. Each costs a signature check. */
 const HELLO_RATE = { perSecond: 2, burst: 20 };
+const SHARED_ID = { code: 'PEER_ID_SHARED', reason: P2P_ERRORS.PEER_ID_SHARED };
 
 export interface ConsensusStreamsOptions extends Omit<CompactStreamsOptions, 'maxMessageBytes'> {
   readonly genesis: Genesis;
@@ -219,6 +221,11 @@ export class ConsensusStreams {
         this.emitConnected();
       },
       refused: (verdict) => this.#onRefusedByPeer(session, connection, verdict),
+      sharesId: () =>
+        offences.logRefusal("a peer reports that another node has this node's peer ID", {
+          peerId: session.peerId,
+          ...SHARED_ID,
+        }),
       lost: () => {
         this.sender.compact.proposals.receiver.onInterrupted(session.peerId);
         this.emitConnected();
@@ -279,8 +286,12 @@ export class ConsensusStreams {
       roomForObserver: observers.length < maxObservers,
     };
     const result = validateHello(hello, context, delegations);
-    if (result.accepted) session.listings = result.listings;
-    return result;
+    if (!result.accepted) return result;
+    session.listings = result.listings;
+    if (!session.sharedId.isShared(clock.monotonicMs())) return result;
+    // The two nodes cannot connect to each other, so they learn of it only from here.
+    this.#options.offences.logRefusal('two peers seem to have the same peer ID', { peerId, ...SHARED_ID });
+    return { ...result, warning: SHARED_ID.code };
   }
 
   #onAccepted(session: Session, connection: Connection, inbound: InboundStream, credentials: Credentials): void {
