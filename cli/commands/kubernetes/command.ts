@@ -60,10 +60,14 @@ function prepareHomeCommand(): Command {
     .option('--servicer-key <file>', 'key file of a servicer')
     .option('--gateway-key <file>', 'key file of a gateway; it pays for relays unless gateway.applications is set')
     .option('--pod <name>', 'name of this pod; fail unless it is the first of its StatefulSet')
+    .option('--cloned', "treat a full node's volume as a clone even if it names no pod")
     .jsonOption()
     .notes(`
 Keys are copied with mode 0600. A home that has another genesis file, validator key or servicer key is refused.
 A new node with an embedded database gets a database.retention that fits its volume, unless one is configured.
+A node's volume names its pod, from $POD_NAMESPACE and $POD_NAME. On a clone or copy of another full node's volume,
+a full node gets new keys. A clone of a validator's volume is refused.
+Only files that have changed are written. A full volume that has no reserve left keeps its earlier configuration.
 `)
     .examples(
       'potoroo kubernetes prepare-home --home ./node --config config.json --genesis genesis.json --validator-key key.json',

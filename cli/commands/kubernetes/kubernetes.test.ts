@@ -1,14 +1,26 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import fs, {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { loadKey, loadKeys } from '../../../actors/pocket/keys/keystore.ts';
+import { RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
 import { devnetGenesis, newDevnetKey } from '../../../config/devnet.ts';
 import { loadConfig, traceConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { homeLayout } from '../../../runtime/files/home-layout.ts';
+import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { type KubernetesApi, readPodAccess } from './api.ts';
 import { createDevnet, type DevnetOptions } from './create-devnet.ts';
@@ -251,4 +263,120 @@ test('a gateway pays with its own key unless applications are configured, and a 
   await assert.rejects(prepareHome(layout, { ...sources, servicerKey: await mountKey() }), { code: 'HOME_MISMATCH' });
   assert.equal((await loadKeys(layout.servicerKeys, '')).length, 1);
   assert.ok(!existsSync(layout.validatorKey));
+});
+
+const asPod = (POD_NAME: string, POD_NAMESPACE = 'ns') => ({ POD_NAME, POD_NAMESPACE });
+
+/** Leaves the node key and the safety record, as a node does. */
+function leaveNodeFiles(layout: HomeLayout, signedHeight = 0n): void {
+  writeFileSync(join(layout.keys, 'node.key'), 'key');
+  const { file } = RecordFile.open(join(layout.signer, 'record'), { address: new Uint8Array(20), networkId: 'a' });
+  file.write({ state: { ...file.state, height: signedHeight } });
+  file.close();
+}
+
+test("a full node gets its own keys, once, on a clone or a copy of another's volume", async () => {
+  // A clone cannot be told from the original, so the original directory stands for it.
+  const cases = [
+    { pod: asPod('full-0'), isNew: false },
+    { pod: asPod('full-1'), isNew: true },
+    { pod: asPod('full-0', 'other'), isNew: true },
+    { pod: asPod('full-0'), isCopy: true, isNew: true },
+    { pod: asPod('full-0'), isReleased: true, isNew: false },
+    { pod: asPod('full-1'), isReleased: true, isCopy: true, isNew: true },
+    { pod: asPod('full-1'), isReleased: true, cloned: true, isNew: true },
+  ];
+  const sources = { config: mount('{}'), genesis: mountGenesis('a') };
+  for (const { pod, isCopy, isReleased, cloned = false, isNew } of cases) {
+    const original = newHome();
+    await prepareHome(original, sources, asPod('full-0'));
+    leaveNodeFiles(original);
+    const key = readFileSync(original.validatorKey, 'utf8');
+    if (isReleased) rmSync(join(original.home, 'volume-owner.json'));
+    const layout = isCopy ? newHome() : original;
+    if (isCopy) cpSync(original.home, layout.home, { recursive: true });
+    const { new_identity = false } = await prepareHome(layout, { ...sources, cloned }, pod);
+    const removed = ['keys/node.key', 'signer/record'].map((name) => !existsSync(join(layout.home, name)));
+    assert.deepEqual(
+      [new_identity, readFileSync(layout.validatorKey, 'utf8') !== key, ...removed],
+      Array(4).fill(isNew),
+    );
+    assert.equal((await prepareHome(layout, { ...sources, cloned }, pod)).new_identity, undefined);
+  }
+});
+
+test("a validator's volume is refused in any other pod, unless it is declared as moved", async () => {
+  const layout = newHome();
+  const fullNode = { config: mount('{}'), genesis: mountGenesis('a'), cloned: true };
+  const validator = { ...fullNode, validatorKey: await mountKey() };
+  const refusal = { code: 'HOME_MISMATCH', message: /could sign twice/ };
+  await prepareHome(layout, validator, asPod('alice-0'));
+  await assert.rejects(prepareHome(layout, fullNode, asPod('full-0')), refusal);
+  await assert.rejects(prepareHome(layout, validator, asPod('alice-0', 'other')), refusal);
+  leaveNodeFiles(layout, 7n);
+  await prepareHome(layout, validator, { ...asPod('bob-0'), POTOROO_VOLUME_MOVED_FROM: 'ns/alice-0' });
+  await prepareHome(layout, validator, asPod('bob-0'));
+  rmSync(join(layout.home, 'volume-owner.json'));
+  await assert.rejects(prepareHome(layout, fullNode, asPod('full-0')), refusal);
+  assert.equal(RecordFile.inspect(join(layout.signer, 'record'))!.stored.state.height, 7n);
+});
+
+test('a restart rewrites no file, and makes a key private again', async () => {
+  const layout = newHome();
+  const key = await mountKey();
+  const sources = {
+    config: mount('{}'),
+    genesis: mountGenesis('a'),
+    validatorKey: key,
+    servicerKey: key,
+    gatewayKey: key,
+  };
+  const listFiles = () =>
+    readdirSync(layout.home, { recursive: true, encoding: 'utf8' }).map((name) => {
+      const { ino, mtimeMs, mode } = statSync(join(layout.home, name));
+      return [name, ino, mtimeMs, mode];
+    });
+  await prepareHome(layout, sources);
+  const before = listFiles();
+  chmodSync(layout.validatorKey, 0o660);
+  await prepareHome(layout, sources);
+  assert.deepEqual(listFiles(), before);
+});
+
+test('on a full volume, a new configuration takes the reserve, or else waits for a later start', async (t) => {
+  const [layout, empty] = [newHome(), newHome()];
+  const genesis = mountGenesis('a');
+  const [info, warn, debug] = ['info', 'warn', 'debug'].map((level) => ({
+    genesis,
+    config: mount(JSON.stringify({ log: { level } })),
+  }));
+  await prepareHome(layout, info!);
+  const server = join(layout.home, 'database/server');
+  const reserve = join(server, 'reserve');
+  mkdirSync(server, { recursive: true });
+  writeFileSync(reserve, '');
+  writeFileSync(
+    join(server, '../place.json'),
+    JSON.stringify({ version: 1, home: layout.home, data: join(server, 'data'), socket: '' }),
+  );
+  rmSync(join(layout.home, 'volume-owner.json'));
+
+  // Only root could mount a small file system.
+  let isFull = () => existsSync(reserve);
+  const write = fs.writeFileSync;
+  const { mock } = t.mock.method(fs, 'writeFileSync', (...args: Parameters<typeof write>) => {
+    if (isFull()) throw Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
+    write(...args);
+  });
+  syncBuiltinESMExports();
+  t.after(() => {
+    mock.restore();
+    syncBuiltinESMExports();
+  });
+  assert.deepEqual([(await prepareHome(layout, info!)).warning, existsSync(reserve)], [undefined, true]);
+  assert.deepEqual([(await prepareHome(layout, warn!)).warning, existsSync(reserve)], [undefined, false]);
+  isFull = () => true;
+  assert.match((await prepareHome(layout, debug!)).warning!, /earlier configuration stays.*db prune/);
+  assert.equal(loadConfig(layout.home).log.level, 'warn');
+  await assert.rejects(prepareHome(empty, info!), { code: 'DISK_FULL' });
 });

@@ -1,23 +1,28 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fromBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
-import { parseKeyFile } from '../../../actors/pocket/keys/key-format.ts';
-import { createKey, listKeys, readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
+import { encodeKeyFile, parseKeyFile } from '../../../actors/pocket/keys/key-format.ts';
+import { listKeys } from '../../../actors/pocket/keys/keystore.ts';
 import { applyEnvironment, type Environment } from '../../../config/environment.ts';
-import { writeConfig } from '../../../config/home.ts';
 import { checkConfig, parseConfigText, readConfigText } from '../../../config/load.ts';
 import { type NodeConfigInput, nodeConfigSchema } from '../../../config/schema.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
 import { readText } from '../../../runtime/files/file.ts';
 import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
+import { systemRandom } from '../../../runtime/random.ts';
 import { resolveNodeUrl } from '../../client/resolve-node.ts';
 import { fetchGenesis, type LoadedGenesis, loadGenesisFile, requireHash, withGenesisClient } from '../init/genesis.ts';
 import { installStateFile } from '../init/genesis-state.ts';
 import { chooseDefaultRetention } from './default-retention.ts';
+import { MOVED_VARIABLE, needsNewIdentity, removeIdentity, type VolumeUser, writeOwner } from './volume-owner.ts';
+import { tryWrite, tryWriteWithReserve, writeIfChanged } from './volume-writes.ts';
 
 /** A key file is about 500 bytes. */
 const MAX_KEY_BYTES = 16 * 1024;
+const SEED_BYTES = 32;
+const STALE_WARNING =
+  'The volume is full, so the earlier configuration stays. Run `potoroo db prune` in maintenance or enlarge the claim, then delete the pod';
 
 /** The mounted files that a home is made from. */
 export interface HomeSources {
@@ -33,6 +38,8 @@ export interface HomeSources {
   readonly gatewayKey?: string;
   /** The name of this pod, if its StatefulSet must have only one. */
   readonly pod?: string;
+  /** The volume may be a clone of one that does not name its pod. */
+  readonly cloned?: boolean;
 }
 
 export interface PreparedHome {
@@ -45,6 +52,9 @@ export interface PreparedHome {
   readonly validator?: string;
   readonly servicer?: string;
   readonly gateway?: string;
+  /** The volume came from another full node, whose keys were replaced. */
+  readonly new_identity?: true;
+  readonly warning?: string;
 }
 
 interface MountedKey {
@@ -55,7 +65,7 @@ interface MountedKey {
 /**
  * Creates or updates a home. It runs before every start of a pod, and changes nothing unless all sources are valid.
  * @param environment that of the main container, because the configuration may be valid only with its variables
- * @throws POD_DUPLICATE, HOME_MISMATCH, CONFIG_*, GENESIS_*, KEY_FILE_*, and the errors of the node at `genesisFrom`
+ * @throws POD_DUPLICATE, HOME_MISMATCH, DISK_FULL, CONFIG_*, GENESIS_*, KEY_FILE_*, and the errors of the node at `genesisFrom`
  */
 export async function prepareHome(
   layout: HomeLayout,
@@ -65,46 +75,70 @@ export async function prepareHome(
   if (sources.pod !== undefined) requireFirstPod(sources.pod);
   const configText = readConfigText(sources.config);
   const parsed = parseConfigText(configText, sources.config);
-  const { database } = checkConfig(
-    nodeConfigSchema,
-    parsed,
-    sources.config,
-    applyEnvironment(parsed.value, environment),
-  );
+  const settings = checkConfig(nodeConfigSchema, parsed, sources.config, applyEnvironment(parsed.value, environment));
   const [validator, servicer, gateway] = [sources.validatorKey, sources.servicerKey, sources.gatewayKey].map(readKey);
   if (sources.validatorAddress !== undefined) requireAddress(validator, sources.validatorAddress);
   const genesis = await loadGenesis(layout, sources);
   const hasValidatorKey = existsSync(layout.validatorKey);
   if (validator && hasValidatorKey) {
-    requireSame(layout, 'validator key', (await readKeyInfo(layout.validatorKey)).address, validator.address);
+    requireSame(layout, 'validator key', readKey(layout.validatorKey)!.address, validator.address);
   }
   const [earlierServicer] = (await listKeys(layout.servicerKeys)).keys;
   if (servicer && earlierServicer) requireSame(layout, 'servicer key', earlierServicer.address, servicer.address);
 
-  // Created before the key directory, whose mode 0700 it would get: the embedded database may run as another user.
-  mkdirSync(layout.home, { recursive: true });
-  if (genesis) {
-    if (!existsSync(layout.genesis)) await installGenesis(layout, genesis, sources);
-    mkdirSync(layout.signer, { recursive: true, mode: 0o700 });
-    // A full node also needs a key, which is never staked.
-    if (!validator && !hasValidatorKey) await createKey(layout.keys, { name: 'validator', unencrypted: true });
+  const user = describeUser(sources, environment);
+  const isClone = genesis !== null && needsNewIdentity(layout, settings, user);
+  const canStart = existsSync(layout.config) && !isClone;
+
+  if (isClone) removeIdentity(layout, settings);
+  let retention: number | undefined;
+  const isWritten = await tryWriteWithReserve(layout.home, async () => {
+    // Created before the key directory, whose mode 0700 it would get: the embedded database may run as another user.
+    mkdirSync(layout.home, { recursive: true });
+    if (genesis) {
+      if (!existsSync(layout.genesis)) await installGenesis(layout, genesis, sources);
+      mkdirSync(layout.signer, { recursive: true, mode: 0o700 });
+      // A full node also needs a key, which is never staked.
+      if (!validator && !existsSync(layout.validatorKey)) writeKey(await newKeyFile(), layout.keys, 'validator');
+      retention = chooseDefaultRetention(layout, parsed.value as NodeConfigInput);
+    }
+    if (validator) writeKey(validator.text, layout.keys, 'validator');
+    if (servicer) writeKey(servicer.text, layout.servicerKeys, 'servicer');
+    if (gateway) writeKey(gateway.text, layout.gatewayKeys, 'gateway');
+    const config = withApplication(JSON.parse(configText), gateway);
+    if (retention !== undefined) config.database = { ...config.database, retention };
+    writeIfChanged(layout.config, `${JSON.stringify(config, null, 2)}\n`);
+  });
+  if (!isWritten && !canStart) {
+    throw new CodedError(
+      'DISK_FULL',
+      `The volume at ${layout.home} is full. Enlarge its claim, or free space on its disk`,
+    );
   }
-  if (validator) copyKey(validator, layout.keys, 'validator');
-  if (servicer) copyKey(servicer, layout.servicerKeys, 'servicer');
-  if (gateway) copyKey(gateway, layout.gatewayKeys, 'gateway');
-  const config = withApplication(JSON.parse(configText), gateway);
-  const retention = genesis ? chooseDefaultRetention(layout, parsed.value as NodeConfigInput) : undefined;
-  writeConfig(layout, retention === undefined ? config : { ...config, database: { ...config.database, retention } });
+  // This can wait for a later start, so it leaves the reserve to `db prune`.
+  if (genesis) await tryWrite(() => writeOwner(layout, user));
   return {
     home: layout.home,
     ...(genesis && {
       network_id: genesis.genesis.networkId,
       genesis_sha256: genesis.hash,
-      retention: retention ?? database.retention,
+      retention: retention ?? settings.database.retention,
     }),
     ...(validator && { validator: validator.address }),
     ...(servicer && { servicer: servicer.address }),
     ...(gateway && { gateway: gateway.address }),
+    ...(isClone && hasValidatorKey && { new_identity: true }),
+    ...(!isWritten && { warning: STALE_WARNING }),
+  };
+}
+
+/** The pod's name comes from variables, which the images of earlier releases ignore. */
+function describeUser({ pod, validatorKey, cloned = false }: HomeSources, environment: Environment): VolumeUser {
+  return {
+    pod: [environment.POD_NAMESPACE, environment.POD_NAME ?? pod].filter(Boolean).join('/'),
+    isValidator: validatorKey !== undefined,
+    expectsClone: cloned,
+    movedFrom: environment[MOVED_VARIABLE],
   };
 }
 
@@ -159,16 +193,20 @@ function downloadGenesis(url: string): Promise<LoadedGenesis> {
   return withGenesisClient(resolveNodeUrl({ node: url }), fetchGenesis);
 }
 
-/** The mode of the source is not checked: only the init container mounts it. */
+/** The mode is not checked: only the init container mounts a source, and it corrects the mode of the copy. */
 function readKey(name: string | undefined): MountedKey | undefined {
   if (name === undefined) return undefined;
   const text = readText({ name, code: 'KEY_FILE_INVALID', maxBytes: MAX_KEY_BYTES });
   return { text, address: parseKeyFile(text, name).address };
 }
 
-function copyKey({ text }: MountedKey, directory: string, name: string): void {
+function newKeyFile(): Promise<string> {
+  return encodeKeyFile(systemRandom.bytes(SEED_BYTES), { unencrypted: true });
+}
+
+function writeKey(text: string, directory: string, name: string): void {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
-  writeFileAtomically(join(directory, `${name}.json`), text, 0o600);
+  writeIfChanged(join(directory, `${name}.json`), text);
 }
 
 /** A gateway without configured applications pays with its own key, whose address a chart cannot know. */
