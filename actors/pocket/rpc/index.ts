@@ -9,6 +9,7 @@ import { SharedTip } from '../persistence/shared-tip.ts';
 import { utilityProtocol } from '../utility/protocol.ts';
 import type { RpcStart } from './config.ts';
 import { cached } from './core/cached.ts';
+import { canServeQueries } from './core/health.ts';
 import { NodePosition } from './core/node-position.ts';
 import { createApi } from './io/api.ts';
 import { Database } from './io/database.ts';
@@ -77,7 +78,12 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
   const checkOutput = cached(clock, OUTPUT_CHECK_MS, () => readOwnValidator().catch(() => undefined));
   return {
     tell: {},
-    ask: { ready: async () => ({ isReady: (await state.health()).ready }) },
+    ask: {
+      async ready({ service }) {
+        const health = await state.health();
+        return { isReady: service === 'queries' ? canServeQueries(health) : health.ready };
+      },
+    },
     on: {
       ...listen(persistenceProtocol, {
         committed: (block) => {

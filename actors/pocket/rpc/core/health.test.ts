@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ActorHealth } from '../../../../runtime/actor/main-protocol.ts';
-import { computeHealth, type ProbeResults } from './health.ts';
+import { canServeQueries, computeHealth, type ProbeResults } from './health.ts';
 
 const NAMES = ['signer', 'persistence', 'p2p', 'utility', 'consensus', 'rpc', 'telemetry'];
 
@@ -47,6 +47,20 @@ test('a standby that stays unusable degrades the node, which remains ready', () 
   assert.deepEqual(statusWith({ standbys: [{ ...standby, lag_seconds: 9 }] }).reasons, []);
   const expected = { ready: true, degraded: true, reasons: ['standby: LAGGING two:5432'] };
   assert.deepEqual(statusWith({ standbys: [{ ...standby, lag_seconds: 10 }] }), expected);
+});
+
+test('a node serves queries during a halt, but not while it syncs, has a fault or has no blocks', () => {
+  const halt = { stalledSeconds: 90, aloneSeconds: 90, quorum: false, halt: 'PEERS_STALLED' };
+  const serves = (change: Partial<ProbeResults>) =>
+    canServeQueries(computeHealth({ ...HEALTHY, consensus: consensusWith(halt), ...change }));
+  assert.deepEqual([serves(HEALTHY), serves({}), withConsensus(halt).ready], [true, true, false]);
+  const unable: Partial<ProbeResults>[] = [
+    { consensus: consensusWith({ ...halt, syncing: true, sync: { state: 'sync_mode' } }) },
+    { consensus: { code: 'ACTOR_RESTARTED' } },
+    { persistence: { fault: 'DISK_FULL' } },
+    { database: { answer: { height: 0n, timestamp_ms: 0n } } },
+  ];
+  assert.deepEqual(unable.filter(serves), []);
 });
 
 test('a wrong clock degrades the node, which remains ready', () => {

@@ -135,6 +135,12 @@ export function computeHealth(results: ProbeResults): Serializable<Health> {
   };
 }
 
+/** True if the node is ready, or has a chain and lacks only new blocks or peers, as every node does during a halt. */
+export function canServeQueries({ ready, reasons, height }: Serializable<Health>): boolean {
+  const obstacles = reasons.filter((reason) => NEEDED.has(reason.split(':')[0]!));
+  return ready || (height > 0n && obstacles.every((reason) => /^\w+: NO_(BLOCK|PEERS)_FOR /.test(reason)));
+}
+
 function describeClockError(errorMs: number): string {
   return `${errorMs > 0 ? 'AHEAD' : 'BEHIND'}_BY ${(Math.abs(errorMs) / 1_000).toFixed(1)} s`;
 }
