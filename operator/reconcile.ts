@@ -4,7 +4,7 @@ import { plan } from './core/plan.ts';
 import type { Network } from './core/resource.ts';
 import { describeConditions, describeStatus } from './core/status.ts';
 import { type Step, stall, wait } from './core/step.ts';
-import type { Cluster } from './io/cluster.ts';
+import { type Cluster, isRefusal } from './io/cluster.ts';
 import { observe } from './io/observe.ts';
 import { perform } from './io/perform.ts';
 
@@ -48,6 +48,7 @@ export async function reconcile(cluster: Cluster, name: string, failures: number
 function describeError(error: unknown, failures: number): Step {
   const { code, message } = toErrorRecord(error);
   if (code === 'OPERATOR_SPEC_INVALID') return stall('InvalidSpec', message);
+  if (isRefusal(error)) return stall('Refused', message);
   return (failures < STALLED_FAILURES ? wait : stall)('Error', `${code}: ${message}`);
 }
 

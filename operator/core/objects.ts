@@ -4,6 +4,7 @@ import {
   GENESIS_ENTRY,
   KEY_ENTRY,
   PORTS,
+  podName,
   REVISION_ANNOTATION,
   sharedName,
   TREASURY_ANNOTATION,
@@ -131,4 +132,30 @@ export function workload(network: Network, id: number): Manifest {
     template: podTemplate(network, id),
   };
   return { ...owned(network, 'StatefulSet', validatorName(name, id), id), spec };
+}
+
+/** The pod that a StatefulSet would make from the desired template. A policy may refuse a pod that has no owner. */
+export function nextPod(network: Network, id: number, workloadUid: string): Manifest {
+  const { name: networkName, namespace } = network.metadata;
+  const [name, owner] = [podName(networkName, id), validatorName(networkName, id)];
+  const template = podTemplate(network, id);
+  const metadata = {
+    ...template.metadata,
+    name,
+    namespace,
+    labels: {
+      ...template.metadata.labels,
+      'statefulset.kubernetes.io/pod-name': name,
+      'apps.kubernetes.io/pod-index': '0',
+    },
+    ownerReferences: [
+      { apiVersion: API_VERSIONS.StatefulSet, kind: 'StatefulSet', name: owner, uid: workloadUid, controller: true },
+    ],
+  };
+  return {
+    apiVersion: API_VERSIONS.Pod,
+    kind: 'Pod',
+    metadata,
+    spec: { ...template.spec, hostname: name, subdomain: owner },
+  };
 }

@@ -18,6 +18,8 @@ export interface Observation {
   readonly nodes: ReadonlyMap<number, NodeHealth>;
   /** Undefined if no ready node has reached the journal's height. */
   readonly chain: ChainState | undefined;
+  /** Why the cluster refused a dry run of the pod that a rollout would create next. */
+  readonly dryRunRefusal?: string | undefined;
 }
 
 interface Desired {
@@ -36,6 +38,8 @@ export interface ValidatorObjects {
   readonly hasService?: boolean;
   readonly workload?: Workload;
   readonly pod?: Pod;
+  /** Why the cluster does not create its pod or volume, or does not start the pod, in the cluster's words. */
+  readonly refusal?: string | undefined;
 }
 
 /** A StatefulSet. */
@@ -62,7 +66,7 @@ export interface Pod {
   readonly isTerminating: boolean;
   /** A user has annotated it, so its node is stopped or stopping. */
   readonly isInMaintenance: boolean;
-  /** Why Kubernetes cannot run it, such as `ImagePullBackOff`. */
+  /** Why Kubernetes cannot run it, such as `ImagePullBackOff`, with its explanation. */
   readonly problem: string | undefined;
 }
 

@@ -13,6 +13,7 @@ export const objectSchema = z.looseObject({
     resourceVersion: z.string(),
     generation: z.int().default(0),
     labels: z.record(z.string(), z.string()).default({}),
+    creationTimestamp: z.coerce.date(),
     deletionTimestamp: z.unknown().optional(),
   }),
   data: z.record(z.string(), z.string()).default({}),
@@ -48,15 +49,15 @@ export function parseBudget(object: KubernetesObject): DisruptionBudget {
   return { resourceVersion: object.metadata.resourceVersion, allowsEviction: spec.maxUnavailable !== 0 };
 }
 
-const containerStatuses = z
-  .array(z.object({ state: z.object({ waiting: z.object({ reason: z.string().optional() }).optional() }).optional() }))
-  .default([]);
+const cause = z.object({ reason: z.string().optional(), message: z.string().optional() });
+
+const containerStatuses = z.array(z.object({ state: z.object({ waiting: cause.optional() }).optional() })).default([]);
 
 const podSchema = z.object({
   spec: z.object({ containers: z.array(z.object({ name: z.string(), image: z.string() })) }),
   status: z.object({
     podIP: z.string().optional(),
-    conditions: z.array(z.object({ type: z.string(), status: z.string(), reason: z.string().optional() })).default([]),
+    conditions: z.array(cause.extend({ type: z.string(), status: z.string() })).default([]),
     initContainerStatuses: containerStatuses,
     containerStatuses,
   }),
@@ -67,6 +68,7 @@ export function parsePod(object: KubernetesObject): Pod {
   const { spec, status } = podSchema.parse(object);
   const unscheduled = status.conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False');
   const waiting = [...status.initContainerStatuses, ...status.containerStatuses].find(({ state }) => state?.waiting);
+  const { reason, message } = unscheduled ?? waiting?.state?.waiting ?? {};
   return {
     uid,
     revision: annotations[REVISION_ANNOTATION] ?? '',
@@ -75,6 +77,6 @@ export function parsePod(object: KubernetesObject): Pod {
     isReady: status.conditions.some(({ type, status }) => type === 'Ready' && status === 'True'),
     isTerminating: deletionTimestamp !== undefined,
     isInMaintenance: annotations[MAINTENANCE_ANNOTATION]?.trim().toLowerCase() === 'true',
-    problem: unscheduled?.reason ?? waiting?.state?.waiting?.reason,
+    problem: reason && message ? `${reason} (${message})` : reason,
   };
 }

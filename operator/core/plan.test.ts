@@ -76,6 +76,42 @@ describe('the operator planner', () => {
     simulation.settle();
   });
 
+  test('neither pauses nor replaces a validator whose new pod the cluster would refuse', () => {
+    for (const validators of [1, 4]) {
+      const simulation = watched(started(validators));
+      const { cluster } = simulation;
+      cluster.refused.add('v2');
+      cluster.edit({ revision: 'v2' });
+      simulation.run(100);
+      assert.ok(simulation.step!.isStalled);
+      assert.match(simulation.step!.message, /dry run.*v2 is forbidden/);
+      assert.deepEqual(simulation.transactions(), []);
+      assert.ok([...cluster.objects.values()].every(({ workload }) => workload!.revision === 'v1'));
+    }
+  });
+
+  test('unpauses a validator if the refusal begins after its pause, and goes on when it ends', () => {
+    const simulation = watched(started());
+    const { cluster } = simulation;
+    cluster.edit({ revision: 'v2' });
+    simulation.until(() => cluster.chain!.paused.length === 1);
+    cluster.refused.add('v2');
+    simulation.run(200);
+    assert.deepEqual([simulation.step!.reason, simulation.transactions()], ['Refused', rollout(4)]);
+    cluster.refused.clear();
+    simulation.settle();
+  });
+
+  test('quotes the refusal of a first pod or an evicted one, and recovers with a corrected spec', () => {
+    for (const simulation of [new Simulation(SEED), started()]) {
+      simulation.cluster.refused.add('v1');
+      simulation.cluster.evict(1);
+      simulation.untilReason('Refused');
+      assert.match(simulation.step!.message, /net-validator-1: v1 is forbidden/);
+      change(simulation, { revision: 'v2' });
+    }
+  });
+
   test('keeps an unstaked validator running until recent blocks were made without it', () => {
     const simulation = started(5);
     const { cluster } = simulation;
@@ -104,6 +140,7 @@ describe('the operator planner', () => {
       for (let tick = 0; tick < 600; tick++) {
         if (draw(70) === 0) cluster.edit({ revision: ['v1', 'v2', 'v3', BROKEN][draw(4)]! });
         if (draw(90) === 0) cluster.edit({ validators: 3 + draw(5) });
+        if (tick === 300) cluster.refused.add('v3');
         const late = planned[draw(10) === 0 ? draw(planned.length) : planned.length - 1 - draw(20)];
         if (late !== undefined && draw(4) === 0) cluster.perform(late.action, late.observation);
         simulation.tick();

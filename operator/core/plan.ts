@@ -3,7 +3,7 @@ import { awaitRetiredPods, planProvisioning } from './provisioning.ts';
 import type { Journal } from './resource.ts';
 import { planPendingRestart, planRollout, planWithoutChain } from './rollout.ts';
 import { planScaleDown, planScaleUp } from './scaling.ts';
-import { isWaiting, type Step, wait } from './step.ts';
+import { isWaiting, type Step, stall, wait } from './step.ts';
 import { planPendingTransaction } from './transactions.ts';
 import { describeValidators, type Validator } from './validators.ts';
 
@@ -26,13 +26,23 @@ export function plan(seen: Observation): Plan {
   };
   const observation = { ...seen, journal };
   const validators = describeValidators(observation);
-  const step = nextStep(observation, validators);
+  const step = desired.isSuspended
+    ? wait('Suspended', 'The operator changes nothing while spec.suspend is true')
+    : withRefusal(nextStep(observation, validators), validators);
   return { journal: { ...journal, ...step?.record }, step, validators };
 }
 
+/** Waiting does not help a validator that the cluster refuses to run. */
+function withRefusal(step: Step | undefined, validators: readonly Validator[]): Step | undefined {
+  // An outdated one is about to get another template, whose dry run speaks for it.
+  const refused = validators.find(({ refusal, isOutdated, isLeaving }) => refusal && !isOutdated && !isLeaving);
+  if (refused === undefined || step === undefined || !isWaiting(step)) return step;
+  const message = `The cluster does not run ${refused.name}: ${refused.refusal}. ${step.message}`;
+  return stall(step.isStalled ? step.reason : 'Refused', message);
+}
+
 function nextStep(observation: Observation, validators: readonly Validator[]): Step | undefined {
-  const { desired, chain } = observation;
-  if (desired.isSuspended) return wait('Suspended', 'The operator changes nothing while spec.suspend is true');
+  const { chain } = observation;
   const urgent = planProvisioning(observation, validators) ?? planPendingRestart(observation, validators);
   if (urgent !== undefined) return urgent;
   if (chain === undefined) return planWithoutChain(observation, validators);

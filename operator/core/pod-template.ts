@@ -23,6 +23,11 @@ const LIVENESS = { path: '/health', port: 'metrics' };
 const READINESS = { path: '/health?ready', port: 'metrics' };
 const API_READINESS = { path: '/v1/health/ready', port: 'rpc' };
 
+interface PodTemplate {
+  readonly metadata: { readonly labels: Record<string, string>; readonly annotations: Record<string, string> };
+  readonly spec: object;
+}
+
 /** The API server returns the keys of a resource in sorted order, so equal specs have equal texts. */
 export function hashOf(value: object): string {
   return toHex(sha256(new TextEncoder().encode(JSON.stringify(value)))).slice(0, 16);
@@ -33,7 +38,7 @@ export function podRevision(network: Network): string {
   return hashOf(renderTemplate(network, 0, ''));
 }
 
-export function podTemplate(network: Network, id: number): object {
+export function podTemplate(network: Network, id: number): PodTemplate {
   return renderTemplate(network, id, podRevision(network));
 }
 
@@ -55,7 +60,7 @@ function hasReadinessOnMetricsPort(image: string): boolean {
 }
 
 /** test/kubernetes/chart.test.ts keeps this equal to a validator's pod in the Helm chart. */
-function renderTemplate({ metadata: { name }, spec }: Network, id: number, revision: string): object {
+function renderTemplate({ metadata: { name }, spec }: Network, id: number, revision: string): PodTemplate {
   const container = {
     image: spec.image,
     imagePullPolicy: spec.imagePullPolicy,
@@ -126,7 +131,11 @@ function renderTemplate({ metadata: { name }, spec }: Network, id: number, revis
             '--pod=$(POD_NAME)',
           ],
           // It checks the configuration and chooses a retention, so it needs the node's variables.
-          env: [{ name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } }, ...env],
+          env: [
+            { name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } },
+            { name: 'POD_NAMESPACE', valueFrom: { fieldRef: { fieldPath: 'metadata.namespace' } } },
+            ...env,
+          ],
           volumeMounts: [...writable, ...['config', 'genesis', 'key'].map(input)],
         },
       ],

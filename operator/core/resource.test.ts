@@ -82,7 +82,9 @@ describe('the PotorooNetwork resource', () => {
   test('reports why a pod cannot run', () => {
     const metadata = { name: 'p', uid: 'u', resourceVersion: '1' };
     const problemOf = (status: object) =>
-      parsePod(objectSchema.parse({ metadata, spec: { containers: [] }, status })).problem;
+      parsePod(
+        objectSchema.parse({ metadata: { ...metadata, creationTimestamp: 0 }, spec: { containers: [] }, status }),
+      ).problem;
     const waiting = (reason: string) => [{ state: { waiting: { reason } } }];
     assert.equal(problemOf({}), undefined);
     assert.equal(

@@ -2,7 +2,7 @@ import type { ChainState, Observation } from './observation.ts';
 import { amend } from './provisioning.ts';
 import { act, record, type Step, stall, wait } from './step.ts';
 import { planTransaction } from './transactions.ts';
-import { leastNeeded, setWithout, type Validator } from './validators.ts';
+import { describeValidators, leastNeeded, setWithout, type Validator } from './validators.ts';
 
 /**
  * The rules of a rollout: pause, replace, wait for readiness, unpause. No phase is stored. Each step follows from the
@@ -12,12 +12,27 @@ import { leastNeeded, setWithout, type Validator } from './validators.ts';
 /** A pause must allow this many blocks beyond its minimum for the restart, or the chain would unstake the validator. */
 const RESTART_BLOCKS = 100n;
 
+/** The validator whose new pod gets a dry run. Pods differ only in names, so one stands for all. */
+export function findNextToReplace(observation: Observation): Validator | undefined {
+  if (observation.desired.isSuspended) return undefined;
+  return leastNeeded(describeValidators(observation).filter(({ isOutdated, isLeaving }) => isOutdated && !isLeaving));
+}
+
+function stallRollout(refusal: string): Step {
+  return stall('Refused', `No pod is replaced, because the cluster refused a dry run of the new one. ${refusal}`);
+}
+
 /** Deletes the pod that the journal names. Its UID keeps a late process from deleting the successor. */
-export function planPendingRestart({ journal }: Observation, validators: readonly Validator[]): Step | undefined {
+export function planPendingRestart(
+  { journal, desired, dryRunRefusal }: Observation,
+  validators: readonly Validator[],
+): Step | undefined {
   if (journal.restart === undefined) return undefined;
   const { id, podUid: uid } = journal.restart;
-  const { name, pod } = validators.find((validator) => validator.id === id)!;
+  const { name, pod, workload } = validators.find((validator) => validator.id === id)!;
   if (pod?.uid === uid && !pod.isTerminating) {
+    // The entry stays, and so does the pause: another process may be about to delete the pod.
+    if (dryRunRefusal !== undefined && workload?.revision === desired.revision) return stallRollout(dryRunRefusal);
     return act('Replacing', `Deleting the pod of ${name}`, { kind: 'deletePod', id, uid });
   }
   return record('Replacing', `The pod of ${name} is being replaced`, { restart: undefined });
@@ -25,6 +40,7 @@ export function planPendingRestart({ journal }: Observation, validators: readonl
 
 /** The steps that update and unpause validators, the most urgent first. */
 export function planRollout(observation: Observation, chain: ChainState, validators: readonly Validator[]): Step[] {
+  const { dryRunRefusal } = observation;
   const kept = validators.filter(({ isLeaving }) => !isLeaving);
   // An updated validator that is unhealthy may have a bad version, which must not spread.
   const isBlocked = kept.some(({ isOutdated, isHealthy }) => !isOutdated && !isHealthy);
@@ -33,10 +49,11 @@ export function planRollout(observation: Observation, chain: ChainState, validat
   const updates = kept.filter((one) =>
     one.pod?.isInMaintenance
       ? one.isActive
-      : one === next || (one.isOutdated && !one.isActive && one.unready !== undefined),
+      : dryRunRefusal === undefined && (one === next || (one.isOutdated && !one.isActive && one.unready !== undefined)),
   );
   const paused = kept.filter((one) => one.stake?.pausedHeight !== undefined && !updates.includes(one));
   return [
+    ...(dryRunRefusal === undefined ? [] : [stallRollout(dryRunRefusal)]),
     ...updates.map((validator) => planUpdate(observation, chain, validators, validator)),
     ...paused.map((validator) => planUnpause(observation, chain, validator)),
     ...kept.filter(({ isActive }) => isActive).flatMap((validator) => planActive(observation, validator) ?? []),
@@ -68,9 +85,10 @@ function planUpdate(
   return planTransaction(observation.journal, chain, validator, { type: 'pause' });
 }
 
-function planReplace({ desired }: Observation, { id, name, workload, pod }: Validator): Step {
+function planReplace({ desired, dryRunRefusal }: Observation, { id, name, workload, pod }: Validator): Step {
   // Its successor would lack the annotation, and start the node in the middle of the work.
   if (pod?.isInMaintenance && !pod.isTerminating) return wait('Maintenance', `The pod of ${name} is in maintenance`);
+  if (dryRunRefusal !== undefined) return stallRollout(dryRunRefusal);
   const { revision, resourceVersion, isObserved } = workload!;
   if (revision !== desired.revision) {
     return act('Replacing', `Updating the pod template of ${name}`, { kind: 'updateWorkload', id, resourceVersion });
@@ -116,7 +134,8 @@ function planActive(observation: Observation, validator: Validator): Step | unde
  * are replaced one at a time, each after the previous one has started.
  */
 export function planWithoutChain(observation: Observation, validators: readonly Validator[]): Step {
-  const { desired, journal } = observation;
+  const { desired, journal, dryRunRefusal } = observation;
+  if (dryRunRefusal !== undefined) return stallRollout(dryRunRefusal);
   const kept = validators.filter(({ isLost }) => !isLost);
   const isDown = validators.every(({ pod }) => pod === undefined || pod.isTerminating || !pod.isReady);
   const isBlocked = kept.some(({ isOutdated, isLive }) => !isOutdated && !isLive);

@@ -14,6 +14,7 @@ import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import { NETWORK_LABEL } from '../core/names.ts';
 import { API_VERSIONS, type Manifest, type ObjectKind } from '../core/objects.ts';
 import { type KubernetesObject, objectSchema } from '../core/parse-objects.ts';
+import { type ClusterEvent, eventSchema } from '../core/refusals.ts';
 import { GROUP, KIND, type Network, networkSchema, PLURAL, VERSION } from '../core/resource.ts';
 
 /** The client has no timeout of its own. */
@@ -96,8 +97,20 @@ export class Cluster {
     return (await request(`list ${kind}s`, list)).items.map((item) => objectSchema.parse(item));
   }
 
-  async create(manifest: Manifest): Promise<void> {
-    await request(`create ${manifest.kind} ${manifest.metadata.name}`, this.#objects.create(manifest));
+  /** The events about objects of one kind. The API server keeps them for an hour by default. */
+  async listEvents(kind: ObjectKind): Promise<ClusterEvent[]> {
+    const list = this.#core.listNamespacedEvent({
+      namespace: this.namespace,
+      fieldSelector: `involvedObject.kind=${kind}`,
+    });
+    return (await request('list Events', list)).items.map((item) => eventSchema.parse(item));
+  }
+
+  async create(manifest: Manifest, dryRun?: 'All'): Promise<void> {
+    await request(
+      `create ${manifest.kind} ${manifest.metadata.name}`,
+      this.#objects.create(manifest, undefined, dryRun),
+    );
   }
 
   /** Replaces whole fields. @param fields by JSON pointer. `/metadata/resourceVersion` acts as a precondition. */
@@ -105,9 +118,10 @@ export class Cluster {
     kind: 'StatefulSet' | 'ConfigMap' | 'PodDisruptionBudget',
     name: string,
     fields: Record<string, unknown>,
+    dryRun?: 'All',
   ): Promise<void> {
     const body = Object.entries(fields).map(([path, value]) => ({ op: 'add', path, value }));
-    const target = { namespace: this.namespace, name, body };
+    const target = { namespace: this.namespace, name, body, dryRun };
     const patches = {
       StatefulSet: () => this.#apps.patchNamespacedStatefulSet(target),
       ConfigMap: () => this.#core.patchNamespacedConfigMap(target),
@@ -125,6 +139,14 @@ export class Cluster {
   }
 }
 
+/** True if the API server has rejected a request, and would reject it again. A webhook that is down gives status 500. */
+export function isRefusal(error: unknown): error is CodedError {
+  if (!(error instanceof CodedError)) return false;
+  return (
+    [400, 403, 422].includes(Number(error.data.status)) || /(admission|failed calling) webhook/.test(error.message)
+  );
+}
+
 const statusSchema = z.object({ message: z.string() });
 
 async function request<T>(purpose: string, call: Promise<T>): Promise<T> {
@@ -136,8 +158,11 @@ async function request<T>(purpose: string, call: Promise<T>): Promise<T> {
     }
     const { code: status, body } = error;
     const isConflict = status === 409 || (status === 404 && !purpose.startsWith('list'));
-    const fix = status === 403 || status === 404 ? '. Check that both files in operator/manifests are applied' : '';
-    const message = `Cannot ${purpose}: ${describeRefusal(body) ?? `HTTP status ${status}`}${isConflict ? '' : fix}`;
+    const reason = describeRefusal(body) ?? `HTTP status ${status}`;
+    // Quotas and policies also answer with 403.
+    const lacksRight = status === 403 && /cannot \w+ resource/.test(reason);
+    const fix = lacksRight || status === 404 ? '. Check that both files in operator/manifests are applied' : '';
+    const message = `Cannot ${purpose}: ${reason}${isConflict ? '' : fix}`;
     throw new CodedError(isConflict ? 'OPERATOR_CONFLICT' : 'OPERATOR_API_FAILED', message, { status });
   }
 }

@@ -16,8 +16,10 @@ import type { Observation, ValidatorObjects } from '../core/observation.ts';
 import { type KubernetesObject, parseBudget, parsePod, parseWorkload, validatorId } from '../core/parse-objects.ts';
 import { hashOf, podRevision } from '../core/pod-template.ts';
 import type { Network } from '../core/resource.ts';
+import { findNextToReplace } from '../core/rollout.ts';
 import { Chain } from './chain.ts';
 import type { Cluster } from './cluster.ts';
+import { dryRunPod, readRefusals } from './refusals.ts';
 
 /** An observation, and what the actions need besides. */
 export interface Snapshot {
@@ -60,6 +62,9 @@ export async function observe(cluster: Cluster, network: Network): Promise<Snaps
   collect(services, () => ({ hasService: true }));
   collect(workloads, (workload) => ({ workload: parseWorkload(workload) }));
   collect(pods, (pod) => ({ pod: parsePod(pod) }));
+  const listed = { workloads, pods, volumes };
+  for (const [id, refusal] of await readRefusals(cluster, network, listed))
+    objects.set(id, { ...objects.get(id), refusal });
 
   const find = (list: KubernetesObject[], part: Parameters<typeof sharedName>[1]): KubernetesObject | undefined =>
     list.find((object) => object.metadata.name === sharedName(name, part));
@@ -89,7 +94,9 @@ export async function observe(cluster: Cluster, network: Network): Promise<Snaps
     objects,
     ...(await chain.observe()),
   };
-  return { observation, hasConfig: config !== undefined, chain };
+  const next = findNextToReplace(observation);
+  const dryRunRefusal = next && (await dryRunPod(cluster, network, next.id, listed));
+  return { observation: { ...observation, dryRunRefusal }, hasConfig: config !== undefined, chain };
 }
 
 /** @throws KEY_FILE_INVALID */

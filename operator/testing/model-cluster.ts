@@ -35,6 +35,8 @@ export class ModelCluster {
   readonly objects = new Map<number, ModelObjects>();
   /** The validators whose machines are down. */
   readonly down = new Set<number>();
+  /** The revisions whose pods the API server does not admit. */
+  readonly refused = new Set<string>();
   /** The ticks since the last block. */
   haltedTicks = 0;
   /** The validators that the operator stopped while they were in the set. */
@@ -65,6 +67,11 @@ export class ModelCluster {
     return [...this.objects].filter(([, { pod }]) => pod && !pod.isTerminating && test(pod.revision)).map(([id]) => id);
   }
 
+  /** Returns the refusal of a pod with this revision, if there is one. */
+  admit(revision: string): string | undefined {
+    return this.refused.has(revision) ? `${revision} is forbidden` : undefined;
+  }
+
   evict(id: number): void {
     const own = this.objects.get(id);
     if (own?.pod?.isTerminating !== false) return;
@@ -92,6 +99,8 @@ export class ModelCluster {
     const { pod } = own;
     if (pod === undefined) {
       if (workload === undefined || key === undefined || own.volume === undefined) return;
+      own.refusal = this.admit(workload.revision);
+      if (own.refusal !== undefined) return;
       const status = {
         ip: undefined,
         problem: undefined,

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { seededRandom } from '../../runtime/random.ts';
 import type { Observation } from '../core/observation.ts';
 import { plan } from '../core/plan.ts';
+import { findNextToReplace } from '../core/rollout.ts';
 import type { Action, Step } from '../core/step.ts';
 import { ModelCluster } from './model-cluster.ts';
 
@@ -41,7 +42,8 @@ export class Simulation {
       yield;
       const objects = cluster.readObjects(journal);
       yield;
-      const observation = { name: 'net', desired, journal, ...objects, ...cluster.readChain(journal, objects.objects) };
+      const seen = { name: 'net', desired, journal, ...objects, ...cluster.readChain(journal, objects.objects) };
+      const observation = { ...seen, dryRunRefusal: findNextToReplace(seen) && cluster.admit(desired.revision) };
       const { step, journal: next } = plan(observation);
       yield;
       if (step?.action !== undefined) {
