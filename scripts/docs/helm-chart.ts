@@ -32,7 +32,18 @@ const service = z.strictObject({
   annotations: strings.optional(),
   nodePort: z.int().min(0).max(65_535).optional(),
   externalTrafficPolicy: z.enum(['', 'Cluster', 'Local']).optional(),
+  sessionAffinity: z.enum(['', 'ClientIP', 'None']).optional(),
+  loadBalancerClass: z.string().optional(),
+  loadBalancerSourceRanges: z.array(name).optional(),
+  publishNotReadyAddresses: z.boolean().optional(),
 });
+const image = z.strictObject({
+  repository: name,
+  tag: z.string(),
+  pullPolicy: z.enum(['Always', 'IfNotPresent', 'Never']),
+});
+const containers = z.array(z.looseObject({ name, image: name })).optional();
+const volume = { storage: name, storageClass: z.string().optional() };
 const key = z.strictObject({ secret: name, encrypted: z.boolean().optional(), service: service.optional() });
 const sentries = z.strictObject({ enabled: z.boolean(), announce: name.optional(), service: service.optional() });
 
@@ -48,8 +59,12 @@ const role = z.strictObject({
   nodeSelector: strings,
   tolerations: z.array(kubernetesObject),
   affinity: kubernetesObject,
+  topologySpreadConstraints: z.array(kubernetesObject).optional(),
+  image: image.partial().optional(),
+  extraContainers: containers,
+  extraInitContainers: containers,
 });
-const node = role.extend({ storage: name, databaseSecret: z.string() });
+const node = role.extend({ ...volume, databaseSecret: z.string() });
 /** A number is an unquoted service ID. templates/validate.yaml refuses it, and says to quote it. */
 const relayRole = role.extend({ enabled, readinessService: z.union([z.string(), z.number()]) });
 
@@ -63,7 +78,7 @@ const valuesSchema = z.strictObject({
   enabled,
   maintenance: z.array(name).optional(),
   fullnameOverride: z.string(),
-  image: z.strictObject({ repository: name, tag: z.string(), pullPolicy: z.enum(['Always', 'IfNotPresent', 'Never']) }),
+  image,
   imagePullSecrets: z.array(z.strictObject({ name })),
   devnet: z.strictObject({
     enabled: z.boolean(),
@@ -88,14 +103,21 @@ const valuesSchema = z.strictObject({
     updateStrategy: z.enum(['', 'RollingUpdate', 'OnDelete']),
   }),
   sentry: node.extend({ replicas: z.int().min(1).max(4) }).optional(),
-  fullNode: node.extend({ enabled, replicas: count(0) }),
-  servicer: relayRole.extend({ keys: z.array(key), storage: name }),
+  fullNode: node.extend({
+    enabled,
+    replicas: count(0),
+    announce: z.string().optional(),
+    service: service.partial().optional(),
+    dataSource: z.strictObject({ apiGroup: z.string(), kind: name, name }).partial().optional(),
+    dataSourceStartIndex: count(0).optional(),
+  }),
+  servicer: relayRole.extend({ keys: z.array(key), ...volume }),
   gateway: relayRole.extend({
     replicas: count(0),
     key: z.strictObject({ secret: z.string(), encrypted: z.boolean() }),
     service,
   }),
-  rpc: z.strictObject({ service }),
+  rpc: z.strictObject({ service, readyWhileHalted: z.boolean().optional() }),
   persistence: z.strictObject({ storageClass: z.string(), accessMode: z.enum(['ReadWriteOncePod', 'ReadWriteOnce']) }),
   podSecurityContext: kubernetesObject,
   podDisruptionBudget: z.strictObject({ enabled: z.boolean() }),

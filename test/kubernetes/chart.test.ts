@@ -23,18 +23,25 @@ type Labels = Readonly<Record<string, string>>;
 
 interface PodTemplate {
   readonly metadata: { readonly labels: Labels; readonly annotations: Labels };
-  readonly spec: { readonly containers: readonly Container[] };
+  readonly spec: {
+    readonly containers: readonly Container[];
+    readonly initContainers: readonly Container[];
+    readonly topologySpreadConstraints: readonly { readonly labelSelector: { readonly matchLabels: Labels } }[];
+  };
 }
 
 /** The fields that are checked, of any kind of object. */
 interface Rendered {
   readonly kind: string;
-  readonly metadata: { readonly name: string; readonly labels: Labels };
+  readonly metadata: { readonly name: string; readonly labels: Labels; readonly annotations: Labels };
   readonly data: Labels;
   readonly spec: {
     readonly selector: Labels;
     readonly ports: readonly { readonly nodePort?: number }[];
     readonly externalTrafficPolicy?: string;
+    readonly sessionAffinity?: string;
+    readonly loadBalancerSourceRanges?: readonly string[];
+    readonly volumeClaimTemplates?: readonly { readonly spec: { readonly storageClassName: string } }[];
     readonly template: PodTemplate;
     readonly endpoints: readonly { readonly honorLabels: boolean }[];
   };
@@ -196,6 +203,62 @@ describe('the Helm chart', {
         [30_001, 'Local'],
       ],
     );
+  });
+
+  test('gives the API session affinity, except on a load balancer, where AWS refuses it', () => {
+    const services = [{}, { type: 'LoadBalancer' }, { type: 'LoadBalancer', sessionAffinity: 'ClientIP' }];
+    const affinityOf = (service: object) =>
+      render({ rpc: { service } }).find('Service', 'potoroo-rpc').spec.sessionAffinity;
+    assert.deepEqual(services.map(affinityOf), ['ClientIP', 'None', 'ClientIP']);
+  });
+
+  test('gives each full node a peer Service and an address, and only the added ones a cloned volume', () => {
+    const loadBalancerSourceRanges = ['203.0.113.0/24'];
+    const { find, objects } = render({
+      fullNode: {
+        replicas: 3,
+        announce: 'node-{index}.example.org:1',
+        service: { type: 'LoadBalancer', loadBalancerSourceRanges, annotations: { address: 'ip-{index}' } },
+        dataSource: { kind: 'PersistentVolumeClaim', name: 'home-potoroo-full-node-0' },
+        dataSourceStartIndex: 1,
+      },
+    });
+    const { metadata, spec } = find('Service', 'potoroo-full-node-2-p2p');
+    assert.equal(spec.selector['statefulset.kubernetes.io/pod-name'], 'potoroo-full-node-2');
+    assert.deepEqual([metadata.annotations.address, spec.loadBalancerSourceRanges], ['ip-2', loadBalancerSourceRanges]);
+    const { env } = find('StatefulSet', 'potoroo-full-node').spec.template.spec.containers[0]!;
+    assert.match(JSON.stringify(env), /"POD_INDEX".*dns\/node-\$\(POD_INDEX\)\.example/);
+    const claims = objects.filter(({ kind }) => kind === 'PersistentVolumeClaim').map((one) => one.metadata.name);
+    assert.deepEqual(claims, ['home-potoroo-full-node-1', 'home-potoroo-full-node-2']);
+  });
+
+  test("applies a role's image, storage class, containers, spread and readiness to that role only", () => {
+    const { find } = render({
+      image: { repository: 'ours', tag: '0.5.0' },
+      persistence: { storageClass: 'fast' },
+      rpc: { readyWhileHalted: true },
+      fullNode: {
+        image: { tag: 'next' },
+        storageClass: 'large',
+        extraInitContainers: [{ name: 'copy', image: 'copy' }],
+        extraContainers: [{ name: 'proxy', image: 'proxy' }],
+        topologySpreadConstraints: [{ maxSkew: 1, topologyKey: 'zone', whenUnsatisfiable: 'DoNotSchedule' }],
+      },
+    });
+    const summarize = (name: string) => {
+      const { template, volumeClaimTemplates } = find('StatefulSet', name).spec;
+      const { initContainers, containers, topologySpreadConstraints } = template.spec;
+      return [
+        [...initContainers, ...containers].map(({ image }) => image).join(' '),
+        volumeClaimTemplates![0]!.spec.storageClassName,
+        containers[0]!.readinessProbe!.httpGet!.path,
+        topologySpreadConstraints?.[0]!.labelSelector.matchLabels['app.kubernetes.io/component'],
+      ];
+    };
+    assert.deepEqual(['potoroo-full-node', 'potoroo-validator-1'].map(summarize), [
+      ['copy ours:next ours:next proxy', 'large', '/health?ready=queries', 'full-node'],
+      ['ours:0.5.0 ours:0.5.0', 'fast', '/v1/health/ready', undefined],
+    ]);
   });
 
   test('says to quote a service ID that YAML has read as a number', () => {

@@ -74,12 +74,19 @@ validator:
   # A Secret whose entry `url` is the URL of an external PostgreSQL. Default: an embedded server on the volume.
   databaseSecret: ""
   storage: 10Gi
+  # Default: persistence.storageClass.
+  storageClass: ""
   config: {}
   # Environment variables, such as POTOROO_… settings that come from a Secret.
   env: []
   # For certificates, and for secrets that POTOROO_…__FILE variables name.
   extraVolumes: []
   extraVolumeMounts: []
+  # Further containers of each pod. The init containers run before that of the chart. The volume `home` has the data and the keys.
+  extraContainers: []
+  extraInitContainers: []
+  # Overrides fields of the top-level image, such as the tag.
+  image: {}
   resources:
     requests: { cpu: 250m, memory: 512Mi }
     limits: { memory: 2Gi }
@@ -90,6 +97,8 @@ validator:
   tolerations: []
   # Default: prefer a different machine for each pod of the role.
   affinity: {}
+  # One without a labelSelector counts the pods of the role.
+  topologySpreadConstraints: []
 
 # The full nodes in front of hidden validators. None run unless validator.keys or devnet.hiddenValidators hides one.
 sentry:
@@ -97,10 +106,14 @@ sentry:
   replicas: 2
   databaseSecret: ""
   storage: 10Gi
+  storageClass: ""
   config: {}
   env: []
   extraVolumes: []
   extraVolumeMounts: []
+  extraContainers: []
+  extraInitContainers: []
+  image: {}
   resources:
     requests: { cpu: 250m, memory: 512Mi }
     limits: { memory: 2Gi }
@@ -110,16 +123,31 @@ sentry:
   nodeSelector: {}
   tolerations: []
   affinity: {}
+  topologySpreadConstraints: []
 
 fullNode:
   enabled: true
   replicas: 1
+  # Where peers outside the cluster reach each pod, such as "node-{index}.example.org:42069". {index} is 0 for the first.
+  announce: ""
+  # Creates a Service for the peer port of each pod, with any field of rpc.service, such as {type: LoadBalancer}.
+  service: {}
+  # Fills new volumes from another full node's, so that they need not sync from the start. Each pod gets its own identity.
+  # {kind: PersistentVolumeClaim, name: home-potoroo-full-node-0}
+  # {kind: VolumeSnapshot, apiGroup: snapshot.storage.k8s.io, name: nightly}
+  dataSource: {}
+  # The first pod that gets such a volume. When you add pods, set it to the number of those that already have a volume.
+  dataSourceStartIndex: 0
   databaseSecret: ""
   storage: 10Gi
+  storageClass: ""
   config: {}
   env: []
   extraVolumes: []
   extraVolumeMounts: []
+  extraContainers: []
+  extraInitContainers: []
+  image: {}
   resources:
     requests: { cpu: 250m, memory: 512Mi }
     limits: { memory: 2Gi }
@@ -129,6 +157,7 @@ fullNode:
   nodeSelector: {}
   tolerations: []
   affinity: {}
+  topologySpreadConstraints: []
 
 servicer:
   enabled: true
@@ -136,6 +165,7 @@ servicer:
   # - {secret: bob, encrypted: false, service: {type: LoadBalancer}}
   keys: []
   storage: 2Gi
+  storageClass: ""
   # The pod is ready while this service can be relayed. Default: all of them.
   readinessService: ""
   # Backends go here: {servicer: {services: {"0021": {url: "http://geth:8545"}}}}. A DevNet also serves its own API as 0001.
@@ -143,6 +173,9 @@ servicer:
   env: []
   extraVolumes: []
   extraVolumeMounts: []
+  extraContainers: []
+  extraInitContainers: []
+  image: {}
   resources:
     requests: { cpu: 100m, memory: 256Mi }
     limits: { memory: 1Gi }
@@ -152,6 +185,7 @@ servicer:
   nodeSelector: {}
   tolerations: []
   affinity: {}
+  topologySpreadConstraints: []
 
 gateway:
   enabled: true
@@ -169,10 +203,17 @@ gateway:
     nodePort: 0
     # Local keeps the addresses of clients. Default: Cluster.
     externalTrafficPolicy: ""
+    # For LoadBalancer: the networks that may connect, such as [203.0.113.0/24]. Default: all.
+    loadBalancerSourceRanges: []
+    # For LoadBalancer: the controller that provides it. Default: that of the cloud.
+    loadBalancerClass: ""
   config: {}
   env: []
   extraVolumes: []
   extraVolumeMounts: []
+  extraContainers: []
+  extraInitContainers: []
+  image: {}
   resources:
     requests: { cpu: 100m, memory: 256Mi }
     limits: { memory: 1Gi }
@@ -182,9 +223,12 @@ gateway:
   nodeSelector: {}
   tolerations: []
   affinity: {}
+  topologySpreadConstraints: []
 
 # The HTTP API of the full nodes; without any, of the sentries, or else of the validators. It has no authentication and no TLS.
 rpc:
+  # Keeps these pods ready, and so the API reachable, while no blocks arrive. A pod that is syncing stays unready.
+  readyWhileHalted: false
   service:
     type: ClusterIP
     annotations: {}
@@ -192,6 +236,14 @@ rpc:
     nodePort: 0
     # Local keeps the addresses of clients. Default: Cluster.
     externalTrafficPolicy: ""
+    # For LoadBalancer: the networks that may connect, such as [203.0.113.0/24]. Default: all.
+    loadBalancerSourceRanges: []
+    # For LoadBalancer: the controller that provides it. Default: that of the cloud.
+    loadBalancerClass: ""
+    # ClientIP or None. Default: ClientIP, but None for a LoadBalancer, because AWS refuses anything else.
+    sessionAffinity: ""
+    # Sends clients to every pod, even one that is starting, syncing or in maintenance.
+    publishNotReadyAddresses: false
 
 persistence:
   # Default: the cluster's default class.

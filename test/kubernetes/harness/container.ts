@@ -1,9 +1,10 @@
-import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type ApiAccess, type KubernetesApi, SERVICE_ACCOUNT_DIRECTORY } from '../../../cli/commands/kubernetes/api.ts';
 import { BIN } from '../../support/command.ts';
 import { writeKubeconfig } from './kubeconfig.ts';
-import type { Container, EnvVar, KeyRef, Metadata, Pod, Projection, Selection, Volume } from './objects.ts';
+import type { Claim, Container, EnvVar, KeyRef, Pod, Projection, Selection, Volume } from './objects.ts';
 import { createVolumeDirectory } from './pod-user.ts';
 import type { Command } from './process-group.ts';
 
@@ -127,11 +128,7 @@ function readField({ pod, ip }: Sandbox, path: string): string {
 /** Returns the directory of a volume. That of a claim outlives the pod. */
 async function mountVolume(node: NodeContext, sandbox: Sandbox, volume: Volume): Promise<string> {
   const { secret, configMap, downwardAPI, projected, persistentVolumeClaim: claim } = volume;
-  let directory = join(sandbox.directory, volume.name);
-  if (claim) {
-    const { metadata } = await read<{ metadata: Metadata }>(node, sandbox, 'persistentvolumeclaims', claim.claimName);
-    directory = join(node.directory, 'claims', metadata.uid.slice(0, 8));
-  }
+  const directory = claim ? await provisionClaim(node, sandbox, claim.claimName) : join(sandbox.directory, volume.name);
   createVolumeDirectory(directory, node.podUser);
   if (claim || volume.emptyDir) return directory;
   const sources = projected?.sources ?? [
@@ -141,6 +138,16 @@ async function mountVolume(node: NodeContext, sandbox: Sandbox, volume: Volume):
   for (const source of sources) {
     for (const [name, content] of await project(node, sandbox, source))
       writeMounted(join(directory, name), content, mode);
+  }
+  return directory;
+}
+
+/** Returns the directory of a claim, which begins as a copy of its data source. */
+async function provisionClaim(node: NodeContext, sandbox: Sandbox, name: string): Promise<string> {
+  const { metadata, spec } = await read<Claim>(node, sandbox, 'persistentvolumeclaims', name);
+  const directory = join(node.directory, 'claims', metadata.uid.slice(0, 8));
+  if (spec.dataSource && !existsSync(directory)) {
+    execFileSync('cp', ['-a', await provisionClaim(node, sandbox, spec.dataSource.name), directory]);
   }
   return directory;
 }

@@ -18,6 +18,7 @@ const CONTROLLERS = [
   'garbagecollector',
   'serviceaccount',
   'namespace',
+  'resourcequota',
   'pvc-protection',
   'root-ca-cert-publisher',
 ];

@@ -92,6 +92,11 @@ export interface Pod {
   };
 }
 
+export interface Claim {
+  readonly metadata: Metadata;
+  readonly spec: { readonly dataSource?: { readonly name: string } };
+}
+
 export interface Service {
   readonly metadata: Metadata;
   readonly spec: { readonly selector?: Readonly<Record<string, string>>; readonly publishNotReadyAddresses?: boolean };

@@ -14,13 +14,27 @@ export const CHART = join(ROOT, 'deploy/helm/potoroo');
 export const HELM_WAIT = ['--wait', `--timeout=${WAIT_MS / 1_000}s`];
 
 const ADDRESS = 'ab'.repeat(20);
-const EXPOSED = { type: 'LoadBalancer', externalTrafficPolicy: 'Local', annotations: { 'example.org/pool': 'public' } };
+const EXPOSED = {
+  type: 'LoadBalancer',
+  externalTrafficPolicy: 'Local',
+  annotations: { 'example.org/pool': 'public' },
+  loadBalancerClass: 'example.org/balancer',
+  loadBalancerSourceRanges: ['203.0.113.0/24'],
+};
+const SIDECAR = {
+  image: 'tool:1',
+  securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
+};
 const POD_SETTINGS = {
   env: [{ name: 'POTOROO_LOG__LEVEL', valueFrom: { configMapKeyRef: { name: 'settings', key: 'level' } } }],
   extraVolumes: [{ name: 'tls', secret: { secretName: 'tls' } }],
   extraVolumeMounts: [{ name: 'tls', mountPath: '/etc/tls' }],
   podAnnotations: { 'example.org/team': 'chain' },
   podLabels: { team: 'chain' },
+  image: { pullPolicy: 'Never' },
+  extraContainers: [{ ...SIDECAR, name: 'proxy' }],
+  extraInitContainers: [{ ...SIDECAR, name: 'copy' }],
+  topologySpreadConstraints: [{ maxSkew: 1, topologyKey: 'zone', whenUnsatisfiable: 'ScheduleAnyway' }],
   priorityClassName: 'high',
   nodeSelector: { disk: 'ssd' },
   tolerations: [{ key: 'dedicated', operator: 'Exists' }],
@@ -60,11 +74,13 @@ const VALID: Readonly<Record<string, object>> = {
       config: { servicer: { services: { '0021': { url: 'http://geth:8545' } }, drain_timeout_ms: 100_000 } },
     },
     gateway: { ...POD_SETTINGS, replicas: 2, key: { secret: 'gateway', encrypted: true }, service: EXPOSED },
-    rpc: { service: { type: 'NodePort', nodePort: 30_832 } },
+    rpc: { service: { type: 'NodePort', nodePort: 30_832, publishNotReadyAddresses: true } },
     persistence: { storageClass: 'fast', accessMode: 'ReadWriteOnce' },
     monitoring: { serviceMonitor: { enabled: true, labels: { release: 'metrics' } }, dashboards: { enabled: true } },
   },
 };
+
+export const claimOf = (pod: string) => ({ kind: 'PersistentVolumeClaim', name: `home-${pod}` });
 
 /** Bad values, and the field and the fix that the error must name. */
 const INVALID: readonly (readonly [object, RegExp])[] = [
@@ -89,6 +105,20 @@ const INVALID: readonly (readonly [object, RegExp])[] = [
   [{ ...JOINED, servicer: { keys: [{ secret: 'a' }] } }, /servicer.config.servicer.services is empty: add a backend/],
   [{ rpc: { service: { nodePort: 30_000 } } }, /rpc.service.nodePort is set.*type to NodePort or LoadBalancer/],
   [{ validator: { podLabels: { 'app.kubernetes.io/component': 'full-node' } } }, /validator.podLabels has.*remove it/],
+  [
+    { fullNode: { service: { loadBalancerSourceRanges: ['10.0.0.0/8'] } } },
+    /set fullNode.service.type to LoadBalancer/,
+  ],
+  [{ rpc: { service: { ...EXPOSED, loadBalancerSourceRanges: ['10.0.0.1'] } } }, /Ranges\[0\] is "10.0.0.1".*\/32/],
+  [
+    { rpc: { service: { ...EXPOSED, annotations: { 'service.beta.kubernetes.io/azure-allowed-ip-ranges': '' } } } },
+    /rpc.service has both.*Azure refuses/,
+  ],
+  [{ rpc: { readyWhileHalted: true }, fullNode: { image: { tag: '0.6.0' } } }, /readyWhileHalted needs an image/],
+  [{ fullNode: { replicas: 2, announce: 'a.example.org:1' } }, /fullNode.announce.*put \{index\} in it/],
+  [{ fullNode: { dataSource: { kind: 'VolumeSnapshot', name: 'a' } } }, /dataSource is not valid.*apiGroup/],
+  [{ fullNode: { dataSource: claimOf('potoroo-full-node-0') } }, /clone of itself.*dataSourceStartIndex/],
+  [{ fullNode: { dataSource: claimOf('potoroo-validator-1-0') } }, /could then sign twice/],
   [{ validator: { enabled: false } }, /a DevNet needs its validators/],
   [{ maintenance: ['alice'] }, /maintenance has "alice".*potoroo-validator-1, /],
   [{ maintenance: ['potoroo-full-node'], image: { tag: '0.5.0' } }, /maintenance needs an image of release 0.6.0/],

@@ -14,11 +14,13 @@ import { fetchText, postJson } from '../../support/http.ts';
 import { step } from '../../support/step.ts';
 import { type Cluster, RPC_PORT, WAIT_MS } from '../harness/cluster.ts';
 import type { List, Metadata, Pod } from '../harness/objects.ts';
-import { CHART, checkInvalidValues, checkValidValues, HELM_WAIT, valuesOption } from './chart-values.ts';
+import { CHART, checkInvalidValues, checkValidValues, claimOf, HELM_WAIT, valuesOption } from './chart-values.ts';
 import { annotateMaintenance } from './maintenance.ts';
 
 const DEVNET = 'devnet';
 const JOINED = 'joined';
+const REINSTALLED = 'reinstalled';
+const CLONE = 'potoroo-full-node-1';
 const VALIDATORS = [1, 2, 3, 4].map((number) => `potoroo-validator-${number}-0`);
 const FULL_NODE = 'potoroo-full-node-0';
 const METRICS_PORT = 9_100;
@@ -51,7 +53,11 @@ export async function chartScenario(cluster: Cluster): Promise<void> {
   await step('a second release joins with its own key and an external database', () => checkJoin(cluster));
   await step('a second pod of a validator does not start', () => checkSecondPod(cluster));
   await cluster.deleteNamespace(DEVNET);
-  await step('a new installation continues the chain of an uninstalled one', () => checkReinstall(cluster));
+  await step('a new installation continues the chain of an uninstalled one, and adds a cloned full node', () =>
+    checkReinstall(cluster),
+  );
+  await step('the API stays reachable while the chain is halted', () => checkHalt(cluster));
+  await cluster.deleteNamespace(REINSTALLED);
 }
 
 /** Installs or upgrades the release, and waits until its pods are ready. */
@@ -247,10 +253,10 @@ async function checkSecondPod({ kubectl, kubelet }: Cluster): Promise<void> {
 }
 
 async function checkReinstall(cluster: Cluster): Promise<void> {
-  const namespace = 'reinstalled';
+  const namespace = REINSTALLED;
   const pod = VALIDATORS[0]!;
   const devnet = { validators: 1, servicers: 0, chainId: 'small-1', genesis: { empty_block_interval_ms: 500 } };
-  const values = { devnet, fullNode: { replicas: 0 }, gateway: { replicas: 0 } };
+  const values = { devnet, rpc: { readyWhileHalted: true }, gateway: { replicas: 0 } };
   await cluster.createNamespace(namespace);
   await install(cluster, namespace, values);
   const before = await awaitHeader(cluster, namespace, pod, 2);
@@ -258,10 +264,24 @@ async function checkReinstall(cluster: Cluster): Promise<void> {
   await cluster.helm(['uninstall', 'potoroo', '-n', namespace, '--wait', '--cascade=foreground']);
   // Helm can return while the pod is still terminating.
   await until('the pod has ended', () => cluster.kubelet.running(namespace).length === 0);
-  await install(cluster, namespace, values);
+  const fullNode = { replicas: 2, dataSource: claimOf(FULL_NODE), dataSourceStartIndex: 1 };
+  await install(cluster, namespace, { ...values, fullNode });
   assert.deepEqual(await awaitHeader(cluster, namespace, pod, 2), before);
-  await awaitHeader(cluster, namespace, pod, (await heightOf(cluster, namespace, pod)) + 2);
-  await cluster.deleteNamespace(namespace);
+  await awaitHeader(cluster, namespace, CLONE, (await heightOf(cluster, namespace, pod)) + 2);
+  const { kubelet } = cluster;
+  const isRenewed = (name: string) => kubelet.logs(namespace, name).includes('new_identity');
+  assert.deepEqual([FULL_NODE, CLONE].map(isRenewed), [false, true]);
+  const health = `${kubelet.url(namespace, pod, RPC_PORT)}/v1/health`;
+  await until('two distinct peers', async () => (await fetchOk<{ peers: number }>(health)).peers === 2);
+}
+
+async function checkHalt({ kubectl, kubelet }: Cluster): Promise<void> {
+  await kubectl(['scale', 'statefulset/potoroo-validator-1', '-n', REINSTALLED, '--replicas=0']);
+  const probes = kubelet.url(REINSTALLED, CLONE, METRICS_PORT);
+  await until('the halt', async () => (await fetch(`${probes}/health?ready`)).status === 503, WAIT_MS);
+  const { pod } = kubelet.running(REINSTALLED).find(({ name }) => name === CLONE)!;
+  await fetchOk(probes + pod.spec.containers[0]!.readinessProbe!.httpGet!.path);
+  assert.ok((await heightOf({ kubelet }, REINSTALLED, CLONE)) > 2);
 }
 
 /** Stakes a validator with the funds of the DevNet's owner. */

@@ -42,11 +42,14 @@ export async function operatorScenario(cluster: Cluster): Promise<void> {
   const stopWatching = cluster.kubelet.onStart(NAMESPACE, (started) => violations.push(...findTwins(cluster, started)));
   try {
     await step('a wrong parameter is reported in the conditions', () => checkWrongParameter(cluster));
+    await step('a pod that the cluster refuses is reported in its words', () => checkRefusedPod(cluster));
     await withKills(cluster, 'create the network', () => create(cluster));
     await withKills(cluster, 'scale from 4 to 5', () => scale(cluster, 5, [1, 2, 3, 4, 5]));
     await withKills(cluster, 'scale back to 4', () => scale(cluster, 4, [1, 2, 3, 4]));
+    await step('no pod is replaced by one that the cluster would refuse', () => checkDryRun(cluster));
     await step('an image that never starts stops at one validator, and is reverted', () => checkBadImage(cluster));
     await withKills(cluster, 'roll out a version', () => rollOut(cluster));
+    await kubectl(cluster, 'delete', 'quota', 'full');
     await step('a validator in maintenance is paused, and unpaused afterwards', () => checkMaintenance(cluster));
     await step('the chart adds a full node for public clients', () => checkFullNode(cluster));
     await step('scale up again, with two operator processes', () => checkOverlap(cluster));
@@ -91,8 +94,34 @@ async function checkWrongParameter(cluster: Cluster): Promise<void> {
   assert.match(message, /spec\.genesis\.params\.validator_maximum_missed_block is .*unknown parameter/);
 }
 
-async function create(cluster: Cluster): Promise<void> {
+async function checkRefusedPod(cluster: Cluster): Promise<void> {
+  await kubectl(cluster, 'create', 'quota', 'none', '--hard=pods=1');
   await apply(cluster, documentedNetwork());
+  await awaitReason(cluster, 'Refused', /does not run devnet-validator-1: .*exceeded quota: none/);
+  await kubectl(cluster, 'delete', 'quota', 'none');
+}
+
+/** It leaves a quota without room for a further pod, which must not stop the rollouts that follow. */
+async function checkDryRun(cluster: Cluster): Promise<void> {
+  const podUids = () => validatorPods(cluster).map(({ uid }) => uid);
+  const before = podUids();
+  await kubectl(cluster, 'create', 'quota', 'full', '--hard=pods=5,requests.cpu=1050m');
+  await kubectl(cluster, 'wait', '--for=jsonpath={.status.used.pods}=5', 'quota/full');
+  const valid = { priorityClassName: null, resources: null };
+  const cases = [
+    [{ priorityClassName: 'mistyped' }, /dry run.*no PriorityClass with name mistyped/],
+    [{ resources: { requests: { cpu: '251m' } } }, /dry run.*exceeded quota: full/],
+  ] as const;
+  for (const [spec, refusal] of cases) {
+    await patch(cluster, { ...valid, ...spec });
+    await awaitReason(cluster, 'Refused', refusal);
+  }
+  await patch(cluster, valid);
+  await awaitReady(cluster, [1, 2, 3, 4]);
+  assert.deepEqual(podUids(), before);
+}
+
+async function create(cluster: Cluster): Promise<void> {
   await awaitReady(cluster, [1, 2, 3, 4]);
   await kubectl(cluster, 'wait', '--for=condition=Ready', `potoroonetwork/${NAME}`, `--timeout=${WAIT_MS}ms`);
   assert.match(await kubectl(cluster, 'get', 'potnet'), /VALIDATORS +HEALTHY +UPDATED +HEIGHT +STATUS.*\ndevnet +4 /);

@@ -28,9 +28,15 @@ potoroo-workload: {{ . | quote }}
 {{- if ne (toString .enabled) "false" }}true{{ end -}}
 {{- end }}
 
-{{/* Not empty if the tag is that of a release before 0.6.0, which has neither maintenance nor readiness on the metrics port. */}}
+{{/* The repository, tag and pullPolicy of .role, as JSON. */}}
+{{- define "potoroo.image" -}}
+{{- $own := (get .root.Values (include "potoroo.valuesKey" .)).image | default dict -}}
+{{- merge (deepCopy $own) .root.Values.image (dict "tag" .root.Chart.AppVersion) | toJson -}}
+{{- end }}
+
+{{/* Not empty if .role runs a release before 0.6.0, which has neither maintenance nor readiness on the metrics port. */}}
 {{- define "potoroo.isOldImage" -}}
-{{- if regexMatch "^v?0\\.[0-5]\\.[0-9]+" .Values.image.tag }}true{{ end -}}
+{{- if regexMatch "^v?0\\.[0-5]\\.[0-9]+" (include "potoroo.image" . | fromJson).tag }}true{{ end -}}
 {{- end }}
 
 {{/* The values of .role. */}}
@@ -68,7 +74,8 @@ A workload with a key has the name of its Secret, so two workloads in a namespac
   {{- end -}}
 {{- end -}}
 {{- $_ := set $all "sentry" $sentries -}}
-{{- $_ := set $all "full-node" (gt (int .Values.fullNode.replicas) 0 | ternary (list (dict "name" (printf "%s-full-node" $fullname))) list) -}}
+{{- $fullNode := merge (dict "name" (printf "%s-full-node" $fullname)) (pick .Values.fullNode "announce" "service" "dataSource") -}}
+{{- $_ := set $all "full-node" (gt (int .Values.fullNode.replicas) 0 | ternary (list $fullNode) list) -}}
 {{- $gateway := merge (dict "name" (printf "%s-gateway" $fullname)) .Values.gateway.key -}}
 {{- if .Values.devnet.enabled }}{{ $_ := set $gateway "secret" $gateway.name }}{{ end -}}
 {{- $_ := set $all "gateway" (and (gt (int .Values.gateway.replicas) 0) (not (empty $gateway.secret)) | ternary (list $gateway) list) -}}

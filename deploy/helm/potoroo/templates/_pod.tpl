@@ -9,8 +9,9 @@ imagePullSecrets: {{- toYaml . | nindent 2 }}
 {{- end }}
 
 {{- define "potoroo.containerSettings" -}}
-image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
-imagePullPolicy: {{ .Values.image.pullPolicy }}
+{{- $image := include "potoroo.image" . | fromJson -}}
+image: {{ printf "%s:%s" $image.repository $image.tag | quote }}
+imagePullPolicy: {{ $image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 securityContext:
   allowPrivilegeEscalation: false
@@ -64,9 +65,19 @@ spec:
             labelSelector:
               matchLabels: {{- include "potoroo.selector" (omit . "name") | nindent 16 }}
     {{- end }}
+  {{- with $values.topologySpreadConstraints }}
+  topologySpreadConstraints:
+    {{- $ofRole := dict "matchLabels" (include "potoroo.selector" (omit $ "name") | fromYaml) }}
+    {{- range . }}
+    - {{ set (deepCopy .) "labelSelector" (.labelSelector | default $ofRole) | toJson }}
+    {{- end }}
+  {{- end }}
   initContainers:
+    {{- with $values.extraInitContainers }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
     - name: prepare-home
-      {{- include "potoroo.containerSettings" $root | nindent 6 }}
+      {{- include "potoroo.containerSettings" . | nindent 6 }}
       args:
         - kubernetes
         - prepare-home
@@ -88,10 +99,16 @@ spec:
         {{- if and .secret (ne .role "gateway") }}
         - --pod=$(POD_NAME)
         {{- end }}
+        {{- if .dataSource }}
+        - --cloned
+        {{- end }}
       env:
         - name: POD_NAME
           valueFrom:
             fieldRef: { fieldPath: metadata.name }
+        - name: POD_NAMESPACE
+          valueFrom:
+            fieldRef: { fieldPath: metadata.namespace }
         {{- include "potoroo.env" . | trim | nindent 8 }}
       resources: {{- toYaml $values.resources | nindent 8 }}
       volumeMounts:
@@ -105,7 +122,7 @@ spec:
         {{- end }}
   containers:
     - name: potoroo
-      {{- include "potoroo.containerSettings" $root | nindent 6 }}
+      {{- include "potoroo.containerSettings" . | nindent 6 }}
       args: {{ $isNode | ternary (list "start") (list .role "start") | toJson }}
       env:
         {{- if $isNode }}
@@ -148,6 +165,9 @@ spec:
         {{- if $isNode }}
         - { name: maintenance, mountPath: /etc/potoroo/maintenance, readOnly: true }
         {{- end }}
+    {{- with $values.extraContainers }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
   volumes:
     {{- if eq .role "gateway" }}
     - { name: home, emptyDir: {} }
@@ -185,8 +205,13 @@ spec:
 {{- define "potoroo.env" -}}
 {{- $values := get .root.Values (include "potoroo.valuesKey" .) }}
 - { name: POTOROO_HOME, value: /var/lib/potoroo }
+{{- if or (eq .role "sentry") $values.announce $values.databaseSecret }}
+- name: POD_INDEX
+  valueFrom:
+    fieldRef:
+      fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
+{{- end }}
 {{- if eq .role "sentry" }}
-{{ include "potoroo.podIndex" . }}
 - name: POTOROO_P2P__PRIVATE_PEERS__0
   {{- if .validatorAddress }}
   value: {{ lower .validatorAddress | quote }}
@@ -205,22 +230,12 @@ spec:
 - { name: POTOROO_{{ eq .role "validator" | ternary "SIGNER" (upper .role) }}__PASSWORD_FILE, value: /etc/potoroo/password/password }
 {{- end }}
 {{- if $values.databaseSecret }}
-{{- if ne .role "sentry" }}
-{{ include "potoroo.podIndex" . }}
-{{- end }}
 - { name: POTOROO_DATABASE__SCHEMA, value: "{{ include "potoroo.databaseSchema" . }}_$(POD_INDEX)" }
 - { name: POTOROO_DATABASE__URL__FILE, value: /etc/potoroo/database/url }
 {{- end }}
 {{- with $values.env }}
 {{ toYaml . }}
 {{- end }}
-{{- end }}
-
-{{- define "potoroo.podIndex" -}}
-- name: POD_INDEX
-  valueFrom:
-    fieldRef:
-      fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
 {{- end }}
 
 {{- define "potoroo.volumeMounts" -}}
@@ -241,13 +256,26 @@ spec:
 {{/* The readiness request of .role. Without a service ID it needs every service, so one dead backend would stop the others. */}}
 {{- define "potoroo.readiness" -}}
 {{- $service := (get .root.Values (include "potoroo.valuesKey" .)).readinessService -}}
-{{- if not (include "potoroo.isOldImage" .root) -}}
+{{- if and .root.Values.rpc.readyWhileHalted (eq .role (include "potoroo.rpcRole" .root)) }}{{ $service = "queries" }}{{ end -}}
+{{- if not (include "potoroo.isOldImage" .) -}}
 { path: "/health?ready{{ with $service }}={{ . }}{{ end }}", port: metrics }
 {{- else if has .role (list "servicer" "gateway") -}}
 { path: /v1/ready{{ with $service }}/{{ . }}{{ end }}, port: http }
 {{- else -}}
 { path: /v1/health/ready, port: http }
 {{- end -}}
+{{- end }}
+
+{{/* The spec of a volume claim of .role. */}}
+{{- define "potoroo.claimSpec" -}}
+{{- $values := get .root.Values (include "potoroo.valuesKey" .) -}}
+accessModes: [{{ .root.Values.persistence.accessMode }}]
+{{- with $values.storageClass | default .root.Values.persistence.storageClass }}
+storageClassName: {{ quote . }}
+{{- end }}
+resources:
+  requests:
+    storage: {{ $values.storage }}
 {{- end }}
 
 {{/* One entry of a Secret, with mode 0440. */}}

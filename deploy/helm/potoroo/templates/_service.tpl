@@ -1,4 +1,4 @@
-{{/* A Service named .serviceName, with the settings in .service, for one port of the pods that potoroo.selector selects, or of .pod, whose .index is added to the node port. */}}
+{{/* A Service named .serviceName, with the settings in .service, for one port of the pods that potoroo.selector selects, or of .pod, whose .index is added to the node port and replaces {index} in annotations. */}}
 {{- define "potoroo.service" -}}
 {{- $settings := .service | default dict -}}
 apiVersion: v1
@@ -7,19 +7,21 @@ metadata:
   name: {{ quote .serviceName }}
   labels: {{- include "potoroo.labels" .root | nindent 4 }}
   {{- with $settings.annotations }}
-  annotations: {{- toYaml . | nindent 4 }}
+  annotations: {{ toJson . | replace "{index}" ($.index | default 0 | toString) }}
   {{- end }}
 spec:
   type: {{ $settings.type | default "ClusterIP" }}
-  {{- with $settings.externalTrafficPolicy }}
-  externalTrafficPolicy: {{ . }}
+  {{- range $key := list "externalTrafficPolicy" "sessionAffinity" "loadBalancerClass" "loadBalancerSourceRanges" }}
+  {{- with get $settings $key }}
+  {{- dict $key . | toYaml | nindent 2 }}
+  {{- end }}
   {{- end }}
   selector: {{- include "potoroo.selector" . | nindent 4 }}
     {{- with .pod }}
     statefulset.kubernetes.io/pod-name: {{ . }}
     {{- end }}
-  {{- if .isP2p }}
-  # A node needs peers to become ready.
+  {{- /* A node needs peers to become ready. */}}
+  {{- if or .isP2p $settings.publishNotReadyAddresses }}
   publishNotReadyAddresses: true
   {{- end }}
   ports:

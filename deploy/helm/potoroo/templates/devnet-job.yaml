@@ -74,7 +74,7 @@ spec:
       {{- end }}
       containers:
         - name: create-devnet
-          {{- include "potoroo.containerSettings" . | nindent 10 }}
+          {{- include "potoroo.containerSettings" (dict "root" . "role" "validator") | nindent 10 }}
           args:
             - kubernetes
             - create-devnet

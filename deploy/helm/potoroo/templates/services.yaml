@@ -15,9 +15,9 @@ spec:
   ports:
     - { name: p2p, port: 42069, targetPort: p2p }
     - { name: http, port: 50832, targetPort: http }
-{{- if and .service (eq $role "sentry") }}
+{{- if and .service (ne $role "validator") }}
 {{- $workload := . }}
-{{- range until (int $.Values.sentry.replicas) }}
+{{- range until (int (get $.Values (include "potoroo.valuesKey" (dict "role" $role))).replicas) }}
 {{- $pod := printf "%s-%d" $workload.name . }}
 ---
 {{ include "potoroo.service" (dict "root" $ "role" $role "name" $workload.name "pod" $pod "index" . "serviceName" (printf "%s-p2p" $pod) "service" $workload.service "isP2p" true) }}
@@ -30,10 +30,10 @@ spec:
 {{- end }}
 
 {{- with include "potoroo.rpcRole" . }}
+{{- /* A client that moves between nodes can see the height go back. But AWS creates no load balancer for a Service with affinity. */}}
+{{- $service := merge (deepCopy $.Values.rpc.service) (dict "sessionAffinity" (eq $.Values.rpc.service.type "LoadBalancer" | ternary "None" "ClientIP")) }}
 ---
-{{ include "potoroo.service" (dict "root" $ "role" . "serviceName" (printf "%s-rpc" (include "potoroo.fullname" $)) "service" $.Values.rpc.service) }}
-  # A client that moved between nodes could see the height go back.
-  sessionAffinity: ClientIP
+{{ include "potoroo.service" (dict "root" $ "role" . "serviceName" (printf "%s-rpc" (include "potoroo.fullname" $)) "service" $service) }}
 {{- end }}
 
 {{- range $workloads.servicer }}

@@ -31,13 +31,6 @@ spec:
   volumeClaimTemplates:
     - metadata:
         name: home
-      spec:
-        accessModes: [{{ $.Values.persistence.accessMode }}]
-        {{- with $.Values.persistence.storageClass }}
-        storageClassName: {{ quote . }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ $values.storage }}
+      spec: {{- include "potoroo.claimSpec" $workload | nindent 8 }}
 {{- end }}
 {{- end }}

@@ -25,14 +25,17 @@ a schema error could not say what to do.
 {{- /* Formats */}}
 {{- $name := dict "pattern" "^[a-z]([a-z0-9-]{0,50}[a-z0-9])?$" "fix" "at most 52 lowercase letters, digits and dashes, beginning with a letter" }}
 {{- $address := dict "pattern" "^(/.+|([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:]+\\]):[1-9][0-9]{0,4})$" "fix" "host:port or a multiaddr, such as node.example.org:42069" }}
+{{- $repository := dict "pattern" "^(.+/)?[^/:]+(@sha256)?$" "fix" "a repository without a tag, and put the tag in image.tag" }}
 {{- $checks := list
   (dict "field" "the name of the release" "value" (include "potoroo.fullname" .) "pattern" "^[a-z]([a-z0-9-]{0,36}[a-z0-9])?$" "fix" "fullnameOverride to set at most 38 lowercase letters, digits and dashes, beginning with a letter")
-  (dict "field" "image.repository" "value" $v.image.repository "pattern" "^(.+/)?[^/:]+(@sha256)?$" "fix" "a repository without a tag, and put the tag in image.tag")
+  (merge (dict "field" "image.repository" "value" $v.image.repository) $repository)
+  (merge (dict "field" "fullNode.announce" "value" ($v.fullNode.announce | default "" | replace "{index}" "0")) $address)
   (dict "field" "network.genesisHash" "value" $network.genesisHash "pattern" "^[0-9A-Fa-f]{64}$" "fix" "the 64 hex digits that sha256sum prints")
   (dict "field" "network.genesisFrom" "value" $network.genesisFrom "pattern" "^https?://.+" "fix" "the URL of a node's API, such as https://rpc.example.org")
   (dict "field" "monitoring.serviceMonitor.interval" "value" $v.monitoring.serviceMonitor.interval "pattern" "^[0-9]+[smh]$" "fix" "a duration such as 15s")
 }}
-{{- range $role := list "validator" "sentry" "fullNode" "servicer" }}
+{{- range $role := list "validator" "sentry" "fullNode" "servicer" "gateway" }}
+  {{- $checks = append $checks (merge (dict "field" (printf "%s.image.repository" $role) "value" ((get $v $role | default dict).image).repository) $repository) }}
   {{- $checks = append $checks (dict "field" (printf "%s.storage" $role) "value" (get $v $role | default dict).storage "pattern" "^[0-9]+(\\.[0-9]+)?[MGT]i?$" "fix" "a size such as 10Gi") }}
 {{- end }}
 {{- range $role := list "servicer" "gateway" }}
@@ -87,8 +90,30 @@ a schema error could not say what to do.
   {{- if has .name $secrets }}{{ fail (printf "%s is the name of the sentries of %s: rename that Secret" .name .validator) }}{{ end }}
 {{- end }}
 
+{{- /* Full nodes */}}
+{{- if and $v.fullNode.announce (gt (int $v.fullNode.replicas) 1) (not (contains "{index}" $v.fullNode.announce)) }}
+  {{- fail "fullNode.announce is the same for every pod: put {index} in it, as in node-{index}.example.org:42069" }}
+{{- end }}
+{{- with $source := $v.fullNode.dataSource }}
+  {{- /* The API server drops a source that it does not understand, and the volume starts empty. */}}
+  {{- if not (and .kind .name (eq (empty .apiGroup) (eq .kind "PersistentVolumeClaim"))) }}
+    {{- fail "fullNode.dataSource is not valid: use {kind: PersistentVolumeClaim, name: NAME} or {kind: VolumeSnapshot, apiGroup: snapshot.storage.k8s.io, name: NAME}" }}
+  {{- end }}
+  {{- if $v.fullNode.databaseSecret }}{{ fail "fullNode.dataSource is set, but with fullNode.databaseSecret the chain is not on the volume: remove one of them" }}{{ end }}
+  {{- range $workloads.validator }}
+    {{- if eq $source.name (printf "home-%s-0" .name) }}
+      {{- fail (printf "fullNode.dataSource is the volume of the validator %s, whose key could then sign twice: use that of a full node" .name) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- range $field, $role := dict "fullNode.dataSource" (and $v.fullNode.dataSource "full-node") "rpc.readyWhileHalted" (and $v.rpc.readyWhileHalted $hasNode) }}
+  {{- if and $role (regexMatch "^v?0\\.[0-6]\\.[0-9]+" (include "potoroo.image" (dict "root" $ "role" $role) | fromJson).tag) }}
+    {{- fail (printf "%s needs an image of release 0.7.0 or later: change image.tag" $field) }}
+  {{- end }}
+{{- end }}
+
 {{- /* Services and pods */}}
-{{- $services := dict "rpc.service" $v.rpc.service "gateway.service" $v.gateway.service }}
+{{- $services := dict "rpc.service" $v.rpc.service "gateway.service" $v.gateway.service "fullNode.service" ($v.fullNode.service | default dict) }}
 {{- range $role := list "validator" "servicer" }}
   {{- range $i, $key := (get $v $role).keys }}
     {{- $_ := set $services (printf "%s.keys[%d].service" $role $i) (.service | default dict) }}
@@ -97,9 +122,20 @@ a schema error could not say what to do.
 {{- end }}
 {{- range $field, $service := $services }}
   {{- range $key := list "nodePort" "externalTrafficPolicy" }}
-    {{- if and (get $service $key) (eq $service.type "ClusterIP") }}
+    {{- if and (get $service $key) (eq ($service.type | default "ClusterIP") "ClusterIP") }}
       {{- fail (printf "%[1]s.%[2]s is set, but the Service is not exposed: set %[1]s.type to NodePort or LoadBalancer" $field $key) }}
     {{- end }}
+  {{- end }}
+  {{- range $key := list "loadBalancerClass" "loadBalancerSourceRanges" }}
+    {{- if and (get $service $key) (ne (toString $service.type) "LoadBalancer") }}
+      {{- fail (printf "%[1]s.%[2]s is set, but the Service has no load balancer: set %[1]s.type to LoadBalancer" $field $key) }}
+    {{- end }}
+  {{- end }}
+  {{- range $i, $range := $service.loadBalancerSourceRanges }}
+    {{- include "potoroo.requireFormat" (dict "field" (printf "%s.loadBalancerSourceRanges[%d]" $field $i) "value" $range "pattern" "^[0-9A-Fa-f.:]+/[0-9]{1,3}$" "fix" "a network such as 203.0.113.0/24, or /32 for one address") }}
+  {{- end }}
+  {{- if and $service.loadBalancerSourceRanges (hasKey ($service.annotations | default dict) "service.beta.kubernetes.io/azure-allowed-ip-ranges") }}
+    {{- fail (printf "%s has both loadBalancerSourceRanges and the annotation azure-allowed-ip-ranges, which Azure refuses: remove one of them" $field) }}
   {{- end }}
 {{- end }}
 {{- range $role := list "validator" "sentry" "fullNode" "servicer" "gateway" }}
@@ -109,11 +145,13 @@ a schema error could not say what to do.
     {{- end }}
   {{- end }}
 {{- end }}
-{{- $nodes := list }}
-{{- range concat $workloads.validator $workloads.sentry (get $workloads "full-node") }}{{ $nodes = append $nodes .name }}{{ end }}
+{{- $roles := dict }}
+{{- range $role := list "validator" "sentry" "full-node" }}
+  {{- range get $workloads $role }}{{ $_ := set $roles .name $role }}{{ end }}
+{{- end }}
 {{- range $v.maintenance }}
-  {{- if not (has . $nodes) }}{{ fail (printf "maintenance has %q: use the name of a node's StatefulSet: %s" . (join ", " $nodes)) }}{{ end }}
-  {{- if include "potoroo.isOldImage" $ }}{{ fail "maintenance needs an image of release 0.6.0 or later: change image.tag" }}{{ end }}
+  {{- if not (hasKey $roles .) }}{{ fail (printf "maintenance has %q: use the name of a node's StatefulSet: %s" . (keys $roles | sortAlpha | join ", ")) }}{{ end }}
+  {{- if include "potoroo.isOldImage" (dict "root" $ "role" (get $roles .)) }}{{ fail "maintenance needs an image of release 0.6.0 or later: change image.tag" }}{{ end }}
 {{- end }}
 
 {{- /* A DevNet or an existing network */}}
