@@ -252,7 +252,7 @@ describe('the Helm chart', {
         [...initContainers, ...containers].map(({ image }) => image).join(' '),
         volumeClaimTemplates![0]!.spec.storageClassName,
         containers[0]!.readinessProbe!.httpGet!.path,
-        topologySpreadConstraints?.[0]!.labelSelector.matchLabels['app.kubernetes.io/component'],
+        topologySpreadConstraints?.[0]?.labelSelector.matchLabels['app.kubernetes.io/component'],
       ];
     };
     assert.deepEqual(['potoroo-full-node', 'potoroo-validator-1'].map(summarize), [

@@ -37,6 +37,11 @@ interface Header {
 }
 
 export async function chartScenario(cluster: Cluster): Promise<void> {
+  await step('a new installation continues the chain of an uninstalled one, and adds a cloned full node', () =>
+    checkReinstall(cluster),
+  );
+  // Nodes notice a halt after a minute, which passes during the next steps.
+  await cluster.kubectl(['scale', 'statefulset/potoroo-validator-1', '-n', REINSTALLED, '--replicas=0']);
   await cluster.createNamespace(DEVNET);
   await step('lint, and a strict dry run on the server', () => checkValidValues(cluster, DEVNET));
   await step('bad values are rejected with the field and the fix', () => checkInvalidValues(cluster));
@@ -46,6 +51,8 @@ export async function chartScenario(cluster: Cluster): Promise<void> {
   await step('each pod has only its own key, and no rights', () => checkIsolation(cluster));
   await step('the API client reports a missing right and an untrusted server', () => checkApiErrors(cluster));
   await step('a drain may evict one validator at a time', () => checkBudget(cluster));
+  await step('the API stays reachable while the chain is halted', () => checkHalt(cluster));
+  await cluster.deleteNamespace(REINSTALLED);
   await step('a killed validator is restarted, and signs again', () => checkRestart(cluster));
   await step('a node whose API has no connection left passes its probes', () => checkBusyApi(cluster));
   await step('a validator is put into maintenance, repaired, and signs again', () => checkMaintenance(cluster));
@@ -53,11 +60,6 @@ export async function chartScenario(cluster: Cluster): Promise<void> {
   await step('a second release joins with its own key and an external database', () => checkJoin(cluster));
   await step('a second pod of a validator does not start', () => checkSecondPod(cluster));
   await cluster.deleteNamespace(DEVNET);
-  await step('a new installation continues the chain of an uninstalled one, and adds a cloned full node', () =>
-    checkReinstall(cluster),
-  );
-  await step('the API stays reachable while the chain is halted', () => checkHalt(cluster));
-  await cluster.deleteNamespace(REINSTALLED);
 }
 
 /** Installs or upgrades the release, and waits until its pods are ready. */
@@ -275,8 +277,7 @@ async function checkReinstall(cluster: Cluster): Promise<void> {
   await until('two distinct peers', async () => (await fetchOk<{ peers: number }>(health)).peers === 2);
 }
 
-async function checkHalt({ kubectl, kubelet }: Cluster): Promise<void> {
-  await kubectl(['scale', 'statefulset/potoroo-validator-1', '-n', REINSTALLED, '--replicas=0']);
+async function checkHalt({ kubelet }: Cluster): Promise<void> {
   const probes = kubelet.url(REINSTALLED, CLONE, METRICS_PORT);
   await until('the halt', async () => (await fetch(`${probes}/health?ready`)).status === 503, WAIT_MS);
   const { pod } = kubelet.running(REINSTALLED).find(({ name }) => name === CLONE)!;
