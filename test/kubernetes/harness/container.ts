@@ -142,12 +142,16 @@ async function mountVolume(node: NodeContext, sandbox: Sandbox, volume: Volume):
   return directory;
 }
 
-/** Returns the directory of a claim, which begins as a copy of its data source. */
+/** Binds a claim and returns its directory, which begins as a copy of its data source. */
 async function provisionClaim(node: NodeContext, sandbox: Sandbox, name: string): Promise<string> {
-  const { metadata, spec } = await read<Claim>(node, sandbox, 'persistentvolumeclaims', name);
+  const { metadata, spec, status } = await read<Claim>(node, sandbox, 'persistentvolumeclaims', name);
   const directory = join(node.directory, 'claims', metadata.uid.slice(0, 8));
   if (spec.dataSource && !existsSync(directory)) {
     execFileSync('cp', ['-a', await provisionClaim(node, sandbox, spec.dataSource.name), directory]);
+  }
+  if (status.phase !== 'Bound') {
+    const path = `/api/v1/namespaces/${metadata.namespace}/persistentvolumeclaims/${name}/status`;
+    await node.api.request('PATCH', path, { status: { phase: 'Bound' } }, 'application/merge-patch+json');
   }
   return directory;
 }

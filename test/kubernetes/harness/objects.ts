@@ -95,6 +95,7 @@ export interface Pod {
 export interface Claim {
   readonly metadata: Metadata;
   readonly spec: { readonly dataSource?: { readonly name: string } };
+  readonly status: { readonly phase: string };
 }
 
 export interface Service {
