@@ -33,10 +33,10 @@ export const IBC_SCENARIOS: readonly Scenario[] = [
   },
   {
     name: 'ibc-relayer',
-    summary: 'The relayer clears a backlog through faulty endpoints, and a client on ibc-go 10 is recovered',
+    summary: 'The relayer works through faulty endpoints and with idle chains, and a client on ibc-go 10 is recovered',
     when: [...IBC, 'test/ibc/relayer/', 'test/ibc/cosmos/', 'test/ibc/go/', 'docs/ibc/recovery.md'],
     command: ['dist/test/ibc/relayer/main.js'],
-    short: { seconds: 145, cpuSeconds: 95, args: ['--packets', '120'] },
+    short: { seconds: 150, cpuSeconds: 130, args: ['--packets', '120', ...FIXED_SEED] },
     full: { seconds: 180 },
     needs: [programs('go')],
     prepare: [ibcGo('chain10')],

@@ -100,12 +100,15 @@ func newApp(chainID, authority, minGasPrice string, signer *signer) (*app, error
 		return nil, err
 	}
 	a.SetAnteHandler(checks)
-	a.SetBeginBlocker(modules.BeginBlock)
-	a.SetEndBlocker(func(ctx sdk.Context) (sdk.EndBlock, error) {
-		result, err := modules.EndBlock(ctx)
-		signer.endBlock(result.ValidatorUpdates)
-		return result, err
-	})
+	// Staking writes in every block, and CometBFT follows each new app hash with another block.
+	if !*isIdle {
+		a.SetBeginBlocker(modules.BeginBlock)
+		a.SetEndBlocker(func(ctx sdk.Context) (sdk.EndBlock, error) {
+			result, err := modules.EndBlock(ctx)
+			signer.endBlock(result.ValidatorUpdates)
+			return result, err
+		})
+	}
 	a.SetInitChainer(func(ctx sdk.Context, request *abci.RequestInitChain) (*abci.ResponseInitChain, error) {
 		var state map[string]json.RawMessage
 		if err := json.Unmarshal(request.AppStateBytes, &state); err != nil {

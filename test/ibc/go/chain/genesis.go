@@ -31,10 +31,6 @@ func genesisState(cdc codec.Codec, state map[string]json.RawMessage, voters []cr
 	// The validators start unbonded, so that the application bonds them and updates its pools.
 	staked, total := staking.DefaultGenesisState(), math.ZeroInt()
 	staked.Params.MaxValidators = uint32(absent + 1)
-	if *isIdle {
-		// The history would change the app hash in every block, and CometBFT then makes another.
-		staked.Params.HistoricalEntries = 0
-	}
 	for i := 0; i <= absent; i++ {
 		key, tokens := ed25519.GenPrivKey().PubKey(), math.NewInt(1e6)
 		if i < len(voters) {
