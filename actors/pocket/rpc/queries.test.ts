@@ -330,6 +330,9 @@ test('validators are listed as of a given height, with pagination', async () => 
     punished_height: 0,
     total_stake: '60',
     voting_power: '0',
+    delegated_tokens: '0',
+    delegated_shares: '0',
+    delegators: 0,
   });
   refused(await node.post('/v1/query/validator', { address: toHex(ALICE) }), 404, 'ACTOR_NOT_FOUND');
 });
