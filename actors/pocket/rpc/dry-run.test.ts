@@ -193,8 +193,8 @@ test('a dry run equals the receipt for IBC, governance and what had to wait, and
   await compare(executionOf(BOB, 1n, [changeOf('message_send_fee', 12_345, REFERENDUM)]));
   assert.equal((await compare(sendOf(ALICE, BOB.address))).cost.total, 12_345n);
   await compare(messages.daoSend({ signer: OWNER.hex, to: stranger(), amount: 1n }));
-  await compare(featureOf('burn_fees', true, 1_001n, OWNER));
-  await compare(upgradeOf(6, 1_001n, OWNER));
+  await compare(featureOf('burn_fees', true, 1_000n, OWNER));
+  await compare(upgradeOf(6, 1_000n, OWNER));
   await compare(messages.setOwners({ signer: OWNER.hex, owner: BOB.hex }));
 });
 

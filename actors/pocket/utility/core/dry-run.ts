@@ -1,3 +1,4 @@
+import { viewOf } from '../../../../wasm/slices.ts';
 import { joinByteList, splitByteList } from '../../chain/encoding/byte-list.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { decodeTokenAmount } from '../../chain/ibc/values.ts';
@@ -7,7 +8,6 @@ import { POOL_DAO } from '../../chain/state/pools.ts';
 import { requireKeyProof, stakesNeedingProof } from '../../chain/transactions/key-proof.ts';
 import { RESULT_OK } from '../../chain/transactions/submission-codes.ts';
 import { decodeSignBytes, encodeWithBlankSignature } from '../../chain/transactions/transaction.ts';
-import { viewOf } from '../../../../wasm/slices.ts';
 import type { DryRunReply } from '../protocol.ts';
 import type { BatchView } from './batch/batch-ledger.ts';
 import { TransactionBatch } from './batch/transaction-batch.ts';
