@@ -74,8 +74,9 @@ export const refused = (json: unknown): boolean => {
 };
 `;
 
+const PAGES = ['docs/develop/client.md', 'docs/develop/exchange.md'].map(readPage).join('\n');
 /** The programs in the client's manual. The first one sends a transfer and verifies the balance. */
-const MANUAL = [...readPage('docs/develop/client.md').matchAll(/^```ts\n(.*?)^```$/gms)].map(([, source], index) => ({
+const MANUAL = [...PAGES.matchAll(/^```ts\n(.*?)^```$/gms)].map(([, source], index) => ({
   file: `manual-${index}.ts`,
   source: source!,
 }));

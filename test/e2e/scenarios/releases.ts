@@ -27,6 +27,7 @@ export const RELEASE_SCENARIOS: readonly Scenario[] = [
       'web/',
       'examples/',
       'docs/develop/client.md',
+      'docs/develop/exchange.md',
       'docs/operate/offline-signing.md',
     ],
     files: INSTALLATION,
