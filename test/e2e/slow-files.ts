@@ -78,6 +78,7 @@ export const SLOW_FILES: readonly string[] = [
   'test/simulation/report.test.ts',
   'test/simulation/topology/topology.test.ts',
   'test/sql/heights.test.ts',
+  'test/sql/balance-changes.test.ts',
   'test/sql/history.test.ts',
   'test/sql/holders.test.ts',
   'test/sql/queries.test.ts',

@@ -13,6 +13,7 @@ import { restoreBackup } from '../../actors/pocket/persistence/io/backup/restore
 import { withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
 import { silent } from '../../actors/pocket/persistence/testing/harness.ts';
 import { suiteServer } from '../../actors/pocket/persistence/testing/suite.ts';
+import { healthyPeers, nodesOfEachTest } from '../../actors/pocket/rpc/testing/node.ts';
 import { SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { policyOf, propose, TestGroup } from '../../actors/pocket/utility/testing/groups.ts';
 import { withChannel, withClients, withConnection } from '../../actors/pocket/utility/testing/ibc/endpoint.ts';
@@ -31,6 +32,7 @@ import { STAKE, serviceOf } from '../../actors/pocket/utility/testing/service-ne
 import { keptText } from '../../runtime/testing/kept-text.ts';
 import { until } from '../support/command.ts';
 import { checkAndRollBack, pruneAll, RealLedger } from '../support/real-ledger.ts';
+import { assertApiEqualsView, readChanges } from './change-pages.ts';
 import { assertHistoriesAddUp, readViews, untilRowsFilled } from './views.ts';
 
 const [APP, SERVICER] = [ALICE, BOB];
@@ -38,6 +40,7 @@ const [PAYEE, GROUP_PAYEE, HOLDER] = [20, 21, 22].map(testKey) as [TestKey, Test
 const GROUP = new TestGroup(ALICE, policyOf([ALICE], 1));
 /** A claim of this many units needs no proof, and one of ten times as many does. */
 const UNITS = 1_000n;
+const PACKET_MEMO = 'customer\0'.repeat(100);
 const SNAPSHOT = 70n;
 const GENESIS = ibcGenesis('a-1', {
   protocol_version: 4,
@@ -58,6 +61,7 @@ let ledger: RealLedger;
 after(() => ledger.stop());
 const server = await suiteServer();
 const sql = server.connect();
+const startNode = nodesOfEachTest();
 const start = (sqlRows: boolean, schema = 'potoroo') =>
   RealLedger.start(server.url, { genesis: GENESIS, schema, sqlRows, interval: Number(SNAPSHOT), retention: 1_000 });
 const rowsOf = async (query: string): Promise<string[]> =>
@@ -93,7 +97,12 @@ async function useIbc(): Promise<void> {
   const [a, b] = withChannel(withConnection(withClients(chain)));
   const [sent, refused, incoming] = [a.send(), a.send({ receiver: 'nobody' }), b.send()];
   b.must(b.update(), b.receive(sent), b.receive(refused));
-  const returning = b.send({ from: BOB.address, denom: denomOf(`${pathPrefix(b)}upokt`), amount: 30n });
+  const returning = b.send({
+    from: BOB.address,
+    denom: denomOf(`${pathPrefix(b)}upokt`),
+    amount: 30n,
+    memo: PACKET_MEMO,
+  });
   chain.do(
     ibcOf([a.update(), a.receive(incoming), a.receive(returning)]),
     ibcOf([a.acknowledge(refused, encodeAck('IBC_RECEIVER_INVALID'))]),
@@ -282,6 +291,20 @@ test('database.sql_rows gives the same answers through a backup, a snapshot, a r
   await restart(false);
   assert.deepEqual(await readViews(sql), rows);
   assert.deepEqual(await rowsOf('select count(*) from tx_row'), ['0']);
+});
+
+test('the API lists the same changes, with the memos of packets, also for blocks of an earlier release', async () => {
+  isFresh = false;
+  const { url } = await startNode(healthyPeers(), {}, server.url);
+  const addresses = [OWNER.hex, SERVICER.hex, GROUP_PAYEE.hex];
+  await assertApiEqualsView(url, sql, addresses);
+  const first = async (reason: string) => (await readChanges(url, { reason }))[0]!;
+  assert.equal((await first('ibc_receive')).memo, PACKET_MEMO.slice(0, 512));
+  assert.equal((await first('ibc_refund')).foreign_address, 'nobody');
+  await sql`update balance_change set packet = null`;
+  assert.equal((await first('ibc_receive')).memo, null);
+  await sql.unsafe('delete from balance_change where height < 50; update reason_start set first_height = 50');
+  await assertApiEqualsView(url, sql, addresses);
 });
 
 test('db check finds a row that differs from the pages', async () => {

@@ -3,13 +3,16 @@ import { test } from 'node:test';
 import { compactIndex } from '../../actors/pocket/persistence/io/history/merge.ts';
 import { withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
 import { suiteServer } from '../../actors/pocket/persistence/testing/suite.ts';
+import { healthyPeers, nodesOfEachTest } from '../../actors/pocket/rpc/testing/node.ts';
 import { until } from '../support/command.ts';
+import { measurePages, readChanges } from './change-pages.ts';
 import { measureQuery, obviousQueries, type QueryCost } from './queries.ts';
 import { SyntheticChain } from './synthetic-chain.ts';
 import { untilRowsFilled } from './views.ts';
 
 const [BLOCKS, TRANSACTIONS] = [15, 100];
 const server = await suiteServer({ autovacuum: 'off' });
+const startNode = nodesOfEachTest();
 
 test('no lookup reads twice as much on a chain that is ten times as long', async (t) => {
   const chain = new SyntheticChain(150);
@@ -24,18 +27,31 @@ test('no lookup reads twice as much on a chain that is ten times as long', async
     await Promise.all([untilRowsFilled(sql), until('a merge', isMerged)]).finally(actor.stop);
     await withDatabase(server.url, 'potoroo', compactIndex);
     await sql`vacuum analyze`;
-    const costs = new Map<string, QueryCost>();
+    const costs = await measurePages(server.url, chain, Math.floor(chain.count / TRANSACTIONS / 2));
     for (const [name, query] of await obviousQueries(sql, chain)) costs.set(name, await measureQuery(sql, query));
     return costs;
   };
   const short = await extendAndMeasure(BLOCKS);
   const long = await extendAndMeasure(9 * BLOCKS);
-  assert.equal(long.size, 20);
+  assert.equal(long.size, 36);
   for (const [name, { rows, buffers }] of long) {
     const before = short.get(name)!;
     t.diagnostic(`${name}: ${before.buffers} and ${buffers} buffers`);
     assert.equal(rows, before.rows, name);
     assert.equal(rows === 0, name.includes('unknown'), name);
     assert.ok(buffers <= 2 * before.buffers, `${name}: from ${before.buffers} to ${buffers} buffers`);
+  }
+});
+
+test('a search for balance changes stops at its limit, and its cursors lose nothing of a large block', async () => {
+  const chain = new SyntheticChain(150);
+  await chain.extend(await server.startActor({ genesis: chain.genesis, schema: 'large' }), 1, 2_200);
+  const node = await startNode(healthyPeers(), {}, { url: server.url, schema: 'large' });
+  const page = await node.query('balance_changes', { reason: 'fee', direction: 'in' });
+  assert.deepEqual([page.changes, typeof page.next_cursor], [[], 'string']);
+  for (const sort of ['asc', 'desc'] as const) {
+    const credits = await readChanges(node.url, { height: 1, reason: 'transfer', direction: 'in', sort });
+    // Of 200 transactions, one fails and one is no transfer.
+    assert.deepEqual([credits.length, new Set(credits.map(({ hash }) => hash)).size], [2_178, 2_178]);
   }
 });

@@ -54,10 +54,14 @@ export interface QueryCost {
   readonly ms: number;
 }
 
-export async function measureQuery(sql: postgres.Sql, query: string): Promise<QueryCost> {
+export async function measureQuery(
+  sql: postgres.Sql,
+  query: string,
+  values: postgres.ParameterOrJSON<never>[] = [],
+): Promise<QueryCost> {
   // The first run also reads the catalog.
-  await sql.unsafe(query);
-  const [row] = await sql.unsafe(`explain (analyze, timing off, buffers, format json) ${query}`);
+  await sql.unsafe(query, [...values]);
+  const [row] = await sql.unsafe(`explain (analyze, timing off, buffers, format json) ${query}`, [...values]);
   const [{ Plan: plan, 'Planning Time': planning, 'Execution Time': execution }] = row!['QUERY PLAN'];
   const buffers = plan['Shared Hit Blocks'] + plan['Shared Read Blocks'];
   return { rows: plan['Actual Rows'], buffers, ms: planning + execution };

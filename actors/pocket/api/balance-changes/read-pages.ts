@@ -13,10 +13,8 @@ export async function* readChangePages(
   first: RequestOf<typeof listBalanceChanges>,
   options?: RequestOptions,
 ): AsyncGenerator<ResponseOf<typeof listBalanceChanges>, void> {
-  const isInsufficient = (result: unknown): boolean => hasCode(result, 'BLOCK_NOT_FOUND');
   for (let request = first; ; ) {
-    const read = (allow_pruned: boolean) =>
-      node.call(listBalanceChanges, { ...request, allow_pruned }, { ...options, isInsufficient });
+    const read = (allow_pruned: boolean) => node.call(listBalanceChanges, { ...request, allow_pruned }, options);
     // Another URL may have the whole history.
     const page = await read(false).catch((error: unknown) => {
       if (first.allow_pruned && hasCode(error, 'HEIGHT_PRUNED')) return read(true);

@@ -68,6 +68,21 @@ async function open(schema: string, version?: number) {
       for (const [at, lookup] of lookups.entries())
         assert.equal(rows[at]!.found, model.answer(lookup).join(), JSON.stringify(lookup));
     },
+    /** Oldest first, from each lookup's position on. */
+    async compareForwards(
+      lookups: readonly Lookup[] = Array.from({ length: 15 }, () => model.anyLookup()),
+    ): Promise<void> {
+      const tip = model.blocks.at(-1)!.height;
+      for (const lookup of lookups.filter(({ key, height }) => key.startsWith('01') && BigInt(height) <= tip)) {
+        const { key, kind, height, most } = lookup;
+        const slot = kind === 0 ? lookup.slot : 0;
+        const all = model.answer({ ...lookup, height: String(tip + 1n), most: null }).reverse();
+        const expected = all.slice(model.answer({ ...lookup, slot, most: null }).length).slice(0, most ?? undefined);
+        const found = await sql`select height || '-' || slot
+          from index_positions_from(decode(${key}, 'hex'), ${kind}, ${height}, ${slot}, ${String(tip)}, ${most})`.values();
+        assert.equal(found.join(), expected.join(), JSON.stringify(lookup));
+      }
+    },
     findFaults(): Promise<[bigint, bigint][]> {
       const check = new IndexCheck(model.blocks[0]!.height, model.blocks.at(-1)!.height);
       for (const { height, rows, balances } of model.blocks) check.addBlock(height, rows, balances);
@@ -77,10 +92,8 @@ async function open(schema: string, version?: number) {
 }
 
 test('lookups equal a scan of the blocks after an upgrade, and between any steps of sorting, merging, rollback and pruning', async () => {
-  const { database, sql, run, model, commit, commitAsReleased, sort, compare, findFaults } = await open(
-    'mixed',
-    SCHEMA_OF_0_6,
-  );
+  const { database, sql, run, model, commit, commitAsReleased, sort, compare, compareForwards, findFaults } =
+    await open('mixed', SCHEMA_OF_0_6);
   // The chain passes the last height that fits in a pair.
   let tip = 2n ** 33n - 70n;
   const next = (): ModelBlock => model.add(++tip, [0, 1, 5, 40, 200][model.below(5)]!);
@@ -108,13 +121,14 @@ test('lookups equal a scan of the blocks after an upgrade, and between any steps
       await sql`delete from block where height > ${String(tip)}`;
     }
     await compare();
+    await compareForwards();
   }
   assert.ok((await run(readSegments)).some(({ level, state }) => level === 2 && state === 'ready'));
   assert.deepEqual(await findFaults(), []);
 });
 
 test('slots that do not fit in a pair are found in the tail, in a segment, and after a merge of several steps', async () => {
-  const { database, sql, model, commit, sort, compare, findFaults } = await open('large');
+  const { database, sql, model, commit, sort, compare, compareForwards, findFaults } = await open('large');
   const block = model.add(1n, 16_500, {
     changed: Array.from({ length: 33_000 }, (_, n) => similarAddress(32_999 - n)),
   });
@@ -128,6 +142,7 @@ test('slots that do not fit in a pair are found in the tail, in a segment, and a
   await compare(lookups);
   await sql`update index_segment set level = 0`;
   await compactIndex(database);
+  for (const slot of [0, 9_000, 16_385]) await compareForwards(lookups.map((one) => ({ ...one, height: '1', slot })));
   await compare(lookups);
   assert.deepEqual(await findFaults(), []);
 });
