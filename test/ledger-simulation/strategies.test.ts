@@ -76,16 +76,16 @@ test('the cover of a slash ends after 100,000 blocks, unless the validator stays
   assert.deepEqual(slashes, [1n, 1n, 100_002n]);
 });
 
-test('the adversary commits every message type, and all but governance succeed', (t) => {
+test('the adversary commits every message type, and all but governance succeed', () => {
   const missing = new Set(MESSAGE_TYPES);
-  let seed = 0;
-  while (++seed <= 60 && missing.size > 0) {
-    // These need others to open bonds and pass referenda, which makes a run slower.
-    const needsOthers = [...missing].some((type) => /MessageStake.|Referendum/.test(type));
-    const choices: Choices = needsOthers
-      ? { strategy: 'rounding', tactics: ['delegate', 'referenda', 'spray'] }
-      : { strategy: 'messages', tactics: ['spray'] };
-    assertSafe(scenarioOf(seed, choices), ({ block, observation }, { hostile }) => {
+  const alone: Choices = { strategy: 'messages', tactics: ['spray'] };
+  const amongHolders: Choices = { strategy: 'rounding', tactics: ['delegate', 'referenda', 'spray'] };
+  // The first three runs are enough. The others keep the test valid when the moves change.
+  const runs = [scenarioOf(14, alone), scenarioOf(7, amongHolders), scenarioOf(15, alone)];
+  for (let seed = 1; seed <= 60; seed++) runs.push(scenarioOf(seed, alone), scenarioOf(seed, amongHolders));
+  for (const run of runs) {
+    if (missing.size === 0) break;
+    assertSafe(run, ({ block, observation }, { hostile }) => {
       for (const [index, { message, signer, error }] of observation.transactions.entries()) {
         if (signer !== null && !hostile.has(signer)) continue;
         if (error !== (isGovernanceMessage(message) ? 'NOT_OWNER' : null)) continue;
@@ -94,6 +94,5 @@ test('the adversary commits every message type, and all but governance succeed',
       }
     });
   }
-  t.diagnostic(`${seed - 1} seeds`);
   assert.deepEqual([...missing], []);
 });

@@ -22,7 +22,7 @@ import { getFalseVote, type PreparedTransaction } from '../../../actors/pocket/u
 import { relayRequest, relayView } from '../../../actors/pocket/utility/core/relays/relay-view.ts';
 import { type LedgerRules, ledgerRules } from '../../../actors/pocket/utility/core/rules.ts';
 import { RulesCache } from '../../../actors/pocket/utility/core/rules-cache.ts';
-import { touchedPools, validatorsByAddress } from '../../../actors/pocket/utility/core/state-view.ts';
+import { touchedPools } from '../../../actors/pocket/utility/core/state-view.ts';
 import { NETWORK } from '../../../actors/pocket/utility/testing/fixtures.ts';
 import { IbcSource } from '../../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
 import {
@@ -36,7 +36,7 @@ import {
 import type { HolderRecords } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
 import { holderRecordsOf } from '../../../actors/pocket/utility/testing/model/real-records.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
-import { memoize } from '../../simulation/memoize.ts';
+import { hexOf, memoize } from '../../simulation/memoize.ts';
 import { openChannel } from './channel.ts';
 import { type Election, electionOf, realLeader } from './election.ts';
 import { checkpointAt } from './transactions.ts';
@@ -86,8 +86,8 @@ export function nextBeacon(previous: Uint8Array, proposer: string): Uint8Array {
   return sha256(Buffer.concat([previous, Buffer.from(proposer)]));
 }
 
-const actorsOf = memoize((validators: Validators) => validatorsByAddress(validators.actors));
-const membersOf = memoize(({ active }: Validators) => active.list.map(({ address }) => toHex(address)));
+const actorsOf = memoize(({ actors }: Validators) => new Map(actors.map((actor) => [hexOf(actor.address), actor])));
+const membersOf = memoize(({ active }: Validators) => active.list.map(({ address }) => hexOf(address)));
 const bytesOf = memoize((validators: Validators) => sizeOfActors(actorsOf(validators).values()));
 
 /** The real ledger, on the in-memory parts of persistence. It can try many blocks before it commits one. */

@@ -4,7 +4,7 @@ import type { Epoch, Weight } from '../../../actors/pocket/chain/state/epoch.ts'
 import { signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import { effectiveMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
 import type { Validators } from '../../../actors/pocket/persistence/core/validators.ts';
-import { memoize } from '../../simulation/memoize.ts';
+import { hexOf, memoize } from '../../simulation/memoize.ts';
 import type {
   EpochFacts,
   Observation,
@@ -20,7 +20,7 @@ import type { Chain, Executed } from './chain.ts';
 const validatorFacts = memoize(
   (actor: Actor): ValidatorFacts => ({
     stake: actor.stakedAmount,
-    output: toHex(actor.output),
+    output: hexOf(actor.output),
     missedBlocks: Number(actor.missedBlocks),
     isPaused: actor.pausedHeight !== NO_HEIGHT,
     payoutHeight: actor.unstakingHeight === NO_HEIGHT ? null : actor.unstakingHeight,
@@ -31,7 +31,7 @@ const allValidatorFacts = memoize(
     new Map([...actors].map(([address, actor]) => [address, validatorFacts(actor)])),
 );
 const powersOf = memoize(
-  ({ active }: Validators): Weights => new Map(active.list.map(({ address, power }) => [toHex(address), power])),
+  ({ active }: Validators): Weights => new Map(active.list.map(({ address, power }) => [hexOf(address), power])),
 );
 const epochFacts = memoize(({ number, lastHeight, seed, leaders, nextLeaders, delegated }: Epoch): EpochFacts => {
   const weights = (list: readonly Weight[]): Weights => new Map(list.map((one) => [toHex(one.address), one.weight]));

@@ -60,6 +60,7 @@ export class ActorOverlay extends Overlay<Actor> {
   }
 }
 
+/** A missed block is the most frequent change, and needs no encoding to be seen. */
 function isSame(actor: Actor, other: Actor | undefined): boolean {
-  return other !== undefined && equalBytes(encodeActor(actor), encodeActor(other));
+  return other?.missedBlocks === actor.missedBlocks && equalBytes(encodeActor(actor), encodeActor(other));
 }
