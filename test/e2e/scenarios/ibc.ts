@@ -9,9 +9,16 @@ export const IBC_SCENARIOS: readonly Scenario[] = [
   {
     name: 'ibc-transfers',
     summary: 'Transfers between two networks, while nodes and relayers are killed',
-    when: [...IBC, 'local-network/ibc/', 'test/ibc/transfers/', 'docs/ibc/transfer.md'],
+    when: [
+      ...IBC,
+      'local-network/ibc/',
+      'test/ibc/transfers/',
+      'examples/exchange-books.mjs',
+      ...pocket('rpc/io/balance-changes/'),
+      'docs/ibc/transfer.md',
+    ],
     command: ['dist/test/ibc/transfers/main.js'],
-    short: { seconds: 90, cpuSeconds: 110, args: ['--transfers', '50', '--validators', '2', ...FIXED_SEED] },
+    short: { seconds: 105, cpuSeconds: 130, args: ['--transfers', '50', '--validators', '2', ...FIXED_SEED] },
     full: { seconds: 480 },
   },
   {

@@ -16,11 +16,12 @@ export async function changePower({ nodes, governance }: LocalnetStatus): Promis
   const client = new Client(rpc_url);
   const owner = signerFromKey((await loadKey(governance!.owner)).seed);
   const validator = signerFromKey((await loadKey(homeLayout(home).validatorKey)).seed);
-  const { stakedAmount, serviceUrl } = (await client.actor('validator', address)) ?? assert.fail('not a validator');
+  const { stakedAmount, serviceUrl, nextLeaderWeight } =
+    (await client.actor('validator', address)) ?? assert.fail('not a validator');
   const amount = stakedAmount + RAISE_UPOKT;
   await client.send(owner, messages.send({ from: owner.address, to: address, amount: 2n * RAISE_UPOKT }));
   await client.send(validator, messages.editStake({ signer: address, actorType: 'validator', amount, serviceUrl }));
   await until('the next epoch', async () =>
-    (await client.epoch())?.nextLeaders.some(({ weight }) => weight === amount),
+    (await client.epoch())?.nextLeaders.some(({ weight }) => weight >= nextLeaderWeight! + RAISE_UPOKT),
   );
 }

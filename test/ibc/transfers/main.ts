@@ -25,6 +25,7 @@ import {
   type SettledTransfer,
 } from './audit.ts';
 import { changePower, SHORT_EPOCHS } from './epochs.ts';
+import { keepBooks } from './exchange.ts';
 import { KILLS_PER_ROUND, planGrants, planKills, planTransfers } from './plan.ts';
 import { countRelayed, createRelayers } from './relayers.ts';
 import { interruptAndResume } from './resume.ts';
@@ -182,6 +183,9 @@ async function run(layout: IbcLocalnetLayout, networks: NetworkPair): Promise<vo
   try {
     await Promise.all(relayers.map((relayer) => relayer.start()));
     await runTransfers(networks, users, relayers);
+    await step("an exchange's books stay exact while its first node is pruned and killed", () =>
+      keepBooks(join(layout.directory, 'exchange'), networks.a.status, networks.b.status, users),
+    );
   } finally {
     await Promise.all([...relayers.map((relayer) => relayer.stop()), users.a.close(), users.b.close()]);
   }

@@ -1,0 +1,150 @@
+import assert from 'node:assert/strict';
+import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { loadKey } from '../../../actors/pocket/keys/keystore.ts';
+import { writeConfig } from '../../../config/home.ts';
+import type { LocalnetStatus } from '../../../local-network/files.ts';
+import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
+import { collect } from '../../../sdk/client/testing/collect.ts';
+import { Client, type LocalSigner, messages, signerFromKey } from '../../../sdk/client.ts';
+import { potorooOrThrow, retryUntil, until } from '../../support/command.ts';
+import { databaseProcesses } from '../../support/networks/database-processes.ts';
+import { ROOT } from '../../support/pages.ts';
+import { RunningCommand, RunningProcess } from '../../support/running-command.ts';
+import { CHANNEL, type UsersBySide, VOUCHER } from './users.ts';
+
+const EXCHANGE = signerFromKey('e5'.repeat(32));
+/** What each customer deposits in a round: by a transfer, a batch, a group and IBC. */
+const DEPOSITS = { 1: 50_000_000n, 2: 2n * 300n, 3: 40n, 4: 5n };
+const REASONS = ['block_reward', 'fee', 'ibc_receive', 'state_growth', 'transfer'];
+
+interface Parties {
+  readonly a: Client;
+  readonly b: Client;
+  readonly customer: LocalSigner;
+  /** An account on b that holds vouchers of a. */
+  readonly foreigner: LocalSigner;
+  readonly group: string;
+}
+
+/** Runs `examples/exchange-books.mjs` on network a, while its first node is pruned and then killed. */
+export async function keepBooks(
+  directory: string,
+  a: LocalnetStatus,
+  b: LocalnetStatus,
+  users: UsersBySide,
+): Promise<void> {
+  const home = await createFullNode(directory, a);
+  const node = new RunningCommand('start', '--home', directory);
+  const examples: RunningProcess[] = [];
+  try {
+    const parties = await prepare(a, b, users);
+    const url = await retryUntil('the full node', async () => {
+      node.assertRunning();
+      const found = readFileSync(home.rpcAddress, 'utf8').trim();
+      return (await new Client(found).height()) >= (await parties.a.height()) && found;
+    });
+    const wallets = [EXCHANGE.address, (await parties.a.actors('validator'))[0]!.outputAddr];
+    const start = async (file: string): Promise<RunningProcess> => {
+      const parameters = [`${url},${a.nodes[0]!.rpc_url}`, join(directory, file), ...wallets];
+      const example = new RunningProcess([process.execPath, join(ROOT, 'examples/exchange-books.mjs'), ...parameters]);
+      examples.push(example);
+      await example.waitForOutput(/The books equal the chain/);
+      return example;
+    };
+
+    const steady = await start('steady.json');
+    await Promise.all([deposit(parties, 1), potorooOrThrow('db', 'prune', '--home', directory, '--keep', '16')]);
+    assert.ok((await new Client(url).retention()).pruned);
+    // This one needs the blocks that its first node has just lost, and is itself killed in the next round.
+    const late = await start('late.json');
+    const kill = async (): Promise<void> => {
+      await late.waitForOutput(/The books equal.*deposited/s);
+      const [database] = databaseProcesses(directory);
+      const exits = [late.end('SIGKILL'), node.end('SIGKILL')];
+      // The node's database server would outlive it.
+      process.kill(database!, 'SIGQUIT');
+      await Promise.all(exits);
+    };
+    await Promise.all([deposit(parties, 2), kill()]);
+    const resumed = await start('late.json');
+
+    const height = await parties.a.height();
+    for (const [example, file] of [
+      [steady, 'steady.json'],
+      [resumed, 'late.json'],
+    ] as const) {
+      const books = await until(`block ${height} in ${file}`, () => {
+        example.assertRunning();
+        const saved = JSON.parse(readFileSync(join(directory, file), 'utf8'));
+        return BigInt(saved.height) > height && saved;
+      });
+      await example.end();
+      const expected = Object.entries(DEPOSITS).map(([customer, amount]) => [customer, String(2n * amount)]);
+      assert.deepEqual(Object.entries(books.customers), expected, file);
+    }
+    for (const reason of REASONS) assert.match(steady.stdout, new RegExp(`after ${reason} of`));
+    for (const wallet of wallets) await compareBalances(parties.a, steady.stdout, wallet, height);
+    console.log(`the books equal the chain at ${height} heights`);
+  } finally {
+    await Promise.all([node, ...examples].map((one) => one.end()));
+  }
+}
+
+/** Its death does not halt the chain, as that of one of two validators would. */
+async function createFullNode(directory: string, { nodes }: LocalnetStatus): Promise<HomeLayout> {
+  const home = homeLayout(directory);
+  mkdirSync(directory);
+  copyFileSync(homeLayout(nodes[0]!.home).genesis, home.genesis);
+  writeConfig(home, {
+    p2p: { listen: ['/ip4/127.0.0.1/tcp/0'], peers: nodes.map(({ ports }) => `/ip4/127.0.0.1/tcp/${ports.p2p}`) },
+    rpc: { port: 0 },
+    telemetry: { port: 0 },
+    database: { start_from: 'genesis', proof_heights: 0 },
+  });
+  await potorooOrThrow('keys', 'create', '--name', 'validator', '--keys-dir', join(directory, 'keys'), '--unencrypted');
+  return home;
+}
+
+async function prepare(ofA: LocalnetStatus, ofB: LocalnetStatus, users: UsersBySide): Promise<Parties> {
+  const [a, b] = [new Client(ofA.nodes[0]!.rpc_url), new Client(ofB.nodes[0]!.rpc_url)];
+  const [customer, foreigner] = [signerFromKey(users.a.accounts[0]!.seed), signerFromKey(users.b.accounts[0]!.seed)];
+  const policy = { signer: customer.address, members: [customer.address], threshold: 1, delayBlocks: 0n };
+  const group = messages.groupAddress(policy);
+  await a.send(customer, messages.createGroup(policy));
+  await a.send(customer, messages.send({ from: customer.address, to: group, amount: 1_000n }));
+  // Growth has a price once the state is more than half full.
+  const owner = signerFromKey((await loadKey(ofA.governance!.owner)).seed);
+  const value = String(Math.floor(1.9 * (await a.health()).stateSize!.bytes));
+  await a.send(owner, messages.changeParameter({ signer: owner.address, name: 'max_state_bytes', value }));
+  return { a, b, customer, foreigner, group };
+}
+
+/** Each customer deposits, and the exchange pays for the growth of the state by a withdrawal to a new account. */
+async function deposit({ a, b, customer, foreigner, group }: Parties, round: number): Promise<void> {
+  const [signer, to] = [customer.address, EXCHANGE.address];
+  const pay = (amount: bigint, from = signer) => messages.send({ from, to, amount });
+  const half = pay(DEPOSITS[2] / 2n);
+  const packet = { from: foreigner.address, channel: CHANNEL, receiver: to, denom: VOUCHER, amount: DEPOSITS[4] };
+  await Promise.all([
+    a.send(customer, pay(DEPOSITS[1]), { memo: '1' }),
+    b.send(foreigner, messages.ibcTransfer({ ...packet, memo: '4' })),
+  ]);
+  await Promise.all([
+    a.send(customer, messages.batch({ signer, messages: [half, half] }), { memo: '2' }),
+    a.send(customer, messages.propose({ signer, message: pay(DEPOSITS[3], group) }), { memo: '3' }),
+    a.send(EXCHANGE, messages.send({ from: to, to: `e${round}`.repeat(20), amount: 9n })),
+  ]);
+  await until(
+    'the IBC deposit',
+    async () => (await collect(a.balanceChanges({ address: to, reason: 'ibc_receive' }))).length >= round,
+  );
+}
+
+async function compareBalances(client: Client, output: string, wallet: string, last: bigint): Promise<void> {
+  const lines = [...output.matchAll(new RegExp(`^Block (\\d+): ${wallet} has (\\d+)`, 'gm'))];
+  for (let height = 1n; height <= last; height++) {
+    const booked = BigInt(lines.findLast(([, at]) => BigInt(at!) <= height)?.[2] ?? 0);
+    assert.equal(booked, await client.balance(wallet, { height }), `${wallet} at height ${height}`);
+  }
+}
