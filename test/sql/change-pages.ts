@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import postgres from 'postgres';
-import { type BalanceEntry, listBalanceChanges } from '../../actors/pocket/api/routes/balance-changes.ts';
-import type { RequestOf } from '../../actors/pocket/api/routes/route.ts';
 import { readChangePages } from '../../actors/pocket/api/balance-changes/read-pages.ts';
 import { Connection } from '../../actors/pocket/api/client/connection.ts';
+import { type BalanceEntry, listBalanceChanges } from '../../actors/pocket/api/routes/balance-changes.ts';
+import type { RequestOf } from '../../actors/pocket/api/routes/route.ts';
 import { balanceChangeQueries } from '../../actors/pocket/rpc/io/balance-changes/pages.ts';
 import { TYPES } from '../../actors/pocket/rpc/io/pool.ts';
+import { collect } from '../../sdk/client/testing/collect.ts';
 import { measureQuery, type QueryCost } from './queries.ts';
 import { type SyntheticChain, timeOf } from './synthetic-chain.ts';
-import { collect } from '../../sdk/client/testing/collect.ts';
 
 export async function readChanges(url: string, request: RequestOf<typeof listBalanceChanges>): Promise<BalanceEntry[]> {
   const pages = await collect(readChangePages(new Connection(url), { sort: 'asc', per_page: 1_000, ...request }));

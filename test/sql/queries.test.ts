@@ -11,6 +11,7 @@ import { SyntheticChain } from './synthetic-chain.ts';
 import { untilRowsFilled } from './views.ts';
 
 const [BLOCKS, TRANSACTIONS] = [15, 100];
+const PROBE_BUFFERS = 3;
 const server = await suiteServer({ autovacuum: 'off' });
 const startNode = nodesOfEachTest();
 
@@ -34,12 +35,16 @@ test('no lookup reads twice as much on a chain that is ten times as long', async
   const short = await extendAndMeasure(BLOCKS);
   const long = await extendAndMeasure(9 * BLOCKS);
   assert.equal(long.size, 36);
+  const { length: segments } = await sql`select from index_segment where state = 'ready'`;
+  t.diagnostic(`${segments} segments`);
   for (const [name, { rows, buffers }] of long) {
     const before = short.get(name)!;
     t.diagnostic(`${name}: ${before.buffers} and ${buffers} buffers`);
     assert.equal(rows, before.rows, name);
     assert.equal(rows === 0, name.includes('unknown'), name);
-    assert.ok(buffers <= 2 * before.buffers, `${name}: from ${before.buffers} to ${buffers} buffers`);
+    // Finding nothing takes little else than a probe of each segment. Their number grows with the logarithm of the length.
+    const probes = name.startsWith('API: an unknown') ? segments * PROBE_BUFFERS : 0;
+    assert.ok(buffers <= 2 * before.buffers + probes, `${name}: from ${before.buffers} to ${buffers} buffers`);
   }
 });
 

@@ -14,9 +14,9 @@ export { getSession, listClaims } from '../../../actors/pocket/api/routes/relays
 export { listServices } from '../../../actors/pocket/api/routes/services.ts';
 export { getTx, listAccountTxs, listBlockTxs } from '../../../actors/pocket/api/routes/transactions.ts';
 export { DEFAULT_ADDRESS_PREFIX, looksLikeBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
+export { checkTypeFilter } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 export { addressToHex } from '../address.ts';
 export { hashToHex } from '../arguments.ts';
 export { readBalanceChanges } from './balance-changes.ts';
 export { readDelegations, readReferenda } from './holder-lists.ts';
 export * from './results.ts';
-export { checkTypeFilter } from '../../../actors/pocket/chain/transactions/message-codecs.ts';

@@ -11,8 +11,8 @@ import {
   type HistoryOptions,
   type QueryOptions,
   type ReferendaOptions,
-  type SubscribeOptions,
   refuseHeight,
+  type SubscribeOptions,
   toJsonHeight,
 } from './options.ts';
 import type {

@@ -6,6 +6,13 @@ const numberAt = (offset: string): string =>
 export const ITEM_POSITION = `case when e.item < 0 then (e.item >> 29) & 8589934591 else (e.item >> 24) & 274877906943 end as height,
       case when e.item >= 0 then e.item & 16777215 when kind = 0 then (e.item >> 15) & 16383 else e.item & 32767 end::integer as slot`;
 
+/** Joins segment `s` with the key's last page, `top`. A segment without the key drops out after this one probe. */
+export const LAST_PAGE = `cross join lateral (
+    select * from (
+      select p.first, p.data from index_page p where p.segment = s.id and p.first <= s.padded || int8send(-1)
+      order by p.first desc limit 1) p
+    where position(substr(key, 2) in p.data) > 0 offset 0) top`;
+
 /** Finds hashes and addresses in the index. The layouts of keys, positions, pages and tail rows are in `core/history`. */
 export const LOOKUPS = `
 -- The positions of a key in an index page, from high down to low.
@@ -47,11 +54,7 @@ create or replace function segment_positions(key bytea, kind integer, before_hei
       least(before_height, s.last_height + 1) as end_height,
       case when before_height > s.last_height then 0 else least(greatest(before_slot, 0), 16777216) end as end_slot
     from index_segment s where s.state = 'ready' and s.first_height <= before_height order by s.last_height desc offset 0) s
-  cross join lateral (
-    select * from (
-      select p.first, p.data from index_page p where p.segment = s.id and p.first <= s.padded || int8send(-1)
-      order by p.first desc limit 1) p
-    where position(substr(key, 2) in p.data) > 0 offset 0) top
+  ${LAST_PAGE}
   cross join lateral (
     select ${ITEM_POSITION}
     from (values

@@ -25,6 +25,7 @@ export function createQueries(database: Database) {
     ...transactionQueries(database),
     ...stateQueries(database, heights),
     ...validatorQueries(database),
+    // biome-ignore lint/nursery/noMisusedPromises: a false positive; the function returns a plain object
     ...balanceChangeQueries(database),
     ...claimQueries(database),
     ...serviceQueries(database),

@@ -1,9 +1,9 @@
 import { addressKey, hex, SEND } from '../fragments.ts';
-import { ITEM_POSITION } from '../lookups.ts';
+import { ITEM_POSITION, LAST_PAGE } from '../lookups.ts';
 import { columns, unpacked } from '../transaction-pages.ts';
 
 /**
- * Leaves the planner only the index that is already in order, whatever the statistics say about an address. The
+ * Leaves the planner only the index that is already in order, whatever the statistics say. The
  * penalties would otherwise trigger compilation.
  */
 const IN_INDEX_ORDER = 'set enable_sort = off set enable_seqscan = off set enable_bitmapscan = off set jit = off';
@@ -38,6 +38,7 @@ create or replace function index_positions_from(key bytea, kind integer, start_h
       least(end_height, s.last_height) + 1 as above
     from index_segment s where s.state = 'ready' and s.last_height >= start_height and s.first_height <= end_height
     order by s.last_height offset 0) s
+  ${LAST_PAGE}
   cross join lateral (
     select ${ITEM_POSITION}
     from (values
@@ -55,7 +56,7 @@ create or replace function index_positions_from(key bytea, kind integer, start_h
       select i.item from walk w
       cross join lateral (select item from page_positions(w.data, key, list.low, list.high) item order by 1) i
       where w.data is not null limit most) e
-    where list.low <= list.high order by 1, 2 limit most) f
+    where top.data is not null and list.low <= list.high order by 1, 2 limit most) f
   union all
   (select * from tail_positions(key, kind, end_height, 16777216) t
     where t.height >= start_height and (t.height, t.slot) >= (start_height, start_slot) order by 1, 2)
