@@ -56,7 +56,7 @@ export class Client extends QueryClient {
   async dryRun(subject: Message | UnsignedTransaction, options: PrepareOptions = {}): Promise<DryRun> {
     checkArgument(typeof subject === 'object' && subject !== null, 'the subject', 'a message or a transaction');
     refuseHeight(options);
-    const transaction = 'nonce' in subject ? subject : await this.prepare(subject, options);
+    const transaction = 'type' in subject ? await this.prepare(subject, options) : subject;
     return (await loadTransactions()).dryRunTransaction(this, transaction, options);
   }
 

@@ -33,6 +33,7 @@ export const SLOW_FILES: readonly string[] = [
   'actors/pocket/persistence/io/snapshots/snapshots.test.ts',
   'actors/pocket/persistence/io/validator-changes/validator-changes.test.ts',
   'actors/pocket/rpc/absence.test.ts',
+  'actors/pocket/rpc/dry-run.test.ts',
   'actors/pocket/rpc/epochs.test.ts',
   'actors/pocket/rpc/groups.test.ts',
   'actors/pocket/rpc/holders.test.ts',

@@ -1,5 +1,5 @@
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { Option } from 'commander';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { requireNoHome } from '../../../config/home.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
