@@ -56,7 +56,7 @@ export class Client extends QueryClient {
   async dryRun(subject: Message | UnsignedTransaction, options: PrepareOptions = {}): Promise<DryRun> {
     checkArgument(typeof subject === 'object' && subject !== null, 'the subject', 'a message or a transaction');
     refuseHeight(options);
-    const transaction = 'type' in subject ? await this.prepare(subject, options) : subject;
+    const transaction = isMessage(subject) ? await this.prepare(subject, options) : subject;
     return (await loadTransactions()).dryRunTransaction(this, transaction, options);
   }
 
@@ -155,4 +155,8 @@ export class Client extends QueryClient {
   async relay(signer: Signer, request: RelayRequest, options?: RelayOptions): Promise<RelayResponse> {
     return (await loadRelays()).sendRelay(this, signer, request, options);
   }
+}
+
+function isMessage(subject: Message | UnsignedTransaction): subject is Message {
+  return (subject as Partial<Message>).type !== undefined;
 }

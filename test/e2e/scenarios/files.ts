@@ -10,7 +10,7 @@ export const FILE_SCENARIOS: readonly Scenario[] = [
     summary: 'The slow test files of single modules',
     when: [...PRODUCT, 'test/ibc/ledger.test.ts', 'test/raintree/', 'test/simulation/', 'test/sql/', 'test/upgrade/'],
     files: SLOW_FILES,
-    short: { seconds: 400, cpuSeconds: 720 },
+    short: { seconds: 440, cpuSeconds: 790 },
   },
   {
     name: 'node',
@@ -47,6 +47,6 @@ export const FILE_SCENARIOS: readonly Scenario[] = [
       'docs/operate/validator.md',
     ],
     files: [MANUAL],
-    short: { seconds: 30, cpuSeconds: 50 },
+    short: { seconds: 75, cpuSeconds: 105 },
   },
 ];

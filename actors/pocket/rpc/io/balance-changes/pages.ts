@@ -18,11 +18,17 @@ const BLOCK_PAGE_ITEMS = 6_000;
 type Request = ParsedRequestOf<typeof listBalanceChanges>;
 type Page = Reply<typeof listBalanceChanges>;
 
-export function balanceChangeQueries(database: Pick<Database, 'query'>) {
+interface BalanceChangeQueries {
+  /** @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
+  balanceChanges(request: Request): Promise<Page>;
+  /** All changes of a committed block, in order. @throws HEIGHT_PRUNED */
+  blockChanges(height: bigint): Promise<Serializable<BalanceEntry>[]>;
+}
+
+export function balanceChangeQueries(database: Pick<Database, 'query'>): BalanceChangeQueries {
   const sources = changeSources(database);
   return {
-    /** @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
-    async balanceChanges(request: Request): Promise<Page> {
+    async balanceChanges(request) {
       try {
         return await readPage(sources, request);
       } catch (error) {
@@ -32,8 +38,7 @@ export function balanceChangeQueries(database: Pick<Database, 'query'>) {
       }
     },
 
-    /** All changes of a committed block, in order. @throws HEIGHT_PRUNED */
-    async blockChanges(height: bigint): Promise<Serializable<BalanceEntry>[]> {
+    async blockChanges(height) {
       if (height === 0n) return [];
       const request = { height, sort: 'asc', per_page: BLOCK_PAGE_ITEMS, allow_pruned: false } as const;
       const all: Serializable<BalanceEntry>[] = [];
