@@ -55,7 +55,7 @@ ${markdownTable(['reason', 'meaning'], reasons)}
 
 The parameter \`at\` is a height, and a null \`most\` means no limit. On a node that was pruned or started from a snapshot, a function that is given an
 earlier height fails with SQLSTATE \`PT410\` (\`HEIGHT_PRUNED\`). A height above the latest block fails with \`PT404\` (\`BLOCK_NOT_FOUND\`), except that
-9223372036854775807 means the latest, and \`fees_at\` knows the next block. Unlike in the API, height 0 is genesis.
+10^12 or more means the latest, and \`fees_at\` knows the next block. Unlike in the API, height 0 is genesis.
 
 ${markdownTable(['function', 'result', 'meaning'], calls)}
 `;

@@ -133,6 +133,10 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['balances', { address: addressOf(7) }, 4 * LOOKUP],
   ['balances', { address: addressOf(7), cursor: '10-0' }, 4 * LOOKUP],
   ['token_balances', { address: addressOf(7) }, 2 * LOOKUP],
+  ['balance_changes', { address: addressOf(7) }, 20 * LOOKUP],
+  ['delegations', { validator: addressOf(1) }, LOOKUP],
+  ['referendum', { id: 1 }, LOOKUP],
+  ['referenda', {}, LOOKUP],
   ['supply', {}, 2 * counting(1_000)],
   ['validator', { address: addressOf(1) }, 2 * LOOKUP],
   ['app', { address: addressOf(500) }, LOOKUP],
@@ -161,7 +165,8 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['claims', { servicer: addressOf(1_002) }, 2 * counting(12)],
   ['claims', { servicer: addressOf(1_002), application: addressOf(6) }, 2 * counting(12)],
   ['claims', { application: addressOf(6) }, 2 * counting(30)],
-  ['claims', { servicers: Array.from({ length: 1_000 }, (_, n) => addressOf(ACTORS + n)) }, 2 * counting(1_000)],
+  // Each lookup also checks its height against the latest.
+  ['claims', { servicers: Array.from({ length: 1_000 }, (_, n) => addressOf(ACTORS + n)) }, 4 * counting(1_000)],
   // Counting visits each row once. Only the claims of the first settlement height are probed and parsed.
   ['claims', {}, 1.1 * CLAIMS + counting(550)],
 ];
@@ -169,7 +174,11 @@ const BUDGETS: readonly [string, object | null, number][] = [
 async function pagesTouched(route: string, body: object | null): Promise<number> {
   return pagesTouchedBy(async () => {
     const answer = await (body === null ? node.get(`/v1/query/${route}`) : node.post(`/v1/query/${route}`, body));
-    assert.equal(answer.status, route === 'fisherman' || route === 'gateway' ? 404 : 200, `${route}: ${answer.text}`);
+    assert.equal(
+      answer.status,
+      ['fisherman', 'gateway', 'referendum'].includes(route) ? 404 : 200,
+      `${route}: ${answer.text}`,
+    );
   });
 }
 

@@ -18,11 +18,11 @@ import { dropHistoryBelow } from './trim.ts';
 const server = await suiteServer({ jit: 'off' });
 const sql = server.connect('public');
 
-/** The released views and functions that read transactions and balances. `@` stands for the schema. */
+/** The released views and functions that read transactions and balances. `@` stands for the schema, and `#` for the tested one. */
 function queriesOf(sample: { addresses: string[]; hashes: string[]; heights: number[] }): string[] {
   const each = (values: readonly unknown[], type: string) => `unnest('{"${values.join('","')}"}'::${type}[])`;
   const addresses = `${each([...sample.addresses, 'ff'.repeat(20), '00'.repeat(20), 'ab', ''], 'text')} a`;
-  const heights = `${each(sample.heights, 'bigint')} h`;
+  const heights = `(select least(x, (select max(height) from #.v_blocks)) as h from ${each(sample.heights, 'bigint')} x) heights`;
   const hashes = [...sample.hashes, sample.hashes[0]!.toUpperCase(), sample.hashes[0]!.slice(0, 20).padEnd(64, '0')];
   const columns = 'height, index, hash, code, error, signer, recipient, message_type, valid_until_height, bytes';
   return [
@@ -40,7 +40,7 @@ function queriesOf(sample: { addresses: string[]; hashes: string[]; heights: num
 async function assertSameRows(queries: readonly string[], actual: string, expected: string): Promise<void> {
   for (const query of queries) {
     const digest = async (schema: string) => {
-      const rows = query.replaceAll('@', schema);
+      const rows = query.replaceAll('@', schema).replaceAll('#', actual);
       const [row] = await sql.unsafe(`select count(*)::int, sum(hashtextextended(r::text, 0)) from (${rows}) r`);
       return { ...row };
     };
@@ -117,7 +117,7 @@ it('converts the rows of earlier releases, also when killed halfway, and returns
   await sql.begin('read only', async (reader) => {
     await reader`set local role reader`;
     assert.deepEqual([...(await reader`select * from totals`)], totals);
-    for (const query of queries) await reader.unsafe(`${query.replaceAll('@', 'paged')} limit 1`);
+    for (const query of queries) await reader.unsafe(`${query.replaceAll(/[@#]/g, 'paged')} limit 1`);
   });
 
   // Pruning cuts a segment, whose rewrite takes several steps.

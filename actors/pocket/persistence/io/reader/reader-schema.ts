@@ -33,6 +33,7 @@ const INTERNAL_FUNCTIONS = [
   'scan_positions',
   'scan_recorded_changes',
   'segment_positions',
+  'stored_blocks',
   'tail_positions',
   'unrecorded_change_at',
   'unrecorded_changes',

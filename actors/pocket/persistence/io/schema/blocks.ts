@@ -1,7 +1,9 @@
-import { ANY_HEIGHT, TIP } from './fragments.ts';
+import { TIP } from './fragments.ts';
 
-/** Fails above the latest block. The greatest `bigint` stands for the latest. */
-const NOT_AHEAD = `case when wanted < ${ANY_HEIGHT} and wanted > ${TIP} then raise_ahead(wanted, ${TIP}) else true end`;
+/** No chain reaches this height, so a caller that passes it or more means the latest. */
+const UNREACHABLE_HEIGHT = 10n ** 12n;
+/** Fails above the latest block. */
+const NOT_AHEAD = `case when wanted < ${UNREACHABLE_HEIGHT} and wanted > ${TIP} then raise_ahead(wanted, ${TIP}) else true end`;
 
 /** Blocks, and the range of heights that the node has. */
 export const BLOCKS = `
@@ -22,6 +24,9 @@ create or replace view v_extent as
 
 create or replace view v_retention as
   select e.state_from > 0 as pruned, e.*, coalesce((select not pruned from beginning), false) as from_snapshot from v_extent e;
+
+create or replace function stored_blocks() returns int8range language sql stable parallel safe security definer
+  return (select int8range(e.blocks_from, e.latest + 1) from v_extent e);
 
 create or replace function raise_pruned(height bigint, first bigint) returns boolean language plpgsql stable parallel safe
   set search_path = pg_catalog as $$

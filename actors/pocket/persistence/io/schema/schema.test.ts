@@ -21,7 +21,7 @@ const CHANGED: readonly string[] = [
   // They read the index.
   ...['addresses_in', 'index_positions_before', 'page_positions'],
   // They refuse a height above the latest.
-  ...['fees_at', 'latest_before', 'require_block', 'require_state'],
+  ...['created_ids', 'transaction_at', 'fees_at', 'latest_before', 'require_block', 'require_state'],
   // It reads through `account_pages`.
   'v_accounts',
   // A transaction can have several payees.

@@ -5,9 +5,12 @@ import { ALL_SLOTS, columns, detailsOf, transactionsIn, unpacked } from './trans
 
 const TYPE = `coalesce(message_type, ${SEND})`;
 
+/** The subquery runs once, however many transactions a query looks up. */
+const HAS_BLOCK = '(block_height <@ (select stored_blocks()) or require_block(block_height))';
+
 /** The transaction `t` at the position that a function is given. */
 const AT_POSITION = `committed_page p cross join lateral (${transactionsIn('(select block_index % 128 as i) one')}) t
-  where p.height = block_height and p.kind = 0 and p.page = block_index / 128 and block_index >= 0 and require_block(block_height)`;
+  where p.height = block_height and p.kind = 0 and p.page = block_index / 128 and block_index >= 0 and ${HAS_BLOCK}`;
 
 /** Transactions, from the pages or from the rows of `database.sql_rows`, and the ways to find them. */
 export const TRANSACTIONS = `
@@ -50,7 +53,7 @@ end;
 create or replace function transaction_at(block_height bigint, block_index integer) returns setof v_transactions
   language sql stable begin atomic
   select ${columns('s.time')} from committed_page p ${unpacked('(select block_index % 128 as i) one')}
-  where p.height = block_height and p.kind = 0 and p.page = block_index / 128 and block_index >= 0 and require_block(block_height);
+  where p.height = block_height and p.kind = 0 and p.page = block_index / 128 and block_index >= 0 and ${HAS_BLOCK};
 end;
 
 create or replace function created_ids(block_height bigint, block_index integer) returns text[] language sql stable begin atomic
