@@ -136,6 +136,7 @@ describe('checkpoint votes', () => {
     await until(() => hub!.gossipPeers === 3 && outsider!.checkpoints.peers.length === 1, 'the star');
     await assert.rejects(hub!.requestCheckpointVotes(1n), { code: 'PEER_UNREACHABLE' });
     for (const network of [author!, reader!]) network.checkpoints.follow(true);
+    await until(() => author!.checkpoints.peers.length === 1 && author!.gossipPeers === 1, "the hub's subscription");
     assert.deepEqual(await author!.requestCheckpointVotes(1n), { peerId: hub!.peerId, votes: [bytes('of 0')] });
 
     // The mesh forms at a heartbeat. Until then, the hub forwards nothing.
