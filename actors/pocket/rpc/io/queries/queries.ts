@@ -20,12 +20,10 @@ export function createQueries(database: Database) {
   const heights = heightQueries(database);
   return {
     ...heights,
-    // biome-ignore lint/nursery/noMisusedPromises: a false positive; the function returns a plain object
     ...blockQueries(database, heights),
     ...transactionQueries(database),
     ...stateQueries(database, heights),
     ...validatorQueries(database),
-    // biome-ignore lint/nursery/noMisusedPromises: a false positive; the function returns a plain object
     ...balanceChangeQueries(database),
     ...claimQueries(database),
     ...serviceQueries(database),
