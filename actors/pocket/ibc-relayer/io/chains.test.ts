@@ -93,6 +93,17 @@ test("no read is older than an earlier read, or than the relayer's own transacti
   assert.deepEqual([await read(), await read(), await read()], ['20', '30', '30']);
 });
 
+test('a node that lacks a new channel is asked again', async (context) => {
+  const responses = [
+    { code: 22, height: '0', log: 'channel not found' },
+    { code: 0, height: '9', value: '' },
+  ];
+  const chain = await cosmosAnswering(context, ({ method }) =>
+    method === 'abci_query' ? { response: responses.shift() } : undefined,
+  );
+  assert.deepEqual((await chain.commitments('channel-0', null, 1)).items, []);
+});
+
 test('a login and headers go only to their own URL, and no error shows them', async (context) => {
   const directory = mkdtempSync(join(tmpdir(), 'potoroo-credentials-'));
   context.after(() => rmSync(directory, { recursive: true }));

@@ -26,6 +26,8 @@ const MAX_PROOF_BYTES = 2 ** 20;
 const SEARCH_RESULTS = 4;
 /** The Cosmos SDK's errors for a height whose state it lacks. They do not all tell a future one from a pruned one. */
 const NO_STATE = /in the future|proof is unexpectedly empty|version does not exist|failed to load state/;
+/** From a node that may be behind a new link. Heights do not always show that: a relayer starts without one. */
+const NO_LINK = /(channel|connection|client) not found/;
 
 type Conditions = Readonly<Record<string, string | bigint>>;
 
@@ -137,6 +139,6 @@ export class CometRpc {
 
 function requireSuccess(path: string, response: AbciResponse): AbciResponse {
   if (response.code === 0) return response;
-  const data = NO_STATE.test(response.log) ? MAY_PASS : {};
+  const data = NO_STATE.test(response.log) || NO_LINK.test(response.log) ? MAY_PASS : {};
   throw new CodedError('IBC_ENDPOINT_ERROR', `The query ${path} failed: ${printable(response.log)}`, data);
 }
