@@ -170,6 +170,9 @@ async function rollOut(cluster: Cluster): Promise<void> {
     );
   });
   await patch(cluster, { image, env: { POTOROO_RPC__PAGE: 'false' } });
+  for (let count = 1; count <= validators.length; count++) {
+    await until(`${count} validators have the new image`, () => pausedAtStart.size >= count, WAIT_MS);
+  }
   await awaitReady(cluster, [1, 2, 3, 4]).finally(stopWatching);
   for (const { name, address } of validators) assert.deepEqual(await pausedAtStart.get(`${name}-0`), [address]);
   assert.deepEqual(await Promise.all(budgetsAtStart), ['0', '0', '0', '0'], 'a drain could evict a second validator');
