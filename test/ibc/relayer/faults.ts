@@ -139,8 +139,14 @@ async function relayAll(pair: Pair, runs: readonly Run[]): Promise<void> {
   await step('faults: relay --once refunds the transfers that timed out while both chains were idle', async () => {
     await Promise.all(SIDES.map((side) => send(pair, runs, side, [{ timeoutMs: IDLE_MS }])));
     await untilIdle(pair);
-    await allEnded(runs.map(({ link }) => link.relay({ timed_out: 2 })));
+    await allEnded(runs.map((run) => refundOnce(pair, run)));
   });
+}
+
+async function refundOnce(pair: Pair, run: Run): Promise<void> {
+  const counts = await cli('ibc', 'relay', '--once', '--config', run.link.config);
+  assert.deepEqual(counts, { received: 0, acknowledged: 0, timed_out: 2 });
+  for (const side of SIDES) assert.ok(await hasNoPackets(pair, run, side), `seed ${run.seed}, ${side}`);
 }
 
 /** Runs `work` once all relayers have started. */
@@ -174,12 +180,17 @@ async function untilIdle({ node, peer }: Pair): Promise<void> {
   await until('both chains are idle', isIdle, WAIT_LIMIT_MS);
 }
 
-async function untilCleared({ node, peer }: Pair, run: Run, side: Side): Promise<void> {
+/** Asks the chain itself, because a proxy may answer from an older height. */
+async function hasNoPackets({ node, peer }: Pair, run: Run, side: Side): Promise<boolean> {
   const { channel } = run.legs[side].from;
+  if (side === 'cosmos') return (await peer.chain.commitments(channel, null, 1)).items.length === 0;
+  return (await node.entries(`commitments/ports/transfer/channels/${channel}/`)).size === 0;
+}
+
+async function untilCleared(pair: Pair, run: Run, side: Side): Promise<void> {
   const isCleared = async (): Promise<boolean> => {
     await assertNoAlert(run);
-    if (side === 'cosmos') return (await peer.chain.commitments(channel, null, 1)).items.length === 0;
-    return (await node.entries(`commitments/ports/transfer/channels/${channel}/`)).size === 0;
+    return hasNoPackets(pair, run, side);
   };
   await until(`the packets of seed ${run.seed} are acknowledged`, isCleared, WAIT_LIMIT_MS);
 }
