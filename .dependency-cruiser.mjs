@@ -14,8 +14,10 @@ const LAYERS = [
   '^actors/pocket/',
   '^actors/byron/',
   '^actors/telemetry/',
+  '^actors/home-layout',
   '^wasm/',
-  '^runtime/',
+  '^runtime/io/',
+  '^runtime/(?!io/)',
 ];
 
 const TEST_CODE = '\\.test\\.ts$|/testing/';
@@ -47,7 +49,7 @@ const rules = [
     from: { path: '^actors/(pocket|byron)/([^/]+)/', pathNot: TEST_CODE },
     to: {
       path: '^actors/',
-      pathNot: `^actors/$1/$2/|/(protocol|shared-tip)\\.ts$|^actors/$1/${LIBRARIES}/|^actors/$1/[^/]+$`,
+      pathNot: `^actors/$1/$2/|/(protocol|shared-tip)\\.ts$|^actors/$1/${LIBRARIES}/|^actors/$1/[^/]+$|^actors/[^/]+$`,
     },
   },
   {

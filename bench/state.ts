@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { joinByteList } from '../actors/pocket/chain/encoding/byte-list.ts';
 import { PARAM_SPECS } from '../actors/pocket/chain/governance/parameters.ts';
 import { testServer } from '../actors/pocket/persistence/testing/harness.ts';
-import { keptText } from '../runtime/testing/kept-text.ts';
+import { keptText } from '../runtime/io/files/testing/kept-text.ts';
 import { measureFullState, stepTable } from './state/full.ts';
 import { measureMessages, messageTable } from './state/messages.ts';
 import type { NodeReport, NodeTask } from './state/node.ts';

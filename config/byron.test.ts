@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
-import { homeLayout } from '../runtime/files/home-layout.ts';
+import { homeLayout } from '../actors/home-layout.ts';
 import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
 import { type ByronConfig, type ByronOverrides, loadByronConfig } from './byron.ts';
 

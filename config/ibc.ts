@@ -1,12 +1,12 @@
 import { dirname, resolve } from 'node:path';
 import * as z from 'zod';
+import { homeLayout } from '../actors/home-layout.ts';
 import { type EndpointConfig, GAS_PRICE, ibcRelayerConfigSchema } from '../actors/pocket/ibc-relayer/config.ts';
 import { parseGasPrice } from '../actors/pocket/ibc-relayer/core/cosmos/gas-price.ts';
 import { telemetryConfigSchema } from '../actors/telemetry/config.ts';
+import { writeFileAtomically } from '../runtime/atomic-write.ts';
 import { CodedError, hasCode } from '../runtime/errors.ts';
-import { writeFileAtomically } from '../runtime/files/atomic-write.ts';
-import { homeLayout } from '../runtime/files/home-layout.ts';
-import type { ParsedText } from '../runtime/files/text.ts';
+import type { ParsedText } from '../runtime/io/files/text.ts';
 import { checkConfig, parseConfigText, readConfigText } from './load.ts';
 import { logSchema, section, supervisionSchema } from './schema.ts';
 

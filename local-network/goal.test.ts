@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { homeLayout } from '../runtime/files/home-layout.ts';
+import { homeLayout } from '../actors/home-layout.ts';
 import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
 import { localnetLayout } from './files.ts';
 import { goalOf, untilGoal } from './goal.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { homeLayout } from '../actors/home-layout.ts';
 import { CodedError } from '../runtime/errors.ts';
-import { homeLayout } from '../runtime/files/home-layout.ts';
 import { thisMachine } from '../runtime/machine.ts';
 import { NodeClient } from '../sdk/node/node-client.ts';
 import type { NodeCommand } from './control.ts';

@@ -4,7 +4,7 @@ import type { Logger } from 'pino';
 import manifest from '../package.json' with { type: 'json' };
 import { refuseDebugSignal } from '../runtime/debugger.ts';
 import { toErrorRecord } from '../runtime/errors.ts';
-import { listenHttp } from '../runtime/http/listen.ts';
+import { listenHttp } from '../runtime/io/http/listen.ts';
 import { createLog, type LogLevel, logTo } from '../runtime/logging/logging.ts';
 import { printable } from '../runtime/logging/printable.ts';
 import { Controller } from './controller.ts';

@@ -1,5 +1,5 @@
 import { CodedError } from '../../runtime/errors.ts';
-import { readParsed } from '../../runtime/files/file.ts';
+import { readParsed } from '../../runtime/io/files/file.ts';
 import { toHex } from '../../wasm/bytes.ts';
 import { type Genesis, readGenesis } from './chain/genesis.ts';
 

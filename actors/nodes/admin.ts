@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
-import { type ControlServer, sendControlRequest, serveControlSocket } from '../../runtime/control-socket.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { type ControlServer, sendControlRequest, serveControlSocket } from '../../runtime/io/control-socket.ts';
 import { type ActorStatus, FAULTS, type Fault } from '../../runtime/supervision/child-spec.ts';
+import { homeLayout } from '../home-layout.ts';
 import {
   type PeerChange,
   type PeerChangeResult,

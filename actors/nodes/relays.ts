@@ -1,9 +1,9 @@
 import type { NodeConfig } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import { thisMachine } from '../../runtime/machine.ts';
 import type { ChildSpec, GroupSpec } from '../../runtime/supervision/child-spec.ts';
 import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
+import { type HomeLayout, homeLayout } from '../home-layout.ts';
 import type { FishermanStart } from '../pocket/fisherman/config.ts';
 import { FISHERMAN_ERRORS } from '../pocket/fisherman/errors.ts';
 import type { GatewayStart } from '../pocket/gateway/config.ts';

@@ -2,13 +2,13 @@ import { randomBytes } from 'node:crypto';
 import type { Logger } from 'pino';
 import type { NodeConfig } from '../../config/schema.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
 import type { LogForwarder } from '../../runtime/logging/log-forwarder.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import type { GroupSpec } from '../../runtime/supervision/child-spec.ts';
 import type { MainPart } from '../../runtime/supervision/main-actor.ts';
 import { Supervisor } from '../../runtime/supervision/supervisor.ts';
 import type { TracingOptions } from '../../runtime/tracing/span.ts';
+import { homeLayout } from '../home-layout.ts';
 
 /** What the node process provides to its actors. */
 export interface ProcessContext {

@@ -1,6 +1,7 @@
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { homeLayout } from '../../actors/home-layout.ts';
 import { genesisJson } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { parseGenesisFile } from '../../config/genesis-file.ts';
 import { writeConfig } from '../../config/home.ts';
@@ -8,7 +9,6 @@ import type { NodeConfigInput } from '../../config/schema.ts';
 import { type LocalnetLayout, localnetLayout } from '../../local-network/files.ts';
 import type { LoadOptions } from '../../local-network/load/driver.ts';
 import { prepareNetwork } from '../../local-network/setup/network.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { latestHeight } from '../../sdk/node/block-hashes.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { until } from '../../test/support/command.ts';

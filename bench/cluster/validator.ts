@@ -1,8 +1,8 @@
 import { rmSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
+import { homeLayout } from '../../actors/home-layout.ts';
 import type { NodeStatus } from '../../local-network/files.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { findDataDirectory } from '../../runtime/postgres/embedded/location.ts';
+import { findDataDirectory } from '../../runtime/io/postgres/embedded/location.ts';
 import { wipeHome } from '../../test/support/networks/in-process-network.ts';
 import type { RunningProcess } from '../../test/support/running-command.ts';
 import { scrape } from '../support/exposition.ts';

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { homeLayout } from '../../actors/home-layout.ts';
 import { type LocalnetLayout, localnetLayout } from '../../local-network/files.ts';
 import type { Localnet } from '../../local-network/localnet.ts';
 import { withLocalnet } from '../../local-network/open.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { BIN } from '../../test/support/command.ts';
 import { editConfig } from '../../test/support/edit-config.ts';

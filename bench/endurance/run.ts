@@ -1,6 +1,6 @@
 import { cpus } from 'node:os';
+import { homeLayout } from '../../actors/home-layout.ts';
 import { EthereumBackend } from '../../actors/pocket/gateway/testing/ethereum-backend.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { until } from '../../test/support/command.ts';
 import { ProcessTable } from '../support/processes.ts';

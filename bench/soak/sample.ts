@@ -1,8 +1,8 @@
 import { join } from 'node:path';
+import { homeLayout } from '../../actors/home-layout.ts';
 import type { NodeStatus } from '../../local-network/files.ts';
 import { sumMetric } from '../../local-network/node-observer.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { findDataDirectory } from '../../runtime/postgres/embedded/location.ts';
+import { findDataDirectory } from '../../runtime/io/postgres/embedded/location.ts';
 import type { LocalNetwork } from '../../test/support/networks/local-network.ts';
 import { measureFiles, namesIn } from '../support/files.ts';
 import { ProcessTable } from '../support/processes.ts';

@@ -1,8 +1,8 @@
 import type postgres from 'postgres';
 import { connect, startActor, type TestActor, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
 import { hasCode } from '../../runtime/errors.ts';
-import { SQL_ROWS_SETTINGS } from '../../runtime/postgres/embedded/settings.ts';
-import { QUERY_CANCELED } from '../../runtime/postgres/errors.ts';
+import { SQL_ROWS_SETTINGS } from '../../runtime/io/postgres/embedded/settings.ts';
+import { QUERY_CANCELED } from '../../runtime/io/postgres/errors.ts';
 import { measureQuery, obviousQueries, type QueryCost } from '../../test/sql/queries.ts';
 import { SyntheticChain } from '../../test/sql/synthetic-chain.ts';
 import { untilRowsFilled } from '../../test/sql/views.ts';

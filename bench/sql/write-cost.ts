@@ -1,4 +1,4 @@
-import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { homeLayout } from '../../actors/home-layout.ts';
 import { editConfig } from '../../test/support/edit-config.ts';
 import { withNetwork } from '../cluster/network.ts';
 import { findBuild } from '../cluster/systems.ts';

@@ -5,7 +5,7 @@ import { splitByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
 import { hasQueuedAllAddresses } from '../../actors/pocket/persistence/io/history/account-history.ts';
 import type { Sql } from '../../actors/pocket/persistence/io/pool.ts';
 import { connect } from '../../actors/pocket/persistence/testing/harness.ts';
-import type { PinnedText } from '../../runtime/files/pinned-text.ts';
+import type { PinnedText } from '../../runtime/io/files/pinned-text.ts';
 import { until } from '../../test/support/command.ts';
 import { RealLedger } from '../../test/support/real-ledger.ts';
 import { toArrays } from '../../wasm/slices.ts';

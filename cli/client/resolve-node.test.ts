@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, it } from 'node:test';
+import { homeLayout } from '../../actors/home-layout.ts';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
 import { localnetLayout, type NodeStatus, writeStatus } from '../../local-network/files.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { findKey, keysDirectory, resolveHome, resolveNode, resolveNodeUrl, type TargetFlags } from './resolve-node.ts';
 

@@ -2,6 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import { Option } from 'commander';
+import { type HomeLayout, homeLayout } from '../../actors/home-layout.ts';
 import {
   ADDRESS_PREFIX,
   ADDRESS_PREFIX_FIX,
@@ -14,8 +15,7 @@ import { type KeyInfo, type LoadedKey, listKeys, loadKey } from '../../actors/po
 import { loadConfig } from '../../config/load.ts';
 import { localnetLayout, type NodeStatus, readStatus } from '../../local-network/files.ts';
 import { CodedError, fromErrorRecord } from '../../runtime/errors.ts';
-import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
-import { httpUrl } from '../../runtime/http/listen.ts';
+import { httpUrl } from '../../runtime/io/http/listen.ts';
 import { HIDDEN } from '../../runtime/logging/secrets.ts';
 import { splitUrls } from '../../sdk/node/node-client.ts';
 import type { Command } from '../command.ts';

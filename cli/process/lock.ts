@@ -1,10 +1,10 @@
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
+import type { HomeLayout } from '../../actors/home-layout.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import { inUseError, lockHolder } from '../../runtime/files/file-lock.ts';
-import type { HomeLayout } from '../../runtime/files/home-layout.ts';
-import { leaseHolder, takeLease } from '../../runtime/files/lease.ts';
-import { identityOf, isInSight, type ProcessIdentity } from '../../runtime/files/process-identity.ts';
+import { inUseError, lockHolder } from '../../runtime/io/files/file-lock.ts';
+import { leaseHolder, takeLease } from '../../runtime/io/files/lease.ts';
+import { identityOf, isInSight, type ProcessIdentity } from '../../runtime/io/files/process-identity.ts';
 import { EXIT_FAILED, note, reportError } from '../terminal/terminal.ts';
 
 /**

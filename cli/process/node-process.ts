@@ -1,11 +1,11 @@
 import type { Logger } from 'pino';
+import { type HomeLayout, homeLayout } from '../../actors/home-layout.ts';
 import { type AdminTarget, serveAdmin } from '../../actors/nodes/admin.ts';
 import { tellParent } from '../../actors/nodes/parent.ts';
 import type { NodeConfig } from '../../config/schema.ts';
 import { compactAfterStart } from '../../runtime/actor/collector.ts';
-import type { ControlServer } from '../../runtime/control-socket.ts';
 import { type CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
-import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
+import type { ControlServer } from '../../runtime/io/control-socket.ts';
 import type { LogForwarder } from '../../runtime/logging/log-forwarder.ts';
 import { openNodeLog } from '../log/node-log.ts';
 import { EXIT_OK, note, reportError } from '../terminal/terminal.ts';

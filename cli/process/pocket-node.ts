@@ -1,12 +1,12 @@
 import { closeSync, openSync } from 'node:fs';
+import { type HomeLayout, homeLayout } from '../../actors/home-layout.ts';
 import type { NodeOptions, RunningNode } from '../../actors/nodes/pocket.ts';
 import { explainFullDisk } from '../../actors/pocket/persistence/io/pruning/disk-reserve.ts';
 import { loadConfig, parseConfigText, readConfigText, valueAt } from '../../config/load.ts';
 import type { NodeConfig } from '../../config/schema.ts';
-import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
-import { protectSecret } from '../../runtime/files/secret-access.ts';
+import { protectSecret } from '../../runtime/io/files/secret-access.ts';
+import { findDataDirectory } from '../../runtime/io/postgres/embedded/location.ts';
 import { withoutPassword } from '../../runtime/logging/secrets.ts';
-import { findDataDirectory } from '../../runtime/postgres/embedded/location.ts';
 import { programName } from '../terminal/terminal.ts';
 import { warnAboutEnvironment } from './environment-warnings.ts';
 import type { NodeKind } from './node-process.ts';

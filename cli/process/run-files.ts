@@ -1,6 +1,6 @@
 import { readFileSync, rmSync } from 'node:fs';
-import { writeFileAtomically } from '../../runtime/files/atomic-write.ts';
-import type { HomeLayout } from '../../runtime/files/home-layout.ts';
+import type { HomeLayout } from '../../actors/home-layout.ts';
+import { writeFileAtomically } from '../../runtime/atomic-write.ts';
 
 /** The addresses of a running node. */
 export interface Endpoints {

@@ -1,8 +1,8 @@
+import { homeLayout } from '../../actors/home-layout.ts';
 import { type RelayRole, startRelayRole } from '../../actors/nodes/relays.ts';
 import { loadConfig } from '../../config/load.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
-import { acquireLock } from '../../runtime/files/file-lock.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { acquireLock } from '../../runtime/io/files/file-lock.ts';
 import { version } from '../../runtime/version.ts';
 import { openNodeLog } from '../log/node-log.ts';
 import { warnAboutEnvironment } from '../process/environment-warnings.ts';

@@ -2,7 +2,7 @@ import { closeSync, openSync } from 'node:fs';
 import type { Protection } from '../../actors/pocket/keys/key-format.ts';
 import { parseNewPassword, parsePasswordCandidates } from '../../actors/pocket/keys/password-file.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
-import { readBytes } from '../../runtime/files/file.ts';
+import { readBytes } from '../../runtime/io/files/file.ts';
 import { usageError } from './terminal.ts';
 
 const ENTER = new Set(['\r', '\n']);

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { homeLayout } from '../../actors/home-layout.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { hasRule, LATEST_VERSION, RULES_SINCE } from '../../actors/pocket/chain/governance/versions.ts';
 import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
@@ -10,12 +11,11 @@ import { type DevnetPlan, devnetGenesis, findEntriesProblem, newDevnetKey } from
 import { createHome, writeConfig } from '../../config/home.ts';
 import { loadConfig, parseConfig, readConfigText } from '../../config/load.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
+import { writeFileAtomically } from '../../runtime/atomic-write.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import { writeFileAtomically } from '../../runtime/files/atomic-write.ts';
-import { readText } from '../../runtime/files/file.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { parseJson } from '../../runtime/files/text.ts';
-import { loadNodeKey } from '../../runtime/libp2p/node-key.ts';
+import { readText } from '../../runtime/io/files/file.ts';
+import { parseJson } from '../../runtime/io/files/text.ts';
+import { loadNodeKey } from '../../runtime/io/libp2p/node-key.ts';
 import { withoutPassword } from '../../runtime/logging/secrets.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import {

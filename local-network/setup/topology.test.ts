@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { homeLayout } from '../../actors/home-layout.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
 import { loadConfig } from '../../config/load.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { type LocalnetStatus, localnetLayout } from '../files.ts';
 import { prepareNetwork } from './network.ts';

@@ -4,7 +4,7 @@ import { getGenesis } from '../../actors/pocket/api/routes/node.ts';
 import { getTx } from '../../actors/pocket/api/routes/transactions.ts';
 import { canStakeAnyKey, voteWeightInForce } from '../../actors/pocket/chain/governance/voting-rules.ts';
 import { CodedError, hasCode } from '../../runtime/errors.ts';
-import { httpUrl } from '../../runtime/http/listen.ts';
+import { httpUrl } from '../../runtime/io/http/listen.ts';
 import { Client, type SignedTransaction, signerFromKey } from '../../sdk/client.ts';
 import { chainIdOf } from '../core/genesis.ts';
 import { PORTS } from '../core/names.ts';

@@ -10,7 +10,7 @@ import { Database } from '../../actors/pocket/rpc/io/database.ts';
 import { rpcMetrics } from '../../actors/pocket/rpc/metrics.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import { keptText } from '../../runtime/testing/kept-text.ts';
+import { keptText } from '../../runtime/io/files/testing/kept-text.ts';
 
 /** Generates the document that a node serves at /v1/openapi.json. The API is constructed but never started. */
 export async function openapiReference(built: string): Promise<string> {

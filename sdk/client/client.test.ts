@@ -10,7 +10,7 @@ import * as relay from '../../actors/pocket/chain/relays/relay.ts';
 import { encodeMetas } from '../../actors/pocket/chain/relays/relay-leaves.ts';
 import { signKeyProof } from '../../actors/pocket/chain/transactions/key-proof.ts';
 import * as chain from '../../actors/pocket/chain/transactions/transaction.ts';
-import { closeHttp, listenHttp } from '../../runtime/http/listen.ts';
+import { closeHttp, listenHttp } from '../../runtime/io/http/listen.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 import * as sdk from '../client.ts';
 import { collect } from './testing/collect.ts';

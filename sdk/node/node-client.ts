@@ -3,7 +3,7 @@ import * as https from 'node:https';
 import type { ConnectionOptions } from '../../actors/pocket/api/client/connection.ts';
 import { parseNodeUrl } from '../../actors/pocket/api/client/endpoint.ts';
 import type { Transport } from '../../actors/pocket/api/client/transport.ts';
-import { createAgent } from '../../runtime/http/proxy/tunnel.ts';
+import { createAgent } from '../../runtime/io/http/proxy/tunnel.ts';
 import { QueryClient } from '../client/queries/query-client.ts';
 
 /**

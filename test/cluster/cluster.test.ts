@@ -9,7 +9,7 @@ import type { PeerList } from '../../actors/pocket/p2p/core/peer-control.ts';
 import { localnetLayout } from '../../local-network/files.ts';
 import type { LoadDriver } from '../../local-network/load/driver.ts';
 import { sumMetric } from '../../local-network/node-observer.ts';
-import { isRunning } from '../../runtime/files/process-identity.ts';
+import { isRunning } from '../../runtime/io/files/process-identity.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { assertNothingLost, loadOn } from '../support/checks/load.ts';

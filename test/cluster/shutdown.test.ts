@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { LocalnetReport } from '../../local-network/report.ts';
-import { isRunning } from '../../runtime/files/process-identity.ts';
+import { isRunning } from '../../runtime/io/files/process-identity.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import type { Span } from '../../runtime/tracing/span.ts';
 import { potoroo } from '../support/command.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { homeLayout } from '../../actors/home-layout.ts';
 import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { sumMetric } from '../../local-network/node-observer.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { assertOneChain } from '../support/checks/load.ts';
 import { eventually } from '../support/eventually.ts';
 import { LyingPeer } from '../support/faults/lying-peer.ts';

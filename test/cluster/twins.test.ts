@@ -3,12 +3,12 @@ import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import postgres from 'postgres';
+import { homeLayout } from '../../actors/home-layout.ts';
 import { getHealth } from '../../actors/pocket/api/routes/node.ts';
 import { loadConfig } from '../../config/load.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
 import { localnetLayout } from '../../local-network/files.ts';
 import { TransactionSource } from '../../local-network/load/transactions.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { findContradictions } from '../killsweep/checker.ts';
 import { SweepNetwork } from '../killsweep/network.ts';

@@ -66,7 +66,7 @@ test('a change selects the scenarios that depend on it', () => {
   for (const [path, name] of [
     ['actors/pocket/utility/core/ledger.ts', 'upgrade'],
     ['actors/pocket/chain/transactions/fees.ts', 'upgrade'],
-    ['runtime/http/server.ts', 'relays'],
+    ['runtime/io/http/server.ts', 'relays'],
     ['docs/operate/sentries.md', 'sentries'],
   ] as const) {
     assert.ok(selectedBy(path).includes(name), `${path} does not select ${name}`);

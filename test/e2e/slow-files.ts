@@ -90,7 +90,7 @@ export const SLOW_FILES: readonly string[] = [
 
 /** The files of the scenario `installation`. */
 export const INSTALLATION = [
-  'runtime/postgres/embedded/embedded.test.ts',
+  'runtime/io/postgres/embedded/embedded.test.ts',
   'test/node/package.test.ts',
   'test/node/page.test.ts',
 ];

@@ -5,12 +5,12 @@ import { existsSync, mkdtempSync, readFileSync, rmdirSync, rmSync, statfsSync, s
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { homeLayout } from '../../actors/home-layout.ts';
 import { advance, connect, silent, startActor, testGenesis } from '../../actors/pocket/persistence/testing/harness.ts';
 import { createHome } from '../../config/home.ts';
 import { localnetLayout } from '../../local-network/files.ts';
 import { prepareNetwork } from '../../local-network/setup/network.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { startEmbedded } from '../../runtime/postgres/embedded/embedded.ts';
+import { startEmbedded } from '../../runtime/io/postgres/embedded/embedded.ts';
 import { potorooWithin, until } from '../support/command.ts';
 import { editConfig } from '../support/edit-config.ts';
 import { RunningCommand } from '../support/running-command.ts';

@@ -1,8 +1,8 @@
+import { type HomeLayout, homeLayout } from '../../actors/home-layout.ts';
 import type { BlockHashes } from '../../actors/pocket/api/routes/blocks.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
 import type { LocalNode } from '../../local-network/local-node.ts';
 import type { NodePorts } from '../../local-network/ports.ts';
-import { type HomeLayout, homeLayout } from '../../runtime/files/home-layout.ts';
 import type { LocalSigner } from '../../sdk/client.ts';
 import { allBlockHashes, latestHeight } from '../../sdk/node/block-hashes.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { homeLayout } from '../../actors/home-layout.ts';
 import type { BlockHashes } from '../../actors/pocket/api/routes/blocks.ts';
 import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
@@ -9,8 +10,7 @@ import { loadConfig } from '../../config/load.ts';
 import type { LocalnetLayout } from '../../local-network/files.ts';
 import { LocalNode } from '../../local-network/local-node.ts';
 import { choosePorts, type NodePorts } from '../../local-network/ports.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { loadNodeKey } from '../../runtime/libp2p/node-key.ts';
+import { loadNodeKey } from '../../runtime/io/libp2p/node-key.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import { signerFromKey } from '../../sdk/client.ts';
 import { BIN, type Poll, pauseBetweenPolls, retryUntil } from '../support/command.ts';

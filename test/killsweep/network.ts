@@ -3,12 +3,12 @@ import { once } from 'node:events';
 import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { homeLayout } from '../../actors/home-layout.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
 import { type LocalnetLayout, localnetLayout, type NodeStatus } from '../../local-network/files.ts';
 import { prepareNetwork } from '../../local-network/setup/network.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { type EmbeddedDatabase, startEmbedded } from '../../runtime/io/postgres/embedded/embedded.ts';
 import { createLog } from '../../runtime/logging/logging.ts';
-import { type EmbeddedDatabase, startEmbedded } from '../../runtime/postgres/embedded/embedded.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { WITHHELD_PROPOSER } from './recording-p2p.ts';
 

@@ -2,12 +2,13 @@
  * `observer.js <network directory> <statements file>` runs all validators but the victim, and records every consensus
  * message that they receive. It notifies its parent once they run, and exits on request or with its parent.
  */
+
+import { homeLayout } from '../../actors/home-layout.ts';
 import { supervisionGroups } from '../../actors/nodes/pocket.ts';
 import { pinGenesis } from '../../config/genesis-file.ts';
 import { loadConfig } from '../../config/load.ts';
 import { localnetLayout, readStatus } from '../../local-network/files.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { createLog } from '../../runtime/logging/logging.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import type { ChildSpec } from '../../runtime/supervision/child-spec.ts';

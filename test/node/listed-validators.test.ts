@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { homeLayout } from '../../actors/home-layout.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { chooseAdditionalPorts } from '../../local-network/ports.ts';
 import { orNull } from '../../runtime/errors.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { Client, type LocalSigner, messages, signerFromKey, toHex } from '../../sdk/client.ts';
 import { until } from '../support/command.ts';

@@ -4,9 +4,9 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, wri
 import { createServer } from 'node:http';
 import { basename, join, relative } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { homeLayout } from '../../actors/home-layout.ts';
 import { localnetLayout, readStatus } from '../../local-network/files.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
-import { closeHttp } from '../../runtime/http/listen.ts';
+import { closeHttp } from '../../runtime/io/http/listen.ts';
 import { environmentOf, LARGE_MACHINE } from '../../runtime/testing/machines.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { FileSet } from '../../scripts/docs/testing/links.ts';

@@ -8,7 +8,7 @@ import type { Browser, Page } from 'playwright-core';
 import type { TreeBroadcasts } from '../../actors/pocket/api/routes/diagnostics.ts';
 import type { JoinedBroadcast } from '../../cli/commands/debug/join.ts';
 import type { NodeConfig } from '../../config/schema.ts';
-import { closeHttp } from '../../runtime/http/listen.ts';
+import { closeHttp } from '../../runtime/io/http/listen.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { collectErrors, findCutContent, launchBrowser, skip } from '../page/browser.ts';
 import { potoroo } from '../support/command.ts';

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import { parseArgs } from 'node:util';
 import type { Browser, BrowserContextOptions, Page, Request } from 'playwright-core';
+import { homeLayout } from '../../actors/home-layout.ts';
 import { subscribeEvents } from '../../actors/pocket/api/routes/events.ts';
 import { listValidatorChanges } from '../../actors/pocket/api/routes/proofs.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import {
   addressToBech32,

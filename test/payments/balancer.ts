@@ -1,5 +1,5 @@
 import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http';
-import { closeHttp } from '../../runtime/http/listen.ts';
+import { closeHttp } from '../../runtime/io/http/listen.ts';
 import type { Random } from '../../runtime/random.ts';
 import { listenLocally } from '../support/http.ts';
 

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { genesisStatePath } from '../../actors/home-layout.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { type FullGenesis, genesisJson } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
@@ -17,7 +18,6 @@ import { SHORT_SESSIONS, stakedEntry, testKey } from '../../actors/pocket/utilit
 import { withChannel, withClients, withConnection } from '../../actors/pocket/utility/testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, RELAYER } from '../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
 import { pinGenesis } from '../../config/genesis-file.ts';
-import { genesisStatePath } from '../../runtime/files/home-layout.ts';
 import { checkAndRollBack, RealLedger } from '../support/real-ledger.ts';
 
 const POLICY = {

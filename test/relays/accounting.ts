@@ -1,6 +1,7 @@
 import { existsSync, linkSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { homeLayout } from '../../actors/home-layout.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { decodeCountedRelay } from '../../actors/pocket/chain/relays/counted-relay.ts';
 import { decodeRelayMeta } from '../../actors/pocket/chain/relays/relay.ts';
@@ -9,7 +10,6 @@ import { ClaimTrie } from '../../actors/pocket/miner/io/claim-trie.ts';
 import { RelayLog } from '../../actors/pocket/miner/io/relay-log.ts';
 import { parseLogName } from '../../actors/pocket/relay-wire/log-name.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 import { potoroo } from '../support/command.ts';

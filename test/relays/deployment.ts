@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { homeLayout } from '../../actors/home-layout.ts';
 import { createKey, type KeyInfo } from '../../actors/pocket/keys/keystore.ts';
 import { chooseAdditionalPorts } from '../../local-network/ports.ts';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
 import { BIN, potorooOrThrow, until } from '../support/command.ts';
 import { LocalNetwork } from '../support/networks/local-network.ts';
 import type { Fixture } from '../support/relays/fixture.ts';

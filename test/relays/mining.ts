@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util';
 import { splitPayment } from '../../actors/pocket/chain/relays/payment.ts';
 import { type Earning, isSettled } from '../../actors/pocket/miner/core/earnings.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
-import { HttpClient } from '../../runtime/http/client.ts';
+import { HttpClient } from '../../runtime/io/http/client.ts';
 import { potoroo } from '../support/command.ts';
 import type { LocalNetwork } from '../support/networks/local-network.ts';
 import { startBackend } from '../support/relays/fixture.ts';

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { homeLayout } from '../../runtime/files/home-layout.ts';
+import { homeLayout } from '../../actors/home-layout.ts';
 import { until } from '../support/command.ts';
 import { fetchText } from '../support/http.ts';
 import { type Fixture, startBackend } from '../support/relays/fixture.ts';

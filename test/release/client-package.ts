@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import type { Browser } from 'playwright-core';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { closeHttp } from '../../runtime/http/listen.ts';
+import { closeHttp } from '../../runtime/io/http/listen.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { version } from '../../runtime/version.ts';
 import * as library from '../../sdk/client.ts';

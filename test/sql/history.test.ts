@@ -29,7 +29,7 @@ import {
 } from '../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
 import { claimOf, serve } from '../../actors/pocket/utility/testing/relays.ts';
 import { STAKE, serviceOf } from '../../actors/pocket/utility/testing/service-network.ts';
-import { keptText } from '../../runtime/testing/kept-text.ts';
+import { keptText } from '../../runtime/io/files/testing/kept-text.ts';
 import { until } from '../support/command.ts';
 import { checkAndRollBack, pruneAll, RealLedger } from '../support/real-ledger.ts';
 import { assertApiEqualsView, readChanges } from './change-pages.ts';

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type postgres from 'postgres';
+import { genesisStatePath } from '../../actors/home-layout.ts';
 import { genesisJson } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { locateRecord } from '../../actors/pocket/chain/state/records.ts';
@@ -15,8 +16,7 @@ import { createReaderSchema, grantTables } from '../../actors/pocket/persistence
 import { silent } from '../../actors/pocket/persistence/testing/harness.ts';
 import { suiteServer } from '../../actors/pocket/persistence/testing/suite.ts';
 import { pinGenesis } from '../../config/genesis-file.ts';
-import { genesisStatePath } from '../../runtime/files/home-layout.ts';
-import { keptText } from '../../runtime/testing/kept-text.ts';
+import { keptText } from '../../runtime/io/files/testing/kept-text.ts';
 import { checkAndRollBack, pruneAll, RealLedger } from '../support/real-ledger.ts';
 import { documentedQueries } from '../support/sql-page.ts';
 import {

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
+import type { HomeLayout } from '../../actors/home-layout.ts';
 import { writeConfig } from '../../config/home.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
-import type { HomeLayout } from '../../runtime/files/home-layout.ts';
 
 /** Replaces a home's configuration with the result of `change`. */
 export function editConfig(home: HomeLayout, change: (config: NodeConfigInput) => NodeConfigInput): void {

@@ -13,10 +13,10 @@ import type { DeliveryStatus, SubmitResult, UtilityProtocol } from '../../actors
 import { submitResults } from '../../actors/pocket/utility/protocol.ts';
 import type { Behaviour, Envelope, Peer } from '../../runtime/actor/actor.ts';
 import { systemClock } from '../../runtime/clock.ts';
+import { keptText } from '../../runtime/io/files/testing/kept-text.ts';
 import type { Protocol } from '../../runtime/messaging/protocol.ts';
 import { type Frame, frameCodec } from '../../runtime/messaging/wire.ts';
 import { testContext } from '../../runtime/testing/context.ts';
-import { keptText } from '../../runtime/testing/kept-text.ts';
 import { beaconAfter } from './real-ledger.ts';
 
 const codec = frameCodec([persistenceProtocol]);

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { HttpAddress } from '../../../runtime/http/listen.ts';
+import type { HttpAddress } from '../../../runtime/io/http/listen.ts';
 import type { TraceName } from '../traces.ts';
 
 const peers = (most: number, standard: number) => z.int().min(0).max(most).default(standard);

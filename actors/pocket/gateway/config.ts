@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { parseAddressRule } from '../../../runtime/http/ip-address.ts';
-import { valkeyUrlSchema } from '../../../runtime/valkey/url.ts';
+import { parseAddressRule } from '../../../runtime/io/http/ip-address.ts';
+import { valkeyUrlSchema } from '../../../runtime/io/valkey/url.ts';
 import { serviceIdSchema } from '../chain/encoding/schemas.ts';
 import { nodeUrlSchema } from '../node-api/config.ts';
 import { metricsPortSchema, passwordFileSchema, type RoleStart } from '../node-api/role-config.ts';

@@ -1,9 +1,9 @@
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor/actor.ts';
 import { openResources } from '../../../runtime/actor/resources.ts';
-import { drainHttp, listenHttp } from '../../../runtime/http/listen.ts';
-import { createRelayServer } from '../../../runtime/http/server.ts';
-import { SharedRateLimiter } from '../../../runtime/valkey/rate-limiter.ts';
-import { Valkey } from '../../../runtime/valkey/valkey.ts';
+import { drainHttp, listenHttp } from '../../../runtime/io/http/listen.ts';
+import { createRelayServer } from '../../../runtime/io/http/server.ts';
+import { SharedRateLimiter } from '../../../runtime/io/valkey/rate-limiter.ts';
+import { Valkey } from '../../../runtime/io/valkey/valkey.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { loadKeys } from '../keys/keystore.ts';
 import { ChainView } from '../node-api/chain-view.ts';

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { finished, type Readable } from 'node:stream';
 import { CodedError } from '../../../runtime/errors.ts';
-import type { Exchange, Handler, ServerReply } from '../../../runtime/http/server.ts';
+import type { Exchange, Handler, ServerReply } from '../../../runtime/io/http/server.ts';
 import {
   formatRpcResponse,
   type ParsedRequest,

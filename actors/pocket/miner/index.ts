@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor/actor.ts';
 import { openResources } from '../../../runtime/actor/resources.ts';
 import { hasCode, toErrorRecord } from '../../../runtime/errors.ts';
-import { Valkey } from '../../../runtime/valkey/valkey.ts';
+import { Valkey } from '../../../runtime/io/valkey/valkey.ts';
 import { loadKeys } from '../keys/keystore.ts';
 import { ChainView } from '../node-api/chain-view.ts';
 import { NetworkDirectory } from '../node-api/network-directory.ts';

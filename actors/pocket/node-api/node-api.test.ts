@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
 import { toErrorRecord } from '../../../runtime/errors.ts';
-import { closeHttp, listenHttp } from '../../../runtime/http/listen.ts';
+import { closeHttp, listenHttp } from '../../../runtime/io/http/listen.ts';
 import { StandInNode } from '../../../test/support/relays/relay-node.ts';
 import { getHeight } from '../api/routes/height.ts';
 import { getSession } from '../api/routes/relays.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
-import { HttpClient } from '../../../runtime/http/client.ts';
+import { HttpClient } from '../../../runtime/io/http/client.ts';
 import { Connection } from '../api/client/connection.ts';
 import type { PageOptions } from '../api/client/paging.ts';
 import type { Transport } from '../api/client/transport.ts';

@@ -1,5 +1,5 @@
 import { defineActor, listen } from '../../../runtime/actor/actor.ts';
-import { loadNodeKey } from '../../../runtime/libp2p/node-key.ts';
+import { loadNodeKey } from '../../../runtime/io/libp2p/node-key.ts';
 import { checkpointerProtocol } from '../checkpointer/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import { signerProtocol } from '../signer/protocol.ts';

@@ -1,6 +1,6 @@
 import { isAbsolute } from 'node:path';
 import * as z from 'zod';
-import type { PinnedText } from '../../../runtime/files/pinned-text.ts';
+import type { PinnedText } from '../../../runtime/io/files/pinned-text.ts';
 import type { Genesis } from '../chain/genesis/genesis.ts';
 import type { Schedule } from '../chain/governance/activation.ts';
 

@@ -3,8 +3,8 @@ import { readFile } from 'node:fs/promises';
 import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { lockHolder } from '../../../runtime/files/file-lock.ts';
-import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
+import { lockHolder } from '../../../runtime/io/files/file-lock.ts';
+import type { HomeLayout } from '../../home-layout.ts';
 import type { RelayStatus, Role } from '../api/routes/relay-status.ts';
 import { buildFishermanStatus, buildGatewayStatus, buildServicerStatus, type RoleProbe } from './core/report.ts';
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { PinnedText } from '../../../runtime/files/pinned-text.ts';
+import type { PinnedText } from '../../../runtime/io/files/pinned-text.ts';
 import { MAX_DRY_RUNS } from '../utility/protocol.ts';
 
 const timeoutMs = (standard: number, meaning: string) =>

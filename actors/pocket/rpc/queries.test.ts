@@ -5,7 +5,7 @@ import { after, before, test } from 'node:test';
 import type postgres from 'postgres';
 import { Registry } from 'prom-client';
 import { systemClock } from '../../../runtime/clock.ts';
-import { type EmbeddedDatabase, startEmbedded } from '../../../runtime/postgres/embedded/embedded.ts';
+import { type EmbeddedDatabase, startEmbedded } from '../../../runtime/io/postgres/embedded/embedded.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { potoroo } from '../../../test/support/command.ts';
 import { type CommittedTx, listAccountTxs } from '../api/routes/transactions.ts';

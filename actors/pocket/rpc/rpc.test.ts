@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { buildCommit } from '../../../runtime/build-commit.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { closeHttp, listenHttp } from '../../../runtime/http/listen.ts';
+import { closeHttp, listenHttp } from '../../../runtime/io/http/listen.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { BINARY_TYPE, HEIGHT_HEADER, NETWORK_HEADER } from '../api/routes/route.ts';
 import { joinByteList } from '../chain/encoding/byte-list.ts';

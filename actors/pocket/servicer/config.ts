@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { valkeyUrlSchema } from '../../../runtime/valkey/url.ts';
+import { valkeyUrlSchema } from '../../../runtime/io/valkey/url.ts';
 import { serviceIdSchema } from '../chain/encoding/schemas.ts';
 import { nodeUrlSchema } from '../node-api/config.ts';
 import { hasHttpScheme, metricsPortSchema, passwordFileSchema, type RoleStart } from '../node-api/role-config.ts';

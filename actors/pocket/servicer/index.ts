@@ -1,9 +1,9 @@
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor/actor.ts';
 import { openResources } from '../../../runtime/actor/resources.ts';
-import { ByteBudget } from '../../../runtime/http/byte-budget.ts';
-import { drainHttp, listenHttp } from '../../../runtime/http/listen.ts';
-import { createRelayServer } from '../../../runtime/http/server.ts';
-import { Valkey } from '../../../runtime/valkey/valkey.ts';
+import { ByteBudget } from '../../../runtime/io/http/byte-budget.ts';
+import { drainHttp, listenHttp } from '../../../runtime/io/http/listen.ts';
+import { createRelayServer } from '../../../runtime/io/http/server.ts';
+import { Valkey } from '../../../runtime/io/valkey/valkey.ts';
 import { loadKeys } from '../keys/keystore.ts';
 import { minerProtocol } from '../miner/protocol.ts';
 import { BalanceMonitor } from '../node-api/balance-monitor.ts';

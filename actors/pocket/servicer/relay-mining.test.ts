@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { readEarnings } from '../../../cli/relays/earnings-command.ts';
-import { NO_VALKEY, ValkeyServer } from '../../../runtime/valkey/testing/server.ts';
+import { NO_VALKEY, ValkeyServer } from '../../../runtime/io/valkey/testing/server.ts';
 import { until } from '../../../test/support/command.ts';
 import {
   batchOfPaths,

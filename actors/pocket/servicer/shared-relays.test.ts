@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { readEarnings } from '../../../cli/relays/earnings-command.ts';
-import { NO_VALKEY, ValkeyServer } from '../../../runtime/valkey/testing/server.ts';
+import { NO_VALKEY, ValkeyServer } from '../../../runtime/io/valkey/testing/server.ts';
 import { until } from '../../../test/support/command.ts';
 import { batchOfPaths, countLoggedRelays, postBatch } from '../../../test/support/relays/relay-transport.ts';
 import { RelayWorld, type TestServicer } from '../../../test/support/relays/relay-world.ts';

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import type { ServerReply } from '../../../runtime/http/server.ts';
+import type { ServerReply } from '../../../runtime/io/http/server.ts';
 import type { BalanceMonitor } from '../node-api/balance-monitor.ts';
 import type { ChainView } from '../node-api/chain-view.ts';
 import type { StakeMonitor } from '../node-api/stake-monitor.ts';

@@ -1,4 +1,4 @@
-import { defineScript } from '../../../runtime/valkey/valkey.ts';
+import { defineScript } from '../../../runtime/io/valkey/valkey.ts';
 import { ANSWER } from '../chain/relays/relay.ts';
 
 /** The Lua scripts of the shared logs. README.md describes the keys. Only ADMIT is refused when memory is full. */

@@ -1,5 +1,5 @@
 import { CodedError } from '../../../runtime/errors.ts';
-import type { Valkey } from '../../../runtime/valkey/valkey.ts';
+import type { Valkey } from '../../../runtime/io/valkey/valkey.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { logName, parseLogName, type RelayLogId } from '../relay-wire/log-name.ts';
 import * as scripts from './scripts.ts';

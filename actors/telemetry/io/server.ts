@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Logger } from 'pino';
 import type { Clock } from '../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
-import { listenHttp } from '../../../runtime/http/listen.ts';
+import { listenHttp } from '../../../runtime/io/http/listen.ts';
 import type { TelemetryStart } from '../config.ts';
 import { findEkgSubtree, toEkgTree } from '../core/ekg.ts';
 import { EXPOSITION_TYPE } from '../core/exposition.ts';

@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
+import type { HomeLayout } from '../../../actors/home-layout.ts';
 import { type ByronConfig, type ByronOverrides, loadByronConfig } from '../../../config/byron.ts';
-import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { version } from '../../../runtime/version.ts';
 import type { Command } from '../../command.ts';
 import { runNodeProcess } from '../../process/node-process.ts';

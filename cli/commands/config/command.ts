@@ -1,9 +1,9 @@
+import { genesisStatePath } from '../../../actors/home-layout.ts';
 import { environmentWarnings } from '../../../config/environment.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { type TracedConfig, traceConfig } from '../../../config/load.ts';
-import { genesisStatePath } from '../../../runtime/files/home-layout.ts';
-import { checkProxySettings } from '../../../runtime/http/proxy/settings.ts';
-import { parseDatabaseUrl, parseReadUrl } from '../../../runtime/postgres/url.ts';
+import { checkProxySettings } from '../../../runtime/io/http/proxy/settings.ts';
+import { parseDatabaseUrl, parseReadUrl } from '../../../runtime/io/postgres/url.ts';
 import { resolveHome, withHome } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';

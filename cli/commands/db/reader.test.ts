@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type postgres from 'postgres';
+import { homeLayout } from '../../../actors/home-layout.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { ACTOR_SERVICER } from '../../../actors/pocket/chain/state/actor.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
@@ -26,7 +27,6 @@ import {
   STAKE,
   serviceGenesis,
 } from '../../../actors/pocket/utility/testing/service-network.ts';
-import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { untilRowsFilled } from '../../../test/sql/views.ts';
 import { potoroo } from '../../../test/support/command.ts';
 import { ROOT } from '../../../test/support/pages.ts';

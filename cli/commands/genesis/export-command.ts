@@ -1,10 +1,10 @@
 import { existsSync, renameSync, rmSync } from 'node:fs';
+import { genesisStatePath } from '../../../actors/home-layout.ts';
 import { normalizeAddress } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { canOmittedValidatorReturn, hasHadIbc } from '../../../actors/pocket/chain/genesis/export-genesis.ts';
 import { genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import type { ExportedChain } from '../../../actors/pocket/persistence/io/genesis/export-chain.ts';
-import { genesisStatePath } from '../../../runtime/files/home-layout.ts';
 import { type CommonFlags, parseHeightArgument, withHeight, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';

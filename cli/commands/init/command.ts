@@ -1,10 +1,10 @@
 import { Option } from 'commander';
+import { homeLayout } from '../../../actors/home-layout.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { requireNoHome } from '../../../config/home.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { homeLayout } from '../../../runtime/files/home-layout.ts';
-import { httpUrl } from '../../../runtime/http/listen.ts';
+import { httpUrl } from '../../../runtime/io/http/listen.ts';
 import { defaultHome, resolveNodeUrl, withHome } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { collect } from '../../terminal/arguments.ts';

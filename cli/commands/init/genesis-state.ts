@@ -1,10 +1,10 @@
 import { createReadStream, createWriteStream, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
+import { genesisStatePath, type HomeLayout } from '../../../actors/home-layout.ts';
 import { getGenesisState } from '../../../actors/pocket/api/routes/node.ts';
 import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { checkStream } from '../../../runtime/files/checked-stream.ts';
-import { genesisStatePath, type HomeLayout } from '../../../runtime/files/home-layout.ts';
+import { checkStream } from '../../../runtime/io/files/checked-stream.ts';
 import { withGenesisClient } from './genesis.ts';
 
 /** The longest pause in a download. */

@@ -1,11 +1,11 @@
 import { mkdirSync } from 'node:fs';
+import type { HomeLayout } from '../../../actors/home-layout.ts';
 import type { KeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import type { DatabaseConfig } from '../../../actors/pocket/persistence/config.ts';
 import { createHome } from '../../../config/home.ts';
 import { parseConfig } from '../../../config/load.ts';
 import type { NodeConfigInput } from '../../../config/schema.ts';
 import { choosePorts, type NodePorts } from '../../../local-network/ports.ts';
-import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { usageError } from '../../terminal/terminal.ts';
 import type { ActivationHeights } from './activation-heights.ts';
 import { isLocalAddress, parsePeerAddress } from './peers.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import type { HomeLayout } from '../../../actors/home-layout.ts';
 import { createKey, type KeyInfo, loadKey, readKeyInfo, readPasswords } from '../../../actors/pocket/keys/keystore.ts';
-import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { usageError } from '../../terminal/terminal.ts';
 
 /** How the validator key is protected. The node reads the password file at each start. */

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, it } from 'node:test';
+import { homeLayout } from '../../../actors/home-layout.ts';
 import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { createKey, loadKey } from '../../../actors/pocket/keys/keystore.ts';
 import { RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
-import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { potoroo } from '../../../test/support/command.ts';
 

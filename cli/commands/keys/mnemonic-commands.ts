@@ -8,7 +8,7 @@ import {
   writeSecretFile,
 } from '../../../actors/pocket/keys/keystore.ts';
 import { createMnemonic, seedOfMnemonic } from '../../../actors/pocket/keys/mnemonic.ts';
-import { readText } from '../../../runtime/files/file.ts';
+import { readText } from '../../../runtime/io/files/file.ts';
 import { type CommonFlags, withKeys } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { checkNewKeyFlags, type PasswordFlags, promptPassword } from '../../terminal/password.ts';

@@ -7,7 +7,7 @@ import {
   portableKey,
   readPortableKey,
 } from '../../../actors/pocket/keys/portable-key.ts';
-import { readText } from '../../../runtime/files/file.ts';
+import { readText } from '../../../runtime/io/files/file.ts';
 import { type CommonFlags, keysDirectory, unlockKey, withKeys } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { chooseProtection, type PasswordFlags, unlockWithPassword } from '../../terminal/password.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { CodedError, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
-import { readText } from '../../../runtime/files/file.ts';
-import { HttpClient } from '../../../runtime/http/client.ts';
+import { readText } from '../../../runtime/io/files/file.ts';
+import { HttpClient } from '../../../runtime/io/http/client.ts';
 
 /** Where Kubernetes mounts the token, the certificate authority and the namespace of a pod. */
 export const SERVICE_ACCOUNT_DIRECTORY = '/var/run/secrets/kubernetes.io/serviceaccount';

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { HomeLayout } from '../../../actors/home-layout.ts';
 import { parseConfigText, readConfigText, valueAt } from '../../../config/load.ts';
 import type { NodeConfigInput } from '../../../config/schema.ts';
-import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
-import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
+import { writeFileAtomically } from '../../../runtime/atomic-write.ts';
 
 /**
  * A pod's volume is small, so a new node prunes unless it is told otherwise. Only the volume knows whether it is new:

@@ -13,6 +13,7 @@ import fs, {
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { type HomeLayout, homeLayout } from '../../../actors/home-layout.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { encodeKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { loadKey, loadKeys } from '../../../actors/pocket/keys/keystore.ts';
@@ -20,7 +21,6 @@ import { RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
 import { devnetGenesis, newDevnetKey } from '../../../config/devnet.ts';
 import { loadConfig, traceConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { type KubernetesApi, readPodAccess } from './api.ts';
 import { createDevnet, type DevnetOptions } from './create-devnet.ts';

@@ -1,15 +1,15 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { HomeLayout } from '../../../actors/home-layout.ts';
 import { fromBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { encodeKeyFile, parseKeyFile } from '../../../actors/pocket/keys/key-format.ts';
 import { listKeys } from '../../../actors/pocket/keys/keystore.ts';
 import { applyEnvironment, type Environment } from '../../../config/environment.ts';
 import { checkConfig, parseConfigText, readConfigText } from '../../../config/load.ts';
 import { type NodeConfigInput, nodeConfigSchema } from '../../../config/schema.ts';
+import { writeFileAtomically } from '../../../runtime/atomic-write.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
-import { readText } from '../../../runtime/files/file.ts';
-import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
+import { readText } from '../../../runtime/io/files/file.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import { resolveNodeUrl } from '../../client/resolve-node.ts';
 import { fetchGenesis, type LoadedGenesis, loadGenesisFile, requireHash, withGenesisClient } from '../init/genesis.ts';

@@ -1,9 +1,9 @@
 import { chmodSync, readFileSync, statSync } from 'node:fs';
 import { sep } from 'node:path';
 import { releaseReserve } from '../../../actors/pocket/persistence/io/pruning/disk-reserve.ts';
+import { writeFileAtomically } from '../../../runtime/atomic-write.ts';
 import { hasCode } from '../../../runtime/errors.ts';
-import { writeFileAtomically } from '../../../runtime/files/atomic-write.ts';
-import { findDataDirectory } from '../../../runtime/postgres/embedded/location.ts';
+import { findDataDirectory } from '../../../runtime/io/postgres/embedded/location.ts';
 
 /** Writes to a volume that may be full. Nobody can enter a pod to free space until its init container has succeeded. */
 

@@ -4,7 +4,7 @@ import type { TreeMode } from '../../../actors/pocket/p2p/protocol.ts';
 import { CHAOS_MODES, type ChaosMode } from '../../../local-network/chaos/plan.ts';
 import { type NodeCommand, sendNodeCommand } from '../../../local-network/control.ts';
 import { isIbcLocalnet, localnetLayout } from '../../../local-network/files.ts';
-import { parseDatabaseUrl } from '../../../runtime/postgres/url.ts';
+import { parseDatabaseUrl } from '../../../runtime/io/postgres/url.ts';
 import { Command } from '../../command.ts';
 import { SCRIPT } from '../../script.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';

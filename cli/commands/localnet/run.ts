@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { homeLayout } from '../../../actors/home-layout.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { Chaos } from '../../../local-network/chaos/chaos.ts';
 import type { ChaosMode } from '../../../local-network/chaos/plan.ts';
@@ -12,7 +13,6 @@ import { brokenGuarantees, buildReport, type LocalnetReport, type RunResults } f
 import type { NetworkOptions } from '../../../local-network/setup/network.ts';
 import { formatTopology, withRole } from '../../../local-network/setup/topology.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { type InterruptSignal, watchInterrupt } from '../../process/signals.ts';
 import { EXIT_FAILED, EXIT_OK, printJson } from '../../terminal/terminal.ts';
 import { Screen } from './display/screen.ts';

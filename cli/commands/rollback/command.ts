@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { InvalidArgumentError } from 'commander';
+import type { HomeLayout } from '../../../actors/home-layout.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
+import { type HomeLayout, homeLayout } from '../../../actors/home-layout.ts';
 import { MESSAGE_VOTE, STEP_PREPARE } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { createKey } from '../../../actors/pocket/keys/keystore.ts';
@@ -10,7 +11,6 @@ import type { RecordContent, RecordOwner } from '../../../actors/pocket/signer/c
 import { RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
 import { localnetLayout } from '../../../local-network/files.ts';
 import { prepareNetwork } from '../../../local-network/setup/network.ts';
-import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { potorooSync } from '../../testing/potoroo-sync.ts';
 

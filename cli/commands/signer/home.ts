@@ -1,3 +1,4 @@
+import type { HomeLayout } from '../../../actors/home-layout.ts';
 import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { readKeyInfo } from '../../../actors/pocket/keys/keystore.ts';
@@ -6,7 +7,6 @@ import { readGenesis } from '../../../config/genesis-file.ts';
 import { loadConfig } from '../../../config/load.ts';
 import type { NodeConfig } from '../../../config/schema.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { resolveHome, type TargetFlags } from '../../client/resolve-node.ts';
 
 /** The home of a node or of a standalone signer. */

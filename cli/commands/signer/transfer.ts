@@ -6,7 +6,7 @@ import { mergeRecords } from '../../../actors/pocket/signer/core/merge.ts';
 import type { RecordContent, RecordOwner } from '../../../actors/pocket/signer/core/record.ts';
 import { type FoundRecord, RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { readText } from '../../../runtime/files/file.ts';
+import { readText } from '../../../runtime/io/files/file.ts';
 
 /** Room for two hex-encoded certificates of the largest validator set, plus a margin. Larger files are not read. */
 const MAX_EXPORT_BYTES = 1_048_576;

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { loadConfig } from '../../../config/load.ts';
-import { closeHttp, listenHttp } from '../../../runtime/http/listen.ts';
+import { closeHttp, listenHttp } from '../../../runtime/io/http/listen.ts';
 import { createLog } from '../../../runtime/logging/logging.ts';
 import { watchInterrupt } from '../../process/signals.ts';
 import { note } from '../../terminal/terminal.ts';

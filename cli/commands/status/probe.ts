@@ -1,12 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import * as z from 'zod';
+import type { HomeLayout } from '../../../actors/home-layout.ts';
 import { AdminClient } from '../../../actors/nodes/admin.ts';
 import { getConsensusState, getHealth, getRetention, type Health } from '../../../actors/pocket/api/routes/node.ts';
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import { POLL_OPTIONS, sumMetric } from '../../../local-network/node-observer.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
-import { leaseHolder } from '../../../runtime/files/lease.ts';
+import { leaseHolder } from '../../../runtime/io/files/lease.ts';
 import type { ActorStatus, LastDeath } from '../../../runtime/supervision/child-spec.ts';
 import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';
 import { remoteHostName } from '../../process/lock.ts';

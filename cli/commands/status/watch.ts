@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { HomeLayout } from '../../../actors/home-layout.ts';
 import { readEventStream } from '../../../actors/pocket/api/client/event-stream.ts';
 import { liveEvent, type NodeEvent } from '../../../actors/pocket/api/routes/events.ts';
-import type { HomeLayout } from '../../../runtime/files/home-layout.ts';
 import { NodeClient } from '../../../sdk/node/node-client.ts';
 import { type NodeProbe, probeNode, readNodeFile } from './probe.ts';
 

@@ -37,14 +37,14 @@ export const NODE = [
 export const CONSENSUS = pocket('consensus/', 'chain/consensus/', 'chain/blocks/');
 /** What decides the state hashes of a chain. */
 export const LEDGER = [...pocket('chain/', 'utility/'), 'wasm/'];
-export const STORAGE = [...pocket('persistence/', 'utility/journal/'), 'runtime/files/', 'runtime/postgres/'];
-export const BROADCAST = [...pocket('p2p/'), 'runtime/libp2p/'];
-export const API = [...pocket('api/', 'node-api/', 'rpc/'), 'runtime/http/'];
+export const STORAGE = [...pocket('persistence/', 'utility/journal/'), 'runtime/io/files/', 'runtime/io/postgres/'];
+export const BROADCAST = [...pocket('p2p/'), 'runtime/io/libp2p/'];
+export const API = [...pocket('api/', 'node-api/', 'rpc/'), 'runtime/io/http/'];
 export const RELAYS = [
   ...pocket('gateway/', 'servicer/', 'chain/relays/', 'relay-status/', 'relay-wire/'),
   'actors/nodes/relays.ts',
   'cli/relays/',
-  'runtime/http/',
+  'runtime/io/http/',
   'wasm/relay/',
   'test/relays/',
   'test/support/relays/',

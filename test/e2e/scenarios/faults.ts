@@ -55,7 +55,7 @@ export const FAULT_SCENARIOS: readonly Scenario[] = [
   {
     name: 'sweep',
     summary: 'A validator is killed at each step of signing, and never double-signs',
-    when: [...CONSENSUS, ...pocket('signer/', 'keys/'), 'runtime/files/', 'test/killsweep/'],
+    when: [...CONSENSUS, ...pocket('signer/', 'keys/'), 'runtime/io/files/', 'test/killsweep/'],
     command: ['dist/test/killsweep/main.js'],
     short: { seconds: 60, cpuSeconds: 60, args: ['--points', '5', ...FIXED_SEED] },
     full: { seconds: 1_200 },

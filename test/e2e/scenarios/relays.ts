@@ -28,7 +28,7 @@ export const RELAY_SCENARIOS: readonly Scenario[] = [
   {
     name: 'relayers',
     summary: 'Two relayers share one key on Valkey, which is a cluster in the full size',
-    when: [...RELAYS, ...pocket('shared-log/', 'miner/'), 'runtime/valkey/'],
+    when: [...RELAYS, ...pocket('shared-log/', 'miner/'), 'runtime/io/valkey/'],
     command: ['dist/test/relays/relayers.js'],
     short: { seconds: 65, cpuSeconds: 45 },
     full: { seconds: 120, args: ['--cluster'] },

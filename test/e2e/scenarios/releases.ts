@@ -22,7 +22,7 @@ export const RELEASE_SCENARIOS: readonly Scenario[] = [
     when: [
       ...BUILD,
       ...INSTALLATION,
-      'runtime/postgres/',
+      'runtime/io/postgres/',
       'sdk/',
       'web/',
       'examples/',

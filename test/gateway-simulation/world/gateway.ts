@@ -21,7 +21,7 @@ import type { SocketOptions } from '../../../actors/pocket/gateway/subscriptions
 import type { LoadedKey } from '../../../actors/pocket/keys/keystore.ts';
 import { decodeText } from '../../../actors/pocket/relay-wire/json-text.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import type { ServerReply } from '../../../runtime/http/server.ts';
+import type { ServerReply } from '../../../runtime/io/http/server.ts';
 import { seededRandom } from '../../../runtime/random.ts';
 import type { RandomSource } from '../../simulation/world/random-source.ts';
 import type { Facts } from '../oracle/history.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { homeLayout } from '../../../actors/home-layout.ts';
 import { type LoadedKey, loadKey } from '../../../actors/pocket/keys/keystore.ts';
 import { type LocalnetLayout, localnetLayout } from '../../../local-network/files.ts';
 import type { Localnet } from '../../../local-network/localnet.ts';
 import { withLocalnet } from '../../../local-network/open.ts';
-import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import type { Actor } from '../../../sdk/client/queries/types.ts';
 import { NodeClient } from '../../../sdk/node/node-client.ts';
 import { BIN, until } from '../../support/command.ts';

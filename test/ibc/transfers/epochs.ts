@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import { homeLayout } from '../../../actors/home-layout.ts';
 import { loadKey } from '../../../actors/pocket/keys/keystore.ts';
 import type { LocalnetStatus } from '../../../local-network/files.ts';
-import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { Client, messages, signerFromKey } from '../../../sdk/client.ts';
 import { until } from '../../support/command.ts';
 

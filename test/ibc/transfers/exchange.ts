@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type HomeLayout, homeLayout } from '../../../actors/home-layout.ts';
 import { loadKey } from '../../../actors/pocket/keys/keystore.ts';
 import { writeConfig } from '../../../config/home.ts';
 import type { LocalnetStatus } from '../../../local-network/files.ts';
-import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
 import { collect } from '../../../sdk/client/testing/collect.ts';
 import { Client, type LocalSigner, messages, signerFromKey } from '../../../sdk/client.ts';
 import { potorooOrThrow, retryUntil, until } from '../../support/command.ts';

@@ -1,12 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type HomeLayout, homeLayout } from '../../../actors/home-layout.ts';
 import { transactionHash } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { connect, testServer } from '../../../actors/pocket/persistence/testing/harness.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { localnetLayout } from '../../../local-network/files.ts';
 import { prepareNetwork } from '../../../local-network/setup/network.ts';
-import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { potoroo, until } from '../../support/command.ts';
 import { editConfig } from '../../support/edit-config.ts';

@@ -8,13 +8,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { homeLayout } from '../../../actors/home-layout.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { relayRulesOf } from '../../../actors/pocket/chain/relays/relay-rules.ts';
 import { readEarnings } from '../../../cli/relays/earnings-command.ts';
 import { localnetLayout } from '../../../local-network/files.ts';
 import { loadAccounts } from '../../../local-network/load/accounts.ts';
-import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { potoroo, potorooOrThrow } from '../../support/command.ts';
 import { wipeHome } from '../../support/networks/in-process-network.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { homeLayout } from '../../../actors/home-layout.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import type { LocalnetLayout } from '../../../local-network/files.ts';
 import { LoadDriver } from '../../../local-network/load/driver.ts';
 import { isSettled } from '../../../local-network/load/transaction-tracker.ts';
 import { verifyChain } from '../../../local-network/verify.ts';
-import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { latestHeight } from '../../../sdk/node/block-hashes.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { until } from '../command.ts';

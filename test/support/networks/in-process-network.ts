@@ -1,6 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { homeLayout } from '../../../actors/home-layout.ts';
 import { type RunningNode, startNode } from '../../../actors/nodes/pocket.ts';
 import { loadConfig } from '../../../config/load.ts';
 import type { NodeConfig } from '../../../config/schema.ts';
@@ -9,7 +10,6 @@ import type { LoadDriver } from '../../../local-network/load/driver.ts';
 import { isSettled } from '../../../local-network/load/transaction-tracker.ts';
 import { TransactionSource } from '../../../local-network/load/transactions.ts';
 import { prepareNetwork } from '../../../local-network/setup/network.ts';
-import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import { createLog } from '../../../runtime/logging/logging.ts';
 import type { Fault } from '../../../runtime/supervision/child-spec.ts';
 import { latestHeight } from '../../../sdk/node/block-hashes.ts';

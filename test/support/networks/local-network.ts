@@ -1,8 +1,8 @@
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { type HomeLayout, homeLayout } from '../../../actors/home-layout.ts';
 import { type NodeCommand, sendNodeCommand } from '../../../local-network/control.ts';
 import { type LocalnetStatus, localnetLayout, type NodeStatus, readStatus } from '../../../local-network/files.ts';
 import { exampleCall } from '../../../local-network/setup/relays.ts';
-import { type HomeLayout, homeLayout } from '../../../runtime/files/home-layout.ts';
 import { type Poll, potorooJson, retryUntil } from '../command.ts';
 import { fetchJson } from '../http.ts';
 import { RunningCommand } from '../running-command.ts';

@@ -7,9 +7,9 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
+import { homeLayout } from '../../../actors/home-layout.ts';
 import { serveAdmin } from '../../../actors/nodes/admin.ts';
 import { CHAOS_ACTORS } from '../../../local-network/chaos/plan.ts';
-import { homeLayout } from '../../../runtime/files/home-layout.ts';
 import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
 
 const BLOCK_MS = 100;

@@ -15,7 +15,7 @@ import { NodeApi } from '../../../actors/pocket/node-api/node-api.ts';
 import { fetchSession } from '../../../actors/pocket/node-api/session-api.ts';
 import { decodeFrame, type Frame, RELAYS_PATH } from '../../../actors/pocket/relay-wire/frames.ts';
 import { parseLogName } from '../../../actors/pocket/relay-wire/log-name.ts';
-import { closeHttp } from '../../../runtime/http/listen.ts';
+import { closeHttp } from '../../../runtime/io/http/listen.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import { listenLocally } from '../http.ts';
 import type { Fixture } from './fixture.ts';

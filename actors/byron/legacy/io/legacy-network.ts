@@ -5,7 +5,7 @@ import type { Peer } from '../../../../runtime/actor/actor.ts';
 import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../../../runtime/errors.ts';
-import { listenHttp } from '../../../../runtime/http/listen.ts';
+import { listenHttp } from '../../../../runtime/io/http/listen.ts';
 import type { Random } from '../../../../runtime/random.ts';
 import { readGenesis } from '../../chain/genesis.ts';
 import { formatAddress, unmapIpv4 } from '../../peering/address.ts';

@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { dirname } from 'node:path';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { writeAll } from '../../../../runtime/files/write-all.ts';
+import { writeAll } from '../../../../runtime/io/files/write-all.ts';
 
 /** Only the owner of the home directory may read the journal. */
 const FILE_MODE = 0o600;

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { type HttpCallResult, HttpClient } from '../../../../runtime/http/client.ts';
+import { type HttpCallResult, HttpClient } from '../../../../runtime/io/http/client.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { decodeCountedRelay, verifyRecord } from '../../chain/relays/counted-relay.ts';
 import { decodeRelayMeta } from '../../chain/relays/relay.ts';

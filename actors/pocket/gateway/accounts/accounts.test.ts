@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, type TestContext, test } from 'node:test';
 import { WebSocket } from 'ws';
-import { NO_VALKEY, ValkeyServer } from '../../../../runtime/valkey/testing/server.ts';
+import { NO_VALKEY, ValkeyServer } from '../../../../runtime/io/valkey/testing/server.ts';
 import { potoroo, until } from '../../../../test/support/command.ts';
 import { countLoggedRelays, startSocketServer } from '../../../../test/support/relays/relay-transport.ts';
 import { RelayWorld, type TestGateway, type TestServicer } from '../../../../test/support/relays/relay-world.ts';

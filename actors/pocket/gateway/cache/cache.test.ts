@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
-import { HttpClient } from '../../../../runtime/http/client.ts';
-import { NO_VALKEY, ValkeyServer } from '../../../../runtime/valkey/testing/server.ts';
+import { HttpClient } from '../../../../runtime/io/http/client.ts';
+import { NO_VALKEY, ValkeyServer } from '../../../../runtime/io/valkey/testing/server.ts';
 import { until } from '../../../../test/support/command.ts';
 import { hex } from '../testing/forking-chain.ts';
 import { ThreeNodes } from '../testing/three-nodes.ts';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
-import { defineScript, type Valkey } from '../../../../runtime/valkey/valkey.ts';
+import { defineScript, type Valkey } from '../../../../runtime/io/valkey/valkey.ts';
 import { parseJson } from '../../relay-wire/json-text.ts';
 import { type CacheEntry, hitsFor } from './core/cache-policy.ts';
 

@@ -1,6 +1,6 @@
 import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { ByteBudget } from '../../../../runtime/http/byte-budget.ts';
-import type { AddressGuard } from '../../../../runtime/http/connector.ts';
+import { ByteBudget } from '../../../../runtime/io/http/byte-budget.ts';
+import type { AddressGuard } from '../../../../runtime/io/http/connector.ts';
 import type { Random } from '../../../../runtime/random.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import {

@@ -1,10 +1,10 @@
 import type { Logger } from 'pino';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { type HttpCallResult, HttpClient } from '../../../../runtime/http/client.ts';
-import { decodeBody } from '../../../../runtime/http/content-coding.ts';
-import { findSecrets } from '../../../../runtime/http/upstream/backend-secrets.ts';
-import { BackendUrl } from '../../../../runtime/http/upstream/backend-url.ts';
-import { ResponseMasks, UPSTREAM_HEADER } from '../../../../runtime/http/upstream/response-masks.ts';
+import { type HttpCallResult, HttpClient } from '../../../../runtime/io/http/client.ts';
+import { decodeBody } from '../../../../runtime/io/http/content-coding.ts';
+import { findSecrets } from '../../../../runtime/io/http/upstream/backend-secrets.ts';
+import { BackendUrl } from '../../../../runtime/io/http/upstream/backend-url.ts';
+import { ResponseMasks, UPSTREAM_HEADER } from '../../../../runtime/io/http/upstream/response-masks.ts';
 import type { HttpHeader, HttpRequest } from '../../chain/relays/relay.ts';
 import { toClientResponse } from '../core/client-response.ts';
 import type { CommonOptions } from '../options.ts';

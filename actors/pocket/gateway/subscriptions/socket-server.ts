@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { type IncomingMessage, type Server, STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
 import { WebSocketServer } from 'ws';
-import { isWebSocketHandshake, onUpgrade } from '../../../../runtime/http/upgrades.ts';
+import { isWebSocketHandshake, onUpgrade } from '../../../../runtime/io/http/upgrades.ts';
 import { parseRequest } from '../../relay-wire/json-rpc.ts';
 import { readClientHead } from '../core/client-request.ts';
 import { isOriginAllowed } from '../core/cors.ts';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { LARGE_SHARE } from '../../../../runtime/http/byte-budget.ts';
+import { LARGE_SHARE } from '../../../../runtime/io/http/byte-budget.ts';
 import { FRAME, type Frame, type FramedAnswer, PART_BYTES, partCost } from '../../relay-wire/frames.ts';
 import { INVALID_ANSWER } from './failures.ts';
 import type { BodyPort } from './options.ts';

@@ -1,5 +1,5 @@
-import { LARGE_SHARE } from '../../../../runtime/http/byte-budget.ts';
-import { TICK_MS } from '../../../../runtime/http/frame-channel.ts';
+import { LARGE_SHARE } from '../../../../runtime/io/http/byte-budget.ts';
+import { TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
 import { verifyBatch } from '../../chain/relays/batch-signature.ts';
 import { encodeHttpRequest } from '../../chain/relays/relay.ts';
 import {

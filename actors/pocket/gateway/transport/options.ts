@@ -1,5 +1,5 @@
-import type { ByteBudget } from '../../../../runtime/http/byte-budget.ts';
-import type { AddressGuard } from '../../../../runtime/http/connector.ts';
+import type { ByteBudget } from '../../../../runtime/io/http/byte-budget.ts';
+import type { AddressGuard } from '../../../../runtime/io/http/connector.ts';
 import type { GatewayConfig } from '../config.ts';
 import type { PendingRelay } from './pending-relay.ts';
 import type { RelaySigner } from './relay-signer.ts';

@@ -1,8 +1,8 @@
 import type { Readable } from 'node:stream';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { BodyBuffer } from '../../../../runtime/http/body-buffer.ts';
-import { LARGE_SHARE } from '../../../../runtime/http/byte-budget.ts';
-import { HttpClient } from '../../../../runtime/http/client.ts';
+import { BodyBuffer } from '../../../../runtime/io/http/body-buffer.ts';
+import { LARGE_SHARE } from '../../../../runtime/io/http/byte-budget.ts';
+import { HttpClient } from '../../../../runtime/io/http/client.ts';
 import { ANSWER, decodeRelayAnswers, encodeRelayResult } from '../../chain/relays/relay.ts';
 import { sha256Each } from '../../chain/relays/relay-leaves.ts';
 import { MAX_ANSWER_HEADER, PART_BYTES, RELAYS_PATH } from '../../relay-wire/frames.ts';

@@ -3,7 +3,7 @@ import { EventEmitter, once } from 'node:events';
 import { request as httpRequest, type ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { TICK_MS } from '../../../../runtime/http/frame-channel.ts';
+import { TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
 import { testKey } from '../../../../test/support/relays/relay-node.ts';
 import {
   FramePeer,

@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { type ChannelEnd, FrameChannel, TICK_MS } from '../../../../runtime/http/frame-channel.ts';
+import { type ChannelEnd, FrameChannel, TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
 import { ensure } from '../../chain/encoding/canonical.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import { ANSWER, encodeRelayResult, MAX_RELAYS } from '../../chain/relays/relay.ts';

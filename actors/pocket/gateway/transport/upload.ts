@@ -1,5 +1,5 @@
-import type { ByteBudget } from '../../../../runtime/http/byte-budget.ts';
-import type { FrameSource } from '../../../../runtime/http/frame-channel.ts';
+import type { ByteBudget } from '../../../../runtime/io/http/byte-budget.ts';
+import type { FrameSource } from '../../../../runtime/io/http/frame-channel.ts';
 import { encodeFrame, FRAME, PART_BYTES } from '../../relay-wire/frames.ts';
 import type { PendingRelay } from './pending-relay.ts';
 

@@ -9,7 +9,7 @@ import { create, toBinary } from '@bufbuild/protobuf';
 import { QueryAccountInfoResponse } from 'cosmjs-types/cosmos/auth/v1beta1/query';
 import { SimulateRequest, SimulateResponse } from 'cosmjs-types/cosmos/tx/v1beta1/service';
 import { Tx } from 'cosmjs-types/cosmos/tx/v1beta1/tx';
-import { listenHttp } from '../../../../runtime/http/listen.ts';
+import { listenHttp } from '../../../../runtime/io/http/listen.ts';
 import { QueryConsensusStatesResponseSchema } from '../../chain/gen/cosmos/sdk_pb.ts';
 import { MsgUpdateClientSchema } from '../../chain/gen/ibc/client_pb.ts';
 import { type CosmosChainConfig, ibcRelayerConfigSchema } from '../config.ts';

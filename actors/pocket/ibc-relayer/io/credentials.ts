@@ -1,6 +1,6 @@
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { readText } from '../../../../runtime/files/file.ts';
-import { findSecrets } from '../../../../runtime/http/upstream/backend-secrets.ts';
+import { readText } from '../../../../runtime/io/files/file.ts';
+import { findSecrets } from '../../../../runtime/io/http/upstream/backend-secrets.ts';
 import { HIDDEN } from '../../../../runtime/logging/secrets.ts';
 import type { EndpointConfig } from '../config.ts';
 

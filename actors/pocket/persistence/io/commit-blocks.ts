@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { errorCode } from '../../../../runtime/postgres/errors.ts';
+import { errorCode } from '../../../../runtime/io/postgres/errors.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { StagedBlock } from '../core/staging.ts';
 import type { Database, Transaction } from './database.ts';

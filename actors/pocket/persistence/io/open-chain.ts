@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { type PinnedText, readPinnedText } from '../../../../runtime/files/pinned-text.ts';
+import { type PinnedText, readPinnedText } from '../../../../runtime/io/files/pinned-text.ts';
 import { toArrays } from '../../../../wasm/slices.ts';
 import { bodyRoot } from '../../chain/blocks/block.ts';
 import { splitBody } from '../../chain/blocks/body.ts';

@@ -7,9 +7,9 @@ import postgres from 'postgres';
 import { Registry } from 'prom-client';
 import type { Behaviour, Context, Envelope } from '../../../../runtime/actor/actor.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
-import { type EmbeddedDatabase, startEmbedded } from '../../../../runtime/postgres/embedded/embedded.ts';
+import { keptText } from '../../../../runtime/io/files/testing/kept-text.ts';
+import { type EmbeddedDatabase, startEmbedded } from '../../../../runtime/io/postgres/embedded/embedded.ts';
 import { testContext } from '../../../../runtime/testing/context.ts';
-import { keptText } from '../../../../runtime/testing/kept-text.ts';
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha3_256 } from '../../../../wasm/hash/hash.ts';
 import {

@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startEmbedded } from '../../../../runtime/postgres/embedded/embedded.ts';
-import { findDataDirectory } from '../../../../runtime/postgres/embedded/location.ts';
+import { startEmbedded } from '../../../../runtime/io/postgres/embedded/embedded.ts';
+import { findDataDirectory } from '../../../../runtime/io/postgres/embedded/location.ts';
 import { findFreePort } from '../../../../runtime/testing/free-port.ts';
 import { connect, silent, testServer } from './harness.ts';
 

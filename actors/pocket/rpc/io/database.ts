@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { Refusal } from '../../../../runtime/postgres/errors.ts';
-import { Pool } from '../../../../runtime/postgres/pool.ts';
+import { Refusal } from '../../../../runtime/io/postgres/errors.ts';
+import { Pool } from '../../../../runtime/io/postgres/pool.ts';
 import type { StandbyStatus } from '../../api/routes/node.ts';
 import type { SharedTip } from '../../persistence/shared-tip.ts';
 import { Limiter } from '../core/limiter.ts';

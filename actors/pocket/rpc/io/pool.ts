@@ -1,5 +1,5 @@
 import postgres from 'postgres';
-import type { Pool } from '../../../../runtime/postgres/pool.ts';
+import type { Pool } from '../../../../runtime/io/postgres/pool.ts';
 
 export const TYPES = { bigint: postgres.BigInt };
 

@@ -2,7 +2,7 @@ import cors from '@fastify/cors';
 import Fastify, { type FastifyInstance, type FastifyRequest } from 'fastify';
 import type * as z from 'zod';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { httpUrl, listenError, publishedPort, writeAddressFile } from '../../../../runtime/http/listen.ts';
+import { httpUrl, listenError, publishedPort, writeAddressFile } from '../../../../runtime/io/http/listen.ts';
 import { HEIGHT_HEADER, NETWORK_HEADER, SYNCING_HEADER } from '../../api/routes/route.ts';
 import type { RpcConfig } from '../config.ts';
 import { toJson } from '../core/json.ts';

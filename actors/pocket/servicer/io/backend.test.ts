@@ -9,7 +9,7 @@ import { type TestContext, test } from 'node:test';
 import { brotliCompressSync, createGzip, gzipSync } from 'node:zlib';
 import { Registry } from 'prom-client';
 import { WebSocketServer } from 'ws';
-import { closeHttp } from '../../../../runtime/http/listen.ts';
+import { closeHttp } from '../../../../runtime/io/http/listen.ts';
 import { createCertificate } from '../../../../test/support/certificate.ts';
 import { until } from '../../../../test/support/command.ts';
 import { recordLog } from '../../../../test/support/recorded-log.ts';

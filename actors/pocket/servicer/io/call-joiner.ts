@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import type { HttpCallResult } from '../../../../runtime/http/client.ts';
+import type { HttpCallResult } from '../../../../runtime/io/http/client.ts';
 import type { BackendConfig } from '../config.ts';
 import { type JoinableCall, joinCalls, splitResponses, toJoinableCall } from '../core/joined-calls.ts';
 import type { BackendClient, BackendRequest } from './backend-client.ts';

@@ -1,9 +1,9 @@
 import { pipeline, type Readable, Transform } from 'node:stream';
-import type { HttpCallResult } from '../../../../runtime/http/client.ts';
-import { findSecrets } from '../../../../runtime/http/upstream/backend-secrets.ts';
-import type { BackendUrl } from '../../../../runtime/http/upstream/backend-url.ts';
-import { Redactor } from '../../../../runtime/http/upstream/redactor.ts';
-import { ResponseMasks, UPSTREAM_HEADER } from '../../../../runtime/http/upstream/response-masks.ts';
+import type { HttpCallResult } from '../../../../runtime/io/http/client.ts';
+import { findSecrets } from '../../../../runtime/io/http/upstream/backend-secrets.ts';
+import type { BackendUrl } from '../../../../runtime/io/http/upstream/backend-url.ts';
+import { Redactor } from '../../../../runtime/io/http/upstream/redactor.ts';
+import { ResponseMasks, UPSTREAM_HEADER } from '../../../../runtime/io/http/upstream/response-masks.ts';
 import type { HttpHeader, HttpRequest, HttpResponse } from '../../chain/relays/relay.ts';
 import { BYTE_HEADER, filterResponseHeaders, LINK_HEADER, rewriteLinks } from '../../relay-wire/http-policy.ts';
 import type { BackendConfig } from '../config.ts';

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import { hasCode } from '../../../../runtime/errors.ts';
-import type { Valkey } from '../../../../runtime/valkey/valkey.ts';
+import type { Valkey } from '../../../../runtime/io/valkey/valkey.ts';
 import { SharedLogs } from '../../shared-log/shared-logs.ts';
 import type { ServedSession } from '../core/served-session.ts';
 import { createServicerError } from '../errors.ts';

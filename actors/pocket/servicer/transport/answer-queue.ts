@@ -1,4 +1,4 @@
-import type { FrameChannel } from '../../../../runtime/http/frame-channel.ts';
+import type { FrameChannel } from '../../../../runtime/io/http/frame-channel.ts';
 import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 import { MAX_RELAYS } from '../../chain/relays/relay.ts';
 import { encodeAnswersFrame, FORM, MAX_INLINE_BYTES } from '../../relay-wire/frames.ts';

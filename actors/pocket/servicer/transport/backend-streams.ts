@@ -1,6 +1,6 @@
 import { finished, type Readable } from 'node:stream';
 import type { WebSocket } from 'ws';
-import { TICK_MS } from '../../../../runtime/http/frame-channel.ts';
+import { TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
 import { ANSWER, encodeHttpResponse } from '../../chain/relays/relay.ts';
 import { PART_FLAG, STREAM_METHOD } from '../../relay-wire/frames.ts';
 import type { AcceptedRelay } from '../batch-handler.ts';

@@ -1,5 +1,5 @@
-import { LARGE_SHARE } from '../../../../runtime/http/byte-budget.ts';
-import { type FrameChannel, type FrameSource, TICK_MS } from '../../../../runtime/http/frame-channel.ts';
+import { LARGE_SHARE } from '../../../../runtime/io/http/byte-budget.ts';
+import { type FrameChannel, type FrameSource, TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import { signBatch } from '../../chain/relays/batch-signature.ts';
 import type { RelayLogId } from '../../miner/protocol.ts';

@@ -3,7 +3,7 @@ import { EventEmitter, once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { type TestContext, test } from 'node:test';
 import { WebSocket } from 'ws';
-import { TICK_MS } from '../../../../runtime/http/frame-channel.ts';
+import { TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
 import { until } from '../../../../test/support/command.ts';
 import {
   batchOfPaths,

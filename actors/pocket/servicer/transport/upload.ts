@@ -1,5 +1,5 @@
-import type { ByteBudget } from '../../../../runtime/http/byte-budget.ts';
-import { TICK_MS } from '../../../../runtime/http/frame-channel.ts';
+import type { ByteBudget } from '../../../../runtime/io/http/byte-budget.ts';
+import { TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
 import { ensure } from '../../chain/encoding/canonical.ts';
 import { PART_BYTES } from '../../relay-wire/frames.ts';
 import { createServicerError } from '../errors.ts';

@@ -1,9 +1,9 @@
-import '../../../../runtime/libp2p/promise-with-resolvers.ts';
+import '../../../../runtime/io/libp2p/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { encodeFrame, type Frame } from '../../../../runtime/libp2p/frame.ts';
-import { FramedStream } from '../../../../runtime/libp2p/framed-stream.ts';
+import { encodeFrame, type Frame } from '../../../../runtime/io/libp2p/frame.ts';
+import { FramedStream } from '../../../../runtime/io/libp2p/framed-stream.ts';
 import { MAX_REMOTE_BYTES } from '../core/remote-wire.ts';
 
 /** The most frames in the send queue. A peer that reads none of them is treated as disconnected. */

@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { dirname } from 'node:path';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { writeAll } from '../../../../runtime/files/write-all.ts';
+import { writeAll } from '../../../../runtime/io/files/write-all.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { type Binding, checkBinding, detectCopy } from '../core/binding.ts';
 import { COMPLETE, FRESH, type Guard } from '../core/guard.ts';

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { closeSync, fdatasync, mkdirSync, openSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { writeAll } from '../../../../runtime/files/write-all.ts';
+import { writeAll } from '../../../../runtime/io/files/write-all.ts';
 import {
   decodeJournal,
   encodeHeader,

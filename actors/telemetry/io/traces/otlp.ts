@@ -2,7 +2,7 @@ import { type Link, SpanKind, SpanStatusCode, TraceFlags } from '@opentelemetry/
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
 import { resourceFromAttributes } from '@opentelemetry/resources';
 import type { ReadableSpan } from '@opentelemetry/sdk-trace';
-import { createAgent } from '../../../../runtime/http/proxy/tunnel.ts';
+import { createAgent } from '../../../../runtime/io/http/proxy/tunnel.ts';
 import type { Span } from '../../../../runtime/tracing/span.ts';
 import type { Exporter } from './traces.ts';
 

@@ -4,7 +4,7 @@ import { InvalidArgumentError, Option } from 'commander';
 import { hasRule } from '../../../../actors/pocket/chain/governance/versions.ts';
 import { MAX_BATCH_MESSAGES } from '../../../../actors/pocket/chain/transactions/rows/batch.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { readBytes } from '../../../../runtime/files/file.ts';
+import { readBytes } from '../../../../runtime/io/files/file.ts';
 import { feeOf, fetchNetworkId, randomNonce } from '../../../../sdk/client/transactions/prepare.ts';
 import { nodeAddressPrefix } from '../../../client/address.ts';
 import { groupMemoError, readGroup } from '../../../client/propose.ts';

@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import * as z from 'zod';
+import { syncDirectory, writeFileAtomically } from '../../../../runtime/atomic-write.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { syncDirectory, writeFileAtomically } from '../../../../runtime/files/atomic-write.ts';
-import { inUseError } from '../../../../runtime/files/file-lock.ts';
-import { takeLease } from '../../../../runtime/files/lease.ts';
-import { parseJson } from '../../../../runtime/files/text.ts';
+import { inUseError } from '../../../../runtime/io/files/file-lock.ts';
+import { takeLease } from '../../../../runtime/io/files/lease.ts';
+import { parseJson } from '../../../../runtime/io/files/text.ts';
 import type { Attempt } from './plan.ts';
 
 const FORMAT = 'potoroo/payments/1';

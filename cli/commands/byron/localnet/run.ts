@@ -6,7 +6,7 @@ import { ByronLocalnet } from '../../../../local-network/byron/network.ts';
 import { type NetworkPlan, prepareNetwork } from '../../../../local-network/byron/prepare.ts';
 import { localnetLayout } from '../../../../local-network/files.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { acquireLock } from '../../../../runtime/files/file-lock.ts';
+import { acquireLock } from '../../../../runtime/io/files/file-lock.ts';
 import { type InterruptSignal, watchInterrupt } from '../../../process/signals.ts';
 import { displayPath, EXIT_FAILED, EXIT_OK, printJson, programName } from '../../../terminal/terminal.ts';
 import { LiveTable } from '../../localnet/display/table.ts';

@@ -1,6 +1,6 @@
+import { homeLayout } from '../../../../actors/home-layout.ts';
 import { readHistory } from '../../../../actors/pocket/fisherman/io/history-file.ts';
 import type { LocalRelays } from '../../../../local-network/files.ts';
-import { homeLayout } from '../../../../runtime/files/home-layout.ts';
 import { readEarnings } from '../../../relays/earnings-command.ts';
 
 /** Summarises the earnings from all relays in one line. */

@@ -3,7 +3,7 @@
 import { createServer, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { HttpClient } from '../../../../runtime/http/client.ts';
+import { HttpClient } from '../../../../runtime/io/http/client.ts';
 import { type Random, seededRandom } from '../../../../runtime/random.ts';
 import { listenLocally } from '../../../support/http.ts';
 

@@ -1,7 +1,7 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import type { Logger } from 'pino';
-import { listenHttp } from '../../../../../runtime/http/listen.ts';
+import { listenHttp } from '../../../../../runtime/io/http/listen.ts';
 import { formatAddress, idOf, type PeerAddress, reachOf, unmapIpv4 } from '../../../peering/address.ts';
 import { sleep } from '../../../peering/wait.ts';
 import type { NetworkConfig, NetworkStart } from '../../config.ts';

@@ -1,4 +1,4 @@
-import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';
 import { backoffMs } from '../../../../../runtime/backoff.ts';

@@ -1,10 +1,10 @@
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
-import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
 import { backoffMs } from '../../../../../runtime/backoff.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { encodeFrame, type Frame } from '../../../../../runtime/libp2p/frame.ts';
-import { FramedStream } from '../../../../../runtime/libp2p/framed-stream.ts';
+import { encodeFrame, type Frame } from '../../../../../runtime/io/libp2p/frame.ts';
+import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { FRAME_FORWARD_REQUEST, FRAME_OFFER, FRAME_PULL, FRAME_VERDICT } from '../../core/frame-kinds.ts';
 import { decodeVerdict, MAX_HANDSHAKE_BYTES, type Verdict } from '../../core/handshake.ts';

@@ -1,8 +1,8 @@
 import { exponentialDelayMs } from '../../../../../runtime/backoff.ts';
-import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { measureRoundTripMs } from '../../../../../runtime/libp2p/muxer.ts';
+import { measureRoundTripMs } from '../../../../../runtime/io/libp2p/muxer.ts';
 import { DISTANT_MS } from '../../protocol.ts';
 import type { Session } from '../connections/session.ts';
 import type { Sessions } from '../connections/sessions.ts';

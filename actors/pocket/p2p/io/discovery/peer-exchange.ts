@@ -1,9 +1,9 @@
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
-import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { encodeFrame } from '../../../../../runtime/libp2p/frame.ts';
-import { FramedStream } from '../../../../../runtime/libp2p/framed-stream.ts';
+import { encodeFrame } from '../../../../../runtime/io/libp2p/frame.ts';
+import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { FRAME_PEERS } from '../../core/frame-kinds.ts';
 import { decodeList } from '../../core/list.ts';

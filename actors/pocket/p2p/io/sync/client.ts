@@ -1,9 +1,9 @@
-import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
-import { encodeFrame } from '../../../../../runtime/libp2p/frame.ts';
-import { FramedStream } from '../../../../../runtime/libp2p/framed-stream.ts';
+import { encodeFrame } from '../../../../../runtime/io/libp2p/frame.ts';
+import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
 import { MAX_SYNC_RESPONSE_BYTES } from '../../../chain/blocks/sync.ts';
 import { FRAME_SYNC } from '../../core/frame-kinds.ts';
 import { decodeSyncReply } from '../../core/sync-response.ts';

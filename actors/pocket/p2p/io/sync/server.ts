@@ -1,11 +1,11 @@
-import '../../../../../runtime/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
-import { encodeFrame, FRAME_HEADER_BYTES, type Frame } from '../../../../../runtime/libp2p/frame.ts';
-import { FramedStream } from '../../../../../runtime/libp2p/framed-stream.ts';
+import { encodeFrame, FRAME_HEADER_BYTES, type Frame } from '../../../../../runtime/io/libp2p/frame.ts';
+import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
 import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
 import { decodeSyncRequest, encodeSyncResponse, type SyncRequest } from '../../../chain/blocks/sync.ts';
 import type { CheckpointerProtocol } from '../../../checkpointer/protocol.ts';

@@ -16,7 +16,7 @@ import { PassThrough, Readable } from 'node:stream';
 import { before, describe, it } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import fc from 'fast-check';
-import { keptText } from '../../../../../runtime/testing/kept-text.ts';
+import { keptText } from '../../../../../runtime/io/files/testing/kept-text.ts';
 import { until } from '../../../../../test/support/command.ts';
 import { withDatabase } from '../../testing/earlier-rows.ts';
 import { address, advance, silent, startActor, type TestActor, testGenesis } from '../../testing/harness.ts';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from 'pino';
-import type { PinnedText } from '../../../../../runtime/files/pinned-text.ts';
+import type { PinnedText } from '../../../../../runtime/io/files/pinned-text.ts';
 import type { Database, Transaction } from '../database.ts';
 import { createSchemaLike } from '../migrate.ts';
 import { requireGenesis } from '../open-chain.ts';

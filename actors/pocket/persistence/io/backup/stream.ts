@@ -4,9 +4,9 @@ import { dirname, resolve } from 'node:path';
 import { pipeline, type Readable, type Writable } from 'node:stream';
 import { promisify } from 'node:util';
 import { constants, createGunzip, gzip } from 'node:zlib';
+import { syncDirectory } from '../../../../../runtime/atomic-write.ts';
 import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
-import { syncDirectory } from '../../../../../runtime/files/atomic-write.ts';
-import { parseJson } from '../../../../../runtime/files/text.ts';
+import { parseJson } from '../../../../../runtime/io/files/text.ts';
 import {
   type BackupHeader,
   type BackupSource,

@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
-import { type ContentDigest, checkStream } from '../../../../../runtime/files/checked-stream.ts';
+import { type ContentDigest, checkStream } from '../../../../../runtime/io/files/checked-stream.ts';
 import type { GenesisLists } from '../../../chain/genesis/genesis.ts';
 import { decodeStateLines, MAX_STATE_LINE_BYTES } from '../../../chain/genesis/state-file.ts';
 

@@ -1,4 +1,4 @@
-import { genesisStatePath } from '../../../../../runtime/files/home-layout.ts';
+import { genesisStatePath } from '../../../../home-layout.ts';
 import type { FullGenesis, GenesisLists } from '../../../chain/genesis/genesis.ts';
 import { packBalances } from '../../../chain/state/balance-list.ts';
 import { genesisBlock } from '../../core/genesis/genesis-block.ts';

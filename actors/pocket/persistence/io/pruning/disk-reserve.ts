@@ -3,7 +3,7 @@ import { constants, rmSync } from 'node:fs';
 import { lstat, open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
-import { errorCode, NO_SPACE } from '../../../../../runtime/postgres/errors.ts';
+import { errorCode, NO_SPACE } from '../../../../../runtime/io/postgres/errors.ts';
 import { bytesToFree, type DiskSpace } from '../../core/disk-space.ts';
 import { readVolume } from './disk-usage.ts';
 

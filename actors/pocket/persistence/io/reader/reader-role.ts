@@ -1,5 +1,5 @@
 import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
-import { scramVerifier } from '../../../../../runtime/postgres/scram.ts';
+import { scramVerifier } from '../../../../../runtime/io/postgres/scram.ts';
 import type { Transaction } from '../database.ts';
 import { lockSchema } from '../schema-lock.ts';
 import { createReaderSchema, grantTables, hasReaderSchema, READER_MARK, readerSchemaOf } from './reader-schema.ts';

@@ -1,7 +1,7 @@
 import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { syncDirectory } from '../../../../../runtime/atomic-write.ts';
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { syncDirectory } from '../../../../../runtime/files/atomic-write.ts';
 import { decodeHeader } from '../../../chain/blocks/block.ts';
 import { decodeSyncResponse, encodeSyncResponse } from '../../../chain/blocks/sync.ts';
 import { max } from '../../../chain/encoding/bigint.ts';

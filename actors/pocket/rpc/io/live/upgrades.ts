@@ -1,7 +1,7 @@
 import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { FastifyInstance } from 'fastify';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { isWebSocketHandshake, onUpgrade } from '../../../../../runtime/http/upgrades.ts';
+import { isWebSocketHandshake, onUpgrade } from '../../../../../runtime/io/http/upgrades.ts';
 import { subscribeEvents } from '../../../api/routes/events.ts';
 
 /** Maximum size of a client message. Client messages are ignored. */

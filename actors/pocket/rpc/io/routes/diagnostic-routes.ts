@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
-import { homeLayout } from '../../../../../runtime/files/home-layout.ts';
 import { crashReportSchema, readRecord, readRecords } from '../../../../../runtime/supervision/records/files.ts';
+import { homeLayout } from '../../../../home-layout.ts';
 import { getCrash, getNodeHistory, listCrashes, listNodeActors } from '../../../api/routes/diagnostics.ts';
 import { getRelayStatus } from '../../../api/routes/relay-status.ts';
 import { probeRelayRoles } from '../../../relay-status/probe.ts';

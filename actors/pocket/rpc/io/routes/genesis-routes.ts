@@ -1,8 +1,8 @@
 import { createReadStream, statSync } from 'node:fs';
 import type { FastifyInstance } from 'fastify';
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { genesisStatePath } from '../../../../../runtime/files/home-layout.ts';
-import { type PinnedText, readPinnedText } from '../../../../../runtime/files/pinned-text.ts';
+import { type PinnedText, readPinnedText } from '../../../../../runtime/io/files/pinned-text.ts';
+import { genesisStatePath } from '../../../../home-layout.ts';
 import { getGenesis, getGenesisState } from '../../../api/routes/node.ts';
 import { HEIGHT_HEADER, SYNCING_HEADER } from '../../../api/routes/route.ts';
 import { Limiter } from '../../core/limiter.ts';

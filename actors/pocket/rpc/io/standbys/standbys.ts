@@ -1,4 +1,4 @@
-import { parseReadUrl } from '../../../../../runtime/postgres/url.ts';
+import { parseReadUrl } from '../../../../../runtime/io/postgres/url.ts';
 import type { StandbyStatus } from '../../../api/routes/node.ts';
 import type { RpcMetrics } from '../../metrics.ts';
 import type { ReadPool, Sql } from '../pool.ts';

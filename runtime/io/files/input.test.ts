@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { temporaryDirectory } from '../../testing/temporary-directory.ts';
+import { readText } from './file.ts';
+import { decodeText, lineOf, parseJson } from './text.ts';
+
+const source = { name: 'a.json', code: 'A_INVALID' };
+
+test('text decodes identically from every encoding that editors and shells write', () => {
+  const text = '{"name": "Kängurū 🦘"}\r\n';
+  for (const marked of [text, `\ufeff${text}`]) {
+    const little = Buffer.from(marked, 'utf16le');
+    for (const bytes of [Buffer.from(marked), little, Buffer.from(little).swap16()]) {
+      assert.equal(decodeText(bytes, source), text);
+    }
+  }
+  assert.equal(decodeText(new Uint8Array(), source), '');
+  assert.throws(() => decodeText(Buffer.from('{\n  "é": 1}', 'latin1'), source), {
+    code: 'A_INVALID',
+    message: 'a.json: line 2, column 4 is not valid UTF-8: save the file as UTF-8',
+  });
+});
+
+test('invalid JSON is reported by line, column and cause, and is not quoted', () => {
+  const cases: [string, string][] = [
+    ['', 'line 1, column 1 is empty'],
+    [' \n', 'line 1, column 1 is empty'],
+    ['{\n  "a": secret\n}', 'line 2, column 8 has an invalid JSON value'],
+    ['{\n  “a”: 1\n}', 'line 2, column 3 has an invalid JSON value'],
+    ['{"a": 1,\n}', 'line 2, column 1 needs a name'],
+    ['{"a": [1, 2,]}', 'line 1, column 13 needs a value'],
+    ['{"a" 1}', 'line 1, column 6 needs a colon'],
+    ['{"a": 1 "b": 2}', 'line 1, column 9 needs a comma'],
+    ['{"a": 1', 'line 1, column 8 needs a closing brace'],
+    ['[1', 'line 1, column 3 needs a closing bracket'],
+    ['{"a": 1} x', 'line 1, column 10 has '],
+    ['{} {}', 'line 1, column 4 has extra text after the end'],
+    ['{"a": 1} // secret', 'line 1, column 10 has a comment'],
+    ['{"a": "secret}', 'line 1, column 7 has a string without'],
+    ['{"a": "C:\\secret"}', 'line 1, column 7 has an invalid escape sequence'],
+    ['{"a": "secret\n"}', 'line 1, column 7 has a string without'],
+    ['{"a": "secret\t"}', 'line 1, column 7 has a control character'],
+    ['{"a": 1, "b": {"a": 2, "a": 3}}', 'line 1, column 24 repeats the key "a"'],
+    ['{"a": 01}', 'line 1, column 8 needs a comma'],
+  ];
+  for (const [text, start] of cases) {
+    assert.throws(
+      () => parseJson(text, source),
+      (error: { code: string; message: string }) => {
+        assert.equal(error.code, 'A_INVALID');
+        assert.ok(error.message.startsWith(`a.json: ${start}`), `${text}: ${error.message}`);
+        assert.doesNotMatch(error.message, /secret/);
+        return true;
+      },
+      text,
+    );
+  }
+  assert.deepEqual(parseJson('{"a": [{"b": 1}, {"b": 1}]}', source), { a: [{ b: 1 }, { b: 1 }] });
+});
+
+test('finds the line of a value, or of its parent if it is missing', () => {
+  const text = '{\n  "a": {\n    "b": [1,\n 2]\n  }\n}';
+  assert.equal(lineOf(text, ['a', 'b', 1]), 4);
+  assert.equal(lineOf(text, ['a', 'c']), 2);
+  assert.equal(lineOf(text, ['d']), 1);
+});
+
+test('a file that is too large is not read whole', () => {
+  const directory = temporaryDirectory();
+  const name = join(directory, 'a');
+  writeFileSync(name, 'x'.repeat(200_000));
+  assert.equal(readText({ ...source, name, maxBytes: 200_000 }).length, 200_000);
+  assert.throws(() => readText({ ...source, name, maxBytes: 199_999 }), { code: 'A_INVALID', message: /199999 bytes/ });
+  if (process.platform === 'linux') {
+    assert.throws(() => readText({ ...source, name: '/dev/zero', maxBytes: 100_000 }), { code: 'A_INVALID' });
+  }
+});

@@ -1,0 +1,40 @@
+import { isNode, LineCounter, parseDocument } from 'yaml';
+import { CodedError } from '../../errors.ts';
+import { lineOf, type ParsedText, parseJson, type Source } from './text.ts';
+
+/**
+ * Parses JSON or YAML that a user wrote. Text that starts with a brace or bracket is JSON, unless the file's name ends
+ * in `.yaml` or `.yml`. Duplicate keys are rejected.
+ * @throws CodedError with the code of the source. Its message gives the file, line, column and cause.
+ */
+export function parseJsonOrYaml(text: string, source: Source): ParsedText {
+  const isJson = /^\s*(?:[[{]|$)/.test(text) && !/\.ya?ml$/i.test(source.name);
+  return isJson ? { value: parseJson(text, source), lineOf: (path) => lineOf(text, path) } : parseYaml(text, source);
+}
+
+function parseYaml(text: string, { name, code }: Source): ParsedText {
+  const lineCounter = new LineCounter();
+  const invalid = (offset: number, cause: string): CodedError => {
+    const { line, col: column } = lineCounter.linePos(offset);
+    const message = `${name}: line ${line}, column ${column} is not valid YAML: ${cause}`;
+    return new CodedError(code, message, { file: name, line, column });
+  };
+  const document = parseDocument(text, { lineCounter, merge: true, prettyErrors: false, logLevel: 'error' });
+  // A warning, such as an unknown tag, means that a value may be misread.
+  const [fault] = [...document.errors, ...document.warnings];
+  if (fault !== undefined) throw invalid(fault.pos[0], fault.code.toLowerCase().replaceAll('_', ' '));
+  let value: unknown;
+  try {
+    value = document.toJS();
+    JSON.stringify(value);
+  } catch {
+    throw invalid(0, 'an alias is undefined, circular or expanded too often');
+  }
+  return {
+    value,
+    lineOf(path) {
+      const node = path.map((_, i) => document.getIn(path.slice(0, i + 1), true)).findLast(isNode);
+      return lineCounter.linePos(node?.range?.[0] ?? 0).line;
+    },
+  };
+}

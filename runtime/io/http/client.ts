@@ -1,0 +1,200 @@
+import type { IncomingHttpHeaders } from 'node:http';
+import { Readable } from 'node:stream';
+import { type Dispatcher, Pool } from 'undici';
+import { CodedError, toErrorRecord } from '../../errors.ts';
+import { BodyBuffer } from './body-buffer.ts';
+import type { CancelSignal } from './cancellation.ts';
+import { type ConnectOptions, createConnector } from './connector.ts';
+
+export interface HttpCall {
+  readonly method: string;
+  /** Starts with a slash and includes the query. */
+  readonly path: string;
+  /** Alternating names and values. */
+  readonly headers: string[];
+  readonly body: Uint8Array | null;
+  /** Covers the whole exchange, including the wait for a connection. */
+  readonly timeoutMs: number;
+  readonly signal?: CancelSignal | undefined;
+  /** Replaces the client's limit for this response. */
+  readonly maxBytes?: number;
+  /** If it returns true, the call resolves at once with a `stream`, which has no timeout or size limit. */
+  readonly isStream?: ((status: number, headers: IncomingHttpHeaders) => boolean) | undefined;
+}
+
+export interface HttpCallResult {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Uint8Array;
+  /** Takes the place of the body. The caller must read it to its end or destroy it. */
+  readonly stream?: Readable;
+}
+
+const EMPTY = new Uint8Array();
+
+export interface HttpClientOptions extends ConnectOptions {
+  readonly connections: number;
+  /** The largest response body. */
+  readonly maxBytes: number;
+}
+
+/** A pooled HTTP client for one server. Responses are buffered within a size limit and a timeout. */
+export class HttpClient {
+  /** Prepended to every path. It has no trailing slash. */
+  readonly #prefix: string;
+  readonly #pool: Pool;
+  readonly #maxBytes: number;
+
+  /** @param url its path is prepended to every call. The caller must reject untrusted paths with dot segments. */
+  constructor(url: string, { connections, maxBytes, guard, ca }: HttpClientOptions) {
+    const parsed = new URL(url);
+    this.#prefix = parsed.pathname.replace(/\/+$/, '');
+    this.#maxBytes = maxBytes;
+    // undici's timeouts are off, because `call` times the whole exchange.
+    const timeouts = { headersTimeout: 0, bodyTimeout: 0 };
+    const connect = createConnector(parsed, { guard, ca });
+    this.#pool = new Pool(parsed.origin, { connections, pipelining: 1, ...timeouts, connect });
+  }
+
+  /**
+   * @throws HTTP_UNREACHABLE or HTTP_ADDRESS_BLOCKED if no part of the request was sent; HTTP_TIMEOUT, HTTP_TOO_LARGE
+   * or HTTP_BROKEN if it may have been; HTTP_ABORTED, whose `data.isSent` tells. `data.cause` is the code of the
+   * underlying error, such as ECONNREFUSED.
+   */
+  call(call: HttpCall): Promise<HttpCallResult> {
+    const { method, path, headers, body, signal, maxBytes = this.#maxBytes } = call;
+    if (signal?.aborted) return Promise.reject(aborted(false));
+    return new Promise((resolve, reject) => {
+      const exchange = new Exchange(call, maxBytes, resolve, reject);
+      this.#pool.dispatch({ method: method as 'GET', path: this.#pathOf(path), headers, body }, exchange);
+    });
+  }
+
+  /** `/` maps to the prefix itself, because many servers reject a trailing slash. */
+  #pathOf(path: string): string {
+    // A server that parses `//host/path` as a URL would take the first segment for the host.
+    if (this.#prefix === '') return path.replace(/^[/\\]+/, '/');
+    const isRoot = path === '/' || path.startsWith('/?');
+    return isRoot ? this.#prefix + path.slice(1) : this.#prefix + path;
+  }
+
+  /** Aborts the calls in progress. */
+  close(): Promise<void> {
+    return this.#pool.destroy();
+  }
+}
+
+/** One request and its response. */
+class Exchange implements Dispatcher.DispatchHandler {
+  readonly #call: HttpCall;
+  readonly #maxBytes: number;
+  readonly #resolve: (result: HttpCallResult) => void;
+  readonly #reject: (error: Error) => void;
+  readonly #timer: NodeJS.Timeout;
+  readonly #body = new BodyBuffer();
+  #length = 0;
+  #status = 0;
+  #headers: IncomingHttpHeaders = {};
+  #stream: Readable | undefined;
+  /** undici provides it just before it writes the request to an open connection. */
+  #controller: Dispatcher.DispatchController | undefined;
+  #isOver = false;
+  readonly #onAbort = (): void => this.#fail(aborted(this.#controller !== undefined));
+
+  constructor(
+    call: HttpCall,
+    maxBytes: number,
+    resolve: (result: HttpCallResult) => void,
+    reject: (error: Error) => void,
+  ) {
+    this.#call = call;
+    this.#maxBytes = maxBytes;
+    this.#resolve = resolve;
+    this.#reject = reject;
+    this.#timer = setTimeout(() => this.#timeOut(), call.timeoutMs);
+    call.signal?.addEventListener('abort', this.#onAbort);
+  }
+
+  onRequestStart(controller: Dispatcher.DispatchController): void {
+    this.#controller = controller;
+    // The call ended while it waited for a connection.
+    if (this.#isOver) controller.abort(new Error('too late'));
+  }
+
+  /** undici hands over the socket of a tunnel or an upgrade and no longer manages it. */
+  onRequestUpgrade(_controller: unknown, _status: number, _headers: unknown, socket: Readable): void {
+    socket.on('error', () => undefined).destroy();
+    if (this.#finish()) this.#reject(new CodedError('HTTP_BROKEN', 'The server switched to another protocol.'));
+  }
+
+  onResponseStart(controller: Dispatcher.DispatchController, status: number, headers: IncomingHttpHeaders): void {
+    this.#status = status;
+    this.#headers = headers;
+    if (status < 200 || !this.#call.isStream?.(status, headers)) return;
+    clearTimeout(this.#timer);
+    const stream = new Readable({
+      read: () => controller.resume(),
+      destroy: (error, done) => {
+        if (this.#finish()) controller.abort(aborted(true));
+        done(error);
+      },
+    });
+    // The stream can fail before its reader has attached a listener.
+    this.#stream = stream.on('error', () => undefined);
+    this.#resolve({ status, headers, body: EMPTY, stream });
+  }
+
+  onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
+    if (this.#stream !== undefined) {
+      if (!this.#stream.push(chunk)) controller.pause();
+      return;
+    }
+    this.#length += chunk.length;
+    if (this.#length <= this.#maxBytes) this.#body.add(chunk);
+    else this.#fail(new CodedError('HTTP_TOO_LARGE', `The response exceeds ${this.#maxBytes} bytes.`));
+  }
+
+  onResponseEnd(): void {
+    if (!this.#finish()) return;
+    if (this.#stream !== undefined) this.#stream.push(null);
+    else this.#resolve({ status: this.#status, headers: this.#headers, body: this.#body.bytes() });
+  }
+
+  onResponseError(_controller: unknown, error: Error): void {
+    // These end with their head. undici reports a `content-length` on them as a mismatch, although a 304 may have one.
+    if (this.#status === 204 || this.#status === 304) {
+      this.onResponseEnd();
+      return;
+    }
+    const { code, message } = toErrorRecord(error);
+    const known = this.#controller === undefined ? 'HTTP_UNREACHABLE' : 'HTTP_BROKEN';
+    if (code === 'HTTP_ADDRESS_BLOCKED') this.#fail(new CodedError(code, message));
+    else this.#fail(new CodedError(known, message || code, { cause: code }));
+  }
+
+  #timeOut(): void {
+    const limit = `within ${this.#call.timeoutMs} ms.`;
+    if (this.#controller !== undefined) this.#fail(new CodedError('HTTP_TIMEOUT', `No response ${limit}`));
+    else this.#fail(new CodedError('HTTP_UNREACHABLE', `No connection ${limit}`, { cause: 'ETIMEDOUT' }));
+  }
+
+  #fail(error: CodedError): void {
+    if (!this.#finish()) return;
+    if (this.#stream !== undefined) this.#stream.destroy(error);
+    else this.#reject(error);
+    this.#controller?.abort(error);
+  }
+
+  /** Returns false if the exchange had already ended. */
+  #finish(): boolean {
+    if (this.#isOver) return false;
+    this.#isOver = true;
+    clearTimeout(this.#timer);
+    this.#call.signal?.removeEventListener('abort', this.#onAbort);
+    return true;
+  }
+}
+
+function aborted(isSent: boolean): CodedError {
+  return new CodedError('HTTP_ABORTED', 'The caller aborted the request.', { isSent });
+}

@@ -1,0 +1,192 @@
+import { setMaxListeners } from 'node:events';
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import type { Readable } from 'node:stream';
+import type { Logger } from 'pino';
+import { CodedError } from '../../errors.ts';
+import { BodyBuffer } from './body-buffer.ts';
+import { sendStream } from './streamed-response.ts';
+import { UnsentResponses } from './unsent-responses.ts';
+import { isWebSocketHandshake } from './upgrades.ts';
+
+/**
+ * The HTTP server of servicers and gateways. It uses node:http without a framework, because every relay pays for the
+ * overhead. Request bodies are buffered completely, within a limit for each body and a limit for all of them.
+ */
+
+export interface ServerLimits {
+  readonly max_connections: number;
+  readonly max_body_bytes: number;
+  /** Limits the request bodies in progress and, separately, the responses that clients have not read yet. */
+  readonly max_buffered_bytes: number;
+}
+
+export interface ServerReply {
+  readonly status: number;
+  /** Alternating names and values. The server adds `content-length`, except for an empty reply to HEAD. */
+  readonly headers: string[];
+  readonly body: Uint8Array;
+  /** Takes the place of the body, and is sent as it arrives. The server reads it to its end or destroys it. */
+  readonly stream?: Readable;
+}
+
+/** What a handler may need beyond the request. */
+export interface Exchange {
+  /** Aborts when the client disconnects. It lives as long as the connection, so remove listeners after the request. */
+  readonly signal: AbortSignal;
+  /** Adds bytes, such as decompressed ones, to the size of the request body. @throws BODY_TOO_LARGE, SERVER_FULL */
+  reserve(bytes: number): void;
+}
+
+export interface Handler {
+  answer(request: IncomingMessage, body: Uint8Array, exchange: Exchange): Promise<ServerReply>;
+  /** Builds the error response when the server rejects a request or `answer` throws. */
+  refuse(error: unknown, request: IncomingMessage): ServerReply;
+}
+
+/** A connection that exceeds one of these is closed. */
+export interface ServerTimeouts {
+  readonly headersMs: number;
+  /** For receiving the whole request. */
+  readonly requestMs: number;
+  /** For the client to read a response; large responses get more. */
+  readonly sendMs: number;
+  readonly keepAliveMs: number;
+}
+
+const TIMEOUTS: ServerTimeouts = { headersMs: 10_000, requestMs: 60_000, sendMs: 30_000, keepAliveMs: 65_000 };
+const MAX_HEADER_BYTES = 32 * 1024;
+/** Requests in progress on one connection. Node starts every pipelined request at once. */
+const MAX_PIPELINED = 64;
+/** Requests in progress beyond one per connection: pipelined ones, and those whose client has disconnected. */
+const MAX_EXTRA_REQUESTS = 1_024;
+const EMPTY = new Uint8Array();
+
+/** The reason of `Exchange.signal`. It is shared, because an error is expensive to create. */
+const DISCONNECTED = new CodedError('HTTP_BROKEN', 'The client has disconnected.');
+
+export function createRelayServer(limits: ServerLimits, handler: Handler, log: Logger, timeouts = TIMEOUTS): Server {
+  const unsent = new UnsentResponses(limits.max_buffered_bytes, timeouts.sendMs);
+  /** The number of requests in progress on each connection. They share one signal, as signals are costly to create. */
+  const pipelines = new WeakMap<Socket, { size: number; readonly signal: AbortSignal }>();
+  let bufferedBytes = 0;
+  let inProgress = 0;
+
+  const serve = async (request: IncomingMessage, response: ServerResponse, expectsContinue: boolean): Promise<void> => {
+    const { socket } = request;
+    const pipeline = pipelines.get(socket)!;
+    if (pipeline.size >= MAX_PIPELINED) return void socket.destroy();
+    pipeline.size++;
+    inProgress++;
+    let reservedBytes = 0;
+    const reserve = (bytes: number): void => {
+      reservedBytes += bytes;
+      bufferedBytes += bytes;
+      if (reservedBytes > limits.max_body_bytes) throw bodyTooLarge(limits);
+      if (bufferedBytes > limits.max_buffered_bytes) throw serverFull();
+    };
+    let answer: ServerReply;
+    try {
+      if (inProgress > limits.max_connections + MAX_EXTRA_REQUESTS) throw serverFull();
+      if (expectsContinue) {
+        if (Number(request.headers['content-length']) > limits.max_body_bytes) throw bodyTooLarge(limits);
+        response.writeContinue();
+      }
+      answer = await handler.answer(request, await readBody(request, reserve), { signal: pipeline.signal, reserve });
+    } catch (error) {
+      // A client that disconnects during its upload is not a server error.
+      if (socket.destroyed && !request.complete) return;
+      answer = handler.refuse(error, request);
+    } finally {
+      bufferedBytes -= reservedBytes;
+      inProgress--;
+      pipeline.size--;
+    }
+    if (answer.stream !== undefined) return sendStream(response, answer, answer.stream, timeouts.sendMs);
+    if (socket.destroyed) return;
+    // A server that has stopped listening is draining. The last pipelined response ends the connection.
+    send(response, answer, !server.listening && pipeline.size === 0);
+    unsent.track(response, answer.body.length);
+  };
+  const listener = (expectsContinue: boolean) => (request: IncomingMessage, response: ServerResponse) => {
+    serve(request, response, expectsContinue).catch((error: unknown) => {
+      log.error({ err: error }, 'failed to send a response');
+      response.destroy();
+    });
+  };
+
+  // There is no `clientError` listener: Node's default answers 400, 408 or 431 and then destroys the socket.
+  const server = createServer(
+    {
+      maxHeaderSize: MAX_HEADER_BYTES,
+      headersTimeout: timeouts.headersMs,
+      requestTimeout: timeouts.requestMs,
+      keepAliveTimeout: timeouts.keepAliveMs,
+      connectionsCheckingInterval: timeouts.headersMs / 10,
+      noDelay: true,
+      // Spread, because the types of Node 20 lack the option.
+      ...{ shouldUpgradeCallback: isWebSocketHandshake },
+    },
+    listener(false),
+  );
+  server.on('checkContinue', listener(true));
+  server.on('connection', (socket) => {
+    // upgrades.ts announces a socket again after it has declined an upgrade.
+    if (pipelines.has(socket)) return;
+    const controller = new AbortController();
+    setMaxListeners(0, controller.signal);
+    pipelines.set(socket, { size: 0, signal: controller.signal });
+    socket.once('close', () => controller.abort(DISCONNECTED));
+  });
+  server.maxConnections = limits.max_connections;
+  return server;
+}
+
+function bodyTooLarge({ max_body_bytes }: ServerLimits): CodedError {
+  return new CodedError('BODY_TOO_LARGE', `The request body exceeds ${max_body_bytes} bytes.`);
+}
+
+function serverFull(): CodedError {
+  return new CodedError('SERVER_FULL', 'Too many requests are in progress. Retry in a second.');
+}
+
+function send(response: ServerResponse, { status, headers, body }: ServerReply, isLast: boolean): void {
+  // Node sends no body with these statuses. A length would make a careless client read into the next response.
+  const hasNoLength = status === 204 || status === 304 || (response.req.method === 'HEAD' && body.length === 0);
+  const length = hasNoLength ? [] : ['content-length', String(body.length)];
+  // Do not wait for the rest of a rejected request body.
+  const closing = isReceived(response.req) && !isLast ? [] : ['connection', 'close'];
+  response.writeHead(status, [...headers, ...length, ...closing]);
+  response.end(body);
+}
+
+function hasBody({ headers }: IncomingMessage): boolean {
+  return headers['content-length'] !== undefined || headers['transfer-encoding'] !== undefined;
+}
+
+function isReceived(request: IncomingMessage): boolean {
+  return request.complete || !hasBody(request);
+}
+
+/** @param reserve called with the size of every chunk; throws to reject the request */
+function readBody(request: IncomingMessage, reserve: (bytes: number) => void): Promise<Uint8Array> {
+  if (!hasBody(request)) return Promise.resolve(EMPTY);
+  return new Promise((resolve, reject) => {
+    const body = new BodyBuffer();
+    const fail = (error: unknown): void => {
+      request.pause();
+      request.removeAllListeners('data');
+      reject(error);
+    };
+    request.on('data', (chunk: Buffer) => {
+      try {
+        reserve(chunk.length);
+        body.add(chunk);
+      } catch (error) {
+        fail(error);
+      }
+    });
+    request.once('end', () => resolve(body.bytes()));
+    request.once('error', fail);
+  });
+}

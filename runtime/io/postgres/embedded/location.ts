@@ -1,0 +1,276 @@
+import { createHash, randomBytes } from 'node:crypto';
+import {
+  chmodSync,
+  constants,
+  existsSync,
+  fchmodSync,
+  fchownSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  realpathSync,
+  statSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import type { Logger } from 'pino';
+import { writeFileAtomically } from '../../../atomic-write.ts';
+import { CodedError, hasCode } from '../../../errors.ts';
+import { countAnchorLinks, createAnchor, isAnchored, ORPHANED_LINK_COUNT } from './anchor.ts';
+import type { Identity } from './program.ts';
+import { readSmallFile, removeDirectories, withHandle } from './untrusted-files.ts';
+
+/** Where the server of one home lives. Recorded in `<home>/database/place.json`. */
+export interface ServerLocation {
+  readonly version: 1;
+  /** The real path of the home that this location was created for. */
+  readonly home: string;
+  readonly data: string;
+  readonly socket: string;
+}
+
+/** Flags for `withHandle` that accept a directory but not a symbolic link to one. */
+const REAL_DIRECTORY = constants.O_DIRECTORY | constants.O_NOFOLLOW;
+
+/** `sun_path` is 108 bytes on Linux and 104 on macOS, with the final zero and `/.s.PGSQL.5432`. */
+const MAX_SOCKET_DIRECTORY_BYTES = 85;
+
+/**
+ * Chooses the data and socket directories, or reads the earlier choice, and creates them.
+ * @throws EMBEDDED_PLACE
+ */
+export function prepareLocation(
+  home: string,
+  identity: Identity | undefined,
+  stateDirectory: string,
+  log: Logger,
+): ServerLocation {
+  const directory = join(home, 'database');
+  mkdirSync(directory, { recursive: true, mode: 0o755 });
+  const real = realpathSync(home);
+  const recorded = readLocation(recordOf(real));
+  const location =
+    recorded === undefined ? newLocation(real, identity, stateDirectory, log) : recordedLocation(recorded, real);
+  if (recorded !== undefined && !existsSync(location.data)) {
+    log.warn({ data: location.data }, 'the data directory is missing: starting with an empty database');
+  }
+  for (const directory of [dirname(location.data), location.socket]) ensurePrivateDirectory(directory, identity);
+  if (!isInside(location)) createAnchor(real, dirname(location.data));
+  return location;
+}
+
+/** Writes the record into the home and, where the data is elsewhere, beside the data. */
+export function recordLocation(location: ServerLocation, connection: { url: string; binaries: string }): void {
+  const record = `${JSON.stringify({ ...location, ...connection }, null, 2)}\n`;
+  writeFileAtomically(recordOf(location.home), record);
+  if (!isInside(location)) writeFileAtomically(join(dirname(location.data), 'place.json'), record);
+}
+
+function isInside(location: ServerLocation): boolean {
+  return location.data.startsWith(`${location.home}/`);
+}
+
+/** The data directory of a home's embedded server, if it has one. */
+export function findDataDirectory(home: string): string | undefined {
+  return readLocation(recordOf(home))?.data;
+}
+
+function recordOf(home: string): string {
+  return join(home, 'database', 'place.json');
+}
+
+function newLocation(
+  home: string,
+  identity: Identity | undefined,
+  stateDirectory: string,
+  log: Logger,
+): ServerLocation {
+  return existsSync(recordOf(home))
+    ? lostLocation(home, stateDirectory, log)
+    : chooseLocation(home, identity, stateDirectory);
+}
+
+/**
+ * Recovers the location of a home whose record is damaged, by looking inside the home and then for its anchor. If
+ * neither has a database, it may still exist elsewhere, and starting with an empty one would look like data loss.
+ * @throws EMBEDDED_PLACE
+ */
+function lostLocation(home: string, stateDirectory: string, log: Logger): ServerLocation {
+  const record = recordOf(home);
+  const directory = directoriesIn(stateDirectory).find((one) => isAnchored(home, one));
+  const location = directory === undefined ? inside(home) : outside(home, directory);
+  if (!existsSync(location.data)) {
+    throw new CodedError(
+      'EMBEDDED_PLACE',
+      `${record} is damaged, so the location of the database is unknown. ` +
+        'Restore the file, or delete it to start with an empty database and sync from peers.',
+      { record },
+    );
+  }
+  log.warn({ record, data: location.data }, 'place.json was damaged: rewriting it');
+  return location;
+}
+
+/**
+ * An external location is always a new directory. An existing one for the same path may belong to a renamed home, or
+ * another node may be about to remove it.
+ */
+function chooseLocation(home: string, identity: Identity | undefined, stateDirectory: string): ServerLocation {
+  if (identity === undefined || canEnter(join(home, 'database'), identity)) return inside(home);
+  prepareStateDirectory(stateDirectory);
+  return outside(home, join(homesIn(stateDirectory), randomBytes(6).toString('hex')));
+}
+
+function inside(home: string): ServerLocation {
+  return locationIn(
+    join(home, 'database', 'server'),
+    home,
+    createHash('sha256').update(home).digest('hex').slice(0, 12),
+  );
+}
+
+function outside(home: string, directory: string): ServerLocation {
+  return locationIn(directory, home, basename(directory));
+}
+
+/** @param name makes the socket directory unique if it has to be in the temporary directory */
+function locationIn(directory: string, home: string, name: string): ServerLocation {
+  const near = join(directory, 'socket');
+  const fits = Buffer.byteLength(near) <= MAX_SOCKET_DIRECTORY_BYTES;
+  const socket = fits ? near : join(shortTemporary(), `potoroo-${name}`);
+  return { version: 1, home, data: join(directory, 'data'), socket };
+}
+
+function homesIn(stateDirectory: string): string {
+  return join(stateDirectory, 'homes');
+}
+
+function directoriesIn(stateDirectory: string): string[] {
+  const homes = homesIn(stateDirectory);
+  return existsSync(homes) ? readdirSync(homes).map((name) => join(homes, name)) : [];
+}
+
+/**
+ * A home may be renamed: its data stays where it is, or moves with it. A copy of a home must not share data.
+ * @throws EMBEDDED_PLACE
+ */
+function recordedLocation(location: ServerLocation, home: string): ServerLocation {
+  if (isInside(location)) return location.home === home ? location : inside(home);
+  if (isElsewhere(location, home)) {
+    throw new CodedError(
+      'EMBEDDED_PLACE',
+      `${home} is a copy of another home (${location.home} at its last start) and points to the same ` +
+        `database. Delete ${home}/database to give the copy a database of its own.`,
+      { home, original: location.home },
+    );
+  }
+  return { ...location, home };
+}
+
+/** True if the data belongs to a home that exists and is not this one. */
+function isElsewhere(location: ServerLocation, home: string): boolean {
+  const directory = dirname(location.data);
+  if (isAnchored(home, directory)) return false;
+  return countAnchorLinks(directory) > ORPHANED_LINK_COUNT || (location.home !== home && isClaimed(location));
+}
+
+/** True if a home still exists at the recorded path and its record points to this data. */
+function isClaimed(location: ServerLocation): boolean {
+  return readLocation(recordOf(location.home))?.data === location.data;
+}
+
+/** The server's user must be able to traverse it, whatever the umask of this process. */
+export function prepareStateDirectory(stateDirectory: string): void {
+  try {
+    for (const directory of [stateDirectory, homesIn(stateDirectory)]) {
+      mkdirSync(directory, { recursive: true });
+      chmodSync(directory, 0o755);
+    }
+  } catch (cause) {
+    throw new CodedError(
+      'EMBEDDED_PLACE',
+      `A node that runs as root needs ${stateDirectory} for its embedded PostgreSQL (${(cause as Error).message}). ` +
+        'Run the node as another user, or make that directory writable.',
+      { directory: stateDirectory },
+      { cause },
+    );
+  }
+}
+
+function shortTemporary(): string {
+  const temporary = tmpdir();
+  return Buffer.byteLength(temporary) <= MAX_SOCKET_DIRECTORY_BYTES - 21 ? temporary : '/tmp';
+}
+
+/** True if the user can traverse every directory down to this one. ACLs are ignored, which errs towards false. */
+function canEnter(directory: string, identity: Identity): boolean {
+  for (let path = directory; ; path = dirname(path)) {
+    const { mode, uid, gid } = statSync(path);
+    const bit = uid === identity.uid ? 0o100 : gid === identity.gid ? 0o010 : 0o001;
+    if ((mode & bit) === 0) return false;
+    if (path === dirname(path)) return true;
+  }
+}
+
+/** Creates a 0700 directory for the server's user. Fails if another user already owns it. */
+export function ensurePrivateDirectory(directory: string, identity: Identity | undefined): void {
+  const owner = identity?.uid ?? process.getuid?.();
+  try {
+    mkdirSync(dirname(directory), { recursive: true, mode: 0o755 });
+    try {
+      mkdirSync(directory, { mode: 0o700 });
+      if (identity !== undefined) {
+        withHandle(directory, REAL_DIRECTORY, (handle) => fchownSync(handle, identity.uid, identity.gid));
+      }
+    } catch (error) {
+      if (!hasCode(error, 'EEXIST')) throw error;
+    }
+  } catch (cause) {
+    throw new CodedError(
+      'EMBEDDED_PLACE',
+      `Cannot create ${directory} for the embedded PostgreSQL (${(cause as Error).message}). ` +
+        'Move the home to a writable location, or set database.url.',
+      { directory },
+      { cause },
+    );
+  }
+  const found = lstatSync(directory);
+  if (!found.isDirectory() || found.uid !== owner) {
+    throw new CodedError(
+      'EMBEDDED_PLACE',
+      `${directory} is not a directory owned by user ${owner}. Remove it, or run the node as its owner.`,
+      { directory, owner, found: found.uid },
+    );
+  }
+  withHandle(directory, REAL_DIRECTORY, (handle) => fchmodSync(handle, 0o700));
+}
+
+/** The record, or undefined if there is none that can be read. */
+function readLocation(path: string): ServerLocation | undefined {
+  try {
+    const location = JSON.parse(withHandle(path, constants.O_RDONLY, readSmallFile)) as ServerLocation;
+    const complete = [location.home, location.data, location.socket].every((value) => typeof value === 'string');
+    return location.version === 1 && complete ? location : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Finds data in the state directory whose home was deleted or now uses another database. */
+export function findOrphanedLocations(stateDirectory: string): ServerLocation[] {
+  const locations: ServerLocation[] = [];
+  for (const directory of directoriesIn(stateDirectory)) {
+    const location = readLocation(join(directory, 'place.json'));
+    // A home that was restored from a backup is not anchored until it is started.
+    if (location === undefined || countAnchorLinks(directory) !== ORPHANED_LINK_COUNT || isClaimed(location)) continue;
+    // Do not use the paths in the record for removal, because the server's user can modify it.
+    locations.push(outside(location.home, directory));
+  }
+  return locations;
+}
+
+/** Deletes an orphaned location, whose server must be stopped. Several nodes can do this concurrently. */
+export function removeLocation(location: ServerLocation): void {
+  // The directory that marks it as an orphan is removed last, so an interrupted removal is retried.
+  removeDirectories(location.socket, location.data, dirname(location.data));
+}

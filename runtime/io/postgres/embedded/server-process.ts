@@ -1,0 +1,51 @@
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync, readlinkSync } from 'node:fs';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { hasCode } from '../../../errors.ts';
+import { isRunning } from '../../files/process-identity.ts';
+
+/** True if `pid` is a PostgreSQL server on this data directory: process ids are reused, also after a reboot. */
+export function isServerOn(pid: number, data: string): boolean {
+  if (!isRunning(pid)) return false;
+  if (process.platform === 'linux')
+    return /postgres|postmaster/.test(argumentsOf(pid)[0] ?? '') && isLinuxServerOn(pid, data);
+  const { stdout } = spawnSync('ps', ['-ww', '-p', String(pid), '-o', 'command='], { encoding: 'utf8' });
+  return (stdout ?? '').includes(`/postgres -D ${data} `);
+}
+
+function isLinuxServerOn(pid: number, data: string): boolean {
+  try {
+    // A server's working directory is its data directory, also after that was renamed.
+    return readlinkSync(`/proc/${pid}/cwd`) === data;
+  } catch {
+    // In a container, root may be unable to read another user's working directory, but can read the command line.
+    return argumentsOf(pid).includes(data);
+  }
+}
+
+function argumentsOf(pid: number): string[] {
+  try {
+    return readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0');
+  } catch {
+    return [];
+  }
+}
+
+/**
+ * True if a server listens in this directory. This also detects servers in other containers, whose processes are
+ * hidden.
+ */
+export async function isSocketListening(socketDirectory: string): Promise<boolean> {
+  const connection = connect(join(socketDirectory, '.s.PGSQL.5432'));
+  try {
+    await once(connection, 'connect');
+    return true;
+  } catch (error) {
+    // A full backlog indicates a suspended server.
+    return hasCode(error, 'EAGAIN');
+  } finally {
+    connection.destroy();
+  }
+}

@@ -1,0 +1,87 @@
+import { readFile } from 'node:fs/promises';
+import { isIP } from 'node:net';
+import type { Cluster, Redis, RedisOptions } from 'iovalkey';
+import { CodedError } from '../../errors.ts';
+import type { ValkeyAddress, ValkeyLocation } from './url.ts';
+
+/** For a connection and for a command. A healthy server needs milliseconds. */
+const TIMEOUT_MS = 2_000;
+/** How soon a cluster client learns that a replica has replaced a primary. */
+const SLOTS_REFRESH_MS = 1_000;
+/** Script flags, which let miners work while memory is full, arrived in this version. Valkey reports 7.2. */
+const MIN_REDIS_VERSION = 7;
+const IN_CLUSTER = /^cluster_enabled:1/m;
+
+export interface Connection {
+  readonly client: Redis | Cluster;
+  readonly isCluster: boolean;
+  /** True if the server deletes keys when its memory is full. */
+  readonly canEvict: boolean;
+}
+
+/**
+ * Connects to the server at an address, or to its cluster. The client never reconnects, queues or resends: a command
+ * fails at once, and is executed at most once.
+ */
+export async function connect(location: ValkeyLocation, address: ValkeyAddress): Promise<Connection> {
+  const { Redis, Cluster } = await import('iovalkey');
+  const { username, password, database, isTls, caFile } = location;
+  const ca = caFile === '' ? undefined : await readFile(caFile);
+  const options: RedisOptions = {
+    username,
+    password,
+    connectTimeout: TIMEOUT_MS,
+    commandTimeout: TIMEOUT_MS,
+    disconnectTimeout: 0,
+    maxRetriesPerRequest: 0,
+    autoResendUnfulfilledCommands: false,
+    enableReadyCheck: false,
+    ...(isTls && { tls: { ca } }),
+  };
+  const direct = { lazyConnect: true, enableOfflineQueue: false };
+  const named = isTls && !isIP(address.host) && { tls: { ca, servername: address.host } };
+  const single = new Redis({ ...options, ...direct, ...address, ...named, retryStrategy: () => null });
+  const info = await orDisconnect(single, async () => {
+    await single.connect();
+    if (database !== 0) await single.select(database);
+    const text = await single.info();
+    const version = /^redis_version:(\d+)/m.exec(text)?.[1];
+    if (/^role:slave/m.test(text) && !IN_CLUSTER.test(text))
+      throw new CodedError('VALKEY_UNAVAILABLE', 'The server is a replica. List its primary in the URL.');
+    if (Number(version) >= MIN_REDIS_VERSION) return text;
+    throw new CodedError(
+      'VALKEY_UNAVAILABLE',
+      `Version ${version} is too old. Use Valkey, or Redis ${MIN_REDIS_VERSION} or later.`,
+    );
+  });
+  const canEvict = !/^maxmemory:0\s/m.test(info) && !/^maxmemory_policy:noeviction/m.test(info);
+  if (!IN_CLUSTER.test(info)) return { client: single, isCluster: false, canEvict };
+  single.disconnect();
+  const cluster = new Cluster([address], {
+    ...direct,
+    redisOptions: options,
+    clusterRetryStrategy: () => null,
+    enableReadyCheck: false,
+    retryDelayOnFailover: 0,
+    retryDelayOnClusterDown: 0,
+    slotsRefreshInterval: SLOTS_REFRESH_MS,
+    // The certificate must be checked against the host name, not against its address.
+    dnsLookup: (host, done) => done(null, host),
+  });
+  await orDisconnect(cluster, () => cluster.connect());
+  return { client: cluster, isCluster: true, canEvict };
+}
+
+/** iovalkey rejects with "Connection is closed", and emits the real cause as an event. */
+async function orDisconnect<T>(client: Redis | Cluster, open: () => Promise<T>): Promise<T> {
+  let cause: unknown;
+  client.on('error', (error: unknown) => {
+    cause ??= error;
+  });
+  try {
+    return await open();
+  } catch (error) {
+    client.disconnect();
+    throw cause ?? error;
+  }
+}

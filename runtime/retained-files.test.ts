@@ -1,0 +1,21 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { fileTime, RetainedFiles } from './retained-files.ts';
+import { temporaryDirectory } from './testing/temporary-directory.ts';
+
+test('the newest files are kept, and only their owner can read them', () => {
+  const directory = temporaryDirectory();
+  const dir = join(directory, 'crashes');
+  const files = new RetainedFiles(dir, 3);
+  for (let n = 0; n < 5; n++) files.write(`${fileTime(1_000_000 * n)}-echo.json`, { n, height: 5n });
+  assert.deepEqual(
+    readdirSync(dir)
+      .sort()
+      .map((name) => JSON.parse(readFileSync(join(dir, name), 'utf8')).n),
+    [2, 3, 4],
+  );
+  assert.equal(statSync(dir).mode & 0o777, 0o700);
+  assert.equal(statSync(join(dir, readdirSync(dir)[0]!)).mode & 0o777, 0o600);
+});
