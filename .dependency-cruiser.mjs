@@ -23,7 +23,7 @@ const LAYERS = [
 const TEST_CODE = '\\.test\\.ts$|/testing/';
 
 /** Modules without a thread, which every actor of the same protocol may import. */
-const LIBRARIES = '(chain|api|keys|node-api|relay-status|relay-wire|shared-log|ledger|peering)';
+const LIBRARIES = '(chain|api|keys|relay|ledger|peering)';
 
 const NODE_AND_THREADS =
   '^(node:|fs$|path$|worker_threads$|piscina$|comlink$|postgres$|fastify$|libp2p$|pino$|prom-client$)';
@@ -59,8 +59,8 @@ const rules = [
   },
   {
     name: 'relay-wire-is-pure',
-    from: { path: '^actors/pocket/relay-wire/', pathNot: TEST_CODE },
-    to: { pathNot: `^actors/pocket/(relay-wire|chain)/|^wasm/|^runtime/errors\\.ts$|${PURE_PACKAGES}` },
+    from: { path: '^actors/pocket/relay/wire/', pathNot: TEST_CODE },
+    to: { pathNot: `^actors/pocket/(relay/wire|chain)/|^wasm/|^runtime/errors\\.ts$|${PURE_PACKAGES}` },
   },
   {
     name: 'api-runs-in-a-browser',

@@ -8,7 +8,7 @@ import {
   FRAME,
   RELAYS_PATH,
   SUBPROTOCOL,
-} from '../../actors/pocket/relay-wire/frames.ts';
+} from '../../actors/pocket/relay/wire/frames.ts';
 import { HttpClient } from '../../runtime/io/http/client.ts';
 import { signedBatchOf } from '../../test/support/relays/relay-transport.ts';
 import { CACHED_SERVICE, type Deployment, MINED_SERVICE, type Role, SERVICER_KEY } from './deployment.ts';

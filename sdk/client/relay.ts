@@ -18,8 +18,8 @@ import {
   NONCE_BYTES,
 } from '../../actors/pocket/chain/relays/relay.ts';
 import { parseServiceUrl } from '../../actors/pocket/gateway/core/service-url.ts';
-import { RELAYS_PATH } from '../../actors/pocket/relay-wire/frames.ts';
-import { filterResponseHeaders, findRequestProblem } from '../../actors/pocket/relay-wire/http-policy.ts';
+import { RELAYS_PATH } from '../../actors/pocket/relay/wire/frames.ts';
+import { filterResponseHeaders, findRequestProblem } from '../../actors/pocket/relay/wire/http-policy.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import { isPublicAddress } from '../../runtime/io/http/ip-address.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';

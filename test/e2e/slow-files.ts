@@ -9,7 +9,7 @@ export const SLOW_FILES: readonly string[] = [
   'actors/pocket/gateway/events/canonical-logs.test.ts',
   'actors/pocket/keys/keystore.test.ts',
   'actors/pocket/miner/claimer.test.ts',
-  'actors/pocket/node-api/whole-windows.test.ts',
+  'actors/pocket/relay/chain/whole-windows.test.ts',
   'actors/pocket/p2p/io/connections/dialling.test.ts',
   'actors/pocket/p2p/io/discovery/discovery.test.ts',
   'actors/pocket/p2p/io/hostile.test.ts',

@@ -8,7 +8,7 @@ import { decodeRelayMeta } from '../../actors/pocket/chain/relays/relay.ts';
 import { type Earnings, earningsSchema, isSettled } from '../../actors/pocket/miner/core/earnings.ts';
 import { ClaimTrie } from '../../actors/pocket/miner/io/claim-trie.ts';
 import { RelayLog } from '../../actors/pocket/miner/io/relay-log.ts';
-import { parseLogName } from '../../actors/pocket/relay-wire/log-name.ts';
+import { parseLogName } from '../../actors/pocket/relay/wire/log-name.ts';
 import { readEarnings } from '../../cli/relays/earnings-command.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';

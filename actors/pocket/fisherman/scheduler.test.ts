@@ -9,7 +9,7 @@ import { until } from '../../../test/support/command.ts';
 import { recordLog } from '../../../test/support/recorded-log.ts';
 import { StandInNode } from '../../../test/support/relays/relay-node.ts';
 import { ThreeServicers } from '../gateway/testing/three-servicers.ts';
-import { NodeApi } from '../node-api/node-api.ts';
+import { NodeApi } from '../relay/chain/node-api.ts';
 import { fishermanConfigSchema } from './config.ts';
 import { SampleStore } from './io/sample-store.ts';
 import { fishermanMetrics } from './metrics.ts';

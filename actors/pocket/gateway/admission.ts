@@ -1,5 +1,5 @@
 import { CodedError } from '../../../runtime/errors.ts';
-import type { ParsedRequest } from '../relay-wire/json-rpc.ts';
+import type { ParsedRequest } from '../relay/wire/json-rpc.ts';
 import type { Account } from './accounts/account.ts';
 import type { Settings } from './core/settings.ts';
 import { gatewayError } from './errors.ts';

@@ -1,6 +1,6 @@
 import { encodeHttpRequest } from '../chain/relays/relay.ts';
-import type { RpcCall } from '../relay-wire/json-rpc.ts';
-import { words } from '../relay-wire/name-patterns.ts';
+import type { RpcCall } from '../relay/wire/json-rpc.ts';
+import { words } from '../relay/wire/name-patterns.ts';
 import type { Accounts } from './accounts/accounts.ts';
 import { KnownRequests } from './core/known-requests.ts';
 import { Latencies } from './core/latency.ts';

@@ -2,9 +2,9 @@ import * as z from 'zod';
 import { parseAddressRule } from '../../../runtime/io/http/ip-address.ts';
 import { valkeyUrlSchema } from '../../../runtime/io/valkey/url.ts';
 import { serviceIdSchema } from '../chain/encoding/schemas.ts';
-import { nodeUrlSchema } from '../node-api/config.ts';
-import { metricsPortSchema, passwordFileSchema, type RoleStart } from '../node-api/role-config.ts';
-import { namePatternsSchema } from '../relay-wire/name-patterns.ts';
+import { nodeUrlSchema } from '../relay/chain/config.ts';
+import { metricsPortSchema, passwordFileSchema, type RoleStart } from '../relay/chain/role-config.ts';
+import { namePatternsSchema } from '../relay/wire/name-patterns.ts';
 import {
   addressSchema,
   batchCallsSchema,

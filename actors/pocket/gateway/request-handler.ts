@@ -8,7 +8,7 @@ import {
   parseRequest,
   parseRpcBody,
   type RpcBody,
-} from '../relay-wire/json-rpc.ts';
+} from '../relay/wire/json-rpc.ts';
 import type { Account } from './accounts/account.ts';
 import type { Accounts } from './accounts/accounts.ts';
 import type { Admission } from './admission.ts';

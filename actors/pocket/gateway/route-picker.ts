@@ -3,7 +3,7 @@ import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { RateLimiter } from '../../../runtime/rate-limiter.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import type { LoadedKey } from '../keys/keystore.ts';
-import type { Session } from '../node-api/session-api.ts';
+import type { Session } from '../relay/chain/session-api.ts';
 import { blame, type Circumstances, Scoreboard } from './core/scoreboard.ts';
 import { type Candidate, type SelectionOptions, selectServicer } from './core/selection.ts';
 import type { ServiceSettings } from './core/settings.ts';

@@ -4,7 +4,7 @@ import { hasRule } from '../chain/governance/versions.ts';
 import { BASE_TARGET, decodeTarget, relayProbability } from '../chain/relays/relay-mining.ts';
 import type { RelayRules } from '../chain/relays/relay-rules.ts';
 import type { SessionWindows } from '../chain/relays/windows.ts';
-import { OPEN_SESSION } from '../node-api/session-api.ts';
+import { OPEN_SESSION } from '../relay/chain/session-api.ts';
 import type { Earning } from './core/earnings.ts';
 import type { ChainApi } from './io/chain-api.ts';
 import type { PendingClaim } from './relay-log-store.ts';

@@ -3,8 +3,8 @@ import { hasCode, toErrorRecord } from '../../../runtime/errors.ts';
 import { max } from '../chain/encoding/bigint.ts';
 import { fromHex } from '../chain/encoding/hex.ts';
 import { canDelayClaim, type SessionWindows } from '../chain/relays/windows.ts';
-import { logName, type RelayLogId } from '../relay-wire/log-name.ts';
-import type { SharedLogs } from '../shared-log/shared-logs.ts';
+import type { SharedLogs } from '../relay/shared-log/shared-logs.ts';
+import { logName, type RelayLogId } from '../relay/wire/log-name.ts';
 import { type Earning, isSameSession, isSettled, newEarning } from './core/earnings.ts';
 import type { RelayLogStore } from './relay-log-store.ts';
 

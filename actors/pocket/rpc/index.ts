@@ -2,10 +2,10 @@ import { type Behaviour, type Context, defineActor, listen } from '../../../runt
 import { mainProtocol } from '../../../runtime/actor/main-protocol.ts';
 import { checkpointerProtocol } from '../checkpointer/protocol.ts';
 import { consensusProtocol } from '../consensus/protocol.ts';
-import { OutputMonitor } from '../node-api/output-monitor.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import { SharedTip } from '../persistence/shared-tip.ts';
+import { OutputMonitor } from '../relay/chain/output-monitor.ts';
 import { utilityProtocol } from '../utility/protocol.ts';
 import type { RpcStart } from './config.ts';
 import { cached } from './core/cached.ts';

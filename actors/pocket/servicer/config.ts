@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { valkeyUrlSchema } from '../../../runtime/io/valkey/url.ts';
 import { serviceIdSchema } from '../chain/encoding/schemas.ts';
-import { nodeUrlSchema } from '../node-api/config.ts';
-import { hasHttpScheme, metricsPortSchema, passwordFileSchema, type RoleStart } from '../node-api/role-config.ts';
-import { namePatternsSchema } from '../relay-wire/name-patterns.ts';
+import { nodeUrlSchema } from '../relay/chain/config.ts';
+import { hasHttpScheme, metricsPortSchema, passwordFileSchema, type RoleStart } from '../relay/chain/role-config.ts';
+import { namePatternsSchema } from '../relay/wire/name-patterns.ts';
 
 const httpUrl = z.string().refine(hasHttpScheme, 'must be a URL such as http://127.0.0.1:8545');
 const socketUrl = z

@@ -1,6 +1,6 @@
 import type { Registry } from 'prom-client';
 import { metricFactory } from '../../../runtime/metric-factory.ts';
-import type { StakeStatus } from '../node-api/stake-monitor.ts';
+import type { StakeStatus } from '../relay/chain/stake-monitor.ts';
 import type { Backend } from './io/backend.ts';
 import type { RelayStore } from './relay-store.ts';
 import type { StatusSources } from './status-routes.ts';

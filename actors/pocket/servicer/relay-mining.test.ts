@@ -23,7 +23,7 @@ import { relayRules } from '../chain/relays/relay-rules.ts';
 import { proveRelaySecret } from '../chain/relays/relay-secret.ts';
 import { V2_PARAMS } from '../chain/state/params.ts';
 import { RelayLog } from '../miner/io/relay-log.ts';
-import { parseLogName } from '../relay-wire/log-name.ts';
+import { parseLogName } from '../relay/wire/log-name.ts';
 import { ServedSession } from './core/served-session.ts';
 
 const TENTH = encodeTarget(BASE_TARGET / 10n);

@@ -1,4 +1,4 @@
-import { probeRelayRoles } from '../../../actors/pocket/relay-status/probe.ts';
+import { probeRelayRoles } from '../../../actors/pocket/relay/status/probe.ts';
 import { type CommonFlags, resolveHome, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { print, printJson } from '../../terminal/terminal.ts';

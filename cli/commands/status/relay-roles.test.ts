@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { homeLayout } from '../../../actors/home-layout.ts';
 import type { Role } from '../../../actors/pocket/api/routes/relay-status.ts';
-import { probeRelayRoles } from '../../../actors/pocket/relay-status/probe.ts';
+import { probeRelayRoles } from '../../../actors/pocket/relay/status/probe.ts';
 import { acquireLock } from '../../../runtime/io/files/file-lock.ts';
 import { closeHttp, listenHttp, writeAddressFile } from '../../../runtime/io/http/listen.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import type { Health } from '../../../actors/pocket/api/routes/node.ts';
-import { SECTIONS as ROLE_SECTIONS } from '../../../actors/pocket/relay-status/core/problems.ts';
+import { SECTIONS as ROLE_SECTIONS } from '../../../actors/pocket/relay/status/core/problems.ts';
 import { getAdvice, SECTIONS } from '../../../actors/pocket/rpc/core/advice.ts';
 import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
 import type { NodeProbe } from './probe.ts';

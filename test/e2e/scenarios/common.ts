@@ -39,9 +39,9 @@ export const CONSENSUS = pocket('consensus/', 'chain/consensus/', 'chain/blocks/
 export const LEDGER = [...pocket('chain/', 'utility/'), 'wasm/'];
 export const STORAGE = [...pocket('persistence/', 'utility/journal/'), 'runtime/io/files/', 'runtime/io/postgres/'];
 export const BROADCAST = [...pocket('p2p/'), 'runtime/io/libp2p/'];
-export const API = [...pocket('api/', 'node-api/', 'rpc/'), 'runtime/io/http/'];
+export const API = [...pocket('api/', 'relay/chain/', 'rpc/'), 'runtime/io/http/'];
 export const RELAYS = [
-  ...pocket('gateway/', 'servicer/', 'chain/relays/', 'relay-status/', 'relay-wire/'),
+  ...pocket('gateway/', 'servicer/', 'chain/relays/', 'relay/status/', 'relay/wire/'),
   'actors/nodes/relays.ts',
   'cli/relays/',
   'runtime/io/http/',

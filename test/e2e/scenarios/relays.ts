@@ -4,7 +4,7 @@ import { API, FIXED_SEED, pocket, RELAYS, RELEASE_0_1, RELEASE_0_5, SPEC_REPORTE
 
 const ETHEREUM_CLIENTS = preparation('ethereum-clients', 'dist/test/relays/clients.js', 'installJavaScriptClients');
 const WEB3_PY = preparation('web3-py', 'dist/test/relays/clients.js', 'installPythonClient');
-const GATEWAY_SIMULATION = [...pocket('gateway/', 'relay-wire/'), 'test/gateway-simulation/'];
+const GATEWAY_SIMULATION = [...pocket('gateway/', 'relay/wire/'), 'test/gateway-simulation/'];
 
 export const RELAY_SCENARIOS: readonly Scenario[] = [
   {
@@ -28,7 +28,7 @@ export const RELAY_SCENARIOS: readonly Scenario[] = [
   {
     name: 'relayers',
     summary: 'Two relayers share one key on Valkey, which is a cluster in the full size',
-    when: [...RELAYS, ...pocket('shared-log/', 'miner/'), 'runtime/io/valkey/'],
+    when: [...RELAYS, ...pocket('relay/shared-log/', 'miner/'), 'runtime/io/valkey/'],
     command: ['dist/test/relays/relayers.js'],
     short: { seconds: 65, cpuSeconds: 45 },
     full: { seconds: 120, args: ['--cluster'] },

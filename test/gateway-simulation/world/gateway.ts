@@ -19,7 +19,7 @@ import type { ClientSocket } from '../../../actors/pocket/gateway/subscriptions/
 import { FeedRegistry } from '../../../actors/pocket/gateway/subscriptions/feed-registry.ts';
 import type { SocketOptions } from '../../../actors/pocket/gateway/subscriptions/options.ts';
 import type { LoadedKey } from '../../../actors/pocket/keys/keystore.ts';
-import { decodeText } from '../../../actors/pocket/relay-wire/json-text.ts';
+import { decodeText } from '../../../actors/pocket/relay/wire/json-text.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { ServerReply } from '../../../runtime/io/http/server.ts';
 import { seededRandom } from '../../../runtime/random.ts';

@@ -1,7 +1,7 @@
 import { decodeHttpRequest, type HttpRequest } from '../../../actors/pocket/chain/relays/relay.ts';
 import type { BackendSocket } from '../../../actors/pocket/gateway/transport/backend-socket.ts';
 import type { RelayFailure, RelayOutcome, Route, SendOptions } from '../../../actors/pocket/gateway/transport/types.ts';
-import { decodeText } from '../../../actors/pocket/relay-wire/json-text.ts';
+import { decodeText } from '../../../actors/pocket/relay/wire/json-text.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import type { Backend, RpcRequest } from './backend.ts';
 import type { Environment } from './environment.ts';

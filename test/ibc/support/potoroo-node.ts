@@ -10,8 +10,8 @@ import { getTx } from '../../../actors/pocket/api/routes/transactions.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { POOL_IBC_ESCROW } from '../../../actors/pocket/chain/state/pools.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { NodeApi } from '../../../actors/pocket/node-api/node-api.ts';
-import { type SignedSubmission, Submitter } from '../../../actors/pocket/node-api/submitter.ts';
+import { NodeApi } from '../../../actors/pocket/relay/chain/node-api.ts';
+import { type SignedSubmission, Submitter } from '../../../actors/pocket/relay/chain/submitter.ts';
 import { orNull } from '../../../runtime/errors.ts';
 
 /** The longest list that a node accepts or returns. */

@@ -6,8 +6,8 @@ import { ACTOR_APP, ACTOR_SERVICER } from '../../../actors/pocket/chain/state/ac
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { signTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { ChainApi } from '../../../actors/pocket/miner/io/chain-api.ts';
-import { NodeApi } from '../../../actors/pocket/node-api/node-api.ts';
-import { fetchSession } from '../../../actors/pocket/node-api/session-api.ts';
+import { NodeApi } from '../../../actors/pocket/relay/chain/node-api.ts';
+import { fetchSession } from '../../../actors/pocket/relay/chain/session-api.ts';
 import { CHEATS, FALSE_UNITS } from '../../../actors/pocket/utility/testing/cheats.ts';
 import type { TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
 import { claimOf, type Served, serve } from '../../../actors/pocket/utility/testing/relays.ts';

@@ -11,10 +11,10 @@ import { encodeMetas } from '../../../actors/pocket/chain/relays/relay-leaves.ts
 import { gatewayConfigSchema } from '../../../actors/pocket/gateway/config.ts';
 import { BatchSender, type BatchSenderOptions } from '../../../actors/pocket/gateway/io/batch-sender.ts';
 import type { Route } from '../../../actors/pocket/gateway/transport/types.ts';
-import { NodeApi } from '../../../actors/pocket/node-api/node-api.ts';
-import { fetchSession } from '../../../actors/pocket/node-api/session-api.ts';
-import { decodeFrame, type Frame, RELAYS_PATH } from '../../../actors/pocket/relay-wire/frames.ts';
-import { parseLogName } from '../../../actors/pocket/relay-wire/log-name.ts';
+import { NodeApi } from '../../../actors/pocket/relay/chain/node-api.ts';
+import { fetchSession } from '../../../actors/pocket/relay/chain/session-api.ts';
+import { decodeFrame, type Frame, RELAYS_PATH } from '../../../actors/pocket/relay/wire/frames.ts';
+import { parseLogName } from '../../../actors/pocket/relay/wire/log-name.ts';
 import { closeHttp } from '../../../runtime/io/http/listen.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import { listenLocally } from '../http.ts';

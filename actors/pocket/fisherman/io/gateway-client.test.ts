@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { ThreeServicers } from '../../gateway/testing/three-servicers.ts';
-import { NodeApi } from '../../node-api/node-api.ts';
-import { fetchSession } from '../../node-api/session-api.ts';
+import { NodeApi } from '../../relay/chain/node-api.ts';
+import { fetchSession } from '../../relay/chain/session-api.ts';
 import { GatewayClient } from './gateway-client.ts';
 
 const API_KEY = 'k'.repeat(16);

@@ -4,8 +4,8 @@ import { type HttpCallResult, HttpClient } from '../../../../runtime/io/http/cli
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { decodeCountedRelay, verifyRecord } from '../../chain/relays/counted-relay.ts';
 import { decodeRelayMeta } from '../../chain/relays/relay.ts';
-import type { Session, SessionServicer } from '../../node-api/session-api.ts';
-import { decodeText, isObject, parseJson } from '../../relay-wire/json-text.ts';
+import type { Session, SessionServicer } from '../../relay/chain/session-api.ts';
+import { decodeText, isObject, parseJson } from '../../relay/wire/json-text.ts';
 import type { GatewayEntry } from '../config.ts';
 import type { Reply } from '../core/round.ts';
 import type { SampleRequest } from '../core/samplers.ts';

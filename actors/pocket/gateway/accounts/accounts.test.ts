@@ -11,7 +11,7 @@ import { NO_VALKEY, ValkeyServer } from '../../../../runtime/io/valkey/testing/s
 import { potoroo, until } from '../../../../test/support/command.ts';
 import { countLoggedRelays, startSocketServer } from '../../../../test/support/relays/relay-transport.ts';
 import { RelayWorld, type TestGateway, type TestServicer } from '../../../../test/support/relays/relay-world.ts';
-import { INTERVAL_BYTES } from '../../relay-wire/stream-intervals.ts';
+import { INTERVAL_BYTES } from '../../relay/wire/stream-intervals.ts';
 import { LogChain } from '../testing/log-chain.ts';
 import { callOf, post } from '../testing/three-servicers.ts';
 import type { UsageRow } from './core/usage.ts';

@@ -1,5 +1,5 @@
 import { toErrorRecord } from '../../../../runtime/errors.ts';
-import type { RpcCall } from '../../relay-wire/json-rpc.ts';
+import type { RpcCall } from '../../relay/wire/json-rpc.ts';
 import { isRead } from '../core/read-calls.ts';
 import { formatResult, joinResponses, withCalls, withMembers } from '../core/rpc/rpc-exchange.ts';
 import type { ServiceSettings } from '../core/settings.ts';

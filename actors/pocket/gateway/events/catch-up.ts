@@ -1,6 +1,6 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { max, min } from '../../chain/encoding/bigint.ts';
-import { type JsonObject, parseJson, splitJson } from '../../relay-wire/json-text.ts';
+import { type JsonObject, parseJson, splitJson } from '../../relay/wire/json-text.ts';
 import { type BlockId, formatBlockNumber, parseBlockId, parseBlockNumber } from '../core/rpc/block-number.ts';
 import { withMembers } from '../core/rpc/rpc-exchange.ts';
 import { gatewayError } from '../errors.ts';

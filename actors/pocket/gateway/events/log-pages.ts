@@ -1,6 +1,6 @@
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import { min } from '../../chain/encoding/bigint.ts';
-import type { JsonObject } from '../../relay-wire/json-text.ts';
+import type { JsonObject } from '../../relay/wire/json-text.ts';
 import { formatBlockNumber, type MinBlock } from '../core/rpc/block-number.ts';
 import { classifyError } from '../core/rpc/error-kind.ts';
 import { gatewayError } from '../errors.ts';

@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import type { RpcCall } from '../../relay-wire/json-rpc.ts';
-import type { JsonObject } from '../../relay-wire/json-text.ts';
+import type { RpcCall } from '../../relay/wire/json-rpc.ts';
+import type { JsonObject } from '../../relay/wire/json-text.ts';
 import { catchUp, startHistory } from '../events/catch-up.ts';
 import { keptBytesFor } from '../events/core/event-history.ts';
 import type { CommonOptions } from '../options.ts';

@@ -9,7 +9,7 @@ import {
   type HttpRequest,
   type HttpResponse,
 } from '../../chain/relays/relay.ts';
-import { STREAM_METHOD } from '../../relay-wire/frames.ts';
+import { STREAM_METHOD } from '../../relay/wire/frames.ts';
 import type { GatewayConfig } from '../config.ts';
 import { toClientResponse } from '../core/client-response.ts';
 import { priceWithin } from '../core/price-limit.ts';

@@ -4,7 +4,7 @@ import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { decodeBody } from '../../../../runtime/io/http/content-coding.ts';
 import { SerialQueue } from '../../../../runtime/serial-queue.ts';
 import type { HttpHeader, HttpResponse } from '../../chain/relays/relay.ts';
-import { BYTE_HEADER } from '../../relay-wire/http-policy.ts';
+import { BYTE_HEADER } from '../../relay/wire/http-policy.ts';
 import { gatewayError } from '../errors.ts';
 import type { RelayOutcome } from '../transport/types.ts';
 

@@ -5,9 +5,9 @@ import { FailureCache } from '../../../../runtime/io/http/failure-cache.ts';
 import { RateLimiter } from '../../../../runtime/rate-limiter.ts';
 import type { Session as SessionJson } from '../../api/routes/relays.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import type { ChainView } from '../../node-api/chain-view.ts';
-import type { NodeApi } from '../../node-api/node-api.ts';
-import { fetchSession, type Session } from '../../node-api/session-api.ts';
+import type { ChainView } from '../../relay/chain/chain-view.ts';
+import type { NodeApi } from '../../relay/chain/node-api.ts';
+import { fetchSession, type Session } from '../../relay/chain/session-api.ts';
 
 /** Cached sessions, one per application and service. When the cache is full, the oldest is dropped. */
 const MAX_SESSIONS = 20_000;

@@ -10,7 +10,7 @@ import {
   parseAddressRule,
 } from '../../../../runtime/io/http/ip-address.ts';
 import { listValidators } from '../../api/routes/actors.ts';
-import type { Caller } from '../../node-api/node-api.ts';
+import type { Caller } from '../../relay/chain/node-api.ts';
 import { parseServiceUrl } from '../core/service-url.ts';
 
 /** The validators are read at most this often: at the start, and when a servicer has a non-public address. */

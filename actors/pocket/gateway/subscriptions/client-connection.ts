@@ -7,8 +7,8 @@ import {
   type RpcBody,
   type RpcCall,
   toRpcRequest,
-} from '../../relay-wire/json-rpc.ts';
-import { decodeText } from '../../relay-wire/json-text.ts';
+} from '../../relay/wire/json-rpc.ts';
+import { decodeText } from '../../relay/wire/json-text.ts';
 import type { Account } from '../accounts/account.ts';
 import type { ClientHead } from '../core/client-request.ts';
 import { checkResponse, isRpcResponse } from '../core/response-check.ts';

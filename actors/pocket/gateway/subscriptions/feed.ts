@@ -1,6 +1,6 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { SerialQueue } from '../../../../runtime/serial-queue.ts';
-import { isObject } from '../../relay-wire/json-text.ts';
+import { isObject } from '../../relay/wire/json-text.ts';
 import { parseBlockId } from '../core/rpc/block-number.ts';
 import { gatewayError } from '../errors.ts';
 import { catchUp, fetchBlock, startHistory, type Topic } from '../events/catch-up.ts';

@@ -3,7 +3,7 @@ import { type IncomingMessage, type Server, STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
 import { WebSocketServer } from 'ws';
 import { isWebSocketHandshake, onUpgrade } from '../../../../runtime/io/http/upgrades.ts';
-import { parseRequest } from '../../relay-wire/json-rpc.ts';
+import { parseRequest } from '../../relay/wire/json-rpc.ts';
 import { readClientHead } from '../core/client-request.ts';
 import { isOriginAllowed } from '../core/cors.ts';
 import { gatewayError } from '../errors.ts';

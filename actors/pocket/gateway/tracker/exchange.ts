@@ -1,6 +1,6 @@
 import { max, min } from '../../chain/encoding/bigint.ts';
 import type { HttpResponse } from '../../chain/relays/relay.ts';
-import type { ParsedRequest, RpcCall } from '../../relay-wire/json-rpc.ts';
+import type { ParsedRequest, RpcCall } from '../../relay/wire/json-rpc.ts';
 import { OUTAGES, PLAIN_ID } from '../core/response-check.ts';
 import { formatBlockNumber, parseBlockId, parseQuantity } from '../core/rpc/block-number.ts';
 import { classifyError, describeError } from '../core/rpc/error-kind.ts';

@@ -1,5 +1,5 @@
 import { min } from '../../chain/encoding/bigint.ts';
-import type { RpcCall } from '../../relay-wire/json-rpc.ts';
+import type { RpcCall } from '../../relay/wire/json-rpc.ts';
 import { formatBlockNumber } from '../core/rpc/block-number.ts';
 import { describeError } from '../core/rpc/error-kind.ts';
 import type { Tag } from '../core/rpc/methods.ts';

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { LARGE_SHARE } from '../../../../runtime/io/http/byte-budget.ts';
-import { PART_BYTES, PART_FLAG, partCost, STREAM_METHOD } from '../../relay-wire/frames.ts';
+import { PART_BYTES, PART_FLAG, partCost, STREAM_METHOD } from '../../relay/wire/frames.ts';
 import { INVALID_ANSWER, SESSION_CODES } from './failures.ts';
 import type { TransportOptions } from './options.ts';
 import type { RelayStream } from './pending-relay.ts';

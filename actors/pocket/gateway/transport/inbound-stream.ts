@@ -9,8 +9,8 @@ import {
   partCost,
   STREAM_METHOD,
   STREAM_WINDOW_BYTES,
-} from '../../relay-wire/frames.ts';
-import { decodeStreamEnd, INTERVAL_BYTES, INTERVAL_MS, StreamIntervals } from '../../relay-wire/stream-intervals.ts';
+} from '../../relay/wire/frames.ts';
+import { decodeStreamEnd, INTERVAL_BYTES, INTERVAL_MS, StreamIntervals } from '../../relay/wire/stream-intervals.ts';
 import { INVALID_ANSWER } from './failures.ts';
 import type { BodyPort } from './options.ts';
 import type { PendingRelay, RelayStream, StreamSink } from './pending-relay.ts';

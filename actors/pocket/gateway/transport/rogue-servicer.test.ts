@@ -23,8 +23,8 @@ import {
   FORM,
   FRAME,
   PART_BYTES,
-} from '../../relay-wire/frames.ts';
-import { StreamIntervals } from '../../relay-wire/stream-intervals.ts';
+} from '../../relay/wire/frames.ts';
+import { StreamIntervals } from '../../relay/wire/stream-intervals.ts';
 import type { RelaySuccess } from './types.ts';
 
 const KEY = testKey(9);

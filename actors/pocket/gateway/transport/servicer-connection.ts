@@ -17,7 +17,7 @@ import {
   type FramedAnswer,
   PART_BYTES,
   type SignedAnswers,
-} from '../../relay-wire/frames.ts';
+} from '../../relay/wire/frames.ts';
 import { failureOfCode, failureOfRefusal, INVALID_ANSWER } from './failures.ts';
 import { InboundAnswer } from './inbound-answer.ts';
 import { InboundStream } from './inbound-stream.ts';

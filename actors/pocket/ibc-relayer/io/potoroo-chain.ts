@@ -38,8 +38,8 @@ import { NS_PER_MS } from '../../chain/ibc/tendermint/time.ts';
 import { MAX_IBC_MESSAGES } from '../../chain/transactions/ibc-messages.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import { decodeTransaction } from '../../chain/transactions/transaction.ts';
-import { type Caller, convertAnswer, NodeApi, PINNED } from '../../node-api/node-api.ts';
-import { type SignedSubmission, Submitter } from '../../node-api/submitter.ts';
+import { type Caller, convertAnswer, NodeApi, PINNED } from '../../relay/chain/node-api.ts';
+import { type SignedSubmission, Submitter } from '../../relay/chain/submitter.ts';
 import { ID_FORMATS, type PotorooChainConfig } from '../config.ts';
 import type {
   Chain,

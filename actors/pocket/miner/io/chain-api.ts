@@ -8,10 +8,10 @@ import { listReportCards } from '../../api/routes/services.ts';
 import { parseAmount } from '../../chain/encoding/amounts.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { FULL_SCORE } from '../../chain/state/report-cards.ts';
-import { convertAnswer, PINNED } from '../../node-api/node-api.ts';
-import { fetchSession } from '../../node-api/session-api.ts';
-import { Submitter } from '../../node-api/submitter.ts';
-import type { RelayLogId } from '../../relay-wire/log-name.ts';
+import { convertAnswer, PINNED } from '../../relay/chain/node-api.ts';
+import { fetchSession } from '../../relay/chain/session-api.ts';
+import { Submitter } from '../../relay/chain/submitter.ts';
+import type { RelayLogId } from '../../relay/wire/log-name.ts';
 
 /** An unsettled claim, as the node reports it. */
 export type OpenClaim = Omit<Claim, 'amount'> & { readonly amount: bigint };

@@ -1,7 +1,7 @@
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Health } from '../../api/routes/node.ts';
 import type { ConsensusState } from '../../consensus/protocol.ts';
-import { isForeignOutput } from '../../node-api/output-monitor.ts';
+import { isForeignOutput } from '../../relay/chain/output-monitor.ts';
 import type { DeliveryStatus } from '../../utility/protocol.ts';
 import { cached } from '../core/cached.ts';
 import { computeHealth, type ProbeResult } from '../core/health.ts';

@@ -1,5 +1,5 @@
-import { parseJson, splitJson } from '../../relay-wire/json-text.ts';
-import { words } from '../../relay-wire/name-patterns.ts';
+import { parseJson, splitJson } from '../../relay/wire/json-text.ts';
+import { words } from '../../relay/wire/name-patterns.ts';
 
 /**
  * Reads that a node answers from one lookup. They are safe to repeat, and quick enough that none holds up the others in

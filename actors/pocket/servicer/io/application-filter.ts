@@ -2,7 +2,7 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { RateLimiter } from '../../../../runtime/rate-limiter.ts';
 import { readAllPages } from '../../api/client/paging.ts';
 import { listApplications } from '../../api/routes/actors.ts';
-import { type NodeApi, PINNED } from '../../node-api/node-api.ts';
+import { type NodeApi, PINNED } from '../../relay/chain/node-api.ts';
 
 /** Session lookups that are allowed without knowing that the application exists. */
 const UNCHECKED_RATE = { perSecond: 20, burst: 50 };

@@ -11,7 +11,7 @@ import { decodeBody, decodeStream } from '../../../../runtime/io/http/content-co
 import { createAgent } from '../../../../runtime/io/http/proxy/tunnel.ts';
 import { BackendUrl } from '../../../../runtime/io/http/upstream/backend-url.ts';
 import type { HttpHeader, HttpRequest } from '../../chain/relays/relay.ts';
-import { filterRequestHeaders, normalizeHeaderName } from '../../relay-wire/http-policy.ts';
+import { filterRequestHeaders, normalizeHeaderName } from '../../relay/wire/http-policy.ts';
 import type { BackendConfig } from '../config.ts';
 import { RequestSlots } from './request-slots.ts';
 

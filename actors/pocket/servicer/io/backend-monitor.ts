@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { getBackendAdvice } from '../../relay-status/core/backend-advice.ts';
+import { getBackendAdvice } from '../../relay/status/core/backend-advice.ts';
 import type { BackendConfig } from '../config.ts';
 import { BackendHealth } from '../core/backend-health.ts';
 import type { BackendClient } from './backend-client.ts';

@@ -4,8 +4,8 @@ import { systemClock } from '../../../../runtime/clock.ts';
 import { LIMIT_MS } from '../../../../test/support/command.ts';
 import { recordLog } from '../../../../test/support/recorded-log.ts';
 import { StandInNode, testKey } from '../../../../test/support/relays/relay-node.ts';
-import { ChainView } from '../../node-api/chain-view.ts';
-import { NodeApi } from '../../node-api/node-api.ts';
+import { ChainView } from '../../relay/chain/chain-view.ts';
+import { NodeApi } from '../../relay/chain/node-api.ts';
 import { SessionCache, type SessionCacheOptions } from './session-cache.ts';
 
 test('an ended session is forgotten, but not while it has batches in progress', async (t) => {

@@ -2,7 +2,7 @@ import { finished, type Readable } from 'node:stream';
 import type { WebSocket } from 'ws';
 import { TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
 import { ANSWER, encodeHttpResponse } from '../../chain/relays/relay.ts';
-import { PART_FLAG, STREAM_METHOD } from '../../relay-wire/frames.ts';
+import { PART_FLAG, STREAM_METHOD } from '../../relay/wire/frames.ts';
 import type { AcceptedRelay } from '../batch-handler.ts';
 import type { Backend } from '../io/backend.ts';
 import type { OutboundStream, StreamInput } from './outbound-stream.ts';

@@ -3,8 +3,8 @@ import { type FrameChannel, type FrameSource, TICK_MS } from '../../../../runtim
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import { signBatch } from '../../chain/relays/batch-signature.ts';
 import type { RelayLogId } from '../../miner/protocol.ts';
-import { encodeFrame, FRAME, PART_BYTES, PART_FLAG, partCost, STREAM_WINDOW_BYTES } from '../../relay-wire/frames.ts';
-import { encodeStreamEnd, INTERVAL_MS, type StreamEnd, StreamIntervals } from '../../relay-wire/stream-intervals.ts';
+import { encodeFrame, FRAME, PART_BYTES, PART_FLAG, partCost, STREAM_WINDOW_BYTES } from '../../relay/wire/frames.ts';
+import { encodeStreamEnd, INTERVAL_MS, type StreamEnd, StreamIntervals } from '../../relay/wire/stream-intervals.ts';
 import type { AcceptedRelay } from '../batch-handler.ts';
 import type { ServedSession } from '../core/served-session.ts';
 import { StreamAccount } from '../core/stream-account.ts';

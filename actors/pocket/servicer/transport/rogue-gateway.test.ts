@@ -21,8 +21,8 @@ import {
   PART_BYTES,
   RELAYS_PATH,
   SUBPROTOCOL,
-} from '../../relay-wire/frames.ts';
-import { decodeStreamEnd } from '../../relay-wire/stream-intervals.ts';
+} from '../../relay/wire/frames.ts';
+import { decodeStreamEnd } from '../../relay/wire/stream-intervals.ts';
 
 const MIB = 2 ** 20;
 

@@ -1,4 +1,4 @@
-import { isObject, parseJson } from '../../../relay-wire/json-text.ts';
+import { isObject, parseJson } from '../../../relay/wire/json-text.ts';
 import { isShallow } from '../../core/rpc/json-depth.ts';
 
 /** An answer that only one owner has given is served for this long, and this often. */

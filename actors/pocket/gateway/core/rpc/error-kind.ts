@@ -1,4 +1,4 @@
-import { isObject } from '../../../relay-wire/json-text.ts';
+import { isObject } from '../../../relay/wire/json-text.ts';
 import { findMethod } from './methods.ts';
 
 /** Errors that describe the backend, by the reason that the gateway reports. Another backend may have a result. */

@@ -1,5 +1,5 @@
 import type { HttpResponse } from '../../../chain/relays/relay.ts';
-import type { ParsedRequest, RpcCall } from '../../../relay-wire/json-rpc.ts';
+import type { ParsedRequest, RpcCall } from '../../../relay/wire/json-rpc.ts';
 import {
   decodeText,
   hasTooManyValues,
@@ -7,7 +7,7 @@ import {
   type JsonObject,
   parseJson,
   splitJson,
-} from '../../../relay-wire/json-text.ts';
+} from '../../../relay/wire/json-text.ts';
 import { shortenList } from '../long-list.ts';
 
 /** Splits JSON-RPC requests and responses by call, and joins them again. Results keep their source text. */

@@ -1,5 +1,5 @@
 import { max, min } from '../../../chain/encoding/bigint.ts';
-import { isObject } from '../../../relay-wire/json-text.ts';
+import { isObject } from '../../../relay/wire/json-text.ts';
 import { type BlockId, parseBlockNumber, parseHash } from '../../core/rpc/block-number.ts';
 import { withMembers } from '../../core/rpc/rpc-exchange.ts';
 import { REORG_DEPTH } from '../../tracker/core/backend-view.ts';

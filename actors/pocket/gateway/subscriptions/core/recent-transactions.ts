@@ -1,5 +1,5 @@
 import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
-import { isObject } from '../../../relay-wire/json-text.ts';
+import { isObject } from '../../../relay/wire/json-text.ts';
 import { parseHash } from '../../core/rpc/block-number.ts';
 
 const MAX_HASHES = 4_096;

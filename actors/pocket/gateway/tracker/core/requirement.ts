@@ -1,6 +1,6 @@
 import { max, min } from '../../../chain/encoding/bigint.ts';
-import type { RpcCall } from '../../../relay-wire/json-rpc.ts';
-import { type JsonObject, splitJson } from '../../../relay-wire/json-text.ts';
+import type { RpcCall } from '../../../relay/wire/json-rpc.ts';
+import { type JsonObject, splitJson } from '../../../relay/wire/json-text.ts';
 import { formatBlockNumber, type MinBlock } from '../../core/rpc/block-number.ts';
 import {
   findMethod,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseRpcBody } from '../../../relay-wire/json-rpc.ts';
+import { parseRpcBody } from '../../../relay/wire/json-rpc.ts';
 import { word } from '../../testing/forking-chain.ts';
 import { ChainTracker } from './chain-tracker.ts';
 import { findSubject, pinParams, toRequirement } from './requirement.ts';

@@ -1,5 +1,5 @@
 import { min } from '../../../chain/encoding/bigint.ts';
-import { isObject, type JsonObject } from '../../../relay-wire/json-text.ts';
+import { isObject, type JsonObject } from '../../../relay/wire/json-text.ts';
 import { type BlockId, parseBlockId, parseBlockNumber, parseHash, parseQuantity } from '../../core/rpc/block-number.ts';
 import { classifyError, type ErrorKind } from '../../core/rpc/error-kind.ts';
 import { isOnChain, type Requirement, type Subject } from './requirement.ts';

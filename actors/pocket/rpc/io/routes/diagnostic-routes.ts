@@ -4,7 +4,7 @@ import { crashReportSchema, readRecord, readRecords } from '../../../../../runti
 import { homeLayout } from '../../../../home-layout.ts';
 import { getCrash, getNodeHistory, listCrashes, listNodeActors } from '../../../api/routes/diagnostics.ts';
 import { getRelayStatus } from '../../../api/routes/relay-status.ts';
-import { probeRelayRoles } from '../../../relay-status/probe.ts';
+import { probeRelayRoles } from '../../../relay/status/probe.ts';
 import type { RpcConfig } from '../../config.ts';
 import { cached } from '../../core/cached.ts';
 import type { Reply } from '../../core/json.ts';

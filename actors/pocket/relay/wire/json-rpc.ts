@@ -1,0 +1,121 @@
+import type { HttpRequest } from '../../chain/relays/relay.ts';
+import { decodeText, isObject, parseJson, splitJson } from './json-text.ts';
+
+/** The most calls in a batch that can be configured. A longer batch is not parsed. */
+export const MAX_BATCH_CALLS = 10_000;
+/** A call has four members. An object with more than this many is not examined. */
+const MAX_MEMBERS = 256;
+const PRINTABLE_ASCII = /^[!-~]+$/;
+const USUAL_KEYS: ReadonlySet<string> = new Set(['"jsonrpc"', '"id"', '"method"', '"params"']);
+/** Some servers run a message only if it is an object. Others also unwrap nested arrays. */
+const NO_METHOD = { method: null, params: undefined, paramsText: null, otherMembers: '', id: undefined } as const;
+
+/** One message of a JSON body: the whole body, or an element of a batch. */
+export interface RpcCall {
+  /** Null if the message is not a call. */
+  readonly method: string | null;
+  readonly params: unknown;
+  /** The source text of the params, or null if another JSON parser could find others. */
+  readonly paramsText: string | null;
+  /** The source text of the members besides the id, the method and the params. */
+  readonly otherMembers: string;
+  /** The id's source text, so that large numbers stay exact. Undefined for a notification. */
+  readonly id: string | undefined;
+  /** True if another JSON parser could find another method, for example because of a duplicate key. */
+  readonly isAmbiguous: boolean;
+  /** The message's source text. */
+  readonly text: string;
+}
+
+export interface RpcBody {
+  /** `json` has no calls. `opaque` is not JSON, or too large to parse. */
+  readonly form: 'empty' | 'json-rpc' | 'json' | 'opaque';
+  readonly isBatch: boolean;
+  /** Empty unless the form is `json-rpc` or `json`. */
+  readonly calls: readonly RpcCall[];
+  /** What the request counts as in limits: at least 1, and at most one more than the largest possible limit. */
+  readonly callCount: number;
+}
+
+/** A client's request and the calls in its body. */
+export interface ParsedRequest extends HttpRequest {
+  readonly rpc: RpcBody;
+}
+
+export function parseRequest({ method, path, headers, body }: HttpRequest): ParsedRequest {
+  return { method, path, headers, body, rpc: parseRpcBody(body) };
+}
+
+/** A POST to the root of a service, for a WebSocket message or a call of the gateway's own. */
+export function toRpcRequest(body: Uint8Array): ParsedRequest {
+  return parseRequest({
+    method: 'POST',
+    path: '/',
+    headers: [{ name: 'content-type', value: 'application/json' }],
+    body,
+  });
+}
+
+/** The content type is ignored, as many servers ignore it. Never throws. */
+export function parseRpcBody(body: Uint8Array): RpcBody {
+  if (body.length === 0) return { form: 'empty', isBatch: false, calls: [], callCount: 1 };
+  const text = decodeText(body);
+  const isBatch = text.startsWith('[');
+  // Elements are counted even in invalid JSON, because some servers ignore whatever follows the first value.
+  const texts = isBatch ? splitJson(text, MAX_BATCH_CALLS + 1) : [text];
+  const callCount = Math.max(1, texts.length);
+  const json = callCount > MAX_BATCH_CALLS ? undefined : parseJson(text);
+  if (json === undefined) return { form: 'opaque', isBatch, calls: [], callCount };
+  const values: unknown[] = Array.isArray(json) ? json : [json];
+  const calls = values.map((value, i) => toCall(value, texts[i]!));
+  return { form: calls.some(({ method }) => method !== null) ? 'json-rpc' : 'json', isBatch, calls, callCount };
+}
+
+function toCall(value: unknown, text: string): RpcCall {
+  if (!isObject(value)) return { ...NO_METHOD, isAmbiguous: Array.isArray(value), text };
+  const method = typeof value.method === 'string' ? value.method : null;
+  const parts = splitJson(text, 2 * MAX_MEMBERS + 1);
+  let id: string | undefined;
+  let methodKeys = 0;
+  let otherMembers = '';
+  let paramsText: string | null | undefined;
+  for (let i = 0; i + 1 < parts.length; i += 2) {
+    const key = parts[i]!;
+    if (key === '"id"') id = /^[[{]/.test(parts[i + 1]!) ? 'null' : parts[i + 1];
+    else if (canPassFor('"method"', key)) methodKeys++;
+    else if (canPassFor('"params"', key))
+      paramsText = paramsText === undefined && USUAL_KEYS.has(key) ? parts[i + 1] : null;
+    else otherMembers += `${key}:${parts[i + 1]},`;
+  }
+  const isPlain = method === null ? methodKeys === 0 : methodKeys === 1 && PRINTABLE_ASCII.test(method);
+  if (paramsText === undefined) paramsText = '[]';
+  return {
+    method,
+    params: value.params,
+    paramsText,
+    otherMembers,
+    id,
+    isAmbiguous: !isPlain || parts.length > 2 * MAX_MEMBERS,
+    text,
+  };
+}
+
+/** Go matches keys in any letter case, which includes the long s, and C parsers end a string at NUL. */
+function canPassFor(usualKey: string, keyText: string): boolean {
+  if (USUAL_KEYS.has(keyText)) return keyText === usualKey;
+  const [key = ''] = String(JSON.parse(keyText)).split('\0', 1);
+  return (
+    `"${key
+      .toLowerCase()
+      .replaceAll('ſ', 's')
+      .replace(/[^a-z]/g, '')}"` === usualKey
+  );
+}
+
+/** The source text of a JSON-RPC response. @param id the source text of the call's id */
+export function formatRpcResponse(
+  id: string,
+  fields: { readonly result: unknown } | { readonly error: unknown },
+): string {
+  return `{"jsonrpc":"2.0","id":${id},${JSON.stringify(fields).slice(1)}`;
+}
