@@ -2,9 +2,9 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import { PARTS } from '../scripts/bundle.mjs';
-import { bundledPackages } from '../scripts/bundled-packages.mjs';
-import { licences } from '../scripts/licences.mjs';
+import { PARTS } from '../scripts/build/bundle.mjs';
+import { bundledPackages } from '../scripts/build/bundled-packages.mjs';
+import { licences } from '../scripts/build/licences.mjs';
 
 const root = PARTS.absWorkingDir;
 const dist = join(root, 'operator', 'dist');

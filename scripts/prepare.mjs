@@ -1,6 +1,6 @@
 /**
  * Runs before `npm start`, `npm test` and `npm pack`. Installs missing packages and passes its arguments to
- * scripts/build.mjs, so that a fresh clone needs no extra command. It imports no packages, because none may be
+ * scripts/build/main.mjs, so that a fresh clone needs no extra command. It imports no packages, because none may be
  * installed yet.
  */
 import { execFileSync } from 'node:child_process';
@@ -32,4 +32,4 @@ if (!isInstalled()) {
   const [command, leading] = client ? [process.execPath, [client]] : ['npm', []];
   execFileSync(command, [...leading, 'ci', '--include=dev', '--no-audit', '--no-fund'], options);
 }
-execFileSync(process.execPath, [join(root, 'scripts', 'build.mjs'), ...process.argv.slice(2)], options);
+execFileSync(process.execPath, [join(root, 'scripts/build/main.mjs'), ...process.argv.slice(2)], options);

@@ -7,7 +7,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findDeclarations } from '../declarations.mjs';
+import { findDeclarations } from '../build/declarations.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const types = join(root, 'dist/types');

@@ -8,7 +8,7 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writ
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findCommit } from '../commit.mjs';
+import { findCommit } from '../build/commit.mjs';
 import { copyNode, copyPackage, setLauncher } from './installation.mjs';
 import { writeImage } from './oci-image.mjs';
 import { createRootFileSystem, HOME } from './root-file-system.mjs';

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { ROOT } from '../support/pages.ts';
 
-const { checkNamedFiles } = await import(pathToFileURL(join(ROOT, 'scripts/named-files.mjs')).href);
+const { checkNamedFiles } = await import(pathToFileURL(join(ROOT, 'scripts/build/named-files.mjs')).href);
 
 /** Checks a bundle in a package that has `worker.js`, and leaves out the directory `dist/cli`. */
 function check(bundle: string): void {

@@ -13,7 +13,7 @@ const directory = temporaryDirectory();
 const POTOROO = join(ROOT, 'bin', 'potoroo');
 const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
 const node = (...words: string[]) => spawnSync(process.execPath, words, { encoding: 'utf8' });
-const script = (name: string) => import(pathToFileURL(join(ROOT, 'scripts', name)).href);
+const script = (name: string) => import(pathToFileURL(join(ROOT, 'scripts/build', name)).href);
 
 function write(root: string, files: Record<string, string>): string {
   for (const [path, text] of Object.entries(files)) {
@@ -65,7 +65,7 @@ describe('the build', () => {
     for (const path of ['bin', 'scripts', 'package.json', 'tsconfig.json']) {
       cpSync(join(ROOT, path), join(clone, path), { recursive: true });
     }
-    const { status, stderr } = node(join(clone, 'scripts', 'build.mjs'), 'product');
+    const { status, stderr } = node(join(clone, 'scripts/build/main.mjs'), 'product');
     assert.equal(status, 1);
     assert.match(stderr, /npm pack/);
     assert.match(node(join(clone, 'bin', 'potoroo')).stderr, /^error INSTALLATION_BROKEN/);
@@ -77,8 +77,8 @@ describe('the build', () => {
     const head = { '.git/HEAD': 'ref: refs/heads/main\n' };
     assert.equal(findCommit(write('loose', { ...head, '.git/refs/heads/main': `${commit}\n` })), commit);
     assert.equal(findCommit(write('packed', { ...head, '.git/packed-refs': `${commit} refs/heads/main\n` })), commit);
-    assert.equal(findCommit(write('archive', { 'scripts/commit.txt': `${commit}\n` })), commit);
-    const bare = write('bare', { 'scripts/commit.txt': '$Format:%H$\n' });
+    assert.equal(findCommit(write('archive', { 'scripts/build/commit.txt': `${commit}\n` })), commit);
+    const bare = write('bare', { 'scripts/build/commit.txt': '$Format:%H$\n' });
     assert.equal(findCommit(bare), undefined);
     assert.equal(findCommit(bare, commit), commit);
     assert.throws(() => findCommit(bare, 'main'), /POTOROO_COMMIT/);

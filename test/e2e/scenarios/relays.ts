@@ -92,7 +92,7 @@ export const RELAY_SCENARIOS: readonly Scenario[] = [
   {
     name: 'page',
     summary: 'Every view of the web page in Chromium: themes, sizes, accessibility, restarts, proofs',
-    when: [...API, 'web/', 'scripts/page.mjs', 'test/page/'],
+    when: [...API, 'web/', 'scripts/build/page.mjs', 'test/page/'],
     command: [SPEC_REPORTER, 'dist/test/page/trial.js'],
     short: { seconds: 65, cpuSeconds: 95, args: ['--short'] },
     full: { seconds: 130 },

@@ -39,8 +39,8 @@ export const RELEASE_SCENARIOS: readonly Scenario[] = [
     when: [
       ...pocket('api/'),
       'sdk/',
-      'scripts/client.mjs',
-      'scripts/portable.mjs',
+      'scripts/build/client.mjs',
+      'scripts/build/portable.mjs',
       'scripts/release/',
       'test/release/client-package.ts',
     ],

@@ -450,7 +450,7 @@ function copyCode(): string {
   writeFileSync(join(directory, 'package.json'), '{"type":"module"}');
   const script = readFileSync(OWNER, 'utf8')
     .replace(/^import \{ pino \}.*$/m, 'const pino = () => ({ debug() {}, info() {}, warn() {}, error() {} });')
-    .replace('../embedded.js', './runtime/postgres/embedded/embedded.js');
+    .replace('../embedded.js', './runtime/io/postgres/embedded/embedded.js');
   writeFileSync(join(directory, 'dist', 'owner.mjs'), script);
   return directory;
 }

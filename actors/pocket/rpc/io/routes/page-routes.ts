@@ -5,7 +5,7 @@ import { BUILT } from '../../../../../runtime/built.ts';
 import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
 import { HEIGHT_HEADER } from '../../../api/routes/route.ts';
 
-/** The output of scripts/page.mjs. Each file also has a compressed `.gz` copy. */
+/** The output of scripts/build/page.mjs. Each file also has a compressed `.gz` copy. */
 const DIRECTORY = new URL('page/', BUILT);
 
 const TYPES: Readonly<Record<string, string>> = {

@@ -26,7 +26,7 @@ function fromRefs(root) {
 
 /** `git archive` writes the commit into this file (.gitattributes). */
 function fromArchive(root) {
-  return readLine(join(root, 'scripts', 'commit.txt'));
+  return readLine(join(root, 'scripts/build/commit.txt'));
 }
 
 /**

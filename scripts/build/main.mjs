@@ -10,6 +10,7 @@ import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { SOURCES } from '../sources.mjs';
 import { bundledPackages } from './bundled-packages.mjs';
 import { findCommit } from './commit.mjs';
 import { findDeclarations } from './declarations.mjs';
@@ -17,9 +18,8 @@ import { licences } from './licences.mjs';
 import { checkNamedFiles } from './named-files.mjs';
 import { newestMs } from './newest.mjs';
 import { sbom } from './sbom.mjs';
-import { SOURCES } from './sources.mjs';
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const dist = join(root, 'dist');
 const types = join(dist, 'types');
 

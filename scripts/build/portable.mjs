@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { leanPackages } from './lean-packages.mjs';
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const NODE_MODULES = join(root, 'sdk/portable/node.ts');
 
 /** One file replaces all of Node's built-in modules. */

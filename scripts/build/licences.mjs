@@ -47,7 +47,7 @@ export function licences(root, packages) {
       const [file] = KNOWN.find(([, names]) => names.includes(name)) ?? [];
       if (file === undefined) {
         throw new Error(
-          `${name} ${version} (${license}) has no licence file. Find its licence text and add the package to scripts/licence-texts/packages.json.`,
+          `${name} ${version} (${license}) has no licence file. Find its licence text and add the package to scripts/build/licence-texts/packages.json.`,
         );
       }
       shared.add(file);

@@ -13,7 +13,7 @@ const FILES = [
 ];
 
 const faults = FILES.flatMap((file) => {
-  const { packages } = JSON.parse(readFileSync(new URL(`../${file}`, import.meta.url), 'utf8'));
+  const { packages } = JSON.parse(readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8'));
   const entries = Object.entries(packages).filter(([path]) => path !== '');
   if (entries.length === 0) return [`${file}: has no packages`];
   return entries.flatMap(([path, { integrity, resolved }]) => [

@@ -1,8 +1,8 @@
 /** Runs dependency-cruiser. Also fails if it saw too few modules, because a check of nothing always passes. */
 import { cruise } from 'dependency-cruiser';
 import extractTSConfig from 'dependency-cruiser/config-utl/extract-ts-config';
-import configuration from '../.dependency-cruiser.mjs';
-import { DIRECTORIES } from './sources.mjs';
+import configuration from '../../.dependency-cruiser.mjs';
+import { DIRECTORIES } from '../sources.mjs';
 
 /** Fewer than this means that the cruiser did not understand the sources. */
 const LEAST_MODULES = 80;

@@ -12,7 +12,7 @@ import { build } from 'esbuild';
 import { writtenEntries } from './bundle.mjs';
 import { WITHOUT_NODE } from './portable.mjs';
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const ENTRY = 'sdk/client.ts';
 /** The outputs of the entry points that exist only to split the bundle. */
 const UNUSED = 'unused-';

@@ -11,7 +11,7 @@ import { build } from 'esbuild';
 import { leanPackages } from './lean-packages.mjs';
 import { WITHOUT_NODE } from './portable.mjs';
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const sources = join(root, 'web');
 const kernels = join(root, 'wasm', 'build');
 

@@ -13,10 +13,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { findCommit } from './commit.mjs';
+import { findCommit } from '../build/commit.mjs';
 import { contextFiles, parseDockerfile } from './dockerfile.mjs';
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const DOCKERFILE = join(root, 'deploy/docker/Dockerfile');
 const START_TIMEOUT_MS = 120_000;
 const POLL_MS = 500;
@@ -132,7 +132,7 @@ async function startImage({ entrypoint: [program], command, healthcheck, cwd, en
 
 try {
   for (const { instruction, argument } of parseDockerfile(readFileSync(DOCKERFILE, 'utf8'))) {
-    assert.ok(instruction in INSTRUCTIONS, `scripts/check-image.mjs does not implement ${instruction}`);
+    assert.ok(instruction in INSTRUCTIONS, `scripts/check/image.mjs does not implement ${instruction}`);
     INSTRUCTIONS[instruction](stages.at(-1), argument);
   }
   await startImage(stages.at(-1));

@@ -1,4 +1,4 @@
-/** Parses a Dockerfile and its ignore file, as far as scripts/check-image.mjs needs. */
+/** Parses a Dockerfile and its ignore file, as far as scripts/check/image.mjs needs. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 

@@ -69,7 +69,8 @@ export const binaryBytea = {
       let contents = readFileSync(path, 'utf8');
       for (const [text, replacement] of BYTEA_EDITS) {
         const parts = contents.split(text);
-        if (parts.length !== 2) throw new Error(`${path} has changed. Update scripts/binary-bytea.mjs for: ${text}`);
+        if (parts.length !== 2)
+          throw new Error(`${path} has changed. Update scripts/build/binary-bytea.mjs for: ${text}`);
         contents = parts.join(replacement);
       }
       return { contents };

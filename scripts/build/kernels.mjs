@@ -7,10 +7,10 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { generateField } from '../wasm/assembly/ed25519/generate.mjs';
+import { generateField } from '../../wasm/assembly/ed25519/generate.mjs';
 import { newestMs } from './newest.mjs';
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const output = join(root, 'wasm', 'build');
 const digestsFile = join(root, 'wasm', 'kernels.sha256');
 

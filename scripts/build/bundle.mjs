@@ -10,7 +10,7 @@ import { build } from 'esbuild';
 import { binaryBytea } from './binary-bytea.mjs';
 import { leanPackages } from './lean-packages.mjs';
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 
 /** Entry points other than actors, by bundle name. */
 const ENTRIES = {
@@ -118,7 +118,7 @@ async function bundle(options) {
     ...options,
     plugins,
     external: UNBUNDLED,
-    // scripts/licences.mjs collects these comments.
+    // scripts/build/licences.mjs collects these comments.
     legalComments: 'none',
     // Every thread keeps its source text in memory. Names stay, so that stack traces are readable without source maps.
     minifyWhitespace: true,
