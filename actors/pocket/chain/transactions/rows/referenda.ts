@@ -7,7 +7,8 @@ import {
   MessageReferendumVoteSchema,
 } from '../../gen/holder_pb.ts';
 import { REFERENDUM_ADDRESS, referendumKey } from '../../state/referenda/referendum.ts';
-import { readOption, VOTE_OPTIONS, writeOption } from '../../state/referenda/vote-option.ts';
+import { VOTE_OPTIONS } from '../../state/referenda/vote-option.ts';
+import { readOption, writeOption } from '../../state/referenda/vote-option-codec.ts';
 import type { GovernanceMessage } from '../governance-messages.ts';
 import { isValidMemo, MAX_MEMO_BYTES } from '../memo.ts';
 import { GOVERNANCE_ROWS } from './governance.ts';
