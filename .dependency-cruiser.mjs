@@ -66,7 +66,7 @@ const rules = [
     name: 'api-runs-in-a-browser',
     from: { path: '^actors/pocket/api/', pathNot: TEST_CODE },
     to: {
-      pathNot: `^actors/pocket/(api|chain)/|^wasm/|^runtime/(backoff|errors|logging/secrets)\\.ts$|${PURE_PACKAGES}`,
+      pathNot: `^actors/pocket/(api|chain)/|^wasm/|^runtime/(util/backoff|errors|logging/secrets)\\.ts$|${PURE_PACKAGES}`,
     },
   },
   {

@@ -1,4 +1,4 @@
-import { refuseDebugSignal } from '../runtime/debugger.ts';
+import { refuseDebugSignal } from '../runtime/io/process/debugger.ts';
 import { program } from './program.ts';
 import { reportError } from './terminal/terminal.ts';
 

@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander';
-import { versionWithCommit } from '../runtime/version.ts';
+import { versionWithCommit } from '../runtime/io/process/version.ts';
 import { setOutputField, usageText } from './terminal/terminal.ts';
 
 /** Flags that need no command to be loaded. */

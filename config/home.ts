@@ -1,6 +1,6 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type HomeLayout, homeLayout } from '../actors/home-layout.ts';
-import { writeFileAtomically } from '../runtime/atomic-write.ts';
+import { writeFileAtomically } from '../runtime/util/atomic-write.ts';
 import { CodedError } from '../runtime/errors.ts';
 import type { NodeConfigInput } from './schema.ts';
 

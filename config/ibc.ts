@@ -4,7 +4,7 @@ import { homeLayout } from '../actors/home-layout.ts';
 import { type EndpointConfig, GAS_PRICE, ibcRelayerConfigSchema } from '../actors/pocket/ibc-relayer/config.ts';
 import { parseGasPrice } from '../actors/pocket/ibc-relayer/core/cosmos/gas-price.ts';
 import { telemetryConfigSchema } from '../actors/telemetry/config.ts';
-import { writeFileAtomically } from '../runtime/atomic-write.ts';
+import { writeFileAtomically } from '../runtime/util/atomic-write.ts';
 import { CodedError, hasCode } from '../runtime/errors.ts';
 import type { ParsedText } from '../runtime/io/files/text.ts';
 import { checkConfig, parseConfigText, readConfigText } from './load.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Machine } from '../runtime/machine.ts';
+import type { Machine } from '../runtime/io/process/machine.ts';
 import { LARGE_MACHINE, SMALL_MACHINE } from '../runtime/testing/machines.ts';
 import { memoryLimits, verifyThreads } from './machine-defaults.ts';
 

@@ -1,5 +1,5 @@
 /** The defaults of configuration keys that depend on the machine. docs/operate/machine.md lists them. */
-import type { Machine } from '../runtime/machine.ts';
+import type { Machine } from '../runtime/io/process/machine.ts';
 import { NODE_ADDRESS_SPACE_GB } from '../wasm/address-space.ts';
 
 /** Cores reserved for p2p, utility, persistence and the database. */

@@ -12,7 +12,7 @@ import { servicerConfigSchema } from '../actors/pocket/servicer/config.ts';
 import { signerConfigSchema } from '../actors/pocket/signer/config.ts';
 import { utilityConfigSchema } from '../actors/pocket/utility/config.ts';
 import { telemetryConfigSchema } from '../actors/telemetry/config.ts';
-import { thisMachine } from '../runtime/machine.ts';
+import { thisMachine } from '../runtime/io/process/machine.ts';
 import { memoryLimits, USUAL_LIMIT_MB } from './machine-defaults.ts';
 
 const file = (standard: string, meaning: string) =>

@@ -3,7 +3,7 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, renameSync, s
 import { dirname } from 'node:path';
 import { MALLOC_SETTINGS } from '../actors/nodes/malloc.ts';
 import type { NodeNotice, StopRequest } from '../actors/nodes/parent.ts';
-import { exponentialDelayMs } from '../runtime/backoff.ts';
+import { exponentialDelayMs } from '../runtime/util/backoff.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { CodedError } from '../runtime/errors.ts';
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { backoffMs } from '../runtime/backoff.ts';
+import { backoffMs } from '../runtime/util/backoff.ts';
 import { hasCode, INTERNAL_ERROR, toErrorRecord } from '../runtime/errors.ts';
 import { systemRandom } from '../runtime/random.ts';
 import { isWaiting, type Step } from './core/step.ts';

@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { Logger } from 'pino';
 import manifest from '../package.json' with { type: 'json' };
-import { refuseDebugSignal } from '../runtime/debugger.ts';
+import { refuseDebugSignal } from '../runtime/io/process/debugger.ts';
 import { toErrorRecord } from '../runtime/errors.ts';
 import { listenHttp } from '../runtime/io/http/listen.ts';
 import { createLog, type LogLevel, logTo } from '../runtime/logging/logging.ts';

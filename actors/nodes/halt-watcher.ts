@@ -1,5 +1,5 @@
 import { type Context, listen } from '../../runtime/actor/actor.ts';
-import type { MainProtocol } from '../../runtime/actor/main-protocol.ts';
+import type { MainProtocol } from '../../runtime/supervision/main-protocol.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import type { MainPart } from '../../runtime/supervision/main-actor.ts';
 import type { Schedule } from '../pocket/chain/governance/activation.ts';

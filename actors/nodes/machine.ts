@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import { thisMachine } from '../../runtime/machine.ts';
+import { thisMachine } from '../../runtime/io/process/machine.ts';
 import { requireAddressSpace } from '../../wasm/address-space.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
 

@@ -1,7 +1,7 @@
 /** The memory that actors take if they fill the caches and buffers that the configuration allows them. */
 import type { NodeConfig } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import type { Machine } from '../../runtime/machine.ts';
+import type { Machine } from '../../runtime/io/process/machine.ts';
 import type { ChildSpec, GroupSpec } from '../../runtime/supervision/child-spec.ts';
 
 /** What an actor uses besides the data that a key limits. */

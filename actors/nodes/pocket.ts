@@ -9,7 +9,7 @@ import { findDataDirectory } from '../../runtime/io/postgres/embedded/location.t
 import { SQL_ROWS_SETTINGS } from '../../runtime/io/postgres/embedded/settings.ts';
 import { clearLibpqEnvironment } from '../../runtime/io/postgres/parameters.ts';
 import { withoutPassword } from '../../runtime/logging/secrets.ts';
-import { thisMachine } from '../../runtime/machine.ts';
+import { thisMachine } from '../../runtime/io/process/machine.ts';
 import type { ChildSpec, GroupSpec } from '../../runtime/supervision/child-spec.ts';
 import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
 import { homeLayout } from '../home-layout.ts';

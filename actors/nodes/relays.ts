@@ -1,6 +1,6 @@
 import type { NodeConfig } from '../../config/schema.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import { thisMachine } from '../../runtime/machine.ts';
+import { thisMachine } from '../../runtime/io/process/machine.ts';
 import type { ChildSpec, GroupSpec } from '../../runtime/supervision/child-spec.ts';
 import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
 import { type HomeLayout, homeLayout } from '../home-layout.ts';

@@ -1,7 +1,7 @@
 import type { Server } from 'node:http';
 import { hostname } from 'node:os';
 import { type Behaviour, type Context, defineActor } from '../../runtime/actor/actor.ts';
-import { mainProtocol } from '../../runtime/actor/main-protocol.ts';
+import { mainProtocol } from '../../runtime/supervision/main-protocol.ts';
 import { closeHttp } from '../../runtime/io/http/listen.ts';
 import type { TelemetryStart } from './config.ts';
 import { CheckpointStore } from './io/checkpoint-store.ts';

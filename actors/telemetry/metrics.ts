@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { Counter, type Registry } from 'prom-client';
-import { metricFactory } from '../../runtime/metric-factory.ts';
+import { metricFactory } from '../../runtime/metrics/metric-factory.ts';
 
 const START_TIME_S = Math.round(Date.now() / 1_000 - process.uptime());
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, test } from 'node:test';
 import { Counter } from 'prom-client';
 import { defineActor } from '../../runtime/actor/actor.ts';
-import { mainProtocol } from '../../runtime/actor/main-protocol.ts';
+import { mainProtocol } from '../../runtime/supervision/main-protocol.ts';
 import { defineProtocol } from '../../runtime/messaging/protocol.ts';
 import { type HostedActor, SingleThreadHost } from '../../runtime/testing/single-thread.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';

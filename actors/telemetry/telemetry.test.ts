@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, test } from 'node:test';
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { Behaviour, Observation, Peer } from '../../runtime/actor/actor.ts';
-import type { MainProtocol } from '../../runtime/actor/main-protocol.ts';
+import type { MainProtocol } from '../../runtime/supervision/main-protocol.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import { testContext } from '../../runtime/testing/context.ts';
 import { listenOnFreePort } from '../../runtime/testing/free-port.ts';

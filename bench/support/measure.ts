@@ -3,7 +3,7 @@ import { arch, cpus, loadavg, platform, release, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { version } from '../../runtime/version.ts';
+import { version } from '../../runtime/io/process/version.ts';
 import { LocalNetwork } from '../../test/support/networks/local-network.ts';
 
 /** The repository root, relative to the compiled file. */

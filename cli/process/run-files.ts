@@ -1,6 +1,6 @@
 import { readFileSync, rmSync } from 'node:fs';
 import type { HomeLayout } from '../../actors/home-layout.ts';
-import { writeFileAtomically } from '../../runtime/atomic-write.ts';
+import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
 
 /** The addresses of a running node. */
 export interface Endpoints {

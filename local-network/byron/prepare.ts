@@ -8,7 +8,7 @@ import { addressOfKey } from '../../actors/byron/chain/make-transaction.ts';
 import { formatKeyFile } from '../../actors/byron/forge/io/keys.ts';
 import { homeLayout } from '../../actors/home-layout.ts';
 import { localnetThreshold } from '../../config/byron/signature-threshold.ts';
-import { writeFileAtomically } from '../../runtime/atomic-write.ts';
+import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { sign } from '../../wasm/ed25519/ed25519.ts';
 import type { LocalnetLayout } from '../files.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
-import { writeFileAtomically } from '../../runtime/atomic-write.ts';
+import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import type { LocalnetLayout } from '../files.ts';
 

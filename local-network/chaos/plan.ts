@@ -1,5 +1,5 @@
 import { type Random, seededRandom } from '../../runtime/random.ts';
-import { shuffled } from '../../runtime/shuffle.ts';
+import { shuffled } from '../../runtime/util/shuffle.ts';
 import type { Fault } from '../../runtime/supervision/child-spec.ts';
 
 /** The actors that chaos can kill. */

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
 import { readKeyInfo } from '../../actors/pocket/keys/keystore.ts';
 import { newDevnetKey } from '../../config/devnet.ts';
-import { writeFileAtomically } from '../../runtime/atomic-write.ts';
+import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { acquireLock } from '../../runtime/io/files/file-lock.ts';
 import { type IbcLocalnetLayout, localnetLayout, SIDES, type Side } from '../files.ts';

@@ -11,7 +11,7 @@ import { type DevnetPlan, devnetGenesis, findEntriesProblem, newDevnetKey } from
 import { createHome, writeConfig } from '../../config/home.ts';
 import { loadConfig, parseConfig, readConfigText } from '../../config/load.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
-import { writeFileAtomically } from '../../runtime/atomic-write.ts';
+import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { readText } from '../../runtime/io/files/file.ts';
 import { parseJson } from '../../runtime/io/files/text.ts';

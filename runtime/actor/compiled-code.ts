@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
-import { writeFileAtomically } from '../atomic-write.ts';
+import { writeFileAtomically } from '../util/atomic-write.ts';
 
 /** Size of the CRC-32 that follows the cached code. */
 const SUM_BYTES = 4;

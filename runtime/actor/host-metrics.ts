@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
 import type { Registry } from 'prom-client';
 import { LANES, type Lane } from '../messaging/protocol.ts';
-import { metricFactory, plainMetricFactory } from '../metric-factory.ts';
+import { metricFactory, plainMetricFactory } from '../metrics/metric-factory.ts';
 import type { FlightRecorder } from './flight-recorder.ts';
 import type { LoopDelay } from './loop-delay.ts';
 

@@ -11,8 +11,8 @@ import { errorBody, estimateSize, type Frame, type FrameCodec, OP, type Op, type
  */
 export const WINDOW: Readonly<Record<Lane, { messages: number; bytes: number }>> = {
   control: { messages: 256, bytes: 1 << 20 },
-  consensus: { messages: 1024, bytes: 32 << 20 },
-  sync: { messages: 64, bytes: 16 << 20 },
+  high: { messages: 1024, bytes: 32 << 20 },
+  normal: { messages: 64, bytes: 16 << 20 },
   bulk: { messages: 256, bytes: 16 << 20 },
 };
 
@@ -111,8 +111,8 @@ export class Link {
     this.#asks = new Deadlines(options.clock, (ask) => ask.reject(timedOut(options.peer, ask.timeoutMs)));
     const sendLane = (): SendLane => ({ waiting: [], waitingBytes: 0, messages: 0, bytes: 0 });
     const receiveLane = (): ReceiveLane => ({ handled: 0, bytes: 0 });
-    this.#send = { control: sendLane(), consensus: sendLane(), sync: sendLane(), bulk: sendLane() };
-    this.#receive = { control: receiveLane(), consensus: receiveLane(), sync: receiveLane(), bulk: receiveLane() };
+    this.#send = { control: sendLane(), high: sendLane(), normal: sendLane(), bulk: sendLane() };
+    this.#receive = { control: receiveLane(), high: receiveLane(), normal: receiveLane(), bulk: receiveLane() };
     options.channel.open(
       (bytes) => this.#onFrame(bytes),
       () => this.#end(false),

@@ -18,8 +18,8 @@ const TURN_MESSAGES = 64;
  * (link.ts).
  */
 export class Mailbox {
-  readonly #queues: Record<Lane, MailboxEntry[]> = { control: [], consensus: [], sync: [], bulk: [] };
-  readonly #busy: Record<Lane, number> = { control: 0, consensus: 0, sync: 0, bulk: 0 };
+  readonly #queues: Record<Lane, MailboxEntry[]> = { control: [], high: [], normal: [], bulk: [] };
+  readonly #busy: Record<Lane, number> = { control: 0, high: 0, normal: 0, bulk: 0 };
   readonly #schedule: (task: () => void, mustYield: boolean) => void;
   #parallel: Partial<Record<Lane, number>> = {};
   #state: 'new' | 'open' | 'closed' = 'new';

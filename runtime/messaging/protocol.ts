@@ -4,8 +4,8 @@
  */
 
 /** Priority lanes. A lower lane waits while a higher one has messages. */
-export type Lane = 'control' | 'consensus' | 'sync' | 'bulk';
-export const LANES: readonly Lane[] = ['control', 'consensus', 'sync', 'bulk'];
+export type Lane = 'control' | 'high' | 'normal' | 'bulk';
+export const LANES: readonly Lane[] = ['control', 'high', 'normal', 'bulk'];
 
 /** A one-way message or an event, with the names of its fields in wire order. */
 export interface MessageSpec<T> {

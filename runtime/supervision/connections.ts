@@ -4,7 +4,7 @@ import type { DeclaredPeers, PortBinding } from '../actor/control.ts';
 import { BIND_DEADLINE_MS } from '../actor/host.ts';
 import type { Clock } from '../clock.ts';
 import { hasCode } from '../errors.ts';
-import { areLinked, type Party, protocolsBetween } from '../messaging/topology.ts';
+import { areLinked, type Party, protocolsBetween } from './topology.ts';
 import type { Child } from './child.ts';
 import { failureOf, type Incarnation, StartFailure } from './incarnation.ts';
 import type { SupervisorMetrics } from './metrics.ts';

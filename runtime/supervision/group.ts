@@ -1,6 +1,6 @@
 import { invariant } from '../errors.ts';
 import type { Random } from '../random.ts';
-import { SerialQueue } from '../serial-queue.ts';
+import { SerialQueue } from '../util/serial-queue.ts';
 import { type Child, createChild } from './child.ts';
 import type { GroupSpec } from './child-spec.ts';
 

@@ -4,7 +4,7 @@ import { declaredPeers } from '../actor/control.ts';
 import { ActorHost } from '../actor/host.ts';
 import { threadMetrics } from '../actor/host-metrics.ts';
 import { LoopDelay } from '../actor/loop-delay.ts';
-import { type ActorEvent, MAX_NOTE_BYTES, type MainProtocol, mainProtocol } from '../actor/main-protocol.ts';
+import { type ActorEvent, MAX_NOTE_BYTES, type MainProtocol, mainProtocol } from './main-protocol.ts';
 import { createScheduler } from '../actor/scheduler.ts';
 import type { Clock } from '../clock.ts';
 import { portChannel } from '../messaging/channel.ts';

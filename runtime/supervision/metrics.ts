@@ -1,5 +1,5 @@
 import type { Registry } from 'prom-client';
-import { metricFactory } from '../metric-factory.ts';
+import { metricFactory } from '../metrics/metric-factory.ts';
 
 /** A restart takes about as long as loading the actor's modules, and several times that on a busy machine. */
 const RECOVERY_BUCKETS_S = [0.1, 0.2, 0.4, 0.7, 1, 1.5, 2.5, 5, 10, 30, 60];

@@ -1,4 +1,4 @@
-import { exponentialDelayMs } from '../backoff.ts';
+import { exponentialDelayMs } from '../util/backoff.ts';
 import type { Random } from '../random.ts';
 import type { Intensity } from './child-spec.ts';
 

@@ -7,7 +7,7 @@ import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { unpack } from 'msgpackr/pack';
 import type { Context, Peer } from '../actor/actor.ts';
 import type { PortBinding } from '../actor/control.ts';
-import type { MainProtocol } from '../actor/main-protocol.ts';
+import type { MainProtocol } from './main-protocol.ts';
 import { EXTENSION } from '../built.ts';
 import { systemClock } from '../clock.ts';
 import { CodedError } from '../errors.ts';

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import type { Notice } from '../actor/control.ts';
-import { mainProtocol } from '../actor/main-protocol.ts';
+import { mainProtocol } from './main-protocol.ts';
 import type { Clock } from '../clock.ts';
 import { CodedError, toErrorRecord } from '../errors.ts';
 import type { LogLevel, LogOptions } from '../logging/logging.ts';

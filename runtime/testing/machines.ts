@@ -1,4 +1,4 @@
-import type { Machine } from '../machine.ts';
+import type { Machine } from '../io/process/machine.ts';
 
 /** The two extremes of the machines that nodes run on. Both have this platform, whose programs the tests start. */
 export const SMALL_MACHINE: Machine = {

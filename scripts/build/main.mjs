@@ -26,7 +26,7 @@ const types = join(dist, 'types');
 /** Marker files that record when each part was last built. */
 const BUILT = { product: join(dist, '.product'), tests: join(dist, '.built') };
 
-/** Read by runtime/build-commit.ts. */
+/** Read by runtime/io/process/build-commit.ts. */
 const COMMIT = join(dist, 'threads', 'commit.txt');
 
 const KEEPING_EARLIER_BUILD =

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { localnetLayout } from '../../local-network/files.ts';
-import type { Machine } from '../../runtime/machine.ts';
+import type { Machine } from '../../runtime/io/process/machine.ts';
 import { environmentOf, LARGE_MACHINE, SMALL_MACHINE } from '../../runtime/testing/machines.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { BATCH_TRANSFERS, commitBatch } from '../support/checks/signature-pool.ts';

@@ -9,7 +9,7 @@ import type { Browser } from 'playwright-core';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { closeHttp } from '../../runtime/io/http/listen.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { version } from '../../runtime/version.ts';
+import { version } from '../../runtime/io/process/version.ts';
 import * as library from '../../sdk/client.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 import { collectErrors, launchBrowser } from '../page/browser.ts';

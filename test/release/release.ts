@@ -9,7 +9,7 @@ import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
 import { devnetGenesis, newDevnetKey } from '../../config/devnet.ts';
 import { localnetLayout, readStatus } from '../../local-network/files.ts';
 import { environmentOf, LARGE_MACHINE } from '../../runtime/testing/machines.ts';
-import { version } from '../../runtime/version.ts';
+import { version } from '../../runtime/io/process/version.ts';
 import { BATCH_TRANSFERS, commitBatch } from '../support/checks/signature-pool.ts';
 import { retryUntil } from '../support/command.ts';
 import { withExtraCertificates } from '../support/environment.ts';

@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import { backoffMs } from '../../../runtime/backoff.ts';
+import { backoffMs } from '../../../runtime/util/backoff.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { systemRandom } from '../../../runtime/random.ts';

@@ -1,5 +1,5 @@
 import type { Peer } from '../../../runtime/actor/actor.ts';
-import { backoffMs } from '../../../runtime/backoff.ts';
+import { backoffMs } from '../../../runtime/util/backoff.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import type { ReplyOf, RequestOf } from '../../../runtime/messaging/protocol.ts';

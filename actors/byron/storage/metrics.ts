@@ -1,5 +1,5 @@
 import type { Registry } from 'prom-client';
-import { metricFactory } from '../../../runtime/metric-factory.ts';
+import { metricFactory } from '../../../runtime/metrics/metric-factory.ts';
 import { MetricAliases } from '../metric-aliases.ts';
 
 export type StorageMetrics = ReturnType<typeof storageMetrics>;

@@ -91,7 +91,7 @@ export const storageProtocol = defineProtocol('storage', {
   ask: {
     /** The first of the points that is on the selected chain, or null. The origin always is. */
     intersect: request<{ points: Point[] }, { point: Point | null; tip: Tip }>(
-      'sync',
+      'normal',
       5_000,
       ['points'],
       ['point', 'tip'],
@@ -102,13 +102,13 @@ export const storageProtocol = defineProtocol('storage', {
      */
     locate: request<{ hashes: Uint8Array[] }, { point: Point | null }>('bulk', 60_000, ['hashes'], ['point']),
     /** The tip and the immutable tip. */
-    tips: request<object, { tip: Tip; immutable: Tip }>('sync', 5_000, [], ['tip', 'immutable']),
+    tips: request<object, { tip: Tip; immutable: Tip }>('normal', 5_000, [], ['tip', 'immutable']),
     /**
      * The ledger at the tip, at the immutable tip, or at any point between them. For another point `view` is null, and
      * `isTooOld` is true if it is on the selected chain.
      */
     ledgerAt: request<{ at: Point | 'tip' | 'immutable' }, { view: LedgerView | null; isTooOld: boolean }>(
-      'sync',
+      'normal',
       5_000,
       ['at'],
       ['view', 'isTooOld'],
@@ -117,7 +117,7 @@ export const storageProtocol = defineProtocol('storage', {
      * Points on the selected chain, newest first: 0, 1, 2, 3, 5, 8, 13 … blocks below the tip, then the immutable tip
      * or the origin.
      */
-    checkpoints: request<object, { points: Point[] }>('sync', 5_000, [], ['points']),
+    checkpoints: request<object, { points: Point[] }>('normal', 5_000, [], ['points']),
     /**
      * The headers after `after` on the selected chain. If `after` was rolled back, `rollback` is the intersection and
      * the list continues from there.
@@ -126,10 +126,10 @@ export const storageProtocol = defineProtocol('storage', {
     headersAfter: request<
       { after: Point; limit: number },
       { rollback: Point | null; headers: StoredHeader[]; tip: Tip }
-    >('sync', 5_000, ['after', 'limit'], ['rollback', 'headers', 'tip']),
+    >('normal', 5_000, ['after', 'limit'], ['rollback', 'headers', 'tip']),
     /** Like `headersAfter`, with whole blocks. @throws BYRON_POINT_UNKNOWN */
     blocksAfter: request<{ after: Point; limit: number }, { rollback: Point | null; blocks: StoredBlock[]; tip: Tip }>(
-      'sync',
+      'normal',
       10_000,
       ['after', 'limit'],
       ['rollback', 'blocks', 'tip'],
@@ -141,7 +141,7 @@ export const storageProtocol = defineProtocol('storage', {
     range: request<
       { from: Point; to: Point; after: Point | null; limit: number },
       { blocks: StoredBlock[] | null; isEnd: boolean }
-    >('sync', 10_000, ['from', 'to', 'after', 'limit'], ['blocks', 'isEnd']),
+    >('normal', 10_000, ['from', 'to', 'after', 'limit'], ['blocks', 'isEnd']),
     /**
      * Validates headers that extend the stored block `after`, on any fork. Signatures are left to `add`. `wanted` has
      * one flag per header up to the rejected one: true if its body is missing. `earlyMs` is the time until the last
@@ -152,27 +152,27 @@ export const storageProtocol = defineProtocol('storage', {
     wanted: request<
       { after: Point; headers: TaggedHeader[] },
       { wanted: boolean[]; earlyMs: number; refused: Rejection | null }
-    >('sync', 10_000, ['after', 'headers'], ['wanted', 'earlyMs', 'refused']),
+    >('normal', 10_000, ['after', 'headers'], ['wanted', 'earlyMs', 'refused']),
     /**
      * Adds blocks ([kind, block], parents first) and runs chain selection. Known blocks are skipped, and those before a
      * rejected one are kept. `added` counts the new ones. Send 1 to 8 MB at a time while syncing, because signatures
      * are verified in batches, and single blocks at the tip.
      */
     add: request<{ blocks: Uint8Array[] }, { tip: Tip; added: number; refused: Rejection | null }>(
-      'consensus',
+      'high',
       60_000,
       ['blocks'],
       ['tip', 'added', 'refused'],
     ),
     /** Builds a block template for the forge. @param delegate hash of the delegate key, hex */
     prospect: request<{ slot: bigint; delegate: string }, BlockTemplate>(
-      'consensus',
+      'high',
       10_000,
       ['slot', 'delegate'],
       ['standing', 'previous', 'number', 'items'],
     ),
     /** Removes the items of a template from the mempool, after the block with them turned out to be invalid. */
-    discard: request<{ items: MempoolItem[] }, object>('consensus', 10_000, ['items'], []),
+    discard: request<{ items: MempoolItem[] }, object>('high', 10_000, ['items'], []),
     /**
      * Submits items to the mempool, in order. If it is full, `wait` waits up to 20 s for room. After that, or without
      * `wait`, the code is BYRON_MEMPOOL_FULL and the items may be submitted again.
@@ -185,16 +185,21 @@ export const storageProtocol = defineProtocol('storage', {
     ),
     /** Mempool items added after a ticket (0 for all), in arrival order. */
     pendingAfter: request<{ ticket: bigint; limit: number }, { entries: MempoolEntry[] }>(
-      'sync',
+      'normal',
       5_000,
       ['ticket', 'limit'],
       ['entries'],
     ),
     /** Mempool items by id; null for those that were removed. */
-    pendingItems: request<{ ids: Uint8Array[] }, { items: (MempoolItem | null)[] }>('sync', 5_000, ['ids'], ['items']),
+    pendingItems: request<{ ids: Uint8Array[] }, { items: (MempoolItem | null)[] }>(
+      'normal',
+      5_000,
+      ['ids'],
+      ['items'],
+    ),
     /** Mempool usage. `slot` is the slot for which its contents are valid. */
     mempool: request<object, { slot: bigint; capacity: number; bytes: number; count: number }>(
-      'sync',
+      'normal',
       5_000,
       [],
       ['slot', 'capacity', 'bytes', 'count'],
@@ -202,7 +207,7 @@ export const storageProtocol = defineProtocol('storage', {
   },
   emit: {
     /** The selected chain changed. Several changes may be coalesced. */
-    tip: message<{ tip: Tip }>('sync', ['tip']),
+    tip: message<{ tip: Tip }>('normal', ['tip']),
     /** Items were added to the mempool, up to this ticket. */
     pending: message<{ ticket: bigint }>('bulk', ['ticket']),
   },

@@ -1,5 +1,5 @@
 import type { Context, Peer } from '../../../runtime/actor/actor.ts';
-import { RateLimiter } from '../../../runtime/rate-limiter.ts';
+import { RateLimiter } from '../../../runtime/util/rate-limiter.ts';
 import { decodeHeader } from '../chain/blocks/block.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { decodeSignedHeader } from '../chain/ibc/checkpoint.ts';

@@ -8,7 +8,7 @@ import type { CheckpointerStart } from './config.ts';
 import { type CheckpointerProtocol, checkpointerProtocol } from './protocol.ts';
 
 /** The sync server's limit of concurrent requests. */
-const PARALLEL = { sync: 8 };
+const PARALLEL = { normal: 8 };
 
 export default defineActor<CheckpointerProtocol, CheckpointerStart>({
   protocol: checkpointerProtocol,

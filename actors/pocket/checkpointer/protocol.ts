@@ -8,7 +8,7 @@ export const checkpointerProtocol = defineProtocol('checkpointer', {
   },
   ask: {
     /** This node's canonical votes for a height, for a peer. If it has none, it starts to sign that height. */
-    votes: request<{ height: bigint }, { votes: Uint8Array[] }>('sync', 5_000, ['height'], ['votes']),
+    votes: request<{ height: bigint }, { votes: Uint8Array[] }>('normal', 5_000, ['height'], ['votes']),
   },
 });
 export type CheckpointerProtocol = typeof checkpointerProtocol;

@@ -1,7 +1,7 @@
 import { type Behaviour, type Context, defineActor } from '../../../runtime/actor/actor.ts';
 import { openResources } from '../../../runtime/actor/resources.ts';
 import { hasCode, toErrorRecord } from '../../../runtime/errors.ts';
-import { SerialQueue } from '../../../runtime/serial-queue.ts';
+import { SerialQueue } from '../../../runtime/util/serial-queue.ts';
 import { hasRule } from '../chain/governance/versions.ts';
 import { loadKeys } from '../keys/keystore.ts';
 import { BalanceMonitor } from '../relay/chain/balance-monitor.ts';

@@ -1,6 +1,6 @@
 import { sleep } from '../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { RateLimiter } from '../../../runtime/rate-limiter.ts';
+import { RateLimiter } from '../../../runtime/util/rate-limiter.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import type { LoadedKey } from '../keys/keystore.ts';
 import type { Session } from '../relay/chain/session-api.ts';

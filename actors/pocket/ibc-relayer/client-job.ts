@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../runtime/bounded-map.ts';
+import { BoundedMap } from '../../../runtime/util/bounded-map.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { min } from '../chain/encoding/bigint.ts';
 import type { Header } from '../chain/gen/ibc/cometbft_pb.ts';

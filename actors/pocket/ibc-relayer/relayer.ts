@@ -1,4 +1,4 @@
-import { backoffMs } from '../../../runtime/backoff.ts';
+import { backoffMs } from '../../../runtime/util/backoff.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { BalanceJob } from './balance-job.ts';
 import type { CheckJob } from './check/check-job.ts';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { type FileHandle, mkdir, open, readdir, unlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { syncDirectory, writeFileAtomically } from '../../../runtime/atomic-write.ts';
+import { syncDirectory, writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
 import { CodedError, type ErrorRecord, fromErrorRecord, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
 import { readBytes } from '../../../runtime/io/files/file.ts';
 import { protectSecret } from '../../../runtime/io/files/secret-access.ts';

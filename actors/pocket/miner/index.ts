@@ -151,7 +151,7 @@ function start(context: Context<MinerProtocol, MinerStart>): Behaviour<MinerProt
       },
       served: async (id) => ({ units: (await opened()).units(id) }),
     },
-    parallel: { consensus: PARALLEL },
+    parallel: { high: PARALLEL },
     ready,
     stop,
   };

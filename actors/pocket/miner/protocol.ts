@@ -19,14 +19,14 @@ export const minerProtocol = defineProtocol('miner', {
      * @throws RELAY_LOG_FAILED
      */
     append: request<ServedRelays, object>(
-      'consensus',
+      'high',
       5_000,
       ['servicer', 'application', 'service', 'sessionHeight', 'records', 'units'],
       [],
     ),
     /** The compute units in the log. */
     served: request<RelayLogId, { units: bigint }>(
-      'consensus',
+      'high',
       5_000,
       ['servicer', 'application', 'service', 'sessionHeight'],
       ['units'],

@@ -51,7 +51,7 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
         view: ({ height, round, leaders }) => network.sender.onView(height, round, leaders),
         send: ({ to, message }) => network.sender.send(to, message),
         remind: ({ to, message }) => network.sender.remind(to, message),
-        relay: ({ author, from, message }) => network.sender.relay(author, from, message),
+        forward: ({ author, from, message }) => network.sender.forward(author, from, message),
         gossip: ({ transactions, isRepeat }) => network.gossip(transactions, isRepeat),
         worthless: ({ peerId }) => network.penalize(peerId, 'gossip_worthless'),
         followCheckpoints: ({ isOn }) => network.checkpoints.follow(isOn),
@@ -80,7 +80,7 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
           network.advanceGossip(blockHash, timestamp_ms, hashes);
         },
       }),
-      parallel: { sync: MAX_REQUESTS },
+      parallel: { normal: MAX_REQUESTS },
       ready: () => network.start(),
       rebound: () => network.rebound(),
       stop: () => network.stop(),

@@ -71,29 +71,29 @@ export const MIN_REFERENCED_BYTES = 1_024;
 export const p2pProtocol = defineProtocol('p2p', {
   tell: {
     /** Sends a consensus message (canonical bytes) to all other validators. */
-    broadcast: message<{ message: Uint8Array }>('consensus', ['message']),
+    broadcast: message<{ message: Uint8Array }>('high', ['message']),
     /**
      * Like `broadcast`, for a NEWROUND. `certificate` is the part of the message that peers have probably verified
      * already. They get its hash instead, and request it if they have not.
      */
-    broadcastByReference: message<{ message: Uint8Array; certificate: Uint8Array | null }>('consensus', [
+    broadcastByReference: message<{ message: Uint8Array; certificate: Uint8Array | null }>('high', [
       'message',
       'certificate',
     ]),
     /** Reports a verified certificate (canonical bytes) of at least MIN_REFERENCED_BYTES, which peers may refer to. */
-    verified: message<{ certificate: Uint8Array }>('consensus', ['certificate']),
+    verified: message<{ certificate: Uint8Array }>('high', ['certificate']),
     /** Reports the current view, and who leads it and the next height. Only their messages travel through trees. */
-    view: message<{ height: bigint; round: number; leaders: readonly Uint8Array[] }>('consensus', [
+    view: message<{ height: bigint; round: number; leaders: readonly Uint8Array[] }>('high', [
       'height',
       'round',
       'leaders',
     ]),
     /** Sends a consensus message to the validators with these 20-byte addresses. */
-    send: message<{ to: readonly Uint8Array[]; message: Uint8Array }>('consensus', ['to', 'message']),
+    send: message<{ to: readonly Uint8Array[]; message: Uint8Array }>('high', ['to', 'message']),
     /** Like `send`, for a proposal that was broadcast before. A large one is resent only on request. */
-    remind: message<{ to: readonly Uint8Array[]; message: Uint8Array }>('consensus', ['to', 'message']),
+    remind: message<{ to: readonly Uint8Array[]; message: Uint8Array }>('high', ['to', 'message']),
     /** Forwards a verified message to the peers that are not connected to its author, except `from`. */
-    relay: message<{ author: Uint8Array; from: Uint8Array; message: Uint8Array }>('consensus', [
+    forward: message<{ author: Uint8Array; from: Uint8Array; message: Uint8Array }>('high', [
       'author',
       'from',
       'message',
@@ -105,7 +105,7 @@ export const p2pProtocol = defineProtocol('p2p', {
     /** Joins or leaves the topic of checkpoint votes. A new incarnation of this actor has not joined it. */
     followCheckpoints: message<{ isOn: boolean }>('control', ['isOn']),
     /** Gossips this validator's checkpoint vote (canonical bytes). A repeat within a minute has no effect. */
-    gossipCheckpointVote: message<{ vote: Uint8Array }>('sync', ['vote']),
+    gossipCheckpointVote: message<{ vote: Uint8Array }>('normal', ['vote']),
     /** Answers the event `checkpointVote`. */
     checkpointVerdict: message<{ id: number; verdict: Verdict }>('bulk', ['id', 'verdict']),
     /** Penalizes a peer that sent a checkpoint vote which no honest node would send. */
@@ -116,9 +116,9 @@ export const p2pProtocol = defineProtocol('p2p', {
      */
     followBlocks: message<{ isOn: boolean; source: Uint8Array | null }>('control', ['isOn', 'source']),
     /** No peer has the blocks that this node needs. For a few seconds, discovery dials more peers. */
-    seekPeers: message<object>('sync', []),
+    seekPeers: message<object>('normal', []),
     /** Penalizes the peer with this address for serving provably false data. Repeating it leads to a ban. */
-    accuse: message<{ address: Uint8Array; reason: string }>('sync', ['address', 'reason']),
+    accuse: message<{ address: Uint8Array; reason: string }>('normal', ['address', 'reason']),
   },
   ask: {
     /**
@@ -127,7 +127,7 @@ export const p2pProtocol = defineProtocol('p2p', {
      * @throws PEER_UNREACHABLE, PEER_PROTOCOL, DEADLINE_EXCEEDED
      */
     request: request<{ to: Uint8Array; request: Uint8Array; idleTimeoutMs: number }, { response: Uint8Array }>(
-      'sync',
+      'normal',
       65_000,
       ['to', 'request', 'idleTimeoutMs'],
       ['response'],
@@ -137,7 +137,7 @@ export const p2pProtocol = defineProtocol('p2p', {
      * @throws PEER_UNREACHABLE, PEER_PROTOCOL, DEADLINE_EXCEEDED
      */
     checkpointVotes: request<{ height: bigint }, { peerId: string; votes: Uint8Array[] }>(
-      'sync',
+      'normal',
       65_000,
       ['height'],
       ['peerId', 'votes'],
@@ -170,7 +170,7 @@ export const p2pProtocol = defineProtocol('p2p', {
   },
   emit: {
     /** An undecoded consensus message. `from` is the delivering peer or route, not necessarily the author. */
-    consensusMessage: message<{ from: Uint8Array; message: Uint8Array }>('consensus', ['from', 'message']),
+    consensusMessage: message<{ from: Uint8Array; message: Uint8Array }>('high', ['from', 'message']),
     /**
      * Undecoded gossiped transactions. If they came from a validator, they are already forwarded.
      * Otherwise the listener forwards those that it admits.
@@ -181,7 +181,7 @@ export const p2pProtocol = defineProtocol('p2p', {
       'isForwarded',
     ]),
     /** An unverified announcement of the peer with this address. If it is lost, the block is fetched after a poll. */
-    announcement: message<{ from: Uint8Array; announcement: Announcement }>('sync', ['from', 'announcement']),
+    announcement: message<{ from: Uint8Array; announcement: Announcement }>('normal', ['from', 'announcement']),
     /** An undecoded checkpoint vote. It is forwarded if `checkpointVerdict` accepts it within ten seconds. */
     checkpointVote: message<{ id: number; peerId: string; vote: Uint8Array }>('bulk', ['id', 'peerId', 'vote']),
     /**

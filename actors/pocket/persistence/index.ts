@@ -1,5 +1,5 @@
 import { defineActor } from '../../../runtime/actor/actor.ts';
-import { SerialQueue } from '../../../runtime/serial-queue.ts';
+import { SerialQueue } from '../../../runtime/util/serial-queue.ts';
 import type { PersistenceStart } from './config.ts';
 import { checkpointHandlers } from './handlers/checkpoints.ts';
 import { commitBranch } from './handlers/commit.ts';
@@ -24,7 +24,7 @@ import { persistenceProtocol } from './protocol.ts';
 import { closeStore, openStore, type Store } from './store.ts';
 
 /** Concurrent requests per lane. Blocks are read and executed while others are written. */
-const PARALLEL = { consensus: 8, bulk: 256, sync: 4 };
+const PARALLEL = { high: 8, bulk: 256, normal: 4 };
 
 export default defineActor<typeof persistenceProtocol, PersistenceStart>({
   protocol: persistenceProtocol,

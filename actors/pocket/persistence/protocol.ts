@@ -292,7 +292,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
         replayed: number[];
       }
     >(
-      'consensus',
+      'high',
       10_000,
       ['at', 'accounts', 'pools', 'replayKeys'],
       ['height', 'timestamp_ms', 'stateHash', 'stateBytes', 'amounts', 'stored', 'pools', 'replayed'],
@@ -302,7 +302,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * @throws PARENT_UNKNOWN
      */
     validators: request<{ at: Uint8Array | null; stakes?: StakeRequest | undefined }, ValidatorsReply>(
-      'consensus',
+      'high',
       10_000,
       ['at', 'stakes'],
       ['actors', 'voters', 'epoch', 'stakes'],
@@ -313,7 +313,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * @throws PARENT_UNKNOWN
      */
     params: request<{ at: Uint8Array | null }, { height: bigint; params: [string, string][]; stateBytes: number }>(
-      'consensus',
+      'high',
       10_000,
       ['at'],
       ['height', 'params', 'stateBytes'],
@@ -323,7 +323,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * @throws PARENT_UNKNOWN, RELAYS_NOT_BEGUN
      */
     relays: request<RelayRequest & { at: Uint8Array | null }, RelayStateReply>(
-      'consensus',
+      'high',
       10_000,
       ['at', 'height', 'pausedSince', 'actors', 'claims', 'reports', 'services'],
       [
@@ -346,23 +346,28 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * @throws PARENT_UNKNOWN
      */
     ibc: request<IbcRequest & { at: Uint8Array | null }, { entries: IbcEntry[] }>(
-      'consensus',
+      'high',
       10_000,
       ['at', 'keys', 'series'],
       ['entries'],
     ),
     /** Groups and proposals at the tip (`at` is null) or a staged block. @throws PARENT_UNKNOWN, RELAYS_NOT_BEGUN */
     groups: request<GroupRequest & { at: Uint8Array | null }, GroupView>(
-      'consensus',
+      'high',
       10_000,
       ['at', 'groups', 'proposals'],
       ['groups', 'proposals'],
     ),
     /** The unsettled sessions at the tip and the session of the next block, oldest first. @throws RELAYS_NOT_BEGUN */
-    sessions: request<object, { height: bigint; sessions: SessionStart[] }>('sync', 5_000, [], ['height', 'sessions']),
+    sessions: request<object, { height: bigint; sessions: SessionStart[] }>(
+      'normal',
+      5_000,
+      [],
+      ['height', 'sessions'],
+    ),
     /** @throws RELAYS_NOT_BEGUN, SESSION_UNKNOWN, SESSION_APPLICATION_UNKNOWN, SESSION_EMPTY */
     session: request<SessionRequest, Session>(
-      'sync',
+      'normal',
       5_000,
       ['application', 'service', 'height'],
       ['id', 'number', 'height', 'blocks', 'application', 'servicers', 'fishermen', 'settings', 'params'],
@@ -374,7 +379,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
     fishermanSessions: request<
       { fisherman: Uint8Array; height: bigint; offset: number; limit: number },
       FishermanSessions
-    >('sync', 5_000, ['fisherman', 'height', 'offset', 'limit'], ['height', 'blocks', 'total', 'sessions']),
+    >('normal', 5_000, ['fisherman', 'height', 'offset', 'limit'], ['height', 'blocks', 'total', 'sessions']),
     /**
      * Stages an executed block on its parent, and saves it durably. If the state hash in `header` is
      * empty (this node proposes), the state hashes are filled in. Otherwise they are verified. The caller has checked
@@ -393,28 +398,28 @@ export const persistenceProtocol = defineProtocol('persistence', {
         skipsSave?: boolean;
       },
       { header: Uint8Array; blockHash: Uint8Array }
-    >('consensus', 10_000, ['header', 'body', 'receipts', 'balances', 'changes', 'skipsSave'], ['header', 'blockHash']),
+    >('high', 10_000, ['header', 'body', 'receipts', 'balances', 'changes', 'skipsSave'], ['header', 'blockHash']),
     /** Makes a staged block durable. @throws BLOCK_NOT_STAGED (execute it again), SNAPSHOT_RESTORING */
-    save: request<{ blockHash: Uint8Array }, object>('consensus', 10_000, ['blockHash'], []),
+    save: request<{ blockHash: Uint8Array }, object>('high', 10_000, ['blockHash'], []),
     /**
      * Commits a staged block and its staged ancestors in one database transaction, and drops the other branches.
      * Replies with the validators of the next height.
      * @throws BLOCK_NOT_STAGED (execute it again), COMMIT_CONFLICT, DATABASE_DIVERGED, SNAPSHOT_RESTORING
      */
     commit: request<{ blockHash: Uint8Array; commitQc: Uint8Array }, Pick<Tip, 'height'> & NextHeight>(
-      'consensus',
+      'high',
       30_000,
       ['blockHash', 'commitQc'],
       ['height', 'validators', 'hasIbc', 'missedBlocks', 'epoch'],
     ),
     /** A staged or committed block by hash; null if unknown. */
-    block: request<{ blockHash: Uint8Array }, { block: Uint8Array | null }>('sync', 10_000, ['blockHash'], ['block']),
+    block: request<{ blockHash: Uint8Array }, { block: Uint8Array | null }>('normal', 10_000, ['blockHash'], ['block']),
     /**
      * At most `count` committed blocks, and about `maxBytes`, starting at `from`. Empty above the tip and below the
      * first stored block (see `snapshots`). Genesis has no QC and is not served.
      */
     blocks: request<{ from: bigint; count: number; maxBytes: number }, { blocks: StoredBlock[] }>(
-      'sync',
+      'normal',
       10_000,
       ['from', 'count', 'maxBytes'],
       ['blocks'],
@@ -424,7 +429,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * @throws PROOF_PRUNED {oldest}, BLOCK_NOT_FOUND
      */
     prove: request<ProofRequest, ProofParts>(
-      'sync',
+      'normal',
       10_000,
       ['height', 'tree', 'key'],
       ['header', 'commitQc', 'validators', 'value', 'proof'],
@@ -437,14 +442,14 @@ export const persistenceProtocol = defineProtocol('persistence', {
     proveIbc: request<
       { height: bigint; keys: string[] },
       { height: bigint; proofs: { value: Uint8Array | null; proof: Uint8Array }[] }
-    >('sync', 10_000, ['height', 'keys'], ['height', 'proofs']),
+    >('normal', 10_000, ['height', 'keys'], ['height', 'proofs']),
     /**
      * At most `count` committed headers, and about 4 MB, for light clients. Empty above the tip and below the first
      * stored header. Below it, a `count` above 1 gets the next header that was kept: a validator set change, or the
      * first stored one. From CHANGES_OFFSET + h, the reply has the validator set changes from height h on.
      */
     headers: request<{ from: bigint; count: number }, { headers: StoredHeader[] }>(
-      'sync',
+      'normal',
       10_000,
       ['from', 'count'],
       ['headers'],
@@ -454,20 +459,20 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * from, or null. `setBefore` is the encoded set that decided the first of them.
      */
     changes: request<{ from: bigint }, { headers: StoredHeader[]; next: bigint | null; setBefore: Uint8Array }>(
-      'sync',
+      'normal',
       10_000,
       ['from'],
       ['headers', 'next', 'setBefore'],
     ),
     /** The first gap in those changes, or null. */
-    changeGap: request<object, { gap: ChangeGap | null }>('sync', 60_000, [], ['gap']),
+    changeGap: request<object, { gap: ChangeGap | null }>('normal', 60_000, [], ['gap']),
     /**
      * Verifies a peer's changes, and stores those that continue the record into a gap. Replies with the first gap that
      * is left.
      * @throws LIGHT_*, QC_*, HEADER_*, VALIDATORS_* if a change is false. None is stored then
      */
     fillChangeGap: request<{ gap: ChangeGap; changes: StoredHeader[] }, { gap: ChangeGap | null }>(
-      'sync',
+      'normal',
       60_000,
       ['gap', 'changes'],
       ['gap'],
@@ -480,12 +485,12 @@ export const persistenceProtocol = defineProtocol('persistence', {
       ['retention', 'startFrom', 'stateFrom', 'joiningUntil'],
     ),
     /** The heights of the local snapshots in ascending order, and the first height that `blocks` serves. */
-    snapshots: request<object, { heights: bigint[]; earliest: bigint }>('sync', 10_000, [], ['heights', 'earliest']),
+    snapshots: request<object, { heights: bigint[]; earliest: bigint }>('normal', 10_000, [], ['heights', 'earliest']),
     /** The canonical manifest (chain/state/snapshots/snapshot.ts) of the snapshot at a height, or null. */
-    manifest: request<{ height: bigint }, { manifest: Uint8Array | null }>('sync', 10_000, ['height'], ['manifest']),
+    manifest: request<{ height: bigint }, { manifest: Uint8Array | null }>('normal', 10_000, ['height'], ['manifest']),
     /** One chunk of that snapshot, by its index in the manifest. */
     chunk: request<{ height: bigint; index: number }, { chunk: Uint8Array | null }>(
-      'sync',
+      'normal',
       10_000,
       ['height', 'index'],
       ['chunk'],
@@ -495,7 +500,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * `restoreEnd` adds them to the chain.
      */
     restoreChanges: request<{ after: bigint; changes: StoredHeader[] }, object>(
-      'sync',
+      'normal',
       60_000,
       ['after', 'changes'],
       [],
@@ -506,9 +511,9 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * @throws SNAPSHOT_FORBIDDEN, SNAPSHOT_NOT_NEEDED, SNAPSHOT_WRONG_NETWORK; SNAPSHOT_*, HEADER_*, QC_*, VALIDATORS_*
      * for a malformed manifest
      */
-    restoreBegin: request<{ manifest: Uint8Array }, { missing: number[] }>('sync', 60_000, ['manifest'], ['missing']),
+    restoreBegin: request<{ manifest: Uint8Array }, { missing: number[] }>('normal', 60_000, ['manifest'], ['missing']),
     /** Stores one chunk durably. @throws SNAPSHOT_NOT_BEGUN, SNAPSHOT_CHUNK_MISMATCH (try another peer) */
-    restoreChunk: request<{ index: number; chunk: Uint8Array }, object>('sync', 60_000, ['index', 'chunk'], []),
+    restoreChunk: request<{ index: number; chunk: Uint8Array }, object>('normal', 60_000, ['index', 'chunk'], []),
     /**
      * Replaces the chain with the snapshot in one database transaction and emits `committed`. Meanwhile `stage` and
      * `commit` fail with SNAPSHOT_RESTORING. After a failure, request the tip; if it is unchanged, start again.
@@ -517,7 +522,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
      * dropped
      */
     restoreEnd: request<object, Tip>(
-      'sync',
+      'normal',
       // A million accounts take a minute. Only the caller waits for it.
       3_600_000,
       [],
@@ -539,7 +544,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
   },
   emit: {
     /** The new tip and its QC, in canonical bytes. Sent only while the feature `ibc` is on, and may skip heights. */
-    decided: message<{ header: Uint8Array; commitQc: Uint8Array }>('sync', ['header', 'commitQc']),
+    decided: message<{ header: Uint8Array; commitQc: Uint8Array }>('normal', ['header', 'commitQc']),
     /**
      * A block is durable. Heights may be skipped, after a snapshot restore or lost events. `hashes` and `replayKeys`
      * list the block's transactions, and `balances` its balance changes. `validators` is the set of the next height, or
@@ -559,7 +564,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       /** From protocol version 2 on. */
       beacon?: Uint8Array | undefined;
       stateBytes: number;
-    }>('consensus', [
+    }>('high', [
       'height',
       'blockHash',
       'stateHash',

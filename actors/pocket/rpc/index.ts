@@ -1,5 +1,5 @@
 import { type Behaviour, type Context, defineActor, listen } from '../../../runtime/actor/actor.ts';
-import { mainProtocol } from '../../../runtime/actor/main-protocol.ts';
+import { mainProtocol } from '../../../runtime/supervision/main-protocol.ts';
 import { checkpointerProtocol } from '../checkpointer/protocol.ts';
 import { consensusProtocol } from '../consensus/protocol.ts';
 import { p2pProtocol } from '../p2p/protocol.ts';

@@ -8,7 +8,7 @@ import { text as readText } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { EventSource } from 'undici';
 import { WebSocket } from 'ws';
-import type { ActorEvent } from '../../../runtime/actor/main-protocol.ts';
+import type { ActorEvent } from '../../../runtime/supervision/main-protocol.ts';
 import type { ActorStatus } from '../../../runtime/supervision/child-spec.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { until } from '../../../test/support/command.ts';

@@ -1,5 +1,5 @@
 import type { Registry } from 'prom-client';
-import { metricFactory, plainMetricFactory } from '../../../runtime/metric-factory.ts';
+import { metricFactory, plainMetricFactory } from '../../../runtime/metrics/metric-factory.ts';
 import type { StandbyStatus } from '../api/routes/node.ts';
 
 const SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10];

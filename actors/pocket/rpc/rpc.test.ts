@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { buildCommit } from '../../../runtime/build-commit.ts';
+import { buildCommit } from '../../../runtime/io/process/build-commit.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { closeHttp, listenHttp } from '../../../runtime/io/http/listen.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';

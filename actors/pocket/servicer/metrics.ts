@@ -1,5 +1,5 @@
 import type { Registry } from 'prom-client';
-import { metricFactory } from '../../../runtime/metric-factory.ts';
+import { metricFactory } from '../../../runtime/metrics/metric-factory.ts';
 import type { StakeStatus } from '../relay/chain/stake-monitor.ts';
 import type { Backend } from './io/backend.ts';
 import type { RelayStore } from './relay-store.ts';

@@ -11,7 +11,7 @@ export const servicerProtocol = defineProtocol('servicer', {
     ready: readyRequest,
     /** Counts a session's batches in progress. The miner delays its claim until they finish. */
     underWay: request<RelayLogId, { batches: number }>(
-      'consensus',
+      'high',
       1_000,
       ['servicer', 'application', 'service', 'sessionHeight'],
       ['batches'],

@@ -64,7 +64,7 @@ export const signerProtocol = defineProtocol('signer', {
      * @throws SIGNER_RECORD_STALE until an operator has resolved the stale record
      */
     sign: request<SignRequest, { signature: Uint8Array }>(
-      'consensus',
+      'high',
       5_000,
       ['type', 'height', 'round', 'step', 'blockHash', 'justify'],
       ['signature'],
@@ -75,7 +75,7 @@ export const signerProtocol = defineProtocol('signer', {
      * @throws SORTITION_INVALID
      */
     prove: request<{ height: bigint; round: number; parentHash: Uint8Array }, { proof: Uint8Array }>(
-      'consensus',
+      'high',
       5_000,
       ['height', 'round', 'parentHash'],
       ['proof'],
@@ -85,7 +85,7 @@ export const signerProtocol = defineProtocol('signer', {
      * @throws HEADER_MALFORMED; SIGNER_OUTDATED if the remote signer does not know header version 2
      */
     beacon: request<{ height: bigint; previous: Uint8Array }, { proof: Uint8Array }>(
-      'consensus',
+      'high',
       5_000,
       ['height', 'previous'],
       ['proof'],
@@ -100,7 +100,7 @@ export const signerProtocol = defineProtocol('signer', {
      * @returns `ok: false` once the signer has stopped signing because of this or an earlier check
      * @throws QC_* if the bytes are not a certificate, or if a new record cannot verify it
      */
-    witness: request<{ qc: Uint8Array }, { ok: boolean }>('sync', 5_000, ['qc'], ['ok']),
+    witness: request<{ qc: Uint8Array }, { ok: boolean }>('normal', 5_000, ['qc'], ['ok']),
     /**
      * Like `witness`, for a message that the node's journal shows this validator to have sent. Every signature is
      * recorded before it is released, so a valid one that the record lacks proves that the record is stale.
@@ -108,7 +108,7 @@ export const signerProtocol = defineProtocol('signer', {
      * @throws SIGN_INVALID, QC_* if the message could never have been signed
      */
     recognize: request<SignRequest & { signature: Uint8Array }, { ok: boolean }>(
-      'consensus',
+      'high',
       5_000,
       ['type', 'height', 'round', 'step', 'blockHash', 'justify', 'signature'],
       ['ok'],
@@ -120,7 +120,7 @@ export const signerProtocol = defineProtocol('signer', {
      * @returns `from`, the first height of the newest known set. Changes at or after it must still be sent.
      * @throws LIGHT_*, QC_*, HEADER_*, VALIDATORS_INVALID, SIGNER_VOTERS_FOREIGN if the header cannot be verified
      */
-    trust: request<ShownHeader, { from: bigint }>('sync', 5_000, ['header', 'commitQc', 'validators'], ['from']),
+    trust: request<ShownHeader, { from: bigint }>('normal', 5_000, ['header', 'commitQc', 'validators'], ['from']),
     /**
      * Signs the IBC checkpoint of a decided header. `validators` is the next height's set if the header changes it, and
      * otherwise empty. A height has one decided block, so nothing is recorded.

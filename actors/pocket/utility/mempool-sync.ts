@@ -1,7 +1,7 @@
 import type { Context } from '../../../runtime/actor/actor.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import type { MessageOf } from '../../../runtime/messaging/protocol.ts';
-import { RateLimiter } from '../../../runtime/rate-limiter.ts';
+import { RateLimiter } from '../../../runtime/util/rate-limiter.ts';
 import { ABSENT } from '../../../wasm/key-table.ts';
 import { LruMap } from '../../../wasm/lru.ts';
 import { viewOf } from '../../../wasm/slices.ts';

@@ -107,7 +107,7 @@ export const utilityProtocol = defineProtocol('utility', {
       },
       { block: Uint8Array; blockHash: Uint8Array }
     >(
-      'consensus',
+      'high',
       10_000,
       ['parent', 'height', 'timestamp_ms', 'proposer', 'quorumCertificate', 'beacon', 'lateVotes', 'maxBytes'],
       ['block', 'blockHash'],
@@ -118,7 +118,7 @@ export const utilityProtocol = defineProtocol('utility', {
      * @throws BLOCK_INVALID (with the reason), PARENT_UNKNOWN
      */
     execute: request<{ block: Uint8Array; isDecided?: boolean; isBodyVerified?: boolean }, { blockHash: Uint8Array }>(
-      'consensus',
+      'high',
       10_000,
       ['block', 'isDecided', 'isBodyVerified'],
       ['blockHash'],
@@ -127,7 +127,7 @@ export const utilityProtocol = defineProtocol('utility', {
      * Executes and stages consecutive decided blocks on top of each other. Replies with the number that succeeded
      * before the first failure. `execute` reports the reason for that one. The caller has checked the body roots.
      */
-    executeRun: request<{ blocks: Uint8Array[] }, { executed: number }>('consensus', 30_000, ['blocks'], ['executed']),
+    executeRun: request<{ blocks: Uint8Array[] }, { executed: number }>('high', 30_000, ['blocks'], ['executed']),
     /**
      * Executes an unsigned transaction on the tip, and keeps nothing. The caller has decoded it: it has at most
      * MAX_TRANSACTION_BYTES, and is no claim, report, proof or evidence.
@@ -152,7 +152,7 @@ export const utilityProtocol = defineProtocol('utility', {
   },
   emit: {
     /** Emitted when the mempool becomes empty or non-empty, and when consensus restarts. */
-    mempool: message<{ transactions: number; bytes: number }>('consensus', ['transactions', 'bytes']),
+    mempool: message<{ transactions: number; bytes: number }>('high', ['transactions', 'bytes']),
   },
   records: [
     ['index', 'code', 'message'],

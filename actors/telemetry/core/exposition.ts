@@ -3,6 +3,9 @@ import type { Observation } from '../../../runtime/actor/actor.ts';
 /** Content type of the Prometheus text format. */
 export const EXPOSITION_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
+/** The values of the label `lane` say what a node uses the runtime's lanes for. */
+const LANE_LABELS: Readonly<Record<string, string>> = { high: 'consensus', normal: 'sync' };
+
 type Metric = Observation['metrics'][number];
 type Value = Metric['values'][number];
 
@@ -52,7 +55,8 @@ function familyText(name: string, { help, type, lines }: Family): string {
 function sample(name: string, value: Value, actor: string): string {
   // Buckets, sums and counts of histograms and summaries carry their own name.
   const own = (value as { metricName?: string }).metricName ?? name;
-  const labels: Readonly<Record<string, string | number>> = { actor, ...value.labels };
+  const labels: Record<string, string | number> = { actor, ...value.labels };
+  if (labels.lane !== undefined) labels.lane = LANE_LABELS[labels.lane] ?? labels.lane;
   let text = '';
   for (const key in labels) text += `${text === '' ? '' : ','}${key}="${escapeLabel(String(labels[key]))}"`;
   return `${own}{${text}} ${numberText(value.value)}`;

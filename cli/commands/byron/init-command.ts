@@ -5,7 +5,7 @@ import { readGenesisFile } from '../../../actors/byron/genesis-file.ts';
 import { type HomeLayout, homeLayout } from '../../../actors/home-layout.ts';
 import { defaultThreshold } from '../../../config/byron/signature-threshold.ts';
 import { requireNoHome } from '../../../config/home.ts';
-import { writeFileAtomically } from '../../../runtime/atomic-write.ts';
+import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 import { Command } from '../../command.ts';

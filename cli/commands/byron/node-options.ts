@@ -2,7 +2,7 @@ import { dirname, resolve } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
 import type { HomeLayout } from '../../../actors/home-layout.ts';
 import { type ByronConfig, type ByronOverrides, loadByronConfig } from '../../../config/byron.ts';
-import { version } from '../../../runtime/version.ts';
+import { version } from '../../../runtime/io/process/version.ts';
 import type { Command } from '../../command.ts';
 import { runNodeProcess } from '../../process/node-process.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';

@@ -7,7 +7,7 @@ import { replay } from '../../../actors/byron/ledger/core/replay.ts';
 import { loadState, saveState } from '../../../actors/byron/ledger/core/state-json.ts';
 import { homeLayout } from '../../../actors/home-layout.ts';
 import { loadByronConfig } from '../../../config/byron.ts';
-import { writeFileAtomically } from '../../../runtime/atomic-write.ts';
+import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { readParsed } from '../../../runtime/io/files/file.ts';
 import { toHex } from '../../../wasm/bytes.ts';

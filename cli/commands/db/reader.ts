@@ -10,7 +10,7 @@ import {
   removeReader,
 } from '../../../actors/pocket/persistence/io/reader/reader-role.ts';
 import { readerSchemaOf } from '../../../actors/pocket/persistence/io/reader/reader-schema.ts';
-import { writeFileAtomically } from '../../../runtime/atomic-write.ts';
+import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
 import { passwordLine } from '../../../runtime/io/postgres/password-file.ts';
 import { urlForRole } from '../../../runtime/io/postgres/url.ts';
 import { type HomeChain, withChain } from '../../chain/home-chain.ts';

@@ -14,7 +14,7 @@ import { completeLinks, linkedChains, Relayer } from '../../../actors/pocket/ibc
 import { type IbcConfig, loadIbcConfig } from '../../../config/ibc.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { version } from '../../../runtime/version.ts';
+import { version } from '../../../runtime/io/process/version.ts';
 import { openNodeLog } from '../../log/node-log.ts';
 import { onHangup } from '../../process/hangup.ts';
 import { ShutdownTrigger } from '../../process/shutdown.ts';

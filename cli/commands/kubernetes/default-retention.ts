@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { HomeLayout } from '../../../actors/home-layout.ts';
 import { parseConfigText, readConfigText, valueAt } from '../../../config/load.ts';
 import type { NodeConfigInput } from '../../../config/schema.ts';
-import { writeFileAtomically } from '../../../runtime/atomic-write.ts';
+import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
 
 /**
  * A pod's volume is small, so a new node prunes unless it is told otherwise. Only the volume knows whether it is new:

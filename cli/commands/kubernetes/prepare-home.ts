@@ -7,7 +7,7 @@ import { listKeys } from '../../../actors/pocket/keys/keystore.ts';
 import { applyEnvironment, type Environment } from '../../../config/environment.ts';
 import { checkConfig, parseConfigText, readConfigText } from '../../../config/load.ts';
 import { type NodeConfigInput, nodeConfigSchema } from '../../../config/schema.ts';
-import { writeFileAtomically } from '../../../runtime/atomic-write.ts';
+import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { readText } from '../../../runtime/io/files/file.ts';
 import { systemRandom } from '../../../runtime/random.ts';

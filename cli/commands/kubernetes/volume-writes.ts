@@ -1,7 +1,7 @@
 import { chmodSync, readFileSync, statSync } from 'node:fs';
 import { sep } from 'node:path';
 import { releaseReserve } from '../../../actors/pocket/persistence/io/pruning/disk-reserve.ts';
-import { writeFileAtomically } from '../../../runtime/atomic-write.ts';
+import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { findDataDirectory } from '../../../runtime/io/postgres/embedded/location.ts';
 

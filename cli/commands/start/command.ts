@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import { version } from '../../../runtime/version.ts';
+import { version } from '../../../runtime/io/process/version.ts';
 import { resolveHome, type TargetFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { runNodeProcess } from '../../process/node-process.ts';

@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../bounded-map.ts';
+import { BoundedMap } from '../../util/bounded-map.ts';
 import { CodedError } from '../../errors.ts';
 
 /** When the cache is full, the oldest entry is dropped. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Server as HttpServer } from 'node:http';
 import type { Server } from 'node:net';
-import { writeFileAtomically } from '../../atomic-write.ts';
+import { writeFileAtomically } from '../../util/atomic-write.ts';
 import { CodedError } from '../../errors.ts';
 
 /** The address that an actor listens on, and where it is configured. */

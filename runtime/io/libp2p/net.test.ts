@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { RateLimiter } from '../../rate-limiter.ts';
+import { RateLimiter } from '../../util/rate-limiter.ts';
 import { encodeFrame, FRAME_HEADER_BYTES, type Frame, FrameReader } from './frame.ts';
 
 describe('frames', () => {

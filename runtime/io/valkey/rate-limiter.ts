@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Rate } from '../../rate-limiter.ts';
+import type { Rate } from '../../util/rate-limiter.ts';
 import { defineScript, type Valkey } from './valkey.ts';
 
 /** A token bucket on the server's clock. The key expires when the bucket is full again. */

@@ -2,7 +2,7 @@ import type { DeclaredActor } from '../../actor/control.ts';
 import { type RecordedMessage, readBlamed, readMessages, readThreadStats } from '../../actor/flight-recorder.ts';
 import type { Clock } from '../../clock.ts';
 import { OP } from '../../messaging/wire.ts';
-import { fileTime, RetainedFiles } from '../../retained-files.ts';
+import { fileTime, RetainedFiles } from './retained-files.ts';
 import type { Child } from '../child.ts';
 import type { ActorThread, Death } from '../thread.ts';
 import type { CrashReport } from './crash-report.ts';

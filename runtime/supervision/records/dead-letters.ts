@@ -1,6 +1,6 @@
 import type { Notice, Quarantined } from '../../actor/control.ts';
 import type { Clock } from '../../clock.ts';
-import { fileTime, RetainedFiles } from '../../retained-files.ts';
+import { fileTime, RetainedFiles } from './retained-files.ts';
 
 /** A request is quarantined after causing this many crashes. */
 const DEATHS = 2;

@@ -1,5 +1,5 @@
 import { defineActor, listen } from '../../actor/actor.ts';
-import { mainProtocol } from '../../actor/main-protocol.ts';
+import { mainProtocol } from '../../supervision/main-protocol.ts';
 import { toErrorRecord } from '../../errors.ts';
 import { callerProtocol, echoProtocol } from './protocols.ts';
 

@@ -5,7 +5,7 @@ export const echoProtocol = defineProtocol('echo', {
   tell: { note: message<{ text: string; data: Uint8Array }>('bulk', ['text', 'data']) },
   ask: {
     say: request<{ text: string; amount: bigint }, { text: string; amount: bigint; incarnation: number }>(
-      'consensus',
+      'high',
       2_000,
       ['text', 'amount'],
       ['text', 'amount', 'incarnation'],

@@ -2,7 +2,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import type { Logger } from 'pino';
 import type { Registry } from 'prom-client';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
-import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
+import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../../../runtime/errors.ts';
 import { listenHttp } from '../../../../runtime/io/http/listen.ts';

@@ -1,5 +1,5 @@
-import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
-import { shuffled } from '../../../../runtime/shuffle.ts';
+import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
+import { shuffled } from '../../../../runtime/util/shuffle.ts';
 import { idOf, type PeerAddress } from '../../peering/address.ts';
 
 /** Target numbers of known, established and active peers. */

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { writeFileAtomically } from '../../../../runtime/atomic-write.ts';
+import { writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { readLock, takeFileLock } from '../../../../runtime/io/files/file-lock.ts';
 import type { Genesis } from '../../chain/genesis.ts';

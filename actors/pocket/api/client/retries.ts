@@ -1,4 +1,4 @@
-import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
+import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
 import type { CodedError } from '../../../../runtime/errors.ts';
 import type { Endpoint } from './endpoint.ts';
 import { isOutage, isProxyOutage, isTimeout } from './errors.ts';

@@ -1,4 +1,4 @@
-import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
+import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../chain/encoding/invalid-data.ts';
 import type { Checkpoint } from '../../chain/ibc/checkpoint.ts';

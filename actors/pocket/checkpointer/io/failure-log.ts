@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { RateLimiter } from '../../../../runtime/rate-limiter.ts';
+import { RateLimiter } from '../../../../runtime/util/rate-limiter.ts';
 import { isInvalidData } from '../../chain/encoding/invalid-data.ts';
 import type { CheckpointerMetrics } from '../metrics.ts';
 

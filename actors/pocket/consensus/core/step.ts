@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../../runtime/bounded-map.ts';
+import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { STEP_NEWROUND } from '../../chain/consensus/consensus.ts';
 import { validatorSet } from '../../chain/consensus/validators.ts';
@@ -245,7 +245,7 @@ function onStaged(s: State, request: CoreRequest) {
 
 function onRequestFailed(s: State, request: CoreRequest, code: string, message: string) {
   if (request.kind !== 'fetchBlock' || code !== 'PEER_UNREACHABLE') {
-    report(s, { fact: 'failed', ask: request.kind, code, message });
+    report(s, { kind: 'failed', ask: request.kind, code, message });
   }
   switch (request.kind) {
     case 'sign':
@@ -278,8 +278,8 @@ function onTimer(s: State, timer: TimerName, token: number) {
 /** After a journal replay: resends pending requests, restarts the timers and resends the last messages. */
 function onRecovered(s: State) {
   const { view, height, nowMs } = s;
-  report(s, { fact: 'view', height, round: view.round, leader: toHex(view.leader.address), cause: 'recovery' });
-  report(s, { fact: 'step', step: view.step });
+  report(s, { kind: 'view', height, round: view.round, leader: toHex(view.leader.address), cause: 'recovery' });
+  report(s, { kind: 'step', step: view.step });
   for (const [id, request] of s.asks) emit(s, { kind: 'ask', id, ask: request });
   for (const [timer, { setMs, delayMs }] of [...s.timers]) {
     setTimer(s, timer, Math.max(0, setMs + delayMs - nowMs));

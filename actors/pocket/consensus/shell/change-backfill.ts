@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
+import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { decodeSyncResponse, encodeSyncRequest } from '../../chain/blocks/sync.ts';

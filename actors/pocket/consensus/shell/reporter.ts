@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { type ErrorRecord, toErrorRecord } from '../../../../runtime/errors.ts';
-import { RateLimiter } from '../../../../runtime/rate-limiter.ts';
+import { RateLimiter } from '../../../../runtime/util/rate-limiter.ts';
 import type { CoreEvent, SyncPhase } from '../core/effect.ts';
 import { CONSENSUS_ERRORS } from '../errors.ts';
 import type { ConsensusMetrics } from '../metrics.ts';
@@ -42,6 +42,11 @@ function isPersistent(code: string): boolean {
 function toLabel(counted: Set<string>, address: string): string {
   if (counted.size < MAX_COUNTED_PEERS) counted.add(address);
   return counted.has(address) ? address : OTHER_PEERS;
+}
+
+/** In the log, the released name of an event's kind is `fact`. */
+function toLogFields({ kind, ...fields }: CoreEvent): Record<string, unknown> {
+  return { fact: kind, ...fields };
 }
 
 /** Turns the events of the core into metrics and log lines. */
@@ -151,29 +156,29 @@ export class Reporter {
 
   report(event: CoreEvent) {
     const { metrics } = this;
-    switch (event.fact) {
+    switch (event.kind) {
       case 'view':
         return this.#view(event);
       case 'elected':
-        return this.#log.debug(event, 'leader changed to a better candidate');
+        return this.#log.debug(toLogFields(event), 'leader changed to a better candidate');
       case 'step':
         return this.#step(event.step);
       case 'committed':
         this.#blockNs = this.#clock.monotonicNs();
         if (!event.synced) this.#reportResumed();
         metrics.blocks.inc({ how: event.synced ? 'sync' : 'vote' });
-        return this.#log.debug(event, 'block decided and committed');
+        return this.#log.debug(toLogFields(event), 'block decided and committed');
       case 'timestamp':
         return this.clockMonitor.observe(event);
       case 'drop':
         return metrics.dropped.inc({ reason: event.reason });
       case 'timeout':
         metrics.timeouts.inc();
-        return this.#log.info(event, 'view timed out');
+        return this.#log.info(toLogFields(event), 'view timed out');
       case 'behind':
-        return this.#log.debug(event, 'node is missing decided blocks');
+        return this.#log.debug(toLogFields(event), 'node is missing decided blocks');
       case 'caughtUp':
-        return this.#log.debug(event, 'node has all decided blocks');
+        return this.#log.debug(toLogFields(event), 'node has all decided blocks');
       case 'pruned':
         return this.#pruned(event);
       case 'phase':
@@ -183,40 +188,41 @@ export class Reporter {
         return this.#sync(event);
       case 'rejected':
         metrics.rejected.inc({ reason: event.reason, proposer: toLabel(this.#countedProposers, event.leader) });
-        return this.#log.warn(event, 'proposal rejected');
+        return this.#log.warn(toLogFields(event), 'proposal rejected');
       case 'equivocation':
         metrics.equivocations.inc();
-        return this.#log.warn(event, 'a validator double-signed: submitting the evidence');
+        return this.#log.warn(toLogFields(event), 'a validator double-signed: submitting the evidence');
       case 'ownKey':
         metrics.ownKey.inc();
         return this.#log.error(
-          event,
+          toLogFields(event),
           "another process is signing with this validator's key: stop one of the two before the stake is slashed",
         );
       case 'refused':
         metrics.refusals.inc({ code: event.code });
         // A persistent error was already logged by `recordSignerError`.
-        if (!isPersistent(event.code)) this.#log.warn(event, 'signer refused a message: this validator skips the step');
+        if (!isPersistent(event.code))
+          this.#log.warn(toLogFields(event), 'signer refused a message: this validator skips the step');
         return;
       case 'badPeer':
         metrics.badPeers.inc({ reason: event.reason });
-        return this.#log.warn(event, 'peer did not serve the data it advertised: backing off');
+        return this.#log.warn(toLogFields(event), 'peer did not serve the data it advertised: backing off');
       case 'recordBehind':
         metrics.staleRecords.inc();
         return this.#log.error(
-          event,
+          toLogFields(event),
           "the signer's record lacks a message that this validator sent, and the signer has been notified: check whether the record was restored from a backup or another node signs with this key",
         );
       case 'undecidable':
         return this.#log.error(
-          event,
+          toLogFields(event),
           'cannot execute a block that the network has certified: the state of this node is wrong',
         );
       case 'failed':
         metrics.failures.inc({ ask: event.ask, code: event.code });
         // The request is retried twice a second. Logging each failure could fill the disk.
         if (!isPersistent(event.code) && this.#mayRemind(`${event.ask} ${event.code}`))
-          this.#log.warn(event, 'request failed');
+          this.#log.warn(toLogFields(event), 'request failed');
     }
   }
 
@@ -225,13 +231,13 @@ export class Reporter {
     this.metrics.phase_seconds.observe({ phase }, this.#secondsSince(sinceNs));
   }
 
-  #view(event: Extract<CoreEvent, { fact: 'view' }>) {
+  #view(event: Extract<CoreEvent, { kind: 'view' }>) {
     this.metrics.height.set(Number(event.height));
     this.metrics.round.set(event.round);
     this.metrics.views.inc({ cause: event.cause });
     // The duration of a phase in a failed round would only measure the timeout.
     if (event.cause !== 'height') this.#phase = null;
-    this.#log.debug(event, 'view entered');
+    this.#log.debug(toLogFields(event), 'view entered');
   }
 
   #step(step: number) {
@@ -241,31 +247,34 @@ export class Reporter {
     this.metrics.step.set(step);
   }
 
-  #sync(event: Extract<CoreEvent, { fact: 'phase' | 'progress' | 'fetched' | 'snapshot' }>) {
+  #sync(event: Extract<CoreEvent, { kind: 'phase' | 'progress' | 'fetched' | 'snapshot' }>) {
     const { metrics } = this;
-    if (event.fact === 'phase') {
+    if (event.kind === 'phase') {
       for (const phase of SYNC_PHASES) metrics.syncPhase.set({ state: phase }, phase === event.to ? 1 : 0);
       metrics.syncing.set(event.to === 'sync_mode' ? 1 : 0);
       if (event.to === 'pacemaker' && this.#refusal)
-        this.#log.warn({ ...event, signer: this.refusal }, 'synced with the network, but the signer cannot sign');
-      else this.#log.info(event, PHASE_TEXTS[event.to]);
-    } else if (event.fact === 'progress') {
+        this.#log.warn(
+          { ...toLogFields(event), signer: this.refusal },
+          'synced with the network, but the signer cannot sign',
+        );
+      else this.#log.info(toLogFields(event), PHASE_TEXTS[event.to]);
+    } else if (event.kind === 'progress') {
       const left = event.eta_s === null ? 'remaining time unknown' : `${event.eta_s} s remaining`;
       this.#log.info(
-        event,
+        toLogFields(event),
         `syncing: ${event.height} of ${event.target}, ${event.rate_blocks_per_s} blocks/s, ${left}`,
       );
-    } else if (event.fact === 'fetched') {
+    } else if (event.kind === 'fetched') {
       const peer = toLabel(this.#countedPeers, event.address);
       metrics.syncRequests.inc({ peer, outcome: event.outcome });
       metrics.syncBlocks.inc({ peer }, event.blocks);
     } else {
       metrics.snapshots.inc({ stage: event.stage });
-      this.#log.info(event, `snapshot of height ${event.height}: ${event.stage}`);
+      this.#log.info(toLogFields(event), `snapshot of height ${event.height}: ${event.stage}`);
     }
   }
 
-  #pruned({ height, earliest }: Extract<CoreEvent, { fact: 'pruned' }>) {
+  #pruned({ height, earliest }: Extract<CoreEvent, { kind: 'pruned' }>) {
     const code = 'SYNC_BLOCKS_PRUNED';
     if (!this.#mayRemind(code)) return;
     this.#log.error({ code, height, earliest }, `cannot sync block ${height}: ${CONSENSUS_ERRORS[code]}`);

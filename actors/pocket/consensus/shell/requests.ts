@@ -1,5 +1,5 @@
 import type { Peer } from '../../../../runtime/actor/actor.ts';
-import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
+import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';

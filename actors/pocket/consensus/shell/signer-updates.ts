@@ -2,7 +2,7 @@ import type { Logger } from 'pino';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { SerialQueue } from '../../../../runtime/serial-queue.ts';
+import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { changesValidators } from '../../chain/blocks/validator-changes.ts';
 import type { ConsensusMessage } from '../../chain/consensus/consensus.ts';

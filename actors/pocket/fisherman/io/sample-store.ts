@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from 'pino';
 import * as z from 'zod';
-import { syncDirectory, writeFileAtomically } from '../../../../runtime/atomic-write.ts';
+import { syncDirectory, writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
 import { hexSchema } from '../../chain/encoding/schemas.ts';

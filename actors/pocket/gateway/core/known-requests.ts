@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../../runtime/bounded-map.ts';
+import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import type { ParsedRequest } from '../../relay/wire/json-rpc.ts';
 
 /** Beyond this, the oldest is forgotten. */

@@ -1,4 +1,4 @@
-import type { Rate } from '../../../../runtime/rate-limiter.ts';
+import type { Rate } from '../../../../runtime/util/rate-limiter.ts';
 import { MethodPolicy } from '../../relay/wire/method-policy.ts';
 import { NamePatterns } from '../../relay/wire/name-patterns.ts';
 import type { BudgetPeriod } from '../accounts/core/usage.ts';

@@ -1,4 +1,4 @@
-import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
+import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
 import { sleep } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Account } from '../accounts/account.ts';

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { SerialQueue } from '../../../../runtime/serial-queue.ts';
+import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
 import {
   formatRpcResponse,
   type ParsedRequest,

@@ -1,5 +1,5 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { SerialQueue } from '../../../../runtime/serial-queue.ts';
+import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
 import { isObject } from '../../relay/wire/json-text.ts';
 import { parseBlockId } from '../core/rpc/block-number.ts';
 import { gatewayError } from '../errors.ts';

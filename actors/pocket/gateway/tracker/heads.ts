@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../../runtime/bounded-map.ts';
+import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import { sleep } from '../../../../runtime/clock.ts';
 import { max, min } from '../../chain/encoding/bigint.ts';
 import { isTag, type Tag } from '../core/rpc/methods.ts';

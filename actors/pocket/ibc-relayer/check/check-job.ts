@@ -1,4 +1,4 @@
-import { backoffMs } from '../../../../runtime/backoff.ts';
+import { backoffMs } from '../../../../runtime/util/backoff.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { CompleteLink } from '../config.ts';
 import { type Job, type JobOptions, type Outcome, reportFailure } from '../job.ts';

@@ -1,5 +1,5 @@
-import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
-import { BoundedMap } from '../../../../runtime/bounded-map.ts';
+import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
+import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import { MAX_IBC_MESSAGES } from '../../chain/transactions/ibc-messages.ts';
 
 /**

@@ -1,5 +1,5 @@
 /** Decides which failed requests are repeated. Behind a load balancer, the next try may reach a better node. */
-import { exponentialDelayMs } from '../../../../runtime/backoff.ts';
+import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { mayBeTooLarge } from './transactions.ts';
 

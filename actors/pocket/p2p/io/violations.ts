@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import { BoundedMap } from '../../../../runtime/bounded-map.ts';
+import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { MAX_TRACKED_PEERS, PeerScores, type Violation } from '../core/score.ts';
 import type { RuleBook } from './connections/rule-book.ts';

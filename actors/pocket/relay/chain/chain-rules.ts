@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { BoundedMap } from '../../../../runtime/bounded-map.ts';
+import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import { listParams, listSessions } from '../../api/routes/governance.ts';
 import { hashParams } from '../../chain/governance/params-hash.ts';
 import type { Params } from '../../chain/governance/protocol-state.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ActorHealth } from '../../../../runtime/actor/main-protocol.ts';
+import type { ActorHealth } from '../../../../runtime/supervision/main-protocol.ts';
 import { canServeQueries, computeHealth, type ProbeResults } from './health.ts';
 
 const NAMES = ['signer', 'persistence', 'p2p', 'utility', 'consensus', 'rpc', 'telemetry'];

@@ -1,4 +1,4 @@
-import type { ActorHealth } from '../../../../runtime/actor/main-protocol.ts';
+import type { ActorHealth } from '../../../../runtime/supervision/main-protocol.ts';
 import type { Health, StandbyStatus } from '../../api/routes/node.ts';
 import { describeUnsupported } from '../../chain/governance/halt.ts';
 import { hashParams } from '../../chain/governance/params-hash.ts';

@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../../runtime/bounded-map.ts';
+import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import type { MessageOf } from '../../../../runtime/messaging/protocol.ts';
 import { hexHashes } from '../../chain/encoding/hash-list.ts';
 import { toHex } from '../../chain/encoding/hex.ts';

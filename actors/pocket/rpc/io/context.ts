@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
-import type { MainProtocol } from '../../../../runtime/actor/main-protocol.ts';
+import type { MainProtocol } from '../../../../runtime/supervision/main-protocol.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import type { Tracer } from '../../../../runtime/tracing/span.ts';
 import type { CheckpointerProtocol } from '../../checkpointer/protocol.ts';

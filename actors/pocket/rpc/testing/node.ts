@@ -3,7 +3,7 @@ import { afterEach } from 'node:test';
 import { pino } from 'pino';
 import type { Registry } from 'prom-client';
 import type { Behaviour, Context, Peer } from '../../../../runtime/actor/actor.ts';
-import type { MainProtocol } from '../../../../runtime/actor/main-protocol.ts';
+import type { MainProtocol } from '../../../../runtime/supervision/main-protocol.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { keptText } from '../../../../runtime/io/files/testing/kept-text.ts';
 import type { Protocol } from '../../../../runtime/messaging/protocol.ts';

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../../runtime/clock.ts';
-import { RateLimiter } from '../../../../runtime/rate-limiter.ts';
+import { RateLimiter } from '../../../../runtime/util/rate-limiter.ts';
 import { readAllPages } from '../../api/client/paging.ts';
 import { listApplications } from '../../api/routes/actors.ts';
 import { type NodeApi, PINNED } from '../../relay/chain/node-api.ts';

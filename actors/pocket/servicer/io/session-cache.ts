@@ -1,5 +1,5 @@
 import type { Peer } from '../../../../runtime/actor/actor.ts';
-import { BoundedMap } from '../../../../runtime/bounded-map.ts';
+import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { FailureCache } from '../../../../runtime/io/http/failure-cache.ts';

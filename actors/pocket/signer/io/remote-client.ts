@@ -2,7 +2,7 @@ import '../../../../runtime/io/libp2p/promise-with-resolvers.ts';
 import type { Libp2p, PrivateKey } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';
-import { backoffMs } from '../../../../runtime/backoff.ts';
+import { backoffMs } from '../../../../runtime/util/backoff.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, fromErrorRecord, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Frame } from '../../../../runtime/io/libp2p/frame.ts';

@@ -5,7 +5,7 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Frame } from '../../../../runtime/io/libp2p/frame.ts';
 import { listenError } from '../../../../runtime/io/libp2p/listen-error.ts';
-import { RateLimiter } from '../../../../runtime/rate-limiter.ts';
+import { RateLimiter } from '../../../../runtime/util/rate-limiter.ts';
 import {
   decodeRequest,
   encodeResponse,

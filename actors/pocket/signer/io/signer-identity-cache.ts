@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Logger } from 'pino';
 import * as z from 'zod';
-import { writeFileAtomically } from '../../../../runtime/atomic-write.ts';
+import { writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import { decodeCertificate } from '../../chain/consensus/certificate.ts';
 import { addressOf } from '../../chain/encoding/address.ts';

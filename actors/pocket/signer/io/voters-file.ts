@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Logger } from 'pino';
-import { writeFileAtomically } from '../../../../runtime/atomic-write.ts';
+import { writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Validator } from '../../chain/consensus/validators.ts';
 import { genesisVoters, type Voters } from '../core/voters.ts';

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fromHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
 import { decodeSignBytes } from '../../../../actors/pocket/chain/transactions/transaction.ts';
-import { writeFileAtomically } from '../../../../runtime/atomic-write.ts';
+import { writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
 import { toTransactionFile } from '../../../../sdk/client/transactions/transaction-file.ts';
 import { formatColumns, quoted } from '../../../terminal/columns.ts';
 import { note, print, printJson } from '../../../terminal/terminal.ts';

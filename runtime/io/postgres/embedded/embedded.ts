@@ -3,7 +3,7 @@ import { mkdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { exponentialDelayMs } from '../../../backoff.ts';
+import { exponentialDelayMs } from '../../../util/backoff.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../errors.ts';
 import { takeFileLock } from '../../files/file-lock.ts';
 import { findBinaries, findConfiguredBinaries } from './binaries.ts';

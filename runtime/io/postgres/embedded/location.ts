@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import type { Logger } from 'pino';
-import { writeFileAtomically } from '../../../atomic-write.ts';
+import { writeFileAtomically } from '../../../util/atomic-write.ts';
 import { CodedError, hasCode } from '../../../errors.ts';
 import { countAnchorLinks, createAnchor, isAnchored, ORPHANED_LINK_COUNT } from './anchor.ts';
 import type { Identity } from './program.ts';

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { CodedError, hasCode } from '../../../errors.ts';
-import { thisMachine } from '../../../machine.ts';
+import { thisMachine } from '../../process/machine.ts';
 import type { Binaries } from './binaries.ts';
 import type { ServerLocation } from './location.ts';
 import { type ProgramContext, readLastError, spawnProgram, waitForExit } from './program.ts';

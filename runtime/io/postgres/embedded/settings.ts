@@ -1,4 +1,4 @@
-import type { Machine } from '../../../machine.ts';
+import type { Machine } from '../../process/machine.ts';
 
 /** Small memory, short commits, no network. They are passed on the command line, so they follow the node's version. */
 const SETTINGS: Readonly<Record<string, string>> = {

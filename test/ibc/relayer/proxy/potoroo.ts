@@ -2,7 +2,7 @@ import { broadcastTxSync } from '../../../../actors/pocket/api/routes/broadcast.
 import { getCheckpoint, getCheckpointValidators } from '../../../../actors/pocket/api/routes/checkpoints.ts';
 import { HEIGHT_HEADER } from '../../../../actors/pocket/api/routes/route.ts';
 import { getTx } from '../../../../actors/pocket/api/routes/transactions.ts';
-import { BoundedMap } from '../../../../runtime/bounded-map.ts';
+import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import { type Dialect, jsonReply, type Reply } from './proxy.ts';
 
 const KEPT_REQUESTS = 1_000;

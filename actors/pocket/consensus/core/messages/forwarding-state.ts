@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
+import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
 import type { ConsensusMessage } from '../../../chain/consensus/consensus.ts';
 
 /** Enough for all messages of a large network over several views. */

@@ -1,4 +1,4 @@
-import { exponentialDelayMs } from '../../../../../runtime/backoff.ts';
+import { exponentialDelayMs } from '../../../../../runtime/util/backoff.ts';
 import {
   type ConsensusMessage,
   MESSAGE_PROPOSE,

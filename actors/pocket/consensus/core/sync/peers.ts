@@ -1,4 +1,4 @@
-import { exponentialDelayMs } from '../../../../../runtime/backoff.ts';
+import { exponentialDelayMs } from '../../../../../runtime/util/backoff.ts';
 import type { SyncMetadata } from '../../../chain/blocks/sync.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { blockSources, otherValidators } from '../commit/blocks.ts';
@@ -268,7 +268,7 @@ export function backOffPeer(s: State, peer: SyncPeer, outcome: keyof typeof BACK
   const backoffMs = exponentialDelayMs(peer.failures, first, last);
   peer.failures++;
   peer.restUntilMs = Math.max(peer.restUntilMs, s.nowMs + backoffMs);
-  if (outcome === 'stalled') report(s, { fact: 'badPeer', address: peer.hex, reason: outcome, rest_ms: backoffMs });
+  if (outcome === 'stalled') report(s, { kind: 'badPeer', address: peer.hex, reason: outcome, rest_ms: backoffMs });
 }
 
 /** Penalizes a peer that served provably false data, and discards its claims. */
@@ -280,7 +280,7 @@ export function penalizePeer(s: State, peer: SyncPeer, reason: string) {
   peer.snapshots = [];
   peer.announced = [];
   peer.restUntilMs = s.nowMs + backoffMs;
-  report(s, { fact: 'fetched', address: peer.hex, blocks: 0, outcome: 'lie' });
-  report(s, { fact: 'badPeer', address: peer.hex, reason, rest_ms: backoffMs });
+  report(s, { kind: 'fetched', address: peer.hex, blocks: 0, outcome: 'lie' });
+  report(s, { kind: 'badPeer', address: peer.hex, reason, rest_ms: backoffMs });
   emit(s, { kind: 'accuse', address: peer.address, reason });
 }

@@ -1,4 +1,4 @@
-import { exponentialDelayMs } from '../../../../../runtime/backoff.ts';
+import { exponentialDelayMs } from '../../../../../runtime/util/backoff.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { blockHash } from '../../../chain/blocks/block.ts';
 import type { SyncedHeader } from '../../../chain/blocks/sync.ts';
@@ -293,7 +293,7 @@ function enter(s: State, snapshot: SnapshotSync, stage: SnapshotStage) {
 
 function reportStage(s: State, { stage, height, chosen, missing }: SnapshotSync) {
   const chunks = chosen?.manifest.chunks.length ?? 0;
-  report(s, { fact: 'snapshot', stage, height, chunks, missing: missing.length });
+  report(s, { kind: 'snapshot', stage, height, chunks, missing: missing.length });
 }
 
 function offers(peer: SyncPeer, { height }: SnapshotSync): boolean {

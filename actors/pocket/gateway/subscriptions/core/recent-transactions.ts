@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
+import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
 import { isObject } from '../../../relay/wire/json-text.ts';
 import { parseHash } from '../../core/rpc/block-number.ts';
 

@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
+import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
 import { max, min } from '../../../chain/encoding/bigint.ts';
 import type { BlockId } from '../../core/rpc/block-number.ts';
 import type { Tag } from '../../core/rpc/methods.ts';

@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
+import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { copyBytes } from '../../../../../wasm/slices.ts';
 import { type Body, fieldBytes, writeTransactionHead } from '../../../chain/blocks/body.ts';

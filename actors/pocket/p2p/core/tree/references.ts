@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
+import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { concatBytes } from '../../../../../wasm/slices.ts';

@@ -1,7 +1,7 @@
 import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';
-import { backoffMs } from '../../../../../runtime/backoff.ts';
+import { backoffMs } from '../../../../../runtime/util/backoff.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { peerIdOf } from '../../core/address.ts';

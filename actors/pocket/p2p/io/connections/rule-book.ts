@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import type { Logger } from 'pino';
-import { syncDirectory, writeFileAtomically } from '../../../../../runtime/atomic-write.ts';
-import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
+import { syncDirectory, writeFileAtomically } from '../../../../../runtime/util/atomic-write.ts';
+import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { readText } from '../../../../../runtime/io/files/file.ts';

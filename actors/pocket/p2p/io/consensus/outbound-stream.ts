@@ -1,7 +1,7 @@
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
-import { backoffMs } from '../../../../../runtime/backoff.ts';
+import { backoffMs } from '../../../../../runtime/util/backoff.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { encodeFrame, type Frame } from '../../../../../runtime/io/libp2p/frame.ts';
 import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';

@@ -1,4 +1,4 @@
-import { exponentialDelayMs } from '../../../../../runtime/backoff.ts';
+import { exponentialDelayMs } from '../../../../../runtime/util/backoff.ts';
 import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
 import type { Clock } from '../../../../../runtime/clock.ts';

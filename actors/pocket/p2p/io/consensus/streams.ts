@@ -3,7 +3,7 @@ import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import { encodeFrame } from '../../../../../runtime/io/libp2p/frame.ts';
-import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
+import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import { fromHex } from '../../../chain/encoding/hex.ts';
 import type { Genesis } from '../../../chain/genesis/genesis.ts';

@@ -1,13 +1,13 @@
-import { shuffled } from '../../../../../runtime/shuffle.ts';
+import { shuffled } from '../../../../../runtime/util/shuffle.ts';
 import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';
-import { backoffMs } from '../../../../../runtime/backoff.ts';
+import { backoffMs } from '../../../../../runtime/util/backoff.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
 import type { Random } from '../../../../../runtime/random.ts';
-import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
+import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { type KnownPeer, MET_BEFORE_START_MS, PeerBook, type PeerEntry } from '../../core/peer-book.ts';
 import { dialableFrom, pinned, reachOf, unpinned } from '../../core/reach.ts';

@@ -1,7 +1,7 @@
 import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
 import { TopicValidatorResult } from '@libp2p/gossipsub';
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
+import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
 import { MAX_CHECKPOINT_VOTE_BYTES } from '../../../chain/ibc/checkpoint-vote.ts';
 import { MAX_TRACKED_PEERS, type Violation } from '../../core/score.ts';
 import type { Verdict } from '../../protocol.ts';

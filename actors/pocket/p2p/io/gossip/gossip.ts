@@ -3,7 +3,7 @@ import { type GossipRoutes, routeGossipsub } from './gossipsub-limits.ts';
 import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
 import { TopicValidatorResult } from '@libp2p/gossipsub';
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
+import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
 import type { HashList } from '../../../chain/encoding/hash-list.ts';
 import { MAX_IBC_TRANSACTION_BYTES, MAX_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
 import { maxTransactionBytes } from '../../../chain/transactions/size-limit.ts';

@@ -1,7 +1,7 @@
 import type { Connection, Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
-import { BoundedMap } from '../../../../../runtime/bounded-map.ts';
+import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { equalBytes, fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import type { SignerProtocol } from '../../../signer/protocol.ts';
@@ -75,8 +75,8 @@ export class Uplink {
   }
 
   /** Has the sentry forward a message that arrived by the route `from`. */
-  relay(author: Uint8Array, from: Uint8Array, message: Uint8Array): void {
-    this.push(envelope('relay', { addresses: [author, this.#originOf(from)], message }));
+  forward(author: Uint8Array, from: Uint8Array, message: Uint8Array): void {
+    this.push(envelope('forward', { addresses: [author, this.#originOf(from)], message }));
   }
 
   stop(): void {

@@ -3,7 +3,7 @@ import type { Stream } from '@libp2p/interface';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { encodeFrame, FRAME_HEADER_BYTES } from '../../../../../runtime/io/libp2p/frame.ts';
 import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
-import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
+import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
 import { FRAME_TIP } from '../../core/frame-kinds.ts';
 import { MAX_TRACKED_PEERS, type Violation } from '../../core/score.ts';
 import { encodeTip } from '../../core/sync/announcement.ts';

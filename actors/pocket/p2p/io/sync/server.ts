@@ -6,7 +6,7 @@ import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
 import { encodeFrame, FRAME_HEADER_BYTES, type Frame } from '../../../../../runtime/io/libp2p/frame.ts';
 import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
-import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
+import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
 import { decodeSyncRequest, encodeSyncResponse, type SyncRequest } from '../../../chain/blocks/sync.ts';
 import type { CheckpointerProtocol } from '../../../checkpointer/protocol.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';

@@ -1,11 +1,11 @@
 import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
-import { backoffMs } from '../../../../../runtime/backoff.ts';
+import { backoffMs } from '../../../../../runtime/util/backoff.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { FRAME_HEADER_BYTES } from '../../../../../runtime/io/libp2p/frame.ts';
 import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
 import type { Random } from '../../../../../runtime/random.ts';
-import { RateLimiter } from '../../../../../runtime/rate-limiter.ts';
+import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
 import type { Announcement } from '../../../chain/blocks/announcement.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { MAX_QC_BYTES } from '../../../chain/encoding/sizes.ts';

@@ -1,6 +1,6 @@
 import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { syncDirectory } from '../../../../../runtime/atomic-write.ts';
+import { syncDirectory } from '../../../../../runtime/util/atomic-write.ts';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { decodeHeader } from '../../../chain/blocks/block.ts';
 import { decodeSyncResponse, encodeSyncResponse } from '../../../chain/blocks/sync.ts';

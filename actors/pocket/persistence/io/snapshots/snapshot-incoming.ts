@@ -1,5 +1,5 @@
 import { mkdir, rename, rm } from 'node:fs/promises';
-import { syncDirectory } from '../../../../../runtime/atomic-write.ts';
+import { syncDirectory } from '../../../../../runtime/util/atomic-write.ts';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';

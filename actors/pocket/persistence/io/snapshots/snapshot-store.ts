@@ -1,6 +1,6 @@
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { syncDirectory } from '../../../../../runtime/atomic-write.ts';
+import { syncDirectory } from '../../../../../runtime/util/atomic-write.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import {
   decodeSnapshotManifest,

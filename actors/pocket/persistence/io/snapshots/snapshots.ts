@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
-import { SerialQueue } from '../../../../../runtime/serial-queue.ts';
+import { SerialQueue } from '../../../../../runtime/util/serial-queue.ts';
 import { blockHash } from '../../../chain/blocks/block.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { SerialQueue } from '../../../../../runtime/serial-queue.ts';
+import { SerialQueue } from '../../../../../runtime/util/serial-queue.ts';
 import type { ValidatorStake, ValidatorsEvent } from '../../../api/routes/events.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import type { Serializable } from '../../core/json.ts';

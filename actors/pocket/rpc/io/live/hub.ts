@@ -1,4 +1,4 @@
-import type { ActorEvent } from '../../../../../runtime/actor/main-protocol.ts';
+import type { ActorEvent } from '../../../../../runtime/supervision/main-protocol.ts';
 import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
 import type { EventName, LiveEvent } from '../../../api/routes/events.ts';
 import type { ConsensusState } from '../../../consensus/protocol.ts';

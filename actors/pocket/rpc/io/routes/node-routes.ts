@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { buildCommit } from '../../../../../runtime/build-commit.ts';
+import { buildCommit } from '../../../../../runtime/io/process/build-commit.ts';
 import {
   getBuild,
   getConsensusState,

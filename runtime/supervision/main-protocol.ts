@@ -1,5 +1,5 @@
 import { defineProtocol, message, request } from '../messaging/protocol.ts';
-import type { ActorPhase, ActorStatus } from '../supervision/child-spec.ts';
+import type { ActorPhase, ActorStatus } from './child-spec.ts';
 
 /** State of one actor, as other actors see it. */
 export interface ActorHealth {
@@ -29,7 +29,7 @@ export const mainProtocol = defineProtocol('main', {
     status: request<object, { actors: ActorHealth[] }>('control', 1_000, [], ['actors']),
     kept: request<object, { note: Uint8Array | null }>('control', 1_000, [], ['note']),
     /** Whether the process can serve its clients: for one relay service, or for all if `service` is empty. */
-    ready: request<{ service: string }, { isReady: boolean }>('sync', 4_000, ['service'], ['isReady']),
+    ready: request<{ service: string }, { isReady: boolean }>('normal', 4_000, ['service'], ['isReady']),
     /** The status of all actors, in start order. */
     actors: request<object, { actors: ActorStatus[] }>('control', 1_000, [], ['actors']),
   },

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { BUILT } from './built.ts';
+import { BUILT } from '../../built.ts';
 
 /** The commit that this installation was built from, or null if that is unknown (scripts/build/commit.mjs). */
 export function buildCommit(): string | null {

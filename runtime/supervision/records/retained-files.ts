@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFileAtomically } from './atomic-write.ts';
+import { writeFileAtomically } from '../../util/atomic-write.ts';
 
 /**
  * A directory that keeps only the newest JSON files. File names start with a timestamp, so they sort by time. Only the
