@@ -71,7 +71,7 @@ export const consensusProtocol = defineProtocol('consensus', {
         'manual',
         'syncing',
         'quorum',
-        'sync',
+        'normal',
         'signer',
         'stalledSeconds',
         'aloneSeconds',
