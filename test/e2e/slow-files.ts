@@ -22,7 +22,7 @@ export const SLOW_FILES: readonly string[] = [
   'actors/pocket/persistence/io/backup/backup.test.ts',
   'actors/pocket/persistence/io/checkpoints/checkpoints.test.ts',
   'actors/pocket/persistence/io/database-monitor.test.ts',
-  'actors/pocket/persistence/io/history/checkpoints.test.ts',
+  'actors/pocket/persistence/io/history/balance-checkpoints.test.ts',
   'actors/pocket/persistence/io/history/history.test.ts',
   'actors/pocket/persistence/io/migration-locks.test.ts',
   'actors/pocket/persistence/io/pruning/pruning.test.ts',

@@ -24,7 +24,7 @@ import { StateTries } from '../core/tries.ts';
 import { type ValidatorRules, Validators, validatorRules } from '../core/validators.ts';
 import type { AccountRow, ValueChange } from '../protocol.ts';
 import type { Transaction } from './database.ts';
-import { committedInWindow, findCheckpoint, readBalances } from './history/read-pages.ts';
+import { committedInWindow, findBalanceCheckpoint, readBalances } from './history/read-pages.ts';
 import { readLatestIbcEntries } from './ibc/ibc-rows.ts';
 import type { Sql } from './pool.ts';
 import { firstCompactHeight, readReplayGroups } from './replay-rows.ts';
@@ -153,7 +153,7 @@ async function rebuild(
   await tx()`set local idle_in_transaction_session_timeout = 0`;
   let tries = StateTries.empty();
   try {
-    const checkpoint = (await findCheckpoint(tx(), height)) ?? -1n;
+    const checkpoint = (await findBalanceCheckpoint(tx(), height)) ?? -1n;
     for await (const rows of readBalances((work) => work(tx()), checkpoint, height)) index.accounts.load(rows);
     for (const list of index.accounts.slicesByPath()) {
       tries = tries.advance({ account: new BalanceEntries(list) });

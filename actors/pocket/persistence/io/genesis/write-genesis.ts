@@ -7,7 +7,7 @@ import { LatestBalances, withHeight } from '../../core/history/balance-pages.ts'
 import { recordRow } from '../../core/relays/value-rows.ts';
 import type { Transaction } from '../database.ts';
 import { queueAllAddresses } from '../history/account-history.ts';
-import { writeBaseCheckpoint } from '../history/checkpoints.ts';
+import { writeBaseBalances } from '../history/balance-checkpoints.ts';
 import { writeGenesisBlock, writeRows } from '../write-block.ts';
 import { readStateFile } from './read-state-file.ts';
 
@@ -36,7 +36,7 @@ export async function writeGenesis(tx: Transaction, genesis: FullGenesis, file: 
     // These tries would count against the memory limit of the states kept for proofs.
     state.release();
   }
-  await writeBaseCheckpoint(tx, 0n, balances);
+  await writeBaseBalances(tx, 0n, balances);
   await queueAllAddresses(tx);
 }
 

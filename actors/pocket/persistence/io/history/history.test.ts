@@ -11,7 +11,7 @@ import { address, advance, draft, qcOf, testGenesis } from '../../testing/harnes
 import { suiteServer } from '../../testing/suite.ts';
 import type { Sql } from '../pool.ts';
 import { rollBack } from '../repair/rollback.ts';
-import { writeCheckpoint } from './checkpoints.ts';
+import { writeBalanceCheckpoint } from './balance-checkpoints.ts';
 import { compactIndex } from './merge.ts';
 import { dropHistoryBelow } from './trim.ts';
 
@@ -122,7 +122,7 @@ it('converts the rows of earlier releases, also when killed halfway, and returns
 
   // Pruning cuts a segment, whose rewrite takes several steps.
   await withDatabase(server.url, 'paged', async (database) => {
-    await writeCheckpoint(database, 23n);
+    await writeBalanceCheckpoint(database, 23n);
     await database.transaction(Number.POSITIVE_INFINITY, (tx) => dropHistoryBelow(tx(), 23n));
     await compactIndex(database);
   });

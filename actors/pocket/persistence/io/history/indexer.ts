@@ -9,7 +9,7 @@ import type { PersistenceMetrics } from '../../metrics.ts';
 import type { Database } from '../database.ts';
 import type { Runner } from '../sql/statement.ts';
 import { BackgroundJob, type JobOptions } from './background-job.ts';
-import { PAGE_WEIGHT } from './checkpoints.ts';
+import { PAGE_WEIGHT } from './balance-checkpoints.ts';
 import type { IndexThread } from './index-thread.ts';
 import { readSegments } from './merge.ts';
 import { listTail, readTailBlock, type TailRow, tailBlocksOf } from './tail.ts';

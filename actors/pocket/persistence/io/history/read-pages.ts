@@ -50,14 +50,14 @@ export async function readTransactions(sql: Sql, from: bigint, to: bigint): Prom
 }
 
 /** The height of the latest complete checkpoint at or below a height. */
-export async function findCheckpoint(sql: Sql, height: bigint): Promise<bigint | null> {
+export async function findBalanceCheckpoint(sql: Sql, height: bigint): Promise<bigint | null> {
   const [row] = await sql<{ height: bigint }[]>`
     select height from checkpoint where is_ready and height <= ${height} order by height desc limit 1`;
   return row?.height ?? null;
 }
 
 /** The rows of a checkpoint, ordered by address, in batches. */
-export async function* readCheckpoint(run: Runner, height: bigint): AsyncGenerator<DatedBalances> {
+export async function* readBalanceCheckpoint(run: Runner, height: bigint): AsyncGenerator<DatedBalances> {
   for (let after: Uint8Array = new Uint8Array(); ; ) {
     const pages = await run(
       (sql) => sql<SortedPage[]>`
@@ -72,7 +72,7 @@ export async function* readCheckpoint(run: Runner, height: bigint): AsyncGenerat
 
 /** The balances at a height: an earlier checkpoint, then the changes above it. An address's last row counts. */
 export async function* readBalances(run: Runner, checkpoint: bigint, height: bigint): AsyncGenerator<DatedBalances> {
-  yield* readCheckpoint(run, checkpoint);
+  yield* readBalanceCheckpoint(run, checkpoint);
   for await (const pages of readPages(run, BALANCE_PAGE, checkpoint + 1n, height)) {
     for (const page of pages) yield withHeight(decodeBalancePages([page]), page.height);
   }

@@ -3,7 +3,7 @@ import type { IndexPageBuilder } from '../../core/history/index-pages.ts';
 import type { MergeTask, Segment } from '../../core/history/merge-plan.ts';
 import type { TailBlock } from '../../core/history/tail-block.ts';
 import type { Runner } from '../sql/statement.ts';
-import { checkpointIfDue } from './checkpoints.ts';
+import { checkpointBalancesIfDue } from './balance-checkpoints.ts';
 import { runMergeTask } from './merge.ts';
 import { sortTail } from './tail.ts';
 
@@ -13,7 +13,7 @@ export type IndexTask =
   | { readonly kind: 'merge'; readonly step: MergeTask; readonly segments: readonly Segment[] }
   | { readonly kind: 'checkpoint'; readonly tip: bigint };
 
-/** @returns the result of `runMergeTask` or `checkpointIfDue`, or else 0 */
+/** @returns the result of `runMergeTask` or `checkpointBalancesIfDue`, or else 0 */
 export async function runIndexTask(
   run: Runner,
   task: IndexTask,
@@ -21,7 +21,7 @@ export async function runIndexTask(
   copyBalances?: () => CommittedBalances,
 ): Promise<number> {
   if (task.kind === 'merge') return runMergeTask(run, task.step, task.segments, builder);
-  if (task.kind === 'checkpoint') return checkpointIfDue(run, task.tip, copyBalances);
+  if (task.kind === 'checkpoint') return checkpointBalancesIfDue(run, task.tip, copyBalances);
   await sortTail(run, task.blocks, builder);
   return 0;
 }

@@ -27,7 +27,7 @@ export async function dropHistoryAbove(tx: Transaction, height: bigint): Promise
 
 /**
  * Makes the checkpoint of a height the base of the history. Afterwards nothing reads the block pages up to that height.
- * Call it in a transaction, after `writeCheckpoint`.
+ * Call it in a transaction, after `writeBalanceCheckpoint`.
  */
 export async function dropHistoryBelow(sql: Sql, height: bigint): Promise<void> {
   await dropRowsUpTo(sql, height);

@@ -6,7 +6,7 @@ import { LatestBalances, withHeight } from '../../core/history/balance-pages.ts'
 import { IndexPageBuilder } from '../../core/history/index-pages.ts';
 import type { AccountRow } from '../../protocol.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from '../database.ts';
-import { checkpointIfDue, writeBaseCheckpoint } from '../history/checkpoints.ts';
+import { checkpointBalancesIfDue, writeBaseBalances } from '../history/balance-checkpoints.ts';
 import { inSteps } from '../history/in-steps.ts';
 import { compactIndex } from '../history/merge.ts';
 import { addBlockPages, addSegment, type BlockContent } from '../history/write-pages.ts';
@@ -30,7 +30,7 @@ export async function convertRows(database: Database, log: Logger): Promise<void
     if (batch === null) return;
     done = batch.height;
     await compactIndex(database);
-    await checkpointIfDue((work) => database.run(NO_DEADLINE, work), done);
+    await checkpointBalancesIfDue((work) => database.run(NO_DEADLINE, work), done);
     if (performance.now() - reportedMs < PROGRESS_MS) continue;
     reportedMs = performance.now();
     // A warning, because commands log nothing less, and the node serves nothing meanwhile.
@@ -71,7 +71,7 @@ async function convertBase(tx: Transaction, base: bigint): Promise<void> {
   const balances = new LatestBalances();
   const batches = tx()<AccountRow[]>`select address, amount from account where height = ${base}`.cursor(BASE_ROWS);
   for await (const rows of batches) balances.add(withHeight(packBalances(rows), base));
-  await writeBaseCheckpoint(tx, base, balances);
+  await writeBaseBalances(tx, base, balances);
 }
 
 async function readBlocks(tx: Transaction, after: bigint): Promise<BlockContent[]> {

@@ -7,8 +7,8 @@ import { REFERENDUM_INDEX_KEY } from '../../../chain/state/referenda/referendum.
 import { type ValidatorRules, validatorRules } from '../../core/validators.ts';
 import type { Transaction } from '../database.ts';
 import { pruneHolderRows } from '../delegation/holder-tables.ts';
-import { writeCheckpoint } from '../history/checkpoints.ts';
-import { findCheckpoint } from '../history/read-pages.ts';
+import { writeBalanceCheckpoint } from '../history/balance-checkpoints.ts';
+import { findBalanceCheckpoint } from '../history/read-pages.ts';
 import { dropHistoryBelow } from '../history/trim.ts';
 import { readVoters } from '../load-state.ts';
 import type { Sql } from '../pool.ts';
@@ -34,7 +34,7 @@ export async function deleteHistory(
   for (let from = (await readExtent(sql)).stateFrom; from < goal; from = (await readExtent(sql)).stateFrom) {
     const height = await chooseStep(sql, from, goal);
     onProgress(`deleting blocks ${from + 1n} to ${height}${height < goal ? ` of ${goal}` : ''}`);
-    await writeCheckpoint(database, height);
+    await writeBalanceCheckpoint(database, height);
     await database.longTransaction(async (tx) => {
       await tx()`set local statement_timeout = 0`;
       await tx()`set local idle_in_transaction_session_timeout = 0`;
@@ -43,7 +43,7 @@ export async function deleteHistory(
       await lockSchema(tx);
       // A snapshot was restored meanwhile, or this is the retry of a commit whose reply was lost.
       if ((await readExtent(tx())).stateFrom !== from) return;
-      if ((await findCheckpoint(tx(), height)) !== height) {
+      if ((await findBalanceCheckpoint(tx(), height)) !== height) {
         throw new CodedError('DATABASE_DIVERGED', `Block ${height} was removed while pruning. Try again.`, { height });
       }
       await rememberWindow(tx, sql, { height, windowBlocks: genesis.txWindowBlocks });

@@ -18,7 +18,7 @@ import { sqlRows } from '../migrations/027-sql-rows.ts';
 import { readExtent } from '../read-chain.ts';
 import { findRowFaults } from '../sql-rows/rows.ts';
 import { findChangeFaults } from '../validator-changes/check.ts';
-import { decodeBlockPages, findCheckpointFaults, IndexCheck, type PageRow } from './check-history.ts';
+import { decodeBlockPages, findBalanceCheckpointFaults, IndexCheck, type PageRow } from './check-history.ts';
 import { findStateSizeFault } from './check-state-size.ts';
 import { openTokenCheck } from './check-tokens.ts';
 import { HeightRows } from './height-rows.ts';
@@ -109,7 +109,7 @@ export async function checkChain(
     // Another fault of a block explains why the index disagrees with it.
     for (const [from, to] of await index.findFaults(tx))
       if (!faults.has(from)) faults.add('index', INDEX_FAULT, from, to);
-    for (const height of await findCheckpointFaults(tx)) {
+    for (const height of await findBalanceCheckpointFaults(tx)) {
       if (!faults.has(height)) faults.add('state', 'the checkpoint does not match the changed balances', height);
     }
     for await (const height of findIbcCheckpointFaults(tx, stateFrom)) {

@@ -11,9 +11,9 @@ import { addTailEntries, hasValidTags } from '../../core/history/tail-block.ts';
 import { decodeTransactionPage, withReplayKey } from '../../core/history/transaction-pages.ts';
 import type { StoredBody } from '../../core/stored-block.ts';
 import type { Transaction } from '../database.ts';
-import { collectBalances } from '../history/checkpoints.ts';
+import { collectBalances } from '../history/balance-checkpoints.ts';
 import { readSegments } from '../history/merge.ts';
-import { readCheckpoint, type StoredPage } from '../history/read-pages.ts';
+import { readBalanceCheckpoint, type StoredPage } from '../history/read-pages.ts';
 import { hasTail, listTail, readTailBlock } from '../history/tail.ts';
 import { BALANCE_PAGE, TRANSACTION_PAGE } from '../history/write-pages.ts';
 import type { Runner } from '../sql/statement.ts';
@@ -142,13 +142,13 @@ function isSorted(entries: Entries): boolean {
 }
 
 /** The heights of the checkpoints that do not follow from the checkpoint before them and the changes in between. */
-export async function findCheckpointFaults(tx: Transaction): Promise<bigint[]> {
+export async function findBalanceCheckpointFaults(tx: Transaction): Promise<bigint[]> {
   const run: Runner = (work) => work(tx());
   const checkpoints = await tx()<{ height: bigint }[]>`select height from checkpoint where is_ready order by height`;
   const faults: bigint[] = [];
   for (const [at, { height }] of checkpoints.slice(1).entries()) {
     const stored: Uint8Array[] = [];
-    for await (const rows of readCheckpoint(run, height)) stored.push(rows);
+    for await (const rows of readBalanceCheckpoint(run, height)) stored.push(rows);
     const expected = await collectBalances(run, checkpoints[at]!.height, height).catch((error: unknown) => {
       if (error instanceof RangeError) return null;
       throw error;

@@ -5,7 +5,7 @@ import { packWindowEntries, transactionChanges } from '../../core/replay-changes
 import { isInWindow, ReplayWindow, type WindowEntry } from '../../core/replay-window.ts';
 import { StateTries, type TreeChanges } from '../../core/tries.ts';
 import type { Transaction } from '../database.ts';
-import { readCheckpoint, readRemembered } from '../history/read-pages.ts';
+import { readBalanceCheckpoint, readRemembered } from '../history/read-pages.ts';
 import { firstCompactHeight } from '../replay-rows.ts';
 import { STATE_TABLES, type StateTable } from '../state-tables.ts';
 import { HeightRows } from './height-rows.ts';
@@ -35,7 +35,7 @@ export class StateReplay {
       tables.push({ rows, changesOf });
     }
     const replay = new StateReplay(tables, await firstCompactHeight(tx()));
-    for await (const rows of readCheckpoint((work) => work(tx()), from)) {
+    for await (const rows of readBalanceCheckpoint((work) => work(tx()), from)) {
       replay.#tries = replay.#tries.advance({ account: new BalanceEntries(withoutHeights(rows)) });
     }
     let remembered: WindowEntry[] = [];

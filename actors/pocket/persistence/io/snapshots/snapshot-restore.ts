@@ -13,7 +13,7 @@ import type { Validators } from '../../core/validators.ts';
 import type { Transaction } from '../database.ts';
 import { HOLDER_TABLES } from '../delegation/holder-rows.ts';
 import { queueAllAddresses } from '../history/account-history.ts';
-import { writeBaseCheckpoint } from '../history/checkpoints.ts';
+import { writeBaseBalances } from '../history/balance-checkpoints.ts';
 import { HISTORY_TABLES } from '../history/trim.ts';
 import { loadState } from '../load-state.ts';
 import { lockSchema } from '../schema-lock.ts';
@@ -109,7 +109,7 @@ async function replaceChain(tx: Transaction, incoming: SnapshotSource, relays: R
       else await writeRows(tx, header.height, part);
     }
   }
-  await writeBaseCheckpoint(tx, header.height, balances);
+  await writeBaseBalances(tx, header.height, balances);
   await queueAllAddresses(tx);
   await writeSnapshotBase(tx, { header, hash: blockHash(header), commitQc, voters: encodeValidatorSet(voters) });
   await tx()`delete from journal using remembered where journal.hash = remembered.hash`;

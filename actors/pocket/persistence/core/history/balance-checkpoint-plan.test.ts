@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { planCheckpoint } from './checkpoint-plan.ts';
+import { planBalanceCheckpoint } from './balance-checkpoint-plan.ts';
 
 const ACCOUNTS = 100_000;
 
@@ -8,7 +8,7 @@ const ACCOUNTS = 100_000;
 function follow(changesPerBlock: number): { written: number[]; kept: number[] } {
   const [written, kept]: [number[], number[]] = [[], []];
   for (let total = 0, changes = 0, ordinal = 0; total <= 32 * ACCOUNTS; ) {
-    const plan = planCheckpoint({ accounts: ACCOUNTS, ordinal, changes, blocks: changes / changesPerBlock });
+    const plan = planBalanceCheckpoint({ accounts: ACCOUNTS, ordinal, changes, blocks: changes / changesPerBlock });
     if (plan.kind === 'wait') {
       [total, changes] = [total + plan.changes, changes + plan.changes];
     } else {

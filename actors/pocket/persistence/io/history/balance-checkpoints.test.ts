@@ -6,7 +6,7 @@ import { withDatabase } from '../../testing/earlier-rows.ts';
 import { restore } from '../../testing/fixtures.ts';
 import { advance, decide, type TestActor, testGenesis } from '../../testing/harness.ts';
 import { suiteServer } from '../../testing/suite.ts';
-import { findCheckpointFaults } from '../repair/check-history.ts';
+import { findBalanceCheckpointFaults } from '../repair/check-history.ts';
 import { rollBack } from '../repair/rollback.ts';
 
 /** Enough changes for a checkpoint to be due. */
@@ -37,7 +37,7 @@ test('a checkpoint from memory equals the stored history after a restart, a roll
     const written = () => sql`select from ${sql(schema)}.checkpoint where is_ready and height >= ${String(height)}`;
     await until('a checkpoint', async () => (await written()).length > 0);
     const faults = await withDatabase(server.url, schema, (database) =>
-      database.transaction(Number.POSITIVE_INFINITY, findCheckpointFaults),
+      database.transaction(Number.POSITIVE_INFINITY, findBalanceCheckpointFaults),
     );
     assert.deepEqual(faults, []);
   };

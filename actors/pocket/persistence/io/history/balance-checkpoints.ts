@@ -6,13 +6,17 @@ import {
   type DatedBalances,
   LatestBalances,
 } from '../../core/history/balance-pages.ts';
-import { type CheckpointBacklog, MIN_CHANGES, planCheckpoint } from '../../core/history/checkpoint-plan.ts';
+import {
+  type BalanceCheckpointBacklog,
+  MIN_CHANGES,
+  planBalanceCheckpoint,
+} from '../../core/history/balance-checkpoint-plan.ts';
 import type { SortedPage } from '../../core/history/index-pages.ts';
 import type { Database, Transaction } from '../database.ts';
 import type { Sql } from '../pool.ts';
 import { type Runner, Statement } from '../sql/statement.ts';
 import { inSteps } from './in-steps.ts';
-import { findCheckpoint, readBalances } from './read-pages.ts';
+import { findBalanceCheckpoint, readBalances } from './read-pages.ts';
 import { vacuumIfSmall } from './vacuum.ts';
 import { addSortedPages, BALANCE_PAGE } from './write-pages.ts';
 
@@ -23,7 +27,7 @@ const STATEMENT_BYTES = 256 * PAGE_BYTES;
 export const PAGE_WEIGHT = 16;
 
 /** Writes the balances with which a chain begins. */
-export async function writeBaseCheckpoint(tx: Transaction, height: bigint, balances: LatestBalances): Promise<void> {
+export async function writeBaseBalances(tx: Transaction, height: bigint, balances: LatestBalances): Promise<void> {
   const rows = await inSteps(balances.sorting());
   await tx()`insert into checkpoint values (${height}, ${rows.length / DATED_BYTES}, true, 0)`;
   for (const statement of pageStatements(height, rows)) await statement.run(tx());
@@ -33,7 +37,7 @@ export async function writeBaseCheckpoint(tx: Transaction, height: bigint, balan
  * Writes a lasting checkpoint of a committed height, while blocks go on.
  * @throws DATABASE_DIVERGED if the history that it reads is removed meanwhile
  */
-export function writeCheckpoint(database: Database, height: bigint): Promise<void> {
+export function writeBalanceCheckpoint(database: Database, height: bigint): Promise<void> {
   return writeNumbered((work) => database.run(Number.POSITIVE_INFINITY, work), height, 0);
 }
 
@@ -43,14 +47,14 @@ export function writeCheckpoint(database: Database, height: bigint): Promise<voi
  * back
  * @returns the number of changes after which to call it again
  */
-export async function checkpointIfDue(
+export async function checkpointBalancesIfDue(
   run: Runner,
   tip: bigint,
   copyBalances?: () => CommittedBalances,
 ): Promise<number> {
   const last = await run((sql) => readLatest(sql, tip));
   if (last === undefined) return MIN_CHANGES;
-  const plan = planCheckpoint(last);
+  const plan = planBalanceCheckpoint(last);
   if (plan.kind === 'wait') return plan.changes;
   const known = copyBalances?.();
   const height = known?.height ?? tip;
@@ -65,8 +69,8 @@ export async function checkpointIfDue(
   return MIN_CHANGES;
 }
 
-async function readLatest(sql: Sql, tip: bigint): Promise<CheckpointBacklog | undefined> {
-  const [row] = await sql<CheckpointBacklog[]>`
+async function readLatest(sql: Sql, tip: bigint): Promise<BalanceCheckpointBacklog | undefined> {
+  const [row] = await sql<BalanceCheckpointBacklog[]>`
     select accounts, ordinal, (${tip} - c.height)::float8 as blocks, (
       select coalesce(sum(p.items + ${PAGE_WEIGHT}), 0)::float8 from block_page p
       where p.height > c.height and p.height <= ${tip} and p.kind = ${BALANCE_PAGE}) as changes
@@ -84,7 +88,7 @@ export async function collectBalances(run: Runner, checkpoint: bigint, height: b
 /** Every statement can be repeated. The last one makes the checkpoint visible, if its sources still exist. */
 async function writeNumbered(run: Runner, height: bigint, ordinal: number, known?: CommittedBalances): Promise<void> {
   const [block] = await run((sql) => sql<{ hash: Uint8Array }[]>`select hash from block where height = ${height}`);
-  const source = await run((sql) => findCheckpoint(sql, height));
+  const source = await run((sql) => findBalanceCheckpoint(sql, height));
   if (block === undefined || source === null) throw historyRemoved(height);
   const rows = await (known ? inSteps(known.sorting) : collectBalances(run, source, height));
   await run(

@@ -1,5 +1,5 @@
 /** The latest checkpoint, and what was committed since. */
-export interface CheckpointBacklog {
+export interface BalanceCheckpointBacklog {
   readonly accounts: number;
   /** The intervals since the last checkpoint that is kept. That one has 0. */
   readonly ordinal: number;
@@ -8,7 +8,7 @@ export interface CheckpointBacklog {
   readonly changes: number;
 }
 
-type CheckpointPlan =
+type BalanceCheckpointPlan =
   | { readonly kind: 'wait'; readonly changes: number }
   | { readonly kind: 'write'; readonly ordinal: number };
 
@@ -21,7 +21,12 @@ const BUSY = { changesPerBlock: 1_000, changesPerAccount: 8 };
 const KEPT_EVERY = 8;
 
 /** Whether to write a checkpoint, or else after how many changes to decide again. */
-export function planCheckpoint({ accounts, ordinal, blocks, changes }: CheckpointBacklog): CheckpointPlan {
+export function planBalanceCheckpoint({
+  accounts,
+  ordinal,
+  blocks,
+  changes,
+}: BalanceCheckpointBacklog): BalanceCheckpointPlan {
   const interval = Math.max(MIN_CHANGES, CHANGES_PER_ACCOUNT * accounts);
   const isBusy = changes >= BUSY.changesPerBlock * blocks;
   const due = Math.max(interval, isBusy ? BUSY.changesPerAccount * accounts : 0);
