@@ -71,7 +71,7 @@ export const consensusProtocol = defineProtocol('consensus', {
         'manual',
         'syncing',
         'quorum',
-        'normal',
+        'sync',
         'signer',
         'stalledSeconds',
         'aloneSeconds',
