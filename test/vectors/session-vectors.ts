@@ -169,7 +169,7 @@ function checkClaim({ claim, leaves, expected, ...vector }: SessionVectors['clai
   assert.equal(toHex(claimedBytes(claimed)), expected.claim_bytes);
   const draw = computeDraw(claimed, fromHex(vector.seed_block_hash));
   assert.equal(toHex(draw), expected.draw);
-  const proofRules = { proofThreshold: 1n, proofProbability_ppm: BigInt(vector.proof_probability_ppm) };
+  const proofRules = { proofThreshold: 1n, proofProbabilityPpm: BigInt(vector.proof_probability_ppm) };
   assert.equal(needsProof(0n, draw, proofRules), expected.proof_is_drawn);
   const units = leaves.reduce((sum, leaf) => sum + BigInt(leaf.compute_units), 0n);
   assert.equal(readUnitSum(root), units);

@@ -83,7 +83,10 @@ export interface GenesisLists {
 
 export const NO_LISTS: GenesisLists = joinLists([]);
 
-/** What every actor of a node gets of the genesis file. It lacks the lists that can be longest. */
+/**
+ * What every actor of a node gets of the genesis file. It lacks the lists that can be longest. The client libraries
+ * export this type, so its fields keep their released names, such as `blockInterval_ms`.
+ */
 export interface Genesis extends Omit<GenesisLists, 'accounts' | 'ibcState' | 'delegations'> {
   /** `chain_id` in the file. */
   networkId: string;

@@ -23,11 +23,11 @@ export function drawOf(submitted: Uint8Array, proofSeed: Uint8Array): Uint8Array
 export function needsProof(
   amount: bigint,
   draw: Uint8Array,
-  { proofThreshold, proofProbability_ppm }: Pick<RelayRules, 'proofThreshold' | 'proofProbability_ppm'>,
+  { proofThreshold, proofProbabilityPpm }: Pick<RelayRules, 'proofThreshold' | 'proofProbabilityPpm'>,
 ): boolean {
   if (amount >= proofThreshold) return true;
   const drawn = new DataView(draw.buffer, draw.byteOffset).getBigUint64(0);
-  return drawn < (proofProbability_ppm << 64n) / MILLION;
+  return drawn < (proofProbabilityPpm << 64n) / MILLION;
 }
 
 /** The compute unit whose relay must be proved. The chance of selecting a relay is proportional to its units. */

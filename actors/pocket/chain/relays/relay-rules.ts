@@ -19,7 +19,7 @@ export interface RelayRules {
   readonly multiplier: bigint;
   readonly granularity: bigint;
   /** The probability, in parts per million, that a claim below the threshold needs a proof. */
-  readonly proofProbability_ppm: bigint;
+  readonly proofProbabilityPpm: bigint;
   /** Claims of at least this many uPOKT always need a proof. */
   readonly proofThreshold: bigint;
   /**
@@ -104,7 +104,7 @@ export function readRelayRules(params: Params, from: bigint): RelayRules {
     },
     multiplier: whole('compute_units_to_tokens_multiplier', 0n, LARGEST),
     granularity: whole('compute_unit_cost_granularity', 1n, LARGEST),
-    proofProbability_ppm: whole('proof_request_probability_ppm', 0n, MILLION),
+    proofProbabilityPpm: whole('proof_request_probability_ppm', 0n, MILLION),
     proofThreshold: whole('proof_requirement_threshold', 1n, LARGEST),
     missingProofPenalty: whole('proof_missing_penalty', 0n, LARGEST),
     claimsPerBlock: Number(whole('claims_per_block', 1n, 10_000n)),
@@ -144,7 +144,7 @@ function checkTogether(rules: RelayRules): void {
     proofsPerBlock,
     `expected at least claims_per_block, ${claimsPerBlock}`,
   );
-  const { proofProbability_ppm: ppm, proofThreshold, missingProofPenalty } = rules;
+  const { proofProbabilityPpm: ppm, proofThreshold, missingProofPenalty } = rules;
   const isPenaltyEnough = missingProofPenalty * ppm >= proofThreshold * (MILLION - ppm);
   refuse(
     isPenaltyEnough,
