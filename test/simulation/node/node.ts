@@ -356,7 +356,7 @@ export class SimulatedNode {
       case 'event':
         this.events.push(effect.event);
         // A recovered view may already have a leader by sortition.
-        if (effect.event.fact === 'view' && effect.event.cause !== 'recovery') world.entered(this, effect.event);
+        if (effect.event.kind === 'view' && effect.event.cause !== 'recovery') world.entered(this, effect.event);
         return;
       case 'fatal':
         throw new Error(`${this.name}: ${effect.code} ${effect.message}`);

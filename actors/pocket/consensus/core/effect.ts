@@ -91,33 +91,33 @@ export type ViewCause = 'height' | 'timeout' | 'invalid' | 'jump' | 'trigger' | 
 
 /** An event for operators, which the shell turns into logs and metrics. The protocol does not depend on it. */
 export type CoreEvent =
-  | { fact: 'view'; height: bigint; round: number; leader: string; cause: ViewCause }
-  | { fact: 'elected'; height: bigint; round: number; leader: string }
-  | { fact: 'step'; step: number }
-  | { fact: 'timeout'; height: bigint; round: number; timeout_ms: number }
-  | { fact: 'committed'; height: bigint; round: number; blockHash: string; synced: boolean }
-  | ({ fact: 'timestamp' } & BlockTimestamp)
-  | { fact: 'drop'; reason: string }
-  | { fact: 'rejected'; reason: string; leader: string; height: bigint; round: number }
+  | { kind: 'view'; height: bigint; round: number; leader: string; cause: ViewCause }
+  | { kind: 'elected'; height: bigint; round: number; leader: string }
+  | { kind: 'step'; step: number }
+  | { kind: 'timeout'; height: bigint; round: number; timeout_ms: number }
+  | { kind: 'committed'; height: bigint; round: number; blockHash: string; synced: boolean }
+  | ({ kind: 'timestamp' } & BlockTimestamp)
+  | { kind: 'drop'; reason: string }
+  | { kind: 'rejected'; reason: string; leader: string; height: bigint; round: number }
   /** Another process is signing with this validator's key. */
-  | { fact: 'ownKey'; height: bigint; round: number; step: number }
-  | { fact: 'equivocation'; address: string; height: bigint; round: number; step: number }
-  | { fact: 'refused'; code: string; step: number; height: bigint; round: number }
-  | { fact: 'failed'; ask: RequestKind; code: string; message: string }
+  | { kind: 'ownKey'; height: bigint; round: number; step: number }
+  | { kind: 'equivocation'; address: string; height: bigint; round: number; step: number }
+  | { kind: 'refused'; code: string; step: number; height: bigint; round: number }
+  | { kind: 'failed'; ask: RequestKind; code: string; message: string }
   /** The signer's record lacks a message that this validator has sent. */
-  | { fact: 'recordBehind'; height: bigint; round: number; step: number }
-  | { fact: 'undecidable'; blockHash: string; code: string; message: string }
-  | { fact: 'behind'; height: bigint; target: bigint }
-  | { fact: 'caughtUp'; height: bigint }
-  | { fact: 'phase'; from: SyncPhase; to: SyncPhase; height: bigint; target: bigint }
+  | { kind: 'recordBehind'; height: bigint; round: number; step: number }
+  | { kind: 'undecidable'; blockHash: string; code: string; message: string }
+  | { kind: 'behind'; height: bigint; target: bigint }
+  | { kind: 'caughtUp'; height: bigint }
+  | { kind: 'phase'; from: SyncPhase; to: SyncPhase; height: bigint; target: bigint }
   /** Reported every few seconds while syncing. `eta_s` is null if unknown. */
-  | { fact: 'progress'; height: bigint; target: bigint; rate_blocks_per_s: number; eta_s: number | null }
-  | { fact: 'fetched'; address: string; blocks: number; outcome: FetchOutcome | 'pushed' }
-  | { fact: 'snapshot'; stage: SnapshotStage; height: bigint; chunks: number; missing: number }
+  | { kind: 'progress'; height: bigint; target: bigint; rate_blocks_per_s: number; eta_s: number | null }
+  | { kind: 'fetched'; address: string; blocks: number; outcome: FetchOutcome | 'pushed' }
+  | { kind: 'snapshot'; stage: SnapshotStage; height: bigint; chunks: number; missing: number }
   /** Every peer that is ahead has pruned the block of `height`, and none offers a snapshot that can be used. */
-  | { fact: 'pruned'; height: bigint; earliest: bigint }
+  | { kind: 'pruned'; height: bigint; earliest: bigint }
   /** A peer served false data or stalled, and is skipped for `rest_ms`. */
-  | { fact: 'badPeer'; address: string; reason: string; rest_ms: number };
+  | { kind: 'badPeer'; address: string; reason: string; rest_ms: number };
 
 /** How a request to a peer ended. */
 export type FetchOutcome = 'ok' | 'empty' | 'unreachable' | 'stalled' | 'lie';

@@ -172,6 +172,6 @@ function recordBehind(s: State): Effect[] {
   const { height, round, step } = message;
   return [
     { kind: 'recognize', message },
-    { kind: 'event', event: { fact: 'recordBehind', height, round, step } },
+    { kind: 'event', event: { kind: 'recordBehind', height, round, step } },
   ];
 }

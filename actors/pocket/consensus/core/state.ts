@@ -255,7 +255,7 @@ export function report(s: State, event: CoreEvent) {
 }
 
 export function drop(s: State, reason: string) {
-  report(s, { fact: 'drop', reason });
+  report(s, { kind: 'drop', reason });
 }
 
 /** Sends a request through the shell. @returns the id that the response will carry */

@@ -44,7 +44,7 @@ test("a validator's own blocks do not count", () => {
   const node = new Harness(leader);
   reportTimestamp(node.state, decodeBlock(block().bytes).header);
   assert.deepEqual(
-    node.state.out.filter((effect) => effect.kind === 'event' && effect.event.fact === 'timestamp'),
+    node.state.out.filter((effect) => effect.kind === 'event' && effect.event.kind === 'timestamp'),
     [],
   );
 });

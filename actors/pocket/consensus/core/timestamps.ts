@@ -16,7 +16,7 @@ export function reportTimestamp(s: State, { proposerAddress, timestamp_ms }: Hea
   const proposer = toHex(proposerAddress);
   if (proposer === s.selfHex || (mayBeOld(s) && timestamp_ms <= wallClockMs(s))) return;
   const terms = { otherValidators: countOthers(s), maxDriftMs: s.settings.maxClockDriftMs };
-  report(s, { fact: 'timestamp', proposer, timestampMs: Number(timestamp_ms), ...terms });
+  report(s, { kind: 'timestamp', proposer, timestampMs: Number(timestamp_ms), ...terms });
 }
 
 function mayBeOld(s: State): boolean {

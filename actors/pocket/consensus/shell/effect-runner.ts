@@ -70,7 +70,7 @@ export class EffectRunner {
       case 'verified':
         return outbox.shareCertificate(effect.certificate);
       case 'forward':
-        p2p.tell('relay', {
+        p2p.tell('forward', {
           author: effect.message.address,
           from: effect.from,
           message: encodeConsensusMessage(effect.message),
@@ -99,7 +99,7 @@ export class EffectRunner {
         return;
       case 'event':
         events.publish(effect.event);
-        if (effect.event.fact === 'pruned') p2p.tell('seekPeers', {});
+        if (effect.event.kind === 'pruned') p2p.tell('seekPeers', {});
         return reporter.report(effect.event);
       case 'fatal':
         context.log.fatal({ code: effect.code, ...effect.data }, effect.message);

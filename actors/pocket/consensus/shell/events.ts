@@ -25,8 +25,8 @@ export class EventPublisher {
   }
 
   publish(event: CoreEvent): void {
-    if (event.fact === 'step') this.#publishStep(event.step);
-    if (event.fact === 'view' || event.fact === 'elected') {
+    if (event.kind === 'step') this.#publishStep(event.step);
+    if (event.kind === 'view' || event.kind === 'elected') {
       const { height, round, leader } = event;
       this.#context.emit('view', { height, round, leader });
     }

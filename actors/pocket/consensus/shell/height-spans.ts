@@ -21,16 +21,16 @@ export class HeightSpans {
 
   record(event: CoreEvent): void {
     const nowNs = this.#clock.monotonicNs();
-    if (event.fact === 'view' && event.height !== this.#height) {
+    if (event.kind === 'view' && event.height !== this.#height) {
       this.#height = event.height;
       this.#sinceNs = nowNs;
       this.#step = { name: '', sinceNs: nowNs };
     }
-    if (event.fact === 'step') {
+    if (event.kind === 'step') {
       this.#noteStep();
       this.#step = { name: PHASES[event.step]!, sinceNs: nowNs };
     }
-    if (event.fact === 'committed' && event.height === this.#height) {
+    if (event.kind === 'committed' && event.height === this.#height) {
       this.#noteStep();
       const about = { height: Number(event.height), round: event.round, block: event.blockHash };
       this.#tracer.note({ trace: this.#trace, name: 'height', sinceNs: this.#sinceNs, isRoot: true, about });

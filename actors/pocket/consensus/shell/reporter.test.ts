@@ -13,8 +13,8 @@ test('a signer outage is logged as an error at its start and once a minute, not 
   const { reporter, clock, lines } = reporting();
   const refuse = (code: string) => {
     reporter.recordSignerError(new CodedError(code, 'Nothing is signed.'));
-    reporter.report({ fact: 'failed', ask: 'sign', code, message: 'Nothing is signed.' });
-    reporter.report({ fact: 'refused', code, step: 1, height: 5n, round: 0 });
+    reporter.report({ kind: 'failed', ask: 'sign', code, message: 'Nothing is signed.' });
+    reporter.report({ kind: 'refused', code, step: 1, height: 5n, round: 0 });
   };
   for (let second = 0; second < 120; second++) {
     refuse('SIGNER_RECORD_STALE');
@@ -41,17 +41,26 @@ test('no block for a minute, or for ten block intervals if that is longer, is re
   clock.moveTo(61_500);
   assert.equal(reporter.stalledSeconds(1_000), 61);
   assert.equal(reporter.stalledSeconds(60_000), 0);
-  reporter.report({ fact: 'committed', height: 1n, round: 0, blockHash: '', synced: false });
+  reporter.report({ kind: 'committed', height: 1n, round: 0, blockHash: '', synced: false });
   assert.equal(reporter.stalledSeconds(1_000), 0);
+});
+
+test('the log has the kind of an event under its released name', () => {
+  const { reporter, lines } = reporting();
+  reporter.report({ kind: 'timeout', height: 1n, round: 2, timeout_ms: 500 });
+  assert.deepEqual(
+    lines.map(({ fact, kind, round }) => [fact, kind, round]),
+    [['timeout', undefined, 2]],
+  );
 });
 
 test('a repeatedly failing request is logged once a minute', () => {
   const { reporter, clock, logged } = reporting();
   for (let tick = 0; tick < 240; tick++) {
-    reporter.report({ fact: 'failed', ask: 'commit', code: '53100', message: 'no space left' });
+    reporter.report({ kind: 'failed', ask: 'commit', code: '53100', message: 'no space left' });
     clock.moveTo(clock.now() + 500);
   }
-  reporter.report({ fact: 'failed', ask: 'execute', code: '53100', message: 'no space left' });
+  reporter.report({ kind: 'failed', ask: 'execute', code: '53100', message: 'no space left' });
   assert.deepEqual(logged(), Array(3).fill('request failed'));
 });
 
@@ -101,7 +110,7 @@ test('the sync target and rate metrics show current values, not the last reporte
 test('per-peer metrics have bounded cardinality', async () => {
   const { reporter } = reporting();
   for (let peer = 0; peer < 1_000; peer++) {
-    reporter.report({ fact: 'fetched', address: `${peer}`, blocks: 2, outcome: 'ok' });
+    reporter.report({ kind: 'fetched', address: `${peer}`, blocks: 2, outcome: 'ok' });
   }
   const { values } = await reporter.metrics.syncBlocks.get();
   assert.equal(values.length, 101);
@@ -129,7 +138,7 @@ test('an unavailable or permanently refusing signer is reported once, and stays 
     reporter.recordSignerError(new CodedError(code, 'at height 2'));
     assert.equal(reporter.refusal, `${code}: at height 2`);
     assert.equal(await gauge('signs'), 0);
-    reporter.report({ fact: 'phase', from: 'unsynced', to: 'pacemaker', height: 1n, target: 1n });
+    reporter.report({ kind: 'phase', from: 'unsynced', to: 'pacemaker', height: 1n, target: 1n });
     reporter.clearSignerError();
     assert.equal(reporter.refusal, '');
     assert.equal(await gauge('signs'), 1);

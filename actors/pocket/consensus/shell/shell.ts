@@ -140,12 +140,12 @@ export class Shell {
       const { message } = verdict;
       if (message.via) this.#reachability.onForwardedMessage(message.address);
       if (verdict.kind === 'valid') this.input({ kind: 'message', message });
-      else this.#reporter.report({ fact: 'drop', reason: 'repeated' });
+      else this.#reporter.report({ kind: 'drop', reason: 'repeated' });
       if (this.#driver.state) this.#outbox.announceView(this.#driver.state);
       return;
     }
     const { reason } = verdict;
-    this.#reporter.report({ fact: 'drop', reason });
+    this.#reporter.report({ kind: 'drop', reason });
     if (verdict.kind === 'ignored') return;
     // An honest peer verifies a message before forwarding it, so a bad signature is the sender's fault.
     if (reason === 'CONSENSUS_SIGNATURE_INVALID') this.#effects.run([{ kind: 'accuse', address: from, reason }]);

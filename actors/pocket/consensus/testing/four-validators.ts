@@ -107,7 +107,7 @@ export class Harness {
   readonly events: CoreEvent[] = [];
   readonly asks: CoreRequest[] = [];
   readonly accused: Uint8Array[] = [];
-  readonly relayed: { message: ConsensusMessage; from: Uint8Array }[] = [];
+  readonly forwarded: { message: ConsensusMessage; from: Uint8Array }[] = [];
   /** The block that its ledger builds when it is the leader. */
   proposed = block().bytes;
   refuse: (request: SignRequest) => string | null = () => null;
@@ -155,7 +155,7 @@ export class Harness {
   }
 
   reasons(): string[] {
-    return this.events.flatMap((one) => (one.fact === 'rejected' || one.fact === 'drop' ? [one.reason] : []));
+    return this.events.flatMap((one) => (one.kind === 'rejected' || one.kind === 'drop' ? [one.reason] : []));
   }
 
   #perform(effects: readonly Effect[]) {
@@ -163,7 +163,7 @@ export class Harness {
       if (effect.kind === 'event') this.events.push(effect.event);
       else if (effect.kind === 'send' || effect.kind === 'remind' || effect.kind === 'broadcast')
         this.sent.push(effect.message);
-      else if (effect.kind === 'forward') this.relayed.push({ message: effect.message, from: effect.from });
+      else if (effect.kind === 'forward') this.forwarded.push({ message: effect.message, from: effect.from });
       else if (effect.kind === 'accuse') this.accused.push(effect.address);
       else if (effect.kind === 'ask') this.#answer(effect.id, effect.ask);
     }

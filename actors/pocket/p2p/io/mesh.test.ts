@@ -195,7 +195,7 @@ describe('validators in a line topology, each connected to its neighbours', () =
     for (const { from, message } of node.received.splice(0)) {
       logs[index]!.push(`${message[0]}: ${new TextDecoder().decode(message.subarray(1))}`);
       const author = addressOfValidator(message[0]!);
-      if (node.wantedOf().includes(toHex(author))) node.network.sender.relay(author, fromHex(from), message);
+      if (node.wantedOf().includes(toHex(author))) node.network.sender.forward(author, fromHex(from), message);
       assert.notEqual(message[0], index, 'no node gets its own message');
     }
   };

@@ -43,7 +43,7 @@ export function p2pMetrics(registry: Registry, gauges: Gauges) {
       'direction',
       'outcome',
     ),
-    relayed: counter('relayed', 'Consensus messages forwarded to validators that are not connected to the author.'),
+    forwarded: counter('relayed', 'Consensus messages forwarded to validators that are not connected to the author.'),
     offers: counter(
       'offers',
       'Repeated or forwarded proposals that were sent by their hash, and those that the receiver then pulled in full.',

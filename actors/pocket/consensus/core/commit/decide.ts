@@ -25,7 +25,7 @@ export function decide(s: State, certified: VerifiedQc) {
   cancelTimer(s, 'view');
   cancelTimer(s, 'propose');
   s.view.step = STEP_DECIDE;
-  report(s, { fact: 'step', step: STEP_DECIDE });
+  report(s, { kind: 'step', step: STEP_DECIDE });
 }
 
 function contradict(s: State, decided: VerifiedQc, other: Uint8Array) {
@@ -63,7 +63,7 @@ export function onCommitted(s: State, after: readonly DecidedBlock[], next: Next
   const blocks = [{ header: found.block.header, certified: decided }, ...after];
   for (const { qc } of blocks.map(({ certified }) => certified)) {
     const { height, round, blockHash } = qc;
-    report(s, { fact: 'committed', height, round, blockHash: toHex(blockHash), synced });
+    report(s, { kind: 'committed', height, round, blockHash: toHex(blockHash), synced });
   }
   const { header, certified } = blocks.at(-1)!;
   reportTimestamp(s, header);

@@ -41,7 +41,7 @@ function wantedBy(...authors: Uint8Array[]): Harness {
 test('a message that no peer wants is not forwarded and uses no memory', () => {
   const node = wantedBy(next);
   node.take(prepare(block()), vote(other!, STEP_PREPARE, block().hash));
-  assert.deepEqual(node.relayed, []);
+  assert.deepEqual(node.forwarded, []);
   assert.equal(node.state.forwarding.taken.size, 0);
 });
 
@@ -49,7 +49,7 @@ test('a wanted message is forwarded once whichever peer delivers it, and again w
   const node = wantedBy(leader);
   const original = prepare(block());
   node.take(original);
-  assert.deepEqual(node.relayed, [{ message: original, from: leader }]);
+  assert.deepEqual(node.forwarded, [{ message: original, from: leader }]);
   assert.ok(isRedundant(node.state, forwarded(original), NOW_MS + 10), 'a copy by another way');
   assert.ok(!isRedundant(node.state, original, NOW_MS + node.state.settings.resendMs), 'a real resend');
 });
@@ -61,7 +61,7 @@ test('a node one round ahead forwards a NEWROUND for the previous round, but not
   node.input({ kind: 'wanted', addresses: [leader] });
   assert.ok(!isStale(node.state, original));
   node.take(original);
-  assert.deepEqual(node.relayed, [{ message: original, from: leader }]);
+  assert.deepEqual(node.forwarded, [{ message: original, from: leader }]);
   assert.ok(isStale(node.state, message({ step: STEP_NEWROUND, round: 0 })));
 });
 
@@ -91,7 +91,7 @@ for (const [what, alter] of Object.entries(ALTERED)) {
     const original = prepare(block());
     node.take(forwarded(alter(original)));
     assert.deepEqual(node.accused, [other]);
-    assert.deepEqual(node.relayed, []);
+    assert.deepEqual(node.forwarded, []);
     assert.equal(node.state.view.round, 0, 'the round goes on');
     // The copy that comes directly from the author is still accepted.
     node.take(original);
@@ -115,11 +115,11 @@ test('an invalid timeout certificate is blamed on the peer that delivers it', ()
 test('a flood from one author is not forwarded in full', () => {
   const node = wantedBy(other!);
   for (let round = 0; round < 200; round++) node.take(entered(other!, round));
-  const { length } = node.relayed;
+  const { length } = node.forwarded;
   assert.ok(length > 0 && length < 100, `${length} forwarded`);
   node.tick();
   node.take(entered(other!, 200));
-  assert.equal(node.relayed.length, length + 1);
+  assert.equal(node.forwarded.length, length + 1);
 });
 
 test('a forged body for a known block is detected before it is forwarded', () => {
@@ -129,9 +129,9 @@ test('a forged body for a known block is detected before it is forwarded', () =>
   const again = prepare(known, 1, certificate(STEP_PREPARE, known.hash));
   node.take(forwarded({ ...again, block: Uint8Array.of(1) }));
   assert.deepEqual(node.accused, [other]);
-  assert.deepEqual(node.relayed, []);
+  assert.deepEqual(node.forwarded, []);
   node.take(again);
-  assert.equal(node.relayed.length, 1);
+  assert.equal(node.forwarded.length, 1);
 });
 
 test('a peer that altered a message cannot get other messages marked as already seen', () => {
@@ -160,7 +160,7 @@ test('messages from a continuously active author are forwarded in every view', (
   for (let round = 0; round < 200; round++) {
     node.take(entered(other!, round), entered(next, round));
   }
-  assert.equal(node.relayed.length, 200);
+  assert.equal(node.forwarded.length, 200);
 });
 
 test('journal replay forwards the same messages as the previous run, and so restores the same known blocks', () => {

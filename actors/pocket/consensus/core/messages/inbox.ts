@@ -63,7 +63,7 @@ function mayVerify(s: State, sender: string, { justify, proof, timeout, via }: R
 function receiveOwn(s: State, { type, height, round, step, signature }: ConsensusMessage) {
   drop(s, 'own_key');
   const own = height === s.height && round === s.view.round ? s.view.ownMessages.get(positionOf({ type, step })) : null;
-  if (own && !equalBytes(own.signature, signature)) report(s, { fact: 'ownKey', height, round, step });
+  if (own && !equalBytes(own.signature, signature)) report(s, { kind: 'ownKey', height, round, step });
 }
 
 /** True for a message that would be dropped anyway, so that its signature need not be verified. */

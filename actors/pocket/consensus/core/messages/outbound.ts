@@ -82,7 +82,7 @@ export function onSignFailed(s: State, code: string) {
   else s.paused.add('sign');
   if (!draft || !(isForbidden || isStopped)) return;
   const { height, round, step } = draft;
-  report(s, { fact: 'refused', code, step, height, round });
+  report(s, { kind: 'refused', code, step, height, round });
 }
 
 /** A lost message is repaired within this many repeats. Later ones only wait for a validator to return. */

@@ -42,7 +42,7 @@ export function startCatchup(s: State, target: bigint) {
   cancelRequests(s, 'sign', 'propose');
   cancelTimer(s, 'view');
   cancelTimer(s, 'propose');
-  report(s, { fact: 'behind', height: s.height, target });
+  report(s, { kind: 'behind', height: s.height, target });
 }
 
 /** Resumes the rounds once every proven block is committed and no more are arriving. */
@@ -51,7 +51,7 @@ export function endCatchup(s: State) {
   // Unverified blocks are only claims. They can delay the rounds only as long as the height keeps advancing.
   if (s.nowMs - s.sync.enteredMs < SETTLE_MS && isMoreExpected(s)) return;
   s.catchup = null;
-  report(s, { fact: 'caughtUp', height: s.tip.height });
+  report(s, { kind: 'caughtUp', height: s.tip.height });
   s.view.started = !s.manual;
 }
 
@@ -81,7 +81,7 @@ function take(s: State, arrival: FetchedBlock): string | null {
   if (typeof certified === 'string') return certified;
   if (!equalBytes(header.parentHash, s.tip.blockHash)) {
     const message = `its parent is ${toHex(header.parentHash)}, but the local tip is ${toHex(s.tip.blockHash)}`;
-    report(s, { fact: 'undecidable', blockHash: toHex(hash), code: 'PARENT_DIFFERS', message });
+    report(s, { kind: 'undecidable', blockHash: toHex(hash), code: 'PARENT_DIFFERS', message });
     s.sync.holdUntilMs = s.nowMs + HOLD_MS;
     return null;
   }

@@ -39,5 +39,5 @@ export function findMissingBlock(s: State): MissingBlock | null {
 /** Runs at every tick. */
 export function reportPruned(s: State) {
   const missing = findMissingBlock(s);
-  if (missing) report(s, { fact: 'pruned', height: missing.height, earliest: missing.earliest });
+  if (missing) report(s, { kind: 'pruned', height: missing.height, earliest: missing.earliest });
 }

@@ -141,7 +141,7 @@ describe('block sync', () => {
     const one = world({ chain: new Chain(60), peers: peersOf('pruned', 'pruned') });
     one.earliest = 50n;
     one.run(30_000);
-    assert.deepEqual(eventsOf(one, 'pruned').at(-1), { fact: 'pruned', height: 1n, earliest: 50n });
+    assert.deepEqual(eventsOf(one, 'pruned').at(-1), { kind: 'pruned', height: 1n, earliest: 50n });
     assert.equal(getSyncStatus(one.state).state, 'unsynced');
     one.join([{ address: member(60).address, behaviour: 'honest' }]);
     one.catchUp(10_000);

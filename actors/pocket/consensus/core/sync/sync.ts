@@ -101,7 +101,7 @@ function restoreAnswered(s: State, input: Extract<Input, { id: number }>) {
 function requestFailed(s: State, flight: PendingRequest, code: string) {
   const { peer, ask } = flight;
   const outcome = OUTCOMES[code] ?? 'unreachable';
-  if (ask.kind === 'fetchBlocks') report(s, { fact: 'fetched', address: peer.hex, blocks: 0, outcome });
+  if (ask.kind === 'fetchBlocks') report(s, { kind: 'fetched', address: peer.hex, blocks: 0, outcome });
   backOffPeer(s, peer, outcome);
   // A stall lowers the peer's estimated rate.
   if (outcome === 'stalled' && peer.rate !== null) measureRate(s, flight, 0);
@@ -120,7 +120,7 @@ export function measureProgress(s: State) {
   if (s.sync.phase !== 'sync_mode' || s.nowMs - progress.reportedMs < REPORT_MS) return;
   progress.reportedMs = s.nowMs;
   const { target, rate_blocks_per_s, eta_s } = getSyncStatus(s);
-  report(s, { fact: 'progress', height: s.tip.height, target, rate_blocks_per_s, eta_s });
+  report(s, { kind: 'progress', height: s.tip.height, target, rate_blocks_per_s, eta_s });
 }
 
 /** The sync status shown to operators. */
@@ -192,7 +192,7 @@ function isMoving(s: State): boolean {
 
 function enterPhase(s: State, to: SyncPhase) {
   const { sync } = s;
-  report(s, { fact: 'phase', from: sync.phase, to, height: s.tip.height, target: targetOf(s) });
+  report(s, { kind: 'phase', from: sync.phase, to, height: s.tip.height, target: targetOf(s) });
   sync.phase = to;
   if (to !== 'sync_mode') return;
   sync.progress.sinceMs = s.nowMs;

@@ -168,12 +168,12 @@ function addBlocks(
   }
   const { lies } = peer;
   certifyWindow(s);
-  if (peer.lies === lies) report(s, { fact: 'fetched', address: peer.hex, blocks: blocks.length, outcome });
+  if (peer.lies === lies) report(s, { kind: 'fetched', address: peer.hex, blocks: blocks.length, outcome });
 }
 
 /** The peer did not serve a block that it claimed to have, so its range is reduced. It may have pruned the block. */
 function onNotServed(s: State, peer: SyncPeer, height: bigint) {
-  report(s, { fact: 'fetched', address: peer.hex, blocks: 0, outcome: 'empty' });
+  report(s, { kind: 'fetched', address: peer.hex, blocks: 0, outcome: 'empty' });
   if (peer.max >= height) peer.max = height - 1n;
   peer.announced = [];
   backOffPeer(s, peer, 'empty');

@@ -87,7 +87,7 @@ function elect(s: State) {
   if (equalBytes(best.address, view.leader.address)) return;
   view.leader = s.validators.byAddress(toHex(best.address))!;
   view.leads = toHex(best.address) === s.selfHex;
-  report(s, { fact: 'elected', height: s.height, round: view.round, leader: toHex(best.address) });
+  report(s, { kind: 'elected', height: s.height, round: view.round, leader: toHex(best.address) });
 }
 
 function inputOf(s: State, round: number): Uint8Array {

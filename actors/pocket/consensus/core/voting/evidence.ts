@@ -52,7 +52,7 @@ function accuse(s: State, evidence: Evidence) {
   const { height, round, step } = evidence.first;
   if (s.accused.get(address) === height) return;
   s.accused.set(address, height);
-  report(s, { fact: 'equivocation', address, height, round, step });
+  report(s, { kind: 'equivocation', address, height, round, step });
   emit(s, { kind: 'evidence', evidence });
 }
 

@@ -93,7 +93,7 @@ export function onBlockBuilt(s: State, block: Uint8Array) {
   if (s.view.lead.block) return;
   s.paused.add('propose');
   report(s, {
-    fact: 'failed',
+    kind: 'failed',
     ask: 'propose',
     code: 'BLOCK_MALFORMED',
     message: 'the ledger returned a malformed block',

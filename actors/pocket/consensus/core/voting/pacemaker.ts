@@ -66,8 +66,8 @@ export function enterView(s: State, round: number, cause: ViewCause) {
   cancelRequests(s, 'sign', 'prove', 'propose');
   cancelTimer(s, 'view');
   cancelTimer(s, 'propose');
-  report(s, { fact: 'view', height: s.height, round, leader: toHex(s.view.leader.address), cause });
-  report(s, { fact: 'step', step: STEP_NEWROUND });
+  report(s, { kind: 'view', height: s.height, round, leader: toHex(s.view.leader.address), cause });
+  report(s, { kind: 'step', step: STEP_NEWROUND });
   s.view.started = true;
 }
 
@@ -209,7 +209,7 @@ export function adaptTimeout(s: State) {
 
 export function onViewTimeout(s: State) {
   const { round } = s.view;
-  report(s, { fact: 'timeout', height: s.height, round, timeout_ms: viewTimeoutMs(s) });
+  report(s, { kind: 'timeout', height: s.height, round, timeout_ms: viewTimeoutMs(s) });
   enterView(s, round + 1, 'timeout');
 }
 

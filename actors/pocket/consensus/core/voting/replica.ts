@@ -99,14 +99,14 @@ function accept(s: State, step: number, proposal: ValidProposal, isAnnounced: bo
   s.view.bound = true;
   if (step <= s.view.step) return;
   s.view.step = step;
-  report(s, { fact: 'step', step });
+  report(s, { kind: 'step', step });
 }
 
 /** An invalid proposal shows that the leader is faulty, so this validator moves to the next round. */
 function reject(s: State, reason: string) {
   const { view, height } = s;
   s.lastRejection = reason;
-  report(s, { fact: 'rejected', reason, leader: toHex(view.leader.address), height, round: view.round });
+  report(s, { kind: 'rejected', reason, leader: toHex(view.leader.address), height, round: view.round });
   enterView(s, view.round + 1, 'invalid');
 }
 
@@ -168,7 +168,7 @@ export function onExecutionFailed(s: State, blockHash: Uint8Array, message: stri
   const agreed = s.decided ?? s.prepareQc;
   if (agreed && equalBytes(agreed.qc.blockHash, blockHash)) {
     s.paused.add('execute');
-    report(s, { fact: 'undecidable', blockHash: toHex(blockHash), code: 'BLOCK_INVALID', message });
+    report(s, { kind: 'undecidable', blockHash: toHex(blockHash), code: 'BLOCK_INVALID', message });
   } else if (proposal && equalBytes(proposal.blockHash, blockHash) && s.view.step < STEP_DECIDE) {
     reject(s, 'block_invalid');
   }

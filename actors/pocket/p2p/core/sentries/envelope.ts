@@ -11,7 +11,7 @@ const KINDS = [
   'broadcast',
   'send',
   'remind',
-  'relay',
+  'forward',
   'view',
   'verified',
   'accuse',

@@ -11,7 +11,7 @@ export interface ConsensusSender {
   broadcastByReference(message: Uint8Array, certificate: Uint8Array | null): void;
   send(to: readonly Uint8Array[], message: Uint8Array): void;
   remind(to: readonly Uint8Array[], message: Uint8Array): void;
-  relay(author: Uint8Array, from: Uint8Array, message: Uint8Array): void;
+  forward(author: Uint8Array, from: Uint8Array, message: Uint8Array): void;
   onView(height: bigint, round: number, leaders: readonly Uint8Array[]): void;
   onVerified(certificate: Uint8Array): void;
 }
@@ -105,10 +105,10 @@ export class MeshSender implements ConsensusSender {
   }
 
   /** Forwards a message to the peers that cannot reach its author. Others do too, so a large one is offered. */
-  relay(author: Uint8Array, from: Uint8Array, view: Uint8Array): void {
+  forward(author: Uint8Array, from: Uint8Array, view: Uint8Array): void {
     const subscribers = this.#options.forwarding.findSubscribers(author, from);
     if (subscribers.length === 0) return;
-    this.#options.metrics.relayed.inc(subscribers.length);
+    this.#options.metrics.forwarded.inc(subscribers.length);
     const message = this.#copyOf(view);
     for (const { link } of this.#offerTo(subscribers, message)) link?.push(message);
   }

@@ -40,7 +40,7 @@ describe('the body of a proposal', { concurrency: true }, () => {
     await until(() => peers.every((peer) => peer.wantedOf().length > 0), 'the forwarding requests');
     const [block, marker] = [randomBytes(BLOCK_BYTES), randomBytes(100)];
     const author = addressOfValidator(0);
-    for (const { network } of peers) network.sender.relay(author, author, block);
+    for (const { network } of peers) network.sender.forward(author, author, block);
     await until(() => distant.copiesOf(block).length > 0, 'the block');
     for (const { network } of peers) network.sender.broadcast(marker);
     await until(() => distant.copiesOf(marker).length === 2, 'what follows the block');

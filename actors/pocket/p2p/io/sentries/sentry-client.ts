@@ -97,8 +97,8 @@ export class SentryClient implements ConsensusSender {
     this.#push(envelope('remind', { addresses, message }));
   }
 
-  relay(author: Uint8Array, from: Uint8Array, message: Uint8Array): void {
-    for (const uplink of this.#findRecipients()) uplink.relay(copy(author), from, copy(message));
+  forward(author: Uint8Array, from: Uint8Array, message: Uint8Array): void {
+    for (const uplink of this.#findRecipients()) uplink.forward(copy(author), from, copy(message));
   }
 
   onView(height: bigint, round: number, leaders: readonly Uint8Array[]): void {

@@ -139,8 +139,8 @@ export class SentryServer {
         this.#deliverTo(recipients, author, message);
         break;
       }
-      case 'relay':
-        if (addresses[0] && addresses[1]) mesh.relay(addresses[0], addresses[1], message);
+      case 'forward':
+        if (addresses[0] && addresses[1]) mesh.forward(addresses[0], addresses[1], message);
         break;
       case 'view': {
         const { height, round } = decodeViewDetail(detail);
