@@ -12,6 +12,7 @@ import {
 import { drawLeader, epochSchedule } from '../../actors/pocket/chain/consensus/epoch-schedule.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { Effect } from '../../actors/pocket/consensus/core/effect.ts';
+import { isLeader } from '../../actors/pocket/consensus/core/state.ts';
 import { eventsOf } from '../../actors/pocket/consensus/testing/events.ts';
 import { modelKeys } from './node/keys.ts';
 import { leaves } from './node/ledger.ts';
@@ -186,7 +187,7 @@ test('a block that one validator decided alone is proposed again and decided by 
   let decider: SimulatedNode | undefined;
   // The next leaders would decide from the COMMIT votes.
   world.network.filter = (_, to, { type, height, round }) =>
-    height !== 2n || round > 0 || type === MESSAGE_PROPOSE || world.nodes[to.index]!.state!.view.leads;
+    height !== 2n || round > 0 || type === MESSAGE_PROPOSE || isLeader(world.nodes[to.index]!.state!);
   world.intercept = (node, effect) => {
     if (proposes(effect, STEP_PREPARE) && effect.kind === 'broadcast') proposed ||= toHex(effect.message.blockHash!);
     if (!proposes(effect, STEP_DECIDE) || decider) return true;

@@ -9,6 +9,7 @@ import {
 } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
+import { isLeader } from '../../actors/pocket/consensus/core/state.ts';
 import { FIRST_BUDGET_BYTES, MIN_BUDGET_BYTES } from '../../actors/pocket/consensus/core/voting/link-budget.ts';
 import { modelKeys } from './node/keys.ts';
 import { World } from './world/world.ts';
@@ -87,7 +88,7 @@ test('a network that waits for its next block sends NEWROUND only before protoco
 test('a restarted leader waits for a quorum, which answers its NEWROUND at once', () => {
   const world = network({ rttMs: 2, intervalMs: 500 });
   world.run(100);
-  const leader = world.nodes.find(({ state }) => state!.view.leads)!;
+  const leader = world.nodes.find(({ state }) => isLeader(state!))!;
   leader.crash();
   leader.start();
   const { sent, intervalMs } = advance(world, 1);
@@ -95,7 +96,7 @@ test('a restarted leader waits for a quorum, which answers its NEWROUND at once'
   assert.ok(intervalMs < 500, `${intervalMs} ms`);
 
   world.run(100);
-  const next = world.nodes.find(({ state }) => state!.view.leads)!;
+  const next = world.nodes.find(({ state }) => isLeader(state!))!;
   world.isolate(next);
   next.crash();
   next.start();
@@ -106,7 +107,7 @@ test('a restarted leader waits for a quorum, which answers its NEWROUND at once'
 test('a flood of conflicting votes leaves one in the tally, and is reported as a double sign', () => {
   const world = network({ rttMs: 300 });
   world.run(100);
-  const [receiver, sender] = world.nodes.filter(({ state }) => !state!.view.leads);
+  const [receiver, sender] = world.nodes.filter(({ state }) => !isLeader(state!));
   const { height, view } = receiver!.state!;
   for (let number = 0; number < 50; number++) {
     const blockHash = new Uint8Array(32).fill(number);

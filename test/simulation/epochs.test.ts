@@ -9,6 +9,7 @@ import {
 import { FIRST_OPEN_ROUND } from '../../actors/pocket/chain/consensus/leader-schedule.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { LeaderElection } from '../../actors/pocket/chain/genesis/genesis.ts';
+import { isLeader } from '../../actors/pocket/consensus/core/state.ts';
 import { expectedLeader } from '../../actors/pocket/consensus/core/voting/schedule.ts';
 import { eventsOf } from '../../actors/pocket/consensus/testing/events.ts';
 import type { Committed } from './node/disk.ts';
@@ -203,7 +204,7 @@ test('COMMIT votes reach the leader after an upgrade from version 3, whose tips 
   const running = world.nodes.filter(({ index }) => keys.all[index]!.power === 1n);
   extend(world, startUnderLoad(running), 34);
   world.run(150);
-  const { commitVotes, leaders, height: next } = running.find(({ state }) => state!.view.leads)!.state!;
+  const { commitVotes, leaders, height: next } = running.find(({ state }) => isLeader(state!))!.state!;
   assert.equal([...commitVotes.values()].filter((vote) => vote.height === next - 1n).length, running.length);
   const expected = drawLeader(leaders.current.draws!, new Set(), next, 0);
   assert.equal(expected.power, 3n, 'the dead validator must be drawn after the upgrade: choose another height');

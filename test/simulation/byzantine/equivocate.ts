@@ -7,6 +7,7 @@ import {
   STEP_PREPARE,
 } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { isLeader } from '../../../actors/pocket/consensus/core/state.ts';
 import { type Behaviour, type Liar, oncePerView } from './liar.ts';
 
 /**
@@ -32,7 +33,7 @@ export function equivocate(liar: Liar): Behaviour {
         return;
       }
       const { state } = liar.node;
-      const leads = state?.view.leads && state.height === height && state.view.round === round;
+      const leads = state && isLeader(state) && state.height === height && state.view.round === round;
       const certified = leads ? liar.coalition.collect(message, state.validators) : null;
       if (!certified) return;
       const content = { height, round, blockHash: message.blockHash, justify: certified.bytes };

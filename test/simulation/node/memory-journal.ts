@@ -1,5 +1,6 @@
 import type { Input } from '../../../actors/pocket/consensus/core/input.ts';
-import { recover, takeCheckpoint } from '../../../actors/pocket/consensus/core/recovery.ts';
+import { recover } from '../../../actors/pocket/consensus/core/recovery.ts';
+import { saveState } from '../../../actors/pocket/consensus/core/saved-state.ts';
 import type { Start, State } from '../../../actors/pocket/consensus/core/state.ts';
 import type { StartResult } from '../../../actors/pocket/consensus/core/step.ts';
 import {
@@ -35,7 +36,7 @@ export class MemoryJournal implements NodeJournal {
     this.#records = [];
     if (s.catchup) return;
     this.#height = s.height;
-    this.#write(encodeHead({ circumstances: '', memory: takeCheckpoint(s) }));
+    this.#write(encodeHead({ circumstances: '', memory: saveState(s) }));
   }
 
   /** The records outlast the process. */

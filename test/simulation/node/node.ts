@@ -16,7 +16,7 @@ import type { Input, TimerName } from '../../../actors/pocket/consensus/core/inp
 import { isRedundant } from '../../../actors/pocket/consensus/core/messages/forwarding.ts';
 import { isCountedNewRound, isStale } from '../../../actors/pocket/consensus/core/messages/inbox.ts';
 import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
-import type { State } from '../../../actors/pocket/consensus/core/state.ts';
+import { isLeader, type State } from '../../../actors/pocket/consensus/core/state.ts';
 import { begin, isRequestPending } from '../../../actors/pocket/consensus/core/step.ts';
 import { votersAt } from '../../../actors/pocket/consensus/core/voting/certificates.ts';
 import type { Journal } from '../../../actors/pocket/consensus/io/journal.ts';
@@ -273,7 +273,7 @@ export class SimulatedNode {
   receive(message: ConsensusMessage, from: Uint8Array) {
     if (!this.state || isStale(this.state, message)) return;
     const isForLeader = message.type === MESSAGE_VOTE && message.step !== STEP_COMMIT;
-    if (this.options.isOlderRelease && isForLeader && !this.state.view.leads && !this.state.forwarding.wanted.size)
+    if (this.options.isOlderRelease && isForLeader && !isLeader(this.state) && !this.state.forwarding.wanted.size)
       return;
     const received = equalBytes(message.address, from) ? message : { ...message, via: from };
     if (isRedundant(this.state, received, this.#nowMs())) return;

@@ -68,7 +68,7 @@ export function checkTraffic(world: TopologyWorld, blocks: number) {
   const broadcasts = (length <= DIRECT_VOTERS ? 3 : 0) + (world.settings.election === 'sortition' ? 3 : 0);
   const messages = LINEAR_MESSAGES + broadcasts * length;
   limit('traffic', 'messages per validator and block', used.addressed / length / blocks, messages);
-  // A leader gets a certificate from each validator, and every checkpoint has a few entries for each peer.
+  // A leader gets a certificate from each validator, and every saved state has a few entries for each peer.
   const bytes = 3 * length * messageBytes(world) + 2_000 * world.hosts.length + 1_000 * messages;
   limit('traffic', 'journal bytes per block', used.journalBytes / blocks, bytes);
 }
@@ -88,7 +88,8 @@ export function checkTrickle(world: TopologyWorld) {
   const journaled = world.validators.slice(0, world.journals.length).map(({ node: { state } }) => {
     const authors = [...(state?.rounds ?? [])];
     return authors.filter(
-      ([author, round]) => round !== state?.view.round || state.forwarding.wanted.has(author) || state.view.timed,
+      ([author, round]) =>
+        round !== state?.view.round || state.forwarding.wanted.has(author) || state.view.phase === 'timed',
     ).length;
   });
   const repeatedBytes = 2 * repeats * Math.max(...journaled) * messageBytes(world);

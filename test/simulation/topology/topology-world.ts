@@ -18,7 +18,7 @@ import { ReferenceCounter } from './reference-counter.ts';
 
 /** The time until the peers of a node notice that it has started or stopped. */
 const SETTLE_MS = 100;
-/** Only the first validators keep a journal, because a checkpoint costs more CPU time than the rest of a height. */
+/** Only the first validators keep a journal, because saving a state costs more CPU than the rest of a height. */
 const JOURNALS = 2;
 
 /** A world in which consensus messages take the routes of p2p: the mesh, sentries and forwarders. */

@@ -19,10 +19,10 @@ export function describeHalt(s: State): string {
       [...s.sync.peers.values()].every(({ isReachable, max }) => !isReachable || max < s.height);
     return isAtTip ? `PEERS_STALLED: no peer has block ${s.height}` : '';
   }
-  const { round, timed, enteredMs } = s.view;
+  const { round, phase, enteredMs } = s.view;
   // After it has rejected a proposal, a validator waits for the others until their round ends.
   const patienceMs = s.lastRejection === null ? 2 * s.settings.resendMs : roundTimeMs(s) + s.settings.timeoutMs;
-  if (!timed && s.nowMs - enteredMs > patienceMs) return describeSilent(s);
+  if (phase !== 'timed' && s.nowMs - enteredMs > patienceMs) return describeSilent(s);
   if (s.lastRejection === 'time_ahead' || s.lastRejection === 'time_behind') {
     return `CLOCKS_DIFFER: proposals are ${s.lastRejection === 'time_ahead' ? 'ahead of' : 'behind'} this machine's clock`;
   }

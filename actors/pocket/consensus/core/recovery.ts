@@ -1,47 +1,12 @@
-import { verifiedHeader } from '../../chain/blocks/block.ts';
 import { decodeQc } from '../../chain/consensus/consensus.ts';
-import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { equalBytes } from '../../chain/encoding/hex.ts';
 import type { SafetyRecord } from '../../signer/protocol.ts';
 import type { Effect } from './effect.ts';
 import type { Input } from './input.ts';
-import { newForwardingState } from './messages/forwarding-state.ts';
 import type { VerifiedQc } from './rules.ts';
-import { findPendingRequest, type KnownBlock, type Start, type State, type View } from './state.ts';
-import { initialState, type StartResult, step } from './step.ts';
-
-/** Fields that are not journaled: those rebuilt from the settings and the tip, the caches, and the effect buffer. */
-type DerivedField =
-  | 'settings'
-  | 'rules'
-  | 'selfHex'
-  | 'voters'
-  | 'validators'
-  | 'leaders'
-  | 'isValidator'
-  | 'tip'
-  | 'verified'
-  | 'due'
-  | 'out';
-
-/** Fields that the journal stores under another key. */
-type RenamedField = 'verificationsBySender' | 'forwarding' | 'ownMessages' | 'lastSignedPosition';
-
-/** A block without its decoded form, which would nearly double the size of a checkpoint. */
-type BareBlock = Omit<KnownBlock, 'block'>;
-
-/** A checkpoint of the state, as plain data. The journal stores its field names, so they must not change. */
-export interface Checkpoint extends Omit<State, DerivedField | RenamedField | 'blocks' | 'view'> {
-  /** The hash of the parent of the current height. */
-  readonly tipHash: Uint8Array;
-  readonly blocks: ReadonlyMap<string, BareBlock>;
-  readonly proofs: State['verificationsBySender'];
-  readonly relay: Pick<State['forwarding'], 'wanted'>;
-  readonly view: Omit<View, RenamedField | 'lead'> & {
-    readonly said: View['ownMessages'];
-    readonly place: View['lastSignedPosition'];
-    readonly lead: Omit<View['lead'], 'block'> & { block: BareBlock | null };
-  };
-}
+import { restoreState, type SavedState } from './saved-state.ts';
+import { findPendingRequest, type Start, type State } from './state.ts';
+import { type StartResult, step } from './step.ts';
 
 /** A journaled input. */
 export interface JournaledInput {
@@ -51,9 +16,9 @@ export interface JournaledInput {
   readonly input: Input;
 }
 
-/** The contents of a journal: a checkpoint and all later inputs, in order. */
+/** The contents of a journal: a saved state and all later inputs, in order. */
 export interface JournalContents {
-  readonly memory: Checkpoint;
+  readonly memory: SavedState;
   readonly inputs: readonly JournaledInput[];
 }
 
@@ -64,21 +29,6 @@ export interface JournalContents {
  * - `record_ahead`: the signer has signed something that the journal does not contain.
  */
 export type RecoveryFailure = 'other_tip' | 'diverged' | 'record_ahead';
-
-/** Takes a checkpoint. It shares objects with the state, so encode it before the next input. */
-export function takeCheckpoint(s: State): Checkpoint {
-  const { settings, rules, selfHex, voters, validators, leaders, isValidator, tip, verified, due, out, ...journaled } =
-    s;
-  const { verificationsBySender: proofs, forwarding, ...own } = journaled;
-  const { lead, ownMessages: said, lastSignedPosition: place, ...rest } = s.view;
-  const blocks = new Map([...s.blocks].map(([key, block]) => [key, bare(block)]));
-  const view = { ...rest, said, place, lead: { ...lead, block: lead.block && bare(lead.block) } };
-  // Validator sets come from the tip, and everything derived from them is rebuilt.
-  const sync = { ...s.sync, set: null, setHash: null, snapshot: null };
-  // Only the set of authors to forward is kept. The record of already forwarded messages is not needed.
-  const relay = { wanted: forwarding.wanted, taken: new Map(), passed: new Map() };
-  return { ...own, proofs, relay, sync, tipHash: tip.blockHash, blocks, view };
-}
 
 /**
  * Rebuilds the state of the previous incarnation by replaying its journal. The effects of replayed inputs have already
@@ -95,7 +45,7 @@ export function recover(
 ): StartResult | { unfit: RecoveryFailure; error?: unknown } {
   if (!isOf(start.tip, past.memory.height, past.memory.tipHash)) return { unfit: 'other_tip' };
   try {
-    const s = restored(start, past.memory);
+    const s = restoreState(start, past.memory);
     if (!replay(s, past.inputs)) return { unfit: 'diverged' };
     // The journal ends with a commit that the database has lost.
     if (!isOf(start.tip, s.height, s.tip.blockHash)) return { unfit: 'other_tip' };
@@ -111,22 +61,6 @@ export function recover(
 
 function isOf(tip: Start['tip'], height: bigint, tipHash: Uint8Array): boolean {
   return tip.height + 1n === height && equalBytes(tip.blockHash, tipHash);
-}
-
-function bare({ block, ...rest }: KnownBlock): BareBlock {
-  return rest;
-}
-
-function restored(start: Start, memory: Checkpoint): State {
-  const { tipHash: _, proofs: verificationsBySender, relay, ...own } = memory;
-  const forwarding = { ...newForwardingState(), wanted: relay.wanted };
-  const { said: ownMessages, place: lastSignedPosition, ...rest } = memory.view;
-  const revived = (block: BareBlock): KnownBlock => ({ ...block, block: { header: verifiedHeader(block.bytes) } });
-  const blocks = new Map([...memory.blocks].map(([key, block]) => [key, revived(block)]));
-  const led = memory.view.lead.block;
-  const lead = { ...memory.view.lead, block: led && (blocks.get(toHex(led.hash)) ?? revived(led)) };
-  const view = { ...rest, ownMessages, lastSignedPosition, lead };
-  return { ...initialState(start, memory.nowMs), ...own, verificationsBySender, forwarding, blocks, view };
 }
 
 /** Returns false if the replay diverges from the recorded run or hits a fatal error. */

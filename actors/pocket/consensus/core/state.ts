@@ -3,7 +3,7 @@ import type { ConsensusMessage, PartialSignature } from '../../chain/consensus/c
 import type { Candidate } from '../../chain/consensus/sortition.ts';
 import type { RoundEntry } from '../../chain/consensus/timeout-certificate.ts';
 import type { Validator, ValidatorSet } from '../../chain/consensus/validators.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { LeaderElection } from '../../chain/genesis/genesis.ts';
 import type { HistoryPolicy } from '../../chain/state/snapshots/snapshot-policy.ts';
 import type { Statement } from '../../chain/transactions/evidence.ts';
@@ -54,10 +54,8 @@ export interface KnownBlock {
   readonly hash: Uint8Array;
   readonly bytes: Uint8Array;
   readonly block: Pick<Block, 'header'>;
-  /** True once the block is executed and staged in persistence. */
-  executed: boolean;
-  /** True once persistence has confirmed that the staged block is durable. */
-  isSaved?: boolean;
+  /** An `executed` block is staged in persistence. It is `saved` once persistence has confirmed that it is durable. */
+  stage: 'received' | 'executed' | 'saved';
 }
 
 /** An accepted proposal of the view. `justify` is null only for a new block at height 1. */
@@ -85,39 +83,55 @@ export interface CommitVote extends Vote {
   readonly round: number;
 }
 
-/** The state that only the leader of a view uses. */
-interface Lead {
-  /** Whether to propose a new block or a prepared one. Chosen once a quorum has entered the view. */
-  plan: { readonly kind: 'fresh' } | { readonly kind: 'again'; readonly prepareQc: VerifiedQc } | null;
+/** A leader that knows what to propose, and is waiting for the right time or for the block. */
+export interface PlannedLead {
+  readonly kind: 'planned';
+  /** The prepareQC whose block it proposes again, or null for a new block. */
+  readonly prepareQc: VerifiedQc | null;
   /** When a quorum had entered the view. */
-  quorumMs: number | null;
+  readonly quorumMs: number;
   /** When the propose timer fires, or null if it is not set. */
   dueMs: number | null;
-  /** The block to propose. */
-  block: KnownBlock | null;
 }
+
+/**
+ * The progress towards this validator's own proposal: `unplanned`, then `planned`, then `ready`. It advances only while
+ * the validator leads. With sortition it can lose and regain the lead within a view, and keeps its progress.
+ */
+export type Lead =
+  | { readonly kind: 'unplanned' }
+  | PlannedLead
+  | { readonly kind: 'ready'; readonly prepareQc: VerifiedQc | null; readonly block: KnownBlock };
+
+/**
+ * - `idle`: nothing is sent. The node is catching up, or is in manual mode and waits for the trigger.
+ * - `gathering`: the view has started, but has no timer until a quorum enters it or the leader proposes.
+ * - `timed`: the view timer was started.
+ */
+type ViewPhase = 'idle' | 'gathering' | 'timed';
+
+/** This validator's DECIDE for the previous height. */
+export type LastDecide =
+  | { readonly kind: 'none' }
+  /** It decided that height as its leader, but committed before it had signed DECIDE. */
+  | { readonly kind: 'owed' }
+  /** The message is kept for validators that missed it. */
+  | { readonly kind: 'sent'; readonly message: ConsensusMessage };
 
 /** One round of one height. */
 export interface View {
   readonly round: number;
-  /** The best leader known so far. With sortition, a better candidate can still appear. */
+  /** The best leader known so far. With sortition, a better candidate can appear until a proposal is accepted. */
   leader: Validator;
-  leads: boolean;
-  /** True once a proposal is accepted. The leader no longer changes after that. */
-  bound: boolean;
   /** This validator's VRF proof. Used only with sortition. */
   proof: Uint8Array | null;
   /** Sortition results by sender. Null means that the sender was not selected as a candidate. */
   readonly drawn: Map<string, Candidate | null>;
   readonly enteredMs: number;
-  /** False while syncing, and in manual mode before the trigger. Nothing is sent until the view starts. */
-  started: boolean;
-  timed: boolean;
+  phase: ViewPhase;
   /** True in round 0 if this validator saw the proposal that decided the parent, and so is not behind the network. */
   isInStep: boolean;
   step: number;
-  /** True if the leader violated the protocol. It gets no vote in this view. */
-  rejected: boolean;
   newRounds: NewRound[];
   /** Accepted proposals by step. */
   readonly proposals: Map<number, Proposal>;
@@ -129,7 +143,7 @@ export interface View {
   readonly ownMessages: Map<number, ConsensusMessage | null>;
   /** Invariant: the highest key of `ownMessages`. It never decreases within a view. */
   lastSignedPosition: number;
-  readonly lead: Lead;
+  lead: Lead;
 }
 
 /** A search for a block by hash: first in the database, then at each of its sources in turn. */
@@ -217,10 +231,7 @@ export interface State {
   readonly statements: Map<string, Statement[]>;
   /** Validators that double-signed, with the last height at which they did. */
   readonly accused: Map<string, bigint>;
-  /** This validator's DECIDE for the previous height, kept for validators that missed it. */
-  lastDecide: ConsensusMessage | null;
-  /** True if this validator decided the previous height as its leader, but committed before it had sent DECIDE. */
-  owesDecide: boolean;
+  lastDecide: LastDecide;
   /** The ticks at which a repeat was due since this validator last signed a message. */
   idleTicks: number;
   /** Why this validator last rejected a proposal of this height. Only operators use it. */
@@ -312,7 +323,12 @@ export function getKnownBlock(s: State, blockHash: Uint8Array): KnownBlock | und
   return s.blocks.get(toHex(blockHash));
 }
 
+/** True if this validator is the best known leader of the view. */
+export function isLeader({ view, settings }: State): boolean {
+  return equalBytes(view.leader.address, settings.self);
+}
+
 /** True if this validator takes part in the view: the view has started and its height is undecided. */
 export function isViewOpen(s: State): boolean {
-  return s.isValidator && s.view.started && s.decided === null && s.catchup === null;
+  return s.isValidator && s.view.phase !== 'idle' && s.decided === null && s.catchup === null;
 }

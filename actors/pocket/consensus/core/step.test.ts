@@ -361,7 +361,7 @@ test('a validator that missed the last decision is sent it once per tick', () =>
   const proposed = block();
   node.take(prepare(proposed), certified(STEP_DECIDE, proposed.hash));
   assert.equal(node.state.height, 2n);
-  node.state.lastDecide = certified(STEP_DECIDE, proposed.hash);
+  node.state.lastDecide = { kind: 'sent', message: certified(STEP_DECIDE, proposed.hash) };
   const late = [next, other!].map((from) => vote(from, STEP_PREPARE, proposed.hash));
   const decideCount = () => node.proposals(STEP_DECIDE).length;
   for (let time = 0; time < 100; time++) node.take(...late);

@@ -47,6 +47,7 @@ import {
   maybeStartViewTimer,
   newView,
   onViewTimeout,
+  startView,
   trigger,
 } from './voting/pacemaker.ts';
 import { onExecutionFailed } from './voting/replica.ts';
@@ -72,7 +73,7 @@ export function begin(start: Start, nowMs: number): StartResult {
     round = record.step > STEP_NEWROUND ? record.round + 1 : record.round;
   }
   enterView(s, round, 'height');
-  s.view.started = !s.manual;
+  if (s.manual) s.view.phase = 'idle';
   setTimer(s, 'tick', s.settings.resendMs);
   return { state: s, effects: settle(s) };
 }
@@ -119,7 +120,7 @@ export function initialState(start: Start, nowMs: number): State {
     timers: new Map(),
     tip,
     height,
-    view: newView({ settings, validators, leaders, tip, selfHex, height, nowMs }, 0),
+    view: newView({ settings, validators, leaders, tip, height, nowMs }, 0),
     prepareQc: null,
     lockedQc: null,
     decided: null,
@@ -139,8 +140,7 @@ export function initialState(start: Start, nowMs: number): State {
     previousCommitQc: null,
     statements: new Map(),
     accused: new Map(),
-    lastDecide: null,
-    owesDecide: false,
+    lastDecide: { kind: 'none' },
     idleTicks: 0,
     lastRejection: null,
     distant: new Set(),
@@ -194,7 +194,7 @@ function handle(s: State, input: Input) {
       return trigger(s);
     case 'setManual':
       s.manual = input.manual;
-      if (!s.manual && !s.catchup) s.view.started = true;
+      if (!s.manual && !s.catchup) startView(s);
       return;
     default:
       return onResponse(s, input);
@@ -238,9 +238,7 @@ function onResponse(s: State, input: Response) {
 function onStaged(s: State, request: CoreRequest) {
   if (request.kind !== 'execute' && request.kind !== 'save') return;
   const found = getKnownBlock(s, request.blockHash);
-  if (!found) return;
-  found.executed = true;
-  found.isSaved = request.kind === 'save' || !request.isDecided;
+  if (found) found.stage = request.kind === 'save' || !request.isDecided ? 'saved' : 'executed';
 }
 
 function onRequestFailed(s: State, request: CoreRequest, code: string, message: string) {
@@ -270,7 +268,7 @@ function onRequestFailed(s: State, request: CoreRequest, code: string, message: 
 function onTimer(s: State, timer: TimerName, token: number) {
   if (s.timers.get(timer)?.token !== token) return;
   s.timers.delete(timer);
-  if (timer === 'propose') s.view.lead.dueMs = null;
+  if (timer === 'propose' && s.view.lead.kind === 'planned') s.view.lead.dueMs = null;
   if (timer === 'tick') tick(s);
   else if (timer === 'view' && isViewOpen(s)) onViewTimeout(s);
 }
@@ -307,7 +305,7 @@ function settle(s: State): Effect[] {
   do {
     if (isFollowing(s)) joinHigherRound(s);
   } while (dispatchBuffered(s));
-  if (s.sync.snapshot?.stage !== 'closing') commitDecided(s);
+  if (s.sync.snapshot?.stage.kind !== 'closing') commitDecided(s);
   if (isViewOpen(s)) {
     maybeStartViewTimer(s);
     advanceLeader(s);

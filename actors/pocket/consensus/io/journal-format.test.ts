@@ -62,7 +62,7 @@ const taken: fc.Arbitrary<JournaledInput> = record({
   number: fc.nat(),
   input,
 });
-/** Any tree of the value types that a checkpoint contains. */
+/** Any tree of the value types that a saved state contains. */
 const tree = fc.letrec((tie) => ({
   node: fc.oneof(
     { depthSize: 'small' },

@@ -1,11 +1,12 @@
 import { crc32 } from 'node:zlib';
 import { Packr } from 'msgpackr/pack';
-import type { Checkpoint, JournaledInput } from '../core/recovery.ts';
+import type { JournaledInput } from '../core/recovery.ts';
+import type { SavedState } from '../core/saved-state.ts';
 
 /**
  * A journal starts with a magic string and a version (8 bytes), followed by records. Each record has three big-endian
  * u32 fields and a payload: the payload length, the CRC-32 of the rest of the record, and a sequence number from 0. The
- * first payload is the checkpoint, and the others are inputs. The CRC only has to detect torn writes, not tampering.
+ * first payload is the saved state, and the others are inputs. The CRC only has to detect torn writes, not tampering.
  */
 const MAGIC = Uint8Array.from([...'POTCJRN'].map((letter) => letter.charCodeAt(0)).concat(1));
 /** The length of the part of the magic that is the same in every version. */
@@ -18,7 +19,7 @@ const SEQUENCE_AT = 8;
 export interface Head {
   /** A digest of the software version and the settings. A replay is valid only with the same digest. */
   readonly circumstances: string;
-  readonly memory: Checkpoint;
+  readonly memory: SavedState;
 }
 
 /** Structured cloning preserves maps and writes a shared object only once. */

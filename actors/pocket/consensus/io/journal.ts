@@ -3,13 +3,8 @@ import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { Input } from '../core/input.ts';
-import {
-  type JournalContents,
-  type JournaledInput,
-  type RecoveryFailure,
-  recover,
-  takeCheckpoint,
-} from '../core/recovery.ts';
+import { type JournalContents, type JournaledInput, type RecoveryFailure, recover } from '../core/recovery.ts';
+import { saveState } from '../core/saved-state.ts';
 import type { Settings, Start, State } from '../core/state.ts';
 import type { StartResult } from '../core/step.ts';
 import type { ConsensusMetrics } from '../metrics.ts';
@@ -41,7 +36,7 @@ export interface JournalOptions {
 }
 
 /**
- * The write-ahead journal of one height: a checkpoint of the state, followed by every input. An input is written before
+ * The write-ahead journal of one height: the saved state, followed by every input. An input is written before
  * the core processes it, and therefore before any of its effects. The core is deterministic, so a restarted actor that
  * replays the journal resumes the same view with all received and sent messages.
  *
@@ -123,7 +118,7 @@ export class Journal {
     this.#file.close();
   }
 
-  /** Sequence 0 belongs to the checkpoint, so the sequence is positive only while a journal is being kept. */
+  /** Sequence 0 belongs to the saved state, so the sequence is positive only while a journal is being kept. */
   get #isKept(): boolean {
     return this.#sequence > 0;
   }
@@ -174,11 +169,11 @@ export class Journal {
     metrics.bytes.set(this.#file.length);
   }
 
-  /** Starts the journal again from a checkpoint of this state, at a new height or in the middle of one. */
+  /** Starts the journal again from this state, at a new height or in the middle of one. */
   #renew(s: State, put: (bytes: Uint8Array) => void) {
     const { circumstances, maxBytes, metrics } = this.#options;
-    const bytes = encodeHead({ circumstances, memory: takeCheckpoint(s) });
-    // The journal is compacted at half its limit. With a checkpoint near that size, it would be compacted constantly.
+    const bytes = encodeHead({ circumstances, memory: saveState(s) });
+    // The journal is compacted at half its limit. With a state near that size, it would be compacted constantly.
     if (bytes.length > maxBytes / 4) {
       this.#discard('too_large');
       return;

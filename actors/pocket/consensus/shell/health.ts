@@ -1,6 +1,6 @@
 import { toHex } from '../../chain/encoding/hex.ts';
 import { describeHalt } from '../core/halt.ts';
-import type { State } from '../core/state.ts';
+import { isLeader, type State } from '../core/state.ts';
 import { findMissingBlock, type MissingBlock } from '../core/sync/pruned.ts';
 import { getSyncStatus, isSyncing } from '../core/sync/sync.ts';
 import type { ConsensusState } from '../protocol.ts';
@@ -63,7 +63,7 @@ export class HealthMonitor {
       round: view.round,
       step: view.step,
       leader: toHex(view.leader.address),
-      isLeader: view.leads,
+      isLeader: isLeader(state),
       manual,
       syncing: isSyncing(state),
       // A full node needs only one peer that has the blocks.

@@ -60,5 +60,8 @@ function checkProgress(s: State) {
     invariant(kinds.indexOf(kind) === kinds.lastIndexOf(kind), 'requests of one kind are sent one at a time');
   }
   invariant(s.timers.has('tick'), 'the resend timer always runs');
-  invariant(!isViewOpen(s) || !s.view.timed || s.timers.has('view'), 'an open view that was timed has its timer');
+  invariant(
+    !isViewOpen(s) || s.view.phase !== 'timed' || s.timers.has('view'),
+    'an open view that was timed has its timer',
+  );
 }

@@ -26,13 +26,14 @@ export function addBlock(s: State, bytes: Uint8Array, hash: Uint8Array, executed
   // Compare the bytes: a false body under a known hash would otherwise be accepted and forwarded as genuine.
   if (earlier) return equalBytes(earlier.bytes, bytes) ? earlier : null;
   const block = nullIfInvalid(() => ({ header: verifiedHeader(bytes) }));
-  return block && equalBytes(blockHash(block.header), hash) ? remember(s, { hash, bytes, block, executed }) : null;
+  if (!block || !equalBytes(blockHash(block.header), hash)) return null;
+  return remember(s, { hash, bytes, block, stage: executed ? 'executed' : 'received' });
 }
 
 /** Stores a block that this node's ledger built. Returns null if it is malformed. */
 export function addOwnBlock(s: State, bytes: Uint8Array): KnownBlock | null {
   const block = nullIfInvalid(() => ({ header: locateBlock(bytes).header }));
-  return block && remember(s, { hash: blockHash(block.header), bytes, block, executed: true });
+  return block && remember(s, { hash: blockHash(block.header), bytes, block, stage: 'executed' });
 }
 
 function remember(s: State, found: KnownBlock): KnownBlock {
@@ -85,7 +86,7 @@ export function onSearchResponse(
 
 /** True if the block is executed and staged. Otherwise requests its execution, one block at a time. */
 export function ensureExecuted(s: State, found: KnownBlock): boolean {
-  if (found.executed) return true;
+  if (found.stage !== 'received') return true;
   const running = findPendingRequest(s, 'execute');
   if (running && !equalBytes(running.blockHash, found.hash)) cancelRequests(s, 'execute');
   if (canRequest(s, 'execute')) {
@@ -99,7 +100,7 @@ export function ensureExecuted(s: State, found: KnownBlock): boolean {
  * A vote promises that this validator can supply the block after a crash. A proposal promises nothing.
  */
 export function ensureSaved(s: State, found: KnownBlock): boolean {
-  if (found.isSaved || s.decided) return true;
+  if (found.stage === 'saved' || s.decided) return true;
   if (canRequest(s, 'save')) ask(s, { kind: 'save', blockHash: found.hash });
   return false;
 }

@@ -27,7 +27,7 @@ export function executeRun(s: State, decided: KnownBlock) {
   if (followers.length === 0) return;
   const blocks: RunBlock[] = [];
   let [stagedBytes, runBytes] = [0, 0];
-  for (const { hash, bytes, executed } of [decided, ...followers]) {
+  for (const { hash, bytes, executed } of [{ ...decided, executed: decided.stage !== 'received' }, ...followers]) {
     if (executed && blocks.length === 0) stagedBytes += bytes.length;
     else if (blocks.length < RUN_BLOCKS && runBytes < RUN_BYTES) {
       blocks.push({ hash, bytes });
@@ -52,15 +52,18 @@ export function isInRun(s: State, hash: Uint8Array): boolean {
 export function onRunExecuted(s: State, blocks: readonly RunBlock[], count: number) {
   const fetched = [...s.sync.window.values()];
   for (const { hash } of blocks.slice(0, count)) {
-    const found = getKnownBlock(s, hash) ?? fetched.find((one) => !one.executed && equalBytes(one.hash, hash));
-    if (found) found.executed = true;
+    const known = getKnownBlock(s, hash);
+    if (known?.stage === 'received') known.stage = 'executed';
+    const waiting = !known && fetched.find((one) => !one.executed && equalBytes(one.hash, hash));
+    if (waiting) waiting.executed = true;
   }
   if (count < blocks.length) s.paused.add('executeRun');
 }
 
 /** Persistence restarted and lost its staged blocks, so they must be executed again. */
 export function forgetExecuted(s: State) {
-  for (const block of [...s.blocks.values(), ...s.sync.window.values()]) block.executed = false;
+  for (const block of s.blocks.values()) block.stage = 'received';
+  for (const block of s.sync.window.values()) block.executed = false;
 }
 
 /** The executed blocks that follow this one, in order. They can be committed with it. */

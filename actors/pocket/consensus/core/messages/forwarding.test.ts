@@ -23,7 +23,8 @@ import {
   replica,
   vote,
 } from '../../testing/four-validators.ts';
-import { recover, takeCheckpoint } from '../recovery.ts';
+import { recover } from '../recovery.ts';
+import { saveState } from '../saved-state.ts';
 import type { State } from '../state.ts';
 import { forwardMessage, isRedundant } from './forwarding.ts';
 import type { ReceivedMessage } from './forwarding-state.ts';
@@ -166,7 +167,7 @@ test('messages from a continuously active author are forwarded in every view', (
 test('journal replay forwards the same messages as the previous run, and so restores the same known blocks', () => {
   const node = wantedBy(other!);
   const { settings, rules, tip, nextNumber: number } = node.state;
-  const memory = structuredClone(takeCheckpoint(node.state));
+  const memory = structuredClone(saveState(node.state));
   const { bytes, hash } = block({ proposerAddress: other! });
   const original = message({ from: other!, step: STEP_PREPARE, block: bytes, blockHash: hash });
   const inputs = [{ nowMs: NOW_MS, number, input: { kind: 'message', message: original } as const }];

@@ -69,7 +69,7 @@ function receiveOwn(s: State, { type, height, round, step, signature }: Consensu
 /** True for a message that would be dropped anyway, so that its signature need not be verified. */
 export function isStale(s: State, message: ConsensusMessage): boolean {
   if (message.height < s.height && isUsefulCommitVote(s, message)) return false;
-  if (message.height < s.height) return message.height !== s.lastDecide?.height;
+  if (message.height < s.height) return findOwnDecide(s, message.height) === null;
   return (
     message.height === s.height && message.round < s.view.round && !isDecide(message) && !isWantedNewRound(s, message)
   );
@@ -103,16 +103,21 @@ function isDecide({ type, step }: ConsensusMessage): boolean {
 
 /** Resends the last DECIDE to a validator that is still at the previous height. */
 function receiveLate(s: State, message: ReceivedMessage) {
-  const { lastDecide, reminded } = s;
+  const { reminded } = s;
   if (isCommitVote(message)) return;
   const sender = toHex(message.address);
+  const decide = findOwnDecide(s, message.height);
   // Only a directly connected sender gets a reply. Otherwise replayed old messages could flood all peers.
-  if (lastDecide?.height === message.height && !message.via && !reminded.has(sender)) {
+  if (decide && !message.via && !reminded.has(sender)) {
     // At most once per tick, because the reply can be a hundred times larger than the message.
     reminded.add(sender);
-    emit(s, { kind: 'send', to: [message.address], message: lastDecide });
+    emit(s, { kind: 'send', to: [message.address], message: decide });
   }
   drop(s, 'old_height');
+}
+
+function findOwnDecide({ lastDecide }: State, height: bigint): ConsensusMessage | null {
+  return lastDecide.kind === 'sent' && lastDecide.message.height === height ? lastDecide.message : null;
 }
 
 function receiveAhead(s: State, sender: string, message: ReceivedMessage) {

@@ -8,7 +8,7 @@ import {
 } from '../../../chain/consensus/consensus.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { otherValidators } from '../commit/blocks.ts';
-import { ask, canRequest, emit, isViewOpen, positionOf, report, type State, setTimer } from '../state.ts';
+import { ask, canRequest, emit, isLeader, isViewOpen, positionOf, report, type State, setTimer } from '../state.ts';
 import { isCommitVote, sendCommitVote } from '../voting/late-votes.ts';
 import { nextProposal } from '../voting/leader.ts';
 import { isForLeaderOnly, isOverdue, newRoundToRepeat } from '../voting/new-round.ts';
@@ -33,7 +33,7 @@ export function signNextMessage(s: State) {
 function nextUnsignedMessage(s: State): UnsignedMessage | null {
   if (isViewOpen(s)) return nextProposal(s) ?? nextVote(s) ?? nextNewRound(s);
   // While the decided block is being committed, a validator can still send its COMMIT vote, and the leader DECIDE.
-  const isAnnouncing = s.isValidator && s.view.started && s.decided && !s.catchup;
+  const isAnnouncing = s.isValidator && s.view.phase !== 'idle' && s.decided && !s.catchup;
   return isAnnouncing ? (nextLateVote(s) ?? nextProposal(s)) : null;
 }
 
@@ -105,11 +105,10 @@ export function resendSoon(s: State) {
 
 /** Resends this validator's NEWROUND and its last proposal or vote. */
 export function resendMessages(s: State) {
-  const { view } = s;
-  if (!s.isValidator || !view.started || s.catchup || isQuietExpected(s)) return;
+  if (!s.isValidator || s.view.phase === 'idle' || s.catchup || isQuietExpected(s)) return;
   const newRound = newRoundToRepeat(s);
   if (newRound) emit(s, { kind: 'broadcast', message: newRound });
-  if (view.leads) repeatProposal(s);
+  if (isLeader(s)) repeatProposal(s);
   else repeatVote(s);
 }
 

@@ -5,6 +5,7 @@ import { decide } from '../commit/decide.ts';
 import type { VerifiedQc } from '../rules.ts';
 import { cancelRequests, cancelTimer, getKnownBlock, report, type State } from '../state.ts';
 import { provenHeight } from '../voting/certificates.ts';
+import { startView } from '../voting/pacemaker.ts';
 import { certifyBlock, isOfCurrentSet } from './certify.ts';
 import { keepLiveBlock, keepLiveCertificate } from './live-blocks.ts';
 import type { FetchedBlock } from './state.ts';
@@ -38,7 +39,7 @@ export function startCatchup(s: State, target: bigint) {
   }
   s.catchup = { target, blocks: [], commitQcs: new Map() };
   for (const messages of s.buffer.values()) for (const message of messages.values()) keepLiveBlock(s, message);
-  s.view.started = false;
+  s.view.phase = 'idle';
   cancelRequests(s, 'sign', 'propose');
   cancelTimer(s, 'view');
   cancelTimer(s, 'propose');
@@ -52,7 +53,7 @@ export function endCatchup(s: State) {
   if (s.nowMs - s.sync.enteredMs < SETTLE_MS && isMoreExpected(s)) return;
   s.catchup = null;
   report(s, { kind: 'caughtUp', height: s.tip.height });
-  s.view.started = !s.manual;
+  if (!s.manual) startView(s);
 }
 
 function isMoreExpected(s: State): boolean {

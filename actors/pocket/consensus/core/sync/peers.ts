@@ -208,10 +208,10 @@ export function choosePeerForBlocks(s: State, from: bigint): SyncPeer | null {
   const { snapshot, flights } = s.sync;
   if (!snapshot) return choosePeer(s, (peer) => serves(peer, from));
   const ranges = [...flights.values()].filter(({ ask }) => ask.kind === 'fetchBlocks');
-  const reserved = snapshot.stage === 'headers' ? HEADER_REQUESTS : SNAPSHOT_REQUESTS;
+  const reserved = snapshot.stage.kind === 'headers' ? HEADER_REQUESTS : SNAPSHOT_REQUESTS;
   if (ranges.length >= MAX_REQUESTS - reserved) return null;
   // Any peer may be the one that has the next header.
-  const needsHeader = snapshot.stage === 'headers' && !findPendingRequest(s, 'fetchHeader');
+  const needsHeader = snapshot.stage.kind === 'headers' && !findPendingRequest(s, 'fetchHeader');
   const isReserved = (peer: SyncPeer) =>
     (needsHeader || peer.snapshots.includes(snapshot.height)) &&
     ranges.filter((range) => range.peer === peer).length >= MAX_REQUESTS_PER_PEER - 1;

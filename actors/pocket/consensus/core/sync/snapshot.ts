@@ -1,3 +1,4 @@
+import { invariant } from '../../../../../runtime/errors.ts';
 import { exponentialDelayMs } from '../../../../../runtime/util/backoff.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { blockHash } from '../../../chain/blocks/block.ts';
@@ -25,7 +26,7 @@ import {
   releaseHold,
   useOf,
 } from './snapshot-choice.ts';
-import type { Offer, PendingRequest, SnapshotSync, SyncPeer } from './state.ts';
+import type { Anchor, Offer, PendingRequest, RestoreStage, SnapshotSync, SyncPeer } from './state.ts';
 
 /** The most chunks that persistence writes concurrently. */
 const STORING = 4;
@@ -54,19 +55,19 @@ export function syncSnapshot(s: State) {
   const { snapshot } = s.sync;
   if (!snapshot) return;
   const isObsolete = isReached(s, snapshot.height) || useOf(s, snapshot.height) === 'forbidden';
-  if (snapshot.stage !== 'closing' && isObsolete) return abandon(s, snapshot);
-  switch (snapshot.stage) {
+  if (snapshot.stage.kind !== 'closing' && isObsolete) return abandon(s, snapshot);
+  const { stage } = snapshot;
+  switch (stage.kind) {
     case 'headers':
-      return askHeader(s, snapshot);
+      return askHeader(s, snapshot, stage.anchor);
     case 'manifests':
-      return askManifests(s, snapshot);
+      return askManifests(s, snapshot, stage.offers);
     case 'opening':
-      return open(s, snapshot);
+      return open(s, snapshot, stage.chosen);
     case 'chunks':
-      return askChunks(s, snapshot);
+      return askChunks(s, snapshot, stage.chosen);
     case 'closing':
-      return close(s);
-    default:
+      return close(s, snapshot);
   }
 }
 
@@ -74,7 +75,7 @@ export function syncSnapshot(s: State) {
 export function isSnapshotExclusive(s: State): boolean {
   const { snapshot } = s.sync;
   if (!snapshot) return false;
-  return s.nowMs - snapshot.begunMs < (snapshot.stage === 'headers' ? UNVERIFIED_EXCLUSIVE_MS : EXCLUSIVE_MS);
+  return s.nowMs - snapshot.begunMs < (snapshot.stage.kind === 'headers' ? UNVERIFIED_EXCLUSIVE_MS : EXCLUSIVE_MS);
 }
 
 function begin(s: State): SnapshotSync | null {
@@ -84,25 +85,22 @@ function begin(s: State): SnapshotSync | null {
   const snapshot: SnapshotSync = {
     height,
     begunMs: s.nowMs,
-    stage: 'headers',
-    anchor: anchorAtTip(s, height),
+    stage: { kind: 'headers', anchor: anchorAtTip(s, height) },
     asked: new Set(),
-    offers: new Map(),
-    chosen: null,
     missing: [],
     storing: 0,
   };
-  reportStage(s, snapshot);
+  reportStage(s, snapshot, 'headers');
   return snapshot;
 }
 
 /** Any peer may supply the headers, because one that offers the snapshot may lack earlier validator set changes. */
-function askHeader(s: State, snapshot: SnapshotSync) {
+function askHeader(s: State, snapshot: SnapshotSync, anchor: Anchor) {
   if (isPending(s, 'fetchHeader') || snapshot.storing > 0) return;
-  const { anchor } = snapshot;
   if (anchor.trusted.header.height === snapshot.height) {
-    enter(s, snapshot, 'manifests');
-    return askManifests(s, snapshot);
+    const offers = new Map<string, Offer>();
+    enter(s, snapshot, { kind: 'manifests', blockHash: anchor.trusted.hash, offers });
+    return askManifests(s, snapshot, offers);
   }
   const canHelp = (peer: SyncPeer) => nextQuery(anchor, peer) !== null;
   const peer = choosePeer(s, canHelp);
@@ -116,8 +114,8 @@ function askHeader(s: State, snapshot: SnapshotSync) {
 /** Verifies headers and stores the set changes among them. The snapshot's header proves its height decided. */
 export function onHeader(s: State, { peer, ask: request }: PendingRequest, headers: readonly SyncedHeader[]) {
   const { snapshot } = s.sync;
-  if (snapshot?.stage !== 'headers' || request.kind !== 'fetchHeader') return;
-  const { anchor } = snapshot;
+  if (snapshot?.stage.kind !== 'headers' || request.kind !== 'fetchHeader') return;
+  const { anchor } = snapshot.stage;
   const before = anchor.trusted;
   verifyHeaders(s, anchor, request, headers, peer);
   if (anchor.trusted === before) return;
@@ -132,8 +130,8 @@ export function onHeader(s: State, { peer, ask: request }: PendingRequest, heade
 }
 
 /** Requests the manifest from every peer that offers the snapshot. Peers with the same manifest share its chunks. */
-function askManifests(s: State, snapshot: SnapshotSync) {
-  const isDue = (one: SyncPeer) => offers(one, snapshot) && !snapshot.asked.has(one);
+function askManifests(s: State, snapshot: SnapshotSync, offers: ReadonlyMap<string, Offer>) {
+  const isDue = (one: SyncPeer) => isOffering(one, snapshot) && !snapshot.asked.has(one);
   for (let peer = choosePeer(s, isDue); peer; peer = choosePeer(s, isDue)) {
     snapshot.asked.add(peer);
     const { height } = snapshot;
@@ -142,23 +140,22 @@ function askManifests(s: State, snapshot: SnapshotSync) {
   }
   const isLeft = [...s.sync.peers.values()].some((one) => isAvailable(s, one) && isDue(one));
   if (isLeft || isPending(s, 'fetchManifest')) return;
-  const [best] = [...snapshot.offers.values()].sort((a, b) => b.peers.length - a.peers.length);
+  const [best] = [...offers.values()].sort((a, b) => b.peers.length - a.peers.length);
   if (!best) return abandon(s, snapshot);
-  snapshot.chosen = best;
-  enter(s, snapshot, 'opening');
+  enter(s, snapshot, { kind: 'opening', chosen: best });
 }
 
 export function onManifest(s: State, { peer }: PendingRequest, bytes: Uint8Array | null) {
   const { snapshot } = s.sync;
-  if (snapshot?.stage !== 'manifests') return;
+  if (snapshot?.stage.kind !== 'manifests') return;
   if (!bytes) return withdraw(s, snapshot, peer);
   const manifest = manifestOf(s, bytes);
-  const isOfHeader = manifest && equalBytes(blockHash(manifest.header), snapshot.anchor.trusted.hash);
+  const isOfHeader = manifest && equalBytes(blockHash(manifest.header), snapshot.stage.blockHash);
   if (!isOfHeader) return penalizePeer(s, peer, 'manifest_forged');
   const key = toHex(sha256(bytes));
-  const offer: Offer = snapshot.offers.get(key) ?? { bytes, manifest, peers: [] };
+  const offer: Offer = snapshot.stage.offers.get(key) ?? { bytes, manifest, peers: [] };
   offer.peers.push(peer);
-  snapshot.offers.set(key, offer);
+  snapshot.stage.offers.set(key, offer);
 }
 
 /** Decodes a manifest and verifies its certificate, which becomes the tip's commit QC and is served to peers. */
@@ -170,40 +167,42 @@ function manifestOf(s: State, bytes: Uint8Array): SnapshotManifest | null {
   });
 }
 
-function open(s: State, { chosen }: SnapshotSync) {
-  if (chosen && canRequest(s, 'restoreBegin')) ask(s, { kind: 'restoreBegin', manifest: chosen.bytes });
+function open(s: State, { height }: SnapshotSync, chosen: Offer) {
+  // The verified header started the catch-up. If the tip reaches that height, the snapshot is abandoned first.
+  invariant(s.catchup && s.catchup.target >= height, 'only the snapshot of a proven height is restored');
+  if (canRequest(s, 'restoreBegin')) ask(s, { kind: 'restoreBegin', manifest: chosen.bytes });
 }
 
 /** Chunks that persistence stored before a restart are not fetched again. */
 export function onRestoreBegun(s: State, missing: readonly number[]) {
   const { snapshot } = s.sync;
-  if (snapshot?.stage !== 'opening' || !snapshot.chosen) return;
+  if (snapshot?.stage.kind !== 'opening') return;
   releaseHold(s, snapshot.height);
   snapshot.missing.splice(0, snapshot.missing.length, ...missing);
-  enter(s, snapshot, 'chunks');
+  enter(s, snapshot, { kind: 'chunks', chosen: snapshot.stage.chosen });
 }
 
-function askChunks(s: State, snapshot: SnapshotSync) {
-  const { missing, chosen } = snapshot;
+function askChunks(s: State, snapshot: SnapshotSync, chosen: Offer) {
+  const { missing } = snapshot;
   while (missing.length > 0 && snapshot.storing < STORING && !s.paused.has('restoreChunk')) {
-    const peer = choosePeer(s, (one) => chosen?.peers.includes(one) === true && one.lies === 0);
+    const peer = choosePeer(s, (one) => chosen.peers.includes(one) && one.lies === 0);
     if (!peer) break;
     const index = missing.shift()!;
     const { height } = snapshot;
-    const bytes = chosen?.manifest.chunks[index]?.bytes ?? CHUNK_BYTES;
+    const bytes = chosen.manifest.chunks[index]?.bytes ?? CHUNK_BYTES;
     const timeoutMs = timeoutFor(peer, bytes);
     send(s, peer, { kind: 'fetchChunk', from: peer.address, height, index, timeoutMs });
   }
   if (isPending(s, 'fetchChunk') || snapshot.storing > 0) return;
-  if (missing.length === 0) enter(s, snapshot, 'closing');
-  else if (!chosen?.peers.some(({ lies, failures }) => lies === 0 && failures < GIVE_UP_FAILURES)) abandon(s, snapshot);
+  if (missing.length === 0) enter(s, snapshot, { kind: 'closing', chosen });
+  else if (!chosen.peers.some(({ lies, failures }) => lies === 0 && failures < GIVE_UP_FAILURES)) abandon(s, snapshot);
 }
 
 export function onChunk(s: State, flight: PendingRequest, chunk: Uint8Array | null) {
   const { snapshot } = s.sync;
   const { peer, ask: request } = flight;
-  if (snapshot?.stage !== 'chunks' || request.kind !== 'fetchChunk' || request.height !== snapshot.height) return;
-  const info = snapshot.chosen?.manifest.chunks[request.index];
+  if (snapshot?.stage.kind !== 'chunks' || request.kind !== 'fetchChunk' || request.height !== snapshot.height) return;
+  const info = snapshot.stage.chosen.manifest.chunks[request.index];
   if (chunk && info && isSnapshotChunk(info, chunk)) {
     measureRate(s, flight, chunk.length);
     peer.failures = 0;
@@ -221,7 +220,9 @@ export function onChunkStored(s: State) {
 }
 
 /** Finishes the restore. No other ledger request may be pending while the state is replaced. */
-function close(s: State) {
+function close(s: State, { missing }: SnapshotSync) {
+  // Only a failed request puts a chunk back. None was pending when this stage began, and it sends none.
+  invariant(missing.length === 0, 'the state is replaced only after the last chunk');
   if (hasPendingRequest(s, 'commit', 'execute', 'executeRun', 'propose', 'save')) return;
   if (canRequest(s, 'restoreEnd')) ask(s, { kind: 'restoreEnd' });
 }
@@ -230,7 +231,7 @@ function close(s: State) {
 export function onRestored(s: State, tip: Tip) {
   const { snapshot } = s.sync;
   if (!snapshot) return;
-  enter(s, snapshot, 'restored');
+  reportStage(s, snapshot, 'restored');
   s.sync.snapshot = null;
   s.sync.history = { ...s.sync.history, stateFrom: tip.height, joiningUntil: 0n };
   enterHeight(s, tip);
@@ -249,7 +250,7 @@ export function onRestoreFailed(s: State, request: RestoreRequest, code: string)
   }
   // If the data does not produce the verified state hash, every peer that served this manifest has lied.
   const isFalse = code === 'STATE_HASH_MISMATCH' || code === 'SNAPSHOT_INVALID';
-  if (isFalse) for (const peer of snapshot.chosen?.peers ?? []) penalizePeer(s, peer, 'snapshot_false');
+  if (isFalse) for (const peer of chosenOffer(snapshot)?.peers ?? []) penalizePeer(s, peer, 'snapshot_false');
   abandon(s, snapshot);
   // If only the response was lost, the restore may have succeeded.
   if (canRequest(s, 'tip')) ask(s, { kind: 'tip' });
@@ -257,10 +258,10 @@ export function onRestoreFailed(s: State, request: RestoreRequest, code: string)
 
 /** Persistence restarted. It still has the chunks but needs the manifest again. */
 function openAgain(s: State, snapshot: SnapshotSync) {
-  if (snapshot.stage !== 'chunks') return;
+  if (snapshot.stage.kind !== 'chunks') return;
   cancelRequests(s, 'restoreChunk');
   snapshot.storing = 0;
-  enter(s, snapshot, 'opening');
+  enter(s, snapshot, { kind: 'opening', chosen: snapshot.stage.chosen });
 }
 
 /** Requeues the chunk of a failed request. */
@@ -272,31 +273,37 @@ export function onSnapshotRequestFailed(s: State, { ask: request }: PendingReque
 /** The peer does not have the snapshot that it offered. */
 function withdraw(s: State, snapshot: SnapshotSync, peer: SyncPeer) {
   peer.snapshots = peer.snapshots.filter((height) => height !== snapshot.height);
-  const at = snapshot.chosen?.peers.indexOf(peer) ?? -1;
-  if (at >= 0) snapshot.chosen?.peers.splice(at, 1);
+  const peers = chosenOffer(snapshot)?.peers ?? [];
+  const at = peers.indexOf(peer);
+  if (at >= 0) peers.splice(at, 1);
   backOffPeer(s, peer, 'empty');
 }
 
 /** Gives up the snapshot. Blocks are fetched instead, and another snapshot may be started later. */
 function abandon(s: State, snapshot: SnapshotSync) {
-  enter(s, snapshot, 'abandoned');
+  reportStage(s, snapshot, 'abandoned');
   cancelRequests(s, 'restoreChanges', 'restoreBegin', 'restoreChunk');
   s.sync.snapshot = null;
-  for (const peer of s.sync.peers.values()) if (offers(peer, snapshot) || snapshot.asked.has(peer)) peer.letDowns++;
+  for (const peer of s.sync.peers.values()) if (isOffering(peer, snapshot) || snapshot.asked.has(peer)) peer.letDowns++;
   s.sync.noSnapshotUntilMs = s.nowMs + exponentialDelayMs(bestOffer(s)?.letDowns ?? 0, RETRY_MS, MAX_RETRY_MS);
 }
 
-function enter(s: State, snapshot: SnapshotSync, stage: SnapshotStage) {
+function enter(s: State, snapshot: SnapshotSync, stage: RestoreStage) {
   snapshot.stage = stage;
-  reportStage(s, snapshot);
+  reportStage(s, snapshot, stage.kind);
 }
 
-function reportStage(s: State, { stage, height, chosen, missing }: SnapshotSync) {
-  const chunks = chosen?.manifest.chunks.length ?? 0;
+function reportStage(s: State, snapshot: SnapshotSync, stage: SnapshotStage) {
+  const { height, missing } = snapshot;
+  const chunks = chosenOffer(snapshot)?.manifest.chunks.length ?? 0;
   report(s, { kind: 'snapshot', stage, height, chunks, missing: missing.length });
 }
 
-function offers(peer: SyncPeer, { height }: SnapshotSync): boolean {
+function chosenOffer({ stage }: SnapshotSync): Offer | null {
+  return stage.kind === 'headers' || stage.kind === 'manifests' ? null : stage.chosen;
+}
+
+function isOffering(peer: SyncPeer, { height }: SnapshotSync): boolean {
   return peer.snapshots.includes(height);
 }
 

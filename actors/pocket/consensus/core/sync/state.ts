@@ -5,7 +5,7 @@ import type { SyncedHeader } from '../../../chain/blocks/sync.ts';
 import type { ValidatorSet } from '../../../chain/consensus/validators.ts';
 import type { SnapshotManifest } from '../../../chain/state/snapshots/snapshot.ts';
 import type { HistoryPolicy } from '../../../chain/state/snapshots/snapshot-policy.ts';
-import type { SnapshotStage, SyncPeerRequest, SyncPhase } from '../effect.ts';
+import type { SyncPeerRequest, SyncPhase } from '../effect.ts';
 import type { VerifiedQc } from '../rules.ts';
 
 /** A peer to sync from: what it claims to have, and how reliable it has been. */
@@ -101,16 +101,21 @@ export interface Offer {
   readonly peers: SyncPeer[];
 }
 
+/** The stages of a snapshot, in order. Only a restart of persistence leads back, from `chunks` to `opening`. */
+export type RestoreStage =
+  /** The snapshot is only a peer's claim, until the anchor reaches its header. */
+  | { readonly kind: 'headers'; readonly anchor: Anchor }
+  /** The header is verified. `offers` has the manifests that match it, by their hash. */
+  | { readonly kind: 'manifests'; readonly blockHash: Uint8Array; readonly offers: Map<string, Offer> }
+  /** Persistence takes the chosen manifest, then its chunks, and then replaces the state. */
+  | { readonly kind: 'opening' | 'chunks' | 'closing'; readonly chosen: Offer };
+
 export interface SnapshotSync {
   readonly height: bigint;
   readonly begunMs: number;
-  stage: SnapshotStage;
-  readonly anchor: Anchor;
+  stage: RestoreStage;
   /** The peers that were asked for their manifest. */
   readonly asked: Set<SyncPeer>;
-  /** Keyed by manifest hash. */
-  readonly offers: Map<string, Offer>;
-  chosen: Offer | null;
   /** The indexes of the chunks still to be fetched. */
   readonly missing: number[];
   /** The number of chunks, or lists of changes, that persistence is writing. */

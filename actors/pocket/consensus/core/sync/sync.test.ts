@@ -215,7 +215,7 @@ describe('peer advertisements', () => {
     const one = world({ chain, ...amongValidators(chain, 'boasts'), from: 20n });
     one.run(120_000);
     assert.equal(one.state.catchup, null);
-    assert.ok(one.state.view.started);
+    assert.notEqual(one.state.view.phase, 'idle');
     assert.equal(getSyncStatus(one.state).state, 'pacemaker');
     assert.equal(getSyncStatus(one.state).target, 20n, 'what nobody serves does not count');
     assert.ok(one.totalRequests < 3 * 120 * 2, `${one.totalRequests} requests in two minutes`);
@@ -236,7 +236,7 @@ describe('peer advertisements', () => {
     const one = world({ chain, ...amongValidators(chain, 'honest') }).catchUp(20_000);
     one.run(5_000);
     assert.equal(one.state.catchup, null);
-    assert.ok(one.state.view.started);
+    assert.notEqual(one.state.view.phase, 'idle');
     assert.deepEqual(one.phases(), ['sync_mode', 'pacemaker']);
   });
 });
@@ -249,7 +249,7 @@ describe('a validator that has caught up', () => {
       one.run(5_000, () => one.state.catchup === null),
       'still out of its rounds',
     );
-    assert.ok(one.state.view.started);
+    assert.notEqual(one.state.view.phase, 'idle');
   });
 });
 
@@ -314,7 +314,7 @@ describe('snapshot sync', () => {
   it('keeps fetching chunks beside a block download after its first minute', () => {
     const link = { rttMs: 300, megabits: 0.05 };
     const one = world({ chain: new Chain(2_010), peers: peersOf('honest'), ...options, snapshotAt: 2_000n, link });
-    assert.ok(one.run(TEN_MINUTES_MS, () => one.state.sync.snapshot?.stage === 'chunks'));
+    assert.ok(one.run(TEN_MINUTES_MS, () => one.state.sync.snapshot?.stage.kind === 'chunks'));
     one.aheadMs = 60_000;
     assert.ok(one.run(20_000, () => one.restores === 1));
   });
@@ -415,7 +415,7 @@ describe('snapshot sync', () => {
 
   it('continues when persistence restarts while chunks are being fetched', () => {
     const one = world({ chain: new Chain(320), peers: peersOf('pruned', 'pruned'), snapshotAt: 300n });
-    assert.ok(one.run(60_000, () => one.state.sync.snapshot?.stage === 'chunks'));
+    assert.ok(one.run(60_000, () => one.state.sync.snapshot?.stage.kind === 'chunks'));
     one.restartPersistence();
     one.catchUp(20_000);
     assert.equal(one.restores, 1);

@@ -161,7 +161,7 @@ export function isSyncing(s: State): boolean {
 
 /** True while the header of the snapshot is not yet verified. */
 function isClaimed({ stage }: SnapshotSync): boolean {
-  return stage === 'headers';
+  return stage.kind === 'headers';
 }
 
 function phaseOf(s: State): SyncPhase {

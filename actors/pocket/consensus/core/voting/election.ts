@@ -62,10 +62,10 @@ export function applyProof(s: State, { address, proof }: ConsensusMessage) {
 }
 
 /** How many more milliseconds the leader waits for better candidates. */
-export function candidatesWaitMs(s: State): number {
+export function candidatesWaitMs(s: State, quorumMs: number): number {
   const { view, settings, validators, nowMs } = s;
   if (settings.election === 'round_robin') return 0;
-  const waitMs = (view.lead.quorumMs ?? nowMs) + CANDIDATES_WAIT_MS - nowMs;
+  const waitMs = quorumMs + CANDIDATES_WAIT_MS - nowMs;
   const isAwaited = (hex: string): boolean => !view.drawn.has(hex) && stakeInDraw(s, hex) > 0n;
   return waitMs > 0 && validators.list.some(({ address }) => isAwaited(toHex(address))) ? waitMs : 0;
 }
@@ -80,13 +80,12 @@ function stakeInDraw(s: State, hex: string): bigint {
 
 function elect(s: State) {
   const { view } = s;
-  if (view.bound) return;
+  if (view.proposals.size > 0) return;
   const candidates = [...view.drawn.values()].filter((one): one is Candidate => one !== null);
   if (candidates.length === 0) return;
   const best = candidates.reduce((a, b) => betterCandidate(a, b));
   if (equalBytes(best.address, view.leader.address)) return;
   view.leader = s.validators.byAddress(toHex(best.address))!;
-  view.leads = toHex(best.address) === s.selfHex;
   report(s, { kind: 'elected', height: s.height, round: view.round, leader: toHex(best.address) });
 }
 

@@ -1,3 +1,4 @@
+import { invariant } from '../../../../../runtime/errors.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import {
   type ConsensusMessage,
@@ -10,7 +11,18 @@ import {
 import { encodeTimeoutCertificate } from '../../../chain/consensus/timeout-certificate.ts';
 import { addOwnBlock, getOrFetchBlock, preferSource } from '../commit/blocks.ts';
 import type { VerifiedQc } from '../rules.ts';
-import { ask, canRequest, drop, positionOf, report, type State, setTimer, wallClockMs } from '../state.ts';
+import {
+  ask,
+  canRequest,
+  drop,
+  isLeader,
+  type PlannedLead,
+  positionOf,
+  report,
+  type State,
+  setTimer,
+  wallClockMs,
+} from '../state.ts';
 import { isEarlierPrepareQc, isTipCommitQc, verifyJustifyQc } from './certificates.ts';
 import { candidatesWaitMs } from './election.ts';
 import { buildHeaderCertificates, lateVotesWaitMs } from './late-votes.ts';
@@ -33,45 +45,48 @@ export function receiveNewRound(s: State, message: ConsensusMessage) {
 
 /** Advances the leader towards a proposal: waits for its plan, then takes the prepared block or builds a new one. */
 export function advanceLeader(s: State) {
-  const { lead } = s.view;
-  if (!s.view.leads || lead.block) return;
-  lead.plan ??= plan(s);
-  if (!lead.plan) return;
-  lead.quorumMs ??= s.nowMs;
-  const waitMs = candidatesWaitMs(s);
-  if (waitMs > 0) waitUntil(s, s.nowMs + waitMs);
-  else if (lead.plan.kind === 'again') lead.block = getOrFetchBlock(s, lead.plan.prepareQc.qc.blockHash);
-  else proposeWhenDue(s);
+  const { view } = s;
+  if (!isLeader(s)) return;
+  if (view.lead.kind === 'unplanned') view.lead = plan(s) ?? view.lead;
+  const { lead } = view;
+  if (lead.kind !== 'planned') return;
+  const waitMs = candidatesWaitMs(s, lead.quorumMs);
+  if (waitMs > 0) return waitUntil(s, lead, s.nowMs + waitMs);
+  const { prepareQc } = lead;
+  if (!prepareQc) return proposeWhenDue(s, lead);
+  const block = getOrFetchBlock(s, prepareQc.qc.blockHash);
+  if (block) view.lead = { kind: 'ready', prepareQc, block };
 }
 
-function waitUntil(s: State, dueMs: number) {
-  const { lead } = s.view;
+function waitUntil(s: State, lead: PlannedLead, dueMs: number) {
   if (lead.dueMs !== dueMs) setTimer(s, 'propose', dueMs - s.nowMs);
   lead.dueMs = dueMs;
 }
 
-function plan(s: State): NonNullable<State['view']['lead']['plan']> | null {
+/** Chooses between a new block and a prepared one. Returns null while the leader must wait for a quorum. */
+function plan(s: State): PlannedLead | null {
   const { newRounds, isInStep } = s.view;
+  const newBlock: PlannedLead = { kind: 'planned', prepareQc: null, quorumMs: s.nowMs, dueMs: null };
   // No block can be prepared before round 0. A leader that may be behind still waits: if its signer has lost its
   // record, a proposal for an old height would be a double sign.
-  if (isInStep && isLeaderOnlyView(s)) return { kind: 'fresh' };
+  if (isInStep && isLeaderOnlyView(s)) return newBlock;
   if (!s.rules.isQuorum(s.validators, newRounds)) return null;
   const reported = newRounds.map((one) => one.prepareQc).filter((one): one is VerifiedQc => one !== null);
   if (s.prepareQc) reported.push(s.prepareQc);
   const prepareQc = s.rules.highest(reported);
-  if (!prepareQc) return { kind: 'fresh' };
+  if (!prepareQc) return newBlock;
   const reporter = newRounds.find((one) => one.prepareQc === prepareQc);
   if (reporter) preferSource(s, reporter.address);
-  return { kind: 'again', prepareQc };
+  return { ...newBlock, prepareQc };
 }
 
-function proposeWhenDue(s: State) {
+function proposeWhenDue(s: State, lead: PlannedLead) {
   const { settings, tip } = s;
   if (!canRequest(s, 'propose')) return;
   const dueMs = proposalDueMs(s);
-  if (s.nowMs < dueMs) return waitUntil(s, dueMs);
+  if (s.nowMs < dueMs) return waitUntil(s, lead, dueMs);
   const latestMs = Math.max(dueMs, s.view.enteredMs) + lateVotesWaitMs(s);
-  if (s.nowMs < latestMs) return waitUntil(s, latestMs);
+  if (s.nowMs < latestMs) return waitUntil(s, lead, latestMs);
   const nextMs = tip.timestamp_ms + 1n;
   const hasBeacon = settings.beaconFrom !== null && s.height >= settings.beaconFrom;
   const presentMs = BigInt(Math.floor(wallClockMs(s)));
@@ -88,9 +103,15 @@ function proposeWhenDue(s: State) {
   });
 }
 
-export function onBlockBuilt(s: State, block: Uint8Array) {
-  s.view.lead.block = addOwnBlock(s, block);
-  if (s.view.lead.block) return;
+export function onBlockBuilt(s: State, bytes: Uint8Array) {
+  const { lead } = s.view;
+  // Only such a plan requests a block, and leaving the view cancels the request.
+  invariant(lead.kind === 'planned' && !lead.prepareQc, 'a new block never replaces a prepared one');
+  const block = addOwnBlock(s, bytes);
+  if (block) {
+    s.view.lead = { kind: 'ready', prepareQc: null, block };
+    return;
+  }
   s.paused.add('propose');
   report(s, {
     kind: 'failed',
@@ -103,7 +124,7 @@ export function onBlockBuilt(s: State, block: Uint8Array) {
 /** The leader's next proposal: the step after the newest QC, or PREPARE if there is no QC yet. */
 export function nextProposal(s: State): UnsignedMessage | null {
   const { view } = s;
-  if (!view.leads) return null;
+  if (!isLeader(s)) return null;
   for (const step of [STEP_DECIDE, STEP_COMMIT, STEP_PRECOMMIT]) {
     const certified = view.certificates.get(step - 1);
     if (!certified) continue;
@@ -116,10 +137,11 @@ export function nextProposal(s: State): UnsignedMessage | null {
 
 function firstProposal(s: State): UnsignedMessage | null {
   const { lead, lastSignedPosition } = s.view;
-  if (!lead.block || positionOf({ type: MESSAGE_PROPOSE, step: STEP_PREPARE }) <= lastSignedPosition) return null;
+  if (lead.kind !== 'ready' || positionOf({ type: MESSAGE_PROPOSE, step: STEP_PREPARE }) <= lastSignedPosition)
+    return null;
   const { hash: blockHash, bytes: block } = lead.block;
   const parentQc = lead.block.block.header.quorumCertificate;
-  const justify = lead.plan?.kind === 'again' ? lead.plan.prepareQc.bytes : parentQc.length > 0 ? parentQc : null;
+  const justify = lead.prepareQc?.bytes ?? (parentQc.length > 0 ? parentQc : null);
   const parts = { blockHash, block, justify, timeout: timeoutCertificate(s) };
   return { message: draftMessage(s, MESSAGE_PROPOSE, STEP_PREPARE, parts), justify };
 }

@@ -46,7 +46,7 @@ export function updateBudgets(s: State) {
   const delivery = measureBlock(s);
   if (!delivery || delivery.bytes < MIN_BUDGET_BYTES / 2) return;
   const { timeoutMs } = s.settings;
-  if (s.view.lead.block) s.blockBudget = nextBudget(s.blockBudget ?? learnedBudget(s), delivery, timeoutMs);
+  if (s.view.lead.kind === 'ready') s.blockBudget = nextBudget(s.blockBudget ?? learnedBudget(s), delivery, timeoutMs);
   s.sharedBudget = nextSharedBudget(s.sharedBudget ?? FIRST_BUDGET_BYTES, delivery, timeoutMs);
 }
 
@@ -61,7 +61,7 @@ function measureBlock(s: State): BlockDelivery | null {
   const latencyMs = locked.acceptedMs - prepared.acceptedMs;
   // A replica does not know when the block left, and assumes the earliest time.
   const dueMs = Math.max(enteredMs, proposalTimeMs(s, s.settings.blockIntervalMs));
-  const sentMs = lead.block ? proposed.acceptedMs : Math.min(dueMs, proposed.acceptedMs);
+  const sentMs = lead.kind === 'ready' ? proposed.acceptedMs : Math.min(dueMs, proposed.acceptedMs);
   return { bytes, tookMs: prepared.acceptedMs - sentMs - latencyMs, latencyMs };
 }
 

@@ -1,6 +1,6 @@
 import { MESSAGE_PROPOSE, STEP_NEWROUND } from '../../../chain/consensus/consensus.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { positionOf, type State } from '../state.ts';
+import { isLeader, positionOf, type State } from '../state.ts';
 import { proposalDueMs, proposalTimeMs } from './schedule.ts';
 
 /**
@@ -21,10 +21,10 @@ export function isLeaderOnlyView(s: State): boolean {
  * quorum.
  */
 export function isNewRoundOmitted(s: State): boolean {
-  if (!isQuietView(s) || s.owesDecide) return false;
-  const { proposals, leader, leads } = s.view;
+  if (!isQuietView(s) || s.lastDecide.kind === 'owed') return false;
+  const { proposals, leader } = s.view;
   if (proposals.size > 0) return true;
-  return !isOverdue(s) && (leads || !s.rounds.has(toHex(leader.address)));
+  return !isOverdue(s) && (isLeader(s) || !s.rounds.has(toHex(leader.address)));
 }
 
 /** If the next block is due at once, it may be large and slow, and the leader's NEWROUND shows that it is alive. */
@@ -42,7 +42,7 @@ export function isOverdue(s: State): boolean {
 /** True if this signed proposal is a NEWROUND that only the leader gets. */
 export function isForLeaderOnly(s: State, step: number): boolean {
   if (step !== STEP_NEWROUND || (isQuietView(s) && isOverdue(s))) return false;
-  return isLeaderOnlyView(s) && !s.view.leads && !s.owesDecide;
+  return isLeaderOnlyView(s) && !isLeader(s) && s.lastDecide.kind !== 'owed';
 }
 
 /** The NEWROUND to broadcast again after `resend_ms` without progress, if any. */

@@ -8,6 +8,8 @@ import {
   cancelHeightRequests,
   cancelRequests,
   cancelTimer,
+  isLeader,
+  type LastDecide,
   positionOf,
   report,
   type State,
@@ -29,29 +31,24 @@ const PACE_ROOM = 2;
 const MAX_EXPONENT = 40;
 
 /** Creates the initial state of a view. */
-export function newView(context: ScheduleState & Pick<State, 'selfHex' | 'height' | 'nowMs'>, round: number): View {
-  const { selfHex, height, nowMs } = context;
-  const leader = firstLeader(context, height, round);
+export function newView(context: ScheduleState & Pick<State, 'height' | 'nowMs'>, round: number): View {
+  const { height, nowMs } = context;
   return {
     round,
-    leader,
-    leads: toHex(leader.address) === selfHex,
-    bound: false,
+    leader: firstLeader(context, height, round),
     proof: null,
     drawn: new Map(),
     enteredMs: nowMs,
-    started: false,
-    timed: false,
+    phase: 'idle',
     isInStep: false,
     step: STEP_NEWROUND,
-    rejected: false,
     newRounds: [],
     proposals: new Map(),
     votes: new Map(),
     certificates: new Map(),
     ownMessages: new Map(),
     lastSignedPosition: 0,
-    lead: { plan: null, quorumMs: null, dueMs: null, block: null },
+    lead: { kind: 'unplanned' },
   };
 }
 
@@ -68,14 +65,18 @@ export function enterView(s: State, round: number, cause: ViewCause) {
   cancelTimer(s, 'propose');
   report(s, { kind: 'view', height: s.height, round, leader: toHex(s.view.leader.address), cause });
   report(s, { kind: 'step', step: STEP_NEWROUND });
-  s.view.started = true;
+  startView(s);
+}
+
+/** Has no effect on a view that has already started. */
+export function startView({ view }: State) {
+  if (view.phase === 'idle') view.phase = 'gathering';
 }
 
 /** Moves to the height after `tip`. Round 0 starts at once, except in manual mode or while catching up. */
 export function enterHeight(s: State, tip: Tip) {
   updateBudgets(s);
-  s.lastDecide = s.view.ownMessages.get(positionOf({ type: MESSAGE_PROPOSE, step: STEP_DECIDE })) ?? null;
-  s.owesDecide = s.lastDecide === null && s.view.leads && s.view.certificates.has(STEP_COMMIT);
+  s.lastDecide = lastDecideOf(s);
   const { ownMessages, round, proposals } = s.view;
   const isInStep = proposals.size > 0 && s.decided?.qc.round === round && tip.height === s.height && !s.catchup;
   const expected = expectedLeader(s, s.height + 1n, 0);
@@ -98,9 +99,15 @@ export function enterHeight(s: State, tip: Tip) {
   pruneStatements(s);
   countRounds(s);
   enterView(s, 0, 'height');
-  s.view.started = !s.manual && s.catchup === null;
+  if (s.manual || s.catchup) s.view.phase = 'idle';
   s.view.isInStep = isInStep;
   redirectCommitVote(s, ownMessages, expected.address);
+}
+
+function lastDecideOf(s: State): LastDecide {
+  const message = s.view.ownMessages.get(positionOf({ type: MESSAGE_PROPOSE, step: STEP_DECIDE }));
+  if (message) return { kind: 'sent', message };
+  return { kind: isLeader(s) && s.view.certificates.has(STEP_COMMIT) ? 'owed' : 'none' };
 }
 
 /** Rebuilds `rounds` from the buffered messages of the new height, and drops messages from former validators. */
@@ -128,11 +135,11 @@ export function recordRound(s: State, sender: string, round: number) {
  */
 export function joinHigherRound(s: State) {
   // This runs after every input, so the common case (nobody is ahead) must be cheap.
-  if (s.view.started && !isAnyoneAhead(s)) return;
+  if (s.view.phase !== 'idle' && !isAnyoneAhead(s)) return;
   const reached = roundOfOthers(s);
   if (reached === null) return;
   if (reached > s.view.round) enterView(s, reached, 'jump');
-  else if (reached === s.view.round && !s.view.started) s.view.started = true;
+  else if (reached === s.view.round) startView(s);
 }
 
 function isAnyoneAhead(s: State): boolean {
@@ -158,9 +165,9 @@ function roundOfOthers(s: State): number | null {
  */
 export function maybeStartViewTimer(s: State) {
   const { view } = s;
-  if (view.timed) return;
+  if (view.phase !== 'gathering') return;
   if (view.proposals.size === 0 && ![...view.ownMessages.values()].includes(null) && !hasQuorumEntered(s)) return;
-  view.timed = true;
+  view.phase = 'timed';
   setTimer(s, 'view', viewTimeoutMs(s) - waitedForSilentLeaderMs(s));
 }
 
@@ -219,6 +226,6 @@ export function onViewTimeout(s: State) {
  */
 export function trigger(s: State) {
   if (s.catchup || s.decided) return;
-  if (!s.view.started && s.tip.height === 0n && s.view.round === 0) s.view.started = true;
+  if (s.view.phase === 'idle' && s.tip.height === 0n && s.view.round === 0) startView(s);
   else enterView(s, s.view.round + 1, 'trigger');
 }

@@ -13,7 +13,7 @@ import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { addBlock, ensureExecuted, ensureSaved, getOrFetchBlock, preferSource } from '../commit/blocks.ts';
 import { decide } from '../commit/decide.ts';
 import type { VerifiedQc } from '../rules.ts';
-import { drop, emit, type Proposal, positionOf, report, type State } from '../state.ts';
+import { drop, emit, isLeader, type Proposal, positionOf, report, type State } from '../state.ts';
 import { verifyJustifyQc } from './certificates.ts';
 import { ensureElectionProof } from './election.ts';
 import { isNewRoundOmitted } from './new-round.ts';
@@ -45,7 +45,7 @@ function receiveAgain(s: State, message: ConsensusMessage, earlier: Proposal) {
     return;
   }
   const vote = view.ownMessages.get(positionOf({ type: MESSAGE_VOTE, step: message.step }));
-  if (vote && !view.leads) emit(s, { kind: 'send', to: [view.leader.address], message: vote });
+  if (vote && !isLeader(s)) emit(s, { kind: 'send', to: [view.leader.address], message: vote });
   drop(s, 'repeated');
 }
 
@@ -96,7 +96,6 @@ export function receiveDecide(s: State, message: ConsensusMessage) {
 
 function accept(s: State, step: number, proposal: ValidProposal, isAnnounced: boolean) {
   s.view.proposals.set(step, { ...proposal, acceptedMs: s.nowMs, isAnnounced });
-  s.view.bound = true;
   if (step <= s.view.step) return;
   s.view.step = step;
   report(s, { kind: 'step', step });

@@ -7,7 +7,7 @@ import {
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { otherValidators } from '../commit/blocks.ts';
 import { decide } from '../commit/decide.ts';
-import type { State } from '../state.ts';
+import { isLeader, type State } from '../state.ts';
 import { buildCertificate } from './certificates.ts';
 import { acceptCertificate } from './replica.ts';
 
@@ -21,10 +21,10 @@ const MAX_VALIDATORS_FOR_DIRECT_VOTES = 32;
 
 /** The recipients of this validator's vote: the leader, and those for whom the path through the leader is slow. */
 export function voteRecipients(s: State): Uint8Array[] {
-  const { leader, leads } = s.view;
+  const { leader } = s.view;
   const { distant } = s;
   if (distant.size === 0 || s.validators.list.length > MAX_VALIDATORS_FOR_DIRECT_VOTES) {
-    return leads ? [] : [leader.address];
+    return isLeader(s) ? [] : [leader.address];
   }
   const others = otherValidators(s).map(({ address }) => address);
   if (distant.has(toHex(leader.address))) return others;
