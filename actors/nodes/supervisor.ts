@@ -18,7 +18,7 @@ export interface ProcessContext {
   readonly version: string;
   readonly log: Logger;
   /** Formats the log of all threads as text. If absent, each thread writes JSON lines to the configured destination. */
-  readonly relay?: LogForwarder | undefined;
+  readonly forwarder?: LogForwarder | undefined;
 }
 
 /** Returns undefined if tracing is off. No tracing code is loaded in that case. */
@@ -32,7 +32,7 @@ function tracingOptions({ trace_sample }: NodeConfig['telemetry']): TracingOptio
 export function createSupervisor(
   groups: readonly GroupSpec[],
   { log: { level, file }, telemetry }: Pick<NodeConfig, 'log' | 'telemetry'>,
-  { home, version, log, relay }: ProcessContext,
+  { home, version, log, forwarder }: ProcessContext,
   main?: MainPart,
 ): Supervisor {
   const { crashes, deadLetters } = homeLayout(home);
@@ -41,8 +41,8 @@ export function createSupervisor(
     clock: systemClock,
     random: systemRandom,
     log,
-    logOptions: { level, ...(file !== '' && { file }), ...(relay && { relay: relay.counts }) },
-    onLog: (line) => relay?.take(line),
+    logOptions: { level, ...(file !== '' && { file }), ...(forwarder && { forwarder: forwarder.counts }) },
+    onLog: (line) => forwarder?.take(line),
     tracing: tracingOptions(telemetry),
     software: `potoroo ${version}`,
     crashes,

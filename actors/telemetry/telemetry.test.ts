@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterEach, test } from 'node:test';
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { Behaviour, Observation, Peer } from '../../runtime/actor/actor.ts';
+import { hostMetrics } from '../../runtime/actor/host-metrics.ts';
 import type { MainProtocol } from '../../runtime/supervision/main-protocol.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import { testContext } from '../../runtime/testing/context.ts';
@@ -77,6 +78,11 @@ test('metrics from all threads are merged into one response, with each name desc
     '# HELP potoroo_height Height.\n# TYPE potoroo_height gauge\n' +
       'potoroo_height{actor="consensus"} 7\npotoroo_height{actor="persistence"} 6\n',
   );
+});
+
+test('lanes have their released label values', async () => {
+  const { text } = formatExposition([await observation('rpc', (registry) => hostMetrics(registry, () => 0))]);
+  assert.deepEqual(text.match(/(?<=lane=")\w+/g), ['control', 'consensus', 'sync', 'bulk']);
 });
 
 test('histograms, special values, quotes and existing actor labels follow the Prometheus text format', async () => {

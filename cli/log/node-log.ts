@@ -12,7 +12,7 @@ type LogConfig = NodeConfig['log'];
 export interface NodeLog {
   readonly log: Logger;
   /** Undefined if each thread writes its own JSON lines. */
-  readonly relay: LogForwarder | undefined;
+  readonly forwarder: LogForwarder | undefined;
   /** Sets the level and reopens the log file, which may have been rotated. */
   renew(level: LogLevel): void;
   close(): void;
@@ -27,7 +27,7 @@ function isForPeople({ format, file }: LogConfig): boolean {
 export function openNodeLog(config: LogConfig): NodeLog {
   if (!isForPeople(config)) {
     const log = createLog('main', config.file === '' ? { level: config.level } : config);
-    return { log, relay: undefined, renew: (level) => reopenLog(log, level), close: () => undefined };
+    return { log, forwarder: undefined, renew: (level) => reopenLog(log, level), close: () => undefined };
   }
   const destination = openLog(config.file || undefined, (lines) => reportLoss(log, lines));
   // Node takes NO_COLOR and terminals without colour support into account.
@@ -36,7 +36,7 @@ export function openNodeLog(config: LogConfig): NodeLog {
   const log: Logger = logTo('main', config.level, { write: (line) => text.take(line) });
   return {
     log,
-    relay: new LogForwarder((line, lost) => text.take(line, lost)),
+    forwarder: new LogForwarder((line, lost) => text.take(line, lost)),
     renew(level) {
       log.level = level;
       reopen(destination, log);

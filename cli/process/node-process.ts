@@ -31,7 +31,7 @@ interface StartOptions<Config> {
   readonly version: string;
   readonly log: Logger;
   /** Forwards the threads' log lines for display. If undefined, the threads write JSON lines themselves. */
-  readonly relay: LogForwarder | undefined;
+  readonly forwarder: LogForwarder | undefined;
   /** Resolves when a shutdown is requested. */
   readonly stopping: Promise<void>;
 }
@@ -93,9 +93,9 @@ async function runNode<Config extends Logged, Node extends RunningNode<Config>>(
     try {
       removeRunFiles(layout);
       const nodeLog = openNodeLog({ ...config.log, format: logFormat ?? config.log.format });
-      const { log, relay } = nodeLog;
+      const { log, forwarder } = nodeLog;
       log.info({ home: layout.home, version, pid: process.pid }, 'starting');
-      const options = { config, home: layout.home, version, log, relay, stopping: stopping.requested };
+      const options = { config, home: layout.home, version, log, forwarder, stopping: stopping.requested };
       const up = startOrNull(kind.start, options);
       reload = createReloader(() => kind.load(layout), config, nodeLog, up);
       try {
@@ -132,7 +132,7 @@ async function supervise<Config, Node extends RunningNode<Config>>(
   const admin = await openAdmin(layout, node, options.log);
   const endpoints = kind.endpoints(layout, options.config, node);
   writeNodeFile(layout, endpoints, admin?.path ?? null);
-  note(options.relay === undefined ? `node ${layout.home}: ${endpoints.line}` : textOf(layout, endpoints));
+  note(options.forwarder === undefined ? `node ${layout.home}: ${endpoints.line}` : textOf(layout, endpoints));
   await tellParent({ kind: 'ready' });
   compactAfterStart();
   const failure = await Promise.race([stopping.requested, node.failed]);

@@ -21,10 +21,10 @@ export async function serveRelays(role: RelayRole, home: string): Promise<never>
     const config = loadConfig(home);
     const release = acquireLock(layout.partLock(role), `the ${role} of ${layout.home}`);
     const nodeLog = openNodeLog(config.log);
-    const { log, relay, close } = nodeLog;
+    const { log, forwarder, close } = nodeLog;
     warnAboutEnvironment(log);
     const { interrupted } = watchInterrupt(['SIGINT', 'SIGTERM']);
-    const starting = startRelayRole(role, { config, home: layout.home, version: version(), log, relay });
+    const starting = startRelayRole(role, { config, home: layout.home, version: version(), log, forwarder });
     onHangup(createReloader(() => loadConfig(home), config, nodeLog, starting));
     const running = await starting;
     const failure = await Promise.race([interrupted, running.failed]);

@@ -2,9 +2,9 @@ import type { MessagePort } from 'node:worker_threads';
 import type { ErrorRecord } from '../errors.ts';
 import type { LogLevel, LogOptions } from '../logging/logging.ts';
 import type { Protocol } from '../messaging/protocol.ts';
-import type { ThreadFault } from '../supervision/child-spec.ts';
 import type { TracingOptions } from '../tracing/span.ts';
 import type { ActorDefinition } from './actor.ts';
+import type { ThreadFault } from './fault.ts';
 
 /** A request that crashed earlier incarnations of the actor. This incarnation refuses it. */
 export interface Quarantined {

@@ -1,5 +1,7 @@
 import { CodedError } from '../errors.ts';
-import type { ThreadFault } from '../supervision/child-spec.ts';
+
+/** The faults that a thread causes itself. */
+export type ThreadFault = 'throw' | 'reject' | 'loop' | 'memory' | 'heap' | 'exit';
 
 /** The size and interval of allocations. They reach a limit of 1 GB within two seconds. */
 const ALLOCATION_BYTES = 32 << 20;

@@ -1,6 +1,6 @@
 /**
- * Sampling limits: the number of values, the bytes at each end of a binary field (for a transaction, its first fields
- * and its signature), and the characters at each end of a string. A vote takes under 1 µs and a block a few µs.
+ * Sampling limits: the number of values, the bytes at each end of a binary field (where headers and
+ * signatures are), and the characters at each end of a string. A message takes a few µs at most.
  */
 const MAX_VALUES = 24;
 const SAMPLE_BYTES = 8;

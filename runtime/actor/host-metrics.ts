@@ -65,7 +65,7 @@ export function threadMetrics(registry: Registry, delay: LoopDelay, box?: Flight
   const { collected, observed } = metricFactory(registry, 'potoroo_thread');
   collected(
     'event_loop_lag_seconds',
-    'Event loop delay since the last scrape, by quantile. A high p99 delays votes',
+    'Event loop delay since the last scrape, by quantile. A high p99 delays messages',
     ['quantile'],
     (gauge) => {
       const delays = delay.takePercentiles(LAG_PERCENTILES);

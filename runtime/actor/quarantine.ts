@@ -3,7 +3,7 @@ import { CodedError } from '../errors.ts';
 import type { Notice, Quarantined } from './control.ts';
 import type { BoxedMessage } from './flight-recorder.ts';
 
-/** Fits a block of 4 MB. A body above this limit is truncated, which its length reveals. */
+/** Fits a message of 4 MB. A body above this limit is truncated, which its length reveals. */
 const MAX_BODY_BYTES = 8 << 20;
 /** The limit of the human-readable form: a few pages. */
 const MAX_TEXT_CHARACTERS = 64 << 10;

@@ -6,7 +6,7 @@ import { expose } from 'comlink';
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
 import type { Logger } from 'pino';
 import { systemClock } from '../clock.ts';
-import { toErrorRecord, withCode } from '../errors.ts';
+import { CodedError, toErrorRecord, withCode } from '../errors.ts';
 import { forwardedLog } from '../logging/log-forwarder.ts';
 import { createLog, logTo, reopenLog } from '../logging/logging.ts';
 import { portChannel } from '../messaging/channel.ts';
@@ -70,9 +70,9 @@ function nameThread(name: string): void {
 }
 
 function logOf({ name, log: options }: WorkerStart): Logger {
-  if (options.relay === undefined) return createLog(name, options);
+  if (options.forwarder === undefined) return createLog(name, options);
   const send = (line: string): void => notify({ notice: 'log', line });
-  return logTo(name, options.level, forwardedLog(options.relay, send));
+  return logTo(name, options.level, forwardedLog(options.forwarder, send));
 }
 
 function notify(notice: Notice): void {
@@ -121,6 +121,7 @@ function control(start: WorkerStart, entry: Entry, thread: Thread): Omit<WorkerC
     load: () =>
       outcome(async () => {
         const definition = (await entry.load(start)).default;
+        requireName(start, definition.protocol);
         thread.host = createHost(definition, start, { ...thread, recorder: await recorderOf(start) });
         return declaredActor(definition);
       }),
@@ -143,6 +144,15 @@ function control(start: WorkerStart, entry: Entry, thread: Thread): Omit<WorkerC
     reconfigure: (config) => outcome(() => hosted().reconfigure(config)),
     stop: () => outcome(() => hosted().stop()),
   };
+}
+
+/** Peers address an actor by its protocol's name, so nothing would reach a child that has another. */
+function requireName({ name, module }: WorkerStart, protocol: Protocol): void {
+  if (name === protocol.name) return;
+  throw new CodedError(
+    'ACTOR_SPEC_INVALID',
+    `The child is named ${name}, but ${module} implements the protocol ${protocol.name}. Use one name for both.`,
+  );
 }
 
 /** The recorder's module is loaded only if tracing is enabled. */

@@ -6,7 +6,7 @@ const WAITING = 0;
 const LOST = 1;
 
 /**
- * Forwards log lines to the main thread, which displays them. Threads that vote therefore neither format lines nor wait
+ * Forwards log lines to the main thread, which displays them. Actors therefore neither format lines nor wait
  * for a terminal. While the main thread cannot keep up, lines are dropped and counted.
  */
 export class LogForwarder {

@@ -65,13 +65,13 @@ test('a reader that pauses costs the lines beyond the buffer, and gets the other
 test('lines that the main thread cannot keep up with are dropped and counted', () => {
   const shown: [string, number][] = [];
   const sent: string[] = [];
-  const relay = new LogForwarder((line, lost) => shown.push([line, lost]));
-  const log = forwardedLog(relay.counts, (line) => sent.push(line));
+  const forwarder = new LogForwarder((line, lost) => shown.push([line, lost]));
+  const log = forwardedLog(forwarder.counts, (line) => sent.push(line));
   for (let line = 0; line < 10_005; line++) log.write(String(line));
   assert.equal(sent.length, 10_000);
-  for (const line of sent.splice(0)) relay.take(line);
+  for (const line of sent.splice(0)) forwarder.take(line);
   log.write('later');
-  for (const line of sent) relay.take(line);
+  for (const line of sent) forwarder.take(line);
   assert.deepEqual(
     [shown[0], shown[1], shown.at(-1)],
     [

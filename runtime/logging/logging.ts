@@ -11,7 +11,7 @@ export interface LogOptions {
   /**
    * The shared counters of lines forwarded to the main thread for display. If absent, each thread writes its own lines.
    */
-  readonly relay?: SharedArrayBuffer;
+  readonly forwarder?: SharedArrayBuffer;
 }
 
 const destinations = new WeakMap<Logger, LogDestination>();

@@ -6,8 +6,8 @@ import { LANES, type Lane } from './protocol.ts';
 import { errorBody, estimateSize, type Frame, type FrameCodec, OP, type Op, type WireEnvelope } from './wire.ts';
 
 /**
- * The limit of data in flight to one peer, by lane. Blocks use `consensus` and `sync`, and transaction batches use
- * `bulk`. Each byte limit fits a few of the largest messages, so a slow actor holds megabytes, not gigabytes.
+ * The limit of data in flight to one peer, by lane. Each byte limit fits a few of the largest messages,
+ * so a slow actor holds megabytes, not gigabytes.
  */
 export const WINDOW: Readonly<Record<Lane, { messages: number; bytes: number }>> = {
   control: { messages: 256, bytes: 1 << 20 },
@@ -18,7 +18,7 @@ export const WINDOW: Readonly<Record<Lane, { messages: number; bytes: number }>>
 
 /**
  * The limit of the sender's queue while the window is full, by lane. Further messages are refused. Bytes are limited
- * too, as a multiple of the window: long queues normally hold small messages, but a thousand blocks would take
+ * too, as a multiple of the window: long queues normally hold small messages, but a thousand large ones would take
  * gigabytes.
  */
 const WAITING_ROOM = 1024;

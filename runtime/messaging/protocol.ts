@@ -36,17 +36,20 @@ export interface Protocol {
   readonly records: readonly (readonly string[])[];
 }
 
-/** Declares a one-way message or an event. */
-export function message<T extends object>(lane: Lane, fields: readonly (keyof T & string)[]): MessageSpec<T> {
+/** Declares a one-way message or an event. Field names that are listed here are not sent with each frame. */
+export function message<T extends object>(
+  lane: Lane = 'normal',
+  fields: readonly (keyof T & string)[] = [],
+): MessageSpec<T> {
   return { lane, fields };
 }
 
 /** Declares a request and its reply. */
 export function request<Q extends object, A extends object>(
-  lane: Lane,
-  timeoutMs: number,
-  fields: readonly (keyof Q & string)[],
-  reply: readonly (keyof A & string)[],
+  lane: Lane = 'normal',
+  timeoutMs = 5_000,
+  fields: readonly (keyof Q & string)[] = [],
+  reply: readonly (keyof A & string)[] = [],
 ): RequestSpec<Q, A> {
   return { lane, timeoutMs, fields, reply };
 }

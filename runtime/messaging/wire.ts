@@ -91,7 +91,7 @@ export function frameCodec(protocols: readonly Protocol[]): FrameCodec {
     // A shape that is not declared is written with its definition inside the frame instead of becoming a new
     // shared record, which the other end would not know.
     maxSharedStructures: structures.length,
-    // Amounts exceed 64 bits.
+    // A bigint may exceed 64 bits.
     useBigIntExtension: true,
   });
   return {

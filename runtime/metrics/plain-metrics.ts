@@ -1,5 +1,5 @@
 /**
- * A counter and a histogram for code that runs with every message or block. They are used and scraped like those of
+ * A counter and a histogram for code that runs with every message. They are used and scraped like those of
  * prom-client, which validates, sorts and hashes the labels of each update. Here an update adds to plain numbers, and
  * the compiler checks the labels.
  */

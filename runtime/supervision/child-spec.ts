@@ -23,6 +23,7 @@ export interface ThreadLimits {
 
 /** One actor of a node. */
 export interface ChildSpec {
+  /** The name of the actor's protocol. */
   readonly name: string;
   /** URL of the module whose default export is the actor's definition. */
   readonly module: string;
@@ -59,8 +60,6 @@ export interface GroupSpec {
  */
 export const FAULTS = ['terminate', 'throw', 'reject', 'loop', 'memory', 'heap', 'exit', 'start'] as const;
 export type Fault = (typeof FAULTS)[number];
-/** The faults that a thread causes itself. */
-export type ThreadFault = Exclude<Fault, 'terminate' | 'start'>;
 
 /** `waiting`: in its own backoff. `resting`: its group is in backoff. `ended`: it will not be restarted. */
 export type ActorPhase = 'starting' | 'readying' | 'running' | 'waiting' | 'resting' | 'down' | 'ended';

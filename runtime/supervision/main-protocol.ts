@@ -28,7 +28,7 @@ export const mainProtocol = defineProtocol('main', {
     keep: request<{ note: Uint8Array }, object>('bulk', 1_000, ['note'], []),
     status: request<object, { actors: ActorHealth[] }>('control', 1_000, [], ['actors']),
     kept: request<object, { note: Uint8Array | null }>('control', 1_000, [], ['note']),
-    /** Whether the process can serve its clients: for one relay service, or for all if `service` is empty. */
+    /** Whether the process can serve its clients: for one service, or for all if `service` is empty. */
     ready: request<{ service: string }, { isReady: boolean }>('normal', 4_000, ['service'], ['isReady']),
     /** The status of all actors, in start order. */
     actors: request<object, { actors: ActorStatus[] }>('control', 1_000, [], ['actors']),

@@ -257,10 +257,10 @@ test('the last log lines of a crashed thread are in the log', async () => {
 
 test('with human-readable logs, the last lines of a crashed thread reach the main thread', async () => {
   const lines: { level: string; actor: string; err?: { code: string } }[] = [];
-  const relay = new LogForwarder((line) => lines.push(JSON.parse(line)));
+  const forwarder = new LogForwarder((line) => lines.push(JSON.parse(line)));
   const options = {
-    logOptions: { level: 'error', relay: relay.counts },
-    onLog: (line: string) => relay.take(line),
+    logOptions: { level: 'error', forwarder: forwarder.counts },
+    onLog: (line: string) => forwarder.take(line),
   } as const;
   const { caller } = await start(undefined, options);
   await caller.ask('provoke', { how: 'die' });
@@ -371,9 +371,9 @@ test('a request that crashes its actor twice is saved in full as a dead letter, 
 });
 
 test('a broken connection between two live actors is re-established', async () => {
-  const relays: MessagePort[] = [];
+  const forwarders: MessagePort[] = [];
   /** Puts a port of the test between the two ends. */
-  class RelayedThread extends WorkerThread {
+  class ForwardedThread extends WorkerThread {
     override bind(binding: PortBinding, timeoutMs: number): Promise<void> {
       if (binding.peer === 'main') return super.bind(binding, timeoutMs);
       const { port1, port2 } = new MessageChannel();
@@ -382,14 +382,14 @@ test('a broken connection between two live actors is re-established', async () =
       binding.port.on('close', () => port1.close());
       // An open port would keep this process alive.
       port1.on('close', () => binding.port.close());
-      relays.push(port1);
+      forwarders.push(port1);
       return super.bind({ ...binding, port: port2 }, timeoutMs);
     }
   }
-  const threads: Threads = { create: (given, options) => new RelayedThread(given, options) };
+  const threads: Threads = { create: (given, options) => new ForwardedThread(given, options) };
   const { caller, supervisor } = await start(undefined, { threads });
   await say(caller)();
-  for (const relay of relays.splice(0)) relay.close();
+  for (const forwarder of forwarders.splice(0)) forwarder.close();
   await echoIsUp(caller);
   assert.deepEqual(restarts(supervisor), [0, 0], 'no actor was restarted');
   assert.deepEqual((await caller.ask('state', {})).rebound, ['echo']);

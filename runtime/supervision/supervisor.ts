@@ -29,7 +29,7 @@ export interface SupervisorOptions {
   readonly random: Random;
   readonly log: Logger;
   readonly logOptions: LogOptions;
-  /** Receives the log lines of threads that log through the main thread (`logOptions.relay`). */
+  /** Receives the log lines of threads that log through the main thread (`logOptions.forwarder`). */
   readonly onLog?: (line: string) => void;
   /** The software version, for crash reports. */
   readonly software: string;

@@ -203,30 +203,30 @@ test('a group restarts after its cooldown; the others are unaffected', async () 
 
 const BACKS_OFF = { name: 'side', exceeded: { action: 'cool-down', cooldownMs: 30_000 } } as const;
 
-/** What the gateway is doing when consensus crashes: its first and second incarnation, and what begins it. */
+/** What the server is doing when store crashes: its first and second incarnation, and what begins it. */
 const DISTRACTIONS: [string, Record<string, Script>, (node: VirtualNode) => unknown][] = [
-  ['drains for a restart', { 'gateway 1': { stop: { ends: 'never' } } }, restartGateway],
-  ['is slow to end', { 'gateway 1': { endsMs: 20_000 } }, restartGateway],
-  ['hangs in its start', { 'gateway 2': { start: { ends: 'never' } } }, restartGateway],
-  ['is blocked', {}, (node) => node.thread('gateway')!.hang()],
-  ['drains for a cooldown', { 'gateway 1': { stop: { ends: 'never' } } }, (node) => node.crash('cache', 500, 4)],
+  ['drains for a restart', { 'server 1': { stop: { ends: 'never' } } }, restartServer],
+  ['is slow to end', { 'server 1': { endsMs: 20_000 } }, restartServer],
+  ['hangs in its start', { 'server 2': { start: { ends: 'never' } } }, restartServer],
+  ['is blocked', {}, (node) => node.thread('server')!.hang()],
+  ['drains for a cooldown', { 'server 1': { stop: { ends: 'never' } } }, (node) => node.crash('cache', 500, 4)],
 ];
 
-function restartGateway(node: VirtualNode): void {
-  node.supervisor.restart('gateway').catch(() => undefined);
+function restartServer(node: VirtualNode): void {
+  node.supervisor.restart('server').catch(() => undefined);
 }
 
 for (const [what, given, begin] of DISTRACTIONS) {
   test(`an actor is restarted within a second while one of another group ${what}`, async () => {
-    const side = virtualGroup([virtualChild('cache'), virtualChild('gateway', { shutdownMs: 20_000 })], BACKS_OFF);
-    const node = new VirtualNode([virtualGroup([virtualChild('consensus')]), side], { gateway: ['consensus'] });
+    const side = virtualGroup([virtualChild('cache'), virtualChild('server', { shutdownMs: 20_000 })], BACKS_OFF);
+    const node = new VirtualNode([virtualGroup([virtualChild('store')]), side], { server: ['store'] });
     node.script = scripts(given);
     await begin(await started(node));
     await node.advance(100);
-    await node.crash('consensus', 1_000);
-    assert.deepEqual([node.phase('consensus'), node.incarnation('consensus')], ['running', 2]);
+    await node.crash('store', 1_000);
+    assert.deepEqual([node.phase('store'), node.incarnation('store')], ['running', 2]);
     await node.advance(60_000);
-    assert.deepEqual([node.phase('gateway'), node.incarnation('consensus'), node.doubles], ['running', 2, []]);
+    assert.deepEqual([node.phase('server'), node.incarnation('store'), node.doubles], ['running', 2, []]);
   });
 }
 

@@ -10,18 +10,18 @@ import {
   type WorkerControl,
   type WorkerStart,
 } from '../actor/control.ts';
+import type { ThreadFault } from '../actor/fault.ts';
 import { createRecorderMemory } from '../actor/flight-recorder.ts';
 import { EXTENSION } from '../built.ts';
 import { afterAwake, type Clock } from '../clock.ts';
 import { CodedError, fromErrorRecord, toErrorRecord } from '../errors.ts';
 import type { LogLevel } from '../logging/logging.ts';
-import type { ThreadFault } from './child-spec.ts';
 import { ControlCalls } from './control-calls.ts';
 import { leaveDeletedDirectory, residentBytes } from './worker-process.ts';
 
 /**
  * The young generation size of a thread. With seven threads at maximum load, 24 MB instead of V8's default of 48 saves
- * 100 of a node's 600 MB and costs 2% more CPU per transaction. 96 MB gains nothing.
+ * 100 of a node's 600 MB and costs 2% more CPU. 96 MB gains nothing.
  */
 const YOUNG_GENERATION_MB = 24;
 

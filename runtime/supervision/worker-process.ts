@@ -4,7 +4,7 @@ import { setFlagsFromString } from 'node:v8';
 
 /**
  * The percentage by which an old generation grows before it is collected. Actor heaps are small, and V8 also counts the
- * frames and blocks that they hold, so by default it would collect every other second. This value relies on the single
+ * frames and buffers that they hold, so by default it would collect every other second. This value relies on the single
  * malloc arena that the launcher sets, which reuses the memory of the collected buffers.
  */
 const HEAP_GROWTH = 150;

@@ -31,7 +31,7 @@ export interface StepOutcome {
 
 const SUCCESS: StepOutcome = { ends: 'success' };
 
-/** A lifecycle event, such as `start p2p` or `end consensus`. */
+/** A lifecycle event, such as `start cache` or `end store`. */
 export interface LifecycleEvent {
   readonly atMs: number;
   readonly what: 'spawn' | 'load' | 'start' | 'bind' | 'ready' | 'stop' | 'end';

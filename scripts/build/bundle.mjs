@@ -1,7 +1,7 @@
 /**
- * Bundles the command, each actor, the other threads and the light client into dist/threads/, with the packages that
- * they import. Loading hundreds of modules would double an actor's restart time, and users get exactly the tested
- * package versions.
+ * Bundles the command, each actor, the other threads, the light client and the actor library into dist/threads/, with
+ * the packages that they import. Loading hundreds of modules would double an actor's restart time, and users get
+ * exactly the tested package versions.
  */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -21,6 +21,8 @@ const ENTRIES = {
   'verify-worker': 'wasm/ed25519/verify-worker.ts',
   'compiled-code': 'runtime/actor/compiled-code.ts',
   'light-client': 'sdk/light-client.ts',
+  actors: 'runtime/index.ts',
+  'actors-worker': 'runtime/library/actors-worker.ts',
 };
 
 /** Packages that load files from their own directory at run time. They are installed as `dependencies`. */

@@ -63,7 +63,9 @@ const BUILD = {
     writeFileSync(join(dist, 'sbom.cdx.json'), sbom(root, bundledPackages([...threads, client, ...page])));
     await declared;
     writeFileSync(join(types, 'actors/pocket/chain/ibc/messages.d.ts'), IBC_MESSAGE_TYPE);
-    keepDeclarationsOf(['sdk/client.d.ts', 'sdk/light-client.d.ts'].map((file) => join(types, file)));
+    keepDeclarationsOf(
+      ['runtime/index.d.ts', 'sdk/client.d.ts', 'sdk/light-client.d.ts'].map((file) => join(types, file)),
+    );
     // With `node16`, TypeScript would refuse ES module declarations in a CommonJS project, although Node.js can require
     // the libraries.
     writeFileSync(join(types, 'package.json'), '{ "type": "commonjs" }\n');

@@ -45,7 +45,7 @@ const PRODUCT = [
   /^docs\/([\w/-]+\.md|reference\/[\w.-]+\.json|images\/[\w-]+\.png)$/,
   /^bench\/(README\.md|results\/[\w-]+\.(md|svg))$/,
   /^deploy\/(systemd\/potoroo(-\w+)*\.service|grafana\/\w+\.json|prometheus\/(prometheus|potoroo\.rules)\.yml)$/,
-  /^deploy\/helm\/potoroo\/(Chart\.yaml|values\.(yaml|schema\.json)|(templates|dashboards)\/[\w-]+\.(yaml|tpl|txt|json))$/,
+  /^deploy\/helm\/potoroo\/(Chart\.yaml|values\.(yaml|schema\.json)|(templates|dashboards|rules)\/[\w-]+\.(yaml|tpl|txt|json))$/,
 ];
 /** A larger package contains something unintended. */
 const MAX_PACKED_BYTES = 13_000_000;
@@ -80,6 +80,18 @@ const MANUAL = [...PAGES.matchAll(/^```ts\n(.*?)^```$/gms)].map(([, source], ind
   file: `manual-${index}.ts`,
   source: source!,
 }));
+/** The files of the actor library's manual, each named in its first line. */
+const ACTORS_MANUAL = [...readPage('docs/develop/actors.md').matchAll(/^```ts\n\/\/ (\S+)\n(.*?)^```$/gms)];
+const ACTORS_MISUSE = `
+import { defineActor, type Peer } from 'potoroo/actors';
+import { counter } from './protocol.js';
+
+// @ts-expect-error the amount is a number
+export const add = (peer: Peer<typeof counter>) => peer.ask('add', { amount: '1' });
+// @ts-expect-error the request has no handler
+export default defineActor({ protocol: counter, start: () => ({ tell: { reset() {} } }) });
+`;
+const TSC = join(ROOT, 'node_modules', 'typescript-native', 'bin', 'tsc');
 const MNEMONIC = `${'abandon '.repeat(11)}about`;
 
 /** No types of the DOM, Node.js or other packages, and every declaration file is checked. */
@@ -138,6 +150,26 @@ describe('the package', () => {
   /** Runs a JavaScript module in the project, and returns its output. */
   const runScript = (script: string) => run([process.execPath, '--input-type=module', '-e', script]);
 
+  it('supervises the counter of the example, and then exits', async () => {
+    cpSync(join(installed, 'node_modules/potoroo/examples/counter.mjs'), join(installed, 'example.mjs'));
+    for (const node of [process.execPath, 'node'])
+      assert.equal(await run([node, 'example.mjs'], shellEnv), 'count: 2\ncount: 5\ncount: 1\nrestarts: 1\n');
+  });
+
+  it("compiles and runs the actor library's manual", async () => {
+    const project = join(installed, 'actors');
+    mkdirSync(project);
+    for (const [, file, source] of ACTORS_MANUAL) writeFileSync(join(project, file!), source!);
+    writeFileSync(join(project, 'misuse.ts'), ACTORS_MISUSE);
+    // The manual's program needs these two globals. The library's declarations need none.
+    const globals =
+      'interface ImportMeta { resolve(path: string): string } const console: { log(value: unknown): void };';
+    writeFileSync(join(project, 'globals.d.ts'), `declare global { ${globals} }\nexport {};`);
+    writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions: TYPESCRIPT.compilerOptions }));
+    await run([process.execPath, TSC, '-p', project]);
+    assert.equal(await run([process.execPath, 'actors/main.js']), '{ count: 12 }\n');
+  });
+
   describe('with a running network', () => {
     const layout = localnetLayout(join(installed, 'localnet'));
     const site = createServer();
@@ -161,8 +193,7 @@ describe('the package', () => {
       writeFileSync(join(installed, 'program.ts'), PROGRAM);
       for (const { file, source } of MANUAL) writeFileSync(join(installed, file), source);
       writeFileSync(join(installed, 'tsconfig.json'), JSON.stringify(TYPESCRIPT));
-      const tsc = join(ROOT, 'node_modules', 'typescript-native', 'bin', 'tsc');
-      await run([process.execPath, tsc, '-p', installed]);
+      await run([process.execPath, TSC, '-p', installed]);
 
       const node = await until('the node runs', () => {
         network.assertRunning();

@@ -28,7 +28,7 @@ export async function serveRelayer(file: string, isChecked: boolean): Promise<ne
     const config = loadIbcConfig(file);
     const links = completeLinks(config);
     mkdirSync(dirname(config.telemetry.address_file), { recursive: true });
-    const { log, relay, renew, close } = openNodeLog(config.log);
+    const { log, forwarder, renew, close } = openNodeLog(config.log);
     const warn = (error: unknown): void => log.warn({ error: toErrorRecord(error) }, 'an actor did not respond');
     let starting: ReturnType<typeof startIbcRelayer> | undefined;
     onHangup(() => {
@@ -39,7 +39,7 @@ export async function serveRelayer(file: string, isChecked: boolean): Promise<ne
     const heldLinks = await Promise.race([checking, stopping.requested]);
     if (!Array.isArray(heldLinks)) process.exit(EXIT_OK);
     const start = { file: resolve(file), held: heldLinks.map((link) => links.indexOf(link)) };
-    starting = startIbcRelayer(config, start, { home: dirname(start.file), version: version(), log, relay });
+    starting = startIbcRelayer(config, start, { home: dirname(start.file), version: version(), log, forwarder });
     const relayer = await starting;
     await tellParent({ kind: 'ready' });
     const failure = await Promise.race([stopping.requested, relayer.failed]);

@@ -5,7 +5,7 @@ import { CodedError, hasCode, toErrorRecord } from '../../errors.ts';
 import type { CrashReport } from './crash-report.ts';
 import type { DeadLetter } from './dead-letters.ts';
 
-/** The largest is a dead letter with a block of 8 MB, in base64 and in readable text. */
+/** The largest is a dead letter with a body of 8 MB, in base64 and in readable text. */
 const MAX_RECORD_BYTES = 64 * 1024 * 1024;
 
 const figure = z.number();

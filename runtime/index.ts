@@ -1,0 +1,6 @@
+/** The exports of `potoroo/actors`. See docs/develop/actors.md. Every name here has to stay, so add few. */
+export { listen, type Peer } from './actor/behaviour.ts';
+export { CodedError } from './errors.ts';
+export { type ActorContext, defineActor } from './library/define-actor.ts';
+export { type ActorSystem, supervise } from './library/supervise.ts';
+export { defineProtocol, message, request } from './messaging/protocol.ts';

@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { EXTENSION } from '../built.ts';
+import { defineProtocol, message, request, supervise } from '../index.ts';
+
+const LIBRARY = new URL(`../index${EXTENSION}`, import.meta.url).href;
+const QUIET = { logLevel: 'silent' } as const;
+const echo = defineProtocol('echo', { tell: { crash: message() }, ask: { say: request() }, emit: { said: message() } });
+const front = defineProtocol('front', { ask: { say: request() } });
+
+/** The URL of a module in plain JavaScript, whose mistakes no compiler finds. */
+function moduleOf(source: string): string {
+  const head = `import { listen, supervise } from ${JSON.stringify(LIBRARY)};
+    const [echo, front] = ${JSON.stringify([echo, front])};`;
+  return `data:text/javascript,${encodeURIComponent(head + source)}`;
+}
+
+const ECHO = {
+  protocol: echo,
+  module: moduleOf(`export default { protocol: echo, start: ({ emit, fail }) => ({
+    tell: { crash: () => fail(new Error('told to crash')) },
+    ask: { say(body) { emit('said', body); return body; } },
+  }) };`),
+};
+const FRONT = {
+  protocol: front,
+  module: moduleOf(`export default { protocol: front, uses: [echo], listens: [echo], start({ peer, config }) {
+    let heard;
+    return {
+      parallel: { normal: 2 },
+      on: listen(echo, { said: (body) => heard(body) }),
+      ask: { say: (body) => new Promise((resolve) => { heard = resolve; peer(echo).ask('say', { ...body, config }); }) },
+    };
+  } };`),
+};
+
+test('actors exchange requests and events, outlive bad messages, and stop when one crashes too often', async (t) => {
+  const system = await supervise([ECHO, { ...FRONT, config: 7 }], { ...QUIET, maxRestarts: 0 });
+  t.after(() => system.stop());
+  const peer = system.peer(echo);
+  assert.throws(() => system.peer(defineProtocol('other', {})), { code: 'ACTOR_UNKNOWN', message: /echo, front/ });
+  assert.throws(() => peer.tell('say' as 'crash', {}), { code: 'MESSAGE_UNKNOWN', message: /declares: crash/ });
+  await assert.rejects(peer.ask('say', undefined as never), { code: 'MESSAGE_UNKNOWN', message: /must be an object/ });
+  const body = { large: 2n ** 80n, list: [{ text: 'é' }, null, true] };
+  assert.deepEqual(await system.peer(front).ask('say', body), { ...body, config: 7 });
+
+  peer.tell('crash', {});
+  await assert.rejects(system.failed, { code: 'INTENSITY_EXCEEDED', message: /told to crash/ });
+  assert.deepEqual(
+    system.status().map(({ up }) => up),
+    [false, false],
+  );
+});
+
+const withSource = (source: string): unknown[] => [{ ...ECHO, module: moduleOf(source) }];
+const MISTAKES: readonly [string, children: unknown, RegExp][] = [
+  ['no list', ECHO, /^children: .*expected array/],
+  ['a path as the module', [{ ...ECHO, module: './echo.js' }], /^children\.0\.module: expected a URL/],
+  ['an unknown option', [{ ...ECHO, stall: 1 }], /"stall"/],
+  ['a function in the configuration', [{ ...ECHO, config: { moduleOf } }], /config: .*structuredClone/],
+  ['an unknown lane', [{ ...ECHO, protocol: { ...echo, tell: { a: message('fast' as never) } } }], /a\.lane: .*bulk/],
+  ["the main thread's name", [{ ...ECHO, protocol: defineProtocol('main', {}) }], /not "main"/],
+  ['one name twice', [ECHO, ECHO], /Two children are named echo/],
+  ['an absent dependent', [{ ...ECHO, dependents: ['front'] }], /front is a dependent of echo/],
+  ['an absent peer', [FRONT], /front needs echo/],
+  ["a name that is not its protocol's", [{ ...ECHO, protocol: front }], /named front, .* the protocol echo/],
+  ['no default export', withSource(''), /no default export/],
+  ['a missing handler', withSource('export default { protocol: echo, start: () => ({}) };'), /tell\.crash: /],
+  ['a module that supervises', withSource('await supervise([]);'), /on the main thread/],
+];
+
+for (const [mistake, children, message] of MISTAKES) {
+  test(`supervise refuses ${mistake}`, async () => {
+    const run = supervise(children as never, QUIET).then((system) => system.stop());
+    await assert.rejects(run, { code: 'ACTOR_SPEC_INVALID', message });
+  });
+}
