@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../runtime/clock.ts';
-import { toErrorRecord } from '../../../runtime/errors.ts';
+import { invariant, toErrorRecord } from '../../../runtime/errors.ts';
 import type { ReplyOf, RequestOf } from '../../../runtime/messaging/protocol.ts';
 import { publicKeyOf, sign, verify } from '../../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
@@ -86,7 +86,7 @@ export class Signer {
     this.#metrics = environment.metrics;
   }
 
-  /** Reads the key and opens the record, which no other process may hold. @throws KEY_*, SIGNER_RECORD_* */
+  /** Rule S5. Reads the key and opens the record, which no other process may hold. @throws KEY_*, SIGNER_RECORD_* */
   static async open(start: SignerStart, environment: SignerEnvironment): Promise<Signer> {
     const { networkId, signer: config } = start;
     const { log } = environment;
@@ -146,7 +146,7 @@ export class Signer {
     return { height, round, step, prepareQc, lockedQc };
   }
 
-  /** Safety depends on this order: check the rules, sign, sync the record, and only then release the signature. */
+  /** Rule S4. The order matters: check the rules, sign, sync the record, and only then release the signature. */
   #sign(request: SignRequest): Uint8Array {
     const checked = checkRequest(request);
     this.#witnessJustify(checked);
@@ -171,7 +171,7 @@ export class Signer {
     return consensusSignBytes({ ...request, justify, networkId: this.#networkId });
   }
 
-  /** A QC can release a lock, so the signer verifies it itself. @throws QC_* */
+  /** Rule S6. A QC can release a lock, so the signer verifies it itself. @throws QC_* */
   #verify({ justify, justifyQc }: CheckedRequest): void {
     if (justify === null || justifyQc === null) return;
     const digest = toHex(sha256(justify));
@@ -206,6 +206,7 @@ export class Signer {
   /** @returns whether the signer can still sign */
   #keep(shown: ObservedSignature, next: Guard): boolean {
     if (next !== this.#record.guard) {
+      invariant(this.#record.guard.stale === null || next.stale !== null, 'only an operator clears a stale record');
       this.#record.write({ guard: next });
       const { floor, stale } = next;
       const { height, round } = this.#record.state;

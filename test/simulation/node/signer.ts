@@ -2,8 +2,9 @@ import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/valida
 import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
 import { NETWORK_ID } from '../../../actors/pocket/consensus/testing/settings.ts';
 import { checkRequest } from '../../../actors/pocket/signer/core/request.ts';
-import { type Decision, decide, type SafetyState, UNSIGNED_STATE } from '../../../actors/pocket/signer/core/rules.ts';
+import { type Decision, type SafetyState, UNSIGNED_STATE } from '../../../actors/pocket/signer/core/rules.ts';
 import type { SignRequest } from '../../../actors/pocket/signer/protocol.ts';
+import { checkedDecide } from '../../../actors/pocket/signer/testing/checked-decide.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 
 /** The part of the chain that a signer reads. */
@@ -26,7 +27,7 @@ export function safeSigner(rules: Rules): SignerModel {
     decide(state, request, bytes, chain) {
       const checked = checkRequest(request);
       verifyJustify(rules, request, chain);
-      return decide(state, checked, sha256(bytes));
+      return checkedDecide(state, checked, sha256(bytes));
     },
   };
 }

@@ -31,9 +31,9 @@ export interface JournalContents {
 export type RecoveryFailure = 'other_tip' | 'diverged' | 'record_ahead';
 
 /**
- * Rebuilds the state of the previous incarnation by replaying its journal. The effects of replayed inputs have already
- * happened and are discarded. A final `recovered` input resumes whatever was in progress. The state takes ownership of
- * the objects in `past`.
+ * Rule R1. Rebuilds the state of the previous incarnation by replaying its journal. The effects of replayed inputs have
+ * already happened and are discarded. A final `recovered` input resumes whatever was in progress. The state takes
+ * ownership of the objects in `past`.
  *
  * @param start as for `begin`. The journal must match its tip and contain everything that its record shows as signed.
  * @returns the state, or the reason why the journal cannot be used. In that case, call `begin` instead.
@@ -72,7 +72,7 @@ function replay(s: State, inputs: readonly JournaledInput[]): boolean {
 }
 
 /**
- * Compares the signer's record with the replayed state.
+ * Rules R2 and S5. Compares the signer's record with the replayed state.
  * - `ahead`: the end of the journal is lost. The signer would refuse this state's messages for the rest of the view.
  * - `behind`: the record is an old copy, because a signature is durable in the record before it reaches the journal.
  *   The signer is shown the missing message and stops signing.

@@ -15,9 +15,9 @@ export interface VerifiedQc {
  * Byzantine or known-broken rule and check whether the network forks.
  */
 export interface Rules {
-  /** The prepareQC that a leader builds on: the highest that a quorum reports. Null means a new block. */
+  /** Rule V2. A leader builds on the highest prepareQC that a quorum reports. Null means a new block. */
   highest(reported: readonly VerifiedQc[]): VerifiedQc | null;
-  /** The lock rule: may this block get a PREPARE vote? `justify` is the proposal's prepareQC of this height, if any. */
+  /** Rule S2. May this block get a PREPARE vote? `justify` is the proposal's prepareQC of this height, if any. */
   mayPrepare(locked: VerifiedQc | null, blockHash: Uint8Array, justify: VerifiedQc | null): boolean;
   /** Adds a vote to the votes for the same step and block, or a NEWROUND to those of the same view. */
   collect<T extends { readonly address: Uint8Array }>(ballots: readonly T[], ballot: T): T[];

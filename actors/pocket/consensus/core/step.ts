@@ -61,7 +61,7 @@ export interface StartResult {
   effects: Effect[];
 }
 
-/** Creates the state at startup, or after a restart without a usable journal. */
+/** Rule R2. Creates the state at startup, or after a restart without a usable journal. */
 export function begin(start: Start, nowMs: number): StartResult {
   const s = initialState(start, nowMs);
   const { record } = start;
@@ -78,7 +78,10 @@ export function begin(start: Start, nowMs: number): StartResult {
   return { state: s, effects: settle(s) };
 }
 
-/** Processes one input. Mutates `s` and returns the effects that the shell must perform. */
+/**
+ * Processes one input. Mutates `s` and returns the effects that the shell must perform. The rules that the core cites
+ * by number are in docs/protocol/consensus.md.
+ */
 export function step(s: State, input: Input, nowMs: number): Effect[] {
   // Setting the clock back must not extend any timeout, so the lost time is added to all later readings.
   s.setBackMs += Math.max(0, wallClockMs(s) - nowMs);
@@ -273,7 +276,7 @@ function onTimer(s: State, timer: TimerName, token: number) {
   else if (timer === 'view' && isViewOpen(s)) onViewTimeout(s);
 }
 
-/** After a journal replay: resends pending requests, restarts the timers and resends the last messages. */
+/** Rule R1. After a journal replay: resends pending requests, restarts the timers and resends the last messages. */
 function onRecovered(s: State) {
   const { view, height, nowMs } = s;
   report(s, { kind: 'view', height, round: view.round, leader: toHex(view.leader.address), cause: 'recovery' });
@@ -286,7 +289,7 @@ function onRecovered(s: State) {
   resendMessages(s);
 }
 
-/** Nothing was sent for `resend_ms`: resends the last messages and retries failed requests. */
+/** Rule V7. Nothing was sent for `resend_ms`: resends the last messages and retries failed requests. */
 function tick(s: State) {
   s.paused.clear();
   s.verificationsBySender.clear();

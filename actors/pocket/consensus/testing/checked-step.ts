@@ -6,24 +6,31 @@ import type { Input } from '../core/input.ts';
 import type { VerifiedQc } from '../core/rules.ts';
 import { isViewOpen, type State } from '../core/state.ts';
 import { step } from '../core/step.ts';
+import { checkSync } from './check-sync.ts';
 
 /** `step`, followed by the invariants of the whole state. A node checks only those of each single write. */
 export function checkedStep(s: State, input: Input, nowMs: number): Effect[] {
   const { tip, view, prepareQc, lockedQc, decided } = s;
-  const position = view.lastSignedPosition;
+  const { lastSignedPosition: position, leader, lead } = view;
+  const hadProposal = view.proposals.size > 0;
   const effects = step(s, input, nowMs);
   if (s.tip === tip) {
     invariant(roundOf(s.lockedQc) >= roundOf(lockedQc), 'only a newer lock replaces a lock');
     invariant(roundOf(s.prepareQc) >= roundOf(prepareQc), 'only a newer prepareQC replaces a prepareQC');
     invariant(decided === null || s.decided === decided, 'a decision is final');
+    invariant(decided === null || s.view === view, 'a decided height has no further round');
   }
   invariant(
     s.view !== view || view.lastSignedPosition >= position,
     'the signing position never decreases within a view',
   );
+  invariant(!hadProposal || view.leader === leader, 'an accepted proposal fixes the leader');
+  invariant(lead.kind !== 'ready' || view.lead === lead, 'a leader has one block in a view');
   checkCertificates(s);
   checkVotes(s, input);
+  if (s.view.lead !== lead) checkLead(s);
   checkProgress(s);
+  checkSync(s);
   return effects;
 }
 
@@ -52,6 +59,13 @@ function checkVotes({ view }: State, input: Input) {
     const counted = tally.filter(({ address }) => equalBytes(address, input.message.address));
     invariant(counted.length <= 1, 'a validator counts once in each tally');
   }
+}
+
+function checkLead({ view: { lead, round, newRounds }, rules, validators }: State) {
+  if (lead.kind === 'unplanned') return;
+  invariant(round === 0 || rules.isQuorum(validators, newRounds), 'after round 0, a leader waits for a quorum');
+  if (lead.kind !== 'ready' || !lead.prepareQc) return;
+  invariant(equalBytes(lead.block.hash, lead.prepareQc.qc.blockHash), 'a leader proposes the block of its prepareQC');
 }
 
 function checkProgress(s: State) {

@@ -35,7 +35,10 @@ export interface ObservedMessage extends ObservedSignature {
   readonly digest: Uint8Array;
 }
 
-/** @throws CodedError SIGNER_RECORD_STALE, SIGN_BELOW_FLOOR */
+/**
+ * Rule S5. Refuses to sign where the record may be incomplete.
+ * @throws CodedError SIGNER_RECORD_STALE, SIGN_BELOW_FLOOR
+ */
 export function checkGuard({ stale, floor }: Guard, state: SafetyState, height: bigint): void {
   if (stale !== null) {
     throw new CodedError(
@@ -64,7 +67,9 @@ export function isUnknown(guard: Guard, state: SafetyState, message: ObservedMes
   return known === undefined || !equalBytes(known.digest, message.digest);
 }
 
-/** Marks the record as stale. The latest unknown view is kept for the operator and for accepting the record. */
+/**
+ * Rule S5. Marks the record as stale. The latest unknown view is kept for the operator and for accepting the record.
+ */
 export function markStale(guard: Guard, { height, round }: ObservedSignature): Guard {
   const { stale } = guard;
   if (stale !== null && compareViews(stale, { height, round }) >= 0) return guard;

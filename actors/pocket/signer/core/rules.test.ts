@@ -16,10 +16,11 @@ import {
 } from '../../chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { SignRequest } from '../protocol.ts';
+import { checkedDecide } from '../testing/checked-decide.ts';
 import { COMPLETE } from './guard.ts';
 import { decodeRecord, encodeRecord, type RecordContent } from './record.ts';
 import { checkRequest } from './request.ts';
-import { decide, type SafetyState, UNSIGNED_STATE } from './rules.ts';
+import { type SafetyState, UNSIGNED_STATE } from './rules.ts';
 
 const owner = { address: new Uint8Array(20).fill(1), networkId: 'test' };
 const binding = { machine: null, inode: 7n };
@@ -42,7 +43,7 @@ class Machine {
     const checked = checkRequest(request);
     const justify = checked.type === MESSAGE_VOTE ? null : checked.justify;
     const bytes = consensusSignBytes({ ...checked, justify, networkId: owner.networkId });
-    const decision = decide(this.state, checked, sha256(bytes));
+    const decision = checkedDecide(this.state, checked, sha256(bytes));
     if (decision.kind === 'repeat') return toHex(decision.signature);
     const digest = sha256(bytes);
     const signature = new Uint8Array([...digest, ...digest]);

@@ -52,7 +52,8 @@ const JUSTIFIED_BY = new Map([
 
 /**
  * Checks a request against the four rules below, which are modelled on Diem's SafetyRules. This function is pure: the
- * caller signs, makes `next` durable, and only then releases the signature.
+ * caller signs, makes `next` durable, and only then releases the signature. The numbers of the rules are those of
+ * docs/protocol/consensus.md.
  * @param digest the SHA-256 of the bytes to be signed
  * @throws CodedError SIGN_INVALID, SIGN_CONFLICT, SIGN_BEHIND, SIGN_LOCKED
  */
@@ -67,9 +68,9 @@ export function decide(state: SafetyState, request: CheckedRequest, digest: Uint
 }
 
 /**
- * The vote rule. Messages are ordered by height, round and step, with the proposal before the vote. Nothing is signed
- * at an earlier position than the last, and only the identical message at an already signed one. A key therefore
- * produces at most one proposal and one vote per step of a view.
+ * Rule S1. Messages are ordered by height, round and step, with the proposal before the vote. Nothing is signed at an
+ * earlier position than the last, and only the identical message at an already signed one. A key therefore produces at
+ * most one proposal and one vote per step of a view.
  * @returns the message already signed at this position, or null if the position is new
  * @throws CodedError SIGN_CONFLICT, SIGN_BEHIND
  */
@@ -88,9 +89,8 @@ function voteRule(state: SafetyState, request: CheckedRequest, digest: Uint8Arra
 }
 
 /**
- * The height rule. Entering a height after the first needs a certificate that proves its parent decided, which any
- * certificate of the height itself also does. This stops the key from being led beyond the chain, where it could never
- * sign again.
+ * Rule S3. Entering a height after the first needs a certificate that proves its parent decided, which any certificate
+ * of the height itself also does. This stops the key from being led beyond the chain, where it could never sign again.
  * @throws CodedError SIGN_INVALID
  */
 function heightRule(state: SafetyState, { height, justifyQc: qc }: CheckedRequest): void {
@@ -100,8 +100,8 @@ function heightRule(state: SafetyState, { height, justifyQc: qc }: CheckedReques
 }
 
 /**
- * HotStuff's lock rule for a PREPARE vote. Only a newer prepareQC for the block being voted on releases a lock. A QC
- * for another block proves nothing about this one.
+ * Rule S2. HotStuff's lock rule for a PREPARE vote. Only a newer prepareQC for the block being voted on releases a
+ * lock. A QC for another block proves nothing about this one.
  * @param state the state on entering the request's view. A lock from an earlier height does not apply.
  * @throws CodedError SIGN_LOCKED
  */
@@ -123,9 +123,8 @@ function lockRule(state: SafetyState, request: CheckedRequest): void {
 }
 
 /**
- * The commit rule. PRECOMMIT, COMMIT and DECIDE need the QC of the previous step for the same block and view. A block
- * is therefore decided by three consecutive quorums in one round, and every COMMIT vote has a recorded lock
- * (`advance`).
+ * Rule S3. PRECOMMIT, COMMIT and DECIDE need the QC of the previous step for the same block and view. A block is
+ * therefore decided by three consecutive quorums in one round, and every COMMIT vote has a recorded lock (`advance`).
  * @throws CodedError SIGN_INVALID
  */
 function commitRule(request: CheckedRequest): void {
@@ -161,7 +160,10 @@ function enter(state: SafetyState, request: CheckedRequest): SafetyState {
   return state;
 }
 
-/** The state after signing. A PRECOMMIT vote records the highest prepareQC, and a COMMIT vote records the lockedQC. */
+/**
+ * Rules V3 and V4. The state after signing. A PRECOMMIT vote records the highest prepareQC, and a COMMIT vote records
+ * the lockedQC.
+ */
 function advance(state: SafetyState, request: CheckedRequest, digest: Uint8Array, signature: Uint8Array): SafetyState {
   const isNext = compareViews(request, state) === 0 && state.signed.every((one) => rank(one) < rank(request));
   invariant(isNext, 'each signature is at a later position than the record');

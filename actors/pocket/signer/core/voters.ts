@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError, invariant } from '../../../../runtime/errors.ts';
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { type TrustedHeader, trustHeader, verifyHeader } from '../../chain/blocks/light-client.ts';
 import { type Validator, type ValidatorSet, validatorSet, validatorSetHash } from '../../chain/consensus/validators.ts';
@@ -47,7 +47,7 @@ export function knownFrom({ sets }: Voters): bigint {
 }
 
 /**
- * Applies one header. A header without a change, or one that was already applied, has no effect.
+ * Rule S6. Applies one header. A header without a change, or one that was already applied, has no effect.
  * @returns the same object if nothing changed
  * @throws LIGHT_*, QC_*, HEADER_*, VALIDATORS_INVALID, SIGNER_VOTERS_FOREIGN
  */
@@ -66,6 +66,8 @@ export function applyValidatorChange(voters: Voters, networkId: string, shown: S
 /** The sets after a verified header. @throws SIGNER_VOTERS_FOREIGN */
 function withSet({ sets }: Voters, header: Header, set: ValidatorSet): Voters {
   const next = { from: header.height + 1n, set };
+  // `votersOf` relies on the order. A header below the newest set was ignored.
+  invariant(next.from > sets.at(-1)!.from, 'validator sets are in order of height');
   return { sets: [...sets.slice(-(MAX_SETS - 1)), next], changedBy: header };
 }
 

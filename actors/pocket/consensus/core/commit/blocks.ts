@@ -96,8 +96,8 @@ export function ensureExecuted(s: State, found: KnownBlock): boolean {
 }
 
 /**
- * True if an executed block is durable, or need not be because a quorum has decided it. Otherwise has it saved.
- * A vote promises that this validator can supply the block after a crash. A proposal promises nothing.
+ * Rule V2. True if an executed block is durable, or need not be because a quorum has decided it. Otherwise has it
+ * saved. A vote promises that this validator can supply the block after a crash. A proposal promises nothing.
  */
 export function ensureSaved(s: State, found: KnownBlock): boolean {
   if (found.stage === 'saved' || s.decided) return true;

@@ -12,7 +12,7 @@ import { adaptTimeout, enterHeight } from '../voting/pacemaker.ts';
 import { ensureExecuted, getOrFetchBlock } from './blocks.ts';
 import { executedAfter, executeRun, forgetExecuted, isInRun } from './runs.ts';
 
-/** Records a verified commit QC of the current height. A second one for a different block is a fork. */
+/** Rule V5. Records a verified commit QC of the current height. A second one for a different block is a fork. */
 export function decide(s: State, certified: VerifiedQc) {
   const { height, round, step, blockHash } = certified.qc;
   invariant(step === STEP_COMMIT && height === s.height, 'only a commit QC of this height decides it');
@@ -38,7 +38,7 @@ function contradict(s: State, decided: VerifiedQc, other: Uint8Array) {
   });
 }
 
-/** Advances the decided block towards its commit: obtains the body, executes it, then commits it. */
+/** Rules V5 and C5. Advances the decided block towards its commit: obtains the body, executes it, then commits it. */
 export function commitDecided(s: State) {
   if (!s.decided) return;
   const found = getOrFetchBlock(s, s.decided.qc.blockHash);
@@ -47,11 +47,13 @@ export function commitDecided(s: State) {
   if (isInRun(s, found.hash) || !ensureExecuted(s, found) || !canRequest(s, 'commit')) return;
   const after = executedAfter(s, found.hash);
   const { qc, bytes } = after.at(-1)?.certified ?? s.decided;
+  // The heights of a fetched block and of its QC were compared with its place in the window.
+  invariant(qc.height === s.height + BigInt(after.length), 'a commit skips no height');
   ask(s, { kind: 'commit', blockHash: qc.blockHash, commitQc: bytes, after });
 }
 
 /**
- * Handles a completed commit and enters the next height.
+ * Rule V5. Handles a completed commit and enters the next height.
  * @param after later blocks that were committed together with the block of this height
  * @param next the terms of the next height
  */

@@ -18,8 +18,8 @@ const STAGED_BLOCKS = 2 * RUN_BLOCKS;
 const STAGED_BYTES = 2 * RUN_BYTES;
 
 /**
- * Requests the execution of the next run, which starts at the decided block or at a fetched block after it. A decided
- * block without successors is left to `ensureExecuted`.
+ * Rule C5. Requests the execution of the next run, which starts at the decided block or at a fetched block after it. A
+ * decided block without successors is left to `ensureExecuted`.
  */
 export function executeRun(s: State, decided: KnownBlock) {
   if (!canRequest(s, 'executeRun') || !canRequest(s, 'execute')) return;

@@ -4,7 +4,7 @@ import type { DecidedBlock } from '../effect.ts';
 import type { State } from '../state.ts';
 
 /**
- * The certificates of a commit that the signer must see, in this order:
+ * Rule S5. The certificates of a commit that the signer must see, in this order:
  * - the newest with a vote by its key. If its record has that vote, older ones are below its position anyway.
  * - the last one, from which a new record takes the height of the chain.
  *

@@ -28,8 +28,8 @@ const MAX_FORWARDED = 64;
 const ECHO_MS = 2_500;
 
 /**
- * True for a redundant message that need not be verified: a copy that arrived by another route, or a forwarded message
- * from a directly connected author. A real resend arrives after `resend_ms`, and copies arrive sooner.
+ * Rule F3. True for a redundant message that need not be verified: a copy that arrived by another route, or a forwarded
+ * message from a directly connected author. A real resend arrives after `resend_ms`, and copies arrive sooner.
  */
 export function isRedundant(s: State, message: ReceivedMessage, nowMs: number): boolean {
   const { address, signature, via } = message;
@@ -39,7 +39,10 @@ export function isRedundant(s: State, message: ReceivedMessage, nowMs: number): 
   return takenMs !== undefined && Math.abs(nowMs + s.setBackMs - takenMs) < s.settings.resendMs / 2;
 }
 
-/** Forwards a message to the peers that want it. @returns false if it was altered in transit and must be dropped */
+/**
+ * Rules F1 and F5. Forwards a message to the peers that want it.
+ * @returns false if it was altered in transit and must be dropped
+ */
 export function forwardMessage(s: State, message: ReceivedMessage): boolean {
   if (!isConcerned(s, message)) return true;
   const { address, via } = message;
@@ -74,7 +77,7 @@ function isConcerned({ forwarding: { wanted } }: State, { address, via }: Receiv
   return via !== undefined || (wanted.size > 0 && wanted.has(toHex(address)));
 }
 
-/** Checks the unsigned parts of a message. The result is `unknown` for a message of another height. */
+/** Rule F5. Checks the unsigned parts of a message. The result is `unknown` for a message of another height. */
 function examine(s: State, message: ReceivedMessage): 'whole' | 'altered' | 'unknown' {
   const { height, block, blockHash, proof } = message;
   if (!proof && mustProve(s, message)) return 'altered';
@@ -91,6 +94,7 @@ function mustProve({ settings }: State, { type, step }: ConsensusMessage): boole
   return settings.election === 'sortition' && type === MESSAGE_PROPOSE && step <= STEP_PREPARE;
 }
 
+/** Rule F3. Forwards a wanted message, within the limit of its author. */
 function emitForward(s: State, message: ReceivedMessage) {
   const { passed, wanted } = s.forwarding;
   const author = toHex(message.address);
@@ -102,8 +106,9 @@ function emitForward(s: State, message: ReceivedMessage) {
 }
 
 /**
- * Counts a forward, or returns false if it is too soon. A copy that has circled between distant forwarders looks like
- * a repeat by its author, and would circle for as long as the height lasts. The pause therefore doubles each time.
+ * Rule F4. Counts a forward, or returns false if it is too soon. A copy that has circled between distant forwarders
+ * looks like a repeat by its author, and would circle for as long as the height lasts. The pause therefore doubles each
+ * time.
  */
 function takeRepeat({ forwarding: { repeats }, nowMs, settings }: State, { signature }: ConsensusMessage): boolean {
   const key = toHex(signature);

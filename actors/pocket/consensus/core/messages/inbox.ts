@@ -46,8 +46,8 @@ export function receive(s: State, message: ReceivedMessage) {
 }
 
 /**
- * Limits the verification work that one sender can cause. Certificates and proofs cost more to verify than to forge,
- * and a valid certificate has any number of variants. An honest validator sends only a few per view.
+ * Rule P6. Limits the verification work that one sender can cause. Certificates and proofs cost more to verify than to
+ * forge, and a valid certificate has any number of variants. An honest validator sends only a few per view.
  */
 function mayVerify(s: State, sender: string, { justify, proof, timeout, via }: ReceivedMessage): boolean {
   if (!justify && !proof && !timeout) return true;
@@ -75,7 +75,10 @@ export function isStale(s: State, message: ConsensusMessage): boolean {
   );
 }
 
-/** True for a NEWROUND that is already counted and that no peer wants. It only shows that its author is running. */
+/**
+ * Rule P8. True for a NEWROUND that is already counted and that no peer wants. It only shows that its author is
+ * running.
+ */
 export function isCountedNewRound(s: State, { step, height, round, address, signature }: ConsensusMessage): boolean {
   if (step !== STEP_NEWROUND || height !== s.height || round !== s.view.round) return false;
   const author = toHex(address);
@@ -101,7 +104,7 @@ function isDecide({ type, step }: ConsensusMessage): boolean {
   return type === MESSAGE_PROPOSE && step === STEP_DECIDE;
 }
 
-/** Resends the last DECIDE to a validator that is still at the previous height. */
+/** Rule V14. Resends the last DECIDE to a validator that is still at the previous height. */
 function receiveLate(s: State, message: ReceivedMessage) {
   const { reminded } = s;
   if (isCommitVote(message)) return;
@@ -120,6 +123,7 @@ function findOwnDecide({ lastDecide }: State, height: bigint): ConsensusMessage 
   return lastDecide.kind === 'sent' && lastDecide.message.height === height ? lastDecide.message : null;
 }
 
+/** Rule C1. A message of a later height shows that this node is behind only if its certificate is valid. */
 function receiveAhead(s: State, sender: string, message: ReceivedMessage) {
   if (message.height === s.height + 1n) bufferMessage(s, sender, message);
   const certified = verifyJustifyQc(s, message);
@@ -132,7 +136,9 @@ function receiveAhead(s: State, sender: string, message: ReceivedMessage) {
   }
 }
 
-/** Buffers a future message. Only the newest per validator and position is kept, so at most 10 per validator. */
+/**
+ * Rule P5. Buffers a future message. Only the newest per validator and position is kept, so at most 10 per validator.
+ */
 function bufferMessage(s: State, sender: string, message: ReceivedMessage) {
   const { height, round, step, type } = message;
   if (type === MESSAGE_PROPOSE && step >= STEP_PREPARE) {
@@ -146,7 +152,7 @@ function bufferMessage(s: State, sender: string, message: ReceivedMessage) {
   if (earlier || !newer) drop(s, 'superseded');
 }
 
-/** Jumps to a later round if a QC or a timeout certificate proves that a quorum has entered it. */
+/** Rules P2 and P3. Jumps to a later round if a QC or a timeout certificate proves that a quorum has entered it. */
 function followCertificate(s: State, message: ReceivedMessage) {
   if (!isViewOpen(s) || message.round <= s.view.round) return;
   if (message.timeout && isRoundJustified(s, message)) return enterView(s, message.round, 'jump');
@@ -155,7 +161,7 @@ function followCertificate(s: State, message: ReceivedMessage) {
   enterView(s, certified.qc.round, 'jump');
 }
 
-/** Processes one buffered message of the current view. Returns false if there is none. */
+/** Rule P5. Processes one buffered message of the current view. Returns false if there is none. */
 export function dispatchBuffered(s: State): boolean {
   if (!isViewOpen(s)) return false;
   for (const messages of s.buffer.values()) {

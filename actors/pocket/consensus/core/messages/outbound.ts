@@ -16,7 +16,10 @@ import { nextLateVote, nextNewRound, nextVote, type UnsignedMessage } from '../v
 import { voteRecipients } from '../voting/tally.ts';
 import { dispatchMessage } from './inbox.ts';
 
-/** Requests the signature for the next outbound message. Messages are signed one at a time, in the signer's order. */
+/**
+ * Rule S1. Requests the signature for the next outbound message. Messages are signed one at a time, in the signer's
+ * order.
+ */
 export function signNextMessage(s: State) {
   if (!canRequest(s, 'sign')) return;
   const unsigned = nextUnsignedMessage(s);
@@ -37,9 +40,11 @@ function nextUnsignedMessage(s: State): UnsignedMessage | null {
   return isAnnouncing ? (nextLateVote(s) ?? nextProposal(s)) : null;
 }
 
-/** Sends the signed message, and applies it locally. */
+/** Rules V6 and V14. Sends the signed message, and applies it locally. */
 export function onSigned(s: State, signature: Uint8Array) {
   if (!s.draft) return;
+  // A catch-up and a new height both cancel the request.
+  invariant(s.isValidator && !s.catchup, 'only a validator that is not behind sends messages');
   const message = { ...s.draft, signature };
   s.draft = null;
   s.idleTicks = 0;
@@ -70,8 +75,9 @@ function sendVote(s: State, message: ConsensusMessage) {
 const STOPPED_SIGNING = ['SIGNER_RECORD_STALE', 'SIGN_BELOW_FLOOR'];
 
 /**
- * If a safety rule forbids the message, the validator skips this step. Any other failure is retried. That includes a
- * stopped signer: a skipped step starts the view timer, and the validator would run through the rounds alone.
+ * Rule P9. If a safety rule forbids the message, the validator skips this step. Any other failure is retried. That
+ * includes a stopped signer: a skipped step starts the view timer, and the validator would run through the rounds
+ * alone.
  */
 export function onSignFailed(s: State, code: string) {
   const { draft } = s;
@@ -90,7 +96,7 @@ const QUICK_REPEATS = 8;
 /** Half of the time after which peers report a validator without a direct connection as unreachable. */
 const SLOW_REPEAT_MS = 5_000;
 
-/** Runs at every tick. Resends at each of the first ones, and then every five seconds. */
+/** Rule P7. Runs at every tick. Resends at each of the first ones, and then every five seconds. */
 export function resendWithBackoff(s: State) {
   if (isQuietExpected(s)) return;
   s.idleTicks++;
@@ -98,12 +104,12 @@ export function resendWithBackoff(s: State) {
   if (s.idleTicks <= QUICK_REPEATS || (s.idleTicks - QUICK_REPEATS) % period === 0) resendMessages(s);
 }
 
-/** The routes have changed, so a validator may have returned. The next two ticks resend. */
+/** Rule P7. The routes have changed, so a validator may have returned. The next two ticks resend. */
 export function resendSoon(s: State) {
   s.idleTicks = Math.min(s.idleTicks, QUICK_REPEATS - 2);
 }
 
-/** Resends this validator's NEWROUND and its last proposal or vote. */
+/** Rule V7. Resends this validator's NEWROUND and its last proposal or vote. */
 export function resendMessages(s: State) {
   if (!s.isValidator || s.view.phase === 'idle' || s.catchup || isQuietExpected(s)) return;
   const newRound = newRoundToRepeat(s);

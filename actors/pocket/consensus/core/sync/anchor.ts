@@ -1,3 +1,4 @@
+import { invariant } from '../../../../../runtime/errors.ts';
 import { blockHash, decodeHeader, type Header } from '../../../chain/blocks/block.ts';
 import { verifyHeader } from '../../../chain/blocks/light-client.ts';
 import type { SyncedHeader } from '../../../chain/blocks/sync.ts';
@@ -29,10 +30,10 @@ export function anchorAtTip(s: State, goal: bigint): Anchor {
 }
 
 /**
- * What to request from this peer on the way to the goal, or null if it cannot help. A list of the changes comes first.
- * Without one, the goal is probed, and if its validator set differs, bisection finds the last header signed by the
- * trusted set, which names the next set. Bisection skips a set that is replaced by the trusted one again; the changes
- * that it finds still form a chain.
+ * Rule C9. What to request from this peer on the way to the goal, or null if it cannot help. A list of the changes
+ * comes first. Without one, the goal is probed, and if its validator set differs, bisection finds the last header
+ * signed by the trusted set, which names the next set. Bisection skips a set that is replaced by the trusted one again;
+ * the changes that it finds still form a chain.
  */
 export function nextQuery(anchor: Anchor, peer: SyncPeer): HeaderQuery | null {
   const { goal, trusted, changed } = anchor;
@@ -88,7 +89,7 @@ function verifyProbe(s: State, anchor: Anchor, header: Header, shown: SyncedHead
   else anchor.changed = { height: header.height, peer };
 }
 
-/** Makes a header of the trusted set the trusted one. Returns false if it is forged. */
+/** Rule C9. Makes a header of the trusted set the trusted one. Returns false if it is forged. */
 function advance(s: State, anchor: Anchor, header: Header, shown: SyncedHeader, peer: SyncPeer): boolean {
   const { trusted, validators, changed } = anchor;
   const next = nullIfInvalid(() => {
@@ -99,6 +100,8 @@ function advance(s: State, anchor: Anchor, header: Header, shown: SyncedHeader, 
     penalizePeer(s, peer, 'header_forged');
     return false;
   }
+  // The header has a height that this node chose, or its caller has compared it with both bounds.
+  invariant(isAhead(anchor, header) && header.height <= anchor.goal, 'the trusted header moves towards the goal');
   anchor.trusted = { header, hash: blockHash(header) };
   if (next !== validators) {
     anchor.validators = next;

@@ -22,6 +22,7 @@ const LEAD_MS = 100;
 /** Each block that a peer missed as the source doubles the leads that it needs, up to this exponent. */
 const MAX_EXPONENT = 10;
 
+/** Rule C2. Records an announcement, or takes a block that the source has pushed. */
 export function onAnnouncement(s: State, from: Uint8Array, { height, blockHash, pushBytes, block }: Announcement) {
   const peer = s.sync.peers.get(toHex(from));
   if (!peer || s.isValidator || (peer.lies > 0 && !isAvailable(s, peer))) return;
@@ -36,7 +37,7 @@ export function onAnnouncement(s: State, from: Uint8Array, { height, blockHash, 
   }
 }
 
-/** Drops a source that is of no use any more, and picks one if there is none. */
+/** Rule C2. Drops a source that is of no use any more, and picks one if there is none. */
 export function updateSource(s: State) {
   const { sync } = s;
   if (sync.source && !canPush(s, sync.source.peer, PUSH_RANGE)) {
@@ -54,8 +55,8 @@ export function updateSource(s: State) {
 }
 
 /**
- * Compares the announcements of the new tip, whose hash is now known. A peer cannot announce the right hash before the
- * block exists, so it cannot become the source by an early guess.
+ * Rule C2. Compares the announcements of the new tip, whose hash is now known. A peer cannot announce the right hash
+ * before the block exists, so it cannot become the source by an early guess.
  */
 export function rankAnnouncers(s: State) {
   if (s.isValidator) return;

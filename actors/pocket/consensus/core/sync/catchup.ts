@@ -1,3 +1,4 @@
+import { invariant } from '../../../../../runtime/errors.ts';
 import { STEP_COMMIT } from '../../../chain/consensus/consensus.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { addBlock, preferSource } from '../commit/blocks.ts';
@@ -17,8 +18,8 @@ const HOLD_MS = 10_000;
 const SETTLE_MS = 1_000;
 
 /**
- * Handles a certificate from a later height, which proves that this node is missing decided blocks. Only such a proof
- * suspends the rounds, so a lying peer cannot stop a validator from voting.
+ * Rule C1. Handles a certificate from a later height, which proves that this node is missing decided blocks. Only such
+ * a proof suspends the rounds, so a lying peer cannot stop a validator from voting.
  */
 export function onLaterCertificate(s: State, certified: VerifiedQc, from: Uint8Array) {
   const target = provenHeight(certified);
@@ -31,8 +32,10 @@ export function onLaterCertificate(s: State, certified: VerifiedQc, from: Uint8A
   keepLiveCertificate(s, certified);
 }
 
-/** `target` is proven to be decided. Suspends the rounds and fetches blocks from peers until it is reached. */
+/** Rule C1. `target` is proven to be decided. Suspends the rounds and fetches blocks from peers until it is reached. */
 export function startCatchup(s: State, target: bigint) {
+  // Each caller ignores lower heights. The view that is suspended here is therefore never resumed.
+  invariant(target >= s.height, 'a catch-up ends at a later height');
   if (s.catchup) {
     if (target > s.catchup.target) s.catchup.target = target;
     return;
@@ -46,7 +49,7 @@ export function startCatchup(s: State, target: bigint) {
   report(s, { kind: 'behind', height: s.height, target });
 }
 
-/** Resumes the rounds once every proven block is committed and no more are arriving. */
+/** Rule C1. Resumes the rounds once every proven block is committed and no more are arriving. */
 export function endCatchup(s: State) {
   if (!s.catchup || s.height <= s.catchup.target) return;
   // Unverified blocks are only claims. They can delay the rounds only as long as the height keeps advancing.
@@ -63,7 +66,7 @@ function isMoreExpected(s: State): boolean {
   );
 }
 
-/** Decides the current height with a fetched block, if a valid one is available. */
+/** Rule C3. Decides the current height with a fetched block, if a valid one is available. */
 export function decideFetchedBlock(s: State) {
   while (!(s.decided && getKnownBlock(s, s.decided.qc.blockHash))) {
     const next = takeFromWindow(s);

@@ -7,9 +7,9 @@ import type { State } from '../state.ts';
 import type { FetchedBlock } from './state.ts';
 
 /**
- * Proves that a fetched block is decided. A certified header names its parent by hash and contains the parent's commit
- * QC, which a quorum verified before it voted. So only the last block of a chain needs its signatures checked, and the
- * certificates that the peer sent for the others are never used.
+ * Rule C3. Proves that a fetched block is decided. A certified header names its parent by hash and contains the
+ * parent's commit QC, which a quorum verified before it voted. So only the last block of a chain needs its signatures
+ * checked, and the certificates that the peer sent for the others are never used.
  * @returns its commit QC, or the reason why the peer's is invalid
  */
 export function certifyBlock(s: State, block: FetchedBlock): VerifiedQc | 'qc_foreign' | 'qc_invalid' {

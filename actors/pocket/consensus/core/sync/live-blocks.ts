@@ -17,7 +17,9 @@ const MAX_HEIGHTS = 16;
 /** As much as the window of fetched blocks. */
 const MAX_BYTES = 32_000_000;
 
-/** Keeps the block of a proposal, unverified. Beyond the limits, old ones go first, then the busiest author's. */
+/**
+ * Rule C4. Keeps the block of a proposal, unverified. Beyond the limits, old ones go first, then the busiest author's.
+ */
 export function keepLiveBlock(s: State, { address, height, block, blockHash }: ConsensusMessage) {
   if (!s.catchup || !block || !blockHash || height < s.height || block.length > s.settings.maxBlockBytes) return;
   const { blocks, target } = s.catchup;
@@ -39,7 +41,9 @@ export function keepLiveCertificate({ catchup }: State, { qc, bytes }: VerifiedQ
   for (const height of commitQcs.keys()) if (height <= target - BigInt(MAX_HEIGHTS)) commitQcs.delete(height);
 }
 
-/** Decides the current height if a block and its commit QC were kept, and makes the kept blocks of it known. */
+/**
+ * Rule C4. Decides the current height if a block and its commit QC were kept, and makes the kept blocks of it known.
+ */
 export function applyLiveBlocks(s: State) {
   const { catchup, height } = s;
   if (!catchup) return;

@@ -1,3 +1,4 @@
+import { invariant } from '../../../../../runtime/errors.ts';
 import { exponentialDelayMs } from '../../../../../runtime/util/backoff.ts';
 import type { SyncMetadata } from '../../../chain/blocks/sync.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
@@ -200,9 +201,9 @@ export function choosePeer(s: State, isEligible: (peer: SyncPeer) => boolean): S
 }
 
 /**
- * Picks a peer for the blocks from this height. A snapshot in progress keeps its share of the requests, and one request
- * at each peer that it may need. Otherwise a block download that is limited by the link would take every slot as it
- * comes free.
+ * Rule C7. Picks a peer for the blocks from this height. A snapshot in progress keeps its share of the requests, and
+ * one request at each peer that it may need. Otherwise a block download that is limited by the link would take every
+ * slot as it comes free.
  */
 export function choosePeerForBlocks(s: State, from: bigint): SyncPeer | null {
   const { snapshot, flights } = s.sync;
@@ -218,7 +219,7 @@ export function choosePeerForBlocks(s: State, from: bigint): SyncPeer | null {
   return choosePeer(s, (peer) => serves(peer, from) && !isReserved(peer));
 }
 
-/** True if the peer has reported that it has the block of this height. */
+/** Rule C6. True if the peer has reported that it has the block of this height. */
 export function serves(peer: SyncPeer, height: bigint): boolean {
   return peer.known && peer.min <= height && height <= peer.max;
 }
@@ -238,6 +239,8 @@ export function send(s: State, peer: SyncPeer, request: SyncPeerRequest) {
   const id = ask(s, request);
   s.sync.flights.set(id, { peer, ask: request, sentMs: s.nowMs });
   if (request.kind !== 'fetchMetadata') peer.inFlight++;
+  // Every counted request goes to a peer from `choosePeer`.
+  invariant(peer.inFlight <= MAX_REQUESTS_PER_PEER, 'a peer gets no more requests than its budget');
 }
 
 /** The timeout in milliseconds for a response of this size, based on the peer's measured rate. */
@@ -253,6 +256,7 @@ export function completeRequest(s: State, id: number): PendingRequest | undefine
   if (!flight) return undefined;
   s.sync.flights.delete(id);
   if (flight.ask.kind !== 'fetchMetadata') flight.peer.inFlight--;
+  invariant(flight.peer.inFlight >= 0, 'a request completes once');
   return flight;
 }
 
@@ -262,7 +266,7 @@ export function measureRate(s: State, { peer, sentMs }: PendingRequest, bytes: n
   peer.rate = smoothed(peer.rate, rate);
 }
 
-/** Backs off from a peer that sent no response or a useless one. */
+/** Rule C7. Backs off from a peer that sent no response or a useless one. */
 export function backOffPeer(s: State, peer: SyncPeer, outcome: keyof typeof BACKOFF_MS) {
   const { first, last } = BACKOFF_MS[outcome];
   const backoffMs = exponentialDelayMs(peer.failures, first, last);
@@ -271,7 +275,7 @@ export function backOffPeer(s: State, peer: SyncPeer, outcome: keyof typeof BACK
   if (outcome === 'stalled') report(s, { kind: 'badPeer', address: peer.hex, reason: outcome, rest_ms: backoffMs });
 }
 
-/** Penalizes a peer that served provably false data, and discards its claims. */
+/** Rule C7. Penalizes a peer that served provably false data, and discards its claims. */
 export function penalizePeer(s: State, peer: SyncPeer, reason: string) {
   const backoffMs = exponentialDelayMs(peer.lies, PENALTY_BACKOFF_MS, MAX_PENALTY_BACKOFF_MS);
   peer.lies++;

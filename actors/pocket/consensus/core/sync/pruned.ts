@@ -28,7 +28,7 @@ export function prunedUpTo(s: State): bigint | null {
   return earliest;
 }
 
-/** Null unless the node makes no progress because neither its next block nor a snapshot is available to it. */
+/** Rule C6. Null unless the node makes no progress because neither its next block nor a snapshot is available to it. */
 export function findMissingBlock(s: State): MissingBlock | null {
   const earliest = isSilent(s) && !s.sync.snapshot ? prunedUpTo(s) : null;
   if (earliest === null) return null;

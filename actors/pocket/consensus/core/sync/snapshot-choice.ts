@@ -9,7 +9,7 @@ const LAST_RESORT_MS = 20_000;
 /** How long a new node waits for a snapshot, or for its next verified header, before it starts from genesis. */
 const NEW_NODE_WAIT_MS = 20_000;
 
-/** The height of the snapshot to fetch, or null if none is worthwhile and permitted. */
+/** Rules C6 and C8. The height of the snapshot to fetch, or null if none is worthwhile and permitted. */
 export function chooseSnapshot(s: State): bigint | null {
   // A decided block that is still missing may be pruned everywhere, so only one that is at hand goes first.
   const isCommitting = s.decided && getKnownBlock(s, s.decided.qc.blockHash);

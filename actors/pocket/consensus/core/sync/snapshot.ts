@@ -45,9 +45,9 @@ const CHUNK_BYTES = 1_000_000;
 const HEADER_BYTES = 4_000;
 
 /**
- * Syncs from a snapshot if that is faster than fetching all blocks, or if no peer serves them any more. Nothing is
- * trusted: certificates link the local tip to the snapshot's header, and the data must produce that header's state
- * hash.
+ * Rule C8. Syncs from a snapshot if that is faster than fetching all blocks, or if no peer serves them any more.
+ * Nothing is trusted: certificates link the local tip to the snapshot's header, and the data must produce that header's
+ * state hash.
  */
 export function syncSnapshot(s: State) {
   holdFirstBlock(s);
@@ -67,7 +67,7 @@ export function syncSnapshot(s: State) {
     case 'chunks':
       return askChunks(s, snapshot, stage.chosen);
     case 'closing':
-      return close(s, snapshot);
+      return close(s);
   }
 }
 
@@ -111,7 +111,7 @@ function askHeader(s: State, snapshot: SnapshotSync, anchor: Anchor) {
   } else if (![...s.sync.peers.values()].some((one) => isAvailable(s, one) && canHelp(one))) abandon(s, snapshot);
 }
 
-/** Verifies headers and stores the set changes among them. The snapshot's header proves its height decided. */
+/** Rule C9. Verifies headers and stores the set changes among them. The snapshot's header proves its height decided. */
 export function onHeader(s: State, { peer, ask: request }: PendingRequest, headers: readonly SyncedHeader[]) {
   const { snapshot } = s.sync;
   if (snapshot?.stage.kind !== 'headers' || request.kind !== 'fetchHeader') return;
@@ -145,6 +145,7 @@ function askManifests(s: State, snapshot: SnapshotSync, offers: ReadonlyMap<stri
   enter(s, snapshot, { kind: 'opening', chosen: best });
 }
 
+/** Rule C8. Accepts only a manifest of the verified header. */
 export function onManifest(s: State, { peer }: PendingRequest, bytes: Uint8Array | null) {
   const { snapshot } = s.sync;
   if (snapshot?.stage.kind !== 'manifests') return;
@@ -198,6 +199,7 @@ function askChunks(s: State, snapshot: SnapshotSync, chosen: Offer) {
   else if (!chosen.peers.some(({ lies, failures }) => lies === 0 && failures < GIVE_UP_FAILURES)) abandon(s, snapshot);
 }
 
+/** Rule C8. Stores a chunk that matches the manifest. Any other is requested again. */
 export function onChunk(s: State, flight: PendingRequest, chunk: Uint8Array | null) {
   const { snapshot } = s.sync;
   const { peer, ask: request } = flight;
@@ -219,15 +221,13 @@ export function onChunkStored(s: State) {
   if (s.sync.snapshot) s.sync.snapshot.storing--;
 }
 
-/** Finishes the restore. No other ledger request may be pending while the state is replaced. */
-function close(s: State, { missing }: SnapshotSync) {
-  // Only a failed request puts a chunk back. None was pending when this stage began, and it sends none.
-  invariant(missing.length === 0, 'the state is replaced only after the last chunk');
+/** Rule C8. Finishes the restore. No other ledger request may be pending while the state is replaced. */
+function close(s: State) {
   if (hasPendingRequest(s, 'commit', 'execute', 'executeRun', 'propose', 'save')) return;
   if (canRequest(s, 'restoreEnd')) ask(s, { kind: 'restoreEnd' });
 }
 
-/** The snapshot has replaced the local state. */
+/** Rule C8. The snapshot has replaced the local state. */
 export function onRestored(s: State, tip: Tip) {
   const { snapshot } = s.sync;
   if (!snapshot) return;
@@ -237,7 +237,7 @@ export function onRestored(s: State, tip: Tip) {
   enterHeight(s, tip);
 }
 
-/** Handles a restore request that persistence rejected or could not complete. */
+/** Rules C7 and C8. Handles a restore request that persistence rejected or could not complete. */
 export function onRestoreFailed(s: State, request: RestoreRequest, code: string) {
   const { snapshot } = s.sync;
   if (!snapshot) return;

@@ -1,4 +1,4 @@
-import { hasCode } from '../../../../../runtime/errors.ts';
+import { hasCode, invariant } from '../../../../../runtime/errors.ts';
 import { blockHash, decodeBlock, type Header, verifiedHeader } from '../../../chain/blocks/block.ts';
 import type { SyncedBlock } from '../../../chain/blocks/sync.ts';
 import { isInvalidData, nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
@@ -36,7 +36,7 @@ const LONGEST_PUSH_MS = 5_000;
 
 const NEWER_VERSION = 'newer_version';
 
-/** Requests the blocks that are missing from the window, as separate ranges from different peers. */
+/** Rule C3. Requests the blocks that are missing from the window, as separate ranges from different peers. */
 export function fetchBlocks(s: State) {
   if (s.sync.holdUntilMs > s.nowMs) return;
   for (;;) {
@@ -61,14 +61,14 @@ export function highestOffer(s: State): bigint {
 }
 
 /**
- * A peer's claim does not suspend the rounds, but it justifies a request. A voting validator skips the request if it is
- * about to decide that block itself.
+ * Rule C1. A peer's claim does not suspend the rounds, but it justifies a request. A voting validator skips the request
+ * if it is about to decide that block itself.
  */
 function mayFetch(s: State, top: bigint): boolean {
   return s.catchup !== null || !s.isValidator || top > s.height || isSilent(s);
 }
 
-/** Puts off the request for a block that the source should push. Returns false if it must be fetched now. */
+/** Rule C2. Puts off the request for a block that the source should push. Returns false if it must be fetched now. */
 function waitForPush(s: State, height: bigint, top: bigint): boolean {
   const { sync } = s;
   if (!sync.source) return false;
@@ -181,8 +181,16 @@ function onNotServed(s: State, peer: SyncPeer, height: bigint) {
 }
 
 function keep(s: State, height: bigint, arrival: FetchedBlock) {
+  // `examine` has refused a block of another height.
+  invariant(arrival.header.height === height, 'a fetched block waits at its own height');
   s.sync.window.set(height, arrival);
   s.sync.windowBytes += arrival.bytes.length;
+}
+
+function remove({ sync }: State, { header, bytes }: FetchedBlock) {
+  sync.window.delete(header.height);
+  sync.windowBytes -= bytes.length;
+  invariant(sync.windowBytes >= 0, 'a block leaves the window once');
 }
 
 /** Records that the peer has served a valid certificate. */
@@ -213,8 +221,8 @@ function headerOf(block: Uint8Array): Header | string {
 }
 
 /**
- * Certifies the fetched blocks of the current validator set, newest first so that each can rely on its child. Blocks of
- * another set wait until it is the current one.
+ * Rule C3. Certifies the fetched blocks of the current validator set, newest first so that each can rely on its child.
+ * Blocks of another set wait until it is the current one.
  */
 export function certifyWindow(s: State) {
   const { window } = s.sync;
@@ -234,27 +242,14 @@ export function certifyWindow(s: State) {
 
 /** Removes and returns the block of the current height, and drops all lower ones. */
 export function takeFromWindow(s: State): FetchedBlock | undefined {
-  const { sync } = s;
-  for (const [height, { bytes }] of sync.window) {
-    if (height >= s.height) continue;
-    sync.window.delete(height);
-    sync.windowBytes -= bytes.length;
-  }
-  const next = sync.window.get(s.height);
-  if (next) {
-    sync.window.delete(s.height);
-    sync.windowBytes -= next.bytes.length;
-  }
+  const { window } = s.sync;
+  const next = window.get(s.height);
+  for (const [height, block] of window) if (height <= s.height) remove(s, block);
   return next;
 }
 
 /** Penalizes a peer that served false data. Its other blocks are discarded and fetched from other peers. */
 export function discardPeerBlocks(s: State, peer: SyncPeer, reason: string) {
-  const { sync } = s;
-  for (const [height, arrival] of sync.window) {
-    if (arrival.peer !== peer) continue;
-    sync.window.delete(height);
-    sync.windowBytes -= arrival.bytes.length;
-  }
+  for (const block of s.sync.window.values()) if (block.peer === peer) remove(s, block);
   penalizePeer(s, peer, reason);
 }

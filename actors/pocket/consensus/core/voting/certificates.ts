@@ -46,8 +46,8 @@ export function verifyJustifyQc(s: State, { justify, address }: ReceivedMessage)
 }
 
 /**
- * Marks the sender of a forgery. Invalid signatures are free to produce and as expensive to verify as valid ones, so
- * the sender's certificates are ignored for the rest of this height, and p2p is notified.
+ * Rule P6. Marks the sender of a forgery. Invalid signatures are free to produce and as expensive to verify as valid
+ * ones, so the sender's certificates are ignored for the rest of this height, and p2p is notified.
  */
 export function blameForger(s: State, address: Uint8Array, reason = 'certificate_forged') {
   const sender = toHex(address);
@@ -56,7 +56,9 @@ export function blameForger(s: State, address: Uint8Array, reason = 'certificate
   emit(s, { kind: 'accuse', address, reason });
 }
 
-/** True if a proposal is for round 0 or carries a valid timeout certificate. The sender of a forgery is blamed. */
+/**
+ * Rule P3. True if a proposal is for round 0 or carries a valid timeout certificate. The sender of a forgery is blamed.
+ */
 export function isRoundJustified(s: State, { height, round, timeout, address, via }: ReceivedMessage): boolean {
   if (round === 0 || !timeout) return round === 0;
   if (s.due?.height === height && s.due.round === round && equalBytes(s.due.bytes, timeout)) return true;

@@ -46,7 +46,7 @@ export function isProofValid(s: State, { round, address, proof }: ConsensusMessa
   return s.rules.draw(validator, inputOf(s, round), proof) !== null;
 }
 
-/** Processes the VRF proof in a NEWROUND or PREPARE of this view, once per validator. */
+/** Rules L4 and L5. Processes the VRF proof in a NEWROUND or PREPARE of this view, once per validator. */
 export function applyProof(s: State, { address, proof }: ConsensusMessage) {
   const { view, validators } = s;
   const sender = toHex(address);
@@ -61,7 +61,7 @@ export function applyProof(s: State, { address, proof }: ConsensusMessage) {
   elect(s);
 }
 
-/** How many more milliseconds the leader waits for better candidates. */
+/** Rule L7. How many more milliseconds the leader waits for better candidates. */
 export function candidatesWaitMs(s: State, quorumMs: number): number {
   const { view, settings, validators, nowMs } = s;
   if (settings.election === 'round_robin') return 0;
@@ -70,7 +70,10 @@ export function candidatesWaitMs(s: State, quorumMs: number): number {
   return waitMs > 0 && validators.list.some(({ address }) => isAwaited(toHex(address))) ? waitMs : 0;
 }
 
-/** The stake with which a member of the set takes part in this view's sortition. With 0, it cannot be a candidate. */
+/**
+ * Rule L6. The stake with which a member of the set takes part in this view's sortition. With 0, it cannot be a
+ * candidate.
+ */
 function stakeInDraw(s: State, hex: string): bigint {
   const { draws, absent } = s.leaders.current;
   const isBarred = s.view.round < FIRST_OPEN_ROUND ? absent.has(hex) : draws?.isOutgrown;
@@ -78,6 +81,7 @@ function stakeInDraw(s: State, hex: string): bigint {
   return draws ? draws.weightOf(hex) : s.validators.byAddress(hex)!.power;
 }
 
+/** Rule L4. The best candidate leads. Once a proposal is accepted, the leader no longer changes. */
 function elect(s: State) {
   const { view } = s;
   if (view.proposals.size > 0) return;

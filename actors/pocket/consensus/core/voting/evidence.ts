@@ -12,7 +12,7 @@ import { emit, report, type State } from '../state.ts';
 /** The most statements kept per validator and height. A view has at most four, so this covers eight rounds. */
 const MAX_STATEMENTS = 32;
 
-/** Records what a validator has signed at the last two heights, and reports it if it double-signs. */
+/** Rule E1. Records what a validator has signed at the last two heights, and reports it if it double-signs. */
 export function detectDoubleSign(s: State, message: ConsensusMessage) {
   const statement = statementOf(message);
   if (!statement || statement.height < s.tip.height || statement.height > s.height) return;

@@ -48,7 +48,7 @@ export function pruneCommitVotes(s: State) {
 }
 
 /**
- * Sends this validator's COMMIT vote to every validator that may propose one of the next two blocks.
+ * Rule V6. Sends this validator's COMMIT vote to every validator that may propose one of the next two blocks.
  * @param informed those that have been sent the vote
  */
 export function sendCommitVote(s: State, message: ConsensusMessage, informed: readonly Uint8Array[]) {
@@ -58,8 +58,8 @@ export function sendCommitVote(s: State, message: ConsensusMessage, informed: re
 }
 
 /**
- * A new validator set or protocol version can have other leaders than those that got the vote for the tip, so it is
- * sent again.
+ * Rule L3. A new validator set or protocol version can have other leaders than those that got the vote for the tip, so
+ * it is sent again.
  * @param ownMessages this validator's messages in the view that it has left
  * @param expected the validator that was expected to lead this height
  */
@@ -78,7 +78,10 @@ function sendToLeaders(s: State, message: ConsensusMessage, informed: readonly U
   }
 }
 
-/** The votes for a new header: the tip's commit QC with all known votes, and the late votes of the other validators. */
+/**
+ * Rules E2 and E3. The votes for a new header: the tip's commit QC with all known votes, and the late votes of the
+ * other validators.
+ */
 export function buildHeaderCertificates(s: State): { quorumCertificate: Uint8Array; lateVotes?: Uint8Array } {
   const { commitQc, missedBlocks } = s.tip;
   if (!commitQc) return { quorumCertificate: new Uint8Array() };
@@ -90,7 +93,10 @@ export function buildHeaderCertificates(s: State): { quorumCertificate: Uint8Arr
   return late ? { quorumCertificate, lateVotes: encodeQc(late) } : { quorumCertificate };
 }
 
-/** How much longer than it is due the leader holds back a new block, for validators whose votes are a block late. */
+/**
+ * Rule E4. How much longer than it is due the leader holds back a new block, for validators whose votes are a block
+ * late.
+ */
 export function lateVotesWaitMs(s: State): number {
   const { commitQc, missedBlocks } = s.tip;
   const period = missedBlocks ? LATE_VOTES_WAIT_PERIOD_BLOCKS : WAIT_PERIOD_BLOCKS;

@@ -44,6 +44,7 @@ export function buildLeaderTables(tip: Tip, validators: ValidatorSet): LeaderTab
   };
 }
 
+/** Rules L2 and L8. The missed blocks from which a validator is absent. */
 function absenceLimit(draws: EpochSchedule | null): number {
   return draws ? EPOCH_ABSENT_AFTER_BLOCKS : ABSENT_AFTER_BLOCKS;
 }

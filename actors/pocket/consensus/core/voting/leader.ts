@@ -31,7 +31,7 @@ import { isLeaderOnlyView } from './new-round.ts';
 import { draftMessage, type UnsignedMessage } from './replica.ts';
 import { proposalDueMs } from './schedule.ts';
 
-/** Records a NEWROUND. The leader needs a quorum of them, except in round 0 (see `plan`). */
+/** Rule V1. Records a NEWROUND. The leader needs a quorum of them, except in round 0 (see `plan`). */
 export function receiveNewRound(s: State, message: ConsensusMessage) {
   const justify = verifyJustifyQc(s, message);
   const prepareQc = justify && isEarlierPrepareQc(s, justify, message.round) ? justify : null;
@@ -43,7 +43,10 @@ export function receiveNewRound(s: State, message: ConsensusMessage) {
   s.view.newRounds = s.rules.collect(s.view.newRounds, { address, justifyHash, signature, prepareQc });
 }
 
-/** Advances the leader towards a proposal: waits for its plan, then takes the prepared block or builds a new one. */
+/**
+ * Rule V2. Advances the leader towards a proposal: waits for its plan, then takes the prepared block or builds a new
+ * one.
+ */
 export function advanceLeader(s: State) {
   const { view } = s;
   if (!isLeader(s)) return;
@@ -63,7 +66,10 @@ function waitUntil(s: State, lead: PlannedLead, dueMs: number) {
   lead.dueMs = dueMs;
 }
 
-/** Chooses between a new block and a prepared one. Returns null while the leader must wait for a quorum. */
+/**
+ * Rules V2 and V12. Chooses between a new block and a prepared one. Returns null while the leader must wait for a
+ * quorum.
+ */
 function plan(s: State): PlannedLead | null {
   const { newRounds, isInStep } = s.view;
   const newBlock: PlannedLead = { kind: 'planned', prepareQc: null, quorumMs: s.nowMs, dueMs: null };
@@ -80,6 +86,7 @@ function plan(s: State): PlannedLead | null {
   return { ...newBlock, prepareQc };
 }
 
+/** Rule V8. Requests a new block once the block interval has passed. */
 function proposeWhenDue(s: State, lead: PlannedLead) {
   const { settings, tip } = s;
   if (!canRequest(s, 'propose')) return;
@@ -103,6 +110,7 @@ function proposeWhenDue(s: State, lead: PlannedLead) {
   });
 }
 
+/** Rule V2. The ledger has built the new block. */
 export function onBlockBuilt(s: State, bytes: Uint8Array) {
   const { lead } = s.view;
   // Only such a plan requests a block, and leaving the view cancels the request.
@@ -121,7 +129,7 @@ export function onBlockBuilt(s: State, bytes: Uint8Array) {
   });
 }
 
-/** The leader's next proposal: the step after the newest QC, or PREPARE if there is no QC yet. */
+/** Rules V3, V4 and V5. The leader's next proposal: the step after the newest QC, or PREPARE if there is no QC yet. */
 export function nextProposal(s: State): UnsignedMessage | null {
   const { view } = s;
   if (!isLeader(s)) return null;
@@ -135,6 +143,7 @@ export function nextProposal(s: State): UnsignedMessage | null {
   return firstProposal(s);
 }
 
+/** Rule V2. The PREPARE, with the QC that justifies its block. */
 function firstProposal(s: State): UnsignedMessage | null {
   const { lead, lastSignedPosition } = s.view;
   if (lead.kind !== 'ready' || positionOf({ type: MESSAGE_PROPOSE, step: STEP_PREPARE }) <= lastSignedPosition)
@@ -146,7 +155,7 @@ function firstProposal(s: State): UnsignedMessage | null {
   return { message: draftMessage(s, MESSAGE_PROPOSE, STEP_PREPARE, parts), justify };
 }
 
-/** Proves to validators in earlier rounds that a quorum has entered this one. */
+/** Rule P3. Proves to validators in earlier rounds that a quorum has entered this one. */
 function timeoutCertificate(s: State): Uint8Array | null {
   const { round, newRounds } = s.view;
   if (round === 0) return null;

@@ -26,8 +26,9 @@ export interface BlockDelivery {
 }
 
 /**
- * The most bytes of transactions that this validator proposes now, or null for no limit. With distant validators, each
- * failed round divides it by four: the block of that round may have been too large to arrive and be measured.
+ * Rule V11. The most bytes of transactions that this validator proposes now, or null for no limit. With distant
+ * validators, each failed round divides it by four: the block of that round may have been too large to arrive and be
+ * measured.
  */
 export function currentBudget(s: State): number | null {
   const budget = learnedBudget(s);
@@ -41,7 +42,7 @@ function learnedBudget({ blockBudget, sharedBudget, distant }: State): number | 
   return Math.min(blockBudget ?? Number.POSITIVE_INFINITY, sharedBudget ?? FIRST_BUDGET_BYTES);
 }
 
-/** Learns from the block of the view that ends. */
+/** Rule V11. Learns from the block of the view that ends. */
 export function updateBudgets(s: State) {
   const delivery = measureBlock(s);
   if (!delivery || delivery.bytes < MIN_BUDGET_BYTES / 2) return;

@@ -16,9 +16,9 @@ export function isLeaderOnlyView(s: State): boolean {
 }
 
 /**
- * From protocol version 4, a network that is waiting for its next block sends no NEWROUND. A validator sends one only
- * if the block is overdue, the leader has sent its own, or it has a decision to announce. Earlier leaders need a
- * quorum.
+ * Rule V13. From protocol version 4, a network that is waiting for its next block sends no NEWROUND. A validator sends
+ * one only if the block is overdue, the leader has sent its own, or it has a decision to announce. Earlier leaders need
+ * a quorum.
  */
 export function isNewRoundOmitted(s: State): boolean {
   if (!isQuietView(s) || s.lastDecide.kind === 'owed') return false;
@@ -39,7 +39,7 @@ export function isOverdue(s: State): boolean {
   return s.nowMs >= proposalDueMs(s) + s.settings.resendMs;
 }
 
-/** True if this signed proposal is a NEWROUND that only the leader gets. */
+/** Rule V14. True if this signed proposal is a NEWROUND that only the leader gets. */
 export function isForLeaderOnly(s: State, step: number): boolean {
   if (step !== STEP_NEWROUND || (isQuietView(s) && isOverdue(s))) return false;
   return isLeaderOnlyView(s) && !isLeader(s) && s.lastDecide.kind !== 'owed';

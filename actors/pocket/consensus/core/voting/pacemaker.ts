@@ -73,7 +73,10 @@ export function startView({ view }: State) {
   if (view.phase === 'idle') view.phase = 'gathering';
 }
 
-/** Moves to the height after `tip`. Round 0 starts at once, except in manual mode or while catching up. */
+/**
+ * Rules V5 and V15. Moves to the height after `tip`. Round 0 starts at once, except in manual mode or while catching
+ * up.
+ */
 export function enterHeight(s: State, tip: Tip) {
   updateBudgets(s);
   s.lastDecide = lastDecideOf(s);
@@ -130,8 +133,8 @@ export function recordRound(s: State, sender: string, round: number) {
 }
 
 /**
- * Jumps to the highest round that f + 1 other validators have reached. In manual mode, also starts the current view
- * once f + 1 others have started it.
+ * Rule P2. Jumps to the highest round that f + 1 other validators have reached. In manual mode, also starts the current
+ * view once f + 1 others have started it.
  */
 export function joinHigherRound(s: State) {
   // This runs after every input, so the common case (nobody is ahead) must be cheap.
@@ -159,9 +162,9 @@ function roundOfOthers(s: State): number | null {
 }
 
 /**
- * Starts the view timer once a quorum has entered the view or its leader has proposed. This stops a validator from
- * running ahead alone, so all validators eventually share a round for a full timeout. If the signer refused a message
- * of this view, such as the NEWROUND, the timer starts at once.
+ * Rule P1. Starts the view timer once a quorum has entered the view or its leader has proposed. This stops a validator
+ * from running ahead alone, so all validators eventually share a round for a full timeout. If the signer refused a
+ * message of this view, such as the NEWROUND, the timer starts at once.
  */
 export function maybeStartViewTimer(s: State) {
   const { view } = s;
@@ -181,8 +184,8 @@ function hasQuorumEntered(s: State): boolean {
 }
 
 /**
- * Without a leader, replicas learn of the quorum in round 0 only from repeated NEWROUND messages. That wait counts
- * towards the round, up to half of it, so an offline leader costs one timeout and not more.
+ * Rule P10. Without a leader, replicas learn of the quorum in round 0 only from repeated NEWROUND messages. That wait
+ * counts towards the round, up to half of it, so an offline leader costs one timeout and not more.
  */
 function waitedForSilentLeaderMs(s: State): number {
   if (!isLeaderOnlyView(s) || s.rounds.has(toHex(s.view.leader.address))) return 0;
@@ -214,8 +217,11 @@ export function adaptTimeout(s: State) {
   s.lastTookMs = tookMs;
 }
 
+/** Rule P1. The round has failed, and the next one begins. */
 export function onViewTimeout(s: State) {
-  const { round } = s.view;
+  const { round, phase } = s.view;
+  // Whatever ends that phase also cancels the timer.
+  invariant(phase === 'timed', 'only a timed view times out');
   report(s, { kind: 'timeout', height: s.height, round, timeout_ms: viewTimeoutMs(s) });
   enterView(s, round + 1, 'timeout');
 }

@@ -30,7 +30,7 @@ export type RejectionReason =
   | 'justify_foreign'
   | 'locked';
 
-/** Validates a PREPARE proposal from the leader of the view. Does not execute the block. */
+/** Rules V9 and P3. Validates a PREPARE proposal from the leader of the view. Does not execute the block. */
 export function validatePrepare(s: State, message: ConsensusMessage): ValidProposal | RejectionReason {
   const { block: bytes, blockHash: hash } = message;
   if (!bytes || !hash) return 'block_malformed';

@@ -36,7 +36,7 @@ export function receiveProposal(s: State, message: ConsensusMessage) {
   else receiveCertified(s, message);
 }
 
-/** A repeated proposal means that the leader is missing votes, so this validator resends its own. */
+/** Rule V7. A repeated proposal means that the leader is missing votes, so this validator resends its own. */
 function receiveAgain(s: State, message: ConsensusMessage, earlier: Proposal) {
   const { view } = s;
   if (!message.blockHash || !equalBytes(earlier.blockHash, message.blockHash)) return drop(s, 'second_proposal');
@@ -49,6 +49,7 @@ function receiveAgain(s: State, message: ConsensusMessage, earlier: Proposal) {
   drop(s, 'repeated');
 }
 
+/** Rules V2 and V9. Accepts or rejects the block of the view. */
 function receivePrepare(s: State, message: ConsensusMessage) {
   if (s.view.step > STEP_PREPARE) {
     // A later step has already arrived, so only the block body is still useful.
@@ -67,7 +68,10 @@ function receiveCertified(s: State, message: ConsensusMessage) {
   acceptCertificate(s, certified, true);
 }
 
-/** Enters the step that follows a PREPARE or PRECOMMIT QC of this view. @param isAnnounced it came from the leader */
+/**
+ * Rules V3 and V4. Enters the step that follows a PREPARE or PRECOMMIT QC of this view.
+ * @param isAnnounced it came from the leader
+ */
 export function acceptCertificate(s: State, certified: VerifiedQc, isAnnounced = false) {
   const { height, round, step, blockHash } = certified.qc;
   invariant(height === s.height && round === s.view.round, 'only a QC of the current view prepares or locks');
@@ -76,7 +80,7 @@ export function acceptCertificate(s: State, certified: VerifiedQc, isAnnounced =
   accept(s, step + 1, { blockHash, justify: certified }, isAnnounced);
 }
 
-/** The QC of a PRECOMMIT, COMMIT or DECIDE, if it certifies the previous step of the same view and block. */
+/** Rule S3. The QC of a PRECOMMIT, COMMIT or DECIDE, if it certifies the previous step of the same view and block. */
 function certificateFor(s: State, message: ConsensusMessage): VerifiedQc | null {
   const { blockHash, height, round, step } = message;
   const certified = blockHash && verifyJustifyQc(s, message);
@@ -86,7 +90,7 @@ function certificateFor(s: State, message: ConsensusMessage): VerifiedQc | null 
   return fits && equalBytes(qc.blockHash, blockHash) ? certified : null;
 }
 
-/** Handles a DECIDE. The commit QC is proof in itself, so it is accepted from any sender and for any round. */
+/** Rule V5. Handles a DECIDE. The commit QC is proof in itself, so it is accepted from any sender and for any round. */
 export function receiveDecide(s: State, message: ConsensusMessage) {
   const certified = certificateFor(s, message);
   if (!certified) return drop(s, 'qc_invalid');
@@ -101,7 +105,7 @@ function accept(s: State, step: number, proposal: ValidProposal, isAnnounced: bo
   report(s, { kind: 'step', step });
 }
 
-/** An invalid proposal shows that the leader is faulty, so this validator moves to the next round. */
+/** Rule P4. An invalid proposal shows that the leader is faulty, so this validator moves to the next round. */
 function reject(s: State, reason: string) {
   const { view, height } = s;
   s.lastRejection = reason;
@@ -109,7 +113,10 @@ function reject(s: State, reason: string) {
   enterView(s, view.round + 1, 'invalid');
 }
 
-/** The next vote to sign. Returns null, and requests what is missing, until the block is executed and durable. */
+/**
+ * Rules V2, V3 and V4. The next vote to sign. Returns null, and requests what is missing, until the block is executed
+ * and durable.
+ */
 export function nextVote(s: State): UnsignedMessage | null {
   const { view } = s;
   for (const step of [STEP_COMMIT, STEP_PRECOMMIT, STEP_PREPARE]) {
@@ -124,14 +131,17 @@ export function nextVote(s: State): UnsignedMessage | null {
   return null;
 }
 
-/** A COMMIT vote signed after the decision. It proves that this validator did not miss the block. */
+/** Rule E2. A COMMIT vote signed after the decision. It proves that this validator did not miss the block. */
 export function nextLateVote(s: State): UnsignedMessage | null {
   const proposal = s.view.proposals.get(STEP_COMMIT);
   const isDecided = s.decided?.qc.round === s.view.round && proposal !== undefined;
   return isDecided ? nextVote(s) : null;
 }
 
-/** The NEWROUND that announces this validator's entry into the view, with its best QC for the leader to build on. */
+/**
+ * Rule V1. The NEWROUND that announces this validator's entry into the view, with its best QC for the leader to build
+ * on.
+ */
 export function nextNewRound(s: State): UnsignedMessage | null {
   if (s.view.lastSignedPosition >= positionOf({ type: MESSAGE_PROPOSE, step: STEP_NEWROUND })) return null;
   if (isNewRoundOmitted(s) || !ensureElectionProof(s)) return null;
@@ -161,7 +171,9 @@ export function draftMessage(
   };
 }
 
-/** Handles a block that failed to execute. If a quorum has certified it, this node is at fault, not the leader. */
+/**
+ * Rule V9. Handles a block that failed to execute. If a quorum has certified it, this node is at fault, not the leader.
+ */
 export function onExecutionFailed(s: State, blockHash: Uint8Array, message: string) {
   const proposal = s.view.proposals.get(STEP_PREPARE);
   const agreed = s.decided ?? s.prepareQc;

@@ -14,7 +14,7 @@ import type { LeaderTable } from './leader-tables.ts';
 
 export type ScheduleState = Pick<State, 'settings' | 'validators' | 'tip' | 'leaders'>;
 
-/** The leader of a view before any sortition candidate is known. */
+/** Rules L1 and L8. The leader of a view before any sortition candidate is known. */
 export function firstLeader(s: ScheduleState, height: bigint, round: number, table = s.leaders.current): Validator {
   const { settings, validators, tip } = s;
   if (table.draws) return drawLeader(table.draws, table.absent, height, round);
@@ -24,7 +24,10 @@ export function firstLeader(s: ScheduleState, height: bigint, round: number, tab
   return validators.byAddress(toHex(weightedRoundRobin(entries, height, round).address))!;
 }
 
-/** Like `firstLeader`, for this height or one of the next two. It is exact at the next one, unless the set changes. */
+/**
+ * Rule L3. Like `firstLeader`, for this height or one of the next two. It is exact at the next one, unless the set
+ * changes.
+ */
 export function expectedLeader(s: State, height: bigint, round: number): Validator {
   if (height <= s.height) return firstLeader(s, height, round);
   return firstLeader(s, height, round, height === s.height + 1n ? nextTable(s) : tableAfterNext(s));

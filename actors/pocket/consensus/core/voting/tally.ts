@@ -19,7 +19,9 @@ import { acceptCertificate } from './replica.ts';
 /** In larger sets, sending votes to all would cost more than the two delays that it saves. */
 const MAX_VALIDATORS_FOR_DIRECT_VOTES = 32;
 
-/** The recipients of this validator's vote: the leader, and those for whom the path through the leader is slow. */
+/**
+ * Rule V6. The recipients of this validator's vote: the leader, and those for whom the path through the leader is slow.
+ */
 export function voteRecipients(s: State): Uint8Array[] {
   const { leader } = s.view;
   const { distant } = s;
@@ -31,7 +33,7 @@ export function voteRecipients(s: State): Uint8Array[] {
   return others.filter((address) => equalBytes(address, leader.address) || distant.has(toHex(address)));
 }
 
-/** Records a vote of the current view. The tally holds at most one vote per validator and step. */
+/** Rule V10. Records a vote of the current view. The tally holds at most one vote per validator and step. */
 export function receiveVote(s: State, { step, blockHash, address, signature }: ConsensusMessage) {
   const { votes, certificates } = s.view;
   if (!blockHash || certificates.has(step)) return;
@@ -44,7 +46,9 @@ export function countEarlyVotes(s: State) {
   for (const step of [STEP_PREPARE, STEP_PRECOMMIT, STEP_COMMIT]) certifyStep(s, step);
 }
 
-/** Only votes for the accepted proposal count. Acting on others would fetch a block that is still on its way. */
+/**
+ * Rule V10. Only votes for the accepted proposal count. Acting on others would fetch a block that is still on its way.
+ */
 function certifyStep(s: State, step: number) {
   const { round, proposals, votes, certificates } = s.view;
   const [proposal] = proposals.values();

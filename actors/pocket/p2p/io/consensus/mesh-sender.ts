@@ -88,7 +88,7 @@ export class MeshSender implements ConsensusSender {
     if (rest.length > 0 || peers.length === 0) this.#send(rest, message);
   }
 
-  /** Messages for unconnected validators are forwarded by other peers. */
+  /** Rule F2 of docs/protocol/consensus.md. Messages for unconnected validators are forwarded by other peers. */
   send(to: readonly Uint8Array[], message: Uint8Array): void {
     const peers = this.#findRoutes(to, message);
     if (peers !== null) this.#send(peers, message);
@@ -104,7 +104,7 @@ export class MeshSender implements ConsensusSender {
     if (lacking.length > 0 || routes.length === 0) this.#send(lacking, message);
   }
 
-  /** Forwards a message to the peers that cannot reach its author. Others do too, so a large one is offered. */
+  /** Rule F1. Forwards a message to the peers that cannot reach its author. Others do too, so a large one is offered. */
   forward(author: Uint8Array, from: Uint8Array, view: Uint8Array): void {
     const subscribers = this.#options.forwarding.findSubscribers(author, from);
     if (subscribers.length === 0) return;
