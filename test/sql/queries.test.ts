@@ -7,7 +7,7 @@ import { healthyPeers, nodesOfEachTest } from '../../actors/pocket/rpc/testing/n
 import { until } from '../support/command.ts';
 import { measurePages, readChanges } from './change-pages.ts';
 import { measureQuery, obviousQueries, type QueryCost } from './queries.ts';
-import { SyntheticChain } from './synthetic-chain.ts';
+import { SyntheticChain, timeOf } from './synthetic-chain.ts';
 import { untilRowsFilled } from './views.ts';
 
 const [BLOCKS, TRANSACTIONS] = [15, 100];
@@ -59,4 +59,26 @@ test('a search for balance changes stops at its limit, and its cursors lose noth
     // Of 200 transactions, one fails and one is no transfer.
     assert.deepEqual([credits.length, new Set(credits.map(({ hash }) => hash)).size], [2_178, 2_178]);
   }
+});
+
+test('the summaries for explorers agree with the views, over several statements and pages', async () => {
+  const chain = new SyntheticChain(6_000);
+  await chain.extend(await server.startActor({ genesis: chain.genesis, schema: 'summed' }), 70, 5);
+  const sql = server.connect('summed');
+  const node = await startNode(healthyPeers(), {}, { url: server.url, schema: 'summed' });
+  const accounts =
+    await sql`select address, a.amount::text from v_accounts a order by a.amount desc, address collate "C" limit 100`;
+  assert.deepEqual((await node.get('/v1/query/top_accounts')).body, { height: 70, accounts: [...accounts] });
+
+  const { periods } = await node.query('activity', { minutes: 60 });
+  const last = { timestamp_ms: timeOf(70), duration_ms: 60_000, blocks: 6, transactions: 30, estimated: false };
+  assert.deepEqual([periods.length, periods[0].blocks, periods.at(-1)], [12, 3, last]);
+  assert.equal((await node.query('activity', { minutes: 10 })).periods.length, 60);
+  assert.equal((await node.query('activity', { minutes: 11 })).code, 'INVALID_REQUEST');
+
+  await sql`insert into state_value select 'group', decode(lpad(n::text, 40, '0'), 'hex'), 1, '', '{"stored_proposals":[]}', 100
+    from generate_series(1, 300) n`;
+  const search = (cursor?: string) => node.query('group_summaries', { has_proposals: true, cursor });
+  const next_cursor = '250'.padStart(40, '0');
+  assert.deepEqual([await search(), await search(next_cursor)], [{ groups: [], next_cursor }, { groups: [] }]);
 });

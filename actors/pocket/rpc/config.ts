@@ -22,11 +22,12 @@ export const rpcConfigSchema = z.strictObject({
     .string()
     .default('')
     .describe('File to write the URL to once the API is listening. Empty writes no file.'),
-  page: z
+  page: z.boolean().default(true).describe('Serve the web page. Turning it off also turns off `rpc.diagnostics`.'),
+  diagnostics: z
     .boolean()
     .default(true)
     .describe(
-      'Serve the web page and node diagnostics (`/v1/node`, events `actor` and `node`). Disable this on a public API.',
+      "Serve node diagnostics: `/v1/node`, the events `actor` and `node`, and the operator's views of the web page. Disable this on a public API.",
     ),
   cors_origins: z
     .array(z.string().refine(isOrigin, 'must be an origin like https://explorer.example, without a path, or *'))

@@ -69,6 +69,18 @@ test('groups and proposals reach the API and SQL, and survive a restart, a snaps
     height: 5,
   });
   assert.deepEqual([approvals.length, executable_height, last_height, message.members.length], [2, 7, 16, 2]);
+  const summaries = (request: object) => post('query/group_summaries', { height: 12, per_page: 1, ...request });
+  const first = await summaries({});
+  const second = await summaries({ cursor: first.next_cursor });
+  assert.deepEqual(
+    [first.groups[0].address, second.groups[0].address, second.next_cursor],
+    [...[COUNCIL.hex, WALLET.hex].sort(), undefined],
+  );
+  const proposals = [{ id: 3, message_type: PAYMENT.type, approvals: 1, executable_height: null, last_height: 13 }];
+  assert.deepEqual(await summaries({ has_proposals: true }), {
+    groups: [{ address: WALLET.hex, members: 2, threshold: 2, balance: '300', proposals }],
+  });
+  assert.deepEqual(await summaries({ has_proposals: true, height: 13 }), { groups: [] });
   const ofCarol = async (height: number) => (await post('query/groups', { member: CAROL.hex, height })).total_groups;
   assert.deepEqual([await ofCarol(7), await ofCarol(8), (await post('query/groups', {})).total_groups], [1, 0, 2]);
   for (const [path, body, code] of [
@@ -114,6 +126,12 @@ test('groups and proposals reach the API and SQL, and survive a restart, a snaps
   assert.deepEqual(await open(WALLET, 22), [4]);
   for (const block of blocks.slice(-14)) await api.ledger.follow(block);
   assert.deepEqual([await open(WALLET, 36), (await post('query/groups', {})).total_groups], [[], 2]);
+  assert.deepEqual((await node.get('/v1/query/top_accounts')).body.accounts.slice(-2), [
+    { address: PAYEE.hex, amount: '700' },
+    { address: WALLET.hex, amount: '300' },
+  ]);
+  const { blocks_from } = (await node.get('/v1/query/retention')).body;
+  assert.equal((await post('query/activity', { minutes: 43_200 })).periods[0].blocks, 36 - blocks_from);
 });
 
 test("every address field takes Bech32 with the network's prefix, and responses stay hex", async () => {

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
+import { ALL_ROUTES } from './testing/check-response.ts';
 import { healthyPeers, nodesOfEachTest, refused } from './testing/node.ts';
 
 /** The web page that the build made, as browsers get it. */
@@ -61,4 +62,15 @@ test('a node can run without the page', async () => {
   const node = await start(healthyPeers(), { page: false });
   refused(await node.get('/'), 404, 'ROUTE_NOT_FOUND');
   assert.equal((await node.get('/v1/version')).status, 200);
+});
+
+test('with rpc.diagnostics off, a node serves the page but none of its diagnostics', async () => {
+  const node = await start(healthyPeers(), { diagnostics: false });
+  assert.equal((await node.get('/')).status, 200);
+  assert.equal((await node.get('/v1/health')).body.diagnostics, false);
+  const paths = [...ALL_ROUTES.keys()].filter((path) => path.startsWith('/v1/node/'));
+  assert.ok(paths.length >= 6);
+  for (const path of paths) refused(await node.get(path), 404, 'ROUTE_NOT_FOUND');
+  for (const events of ['node', 'block,actor'])
+    refused(await node.get(`/v1/subscribe?events=${events}`), 400, 'INVALID_REQUEST');
 });

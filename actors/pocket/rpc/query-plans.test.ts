@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import type postgres from 'postgres';
+import { until } from '../../../test/support/command.ts';
 import { LedgerNode } from '../../../test/support/ledger-node.ts';
 import { documentedQueries } from '../../../test/support/sql-page.ts';
 import { toHex } from '../chain/encoding/hex.ts';
@@ -154,6 +155,12 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['services', {}, 2 * counting(120)],
   ['group', { address: addressOf(7) }, LOOKUP],
   ['groups', {}, 2 * counting(120)],
+  ['group_summaries', { per_page: 5 }, 3 * LOOKUP],
+  ['group_summaries', { per_page: 5, has_proposals: true }, 4 * counting(100)],
+  ['voting_powers', null, 2 * LOOKUP],
+  ['top_accounts', null, counting(100)],
+  // All blocks are in one period, of which 200 are read.
+  ['activity', { minutes: 43_200 }, counting(300)],
   ['proposal', { group: addressOf(7), id: 50 }, LOOKUP],
   ['proposals', { group: addressOf(7) }, LOOKUP],
   ['report_cards', { servicer: addressOf(7) }, LOOKUP],
@@ -170,6 +177,8 @@ const BUDGETS: readonly [string, object | null, number][] = [
   // Counting visits each row once. Only the claims of the first settlement height are probed and parsed.
   ['claims', {}, 1.1 * CLAIMS + counting(550)],
 ];
+
+const CACHED = ['voting_powers', 'top_accounts', 'activity'];
 
 async function pagesTouched(route: string, body: object | null): Promise<number> {
   return pagesTouchedBy(async () => {
@@ -199,6 +208,12 @@ test('every query route reads only the rows that it returns, among 20,000 actors
     // The first request fills the catalog caches. From the sixth on, the server may switch to a generic plan.
     await pagesTouched(route, body);
     let pages = 0;
+    // A cached response touches none.
+    if (CACHED.includes(route))
+      await until(route, async () => {
+        pages = await pagesTouched(route, body);
+        return pages > 0;
+      });
     for (let run = 0; run < (budget > 10_000 ? 1 : 6); run++) pages = Math.max(pages, await pagesTouched(route, body));
     if (pages > budget) excess.push(`${route} ${JSON.stringify(body).slice(0, 70)}: ${pages} pages, not ${budget}`);
   }
@@ -289,4 +304,9 @@ test('the indexed lookups return the same results as the released views', async 
       height < 100 ? 200 : 404,
     );
   }
+});
+
+test('the transactions of a long period are estimated from some of its blocks', async () => {
+  const [{ blocks, transactions, estimated }] = (await node.query('activity', { minutes: 60 })).periods;
+  assert.deepEqual([blocks, transactions, estimated], [BLOCKS - 1, 2 * (BLOCKS - 1), true]);
 });

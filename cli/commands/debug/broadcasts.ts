@@ -28,7 +28,10 @@ export function fetchBroadcasts(url: string): Promise<TreeBroadcasts> {
   return withClient(url, async (client) => {
     const broadcasts = await orNull(client.call(listTreeBroadcasts, {}), 'ROUTE_NOT_FOUND');
     if (broadcasts !== null) return broadcasts;
-    throw new CodedError('NODE_ANSWER', `${client.url} does not list broadcasts. It needs version 0.4.0 and rpc.page`);
+    throw new CodedError(
+      'NODE_ANSWER',
+      `${client.url} does not list broadcasts. It needs version 0.4.0, rpc.page and rpc.diagnostics`,
+    );
   });
 }
 

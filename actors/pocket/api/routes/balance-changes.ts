@@ -63,6 +63,7 @@ export const listBalanceChanges = defineRoute({
       from_time_ms: bound('Only blocks at or after this time, ms since the epoch.', MAX_TIME_MS),
       to_time_ms: bound('Only blocks before this time. The chain must have reached it.', MAX_TIME_MS),
       reason: z.enum(CHANGE_REASONS).optional().describe('Only changes with this reason.'),
+      type: z.string().max(100).optional().describe('Only changes by transactions of this type, such as MessageSend.'),
       direction: z.enum(['in', 'out']).optional().describe('Only credits, or only debits.'),
       sort: sortField,
       per_page: pageFields.per_page,

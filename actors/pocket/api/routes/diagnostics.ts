@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { openEnum } from './fields.ts';
 import { defineRoute } from './route.ts';
 
-/** Routes for the node's operator. They exist only if `rpc.page` is on, and other web sites cannot read them. */
+/** Routes for the node's operator. They need `rpc.page` and `rpc.diagnostics`, and other web sites cannot read them. */
 
 const figure = (what: string) => z.number().nullable().describe(what);
 

@@ -62,6 +62,7 @@ const health = z
     address_prefix: z.string().optional().describe('The prefix of its Bech32 addresses.'),
     params_hash: z.string().optional().describe('Changes whenever a parameter does; absent while persistence is busy.'),
     state_size: stateSize,
+    diagnostics: z.boolean().optional().describe('Present and false if `rpc.diagnostics` is off.'),
     standbys: z.array(standbyStatus).optional().describe('The hosts of database.read_url; absent if it is not set.'),
   })
   .describe('Node health.');

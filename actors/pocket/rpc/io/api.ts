@@ -2,6 +2,7 @@ import type { FastifyInstance } from 'fastify';
 import { Limiter } from '../core/limiter.ts';
 import { RecentBlocks } from '../core/recent-blocks.ts';
 import type { ApiOptions } from './context.ts';
+import { registerExplorerRoutes } from './explorer/routes.ts';
 import { FastPath } from './fast-path.ts';
 import { registerHolderRoutes } from './holders/routes.ts';
 import { Hub } from './live/hub.ts';
@@ -45,8 +46,8 @@ export async function createApi(
   const hub = new Hub(context, state, stats);
   registerNodeRoutes(app, context, state);
   registerSubscribeRoute(app, context, hub);
-  if (config.page) {
-    registerPageRoutes(app);
+  if (config.page) registerPageRoutes(app);
+  if (config.page && config.diagnostics) {
     const recorder = new Recorder(context, state, stats);
     app.addHook('onListen', async () => recorder.start());
     app.addHook('onClose', async () => recorder.stop());
@@ -67,6 +68,7 @@ export async function createApi(
   registerServiceRoutes(app, queries);
   registerGroupRoutes(app, queries);
   registerHolderRoutes(app, queries);
+  registerExplorerRoutes(app, context);
   const proofGate = new Limiter(config.max_concurrent_proofs, 'rpc.max_concurrent_proofs');
   registerProofRoutes(app, context, proofGate);
   registerCheckpointRoutes(app, context, proofGate);

@@ -43,6 +43,7 @@ export function createNodeState(context: ApiContext): NodeState {
         ...health,
         network_id: context.networkId,
         address_prefix: context.addressPrefix,
+        ...(!context.config.diagnostics && { diagnostics: false }),
         ...(found.length > 0 && { warnings: found }),
       };
     }),

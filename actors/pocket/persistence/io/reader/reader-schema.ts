@@ -18,6 +18,7 @@ const INTERNAL_FUNCTIONS = [
   'base_balance',
   'block_transactions',
   'fee_at',
+  'group_addresses',
   'index_positions',
   'index_positions_before',
   'index_positions_from',

@@ -36,6 +36,16 @@ create or replace function group_at(wanted_address text, at bigint) returns seto
   ${groupsIn(oneGroup('wanted_address'))} where require_state(at);
 end;
 
+-- The addresses that follow one, with one index probe each.
+create or replace function group_addresses(after text, most integer) returns table (address text) language sql stable begin atomic
+  with recursive walk (n, key) as (
+    select 0, decode(after, 'hex')
+    union all
+    select w.n + 1, (select s.key from state_value s where s.tree = 'group' and s.key > w.key order by s.key limit 1)
+    from walk w where w.key is not null and w.n < most)
+  select encode(key, 'hex') from walk where n > 0 and key is not null;
+end;
+
 create or replace view v_proposals as ${proposalsIn(allGroups(TIP), TIP)};
 
 create or replace function proposals_of(wanted_address text, at bigint) returns setof v_proposals language sql stable begin atomic

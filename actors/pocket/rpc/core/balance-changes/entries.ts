@@ -41,6 +41,8 @@ export interface ChangeTransaction {
 export interface ChangeFilter {
   readonly address?: string | undefined;
   readonly reason?: string | undefined;
+  /** The message type of the transaction, with or without its package. */
+  readonly type?: string | undefined;
   readonly direction?: 'in' | 'out' | undefined;
 }
 

@@ -41,7 +41,8 @@ export async function scanChanges(
   const entries = changes
     .filter((change) => contains(covered, change.position) && matchesChange(filter, change))
     .sort((a, b) => Number(range.isAscending ? a.position - b.position : b.position - a.position))
-    .map((change) => renderChange(change, byPosition.get(startOfTransaction(change.position))));
+    .map((change) => renderChange(change, byPosition.get(startOfTransaction(change.position))))
+    .filter(({ message_type }) => filter.type === undefined || `.${message_type}`.endsWith(`.${filter.type}`));
   return { entries, reached: endOf(covered) };
 }
 

@@ -40,13 +40,18 @@ export function registerSubscribeRoute(app: FastifyInstance, { config, queries }
 }
 
 /** Checks access and returns the requested subscription. @throws ORIGIN_FORBIDDEN, INVALID_REQUEST */
-function admit({ headers }: IncomingMessage, query: Query, { cors_origins, page }: RpcConfig): Subscription {
+function admit(
+  { headers }: IncomingMessage,
+  query: Query,
+  { cors_origins, page, diagnostics }: RpcConfig,
+): Subscription {
   checkOrigin(headers, cors_origins);
   const { events, from: _, ...filter } = query;
   checkTypeFilter(filter.type);
   if (DIAGNOSTIC_EVENTS.some((event) => events.includes(event))) {
-    if (!page)
-      throw new CodedError('INVALID_REQUEST', `events: ${DIAGNOSTIC_EVENTS.join(' and ')} are disabled (rpc.page)`);
+    const key = page ? 'rpc.diagnostics' : 'rpc.page';
+    if (!page || !diagnostics)
+      throw new CodedError('INVALID_REQUEST', `events: ${DIAGNOSTIC_EVENTS.join(' and ')} are disabled (${key})`);
     checkHost(headers, cors_origins);
   }
   return { events: new Set(events), filter };

@@ -3,6 +3,7 @@ import { listBalances } from '../../../api/routes/accounts.ts';
 import { listBalanceChanges } from '../../../api/routes/balance-changes.ts';
 import { listBlocks } from '../../../api/routes/blocks.ts';
 import { listAccountTxs, listTxs } from '../../../api/routes/transactions.ts';
+import { checkTypeFilter } from '../../../chain/transactions/message-codecs.ts';
 import { type CursorRequest, cursorRangeOf, cutPage } from '../../core/cursor.ts';
 import { paginate, rangeOf } from '../../core/paging.ts';
 import { renderIndexed } from '../../core/render.ts';
@@ -40,7 +41,10 @@ export function registerHistoryRoutes(app: FastifyInstance, { database, queries 
   });
   register(app, listTxs, (request) => transactions(null, request));
   register(app, listAccountTxs, (request) => transactions(request.address, request));
-  register(app, listBalanceChanges, (request) => queries.balanceChanges(request));
+  register(app, listBalanceChanges, (request) => {
+    checkTypeFilter(request.type);
+    return queries.balanceChanges(request);
+  });
   register(app, listBalances, async (request) => {
     const total = await history.balanceCount(request.address);
     const page = paginate(request, total);

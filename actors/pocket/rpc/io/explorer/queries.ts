@@ -1,0 +1,79 @@
+import type {
+  ActivityPeriod,
+  GroupSummary,
+  listGroupSummaries,
+  listVotingPowers,
+} from '../../../api/routes/explorer.ts';
+import type { ParsedRequestOf } from '../../../api/routes/route.ts';
+import type { Reply, Serializable } from '../../core/json.ts';
+import type { Database } from '../database.ts';
+
+/** One point of a chart for each. */
+const PERIODS = 60;
+/** The most blocks that are read of a period, so that a month costs no more than a few hours. */
+const SAMPLED_BLOCKS = 200;
+/** The most groups that one request searches for open proposals. Each can store 80. */
+const SEARCHED_GROUPS = 250;
+
+/** The first period begins after block 1 at the earliest, because the genesis time is arbitrary. */
+export function readActivity(database: Database, minutes: number): Promise<Serializable<ActivityPeriod>[]> {
+  return database.query(
+    'activity',
+    (sql) => sql<Serializable<ActivityPeriod>[]>`
+    with tip as materialized (
+      select blocks_from, (select time from v_blocks where height = latest) from v_extent limit 1),
+    marks as materialized (
+      select distinct greatest(1, blocks_from, (
+        select b.height from v_blocks b where b.time <= tip.time - n * make_interval(secs => ${(minutes * 60) / PERIODS})
+        order by b.time desc limit 1)) as height
+      from tip, generate_series(0, ${PERIODS}::int) n),
+    periods as (
+      select m.height, timestamp_ms, timestamp_ms - lag(timestamp_ms) over w as duration_ms, m.height - lag(m.height) over w as blocks
+      from marks m, lateral (select timestamp_ms from v_blocks where height = m.height limit 1) b window w as (order by m.height))
+    select timestamp_ms, duration_ms, blocks, sampled < blocks as estimated, (
+      select round(sum((select b.transactions from v_blocks b where b.height = p.height - n * blocks / sampled))::numeric * blocks / sampled)
+      from heights_between(0, sampled - 1) n)::bigint as transactions
+    from periods p, least(blocks, ${SAMPLED_BLOCKS}) sampled where blocks > 0 order by height`,
+  );
+}
+
+export async function readVotingPowers(database: Database, height: bigint): Promise<Reply<typeof listVotingPowers>> {
+  const validators = await database.query(
+    'voting_powers',
+    (sql) => sql<{ address: string; name: string; voting_power: string }[]>`
+    select address, coalesce(name, '') as name, voting_power::text from validators_at(${height})
+    where voting_power > 0 order by address`,
+  );
+  return { height, validators };
+}
+
+export async function readGroupSummaries(
+  database: Database,
+  { height, has_proposals, per_page, cursor = '' }: ParsedRequestOf<typeof listGroupSummaries>,
+): Promise<Reply<typeof listGroupSummaries>> {
+  // One more than the page shows whether more follow.
+  const most = has_proposals ? SEARCHED_GROUPS : per_page + 1;
+  const searched = await database.query(
+    'group_addresses',
+    (sql) => sql<{ address: string; matches: boolean }[]>`
+    select a.address, exists (
+      select from ${has_proposals ? sql`proposals_of` : sql`group_at`}(a.address, ${height}) offset 0) as matches
+    from group_addresses(${cursor}, ${most}) a order by a.address collate "C"`,
+  );
+  const found = searched.filter(({ matches }) => matches).map(({ address }) => address);
+  const rows = await database.query(
+    'group_summaries',
+    (sql) => sql<(Omit<GroupSummary, 'proposals'> & { proposals: string })[]>`
+    select g.address, cardinality(g.members) as members, g.threshold,
+      coalesce((select amount from account_at(wanted, ${height})), 0)::text as balance,
+      (select coalesce(json_agg(p order by id), '[]')::text from (
+        select id, message_type, cardinality(approvals) as approvals, executable_height, last_height
+        from proposals_of(wanted, ${height})) p) as proposals
+    from unnest(string_to_array(${found.slice(0, per_page).join()}, ',')) wanted, group_at(wanted, ${height}) g
+    order by wanted collate "C"`,
+  );
+  return {
+    groups: rows.map((row) => ({ ...row, proposals: JSON.parse(row.proposals) as GroupSummary['proposals'] })),
+    next_cursor: found.length > per_page ? found[per_page - 1] : searched[most - 1]?.address,
+  };
+}
