@@ -1,21 +1,26 @@
 import { signal } from '@preact/signals';
 import type { ComponentType } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { findRootCauses } from '../actors/pocket/rpc/core/advice.ts';
 import { acceptingBech32 } from './components/address-forms.tsx';
 import { copied } from './components/copy.tsx';
 import { Problems } from './components/problems.tsx';
+import { Loading } from './components/query-result.tsx';
 import { Search } from './components/search.tsx';
 import { Sections } from './components/sections.tsx';
 import { Title } from './components/title.tsx';
 import { ChainText } from './components/values.tsx';
-import { connection, networkId, node } from './data/live.ts';
+import { connection, hasDiagnostics, health, networkId } from './data/live.ts';
 import { HOME, parseRoute, type Route, toHref } from './data/route.ts';
-import { Account, Balances } from './views/account.tsx';
+import { formatCount } from './text/format.ts';
+import { Account } from './views/account.tsx';
+import { Balances } from './views/balances.tsx';
 import { Block } from './views/block.tsx';
 import { Broadcasts } from './views/broadcasts.tsx';
 import { Crash } from './views/crash.tsx';
 import { Blocks, Explore, LatestTransactions } from './views/explore.tsx';
 import { Find } from './views/find.tsx';
+import { Groups, Proposals } from './views/groups.tsx';
 import { Ibc } from './views/ibc.tsx';
 import { Network } from './views/network.tsx';
 import { Node } from './views/node.tsx';
@@ -24,7 +29,7 @@ import { Referenda, Referendum } from './views/referenda.tsx';
 import { Relays } from './views/relays.tsx';
 import { Reports } from './views/reports.tsx';
 import { Services } from './views/services.tsx';
-import { Staked, Supply } from './views/state.tsx';
+import { Staked, Supply, TopHolders } from './views/state.tsx';
 import { Transaction } from './views/transaction.tsx';
 
 /** The views, by the first segment of the route. */
@@ -40,6 +45,9 @@ const VIEWS: Readonly<Record<string, ComponentType<Route>>> = {
   transaction: Transaction,
   account: acceptingBech32(Account),
   balances: acceptingBech32(Balances),
+  holders: TopHolders,
+  groups: Groups,
+  proposals: Proposals,
   staked: Staked,
   referenda: Referenda,
   referendum: Referendum,
@@ -60,6 +68,11 @@ const TABS: Readonly<Record<string, string>> = {
   broadcasts: 'broadcasts',
   relays: 'relays',
 };
+
+/** The tabs that show only diagnostics, which a public node does not serve. */
+const OPERATOR_TABS: readonly string[] = ['node', 'broadcasts'];
+
+const isServed = (tab: string): boolean => hasDiagnostics.value === true || !OPERATOR_TABS.includes(tab);
 
 const route = signal(parseRoute(location.hash));
 addEventListener('hashchange', () => {
@@ -85,9 +98,9 @@ export function App() {
     <>
       <Bar tab={tab} onSkip={() => main.current?.focus()} />
       <main ref={main} tabIndex={-1}>
-        <Problems />
+        <Problems isForOperator={tab === 'node' && isServed(tab)} />
         {tab === 'explore' && <Sections {...current} />}
-        <View key={path} {...current} />
+        {isServed(tab) ? <View key={path} {...current} /> : <NotServed />}
       </main>
       <div class="hidden" aria-live="polite">
         {copied.value && 'Copied'}
@@ -126,7 +139,7 @@ function Bar({ tab, onSkip }: { tab: string; onSkip: () => void }) {
         )}
       </div>
       <nav aria-label="Main">
-        {LINKS.map(([name, view]) => (
+        {LINKS.filter(([, view]) => isServed(view)).map(([name, view]) => (
           <a key={view} href={toHref(view)} aria-current={tab === view ? 'page' : undefined}>
             {name}
           </a>
@@ -147,13 +160,31 @@ const SYNC_STATE_NAMES: Readonly<Record<string, string>> = {
 
 /** The node's state in one word. */
 function State() {
-  const health = node.value?.health;
   const state = connection.value;
-  if (state !== 'open' || health === undefined) {
+  if (state !== 'open' || health.value === null) {
     return <span class="state">{state === 'disconnected' ? 'Disconnected' : 'Connecting'}</span>;
   }
-  const color = health.degraded ? 'down' : health.ready ? 'up' : 'warn';
-  return <span class={`state ${color}`}>{SYNC_STATE_NAMES[health.sync_state] ?? 'Starting'}</span>;
+  const { degraded, ready, reasons, sync_state } = health.value;
+  if (degraded && hasDiagnostics.value) {
+    return (
+      <a class="state down" href={toHref('node')}>
+        {formatCount(findRootCauses(reasons).length, 'problem')}
+      </a>
+    );
+  }
+  return <span class={`state ${ready ? 'up' : 'warn'}`}>{SYNC_STATE_NAMES[sync_state] ?? 'Starting'}</span>;
+}
+
+function NotServed() {
+  if (hasDiagnostics.value === null) return <Loading what="the view" />;
+  return (
+    <>
+      <Title>Not available</Title>
+      <p class="lead">
+        This public node does not serve the views for its operator. Go to <a href={toHref('explore')}>Explore</a>.
+      </p>
+    </>
+  );
 }
 
 function NotFound({ view }: Route) {

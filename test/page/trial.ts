@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import { parseArgs } from 'node:util';
 import type { Browser, BrowserContextOptions, Page, Request } from 'playwright-core';
 import { homeLayout } from '../../actors/home-layout.ts';
-import { subscribeEvents } from '../../actors/pocket/api/routes/events.ts';
+import { CSV_HEADER } from '../../actors/pocket/api/balance-changes/csv.ts';
+import { Connection } from '../../actors/pocket/api/client/connection.ts';
+import { subscribe } from '../../actors/pocket/api/client/subscribe.ts';
+import { type NodeEvent, subscribeEvents } from '../../actors/pocket/api/routes/events.ts';
 import { listValidatorChanges } from '../../actors/pocket/api/routes/proofs.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
@@ -43,9 +46,13 @@ let examples: Record<'succeeded' | 'failed', { readonly hash: string; readonly h
 /** A batch of the same account, and the submission of referendum 1. */
 let holderHashes: Record<'batch' | 'referendum', string>;
 
+/** A group of the second account. It has paid GROUP_PAYEE. */
+let wallet = '';
+
 const MARKUP = '<img src="x" onerror="document.title=1"><b>bold</b>';
 const WEBSITE = `https://a.example/"><b>${'w'.repeat(100)}`;
 const PAYEE = '5e'.repeat(20);
+const GROUP_PAYEE = '6f'.repeat(20);
 
 describe('the web page', { skip }, () => {
   before(async () => {
@@ -62,7 +69,7 @@ describe('the web page', { skip }, () => {
       // The account has no stake.
       failed: await commit(3, ({ address }) => messages.unstake({ actorType: 'application', signer: address })),
     };
-    holderHashes = await delegateAndVote();
+    [holderHashes, wallet] = await Promise.all([delegateAndVote(), createGroups()]);
     browser = await launchBrowser();
     if (screenshots !== '') mkdirSync(screenshots, { recursive: true });
   });
@@ -141,6 +148,28 @@ describe('the web page', { skip }, () => {
     return { batch, referendum };
   }
 
+  /** Creates a group that pays at once, which it returns, and one whose proposal stays open. */
+  async function createGroups(): Promise<string> {
+    const signer = network.accounts[1]!;
+    const groups = [1, 2].map(async (threshold) => {
+      const policy = { signer, members: network.accounts.slice(0, 2), threshold };
+      const group = messages.groupAddress(policy);
+      const funding = Array.from({ length: 15 }, () => messages.send({ from: signer, to: group, amount: 1_000_000n }));
+      const message = messages.send({ from: group, to: GROUP_PAYEE, amount: 3_000_000n });
+      for (const one of [
+        messages.createGroup(policy),
+        messages.batch({ signer, messages: funding }),
+        messages.propose({ signer, message }),
+      ])
+        assert.equal((await commit(1, () => one, '=Invoice 7')).error, '');
+      return group;
+    });
+    return (await Promise.all(groups))[0]!;
+  }
+
+  const region = (page: Page, name: string) => page.getByRole('region', { name });
+  const linkTo = (address: string): string => `a[title="${addressToBech32(address)}"]`;
+
   async function latest(page: Page): Promise<string> {
     return (await page.locator('.latest .huge').textContent()) ?? '';
   }
@@ -172,7 +201,7 @@ describe('the web page', { skip }, () => {
     const topsOf = (selector: string) =>
       page.$$eval(selector, (all) => all.map((one) => one.getBoundingClientRect().top));
     const areValidatorsFirst = async () => (await topsOf('.validators'))[0]! < (await topsOf('.figures'))[0]!;
-    await page.locator('.validators').waitFor();
+    await page.locator('main:has(.figures) .validators').waitFor();
     assert.equal(await areValidatorsFirst(), false);
     for (const width of [320, 390]) {
       await page.setViewportSize({ width, height: 800 });
@@ -224,20 +253,75 @@ describe('the web page', { skip }, () => {
     await page.getByRole('heading', { name: 'Batch' }).waitFor();
     const names = await page.locator('.messages strong').allTextContents();
     assert.equal(names.join(), 'Transfer,Transfer,Transfer,Delegation,Undelegation,Referendum vote');
-    await page.getByRole('link', { name: PAYEE }).first().click();
+    await page
+      .getByRole('link', { name: addressToBech32(PAYEE) })
+      .first()
+      .click();
     await page.getByText('+3.25 POKT').waitFor();
     await page.goto(`${url}#/account/${network.accounts[3]}`);
     await page.getByText('-4.25 POKT').waitFor();
     const delegation = page.locator('tr', { hasText: /123 POKT.*until block/ });
-    await delegation.locator(`a[title="${network.node(1).address}"]`).click();
+    await delegation.locator(linkTo(network.node(1).address)).click();
     await page.getByText('1.25 %').waitFor();
-    await delegation.locator(`a[title="${network.accounts[3]}"]`).waitFor();
+    await delegation.locator(linkTo(network.accounts[3]!)).waitFor();
     await page.goto(`${url}#/account/${messages.REFERENDUM_ADDRESS}`);
     await page.getByRole('link', { name: 'Only a referendum' }).click();
     await page.getByRole('link', { name: 'Referendum 1' }).click();
     await page.locator('tr', { hasText: /^No57[67]/ }).waitFor();
     await page.locator('.messages').getByText('message_send_fee').waitFor();
     await page.locator('tr', { hasText: MARKUP }).getByRole('cell', { name: 'yes' }).waitFor();
+  });
+
+  test("a group's payment shows its payer, memo and fee, and the lists label their accounts", async (t) => {
+    const page = await open(t, `#/account/${GROUP_PAYEE}`, { locale: 'en-GB' });
+    const paid = region(page, 'Transactions').locator('tbody tr', { hasText: /Memo =Invoice 7.*group.*\+3 POKT/ });
+    await paid.locator(`[data-label="From"] ${linkTo(wallet)}`).waitFor();
+    await paid.locator(`[data-label="To"] ${linkTo(GROUP_PAYEE)}`).waitFor();
+    const { txs } = await network.query<{ txs: { cost: { total: string } }[] }>(1, '/v1/query/account_txs', {
+      address: GROUP_PAYEE,
+    });
+    const fee = Number(txs[0]!.cost.total) / 1e6;
+    assert.equal(await paid.locator('.fee').textContent(), `Fee ${fee}`);
+    const change = region(page, 'Balance history').locator('tr', { hasText: /ago.*Transfer.*\+3 POKT3 POKT/ });
+    await change.locator('a[href^="#/transaction/"]').click();
+    await page.getByText(`Total fee${fee} POKT`).waitFor();
+    for (const [name, hasText] of Object.entries({
+      Groups: /^grouppoto1.*1 of 2012 POKT/,
+      Proposals: /1: Transfer1 of 2with more approvals/,
+      'Top holders': /^\d+ownerpoto1/,
+      Validators: /poto1.*\d %\d+ %/,
+    })) {
+      await page.getByRole('link', { name, exact: true }).click();
+      await page.locator('tr', { hasText }).first().waitFor();
+    }
+    await network.reaches(26, [1]);
+    await page.goto(`${url}#/blocks`);
+    await page.getByRole('spinbutton', { name: 'Page' }).fill('2');
+    await page.keyboard.press('Enter');
+    await page.getByRole('link', { name: 'First' }).click();
+    await page.getByRole('link', { name: 'Last' }).click();
+    await page.waitForURL(/blocks\?page=/);
+  });
+
+  test('on a phone, a balance history is filtered, paged and exported', async (t) => {
+    const address = addressToBech32(network.accounts[1]!);
+    const page = await open(t, `#/balances/${address}?direction=out`, { viewport: { width: 390, height: 800 } });
+    const hasRows = (count: number) => page.locator(`tbody tr:last-child:nth-child(${count})`).waitFor();
+    await page.getByLabel('Reason').selectOption('Transfer');
+    await page.getByLabel('Transaction type').selectOption('Batch');
+    await page.getByLabel('Last day').fill('2999-01-01');
+    await page.locator('a[href*="2999"]', { hasText: 'Next' }).click();
+    await hasRows(5);
+    const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('Export CSV').click()]);
+    const [header, ...lines] = readFileSync(await download.path(), 'utf8')
+      .trim()
+      .split('\n');
+    assert.deepEqual([header, lines.length], [CSV_HEADER, 30]);
+    for (const line of lines) assert.match(line, new RegExp(`,${address},-1000000,transfer,poto1\\w+,"'=Invoice 7",`));
+    await page.getByRole('link', { name: 'Previous' }).click();
+    await hasRows(25);
+    await page.getByLabel('Last day').fill('2001-01-01');
+    await page.getByText('No balance changes.').waitFor();
   });
 
   test('user-supplied chain data is rendered as text', async (t) => {
@@ -258,10 +342,12 @@ describe('the web page', { skip }, () => {
       assert.equal(await page.locator('main img, main b').count(), 0, view);
     }
     await page.getByText(WEBSITE).waitFor();
-    await page.getByText(`${MARKUP}\\u{200b}`).waitFor();
+    await page.getByText(`${MARKUP}\\u{200b}`).first().waitFor();
     assert.equal(await page.locator('main a:not([href^="#"])').count(), 0, 'the website is no link');
     await page.goto(`${url}#/transaction/${hash}`);
-    await page.getByText('<b>memo</b>\\u{200b}').waitFor();
+    await page.locator('dd').getByText('<b>memo</b>\\u{200b}').waitFor();
+    await page.goto(`${url}#/balances/${network.accounts[2]}`);
+    await page.locator('td').getByText('<b>memo</b>\\u{200b}').first().waitFor();
   });
 
   test('a transaction shows whether it succeeded, and its time', async (t) => {
@@ -281,7 +367,7 @@ describe('the web page', { skip }, () => {
       assert.equal(await page.locator('.properties time').getAttribute('datetime'), shown, 'the time of its block');
     }
     await page.goto(`${url}#/account/${network.accounts[3]}`);
-    await page.getByText('-2.5 POKT').waitFor();
+    await region(page, 'Transactions').getByText('-2.5 POKT').waitFor();
   });
 
   test('a balance proof is verified in the browser, also after the validator set has changed', async (t) => {
@@ -336,7 +422,7 @@ describe('the web page', { skip }, () => {
 
   test('everything is reachable by keyboard alone', async (t) => {
     const page = await open(t);
-    await page.locator('.latest .huge a').waitFor();
+    await page.locator('.state.up').waitFor();
     await page.keyboard.press('Tab');
     assert.equal(await page.evaluate(() => document.activeElement?.textContent?.trim()), 'Skip to content');
     for (const name of ['Potoroo', 'Network', 'Node']) {
@@ -392,6 +478,25 @@ describe('the web page', { skip }, () => {
     await page.locator('.state.up').waitFor();
   });
 
+  test("only the Node view shows the operator's problems", async (t) => {
+    const page = await open(t, '#/explore', { tolerated: /./ });
+    // A real event is edited, because real dropped transactions would degrade the node for ten minutes.
+    const events = subscribe(new Connection(url), { events: ['node'] });
+    const event = (await events.next()).value as NodeEvent;
+    await events.return();
+    const health = { ...event.health, degraded: true, reasons: ['transactions: DROPPED 7 expired'] };
+    const body = `event: node\ndata: ${JSON.stringify({ ...event, health })}\n\n`;
+    await page.route(`**${subscribeEvents.path}*`, (route) =>
+      route.fulfill({ contentType: 'text/event-stream', body }),
+    );
+    await page.reload();
+    const link = page.getByRole('link', { name: '1 problem' });
+    await link.waitFor();
+    assert.equal(await page.getByText('DROPPED').count(), 0);
+    await link.click();
+    await page.getByText('In the manual: Troubleshooting › Transactions are not committed').waitFor();
+  });
+
   test('the page waits for a node that restarts', async (t) => {
     const page = await open(t, '', { tolerated: /ERR_|Failed to load/ });
     await page.locator('.latest .huge a').waitFor();
@@ -424,7 +529,7 @@ describe('the web page', { skip }, () => {
           ],
           ...['staked/validators', 'staked/apps', 'staked/servicers', 'relays', 'supply', 'parameters', 'nothing'],
           ...['staked/gateways', 'services', 'reports', 'broadcasts', 'ibc'],
-          ...['referenda', 'referendum/1', `transaction/${holderHashes.batch}`],
+          ...['groups', 'proposals', 'holders', 'referenda', 'referendum/1', `transaction/${holderHashes.batch}`],
         ];
         for (const view of views) {
           await page.goto(`${url}#/${view}`);
@@ -437,6 +542,29 @@ describe('the web page', { skip }, () => {
         }
       });
     }
+  });
+
+  test("a node that becomes public serves the explorer and its charts, but not the operator's views", async (t) => {
+    const earlier = await open(t, '#/node', { tolerated: /ERR_|Failed to load/ });
+    await earlier.locator('.actors').waitFor();
+    const file = join(network.node(1).home, 'config.json');
+    const config = JSON.parse(readFileSync(file, 'utf8'));
+    writeFileSync(file, JSON.stringify({ ...config, rpc: { ...config.rpc, diagnostics: false } }));
+    await network.control('kill', 1);
+    await network.control('start', 1);
+    await earlier.getByRole('heading', { name: 'Not available' }).waitFor();
+    await earlier.locator('.state.up').waitFor();
+
+    // A request for diagnostics would be refused, and fail the test.
+    const page = await open(t, '#/relays', { viewport: { width: 390, height: 800 } });
+    await page.locator('.state.up').waitFor();
+    assert.deepEqual(await page.locator('.bar nav a').allTextContents(), ['Network', 'Relays', 'Explore']);
+    await page.getByRole('link', { name: 'Network' }).click();
+    await page.getByRole('link', { name: '7 d' }).click();
+    await page.getByRole('img', { name: /^Transactions over the last 7 d: .* highest [1-9]/ }).waitFor();
+    assert.deepEqual(await findCutContent(page), []);
+    const before = await latest(page);
+    await page.waitForFunction((old) => document.querySelector('.latest .huge')?.textContent !== old, before);
   });
 });
 

@@ -6,29 +6,17 @@ import { useQuery } from '../data/api.ts';
 import { type Route, toHref } from '../data/route.ts';
 import { Failure, Loading } from './query-result.tsx';
 import { Title } from './title.tsx';
-import { Hex } from './values.tsx';
-
-/** The node converts addresses, because it knows the network's prefix. */
-function useForms(address: string) {
-  return useQuery(getAddress, { address });
-}
-
-/** The Bech32 form of a hex address. */
-export function Bech32Address({ address }: { address: string }) {
-  const { value } = useForms(address);
-  return <p class="lead">{value && <Hex value={value.bech32} what="Bech32 address" isWhole />}</p>;
-}
 
 /** Lets the route of a view name its address in Bech32. The view itself gets only hex. */
 export function acceptingBech32(View: ComponentType<Route>): ComponentType<Route> {
   return (route) => (looksLikeBech32(route.id) ? <RedirectToHex {...route} /> : <View {...route} />);
 }
 
-function RedirectToHex({ view, id, page }: Route) {
-  const { value, error } = useForms(id);
+function RedirectToHex({ view, id, page, params }: Route) {
+  const { value, error } = useQuery(getAddress, { address: id });
   useEffect(() => {
-    if (value !== undefined) location.replace(toHref(view, value.address, page));
-  }, [view, value, page]);
+    if (value !== undefined) location.replace(toHref(view, value.address, page, params));
+  }, [view, value, page, params]);
   return (
     <>
       <Title>Account</Title>

@@ -1,9 +1,9 @@
 import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 import type { Point } from '../data/samples.ts';
-import { formatCount, formatTime } from '../text/format.ts';
+import { formatCount, formatDateTime, formatSpan, formatTime } from '../text/format.ts';
 
-interface ChartProps {
+export interface ChartProps {
   /** Oldest first. */
   readonly points: readonly Point[];
   readonly spanMs: number;
@@ -14,8 +14,10 @@ interface ChartProps {
 }
 
 const HEIGHT_PX = 132;
-/** Labels of the time axis, in seconds before the right edge. */
-const X_LABELS_S = [100, 60, 20];
+/** Labels of the time axis, in sixths of the span before the right edge. */
+const X_LABELS = [5, 3, 1];
+/** Over a longer span, the time of day is ambiguous. */
+const DAY_MS = 86_400_000;
 const CHARACTER_PX = 7;
 /** Whole steps only: fractions would round to the same label. */
 const Y_STEPS = Array.from({ length: 10 }, (_, power) => [1, 2, 5].map((step) => step * 10 ** power)).flat();
@@ -34,11 +36,12 @@ export function Chart({ points, spanMs, nowMs, text, label }: ChartProps) {
   useEffect(() => {
     const element = box.current!;
     const range = (): [number, number] => [(rightMs.current - spanMs) / 1_000, rightMs.current / 1_000];
+    const formatAt = spanMs < DAY_MS ? formatTime : formatDateTime;
     const read = (of: uPlot): void => {
       const [at, value] = of.cursor.idx == null ? [] : of.data.map((values) => values[of.cursor.idx!]);
-      readout.current!.textContent = at == null || value == null ? '' : `${text(value)} at ${formatTime(at * 1_000)}`;
+      readout.current!.textContent = at == null || value == null ? '' : `${text(value)} at ${formatAt(at * 1_000)}`;
     };
-    const options = { ...optionsOf(element.clientWidth, range, text), hooks: { setCursor: [read] } };
+    const options = { ...optionsOf(element.clientWidth, spanMs, range, text), hooks: { setCursor: [read] } };
     const created = new uPlot(options, [[], []], element);
     plot.current = created;
     const observer = new ResizeObserver(() => created.setSize({ width: element.clientWidth, height: HEIGHT_PX }));
@@ -59,14 +62,21 @@ export function Chart({ points, spanMs, nowMs, text, label }: ChartProps) {
       ? 'no values yet'
       : `${formatCount(known.length, 'value')}, latest ${text(known.at(-1)!)}, highest ${text(Math.max(...known))}`;
   return (
-    <div class="chart" ref={box} role="img" aria-label={`${label} over the last two minutes: ${summary}`}>
+    <div class="chart" ref={box} role="img" aria-label={`${label} over the last ${formatSpan(spanMs)}: ${summary}`}>
       <p class="readout number" ref={readout} />
     </div>
   );
 }
 
-function optionsOf(width: number, range: () => [number, number], text: (value: number) => string): uPlot.Options {
+function optionsOf(
+  width: number,
+  spanMs: number,
+  range: () => [number, number],
+  text: (value: number) => string,
+): uPlot.Options {
   const color = (name: string) => () => getComputedStyle(document.documentElement).getPropertyValue(name);
+  const unitMs = [DAY_MS, 60_000, 1_000].find((unit) => 6 * unit <= spanMs)!;
+  const agesMs = X_LABELS.map((sixths) => Math.round((sixths * spanMs) / 6 / unitMs) * unitMs);
   const axis = { stroke: color('--soft'), font: '11px system-ui', ticks: { show: false } };
   return {
     width,
@@ -80,8 +90,8 @@ function optionsOf(width: number, range: () => [number, number], text: (value: n
         ...axis,
         size: 22,
         grid: { show: false },
-        splits: () => X_LABELS_S.map((age) => range()[1] - age),
-        values: () => X_LABELS_S.map((age) => `−${age} s`),
+        splits: () => agesMs.map((ageMs) => range()[1] - ageMs / 1_000),
+        values: () => agesMs.map((ageMs) => `−${formatSpan(ageMs)}`),
       },
       {
         ...axis,

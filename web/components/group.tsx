@@ -1,5 +1,6 @@
 import { getGroup, listProposals, type Proposal } from '../../actors/pocket/api/routes/groups.ts';
 import { useQuery } from '../data/api.ts';
+import { REFERENDUM_ADDRESS } from '../data/labels.ts';
 import { refreshCount } from '../data/live.ts';
 import { toHref } from '../data/route.ts';
 import { formatNumber } from '../text/format.ts';
@@ -11,14 +12,6 @@ import { Address } from './values.tsx';
 
 /** A group has at most 80 open proposals. */
 const ALL = 100;
-
-/** "Group:Referendum" in ASCII. Importing it would add the chain's codecs to the page. */
-const REFERENDUM_ADDRESS = '47726f75703a5265666572656e64756d00000000';
-
-/** True for the addresses that are reserved for groups: "Group:" in ASCII, and a hash. */
-export function isGroup(address: string): boolean {
-  return address.startsWith('47726f75703a');
-}
 
 /** A group's members, rules and open proposals. */
 export function GroupAccount({ address }: { address: string }) {

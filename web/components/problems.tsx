@@ -1,11 +1,24 @@
 import { type Advice, findRootCauses, getAdvice } from '../../actors/pocket/rpc/core/advice.ts';
-import { connection, node, refusal } from '../data/live.ts';
+import { connection, health, refusal } from '../data/live.ts';
+import { fieldName } from '../text/message.ts';
 
-/** Current problems and their fixes, shown above every view. */
-export function Problems() {
+/** The operator gets the node's problems with their fixes. A visitor learns only that the data may be out of date. */
+export function Problems({ isForOperator }: { isForOperator: boolean }) {
   if (connection.value === 'disconnected') return <Disconnected reason={refusal.value} />;
-  const causes = findRootCauses(node.value?.health.reasons ?? []);
-  return <ProblemList label="Problems" problems={causes.map((reason) => ({ reason, ...getAdvice(reason) }))} />;
+  const { reasons = [], ready = true } = health.value ?? {};
+  if (isForOperator)
+    return (
+      <ProblemList
+        label="Problems"
+        problems={findRootCauses(reasons).map((reason) => ({ reason, ...getAdvice(reason) }))}
+      />
+    );
+  if (ready) return null;
+  return (
+    <p class="notice warn" role="status">
+      This node may not have the latest blocks. The data below may be out of date.
+    </p>
+  );
 }
 
 type Problem = Advice & { readonly reason: string };
@@ -19,12 +32,23 @@ export function ProblemList({ label, problems }: { label: string; problems: read
         <div key={`${index} ${reason.replaceAll(/\d+/g, '')}`}>
           <strong>{reason}</strong>
           <p role="status">
-            {todo.charAt(0).toUpperCase() + todo.slice(1).replaceAll('`', '')}. <span class="soft">See {page}</span>
+            {todo.charAt(0).toUpperCase() + todo.slice(1).replaceAll('`', '')}.{' '}
+            <span class="soft">In the manual: {sectionName(page)}.</span>
           </p>
         </div>
       ))}
     </section>
   );
+}
+
+/** The node does not serve the manual, so a path in it is shown as a page and a heading. */
+function sectionName(path: string): string {
+  return path
+    .replace(/^.*\/|\.md/g, '')
+    .replaceAll('-', '_')
+    .split('#')
+    .map(fieldName)
+    .join(' › ');
 }
 
 function Disconnected({ reason }: { reason: string | null }) {

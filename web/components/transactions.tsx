@@ -1,9 +1,9 @@
 import type { CommittedTx } from '../../actors/pocket/api/routes/transactions.ts';
 import { movedBy } from '../data/message.ts';
-import { UNKNOWN } from '../text/format.ts';
+import { formatPokt, UNKNOWN } from '../text/format.ts';
 import { messageName } from '../text/message.ts';
 import { type Column, Table } from './table.tsx';
-import { Address, Amount, Height, Hex, Time } from './values.tsx';
+import { Address, Amount, Height, Hex, Memo, Time } from './values.tsx';
 
 interface TransactionsProps {
   readonly transactions: readonly CommittedTx[];
@@ -20,7 +20,16 @@ const BLOCK_COLUMNS: readonly Column<CommittedTx>[] = [
 
 const COLUMNS: readonly Column<CommittedTx>[] = [
   { name: 'Transaction', hasLabel: false, cell: ({ tx }) => <Hex value={tx.hash} what="hash" view="transaction" /> },
-  { name: 'Type', hasLabel: false, cell: ({ message_type }) => messageName(message_type) },
+  {
+    name: 'Type',
+    hasLabel: false,
+    cell: ({ message_type, tx }) => (
+      <>
+        {messageName(message_type)}
+        <Memo value={tx.txMsg.memo} />
+      </>
+    ),
+  },
   { name: 'Result', hasLabel: false, cell: ({ result_code }) => <Result code={result_code} /> },
   {
     name: 'From',
@@ -34,7 +43,17 @@ export function Transactions({ transactions, of, hasHeights = true }: Transactio
   const columns: Column<CommittedTx>[] = [
     ...(hasHeights ? BLOCK_COLUMNS : []),
     ...COLUMNS,
-    { name: 'Amount', class: 'end', hasLabel: false, cell: (row) => <Sum transaction={row} of={of} /> },
+    {
+      name: 'Amount',
+      class: 'end',
+      hasLabel: false,
+      cell: (row) => (
+        <>
+          <Sum transaction={row} of={of} />
+          <Fee {...row} />
+        </>
+      ),
+    },
   ];
   return <Table rows={transactions} columns={columns} keyOf={({ tx }) => tx.hash} empty="No transactions." />;
 }
@@ -54,6 +73,15 @@ function Sum({ transaction, of }: { transaction: CommittedTx; of: string | undef
       {tokens.sign}
       {amount}
     </span>
+  );
+}
+
+/** All that the signer paid, or the fixed fee if the node did not record the rest. */
+function Fee({ cost, tx }: CommittedTx) {
+  return (
+    <small class="fee soft">
+      {cost ? 'Fee' : 'Fixed fee'} {formatPokt(cost?.total ?? tx.txMsg.fee.amount)}
+    </small>
   );
 }
 

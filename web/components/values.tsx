@@ -1,4 +1,6 @@
-import { nowMs } from '../data/live.ts';
+import { HEX_ADDRESS, toBech32 } from '../../actors/pocket/chain/encoding/address-text.ts';
+import { nameOf, rolesOf } from '../data/labels.ts';
+import { addressPrefix, nowMs } from '../data/live.ts';
 import { toHref } from '../data/route.ts';
 import {
   escapeInvisible,
@@ -6,6 +8,7 @@ import {
   formatDateTime,
   formatNumber,
   formatPokt,
+  shortenBech32,
   shortenHex,
   UNKNOWN,
 } from '../text/format.ts';
@@ -39,8 +42,52 @@ export function Hex({ value, what, view, isWhole = false }: HexProps) {
   );
 }
 
-export function Address({ value, isWhole }: { value: string; isWhole?: boolean }) {
-  return <Hex value={value} what="address" view="account" isWhole={isWhole ?? false} />;
+/** Bech32, once the node has named the network's prefix. */
+export function formatAddress(hex: string): string {
+  return addressPrefix.value !== undefined && HEX_ADDRESS.test(hex) ? toBech32(hex, addressPrefix.value) : hex;
+}
+
+interface AddressProps {
+  /** In hex. */
+  readonly value: string;
+  readonly isWhole?: boolean;
+  /** Replaces the roles and the name, in a list of validators. */
+  readonly name?: string;
+}
+
+/** An address with its labels. Anyone can take any name, so a name never replaces the address. */
+export function Address({ value, isWhole = false, name }: AddressProps) {
+  if (value === '') return <span class="soft">{UNKNOWN}</span>;
+  const text = formatAddress(value);
+  const [roles, shownName] = name === undefined ? [rolesOf(value), nameOf(value)] : [[], name];
+  return (
+    <span class="named">
+      <span class={isWhole || name ? 'labels' : 'labels brief'}>
+        {roles.map((role) => (
+          <span key={role} class="tag">
+            {role}
+          </span>
+        ))}
+        {shownName !== '' && <ChainText value={shownName} />}
+      </span>
+      <span class={isWhole ? 'hex whole' : 'hex'}>
+        <a href={toHref('account', value)} title={text}>
+          <code>{isWhole ? text : shortenBech32(text)}</code>
+        </a>
+        <Copy value={text} what="address" />
+      </span>
+    </span>
+  );
+}
+
+/** The start of a memo, in a list. */
+export function Memo({ value }: { value: string | null | undefined }) {
+  if (!value) return null;
+  return (
+    <small class="excerpt" title={escapeInvisible(value)}>
+      <span class="soft">Memo</span> <ChainText value={value} />
+    </small>
+  );
 }
 
 /** Text that a user wrote into the chain. It is never markup or a link, and cannot affect the text around it. */

@@ -23,17 +23,19 @@ export function useQuery<R extends Route>(
   request: RequestOf<R> | null,
   refreshKey: unknown = 0,
 ): QueryState<ResponseOf<R>> {
-  const key = `${route.path} ${JSON.stringify(request)}`;
-  const [latest, setLatest] = useState<{ key: string; state: QueryState<ResponseOf<R>> }>({ key, state: PENDING });
+  const send = () => api.call(route, ...([request] as never));
+  return useLoaded(`${route.path} ${JSON.stringify(request)}`, request === null ? null : send, refreshKey);
+}
+
+/** As `useQuery`, for data that takes several requests. @param key changes whenever `load` would read other data */
+export function useLoaded<T>(key: string, load: (() => Promise<T>) | null, refreshKey: unknown = 0): QueryState<T> {
+  const [latest, setLatest] = useState<{ key: string; state: QueryState<T> }>({ key, state: PENDING });
   const refresh = useRef(() => {});
   // Runs before the next effect, so a new request is not sent twice.
   useEffect(() => refresh.current(), [refreshKey]);
   useEffect(() => {
-    if (request === null) return;
-    const query = new Query(
-      () => api.call(route, ...([request] as never)),
-      (state) => setLatest({ key, state }),
-    );
+    if (load === null) return;
+    const query = new Query(load, (state) => setLatest({ key, state }));
     refresh.current = () => void query.refresh();
     refresh.current();
     return () => query.end();

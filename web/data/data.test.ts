@@ -15,12 +15,18 @@ const ADDRESS = 'da034209758b78eaea06dd99c07909ab54c99b45';
 const HASH = 'ab'.repeat(32);
 
 test('a route encodes the view, the ID and the page number', () => {
-  assert.deepEqual(parseRoute(''), { view: 'network', id: '', page: 1 });
-  assert.deepEqual(parseRoute(toHref('account', ADDRESS, 3)), { view: 'account', id: ADDRESS, page: 3 });
+  assert.deepEqual(parseRoute(''), { view: 'network', id: '', page: 1, params: {} });
+  assert.deepEqual(parseRoute(toHref('account', ADDRESS, 3, { to: 'a&b?', from: '' })), {
+    view: 'account',
+    id: ADDRESS,
+    page: 3,
+    params: { to: 'a&b?' },
+  });
   assert.deepEqual(parseRoute(`#/account/0x${ADDRESS.toUpperCase()}?page=x`), {
     view: 'account',
     id: ADDRESS,
     page: 1,
+    params: {},
   });
   const name = 'a/b c?<i>.json';
   assert.equal(parseRoute(toHref('crash', name)).id, name);

@@ -1,14 +1,15 @@
-import { batch, signal } from '@preact/signals';
+import { batch, computed, signal } from '@preact/signals';
 import { sleep } from '../../actors/pocket/api/client/abort.ts';
 import { isProxyOutage } from '../../actors/pocket/api/client/errors.ts';
 import { subscribe } from '../../actors/pocket/api/client/subscribe.ts';
 import { type BlockSummary, listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
 import { getNodeHistory } from '../../actors/pocket/api/routes/diagnostics.ts';
 import type { EventName, LiveEvent, NodeEvent } from '../../actors/pocket/api/routes/events.ts';
-import { getHealth } from '../../actors/pocket/api/routes/node.ts';
+import { getHealth, type Health } from '../../actors/pocket/api/routes/node.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import { api } from './api.ts';
 import { refreshBlocks } from './blocks.ts';
+import { refreshLabelsIfDue } from './labels.ts';
 import { Query } from './query.ts';
 import { mergeSamples, type Sample, toSample } from './samples.ts';
 import { type Outage, updateOutages } from './timeline.ts';
@@ -20,12 +21,16 @@ const TICK_MS = 500;
 /** The node sends an event every second. Shorter gaps, such as a restart of the rpc actor, are not shown. */
 const SILENCE_MS = 4_000;
 
-/** Whether `node` events arrive. */
+/** False on a public node, and null until the node has responded. */
+export const hasDiagnostics = signal<boolean | null>(null);
+export const health = signal<Health | null>(null);
+export const addressPrefix = computed(() => health.value?.address_prefix);
+/** Whether `node` events arrive, or a public node answers its polls. */
 export const connection = signal<'opening' | 'open' | 'disconnected'>('opening');
 /** Why the node refuses live events; null if it sends them or does not respond. */
 export const refusal = signal<string | null>(null);
 /** Null until the node has named its network. */
-export const networkId = signal<string | null>(null);
+export const networkId = computed(() => health.value?.network_id ?? null);
 /** The latest `node` event. */
 export const node = signal<NodeEvent | null>(null);
 /** Samples of the last two minutes, oldest first. */
@@ -44,6 +49,7 @@ let clockOffsetMs = 0;
 /** The latest height that an event reported. */
 let tip = 0;
 let nextRefreshMs = 0;
+let nextPollMs = 0;
 let lastEventMs = 0;
 let subscriptions = new AbortController();
 
@@ -70,28 +76,37 @@ const historyLoader = new Query(
   },
 );
 
-/** The page also needs the name when it gets no live events. */
-const networkLoader = new Query(
+const healthLoader = new Query(
   () => api.call(getHealth),
-  ({ value }) => {
-    networkId.value = value?.network_id ?? networkId.value;
+  ({ value, error }) => {
+    if (value === undefined || error !== undefined) return;
+    const { diagnostics = true } = value;
+    onHealth(value);
+    if (!diagnostics) onContact();
+    if (hasDiagnostics.value === diagnostics) return;
+    hasDiagnostics.value = diagnostics;
+    resubscribe();
   },
 );
 
 /** Follows the node for as long as the page is open. */
 export function follow(): void {
-  void networkLoader.refresh();
-  onVisibilityChange();
-  document.addEventListener('visibilitychange', onVisibilityChange);
+  void healthLoader.refresh();
+  void blockLoader.refresh();
+  refreshLabelsIfDue();
+  lastEventMs = performance.now();
+  document.addEventListener('visibilitychange', resubscribe);
   setInterval(onTick, TICK_MS);
 }
 
 /** A hidden tab loads nothing and holds no connection, because a browser opens only six to a host for all its tabs. */
-function onVisibilityChange(): void {
+function resubscribe(): void {
   subscriptions.abort();
   if (document.hidden) return;
   subscriptions = new AbortController();
   lastEventMs = performance.now();
+  // A public node is polled, so that visitors use up none of its subscriptions.
+  if (!hasDiagnostics.value) return;
   // Blocks have a subscription of their own, which goes on if the node refuses its diagnostics.
   void listen(['block'], subscriptions.signal);
   void listen(['actor', 'node'], subscriptions.signal);
@@ -103,8 +118,11 @@ function onTick(): void {
   if (document.hidden) return;
   nowMs.value = Date.now() - clockOffsetMs;
   if (performance.now() - lastEventMs > SILENCE_MS) connection.value = 'disconnected';
+  refreshLabelsIfDue();
   // Without live events, the page polls.
-  if (connection.value === 'disconnected') void blockLoader.refresh();
+  if ((hasDiagnostics.value && connection.value !== 'disconnected') || performance.now() < nextPollMs) return;
+  nextPollMs = performance.now() + REFRESH_MS;
+  void healthLoader.refresh();
 }
 
 /** The client resumes a subscription through an outage. One that the node refuses is requested again. */
@@ -134,19 +152,27 @@ function onHeight(height: number): void {
   void blockLoader.refresh();
 }
 
-function onNodeEvent(event: NodeEvent): void {
-  if (connection.value === 'disconnected') void historyLoader.refresh();
+function onContact(): void {
   connection.value = 'open';
   refusal.value = null;
   lastEventMs = performance.now();
+}
+
+function onHealth(latest: Health): void {
+  health.value = latest;
   // After a rollback, the subscription to blocks waits for a height that is far ahead.
-  const { height } = event.health;
+  const { height } = latest;
   if (height >= 0 && height !== blocks.value[0]?.height && height !== tip) onHeight(height);
+}
+
+function onNodeEvent(event: NodeEvent): void {
+  if (connection.value === 'disconnected') void historyLoader.refresh();
+  onContact();
+  onHealth(event.health);
   clockOffsetMs = Date.now() - event.time_ms;
   // The list is empty when the supervisor did not respond in time.
   const actors = event.actors.length > 0 ? event.actors : (node.value?.actors ?? []);
   node.value = { ...event, actors };
-  networkId.value = event.health.network_id ?? networkId.value;
   samples.value = mergeSamples(samples.value, [toSample(event)]);
   outages.value = Object.fromEntries(
     actors.map((actor) => [actor.name, updateOutages(outages.value[actor.name] ?? [], event.time_ms, actor)]),

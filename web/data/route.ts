@@ -11,20 +11,31 @@ export interface Route {
   readonly id: string;
   /** Counts from 1. */
   readonly page: number;
+  /** The other parameters, such as filters. None is empty. */
+  readonly params: Params;
 }
+
+export type Params = Readonly<Record<string, string | undefined>>;
 
 export const HOME = 'network';
 
 export function parseRoute(hash: string): Route {
   const [path = '', query = ''] = hash.replace(/^#?\/?/, '').split('?', 2);
   const [view = '', id = ''] = path.split('/', 2);
-  const page = Number(new URLSearchParams(query).get('page') ?? 1);
-  return { view: view || HOME, id: normalizeHex(decoded(id)), page: Number.isSafeInteger(page) && page > 0 ? page : 1 };
+  const { page: text, ...params } = Object.fromEntries([...new URLSearchParams(query)].filter(([, value]) => value));
+  const page = Number(text);
+  return {
+    view: view || HOME,
+    id: normalizeHex(decoded(id)),
+    page: Number.isSafeInteger(page) && page > 0 ? page : 1,
+    params,
+  };
 }
 
-export function toHref(view: string, id: string | number | bigint = '', page = 1): string {
+export function toHref(view: string, id: string | number | bigint = '', page = 1, params: Params = {}): string {
   const path = id === '' ? `#/${view}` : `#/${view}/${encodeURIComponent(String(id))}`;
-  return page === 1 ? path : `${path}?page=${page}`;
+  const set = Object.entries({ ...params, page: page === 1 ? '' : String(page) }).filter(([, value]) => value);
+  return set.length === 0 ? path : `${path}?${new URLSearchParams(set)}`;
 }
 
 /** Tolerates malformed escapes in a typed URL. */

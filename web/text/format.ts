@@ -66,6 +66,15 @@ export function formatDuration(valueMs: number): string {
   return `${formatNumber(Math.floor(ms / DAY))} d ${hours % 24} h`;
 }
 
+/** A round span in the largest unit that divides it: `90 s`, `2 min`, `7 d`. */
+export function formatSpan(ms: number): string {
+  const [unit, size] = Object.entries({ d: DAY, h: HOUR, min: MINUTE }).find(([, one]) => ms % one === 0) ?? [
+    's',
+    SECOND,
+  ];
+  return `${ms / size} ${unit}`;
+}
+
 export function formatAge(atMs: number, nowMs: number): string {
   const sinceMs = nowMs - atMs;
   if (sinceMs < SECOND) return 'now';
@@ -99,4 +108,9 @@ export function escapeInvisible(text: string): string {
 /** The start and end of a long hash. */
 export function shortenHex(hex: string): string {
   return hex.length > 20 ? `${hex.slice(0, 8)}…${hex.slice(-6)}` : hex;
+}
+
+/** Keeps more of the end than of the start, which all groups share. */
+export function shortenBech32(address: string): string {
+  return `${address.slice(0, -35)}…${address.slice(-8)}`;
 }

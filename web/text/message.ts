@@ -1,3 +1,7 @@
+import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
+
+type Suffix<Type> = Type extends `utility.Message${infer Rest}` ? Rest : never;
+
 /** Display names, by the suffix of the message type. Any other suffix is split into its words. */
 const NAMES: Readonly<Record<string, string>> = {
   Send: 'Transfer',
@@ -37,7 +41,12 @@ const NAMES: Readonly<Record<string, string>> = {
   StakeWithdraw: 'Withdrawal',
   ReferendumSubmit: 'New referendum',
   ReferendumExecute: 'Referendum execution',
-};
+  ReferendumVote: 'Referendum vote',
+  ValidatorProfile: 'Validator profile',
+  Batch: 'Batch',
+} satisfies Record<Suffix<Message['type']>, string>;
+
+export const MESSAGE_TYPES: readonly string[] = Object.keys(NAMES).map((suffix) => `Message${suffix}`);
 
 export function messageName(type: string): string {
   const name = type.replace(/^.*\bMessage/, '');
@@ -50,6 +59,6 @@ export function fieldName(field: string): string {
     .replace(/_ns$/, '')
     .replaceAll('_', ' ')
     .replaceAll(/\baddr\b/g, 'address')
-    .replaceAll(/\b(?:url|id)\b/g, (word) => word.toUpperCase());
+    .replaceAll(/\b(?:url|id|ibc|dao)\b/g, (word) => word.toUpperCase());
   return words.charAt(0).toUpperCase() + words.slice(1);
 }

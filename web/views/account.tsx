@@ -1,8 +1,8 @@
-import { type BalanceChange, listBalances } from '../../actors/pocket/api/routes/accounts.ts';
+import { getAccount } from '../../actors/pocket/api/routes/accounts.ts';
 import { ACTOR_ROUTES, type ActorTypeName } from '../../actors/pocket/api/routes/actors.ts';
 import { listAccountTxs } from '../../actors/pocket/api/routes/transactions.ts';
-import { Bech32Address } from '../components/address-forms.tsx';
-import { GroupAccount, isGroup } from '../components/group.tsx';
+import { ChangeTable, loadChanges } from '../components/changes/change-table.tsx';
+import { GroupAccount } from '../components/group.tsx';
 import { Delegations } from '../components/holders/delegations.tsx';
 import { profileEntries } from '../components/holders/profile.tsx';
 import { Vouchers } from '../components/ibc/vouchers.tsx';
@@ -14,36 +14,38 @@ import { Claims } from '../components/relays/claims.tsx';
 import { OpenReports, ReportCards } from '../components/relays/reports.tsx';
 import { Session } from '../components/relays/session.tsx';
 import { StakingStatus } from '../components/staking-status.tsx';
-import { Table } from '../components/table.tsx';
 import { Title } from '../components/title.tsx';
 import { Transactions } from '../components/transactions.tsx';
-import { Address, Amount, ChainText, Height, Hex } from '../components/values.tsx';
-import { useQuery } from '../data/api.ts';
+import { Address, Amount, ChainText, Hex } from '../components/values.tsx';
+import { useLoaded, useQuery } from '../data/api.ts';
+import { isGroup } from '../data/labels.ts';
 import { networkId, refreshCount } from '../data/live.ts';
 import { type Route, toHref } from '../data/route.ts';
-import { formatBasisPoints, formatNumber, formatPokt, UNKNOWN } from '../text/format.ts';
+import { formatBasisPoints, formatNumber } from '../text/format.ts';
 
 const PER_PAGE = 25;
-/** The number of balances shown next to the transactions. The full history has its own view. */
+/** The number of balance changes shown next to the transactions. The full history has its own view. */
 const PREVIEW_ROWS = 10;
 
 /** An account's balance, roles and history. */
 export function Account({ id: address, page }: Route) {
-  const history = useQuery(listBalances, { address, per_page: PREVIEW_ROWS }, refreshCount.value);
+  const account = useQuery(getAccount, { address }, refreshCount.value);
   return (
     <>
       <section>
         <Title>Account</Title>
         <p class="lead">
-          <Hex value={address} what="address" isWhole />
+          <Address value={address} isWhole />
         </p>
-        <Bech32Address address={address} />
+        <p class="lead soft">
+          <Hex value={address} what="hex address" isWhole />
+        </p>
       </section>
-      <QueryResult query={history} what="account">
-        {({ balances, total_pages, pruned_below }) => (
+      <QueryResult query={account} what="account">
+        {({ coins }) => (
           <>
             <p class="huge">
-              <Amount value={balances[0]?.amount ?? '0'} />
+              <Amount value={coins[0]?.amount ?? '0'} />
             </p>
             {networkId.value !== null && <Proof networkId={networkId.value} address={address} />}
             <Vouchers address={address} />
@@ -54,13 +56,7 @@ export function Account({ id: address, page }: Route) {
             <Delegations address={address} side="delegator" />
             <Delegations address={address} side="validator" />
             <History address={address} page={page} />
-            <section>
-              <header class="title">
-                <h2>Balance history</h2>
-                {total_pages > 1 && <a href={toHref('balances', address)}>Show all</a>}
-              </header>
-              <BalanceTable balances={balances} isEnd={total_pages === 1 && !pruned_below} />
-            </section>
+            <RecentChanges address={address} />
           </>
         )}
       </QueryResult>
@@ -68,51 +64,33 @@ export function Account({ id: address, page }: Route) {
   );
 }
 
-export function Balances({ id: address, page }: Route) {
-  const query = useQuery(listBalances, { address, page, per_page: PER_PAGE });
-  return (
-    <>
-      <Title>Balance history</Title>
-      <p class="lead">
-        <Address value={address} isWhole />
-      </p>
-      <PagedResult query={query} what="balances" view="balances" id={address} page={page}>
-        {({ balances, total_pages, pruned_below }) => (
-          <BalanceTable balances={balances} isEnd={page === total_pages && !pruned_below} />
-        )}
-      </PagedResult>
-    </>
+function RecentChanges({ address }: { address: string }) {
+  const query = useLoaded(
+    address,
+    () => loadChanges({ address, allow_pruned: true }, PREVIEW_ROWS),
+    refreshCount.value,
   );
-}
-
-/** @param isEnd true if the last row is the account's first balance; otherwise the change in that row is unknown */
-function BalanceTable({ balances, isEnd }: { balances: readonly BalanceChange[]; isEnd: boolean }) {
-  const rows = balances.map((one, i) => ({ ...one, before: balances[i + 1]?.amount ?? (isEnd ? '0' : null) }));
   return (
-    <Table
-      rows={rows}
-      columns={[
-        { name: 'Block', class: 'end', cell: ({ height }) => (height === 0 ? 'genesis' : <Height value={height} />) },
-        { name: 'Change', class: 'end', cell: ({ before, amount }) => <Change from={before} to={amount} /> },
-        { name: 'Balance', class: 'end', cell: ({ amount }) => <Amount value={amount} /> },
-      ]}
-      keyOf={({ height }) => height}
-      empty="This account has never held funds."
-    />
+    <section aria-label="Balance history">
+      <header class="title">
+        <h2>Balance history</h2>
+        <a href={toHref('balances', address)}>Show all, filter and export</a>
+      </header>
+      <QueryResult query={query} what="balance changes">
+        {(page) => <ChangeTable page={page} />}
+      </QueryResult>
+    </section>
   );
-}
-
-function Change({ from, to }: { from: string | null; to: string }) {
-  if (from === null) return <span class="soft">{UNKNOWN}</span>;
-  const change = BigInt(to) - BigInt(from);
-  return change > 0n ? <span class="received">+{formatPokt(change)}</span> : formatPokt(change);
 }
 
 function History({ address, page }: { address: string; page: number }) {
   const query = useQuery(listAccountTxs, { address, page, per_page: PER_PAGE }, page === 1 ? refreshCount.value : 0);
   return (
-    <section>
-      <h2>Transactions</h2>
+    <section aria-label="Transactions">
+      <header class="title">
+        <h2>Transactions</h2>
+        <a href={toHref('balances', address)}>Filter and export</a>
+      </header>
       <PagedResult query={query} what="transactions" view="account" id={address} page={page}>
         {({ txs }) => <Transactions transactions={txs} of={address} />}
       </PagedResult>
@@ -151,7 +129,7 @@ function Role({ type, name, address }: { type: ActorTypeName; name: string; addr
           ...profileEntries(actor),
           [type === 'validator' ? 'Self-stake' : 'Stake', <Amount key="stake" value={actor.staked_amount} />],
           ['Service URL', <ChainText key="url" value={actor.service_url || 'none'} />],
-          ['Services', <ChainText key="services" value={chains.join(', ') || 'none'} />],
+          type !== 'validator' && ['Services', <ChainText key="services" value={chains.join(', ') || 'none'} />],
           ['Output address', <Address key="output" value={actor.output_addr} isWhole />],
           ['Public key', <Hex key="key" value={actor.public_key} what="public key" isWhole />],
           type === 'validator' && ['Consecutive missed blocks', formatNumber(actor.missed_blocks)],

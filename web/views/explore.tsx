@@ -57,7 +57,10 @@ export function LatestTransactions({ page }: Route) {
   const query = useQuery(listTxs, { page, per_page: PER_PAGE }, page === 1 ? refreshCount.value : 0);
   return (
     <>
-      <Title>Transactions</Title>
+      <header class="title">
+        <Title>Transactions</Title>
+        <a href={toHref('balances')}>Filter and export</a>
+      </header>
       <PagedResult query={query} what="transactions" view="transactions" page={page}>
         {({ txs }) => <Transactions transactions={txs} />}
       </PagedResult>

@@ -1,27 +1,34 @@
 import { getEpoch, listValidators, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 import { BlockBars } from '../components/block-bars.tsx';
-import { Chart } from '../components/chart.tsx';
-import { ValidatorName } from '../components/holders/validator-name.tsx';
+import { Figures } from '../components/figures.tsx';
 import { Legend } from '../components/legend.tsx';
 import { QueryResult } from '../components/query-result.tsx';
 import { Title } from '../components/title.tsx';
-import { Amount, Height } from '../components/values.tsx';
+import { Address, Amount, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
 import { getParticipation, getSignedShare, type Participation } from '../data/blocks.ts';
-import { blocks, connection, nowMs, refreshCount, samples } from '../data/live.ts';
-import { toHref } from '../data/route.ts';
-import { type Sample, SPAN_MS, toPoints } from '../data/samples.ts';
-import { formatCount, formatDecimal, formatDuration, formatNumber, formatPercent, UNKNOWN } from '../text/format.ts';
+import { powerShareOf } from '../data/labels.ts';
+import { blocks, nowMs, refreshCount } from '../data/live.ts';
+import { type Route, toHref } from '../data/route.ts';
+import {
+  formatCount,
+  formatDuration,
+  formatNumber,
+  formatPercent,
+  formatShare,
+  orUnknown,
+  UNKNOWN,
+} from '../text/format.ts';
 
 /** Validators shown here. The full list is paginated. */
 const SHOWN = 100;
 
-export function Network() {
+export function Network({ params }: Route) {
   return (
     <>
       <Title isHidden>Network</Title>
       <Head />
-      <Figures />
+      <Figures minutes={Number(params.minutes)} />
       <Validators />
     </>
   );
@@ -43,47 +50,6 @@ function Head() {
       </div>
       <BlockBars blocks={blocks.value} />
     </section>
-  );
-}
-
-interface Figure {
-  readonly name: string;
-  readonly select: (sample: Sample) => number | null;
-  readonly text: (value: number) => string;
-}
-
-const FIGURES: readonly Figure[] = [
-  { name: 'Block interval (10 blocks)', select: (sample) => sample.block_interval_ms, text: formatDuration },
-  {
-    name: 'Transactions/s (10 blocks)',
-    select: (sample) => sample.transactions_per_s,
-    text: (value) => formatDecimal(value, value < 100 ? 1 : 0),
-  },
-  { name: 'Time to commit', select: (sample) => sample.commit_ms, text: formatDuration },
-  { name: 'Mempool transactions', select: (sample) => sample.mempool_transactions, text: formatNumber },
-  { name: 'Peers', select: (sample) => sample.peers, text: formatNumber },
-];
-
-function Figures() {
-  return (
-    <section class="figures" aria-label="Figures of the last two minutes">
-      {FIGURES.map((figure) => (
-        <Tile key={figure.name} {...figure} />
-      ))}
-    </section>
-  );
-}
-
-function Tile({ name, select, text }: Figure) {
-  const points = toPoints(samples.value, select);
-  const latest = points.at(-1);
-  const value = connection.value === 'open' ? (latest?.value ?? null) : null;
-  return (
-    <div class="tile">
-      <h2>{name}</h2>
-      <p class="big number">{value === null ? UNKNOWN : text(value)}</p>
-      <Chart points={points} spanMs={SPAN_MS} nowMs={latest?.atMs ?? nowMs.value} text={text} label={name} />
-    </div>
   );
 }
 
@@ -112,6 +78,7 @@ function Validators() {
                   <tr>
                     <th>Validator</th>
                     <th class="wide end">Stake</th>
+                    <th class="wide end">Voting power</th>
                     <th class="participation">Last {formatCount(recent.length, 'block')}</th>
                     <th class="end">Signed</th>
                     <th class="wide end">Proposed</th>
@@ -158,7 +125,7 @@ function ValidatorRow({ validator, recent }: { validator: StakedActor; recent: t
   return (
     <tr>
       <td>
-        <ValidatorName address={validator.address} name={validator.name} />{' '}
+        <Address value={validator.address} name={validator.name ?? ''} />{' '}
         {state && <span class="tag warn">{state}</span>}
         {validator.leader_weight === '0' && validator.leads_from !== undefined && (
           <span class="tag">leads from {formatNumber(validator.leads_from)}</span>
@@ -167,6 +134,7 @@ function ValidatorRow({ validator, recent }: { validator: StakedActor; recent: t
       <td class="wide end">
         <Amount value={validator.total_stake ?? validator.staked_amount} />
       </td>
+      <td class="wide end">{orUnknown(powerShareOf(validator.address), formatShare)}</td>
       <td class="participation">
         <svg
           viewBox={`0 0 ${Math.max(participation.length, 1) * 10 - 2} 20`}

@@ -5,7 +5,6 @@ import {
   type ValidatorVote,
 } from '../../actors/pocket/api/routes/referenda.ts';
 import { NestedMessages } from '../components/field.tsx';
-import { ValidatorName } from '../components/holders/validator-name.tsx';
 import { PagedResult } from '../components/paged-result.tsx';
 import { Properties } from '../components/properties.tsx';
 import { Empty, QueryResult } from '../components/query-result.tsx';
@@ -33,7 +32,7 @@ const VOTE_COLUMNS: readonly Column<ValidatorVote>[] = [
   {
     name: 'Validator',
     hasLabel: false,
-    cell: ({ validator, name }) => <ValidatorName address={validator} name={name} />,
+    cell: ({ validator, name }) => <Address value={validator} name={name ?? ''} />,
   },
   { name: 'Vote', cell: ({ option }) => option },
 ];

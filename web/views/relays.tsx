@@ -7,7 +7,7 @@ import { Session } from '../components/relays/session.tsx';
 import { Title } from '../components/title.tsx';
 import { Address } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
-import { nowMs } from '../data/live.ts';
+import { hasDiagnostics, nowMs } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
 
 /** The number of applications whose sessions are shown. */
@@ -17,20 +17,11 @@ const REFRESH_MS = 3_000;
 
 /** This node's servicer and gateway, and the network's claims and sessions. */
 export function Relays({ page }: Route) {
-  const roles = useQuery(getRelayStatus, undefined, Math.floor(nowMs.value / REFRESH_MS));
   const applications = useQuery(listApplications, { per_page: SESSIONS });
   return (
     <>
       <Title>Relays</Title>
-      <QueryResult query={roles} what="the servicer and the gateway">
-        {({ servicer, gateway }) => (
-          <>
-            {gateway && <Gateway status={gateway} />}
-            {servicer && <Servicer status={servicer} />}
-            {!gateway && !servicer && <Empty>This node runs no servicer and no gateway.</Empty>}
-          </>
-        )}
-      </QueryResult>
+      {hasDiagnostics.value && <OwnRoles />}
       <section>
         <h2>Open claims of the network</h2>
         <Claims page={page} />
@@ -42,6 +33,21 @@ export function Relays({ page }: Route) {
         </QueryResult>
       </section>
     </>
+  );
+}
+
+function OwnRoles() {
+  const roles = useQuery(getRelayStatus, undefined, Math.floor(nowMs.value / REFRESH_MS));
+  return (
+    <QueryResult query={roles} what="the servicer and the gateway">
+      {({ servicer, gateway }) => (
+        <>
+          {gateway && <Gateway status={gateway} />}
+          {servicer && <Servicer status={servicer} />}
+          {!gateway && !servicer && <Empty>This node runs no servicer and no gateway.</Empty>}
+        </>
+      )}
+    </QueryResult>
   );
 }
 

@@ -1,16 +1,19 @@
 import { getSupply } from '../../actors/pocket/api/routes/accounts.ts';
 import { ACTOR_ROUTES, type ActorTypeName, actorsOn, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
+import { listTopAccounts } from '../../actors/pocket/api/routes/explorer.ts';
 import { formatCommission } from '../components/holders/profile.tsx';
-import { ValidatorName } from '../components/holders/validator-name.tsx';
 import { PagedResult } from '../components/paged-result.tsx';
 import { QueryResult } from '../components/query-result.tsx';
 import { StakingStatus } from '../components/staking-status.tsx';
 import { type Column, Table } from '../components/table.tsx';
 import { Title } from '../components/title.tsx';
-import { Address, Amount, ChainText } from '../components/values.tsx';
+import { Address, Amount, ChainText, Height } from '../components/values.tsx';
 import { useQuery } from '../data/api.ts';
-import { refreshCount } from '../data/live.ts';
+import { getSignedShare, KEPT_BLOCKS } from '../data/blocks.ts';
+import { powerShareOf } from '../data/labels.ts';
+import { blocks, refreshCount } from '../data/live.ts';
 import type { Route } from '../data/route.ts';
+import { formatPercent, formatShare, orUnknown } from '../text/format.ts';
 
 const PER_PAGE = 50;
 
@@ -44,12 +47,17 @@ const COLUMNS: readonly Column<StakedActor>[] = [
 ];
 
 const VALIDATOR_COLUMNS: readonly Column<StakedActor>[] = [
-  { name: 'Validator', hasLabel: false, cell: ({ address, name }) => <ValidatorName address={address} name={name} /> },
+  { name: 'Validator', hasLabel: false, cell: ({ address, name }) => <Address value={address} name={name ?? ''} /> },
   STATUS,
+  { name: 'Voting power', class: 'end', cell: ({ address }) => orUnknown(powerShareOf(address), formatShare) },
+  {
+    name: `Uptime (${KEPT_BLOCKS} blocks)`,
+    class: 'end',
+    cell: ({ address }) => orUnknown(getSignedShare(address, blocks.value), formatPercent),
+  },
   { name: 'Self-stake', class: 'end', cell: ({ staked_amount }) => <Amount value={staked_amount} /> },
   { name: 'Delegated', class: 'end', cell: ({ delegated_tokens = '0' }) => <Amount value={delegated_tokens} /> },
   { name: 'Commission', cell: formatCommission },
-  SERVICE_URL,
 ];
 
 export function Staked({ id, page }: Route) {
@@ -69,6 +77,34 @@ export function Staked({ id, page }: Route) {
           />
         )}
       </PagedResult>
+    </>
+  );
+}
+
+export function TopHolders() {
+  const query = useQuery(listTopAccounts, undefined);
+  return (
+    <>
+      <Title>Top holders</Title>
+      <QueryResult query={query} what="accounts">
+        {({ height, accounts }) => (
+          <section>
+            <p class="soft">
+              The largest balances at block <Height value={height} />. Stakes, delegations and pools do not count.
+            </p>
+            <Table
+              rows={accounts.map((account, index) => ({ ...account, rank: index + 1 }))}
+              columns={[
+                { name: 'Rank', cell: ({ rank }) => rank },
+                { name: 'Account', hasLabel: false, cell: ({ address }) => <Address value={address} /> },
+                { name: 'Balance', class: 'end', hasLabel: false, cell: ({ amount }) => <Amount value={amount} /> },
+              ]}
+              keyOf={({ address }) => address}
+              empty="No accounts."
+            />
+          </section>
+        )}
+      </QueryResult>
     </>
   );
 }

@@ -30,7 +30,7 @@ export function Transaction({ id }: Route) {
 }
 
 function Contents({ transaction }: { transaction: CommittedTx }) {
-  const { height, index, timestamp_ms, result_code, error, tx } = transaction;
+  const { height, index, timestamp_ms, result_code, error, cost, tx } = transaction;
   // The messages name the payees.
   const created = transaction.created?.filter((id) => !id.startsWith('payee-')) ?? [];
   const { fee, max_fee, memo, nonce, signature, valid_until_height } = tx.txMsg;
@@ -74,7 +74,10 @@ function Contents({ transaction }: { transaction: CommittedTx }) {
             ['Time', timestamp_ms !== undefined && <Time key="time" atMs={timestamp_ms} isWhole />],
             !!memo && ['Memo', <ChainText key="memo" value={memo} />],
             created.length > 0 && ['Created', <ChainText key="created" value={created.join(', ')} />],
-            ['Fee', <Amount key="fee" value={fee.amount} />],
+            !!cost && ['Total fee', <Amount key="total" value={cost.total} />],
+            cost?.total !== fee.amount && ['Fixed fee', <Amount key="fee" value={fee.amount} />],
+            !!cost && cost.state_growth !== '0' && ['State growth', <Amount key="growth" value={cost.state_growth} />],
+            !!cost && cost.service_fee !== '0' && ['Service fee', <Amount key="service" value={cost.service_fee} />],
             !!max_fee && ['Maximum fee', <Amount key="max" value={max_fee.amount} />],
             ['Valid until block', formatNumber(valid_until_height)],
             ['Nonce', <ChainText key="nonce" value={nonce} />],

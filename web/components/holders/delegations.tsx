@@ -8,7 +8,6 @@ import { CursorButton } from '../cursor-button.tsx';
 import { Failure } from '../query-result.tsx';
 import { type Column, Table } from '../table.tsx';
 import { Address, Amount } from '../values.tsx';
-import { ValidatorName } from './validator-name.tsx';
 
 const PER_PAGE = 25;
 
@@ -22,7 +21,7 @@ const VALIDATOR: Column<Delegation> = {
   hasLabel: false,
   cell: ({ validator, validator_name, validator_status }) => (
     <>
-      <ValidatorName address={validator} name={validator_name} />{' '}
+      <Address value={validator} name={validator_name ?? ''} />{' '}
       {validator_status !== 'active' && <span class="tag warn">{validator_status}</span>}
     </>
   ),

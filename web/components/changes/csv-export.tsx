@@ -1,0 +1,43 @@
+import { useEffect, useState } from 'preact/hooks';
+import { readChangePages } from '../../../actors/pocket/api/balance-changes/read-pages.ts';
+import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
+import { api } from '../../data/api.ts';
+import { type ChangeRequest, collectCsv } from '../../data/changes.ts';
+import { formatCount } from '../../text/format.ts';
+import { formatAddress } from '../values.tsx';
+
+/** The time that a browser gets to begin saving the file. */
+const KEPT_MS = 60_000;
+
+/** Saves all pages of a list of balance changes. Leaving the view cancels it. */
+export function CsvExport({ request }: { request: ChangeRequest }) {
+  const [running, setRunning] = useState<AbortController | null>(null);
+  const [status, setStatus] = useState('');
+  useEffect(() => () => running?.abort(), [running]);
+  const start = async (): Promise<void> => {
+    const controller = new AbortController();
+    setRunning(controller);
+    try {
+      const pages = readChangePages(api, { ...request, per_page: MAX_PER_PAGE }, { signal: controller.signal });
+      const lines = await collectCsv(pages, formatAddress, (rows) => setStatus(formatCount(rows, 'row')));
+      save(`balance-changes-${request.address ? formatAddress(request.address) : 'all'}.csv`, lines);
+    } catch (error) {
+      setStatus(controller.signal.aborted ? '' : `Nothing was exported. ${(error as Error).message}`);
+    }
+    setRunning(null);
+  };
+  return (
+    <p>
+      <span role="status">{status}</span>{' '}
+      <button type="button" onClick={() => (running ? running.abort() : void start())}>
+        {running ? 'Cancel export' : 'Export CSV'}
+      </button>
+    </p>
+  );
+}
+
+function save(name: string, lines: string[]): void {
+  const href = URL.createObjectURL(new Blob(lines, { type: 'text/csv;charset=utf-8' }));
+  Object.assign(document.createElement('a'), { href, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), KEPT_MS);
+}

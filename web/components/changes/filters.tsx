@@ -1,0 +1,48 @@
+import { CHANGE_REASONS } from '../../../actors/pocket/api/routes/balance-changes.ts';
+import { type Route, toHref } from '../../data/route.ts';
+import { fieldName, MESSAGE_TYPES, messageName } from '../../text/message.ts';
+
+const sortedChoices = (values: readonly string[], nameOf: (value: string) => string): Record<string, string> =>
+  Object.fromEntries(values.map((value) => [value, nameOf(value)] as const).sort((a, b) => a[1].localeCompare(b[1])));
+
+const SELECTS = [
+  ['reason', 'Reason', { '': 'Any', ...sortedChoices(CHANGE_REASONS, fieldName) }],
+  ['type', 'Transaction type', { '': 'Any', ...sortedChoices(MESSAGE_TYPES, messageName) }],
+  ['direction', 'Direction', { '': 'In and out', in: 'In', out: 'Out' }],
+  ['sort', 'Order', { '': 'Newest first', asc: 'Oldest first' }],
+] as const;
+
+const DAYS = [
+  ['from', 'First day (UTC)'],
+  ['to', 'Last day (UTC)'],
+] as const;
+
+/** The filters of a list of balance changes. They are kept in the URL. */
+export function Filters({ view, id, params }: Route) {
+  const onChange = (event: Event): void => {
+    const { name, value } = event.currentTarget as HTMLInputElement;
+    location.replace(toHref(view, id, 1, { ...params, [name]: value, cursor: undefined }));
+  };
+  return (
+    <div class="filters">
+      {SELECTS.map(([name, label, choices]) => (
+        <label key={name}>
+          <span>{label}</span>
+          <select name={name} value={params[name] ?? ''} onChange={onChange}>
+            {Object.entries(choices).map(([value, text]) => (
+              <option key={value} value={value}>
+                {text}
+              </option>
+            ))}
+          </select>
+        </label>
+      ))}
+      {DAYS.map(([name, label]) => (
+        <label key={name}>
+          <span>{label}</span>
+          <input type="date" name={name} max="9999-12-31" value={params[name] ?? ''} onChange={onChange} />
+        </label>
+      ))}
+    </div>
+  );
+}

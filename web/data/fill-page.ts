@@ -1,0 +1,21 @@
+/** The requests for one page. The user decides whether a longer search goes on. */
+const MAX_REQUESTS = 10;
+
+export interface CursorPage<Row> {
+  readonly rows: readonly Row[];
+  readonly next_cursor?: string | undefined;
+}
+
+/** Joins the pages of a filtered list, which can be short or empty, until there are `size` rows. */
+export async function fillPage<Page extends CursorPage<unknown>>(
+  size: number,
+  cursor: string | undefined,
+  read: (paging: { per_page: number; cursor: string | undefined }) => Promise<Page>,
+): Promise<Page> {
+  let page = await read({ per_page: size, cursor });
+  for (let sent = 1; sent < MAX_REQUESTS && page.rows.length < size && page.next_cursor !== undefined; sent++) {
+    const next = await read({ per_page: size - page.rows.length, cursor: page.next_cursor });
+    page = { ...next, rows: [...page.rows, ...next.rows] };
+  }
+  return page;
+}

@@ -1,0 +1,59 @@
+import { computed, signal } from '@preact/signals';
+import { listVotingPowers } from '../../actors/pocket/api/routes/explorer.ts';
+import { getParam } from '../../actors/pocket/api/routes/governance.ts';
+import { api } from './api.ts';
+import { Query } from './query.ts';
+
+/** "Group:Referendum" and "DAO" in ASCII. Importing them would add the chain's codecs to the page. */
+export const REFERENDUM_ADDRESS = '47726f75703a5265666572656e64756d00000000';
+const DAO_ADDRESS = '44414f'.padEnd(40, '0');
+/** Names, powers and the owner seldom change. */
+const REFRESH_MS = 15_000;
+
+/** The validator set, by address. */
+const validators = signal<ReadonlyMap<string, { name: string; voting_power: string }>>(new Map());
+const totalPower = computed(() =>
+  [...validators.value.values()].reduce((sum, one) => sum + Number(one.voting_power), 0),
+);
+const owner = signal('');
+let nextRefreshMs = 0;
+
+const loader = new Query(
+  () => Promise.all([api.call(listVotingPowers), api.call(getParam, { param_name: 'acl_owner' })]),
+  ({ value }) => {
+    if (value === undefined) return;
+    validators.value = new Map(value[0].validators.map((one) => [one.address, one]));
+    owner.value = value[1].parameter_value;
+  },
+);
+
+export function refreshLabelsIfDue(): void {
+  if (performance.now() < nextRefreshMs) return;
+  nextRefreshMs = performance.now() + REFRESH_MS;
+  void loader.refresh();
+}
+
+/** True for the addresses that are reserved for groups: "Group:" in ASCII, and a hash. */
+export function isGroup(address: string): boolean {
+  return address.startsWith('47726f75703a');
+}
+
+/** What the chain says that an address is. Unlike a name, a role cannot be chosen freely. */
+export function rolesOf(address: string): string[] {
+  return [
+    address === owner.value && 'owner',
+    address === DAO_ADDRESS && 'DAO treasury',
+    isGroup(address) && (address === REFERENDUM_ADDRESS ? 'referenda' : 'group'),
+    validators.value.has(address) && 'validator',
+  ].filter((role) => role !== false);
+}
+
+export function nameOf(address: string): string {
+  return validators.value.get(address)?.name ?? '';
+}
+
+/** A validator's share of the voting power. Null outside the validator set. */
+export function powerShareOf(address: string): number | null {
+  const validator = validators.value.get(address);
+  return validator === undefined ? null : Number(validator.voting_power) / totalPower.value;
+}
