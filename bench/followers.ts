@@ -1,6 +1,6 @@
 /** Measures the time from a block's commit until each of a node's distant followers has it. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { encodeSyncRequest } from '../actors/pocket/chain/blocks/sync.ts';
+import { encodeSyncRequest } from '../actors/pocket/chain/sync/sync.ts';
 import { type Follower, SERVER, startFollowers } from '../actors/pocket/p2p/testing/followers.ts';
 import { percentile } from '../local-network/report.ts';
 import { describeMachine, today, writeResult } from './support/measure.ts';

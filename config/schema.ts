@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { normalizeHex } from '../actors/pocket/chain/encoding/hex.ts';
 import { userHexSchema } from '../actors/pocket/chain/encoding/schemas.ts';
-import { checkOwner } from '../actors/pocket/chain/governance/param-value.ts';
+import { checkOwner } from '../actors/pocket/chain/state/param-value.ts';
 import { consensusConfigSchema } from '../actors/pocket/consensus/config.ts';
 import { fishermanConfigSchema } from '../actors/pocket/fisherman/config.ts';
 import { gatewayConfigSchema } from '../actors/pocket/gateway/config.ts';

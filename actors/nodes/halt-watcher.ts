@@ -3,7 +3,7 @@ import type { MainProtocol } from '../../runtime/supervision/main-protocol.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import type { MainPart } from '../../runtime/supervision/main-actor.ts';
 import type { Schedule } from '../pocket/chain/governance/activation.ts';
-import { describeUnsupported, findHaltReason } from '../pocket/chain/governance/halt.ts';
+import { describeUnsupported, findHaltReason } from '../pocket/chain/activation/halt.ts';
 import { findUnsupported, type Params, protocolVersion } from '../pocket/chain/governance/protocol-state.ts';
 import { persistenceProtocol } from '../pocket/persistence/protocol.ts';
 import { type ProtocolMetrics, protocolMetrics } from './metrics.ts';

@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import { isValidMemo, MAX_MEMO_BYTES } from '../../actors/pocket/chain/transactions/memo.ts';
+import { isValidMemo, MAX_MEMO_BYTES } from '../../actors/pocket/chain/encoding/memo.ts';
 import { usageError } from '../terminal/terminal.ts';
 
 export interface MemoAndFeeFlags {

@@ -26,7 +26,7 @@ import { type SignedTransaction, signTransaction } from '../../sdk/client/transa
 import { toTransactionFile } from '../../sdk/client/transactions/transaction-file.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import type { Command } from '../command.ts';
-import { slashWarning } from '../commands/staking/slash-warning.ts';
+import { slashWarning } from './slash-warning.ts';
 import { note, print, printJson, usageError } from '../terminal/terminal.ts';
 import { nodeAddressPrefix, resolveAddress } from './address.ts';
 import { type MemoAndFeeFlags, maxFeeOption, memoAndFeeOf, memoOption } from './memo-and-fee.ts';

@@ -3,7 +3,7 @@ import { ABSENT_AFTER_BLOCKS } from '../../actors/pocket/chain/consensus/leader-
 import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { paramsAfter } from '../../actors/pocket/chain/governance/activation.ts';
-import { integerParam } from '../../actors/pocket/chain/governance/param-value.ts';
+import { integerParam } from '../../actors/pocket/chain/state/param-value.ts';
 import { RULES_SINCE } from '../../actors/pocket/chain/governance/versions.ts';
 import { ACL_OWNER, decodeParam } from '../../actors/pocket/chain/state/params.ts';
 import { type KeyProofTerms, signKeyProof } from '../../actors/pocket/chain/transactions/key-proof.ts';

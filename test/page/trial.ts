@@ -5,7 +5,7 @@ import { after, before, describe, type TestContext, test } from 'node:test';
 import { parseArgs } from 'node:util';
 import type { Browser, BrowserContextOptions, Page, Request } from 'playwright-core';
 import { homeLayout } from '../../actors/home-layout.ts';
-import { CSV_HEADER } from '../../actors/pocket/api/balance-changes/csv.ts';
+import { CSV_HEADER } from '../../actors/pocket/api/client/balance-changes-csv.ts';
 import { Connection } from '../../actors/pocket/api/client/connection.ts';
 import { subscribe } from '../../actors/pocket/api/client/subscribe.ts';
 import { type NodeEvent, subscribeEvents } from '../../actors/pocket/api/routes/events.ts';

@@ -11,7 +11,7 @@ import { decodeHello, encodeVerdict } from '../../actors/pocket/p2p/core/handsha
 import { decodeList } from '../../actors/pocket/p2p/core/list.ts';
 import type { Violation } from '../../actors/pocket/p2p/core/score.ts';
 import { encodeControl } from '../../actors/pocket/p2p/core/tree/frames.ts';
-import { CONSENSUS_PROTOCOL } from '../../actors/pocket/p2p/io/consensus/outbound-stream.ts';
+import { CONSENSUS_PROTOCOL } from '../../actors/pocket/p2p/io/connections/outbound-stream.ts';
 import { hexOf, type TestNode, until } from '../../actors/pocket/p2p/testing/network.ts';
 import { authenticate } from '../../actors/pocket/p2p/testing/scripted-peer.ts';
 import { encodeFrame, FrameReader } from '../../runtime/io/libp2p/frame.ts';

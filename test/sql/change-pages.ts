@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import postgres from 'postgres';
-import { readChangePages } from '../../actors/pocket/api/balance-changes/read-pages.ts';
+import { readChangePages } from '../../actors/pocket/api/client/balance-changes.ts';
 import { Connection } from '../../actors/pocket/api/client/connection.ts';
 import { type BalanceEntry, listBalanceChanges } from '../../actors/pocket/api/routes/balance-changes.ts';
 import type { RequestOf } from '../../actors/pocket/api/routes/route.ts';
-import { balanceChangeQueries } from '../../actors/pocket/rpc/io/balance-changes/pages.ts';
+import { balanceChangeQueries } from '../../actors/pocket/rpc/io/queries/balance-changes/pages.ts';
 import { TYPES } from '../../actors/pocket/rpc/io/pool.ts';
 import { collect } from '../../sdk/client/testing/collect.ts';
 import { measureQuery, type QueryCost } from './queries.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findHaltReason } from '../../actors/pocket/chain/governance/halt.ts';
+import { findHaltReason } from '../../actors/pocket/chain/activation/halt.ts';
 import { pendingUpgrade } from '../../actors/pocket/chain/governance/protocol-state.ts';
 import { POOL_DAO, POOL_VALIDATOR_STAKE } from '../../actors/pocket/chain/state/pools.ts';
 import type { GovernanceMessage } from '../../actors/pocket/chain/transactions/governance-messages.ts';

@@ -1,4 +1,4 @@
-import { CSV_HEADER, toCsvLine } from '../../actors/pocket/api/balance-changes/csv.ts';
+import { CSV_HEADER, toCsvLine } from '../../actors/pocket/api/client/balance-changes-csv.ts';
 import type { BalanceEntry, listBalanceChanges } from '../../actors/pocket/api/routes/balance-changes.ts';
 import type { RequestOf } from '../../actors/pocket/api/routes/route.ts';
 import { CodedError } from '../../runtime/errors.ts';

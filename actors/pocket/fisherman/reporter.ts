@@ -6,7 +6,7 @@ import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { decodeCountedRelay } from '../chain/relays/counted-relay.ts';
 import { missingProofFine } from '../chain/relays/payment.ts';
 import { decodeRelayMeta } from '../chain/relays/relay.ts';
-import { buildReport, buildReportProof, needsReportProof, reportPay } from '../chain/relays/report-proof.ts';
+import { buildReport, buildReportProof, needsReportProof, reportPay } from '../chain/transactions/report-proof.ts';
 import type { ReportJson } from '../chain/state/record-json.ts';
 import type { MessageReport } from '../chain/transactions/service-messages.ts';
 import { FeeBudget } from '../relay/chain/fee-budget.ts';

@@ -5,7 +5,7 @@ import type { Random } from '../../../runtime/random.ts';
 import { readAllPages } from '../api/client/paging.ts';
 import { listFishermanSessions } from '../api/routes/relays.ts';
 import { toHex } from '../chain/encoding/hex.ts';
-import type { Sample } from '../chain/relays/report-proof.ts';
+import type { Sample } from '../chain/transactions/report-proof.ts';
 import type { NodeApi } from '../relay/chain/node-api.ts';
 import { fetchSession, OPEN_SESSION, type Session } from '../relay/chain/session-api.ts';
 import type { FishermanConfig } from './config.ts';

@@ -7,7 +7,7 @@ import type { Protocol } from '../../../runtime/messaging/protocol.ts';
 import { testContext } from '../../../runtime/testing/context.ts';
 import { findFreePort } from '../../../runtime/testing/free-port.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { decodeSyncResponse, encodeSyncRequest } from '../chain/blocks/sync.ts';
+import { decodeSyncResponse, encodeSyncRequest } from '../chain/sync/sync.ts';
 import { joinByteList } from '../chain/encoding/byte-list.ts';
 import { type P2pStart, p2pConfigSchema } from './config.ts';
 import definition from './index.ts';

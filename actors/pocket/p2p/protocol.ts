@@ -1,5 +1,5 @@
 import { defineProtocol, message, request } from '../../../runtime/messaging/protocol.ts';
-import type { Announcement } from '../chain/blocks/announcement.ts';
+import type { Announcement } from '../chain/sync/announcement.ts';
 import type { ByteList } from '../chain/encoding/byte-list.ts';
 import type { PeerChange, PeerChangeResult, PeerList } from './core/peer-control.ts';
 

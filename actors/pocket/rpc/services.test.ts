@@ -6,7 +6,7 @@ import { potoroo } from '../../../test/support/command.ts';
 import { shellBlocks } from '../../../test/support/pages.ts';
 import { checkAndRollBack, type RealLedger } from '../../../test/support/real-ledger.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
-import { buildReportProof } from '../chain/relays/report-proof.ts';
+import { buildReportProof } from '../chain/transactions/report-proof.ts';
 import { ACTOR_SERVICER } from '../chain/state/actor.ts';
 import { parseStateProof } from '../chain/state/proofs/parse-state-proof.ts';
 import type { Message } from '../chain/transactions/messages.ts';

@@ -5,7 +5,7 @@ import { bodyRootOf, encodeHeader, HASH_BYTES, locateBlock, requireBodyRoot } fr
 import { joinBlock } from '../chain/blocks/body.ts';
 import { hexHashes } from '../chain/encoding/hash-list.ts';
 import { paramsAfter } from '../chain/governance/activation.ts';
-import { findHaltReason } from '../chain/governance/halt.ts';
+import { findHaltReason } from '../chain/activation/halt.ts';
 import type { Params } from '../chain/governance/protocol-state.ts';
 import { sessionRules } from '../chain/relays/session-rules.ts';
 import type { SessionStart } from '../chain/state/session-start.ts';

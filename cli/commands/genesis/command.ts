@@ -4,7 +4,7 @@ import type { VoteWeight } from '../../../actors/pocket/chain/consensus/validato
 import { convertIfBech32, DEFAULT_ADDRESS_PREFIX } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { FEATURES, hasRule, LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
-import { VALIDATOR_ALLOW_LIST } from '../../../actors/pocket/chain/governance/voting-rules.ts';
+import { VALIDATOR_ALLOW_LIST } from '../../../actors/pocket/chain/consensus/voting-rules.ts';
 import { genesisActor } from '../../../config/devnet.ts';
 import { parseGenesisFile } from '../../../config/genesis-file.ts';
 import { networkParams, RECOMMENDED_STAKE } from '../../../config/network-params.ts';
@@ -14,7 +14,7 @@ import { Command } from '../../command.ts';
 import { collect } from '../../terminal/arguments.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { ownerParams, protocolVersionOption } from '../init/network-params.ts';
-import { slashWarning } from '../staking/slash-warning.ts';
+import { slashWarning } from '../../client/slash-warning.ts';
 import { exportCommand } from './export-command.ts';
 import { DEFAULT_OWNER_DELAY, parseGenesisOwner } from './owner.ts';
 import { writeGenesisFile } from './write-file.ts';

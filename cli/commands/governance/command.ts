@@ -3,8 +3,8 @@ import { type Governance, getGovernance, listSessions } from '../../../actors/po
 import { convertIfBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { sessionStartFrom } from '../../../actors/pocket/chain/governance/conditions.ts';
-import { normalizeParamValue } from '../../../actors/pocket/chain/governance/param-value.ts';
+import { sessionStartFrom } from '../../../actors/pocket/chain/activation/conditions.ts';
+import { normalizeParamValue } from '../../../actors/pocket/chain/state/param-value.ts';
 import { FEATURES } from '../../../actors/pocket/chain/governance/versions.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { missingOwnerError, newOwnerGroupOf } from '../../../actors/pocket/chain/transactions/new-owner.ts';

@@ -4,7 +4,7 @@ import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis
 import { ledgerRules } from '../../../actors/pocket/utility/core/rules.ts';
 import { genesisActor } from '../../../config/devnet.ts';
 import { NETWORK_PARAMS, RECOMMENDED_STAKE } from '../../../config/network-params.ts';
-import { slashWarning } from '../staking/slash-warning.ts';
+import { slashWarning } from '../../client/slash-warning.ts';
 
 const KEY = '3b6a27bcceb6a42d62a3a8d02a6f0d73653215771de243a63ac048a18b59da29';
 const genesis = parseGenesis(

@@ -1,6 +1,6 @@
 import { Argument } from 'commander';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { VOTE_OPTIONS, type VoteOption } from '../../../actors/pocket/chain/state/referenda/vote-option.ts';
+import { VOTE_OPTIONS, type VoteOption } from '../../../actors/pocket/chain/state/delegation/vote-option.ts';
 import { isGovernanceMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { Referendum } from '../../../sdk/client/queries/types.ts';

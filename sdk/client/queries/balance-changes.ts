@@ -1,4 +1,4 @@
-import { readChangePages } from '../../../actors/pocket/api/balance-changes/read-pages.ts';
+import { readChangePages } from '../../../actors/pocket/api/client/balance-changes.ts';
 import type { Connection } from '../../../actors/pocket/api/client/connection.ts';
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
 import { type BalanceChangesOptions, toJsonHeight } from './options.ts';

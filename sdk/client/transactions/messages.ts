@@ -1,7 +1,7 @@
 import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
 import { listsBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { compareBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { normalizeParamValue } from '../../../actors/pocket/chain/governance/param-value.ts';
+import { normalizeParamValue } from '../../../actors/pocket/chain/state/param-value.ts';
 import { unpackIbcMessage } from '../../../actors/pocket/chain/ibc/messages.ts';
 import { NATIVE_DENOM, normalizeDenom } from '../../../actors/pocket/chain/ibc/packet.ts';
 import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';

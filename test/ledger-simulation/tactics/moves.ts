@@ -1,5 +1,5 @@
 import { max } from '../../../actors/pocket/chain/encoding/bigint.ts';
-import { buildReport, buildReportProof, type Sample } from '../../../actors/pocket/chain/relays/report-proof.ts';
+import { buildReport, buildReportProof, type Sample } from '../../../actors/pocket/chain/transactions/report-proof.ts';
 import {
   ACTOR_APP,
   ACTOR_FISHERMAN,

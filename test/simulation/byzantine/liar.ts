@@ -1,4 +1,4 @@
-import type { SyncedBlock } from '../../../actors/pocket/chain/blocks/sync.ts';
+import type { SyncedBlock } from '../../../actors/pocket/chain/sync/sync.ts';
 import type { ConsensusMessage } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';

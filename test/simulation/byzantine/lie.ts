@@ -1,4 +1,4 @@
-import type { SyncedBlock } from '../../../actors/pocket/chain/blocks/sync.ts';
+import type { SyncedBlock } from '../../../actors/pocket/chain/sync/sync.ts';
 import { MESSAGE_PROPOSE, STEP_NEWROUND, STEP_PRECOMMIT } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
 import { forgeBlocks } from '../../../actors/pocket/consensus/testing/forged-blocks.ts';

@@ -1,4 +1,4 @@
-import type { SyncedBlock } from '../../../actors/pocket/chain/blocks/sync.ts';
+import type { SyncedBlock } from '../../../actors/pocket/chain/sync/sync.ts';
 import {
   type ConsensusMessage,
   consensusSignBytes,

@@ -1,7 +1,7 @@
 import { generateKeyPair } from '@libp2p/crypto/keys';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { decodeSyncResponse, encodeSyncRequest } from '../../../actors/pocket/chain/blocks/sync.ts';
+import { decodeSyncResponse, encodeSyncRequest } from '../../../actors/pocket/chain/sync/sync.ts';
 import { decodeQc, encodeQc } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { p2pConfigSchema } from '../../../actors/pocket/p2p/config.ts';

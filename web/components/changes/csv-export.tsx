@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { readChangePages } from '../../../actors/pocket/api/balance-changes/read-pages.ts';
+import { readChangePages } from '../../../actors/pocket/api/client/balance-changes.ts';
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
 import { api } from '../../data/api.ts';
 import { type ChangeRequest, collectCsv } from '../../data/changes.ts';

@@ -1,5 +1,5 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { toCursor } from '../balance-changes/position.ts';
+import { toCursor } from '../routes/change-position.ts';
 import { DIAGNOSTIC_EVENTS, EVENTS, isChainEvent, liveEvent, MAX_ADDRESSES } from '../routes/events.ts';
 import { sleep } from './abort.ts';
 import type { Connection } from './connection.ts';

@@ -1,4 +1,4 @@
-import { fromCursor, positionAt } from '../balance-changes/position.ts';
+import { fromCursor, positionAt } from '../routes/change-position.ts';
 import {
   type EventFilter,
   type EventName,

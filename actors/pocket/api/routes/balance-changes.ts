@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { BALANCE_REASONS } from '../../chain/state/balance-changes.ts';
-import { CURSOR_PATTERN, fromCursor } from '../balance-changes/position.ts';
+import { CURSOR_PATTERN, fromCursor } from './change-position.ts';
 import { addressField, hex, integer, nextCursor, openEnum, pageFields, prunedBelow, sortField } from './fields.ts';
 import { defineRoute } from './route.ts';
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { fromCursor, splitPosition } from '../balance-changes/position.ts';
+import { fromCursor, splitPosition } from './change-position.ts';
 import { balanceEntry, changeCursorField } from './balance-changes.ts';
 import { actorStats } from './diagnostics.ts';
 import { addressField, hex, integer, queryHeight, recentField } from './fields.ts';

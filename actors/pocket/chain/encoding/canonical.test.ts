@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeBlock, decodeHeader, encodeBlock, encodeHeader } from '../blocks/block.ts';
-import { decodeSyncRequest, decodeSyncResponse, encodeSyncRequest, encodeSyncResponse } from '../blocks/sync.ts';
+import { decodeSyncRequest, decodeSyncResponse, encodeSyncRequest, encodeSyncResponse } from '../sync/sync.ts';
 import { decodeCertificate, encodeCertificate } from '../consensus/certificate.ts';
 import {
   decodeConsensusMessage,

@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { fromHex, toHex } from '../encoding/hex.ts';
 import { isIbcEnabled } from '../governance/ibc-feature.ts';
-import { checkParamValue } from '../governance/param-value.ts';
+import { checkParamValue } from '../state/param-value.ts';
 import {
   featureEntry,
   isProtocolState,
@@ -11,7 +11,7 @@ import {
   protocolVersion,
 } from '../governance/protocol-state.ts';
 import { LATEST_VERSION, RULES_SINCE } from '../governance/versions.ts';
-import { allowListInForce, isPermitted, VALIDATOR_ALLOW_LIST, voteWeightInForce } from '../governance/voting-rules.ts';
+import { allowListInForce, isPermitted, VALIDATOR_ALLOW_LIST, voteWeightInForce } from '../consensus/voting-rules.ts';
 import { revisionOf } from '../ibc/tendermint/height.ts';
 import { type Account, amountsByAddress } from '../state/account.ts';
 import {

@@ -8,7 +8,7 @@ import { equalBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { hexSchema, userHexSchema } from '../encoding/schemas.ts';
 import { MAX_BLOCK_BYTES } from '../encoding/sizes.ts';
 import { isStorableText, SERVICE_ID } from '../encoding/text.ts';
-import { checkParamValue, MAX_PARAM_CHARACTERS, normalizeParamValue } from '../governance/param-value.ts';
+import { checkParamValue, MAX_PARAM_CHARACTERS, normalizeParamValue } from '../state/param-value.ts';
 import { FEATURES, LATEST_VERSION } from '../governance/versions.ts';
 import {
   ACTOR_APP,

@@ -10,7 +10,7 @@ import { formatAmount } from '../encoding/amounts.ts';
 import { toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 import { isProtocolState, listFeatures, protocolVersion } from '../governance/protocol-state.ts';
-import { VOTE_WEIGHT } from '../governance/voting-rules.ts';
+import { VOTE_WEIGHT } from '../consensus/voting-rules.ts';
 import type { IbcEntry } from '../ibc/entries.ts';
 import type { Account } from '../state/account.ts';
 import {

@@ -4,7 +4,7 @@ import { MAX_VALIDATORS, type VoteWeight } from '../consensus/validators.ts';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { compareBytes, equalBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
-import { findOversizedTerms } from '../governance/conditions.ts';
+import { findOversizedTerms } from '../activation/conditions.ts';
 import { findIbcObstacle } from '../governance/ibc-feature.ts';
 import {
   featureEntry,
@@ -20,7 +20,7 @@ import {
   isPermitted,
   VALIDATOR_ALLOW_LIST,
   VOTE_WEIGHT,
-} from '../governance/voting-rules.ts';
+} from '../consensus/voting-rules.ts';
 import { relayRules } from '../relays/relay-rules.ts';
 import { type Account, sumAmounts } from '../state/account.ts';
 import { type Actor, isActive } from '../state/actor.ts';

@@ -11,7 +11,7 @@ import {
   V2_PARAMS,
 } from '../state/params.ts';
 import type { Param } from '../state/state-values.ts';
-import { findOversizedTerms } from './conditions.ts';
+import { findOversizedTerms } from '../activation/conditions.ts';
 import {
   featureEntry,
   listFeatures,

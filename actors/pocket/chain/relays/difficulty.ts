@@ -1,5 +1,5 @@
 import { min } from '../encoding/bigint.ts';
-import { integerParam } from '../governance/param-value.ts';
+import { integerParam } from '../state/param-value.ts';
 import type { Service, ServiceSettings } from '../state/service.ts';
 import { BASE_TARGET, encodeTarget, nextAverage, nextTarget } from './relay-mining.ts';
 import type { RelayRules } from './relay-rules.ts';

@@ -3,8 +3,8 @@ import { formatAmount, parseAmount } from '../encoding/amounts.ts';
 import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../encoding/canonical.ts';
 import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
 import { BondSchema } from '../gen/delegation_pb.ts';
-import { mapOptions, type VoteOption } from './referenda/vote-option.ts';
-import { readOption, writeOption } from './referenda/vote-option-codec.ts';
+import { mapOptions, type VoteOption } from './delegation/vote-option.ts';
+import { readOption, writeOption } from './delegation/vote-option-codec.ts';
 
 /**
  * A slash for evidence covers the validator's offences up to this many blocks after it: 14 hours at full speed. An

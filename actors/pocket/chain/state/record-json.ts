@@ -3,7 +3,7 @@ import type { Prices } from '../relays/price.ts';
 import { decodeTarget, relayProbability } from '../relays/relay-mining.ts';
 import type { Bond } from './bond.ts';
 import type { Epoch, Weight } from './epoch.ts';
-import { mapOptions, type VoteOption } from './referenda/vote-option.ts';
+import { mapOptions, type VoteOption } from './delegation/vote-option.ts';
 import type { Measurements, Report, ReportId } from './report.ts';
 import { cardScore, cardTotals, payFactor, type ReportCards } from './report-cards.ts';
 import type { Service, ServiceSettings } from './service.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { VOTE_OPTIONS } from './referenda/vote-option.ts';
+import { VOTE_OPTIONS } from './delegation/vote-option.ts';
 
 /** The schemas of the values in record-json.ts. State proofs and the API share them. */
 

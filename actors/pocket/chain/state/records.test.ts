@@ -4,7 +4,7 @@ import { toHex } from '../encoding/hex.ts';
 import { genesisJson } from '../genesis/genesis.ts';
 import { parseGenesis } from '../genesis/parse-genesis.ts';
 import { countComputeUnits, lowestPrice } from '../relays/price.ts';
-import { buildReport } from '../relays/report-proof.ts';
+import { buildReport } from '../transactions/report-proof.ts';
 import { testGenesis, testValidators } from '../testing/fixtures.ts';
 import { checkMessage, decodeMessage, encodeMessage } from '../transactions/message-codecs.ts';
 import type { Message } from '../transactions/messages.ts';

@@ -1,4 +1,4 @@
-import type { VoteOption } from '../state/referenda/vote-option.ts';
+import type { VoteOption } from '../state/delegation/vote-option.ts';
 import type { AccountMessage } from './account-messages.ts';
 import type { GovernanceMessage } from './governance-messages.ts';
 import type { MessageRevenueShare } from './service-messages.ts';

@@ -7,11 +7,11 @@ import { findField, withoutField } from '../encoding/wire-reader.ts';
 import { TransactionSchema } from '../gen/transaction_pb.ts';
 import type { CheckpointVote } from '../ibc/vote-types.ts';
 import type { Evidence } from './evidence.ts';
-import { isValidMemo, MAX_MEMO_BYTES } from './memo.ts';
+import { isValidMemo, MAX_MEMO_BYTES } from '../encoding/memo.ts';
 import { checkMessage, decodeMessage, encodeMessage, signerOf } from './message-codecs.ts';
 import { isSubmission } from './message-kinds.ts';
 import type { Message } from './messages.ts';
-import { maxTransactionBytes } from './size-limit.ts';
+import { maxTransactionBytes } from '../encoding/size-limit.ts';
 
 export { MAX_TRANSACTION_BYTES };
 

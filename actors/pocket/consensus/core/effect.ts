@@ -1,5 +1,5 @@
 import type { Header } from '../../chain/blocks/block.ts';
-import type { SyncedHeader } from '../../chain/blocks/sync.ts';
+import type { SyncedHeader } from '../../chain/sync/sync.ts';
 import type { ConsensusMessage } from '../../chain/consensus/consensus.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
 import type { SignRequest } from '../../signer/protocol.ts';

@@ -1,5 +1,5 @@
-import type { Announcement } from '../../chain/blocks/announcement.ts';
-import type { SyncedBlock, SyncedHeader, SyncMetadata } from '../../chain/blocks/sync.ts';
+import type { Announcement } from '../../chain/sync/announcement.ts';
+import type { SyncedBlock, SyncedHeader, SyncMetadata } from '../../chain/sync/sync.ts';
 import type { NextHeight, Tip } from '../../persistence/protocol.ts';
 import type { ReceivedMessage } from './messages/forwarding-state.ts';
 

@@ -3,7 +3,7 @@ import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { decodeSyncResponse, encodeSyncRequest, type SyncRequest } from '../../chain/blocks/sync.ts';
+import { decodeSyncResponse, encodeSyncRequest, type SyncRequest } from '../../chain/sync/sync.ts';
 import { CHANGES_OFFSET } from '../../chain/blocks/validator-changes.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';

@@ -5,7 +5,7 @@ import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { joinByteList } from '../../chain/encoding/byte-list.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { Genesis } from '../../chain/genesis/genesis.ts';
-import { integerParam } from '../../chain/governance/param-value.ts';
+import { integerParam } from '../../chain/state/param-value.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
 import { evidenceTransaction } from '../../chain/transactions/transaction.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';

@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { blockHash, bodyRoot, encodeBlock, encodeHeader, type Header } from '../../chain/blocks/block.ts';
-import type { SyncedHeader } from '../../chain/blocks/sync.ts';
+import type { SyncedHeader } from '../../chain/sync/sync.ts';
 import { encodeQc, type QuorumCertificate, STEP_COMMIT } from '../../chain/consensus/consensus.ts';
 import {
   encodeValidatorSet,

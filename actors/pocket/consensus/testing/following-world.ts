@@ -1,4 +1,4 @@
-import type { SyncedBlock } from '../../chain/blocks/sync.ts';
+import type { SyncedBlock } from '../../chain/sync/sync.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { Chain, commitQcOf, member } from './chain.ts';
 import { SyncWorld } from './sync-world.ts';

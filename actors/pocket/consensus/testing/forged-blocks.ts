@@ -1,5 +1,5 @@
 import { blockHash, decodeBlock, encodeBlock } from '../../chain/blocks/block.ts';
-import type { SyncedBlock } from '../../chain/blocks/sync.ts';
+import type { SyncedBlock } from '../../chain/sync/sync.ts';
 import { decodeQc, encodeQc } from '../../chain/consensus/consensus.ts';
 
 /**

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { blockHash, decodeBlock, decodeHeader, encodeBlock, encodeHeader } from '../../chain/blocks/block.ts';
-import type { SyncedHeader } from '../../chain/blocks/sync.ts';
+import type { SyncedHeader } from '../../chain/sync/sync.ts';
 import { changesValidators } from '../../chain/blocks/validator-changes.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import {

@@ -6,7 +6,7 @@ import { syncDirectory, writeFileAtomically } from '../../../../runtime/util/ato
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
 import { hexSchema } from '../../chain/encoding/schemas.ts';
-import type { Sample } from '../../chain/relays/report-proof.ts';
+import type { Sample } from '../../chain/transactions/report-proof.ts';
 import { readJsonFile } from './history-file.ts';
 
 const SUFFIX = '.samples.json';

@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { concatBytes } from '../../../../wasm/slices.ts';
-import { decodeSyncRequest, decodeSyncResponse, type SyncedBlock, type SyncResponse } from '../../chain/blocks/sync.ts';
+import { decodeSyncRequest, decodeSyncResponse, type SyncedBlock, type SyncResponse } from '../../chain/sync/sync.ts';
 import { isInvalidData } from '../../chain/encoding/invalid-data.ts';
 
 /** First byte of a reply. */

@@ -11,7 +11,7 @@ import type { Connection, Libp2p, Stream } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import { encodeFrame, type Frame, FrameReader } from '../../../../runtime/io/libp2p/frame.ts';
 import { seededRandom } from '../../../../runtime/random.ts';
-import { encodeSyncRequest } from '../../chain/blocks/sync.ts';
+import { encodeSyncRequest } from '../../chain/sync/sync.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
 import { MsgConnectionOpenConfirmSchema } from '../../chain/gen/ibc/connection_pb.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
@@ -35,7 +35,7 @@ import {
   untilViolations,
 } from '../testing/network.ts';
 import { authenticate, certificateOf, helloFrame, openConsensus, startPeer } from '../testing/scripted-peer.ts';
-import { CONSENSUS_PROTOCOL } from './consensus/outbound-stream.ts';
+import { CONSENSUS_PROTOCOL } from './connections/outbound-stream.ts';
 import { gossipTopic } from './gossip/topics.ts';
 import { SYNC_PROTOCOL } from './sync/client.ts';
 

@@ -14,7 +14,7 @@ import type { Protocol } from '../../../../runtime/messaging/protocol.ts';
 import { systemRandom } from '../../../../runtime/random.ts';
 import { until as pollUntil } from '../../../../test/support/command.ts';
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
-import type { Announcement } from '../../chain/blocks/announcement.ts';
+import type { Announcement } from '../../chain/sync/announcement.ts';
 import { certificateSignBytes, encodeCertificate } from '../../chain/consensus/certificate.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';

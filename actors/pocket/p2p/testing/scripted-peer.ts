@@ -5,7 +5,7 @@ import { encodeFrame } from '../../../../runtime/io/libp2p/frame.ts';
 import { startUnknownPeer } from '../../../../test/support/faults/unknown-peer.ts';
 import { FRAME_HELLO, FRAME_VERDICT } from '../core/frame-kinds.ts';
 import { encodeHello, type Hello, P2P_VERSION } from '../core/handshake.ts';
-import { CONSENSUS_PROTOCOL } from '../io/consensus/outbound-stream.ts';
+import { CONSENSUS_PROTOCOL } from '../io/connections/outbound-stream.ts';
 import { seedOf, type TestNode, testSigner, until } from './network.ts';
 
 /** Starts a libp2p host whose frames the test writes. It stops when the test ends. */

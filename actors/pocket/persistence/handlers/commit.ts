@@ -4,7 +4,7 @@ import { traceOf } from '../../../../runtime/tracing/span.ts';
 import { beaconOf } from '../../chain/blocks/beacon.ts';
 import { hexHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { findHaltReason } from '../../chain/governance/halt.ts';
+import { findHaltReason } from '../../chain/activation/halt.ts';
 import { receiptCount } from '../../chain/transactions/receipts.ts';
 import { transactionTrace } from '../../chain/transactions/trace.ts';
 import { commitBlocks, type DecidedBlock } from '../io/commit-blocks.ts';

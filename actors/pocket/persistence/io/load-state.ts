@@ -5,7 +5,7 @@ import { decodeValidatorSet, type ValidatorSet } from '../../chain/consensus/val
 import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
 import type { Genesis } from '../../chain/genesis/genesis.ts';
 import { storedRelaysStart } from '../../chain/governance/activation.ts';
-import { VOTE_WEIGHT_IN_FORCE } from '../../chain/governance/voting-rules.ts';
+import { VOTE_WEIGHT_IN_FORCE } from '../../chain/consensus/voting-rules.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
 import { parseActorOptionsJson } from '../../chain/state/actor-options.ts';
 import { packBalances } from '../../chain/state/balance-list.ts';

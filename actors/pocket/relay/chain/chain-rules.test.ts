@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findOversizedTerms } from '../../chain/governance/conditions.ts';
+import { findOversizedTerms } from '../../chain/activation/conditions.ts';
 import { hashParams } from '../../chain/governance/params-hash.ts';
 import { readRelayRules } from '../../chain/relays/relay-rules.ts';
 import { V2_PARAMS } from '../../chain/state/params.ts';

@@ -1,6 +1,6 @@
 import type { ActorHealth } from '../../../../runtime/supervision/main-protocol.ts';
 import type { Health, StandbyStatus } from '../../api/routes/node.ts';
-import { describeUnsupported } from '../../chain/governance/halt.ts';
+import { describeUnsupported } from '../../chain/activation/halt.ts';
 import { hashParams } from '../../chain/governance/params-hash.ts';
 import { findUnsupported, type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
 import type { SyncStatus } from '../../consensus/protocol.ts';

@@ -4,7 +4,7 @@ import { fromHex } from '../../chain/encoding/hex.ts';
 import { decodeReferendumRecord } from '../../chain/state/referenda/referendum.ts';
 import { referendumJson, type TallyJson } from '../../chain/state/referenda/referendum-json.ts';
 import { tallyOutcome } from '../../chain/state/referenda/tally.ts';
-import { mapOptions } from '../../chain/state/referenda/vote-option.ts';
+import { mapOptions } from '../../chain/state/delegation/vote-option.ts';
 import { decodeMessage, messageJson } from '../../chain/transactions/message-codecs.ts';
 
 /** A referendum as read from the database, with its running or final tally. */

@@ -2,7 +2,7 @@ import type { Registry } from 'prom-client';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { orNull } from '../../../../runtime/errors.ts';
 import { missedBlocksLimit as effectiveLimit } from '../../chain/governance/downtime.ts';
-import { integerParam } from '../../chain/governance/param-value.ts';
+import { integerParam } from '../../chain/state/param-value.ts';
 import { protocolVersion } from '../../chain/governance/protocol-state.ts';
 import { cached } from '../core/cached.ts';
 import {

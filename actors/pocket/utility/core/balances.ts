@@ -1,6 +1,6 @@
 import { fromHex } from '../../chain/encoding/hex.ts';
 import type { AccountRow } from '../../persistence/protocol.ts';
-import { ALL_KEYS, missedRead, type ReadKeys } from './overlay.ts';
+import { ALL_KEYS, missedRead, type ReadKeys } from './overlays/overlay.ts';
 
 /** Balances during a block, by hex address. */
 export interface Funds {

@@ -1,6 +1,6 @@
 import { ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
 import type { Epoch } from '../../chain/state/epoch.ts';
-import type { ActorOverlay } from './actor-overlay.ts';
+import type { ActorOverlay } from './overlays/actor-overlay.ts';
 import type { Funds } from './balances.ts';
 import type { CheckpointRecord } from './checkpoints/record.ts';
 import type { StakeOverlay } from './delegation/stake-overlay.ts';

@@ -2,9 +2,9 @@ import { firstEpoch, nextDelegated, nextEpoch } from '../../chain/consensus/epoc
 import { activeValidators } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { withChanges } from '../../chain/governance/activation.ts';
-import { integerParam } from '../../chain/governance/param-value.ts';
+import { integerParam } from '../../chain/state/param-value.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
-import { voteWeightInForce } from '../../chain/governance/voting-rules.ts';
+import { voteWeightInForce } from '../../chain/consensus/voting-rules.ts';
 import { EPOCH_KEY, type Epoch, encodeEpoch } from '../../chain/state/epoch.ts';
 import type { ValueChange } from '../../persistence/protocol.ts';
 import type { BlockState } from './block-state.ts';

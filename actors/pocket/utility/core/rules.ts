@@ -6,10 +6,10 @@ import { type Genesis, maxValidators } from '../../chain/genesis/genesis.ts';
 import { activatedAt, type Schedule, withChanges } from '../../chain/governance/activation.ts';
 import { missedBlocksLimit } from '../../chain/governance/downtime.ts';
 import { isIbcEnabled } from '../../chain/governance/ibc-feature.ts';
-import { integerParam } from '../../chain/governance/param-value.ts';
+import { integerParam } from '../../chain/state/param-value.ts';
 import { type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
-import { initialVotingEntries, VOTE_WEIGHT } from '../../chain/governance/voting-rules.ts';
+import { initialVotingEntries, VOTE_WEIGHT } from '../../chain/consensus/voting-rules.ts';
 import { type RelayRules, readRelayRules, relayRulesOf } from '../../chain/relays/relay-rules.ts';
 import {
   ACTOR_APP,

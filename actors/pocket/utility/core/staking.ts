@@ -3,7 +3,7 @@ import { addressOf } from '../../chain/encoding/address.ts';
 import { max } from '../../chain/encoding/bigint.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { withChanges } from '../../chain/governance/activation.ts';
-import { listsAddress } from '../../chain/governance/param-value.ts';
+import { listsAddress } from '../../chain/state/param-value.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
 import {
   ACTOR_FISHERMAN,
@@ -26,7 +26,7 @@ import type {
   MessageUnstake,
 } from '../../chain/transactions/messages.ts';
 import type { ActorKey } from '../../persistence/protocol.ts';
-import type { ActorOverlay } from './actor-overlay.ts';
+import type { ActorOverlay } from './overlays/actor-overlay.ts';
 import { actorsOfType, allActorOverlays, type BlockState } from './block-state.ts';
 import { requirePermitted } from './governance/voting.ts';
 import { removeCards } from './relays/cards.ts';

@@ -1,6 +1,6 @@
 import { normalizeAddress } from '../../../../actors/pocket/chain/encoding/address-text.ts';
 import { fromHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
-import { isValidMemo, MAX_MEMO_BYTES } from '../../../../actors/pocket/chain/transactions/memo.ts';
+import { isValidMemo, MAX_MEMO_BYTES } from '../../../../actors/pocket/chain/encoding/memo.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { checkPayee } from '../../../../sdk/client/transactions/payees.ts';
 import { type DecimalMark, parseCellAmount, SCIENTIFIC } from './amount.ts';

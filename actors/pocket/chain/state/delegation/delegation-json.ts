@@ -1,5 +1,5 @@
 import { toHex } from '../../encoding/hex.ts';
-import type { VoteOption } from '../referenda/vote-option.ts';
+import type { VoteOption } from './vote-option.ts';
 import type { Delegator } from './delegator.ts';
 import type { Profile } from './profile.ts';
 

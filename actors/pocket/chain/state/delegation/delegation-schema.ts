@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { count, decimal, hex } from '../record-schema.ts';
-import { VOTE_OPTIONS } from '../referenda/vote-option.ts';
+import { VOTE_OPTIONS } from './vote-option.ts';
 
 /** The schemas of the values in delegation-json.ts. */
 

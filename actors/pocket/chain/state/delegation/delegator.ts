@@ -4,8 +4,8 @@ import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../../en
 import { MAX_VALUE_BYTES } from '../../encoding/sizes.ts';
 import { DelegatorSchema } from '../../gen/delegation_pb.ts';
 import { isAddressSet } from '../groups/group.ts';
-import type { VoteOption } from '../referenda/vote-option.ts';
-import { readOption, writeOption } from '../referenda/vote-option-codec.ts';
+import type { VoteOption } from './vote-option.ts';
+import { readOption, writeOption } from './vote-option-codec.ts';
 
 /** A vote writes the bond of each position. */
 export const MAX_POSITIONS = 16;

@@ -6,7 +6,7 @@ import {
   referendumHeights,
   type Tally,
 } from './referendum.ts';
-import { mapOptions } from './vote-option.ts';
+import { mapOptions } from '../delegation/vote-option.ts';
 
 /** Referenda as state proofs show them. `referendum-schema.ts` describes each field. */
 

@@ -3,8 +3,8 @@ import { formatAmount, parseAmount } from '../../encoding/amounts.ts';
 import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../../encoding/canonical.ts';
 import { MAX_VALUE_BYTES } from '../../encoding/sizes.ts';
 import { ReferendumRecordSchema, type Referendum as WireReferendum } from '../../gen/referendum_pb.ts';
-import { isValidMemo } from '../../transactions/memo.ts';
-import { mapOptions, type VoteOption } from './vote-option.ts';
+import { isValidMemo } from '../../encoding/memo.ts';
+import { mapOptions, type VoteOption } from '../delegation/vote-option.ts';
 
 /** Signs what a referendum executes. It has the prefix of a group, so no key can sign for it. */
 export const REFERENDUM_ADDRESS: Uint8Array = /* @__PURE__ */ new TextEncoder().encode('Group:Referendum\0\0\0\0');

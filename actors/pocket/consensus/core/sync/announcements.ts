@@ -1,4 +1,4 @@
-import type { Announcement } from '../../../chain/blocks/announcement.ts';
+import type { Announcement } from '../../../chain/sync/announcement.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import type { State } from '../state.ts';
 import { isAvailable } from './peers.ts';

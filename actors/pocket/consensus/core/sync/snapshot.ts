@@ -2,7 +2,7 @@ import { invariant } from '../../../../../runtime/errors.ts';
 import { exponentialDelayMs } from '../../../../../runtime/util/backoff.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { blockHash } from '../../../chain/blocks/block.ts';
-import type { SyncedHeader } from '../../../chain/blocks/sync.ts';
+import type { SyncedHeader } from '../../../chain/sync/sync.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import {

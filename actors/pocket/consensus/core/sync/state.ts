@@ -1,7 +1,7 @@
-import type { Announcement } from '../../../chain/blocks/announcement.ts';
+import type { Announcement } from '../../../chain/sync/announcement.ts';
 import type { Header } from '../../../chain/blocks/block.ts';
 import type { TrustedHeader } from '../../../chain/blocks/light-client.ts';
-import type { SyncedHeader } from '../../../chain/blocks/sync.ts';
+import type { SyncedHeader } from '../../../chain/sync/sync.ts';
 import type { ValidatorSet } from '../../../chain/consensus/validators.ts';
 import type { SnapshotManifest } from '../../../chain/state/snapshots/snapshot.ts';
 import type { HistoryPolicy } from '../../../chain/state/snapshots/snapshot-policy.ts';

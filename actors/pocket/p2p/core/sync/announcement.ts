@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import type { Frame } from '../../../../../runtime/io/libp2p/frame.ts';
-import type { Announcement } from '../../../chain/blocks/announcement.ts';
+import type { Announcement } from '../../../chain/sync/announcement.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { FRAME_SYNC, FRAME_TIP } from '../frame-kinds.ts';
 import { decodeBlockReply } from '../sync-response.ts';

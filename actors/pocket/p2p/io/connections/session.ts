@@ -4,8 +4,8 @@ import type { Multiaddr } from '@multiformats/multiaddr';
 import { chooseConnection, type KnownConnection, SharedIdDetector } from '../../core/duplicates.ts';
 import type { Credentials } from '../../core/sentries/roles.ts';
 import type { PeerInfo } from '../../protocol.ts';
-import type { InboundStream } from '../consensus/inbound-stream.ts';
-import type { OutboundStream } from '../consensus/outbound-stream.ts';
+import type { InboundStream } from './inbound-stream.ts';
+import type { OutboundStream } from './outbound-stream.ts';
 
 export interface OpenConnection extends KnownConnection {
   readonly connection: Connection;

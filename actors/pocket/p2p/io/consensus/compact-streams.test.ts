@@ -5,7 +5,7 @@ import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { addressOfValidator, hexOf, startNode, type TestNode, until, untilValidators } from '../../testing/network.ts';
 import { BLOCK_HASH, testProposal, testTransactions } from '../../testing/proposals.ts';
-import { OFFER_PROTOCOL } from './outbound-stream.ts';
+import { OFFER_PROTOCOL } from '../connections/outbound-stream.ts';
 
 const TRANSACTIONS = testTransactions(0, 200);
 const PROPOSAL = testProposal(TRANSACTIONS);

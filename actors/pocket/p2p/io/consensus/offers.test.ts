@@ -4,7 +4,7 @@ import { describe, it } from 'node:test';
 import { connectValidator } from '../../../../../test/raintree/faulty-validator.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { addressOfValidator, startNode, type TestNode, testMesh, until } from '../../testing/network.ts';
-import { TREE_PROTOCOL } from './outbound-stream.ts';
+import { TREE_PROTOCOL } from '../connections/outbound-stream.ts';
 
 const BLOCK_BYTES = 200_000;
 

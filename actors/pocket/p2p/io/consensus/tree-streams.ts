@@ -14,7 +14,7 @@ import type { Sessions } from '../connections/sessions.ts';
 import type { P2pMetrics } from '../metrics.ts';
 import type { ViolationTracker } from '../violations.ts';
 import type { CertificateManager } from './certificate-manager.ts';
-import type { OutboundStream } from './outbound-stream.ts';
+import type { OutboundStream } from '../connections/outbound-stream.ts';
 import type { ValidatorTracker } from './validator-tracker.ts';
 
 /** A peer sends at most about a dozen tree frames per view. A body counts once more for every 64 KB. */

@@ -6,7 +6,7 @@ import type { Clock } from '../../../../../runtime/clock.ts';
 import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
 import type { HashList } from '../../../chain/encoding/hash-list.ts';
 import { MAX_IBC_TRANSACTION_BYTES, MAX_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
-import { maxTransactionBytes } from '../../../chain/transactions/size-limit.ts';
+import { maxTransactionBytes } from '../../../chain/encoding/size-limit.ts';
 import { type Batch, batchLimits } from '../../core/gossip/batcher.ts';
 import { TrickleSchedule } from '../../core/gossip/trickle-schedule.ts';
 import { checkList, type ListLimits } from '../../core/list.ts';

@@ -24,7 +24,7 @@ import {
   untilViolations,
 } from '../../testing/network.ts';
 import { certificateOf, openConsensus, startPeer } from '../../testing/scripted-peer.ts';
-import { TREE_PROTOCOL } from '../consensus/outbound-stream.ts';
+import { TREE_PROTOCOL } from '../connections/outbound-stream.ts';
 
 /** The first index of a key that is not in the genesis file. */
 let nextFullNode = 10;

@@ -4,7 +4,7 @@ import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { encodeFrame } from '../../../../../runtime/io/libp2p/frame.ts';
 import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
-import { MAX_SYNC_RESPONSE_BYTES } from '../../../chain/blocks/sync.ts';
+import { MAX_SYNC_RESPONSE_BYTES } from '../../../chain/sync/sync.ts';
 import { FRAME_SYNC } from '../../core/frame-kinds.ts';
 import { decodeSyncReply } from '../../core/sync-response.ts';
 import type { P2pMetrics } from '../metrics.ts';

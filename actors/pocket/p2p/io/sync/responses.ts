@@ -4,7 +4,7 @@ import {
   type SyncMetadata,
   type SyncRequest,
   type SyncResponse,
-} from '../../../chain/blocks/sync.ts';
+} from '../../../chain/sync/sync.ts';
 import type { CheckpointerProtocol } from '../../../checkpointer/protocol.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import { MAX_SERVED_BLOCKS, MAX_SERVED_BYTES } from '../../core/sync-response.ts';

@@ -7,7 +7,7 @@ import { toErrorRecord } from '../../../../../runtime/errors.ts';
 import { encodeFrame, FRAME_HEADER_BYTES, type Frame } from '../../../../../runtime/io/libp2p/frame.ts';
 import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
 import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
-import { decodeSyncRequest, encodeSyncResponse, type SyncRequest } from '../../../chain/blocks/sync.ts';
+import { decodeSyncRequest, encodeSyncResponse, type SyncRequest } from '../../../chain/sync/sync.ts';
 import type { CheckpointerProtocol } from '../../../checkpointer/protocol.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import { FRAME_SYNC } from '../../core/frame-kinds.ts';

@@ -6,7 +6,7 @@ import { FRAME_HEADER_BYTES } from '../../../../../runtime/io/libp2p/frame.ts';
 import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
-import type { Announcement } from '../../../chain/blocks/announcement.ts';
+import type { Announcement } from '../../../chain/sync/announcement.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { MAX_QC_BYTES } from '../../../chain/encoding/sizes.ts';
 import { MAX_TRACKED_PEERS, type Violation } from '../../core/score.ts';

@@ -11,7 +11,7 @@ import {
   MAX_SYNC_SNAPSHOTS,
   type SyncRequest,
   type SyncResponse,
-} from '../../../chain/blocks/sync.ts';
+} from '../../../chain/sync/sync.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import { FRAME_SYNC } from '../../core/frame-kinds.ts';
 import { encodeSyncReply, MAX_SERVED_BLOCKS, MAX_SERVED_BYTES } from '../../core/sync-response.ts';

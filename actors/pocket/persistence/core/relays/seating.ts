@@ -1,5 +1,5 @@
 import { compareBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { listsAddress } from '../../../chain/governance/param-value.ts';
+import { listsAddress } from '../../../chain/state/param-value.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
 import { applicationSessionId, assignSeats, rankServicers } from '../../../chain/relays/session.ts';

@@ -12,7 +12,7 @@ import {
 } from '../../../chain/ibc/checkpoint.ts';
 import { votesOfCommit } from '../../../chain/ibc/checkpoint-vote.ts';
 import type { Transaction } from '../database.ts';
-import { HeightRows } from '../repair/height-rows.ts';
+import { HeightRows } from '../height-rows.ts';
 
 interface CheckpointRow {
   readonly height: bigint;

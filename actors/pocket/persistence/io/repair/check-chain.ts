@@ -21,7 +21,7 @@ import { findChangeFaults } from '../validator-changes/check.ts';
 import { decodeBlockPages, findBalanceCheckpointFaults, IndexCheck, type PageRow } from './check-history.ts';
 import { findStateSizeFault } from './check-state-size.ts';
 import { openTokenCheck } from './check-tokens.ts';
-import { HeightRows } from './height-rows.ts';
+import { HeightRows } from '../height-rows.ts';
 import { StateReplay } from './replay-state.ts';
 
 /** The first faults are enough to diagnose a badly damaged chain. */

@@ -2,7 +2,7 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
 import { TokenAudit } from '../../core/ibc/token-audit.ts';
 import type { Transaction } from '../database.ts';
-import { HeightRows } from './height-rows.ts';
+import { HeightRows } from '../height-rows.ts';
 
 /** A change of the trie `token`, or of the pool IbcEscrow. */
 type TokenRow = { readonly height: bigint } & (

@@ -8,7 +8,7 @@ import type { Transaction } from '../database.ts';
 import { readBalanceCheckpoint, readRemembered } from '../history/read-pages.ts';
 import { firstCompactHeight } from '../replay-rows.ts';
 import { STATE_TABLES, type StateTable } from '../state-tables.ts';
-import { HeightRows } from './height-rows.ts';
+import { HeightRows } from '../height-rows.ts';
 
 interface TableRows extends Pick<StateTable, 'changesOf'> {
   readonly rows: HeightRows<{ readonly height: bigint }>;

@@ -12,7 +12,7 @@ import {
   maxValidators,
 } from '../../../chain/genesis/genesis.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
-import { VOTE_WEIGHT_IN_FORCE } from '../../../chain/governance/voting-rules.ts';
+import { VOTE_WEIGHT_IN_FORCE } from '../../../chain/consensus/voting-rules.ts';
 import type { Actor } from '../../../chain/state/actor.ts';
 import { emptyBond, SLASH_COVER_BLOCKS } from '../../../chain/state/bond.ts';
 import { EPOCH_KEY } from '../../../chain/state/epoch.ts';

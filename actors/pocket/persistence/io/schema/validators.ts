@@ -5,7 +5,7 @@ import { HEADER_BYTES, HEADER_BYTES_PER_VALIDATOR } from '../../../chain/genesis
 import { missedBlocksLimit } from '../../../chain/governance/downtime.ts';
 import { PROTOCOL_VERSION } from '../../../chain/governance/protocol-state.ts';
 import { RULES_SINCE } from '../../../chain/governance/versions.ts';
-import { VOTE_WEIGHT_IN_FORCE } from '../../../chain/governance/voting-rules.ts';
+import { VOTE_WEIGHT_IN_FORCE } from '../../../chain/consensus/voting-rules.ts';
 import { SLASH_COVER_BLOCKS } from '../../../chain/state/bond.ts';
 import { EPOCH_KEY } from '../../../chain/state/epoch.ts';
 import { genesisSetting, TIP, unlessPruned } from './fragments.ts';

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { syncDirectory } from '../../../../../runtime/util/atomic-write.ts';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { decodeHeader } from '../../../chain/blocks/block.ts';
-import { decodeSyncResponse, encodeSyncResponse } from '../../../chain/blocks/sync.ts';
+import { decodeSyncResponse, encodeSyncResponse } from '../../../chain/sync/sync.ts';
 import { max } from '../../../chain/encoding/bigint.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import type { Genesis } from '../../../chain/genesis/genesis.ts';

@@ -11,7 +11,7 @@ import { fetchTransportWith } from '../../../api/client/testing/scripted-transpo
 import { listValidatorChanges } from '../../../api/routes/proofs.ts';
 import type { ResponseOf } from '../../../api/routes/route.ts';
 import { decodeHeader } from '../../../chain/blocks/block.ts';
-import { decodeSyncRequest, encodeSyncResponse } from '../../../chain/blocks/sync.ts';
+import { decodeSyncRequest, encodeSyncResponse } from '../../../chain/sync/sync.ts';
 import { CHANGES_OFFSET } from '../../../chain/blocks/validator-changes.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';

@@ -1,7 +1,7 @@
-import { balanceChangeQueries } from '../balance-changes/pages.ts';
+import { balanceChangeQueries } from './balance-changes/pages.ts';
 import type { Database } from '../database.ts';
-import { delegationQueries } from '../holders/delegation-queries.ts';
-import { referendumQueries } from '../holders/referendum-queries.ts';
+import { delegationQueries } from './delegation.ts';
+import { referendumQueries } from './referenda.ts';
 import { ibcStateQueries } from '../ibc/state-queries.ts';
 import { blockQueries } from './blocks.ts';
 import { claimQueries } from './claims.ts';

@@ -13,7 +13,7 @@ import {
 import { readsOf } from '../../../chain/transactions/message-codecs.ts';
 import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
 import type { Accounts } from '../balances.ts';
-import { missedRead } from '../overlay.ts';
+import { missedRead } from '../overlays/overlay.ts';
 import type { TransactionBatch } from './transaction-batch.ts';
 
 /** Room for the proposer and a few payouts. */

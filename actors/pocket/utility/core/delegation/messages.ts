@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { divideUp, max, min } from '../../../chain/encoding/bigint.ts';
 import { compareBytes, equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { integerParam } from '../../../chain/governance/param-value.ts';
+import { integerParam } from '../../../chain/state/param-value.ts';
 import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
 import { MAX_ENTRIES, MAX_POSITIONS, type Position } from '../../../chain/state/delegation/delegator.ts';
 import { settleEntries, sharesFor, shareValue } from '../../../chain/state/delegation/shares.ts';
@@ -12,7 +12,7 @@ import type {
   MessageStakeWithdraw,
 } from '../../../chain/transactions/holder-messages.ts';
 import type { BlockState } from '../block-state.ts';
-import { withCountedShares } from '../referenda/vote-counts.ts';
+import { withCountedShares } from './vote-counts.ts';
 import { stakingRules } from '../rules.ts';
 import { payIntoPool, requireNotUnstaking, requireUncovered } from '../staking.ts';
 import { requireValidator, STAKE_POOL, setProfile, validatorError } from './validators.ts';

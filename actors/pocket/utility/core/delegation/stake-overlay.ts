@@ -6,10 +6,10 @@ import type { StakeRecords, StakeRequest } from '../../../chain/state/delegation
 import { readsOf } from '../../../chain/transactions/message-codecs.ts';
 import type { ValueChange } from '../../../persistence/protocol.ts';
 import type { WriteJournal } from '../growth/write-journal.ts';
-import { ALL_KEYS } from '../overlay.ts';
+import { ALL_KEYS } from '../overlays/overlay.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
-import { ReferendumOverlay } from '../referenda/referendum-overlay.ts';
-import { RecordOverlay } from '../relays/record-overlay.ts';
+import { ReferendumOverlay } from '../overlays/referendum-overlay.ts';
+import { RecordOverlay } from '../overlays/record-overlay.ts';
 import type { LedgerRules } from '../rules.ts';
 
 /** What to read for these transactions. Undefined before protocol version 5. @param block null for the mempool */

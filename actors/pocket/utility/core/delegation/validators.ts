@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { integerParam } from '../../../chain/governance/param-value.ts';
+import { integerParam } from '../../../chain/state/param-value.ts';
 import type { Actor } from '../../../chain/state/actor.ts';
 import { commissionAt, MAX_COMMISSION_RISE, type Profile } from '../../../chain/state/delegation/profile.ts';
 import { delegatorsReward } from '../../../chain/state/delegation/shares.ts';

@@ -1,8 +1,8 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { withChanges } from '../../../chain/governance/activation.ts';
-import { type ChainMoment, findConflict, sessionStartFrom } from '../../../chain/governance/conditions.ts';
-import { checkParamValue, integerParam } from '../../../chain/governance/param-value.ts';
+import { type ChainMoment, findConflict, sessionStartFrom } from '../../../chain/activation/conditions.ts';
+import { checkParamValue, integerParam } from '../../../chain/state/param-value.ts';
 import {
   featureEntry,
   isProtocolState,
@@ -14,7 +14,7 @@ import {
   upgradeEntries,
 } from '../../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
-import { VOTING_PARAMS } from '../../../chain/governance/voting-rules.ts';
+import { VOTING_PARAMS } from '../../../chain/consensus/voting-rules.ts';
 import { ACL_OWNER, DEFAULT_OWNER, isOwnerParam, ownerOf, ownerParamsIn } from '../../../chain/state/params.ts';
 import { isAnyPoolAddress, POOL_DAO } from '../../../chain/state/pools.ts';
 import type {

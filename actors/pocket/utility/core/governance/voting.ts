@@ -10,7 +10,7 @@ import {
   pendingVotingEntries,
   VALIDATOR_ALLOW_LIST,
   VOTE_WEIGHT,
-} from '../../../chain/governance/voting-rules.ts';
+} from '../../../chain/consensus/voting-rules.ts';
 import { ACTOR_VALIDATOR, type Actor, isActive } from '../../../chain/state/actor.ts';
 import type { Epoch } from '../../../chain/state/epoch.ts';
 import type { ActorKey } from '../../../persistence/protocol.ts';

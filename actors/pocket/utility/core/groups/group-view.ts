@@ -8,7 +8,7 @@ import { groupOf } from '../../../chain/transactions/message-kinds.ts';
 import type { GroupRequest, GroupView } from '../../../persistence/protocol.ts';
 import type { WriteJournal } from '../growth/write-journal.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
-import { RecordOverlay } from '../relays/record-overlay.ts';
+import { RecordOverlay } from '../overlays/record-overlay.ts';
 import type { LedgerRules } from '../rules.ts';
 
 /** The groups and proposals that a block has read, with its changes. */

@@ -14,7 +14,7 @@ import {
   ConsensusStateSchema,
   HeaderSchema,
 } from '../../../chain/gen/ibc/tendermint_pb.ts';
-import { listsAddress } from '../../../chain/governance/param-value.ts';
+import { listsAddress } from '../../../chain/state/param-value.ts';
 import type { Params } from '../../../chain/governance/protocol-state.ts';
 import { unpack } from '../../../chain/ibc/messages.ts';
 import { clientStateKey, consensusStateKey, substituteKey } from '../../../chain/ibc/paths.ts';

@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { withChanges } from '../../../chain/governance/activation.ts';
-import { integerParam } from '../../../chain/governance/param-value.ts';
+import { integerParam } from '../../../chain/state/param-value.ts';
 import { MAX_OPEN_REFERENDA, type Referendum, requiredDeposit } from '../../../chain/state/referenda/referendum.ts';
 import type { GovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
 import type {
@@ -16,7 +16,7 @@ import type { BlockState } from '../block-state.ts';
 import { requireOutput, STAKE_POOL } from '../delegation/validators.ts';
 import { applyGovernanceMessage, checkAuthority } from '../governance/messages.ts';
 import { payIntoPool } from '../staking.ts';
-import { bondVote, withCountedShares, withVote } from './vote-counts.ts';
+import { bondVote, withCountedShares, withVote } from '../delegation/vote-counts.ts';
 
 export const REFERENDUM_HANDLERS = {
   'utility.MessageReferendumSubmit': submitReferendum,

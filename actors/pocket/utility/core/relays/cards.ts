@@ -1,5 +1,5 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { integerParam } from '../../../chain/governance/param-value.ts';
+import { integerParam } from '../../../chain/state/param-value.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import type { Report } from '../../../chain/state/report.ts';
 import {
@@ -10,7 +10,7 @@ import {
   type ReportCards,
 } from '../../../chain/state/report-cards.ts';
 import type { BlockState } from '../block-state.ts';
-import type { RecordOverlay } from './record-overlay.ts';
+import type { RecordOverlay } from '../overlays/record-overlay.ts';
 import type { RelayOverlay } from './relay-overlay.ts';
 
 /** If a servicer has dated cards, the entry under its address is `publishCards` of them, or absent if that is empty. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { buildReport, buildReportProof } from '../../../chain/relays/report-proof.ts';
+import { buildReport, buildReportProof } from '../../../chain/transactions/report-proof.ts';
 import { ACTOR_FISHERMAN, ACTOR_GATEWAY, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
 import { POOL_DAO } from '../../../chain/state/pools.ts';
 import { reportCardsJson } from '../../../chain/state/record-json.ts';

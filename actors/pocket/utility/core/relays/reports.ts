@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
-import { needsReportProof, requireDrawnSample } from '../../../chain/relays/report-proof.ts';
+import { needsReportProof, requireDrawnSample } from '../../../chain/transactions/report-proof.ts';
 import { settlementHeight } from '../../../chain/relays/windows.ts';
 import { ACTOR_FISHERMAN } from '../../../chain/state/actor.ts';
 import { type Report, reportedFields } from '../../../chain/state/report.ts';

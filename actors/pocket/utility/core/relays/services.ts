@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { integerParam } from '../../../chain/governance/param-value.ts';
+import { integerParam } from '../../../chain/state/param-value.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { relayPrice, retarget } from '../../../chain/relays/difficulty.ts';
 import { copyPrices } from '../../../chain/relays/price.ts';

@@ -6,7 +6,7 @@ import { hasRule } from '../../../chain/governance/versions.ts';
 import { computeDraw, needsProof } from '../../../chain/relays/claim-draw.ts';
 import { reprice } from '../../../chain/relays/difficulty.ts';
 import { missingProofFine, splitEarnings, splitPayment } from '../../../chain/relays/payment.ts';
-import { needsReportProof, reportPay } from '../../../chain/relays/report-proof.ts';
+import { needsReportProof, reportPay } from '../../../chain/transactions/report-proof.ts';
 import {
   ACTOR_APP,
   ACTOR_FISHERMAN,
@@ -23,7 +23,7 @@ import { payReward } from '../delegation/validators.ts';
 import { stakingRules } from '../rules.ts';
 import { beginUnstaking } from '../staking.ts';
 import { addReport, currentCards } from './cards.ts';
-import { takeDue } from './record-overlay.ts';
+import { takeDue } from '../overlays/record-overlay.ts';
 import type { RelayOverlay } from './relay-overlay.ts';
 
 const [APP_STAKES, DAO, REWARDS] = [toHex(POOL_APP_STAKE), toHex(POOL_DAO), toHex(POOL_PROPOSER_REWARD)];

@@ -11,7 +11,7 @@ import {
 import type { ReferendumEvent } from '../../../chain/state/referenda/referendum-event.ts';
 import type { ValueChange } from '../../../persistence/protocol.ts';
 import type { WriteJournal } from '../growth/write-journal.ts';
-import type { RecordOverlay } from '../relays/record-overlay.ts';
+import type { RecordOverlay } from './record-overlay.ts';
 
 const INDEX_KEY = toHex(REFERENDUM_INDEX_KEY);
 const EMPTY_INDEX: ReferendumIndex = { kind: 'index', lastId: 0n, open: [] };

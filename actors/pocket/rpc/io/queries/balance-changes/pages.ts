@@ -1,12 +1,12 @@
-import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
-import { endOfBlock, fromCursor, positionAt, splitPosition, toCursor } from '../../../api/balance-changes/position.ts';
-import type { BalanceEntry, listBalanceChanges } from '../../../api/routes/balance-changes.ts';
-import type { ParsedRequestOf } from '../../../api/routes/route.ts';
-import { max, min } from '../../../chain/encoding/bigint.ts';
-import { after, isEmpty, type Range, startOf } from '../../core/balance-changes/range.ts';
-import type { Reply, Serializable } from '../../core/json.ts';
-import type { Database } from '../database.ts';
-import { prunedHeight, unknownHeight } from '../queries/heights.ts';
+import { CodedError, hasCode } from '../../../../../../runtime/errors.ts';
+import { endOfBlock, fromCursor, positionAt, splitPosition, toCursor } from '../../../../api/routes/change-position.ts';
+import type { BalanceEntry, listBalanceChanges } from '../../../../api/routes/balance-changes.ts';
+import type { ParsedRequestOf } from '../../../../api/routes/route.ts';
+import { max, min } from '../../../../chain/encoding/bigint.ts';
+import { after, isEmpty, type Range, startOf } from '../../../core/balance-changes/range.ts';
+import type { Reply, Serializable } from '../../../core/json.ts';
+import type { Database } from '../../database.ts';
+import { prunedHeight, unknownHeight } from '../heights.ts';
 import { scanChanges } from './scan.ts';
 import { type Bounds, type ChangeSources, changeSources } from './sources.ts';
 

@@ -1,5 +1,5 @@
 import { equalRanges } from '../../../../wasm/slices.ts';
-import { MAX_IBC_TRANSACTION_BYTES, MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
+import { MAX_IBC_TRANSACTION_BYTES, MAX_TRANSACTION_BYTES } from './sizes.ts';
 
 const IBC_URL = new TextEncoder().encode('type.googleapis.com/utility.MessageIbc');
 const IBC_URL_FIELD = Uint8Array.of(0x0a, IBC_URL.length, ...IBC_URL);

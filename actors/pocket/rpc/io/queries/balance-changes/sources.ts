@@ -1,14 +1,14 @@
-import { endOfBlock, positionAt, splitPosition } from '../../../api/balance-changes/position.ts';
+import { endOfBlock, positionAt, splitPosition } from '../../../../api/routes/change-position.ts';
 import {
   BLOCK_INDEX,
   type Change,
   type ChangeTransaction,
   TRANSFER_PARTS,
   UNRECORDED_INDEX,
-} from '../../core/balance-changes/entries.ts';
-import { endOf, type Range, startOf } from '../../core/balance-changes/range.ts';
-import type { Database, Sql } from '../database.ts';
-import { present } from '../queries/heights.ts';
+} from '../../../core/balance-changes/entries.ts';
+import { endOf, type Range, startOf } from '../../../core/balance-changes/range.ts';
+import type { Database, Sql } from '../../database.ts';
+import { present } from '../heights.ts';
 
 /** The kinds of the packed index. */
 const [TRANSACTIONS, BALANCES] = [0, 1];

@@ -1,4 +1,4 @@
-import type { Transaction } from '../database.ts';
+import type { Transaction } from './database.ts';
 
 /** Rows per fetch. It bounds memory use, apart from the rows of a single height. */
 const SLICE_ROWS = 500;

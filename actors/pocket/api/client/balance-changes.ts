@@ -1,5 +1,5 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import type { Connection, RequestOptions } from '../client/connection.ts';
+import type { Connection, RequestOptions } from './connection.ts';
 import { listBalanceChanges } from '../routes/balance-changes.ts';
 import type { RequestOf, ResponseOf } from '../routes/route.ts';
 

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { ACTOR_SERVICER } from '../../chain/state/actor.ts';
-import { packAmounts } from '../../chain/state/balance-list.ts';
-import { POOL_DAO, POOL_IBC_ESCROW } from '../../chain/state/pools.ts';
-import type { Message } from '../../chain/transactions/messages.ts';
-import { relayStakeOf } from '../testing/chain.ts';
-import { applyBlock, batchOf } from '../testing/ledger.ts';
-import { ServiceChain } from '../testing/service-chain.ts';
-import { APP, OWNER, SERVICERS, STAKE, serviceOf } from '../testing/service-network.ts';
-import { Balances } from './balances.ts';
-import { BlockBalances } from './batch/block-balances.ts';
-import { RelayOverlay } from './relays/relay-overlay.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
+import { ACTOR_SERVICER } from '../../../chain/state/actor.ts';
+import { packAmounts } from '../../../chain/state/balance-list.ts';
+import { POOL_DAO, POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
+import type { Message } from '../../../chain/transactions/messages.ts';
+import { relayStakeOf } from '../../testing/chain.ts';
+import { applyBlock, batchOf } from '../../testing/ledger.ts';
+import { ServiceChain } from '../../testing/service-chain.ts';
+import { APP, OWNER, SERVICERS, STAKE, serviceOf } from '../../testing/service-network.ts';
+import { Balances } from '../balances.ts';
+import { BlockBalances } from '../batch/block-balances.ts';
+import { RelayOverlay } from '../relays/relay-overlay.ts';
 
 const UNREAD = { code: 'INTERNAL_ERROR', message: /was not read/ };
 

@@ -4,7 +4,7 @@ import { REFERENDUM_INDEX_KEY } from '../../../chain/state/referenda/referendum.
 import type { ReferendumIndexJson } from '../../../chain/state/referenda/referendum-json.ts';
 import { type ReferendumRow, renderReferendum } from '../../core/referenda.ts';
 import type { Database, Sql } from '../database.ts';
-import type { Listed, PageRange } from '../queries/list-rows.ts';
+import type { Listed, PageRange } from './list-rows.ts';
 
 /** The SQL for referenda. A node that started from a snapshot lacks those that had ended before it. */
 export function referendumQueries(database: Database) {

@@ -1,6 +1,6 @@
-import { endOfBlock, LAST_ORDINAL, positionAt, splitPosition } from '../../../api/balance-changes/position.ts';
-import type { BalanceEntry } from '../../../api/routes/balance-changes.ts';
-import { max, min } from '../../../chain/encoding/bigint.ts';
+import { endOfBlock, LAST_ORDINAL, positionAt, splitPosition } from '../../../../api/routes/change-position.ts';
+import type { BalanceEntry } from '../../../../api/routes/balance-changes.ts';
+import { max, min } from '../../../../chain/encoding/bigint.ts';
 import {
   type Change,
   type ChangeFilter,
@@ -8,9 +8,9 @@ import {
   matchesChange,
   renderChange,
   transferChanges,
-} from '../../core/balance-changes/entries.ts';
-import { contains, endOf, isEmpty, type Range, through } from '../../core/balance-changes/range.ts';
-import type { Serializable } from '../../core/json.ts';
+} from '../../../core/balance-changes/entries.ts';
+import { contains, endOf, isEmpty, type Range, through } from '../../../core/balance-changes/range.ts';
+import type { Serializable } from '../../../core/json.ts';
 import type { ChangeSources } from './sources.ts';
 
 /** An unrecorded change takes two lookups in the index, and so costs as much as ten transfers. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parse } from 'csv-parse/sync';
-import { CSV_HEADER, toCsvLine } from './csv.ts';
+import { CSV_HEADER, toCsvLine } from './balance-changes-csv.ts';
 
 const CHANGE = {
   cursor: '7-0-3',
