@@ -8,7 +8,7 @@ import { parseAddressRule } from '../../runtime/io/http/ip-address.ts';
 import { buildRequest, MAX_ANSWER_BYTES, RELAY_TIMEOUT_MS, sendRelay } from '../../sdk/client/relay.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { signerOf } from '../client/sender.ts';
-import { parseServiceId } from '../commands/service/read-services.ts';
+import { parseServiceId } from '../client/service-id.ts';
 import { usageError } from '../terminal/terminal.ts';
 
 /** The request, the servicer that receives it, and the application that pays. */

@@ -1,6 +1,6 @@
 import { getParam } from '../../../actors/pocket/api/routes/governance.ts';
 import { findPricesProblem } from '../../../actors/pocket/chain/relays/price.ts';
-import { MAX_COMPUTE_UNITS } from '../../../actors/pocket/chain/relays/relay.ts';
+import { MAX_COMPUTE_UNITS } from '../../../actors/pocket/chain/relays/price.ts';
 import { type PricesJson, parsePricesJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import { isServiceName, SERVICE_NAME_FIX } from '../../../actors/pocket/chain/state/service.ts';
 import { CodedError, orNull } from '../../../runtime/errors.ts';
@@ -11,7 +11,8 @@ import { Command } from '../../command.ts';
 import { collect } from '../../terminal/arguments.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
-import { findService, ID_HELP, parseServiceId } from './read-services.ts';
+import { parseServiceId } from '../../client/service-id.ts';
+import { findService, ID_HELP } from './read-services.ts';
 
 type Method = PricesJson['methods'][number];
 

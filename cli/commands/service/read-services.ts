@@ -1,20 +1,12 @@
 import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
 import { listSupportedChains } from '../../../actors/pocket/api/routes/actors.ts';
 import { getService, listServices } from '../../../actors/pocket/api/routes/services.ts';
-import { SERVICE_ID } from '../../../actors/pocket/chain/encoding/text.ts';
 import { type ServiceJson, serviceJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import { defaultService } from '../../../actors/pocket/chain/state/service.ts';
 import { orNull } from '../../../runtime/errors.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
-import { usageError } from '../../terminal/terminal.ts';
 
 export const ID_HELP = 'service ID: four letters or digits';
-
-/** @throws USAGE */
-export function parseServiceId(text: string): string {
-  if (SERVICE_ID.test(text)) return text;
-  throw usageError(`${text} is not a service ID. A service ID is four letters or digits, such as 0021`);
-}
 
 /** The service in the state, or null. */
 export function findService(client: NodeClient, id: string, height: number): Promise<ServiceJson | null> {

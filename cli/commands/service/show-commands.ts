@@ -4,7 +4,8 @@ import { type QueryFlags, queryAtOneHeight, withQuery } from '../../client/query
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
-import { findService, ID_HELP, listServed, parseServiceId, readServices } from './read-services.ts';
+import { parseServiceId } from '../../client/service-id.ts';
+import { findService, ID_HELP, listServed, readServices } from './read-services.ts';
 
 const HEADINGS = ['id', 'name', 'owner', 'units', 'methods', 'probability'];
 

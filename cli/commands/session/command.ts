@@ -6,7 +6,7 @@ import { withHeight, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
-import { parseServiceId } from '../service/read-services.ts';
+import { parseServiceId } from '../../client/service-id.ts';
 
 export function sessionCommand(): Command {
   return new Command('session')

@@ -1,4 +1,5 @@
-import { MAX_COMPUTE_UNITS } from './relay.ts';
+/** The most compute units that one relay can cost. */
+export const MAX_COMPUTE_UNITS = 2n ** 20n;
 
 const SPACES = /[\t\n\r ]/;
 const LIST = '['.charCodeAt(0);

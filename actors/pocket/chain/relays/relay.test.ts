@@ -11,10 +11,10 @@ import {
   encodeRelayAnswers,
   encodeRelayBatch,
   type HttpRequest,
-  MAX_COMPUTE_UNITS,
   MAX_RELAYS,
   type RelayBatch,
 } from './relay.ts';
+import { MAX_COMPUTE_UNITS } from './price.ts';
 
 const bytes = (length: number, value = 7): Uint8Array => new Uint8Array(length).fill(value);
 const relay = { computeUnits: 1n, nonce: bytes(16), payload: bytes(5) };

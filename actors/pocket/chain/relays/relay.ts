@@ -4,6 +4,7 @@ import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { decodeCanonical, defineFormat, encodeCanonical, ensure, type Format } from '../encoding/canonical.ts';
 import { HASH_BYTES, PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';
 import { SERVICE_ID } from '../encoding/text.ts';
+import { MAX_COMPUTE_UNITS } from './price.ts';
 import {
   HttpRequestSchema,
   HttpResponseSchema,
@@ -17,8 +18,6 @@ import {
 
 export const MAX_RELAYS = 256;
 export const NONCE_BYTES = 16;
-/** The most compute units that one relay can cost. */
-export const MAX_COMPUTE_UNITS = 2n ** 20n;
 /** The largest batch that a servicer can be configured to accept. */
 const MAX_RELAY_BYTES = 256 * 2 ** 20;
 /** Top-level fields of one message. A two-byte field decodes to a whole object, so they are counted before decoding. */

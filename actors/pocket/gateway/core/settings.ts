@@ -1,9 +1,10 @@
 import type { Rate } from '../../../../runtime/util/rate-limiter.ts';
 import { MethodPolicy } from '../../relay/wire/method-policy.ts';
 import { NamePatterns } from '../../relay/wire/name-patterns.ts';
-import type { BudgetPeriod } from '../accounts/core/usage.ts';
 import type { GatewayConfig } from '../config.ts';
 import { type ServiceConfig, serviceConfigSchema } from '../service-config.ts';
+
+export type BudgetPeriod = 'day' | 'month';
 
 /** What an API key holds for a while. The setting `max_<resource>` limits each. */
 export type Resource = 'in_flight' | 'sockets' | 'streams' | 'filters';

@@ -1,4 +1,5 @@
-import { type AccountId, type BudgetPeriod, emptyRow, periodOf, type UsageCounter, type UsageRow } from './usage.ts';
+import type { BudgetPeriod } from '../../core/settings.ts';
+import { type AccountId, emptyRow, periodOf, type UsageCounter, type UsageRow } from './usage.ts';
 
 /** The compute units of one budget period. */
 interface Spending {

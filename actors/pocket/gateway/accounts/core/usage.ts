@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import type { BudgetPeriod } from '../../core/settings.ts';
 
 const countSchema = z.int().min(0);
 const rowSchema = z.object({
@@ -24,8 +25,6 @@ export type UsageCounter = (typeof COUNTERS)[number];
 /** The stored usage of one day. */
 export const usageDaySchema = z.object({ version: z.literal(1), day: z.iso.date(), accounts: z.array(rowSchema) });
 export type UsageDay = z.infer<typeof usageDaySchema>;
-
-export type BudgetPeriod = 'day' | 'month';
 
 /** The UTC date, such as 2026-12-31. */
 export function dayOf(epochMs: number): string {

@@ -1,6 +1,7 @@
 import { defineScript, type Valkey } from '../../../../../runtime/io/valkey/valkey.ts';
 import type { Meter } from '../core/meter.ts';
-import { type BudgetPeriod, keyOf, periodOf } from '../core/usage.ts';
+import type { BudgetPeriod } from '../../core/settings.ts';
+import { keyOf, periodOf } from '../core/usage.ts';
 
 /** Longer than any period. */
 const EXPIRY_S = 32 * 86_400;
