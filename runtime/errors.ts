@@ -21,7 +21,7 @@ export class InvariantError extends Error {
 }
 
 /**
- * Asserts a condition that only a bug can break. Never use it to validate input: in a core, it can halt the chain.
+ * Asserts a condition that only a bug can break. Never use it to validate input: the sender could crash the actor.
  * @param rule what must hold, such as 'messages are signed in order'
  */
 export function invariant(condition: unknown, rule: string): asserts condition {
@@ -113,6 +113,8 @@ export const RUNTIME_ERRORS = {
     "An actor's thread was terminated by an operator, or because an actor that it depends on was restarted.",
   ACTOR_OUT_OF_MEMORY:
     'An actor was restarted because its buffers and WebAssembly memory exceeded supervision.max_external_mb.',
+  ACTOR_SPEC_INVALID:
+    'An actor, its protocol or its supervision is declared incorrectly. The message says what to change.',
   ACTOR_STALLED: 'An actor was restarted because its event loop was blocked for supervision.stall_timeout_ms.',
   ACTOR_UNKNOWN: 'There is no actor with that name.',
   ADDRESS_SPACE_LIMIT: 'The process cannot reserve enough virtual memory. Remove the limit (`ulimit -v`, `LimitAS=`).',

@@ -104,7 +104,7 @@ export class MeshSender implements ConsensusSender {
     if (lacking.length > 0 || routes.length === 0) this.#send(lacking, message);
   }
 
-  /** Rule F1. Forwards a message to the peers that cannot reach its author. Others do too, so a large one is offered. */
+  /** Rule F1. Forwards a message to peers that cannot reach its author. Others do too, so a large one is offered. */
   forward(author: Uint8Array, from: Uint8Array, view: Uint8Array): void {
     const subscribers = this.#options.forwarding.findSubscribers(author, from);
     if (subscribers.length === 0) return;
