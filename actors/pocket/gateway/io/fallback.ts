@@ -6,6 +6,7 @@ import { findSecrets } from '../../../../runtime/io/http/upstream/backend-secret
 import { BackendUrl } from '../../../../runtime/io/http/upstream/backend-url.ts';
 import { ResponseMasks, UPSTREAM_HEADER } from '../../../../runtime/io/http/upstream/response-masks.ts';
 import type { HttpHeader, HttpRequest } from '../../chain/relays/relay.ts';
+import { splitBatch } from '../../relay/wire/json-rpc.ts';
 import { toClientResponse } from '../core/client-response.ts';
 import type { CommonOptions } from '../options.ts';
 import type { RelayOutcome, SendOptions } from '../transport/types.ts';
@@ -51,7 +52,7 @@ class Endpoint {
     this.#url = new BackendUrl(url);
     this.#http = new HttpClient(this.#url.origin, { connections: CONNECTIONS, maxBytes });
     this.#maxBytes = maxBytes;
-    this.#masks = new ResponseMasks(findSecrets([url], {}));
+    this.#masks = new ResponseMasks(findSecrets([url], {}), splitBatch);
     this.#log = log;
   }
 

@@ -119,3 +119,8 @@ export function formatRpcResponse(
 ): string {
   return `{"jsonrpc":"2.0","id":${id},${JSON.stringify(fields).slice(1)}`;
 }
+
+/** The source text of each element of a batch. */
+export function splitBatch(text: string): string[] {
+  return splitJson(text, MAX_BATCH_CALLS);
+}

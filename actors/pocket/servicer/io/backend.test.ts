@@ -150,6 +150,19 @@ test('credentials and the address are masked wherever the backend echoes them', 
   assert.match(served.body, / abc 0xabc mainnet-archive$/, 'a result is not changed by a coincidence');
 });
 
+test('without mask_results, results are unchanged, but headers and errors are masked, also in a batch', async (t) => {
+  const { host } = await listen(t, (response, _request, body) => response.writeHead(200, { 'x-key': KEY }).end(body));
+  const { call } = open(t, { url: `http://${host}/${KEY}`, mask_results: false });
+  const hidden = '*'.repeat(KEY.length);
+  const result = `{"id":1,"result":"é ${KEY}"}`;
+  const error = `{"id":2,"error":{"message":"bad key ${KEY}"}}`;
+  for (const body of [result, error, `[${result},${error},${error}]`, ` [\n ${error},\n ${result}\n]`]) {
+    const response = await call({ body });
+    assert.equal(response.body, body.replaceAll(`key ${KEY}`, `key ${hidden}`));
+    assert.equal(response.headers['x-key'], hidden);
+  }
+});
+
 test('compressed answers are inflated within the size limit', async (t) => {
   const bodies: Record<string, [string, Buffer]> = {
     '/both': ['GZIP, br', brotliCompressSync(gzipSync('hello'))],

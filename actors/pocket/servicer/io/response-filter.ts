@@ -6,6 +6,7 @@ import { Redactor } from '../../../../runtime/io/http/upstream/redactor.ts';
 import { ResponseMasks, UPSTREAM_HEADER } from '../../../../runtime/io/http/upstream/response-masks.ts';
 import type { HttpHeader, HttpRequest, HttpResponse } from '../../chain/relays/relay.ts';
 import { BYTE_HEADER, filterResponseHeaders, LINK_HEADER, rewriteLinks } from '../../relay/wire/http-policy.ts';
+import { splitBatch } from '../../relay/wire/json-rpc.ts';
 import type { BackendConfig } from '../config.ts';
 
 const EMPTY = new Uint8Array();
@@ -19,7 +20,7 @@ export class ResponseFilter {
   constructor({ url, ws_url, headers, mask_results }: BackendConfig, backendUrl: BackendUrl) {
     const secrets = findSecrets([url, ws_url || url], headers);
     this.#url = backendUrl;
-    this.#masks = new ResponseMasks(secrets, mask_results);
+    this.#masks = new ResponseMasks(secrets, splitBatch, mask_results);
     this.#credentials = new Redactor([...secrets.credentials, ...secrets.shortCredentials]);
   }
 
