@@ -18,7 +18,7 @@ export interface ConsensusState {
   signer: string;
   /** Seconds since the last commit if the chain is stalled, otherwise 0. */
   stalledSeconds: number;
-  /** Seconds without an authenticated peer, if that has lasted too long and other validators exist. Otherwise 0. */
+  /** Seconds without an authenticated peer, if that has lasted too long and this node needs peers. Otherwise 0. */
   aloneSeconds: number;
   /** How far a wrong local clock is ahead of the proposers' clocks. Negative if it is behind, and 0 if it is right. */
   clockErrorMs: number;

@@ -1,3 +1,4 @@
+import { isQuorumOf } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { describeHalt } from '../core/halt.ts';
 import { isLeader, type State } from '../core/state.ts';
@@ -55,7 +56,8 @@ export class HealthMonitor {
 
   describe(state: State): ConsensusState {
     const { height, view, manual, isValidator, validators, settings } = state;
-    const isOnlyValidator = isValidator && validators.list.length === 1;
+    // A validator that is a quorum by itself decides blocks without peers, and cannot fall behind.
+    const isOwnQuorum = isValidator && isQuorumOf(validators, [{ address: settings.self }]);
     // In manual mode, blocks are produced on demand.
     const stalledSeconds = manual ? 0 : this.#reporter.stalledSeconds(settings.emptyBlockIntervalMs);
     return {
@@ -72,7 +74,7 @@ export class HealthMonitor {
       // A full node never requests a signature, so it would not notice that the signer has recovered.
       signer: isValidator ? this.#reporter.refusal : '',
       stalledSeconds,
-      aloneSeconds: isOnlyValidator ? 0 : this.#reporter.aloneSeconds,
+      aloneSeconds: isOwnQuorum ? 0 : this.#reporter.aloneSeconds,
       missingBlock: describeMissingBlock(findMissingBlock(state)),
       clockErrorMs: this.#reporter.clockMonitor.check(),
       halt: stalledSeconds > 0 ? describeHalt(state) : '',
