@@ -3,14 +3,17 @@ import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
+import { type NodeConfigInput, nodeConfigSchema } from '../../config/schema.ts';
 import type { Envelope } from '../../runtime/actor/actor.ts';
 import { VirtualClock } from '../../runtime/testing/virtual-clock.ts';
+import { scheduleOf } from '../pocket/chain/governance/activation.ts';
 import { HaltWatcher } from './halt-watcher.ts';
 
-function watch(haltHeight?: number) {
+function watch(config: NodeConfigInput = {}) {
   const clock = new VirtualClock();
   const chain = { height: 1n, isDown: false, reports: 0 };
-  const watcher = new HaltWatcher({ relaysFrom: null, haltHeight }, () => chain.reports++);
+  const schedule = scheduleOf({ hasRelays: false, params: new Map() }, nodeConfigSchema.parse(config));
+  const watcher = new HaltWatcher(schedule, () => chain.reports++);
   const ask = async () => (chain.isDown ? assert.fail('down') : { height: chain.height, params: [] });
   const context = { clock, log: pino({ level: 'silent' }), metrics: new Registry(), peer: () => ({ ask }) };
   watcher.started(context as unknown as Parameters<HaltWatcher['started']>[0]);
@@ -35,7 +38,7 @@ test('without a last block ahead, the parameters are read only after an event, u
 });
 
 test('the halt height is noticed without an event, and no later event postpones the halt', async () => {
-  const { watcher, chain, step } = watch(5);
+  const { watcher, chain, step } = watch({ halt_height: 5 });
   await step();
   chain.height = 5n;
   await step();

@@ -5,9 +5,14 @@ import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
+import type { Peer } from '../../runtime/actor/actor.ts';
 import { systemClock } from '../../runtime/clock.ts';
+import { closeHttp } from '../../runtime/io/http/listen.ts';
+import { testContext } from '../../runtime/testing/context.ts';
 import { listenOnFreePort } from '../../runtime/testing/free-port.ts';
 import type { Recorded, Span } from '../../runtime/tracing/span.ts';
+import { telemetryConfigSchema } from './config.ts';
+import telemetry from './index.ts';
 import { createOtlpExporter } from './io/traces/otlp.ts';
 import { Traces } from './io/traces/traces.ts';
 import { traceMetrics } from './metrics.ts';
@@ -67,4 +72,23 @@ test('spans are exported in OpenTelemetry format, and a failing collector loses 
     ['thread_full', 3],
     ['collector', 1],
   ]);
+});
+
+test('the actor sends its spans to the collector at otlp_url', async (t) => {
+  const collector = createServer();
+  t.after(() => closeHttp(collector));
+  const otlp_url = `http://127.0.0.1:${await listenOnFreePort(collector)}/otlp`;
+  const arrival = once(collector, 'request');
+  const spans = [SPAN];
+  const actor = await telemetry.start({
+    ...testContext('telemetry', telemetryConfigSchema.parse({ port: 0, otlp_url })),
+    peer: () => ({ ask: async () => ({ note: null }) }) as unknown as Peer<never>,
+    tracer: { note: () => undefined, collect: async () => ({ spans: spans.splice(0), dropped: 0 }) },
+  });
+  t.after(() => actor.stop());
+  await actor.ready?.();
+  const [request, response] = await arrival;
+  assert.equal(request.url, '/otlp/v1/traces');
+  assert.ok((await text(request)).includes(TRACE));
+  await once(response.end('{}'), 'finish');
 });

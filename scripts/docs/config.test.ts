@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { configJsonSchema } from '../../config/schema.ts';
+import { ROOT, readPage } from '../../test/support/pages.ts';
 import { configReference } from './config.ts';
 
 /** The names of all properties in a JSON Schema, however they are nested. */
@@ -17,4 +20,18 @@ test('the configuration reference lists every key, including those inside maps a
   );
   assert.deepEqual(missing, []);
   assert.match(reference, /^\| `servicer\.\w+\.<name>\.url` \| string \| required \|/m);
+});
+
+test('every configuration key is named by a test', () => {
+  const words = new Set(
+    ['actors', 'cli', 'config', 'test']
+      .flatMap((top) =>
+        readdirSync(join(ROOT, top), { recursive: true, encoding: 'utf8' }).map((one) => join(top, one)),
+      )
+      // Scenarios and simulators count. Shared harnesses do not, because they set keys without testing them.
+      .filter((file) => /\.test\.ts$|^test\/(?!support\/).*\.ts$/.test(file) && !file.includes('node_modules'))
+      .flatMap((file) => readPage(file).match(/\w+/g) ?? []),
+  );
+  const missing = propertyNames(configJsonSchema()).filter((name) => !words.has(name));
+  assert.deepEqual(missing, [], `Add a test that sets each of these keys and observes its effect: ${missing}`);
 });

@@ -35,10 +35,11 @@ const PARAMS = {
 };
 
 /** The blocks of a page in docs/relays that set up and start a relay role. */
-function readRecipe(page: string): { variables: string; commands: string } {
+function readRecipe(page: string, metricsPort: number): { variables: string; commands: string } {
   const blocks = shellBlocks(join('docs', 'relays', page));
   const index = blocks.findIndex((block) => block.startsWith('mkdir '));
-  return { variables: blocks[index - 1]!, commands: blocks[index]!.replace(/^potoroo \w+ start/m, 'exec $&') };
+  const commands = blocks[index]!.replace('"node_url"', `"metrics_port": ${metricsPort}, $&`);
+  return { variables: blocks[index - 1]!, commands: commands.replace(/^potoroo \w+ start/m, 'exec $&') };
 }
 
 describe('relays on a real chain', () => {
@@ -76,7 +77,9 @@ describe('relays on a real chain', () => {
 
   // These tests spend most of their time waiting for the same sessions to settle.
   describe('after everything was killed', { concurrency: true }, () => {
+    let ports: number[];
     before(async () => {
+      ports = await chooseAdditionalPorts([], 5);
       await network.until('an answer before the kill', async () => (await ask()) === 200);
       await network.control('kill', 1);
       await network.control('start', 1);
@@ -116,9 +119,9 @@ describe('relays on a real chain', () => {
     });
 
     it('are served by a servicer and a gateway that are set up as the manual says', async (t) => {
-      const [servicerPort, gatewayPort] = await chooseAdditionalPorts([], 2);
-      const shells = ['serve.md', 'gateway.md'].map((page) => {
-        const { variables, commands } = readRecipe(page);
+      const [servicerPort, gatewayPort, ...metricsPorts] = ports;
+      const shells = ['serve.md', 'gateway.md'].map((page, i) => {
+        const { variables, commands } = readRecipe(page, metricsPorts[i]!);
         // No other servicer has this service.
         const script = `${variables}SERVICE=0021\n${commands}`
           .replaceAll(/\b8900\b/g, `${servicerPort}`)
@@ -129,6 +132,10 @@ describe('relays on a real chain', () => {
       const isServed = async () => /"height"/.test(await fetchText(url).catch(String));
       await network.until('a relay through the new gateway', () => shells.some((one) => one.hasExited) || isServed());
       for (const shell of shells) shell.assertRunning();
+      for (const [i, role] of ['servicer', 'gateway'].entries()) {
+        const scrape = () => fetchText(`http://127.0.0.1:${metricsPorts[i]}/metrics`).catch(String);
+        await network.until(`the ${role}'s metrics`, async () => (await scrape()).includes(`potoroo_${role}_`));
+      }
       const gatewayShell = shells[1]!;
       const file = join(directory, 'gateway', 'config.json');
       const { gateway } = JSON.parse(readFileSync(file, 'utf8'));
@@ -157,7 +164,8 @@ describe('relays on a real chain', () => {
         APPLICATION: gateway.address,
         GATEWAY: `http://127.0.0.1:${gateway.port}`,
       };
-      const shell = startShell(t, readRecipe('fisherman.md').commands, variables);
+      const metricsPort = ports.at(-1)!;
+      const shell = startShell(t, readRecipe('fisherman.md', metricsPort).commands, variables);
       const { reports } = homeLayout(join(directory, 'fisherman'));
       const hasSamples = (): boolean => readHistory(reports).open.some(({ correct }) => correct > 0);
       await network.until('samples of the new fisherman', () => shell.hasExited || hasSamples());
@@ -165,6 +173,7 @@ describe('relays on a real chain', () => {
       const metrics = join(reports, '../run/fisherman-metrics.url');
       const isReady = async () => (await fetch(`${readFileSync(metrics, 'utf8').trim()}/health?ready`)).ok;
       await network.until('its readiness probe', () => isReady().catch(() => false));
+      assert.equal(readFileSync(metrics, 'utf8').trim(), `http://127.0.0.1:${metricsPort}`);
     });
   });
 });

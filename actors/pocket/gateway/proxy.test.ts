@@ -10,6 +10,7 @@ import type { GatewayInput, TestGateway } from '../../../test/support/relays/rel
 import { toHex } from '../chain/encoding/hex.ts';
 import { decodeCountedRelay } from '../chain/relays/counted-relay.ts';
 import { decodeRelayMeta } from '../chain/relays/relay.ts';
+import { hex } from './testing/forking-chain.ts';
 import { callOf, post, readReadiness, ThreeServicers } from './testing/three-servicers.ts';
 
 const KEY = 'a-key-of-sixteen-characters';
@@ -185,6 +186,17 @@ describe('tries', () => {
     assert.equal((await post(url, callOf('eth_call'))).json.result, 1);
   });
 
+  test('only allowed_servicers get relays, even if they fail or another is preferred', async () => {
+    const [first, second] = three.addresses as [string, string];
+    const { url } = await startGateway({
+      services: { '0021': { allowed_servicers: [second], preferred_servicers: [first] } },
+    });
+    assert.equal((await post(url, callOf('eth_gasPrice'))).json.result, 1);
+    assert.equal((await post(url, callOf('eth_gasPrice'), { headers: { 'relay-servicer': first } })).status, 409);
+    three.reset(({ backend, response, answer }) => (backend === 1 ? response.writeHead(502).end() : answer()));
+    assert.equal((await post(url, callOf('eth_gasPrice'))).status, 502);
+  });
+
   test('relay-servicer selects a servicer that cannot tell, and returns the record', async () => {
     const [first, second, third] = three.addresses as [string, string, string];
     const { url } = await startGateway({
@@ -256,6 +268,23 @@ describe('quality of service', () => {
     await waitForState(root, 2, 'archival', true, () => post(url, callOf('eth_chainId')));
     for (let i = 0; i < 8; i++)
       assert.equal((await post(url, callOf('eth_getBalance', ['0x0', 'earliest']))).json.result, '0x5');
+  });
+
+  test('state is archival once it is more than archival_depth blocks old', async () => {
+    const { url, root } = await startGateway({
+      services: { '0021': { archival_check: true, archival_depth: 10, preferred_servicers: three.addresses } },
+    });
+    three.reset(({ backend, call, response, answer }) => {
+      if (call?.method !== 'eth_getBalance') return answer();
+      const isPruned = backend < 2 && call.params?.[1] === '0x1';
+      const fields = isPruned ? { error: { message: 'missing trie node' } } : { result: hex(backend) };
+      return response.end(JSON.stringify({ id: call.id, ...fields }));
+    });
+    await waitForState(root, 2, 'archival', true, () => post(url, callOf('eth_chainId')));
+    const height = Number((await post(url, callOf('eth_blockNumber'))).json.result);
+    const backendAt = async (depth: number): Promise<number> =>
+      Number((await post(url, callOf('eth_getBalance', ['0x0', hex(height - depth)]))).json.result);
+    assert.deepEqual([await backendAt(10), await backendAt(11)], [0, 2]);
   });
 
   test('/v1/ready reports each service, and applications that cannot pay', async () => {

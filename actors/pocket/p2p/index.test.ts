@@ -17,13 +17,15 @@ import { addressOfValidator, seedOf, stubPeer, testGenesis, testSigner, until } 
 const directory = temporaryDirectory();
 const ENVELOPE: Envelope = { from: 'test', trace: '', deadlineMs: systemClock.monotonicMs() + 60_000 };
 
-async function actor(t: TestContext, index: number, port: number, peers: string[]) {
+async function actor(t: TestContext, index: number, port: number, peers: string[], section: object = {}) {
   const emitted: { type: string; body: Record<string, unknown> }[] = [];
   const persistence = stubPeer(async () => ({ block: Uint8Array.of(1, 2, 3) }));
   const utility = stubPeer(async () => ({}));
-  const others: Record<string, unknown> = { signer: testSigner(seedOf(index), 'test'), persistence, utility };
+  const signer = testSigner(seedOf(index), 'test');
+  const signerRequests = t.mock.method(signer, 'ask').mock;
+  const others: Record<string, unknown> = { signer, persistence, utility };
   const listen = [`/ip4/127.0.0.1/tcp/${port}`];
-  const p2p = p2pConfigSchema.parse({ listen, peers, key_file: join(directory, `${index}.key`) });
+  const p2p = p2pConfigSchema.parse({ listen, peers, key_file: join(directory, `${index}.key`), ...section });
   const context: Context<P2pProtocol, P2pStart> = {
     ...testContext('p2p', { p2p, genesis: testGenesis(2) }),
     peer: <Q extends Protocol>(protocol: Q) => others[protocol.name] as Peer<Q>,
@@ -35,11 +37,32 @@ async function actor(t: TestContext, index: number, port: number, peers: string[
   return {
     behaviour,
     emitted,
+    signerRequests,
     events: (type: string) => emitted.filter((one) => one.type === type).map(({ body }) => body),
   };
 }
 
 describe('the p2p actor', () => {
+  it('asks its signer for a certificate that lasts certificate_ttl_ms', async (t) => {
+    const beganMs = Date.now();
+    const { signerRequests } = await actor(t, 0, 0, [], { certificate_ttl_ms: 90_000 });
+    const findRequest = () => signerRequests.calls.find((call) => call.arguments[0] === 'certify');
+    await until(() => findRequest() !== undefined, 'the request');
+    const { expires_ms } = findRequest()!.arguments[1] as { expires_ms: number };
+    assert.ok(expires_ms >= beganMs + 90_000 && expires_ms <= Date.now() + 90_000);
+  });
+
+  it('finds the bans that were written to its rules_file', async (t) => {
+    const start = async (index: number, name: string) =>
+      (await actor(t, index, 0, [], { rules_file: join(directory, name) })).behaviour.ask;
+    const [first, banned] = [await start(0, 'rules.json'), await start(1, 'other-rules.json')];
+    const { peerId } = (await banned.peers({}, ENVELOPE)).self;
+    await first.changePeers({ change: { kind: 'ban', peer: peerId, durationMs: 600_000 } }, ENVELOPE);
+    const readBans = async (name: string) =>
+      (await (await start(0, name)).peerList({}, ENVELOPE)).list.bans.map(({ peer }) => peer);
+    assert.deepEqual([await readBans('rules.json'), await readBans('other-rules.json')], [[peerId], []]);
+  });
+
   it('implements its protocol', async (t) => {
     const ports = [await findFreePort(), await findFreePort()];
     // Only one dials. After simultaneous dials, one connection is closed and its messages are lost.

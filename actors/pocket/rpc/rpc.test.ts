@@ -6,6 +6,7 @@ import { createServer } from 'node:http';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { buildCommit } from '../../../runtime/io/process/build-commit.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { closeHttp, listenHttp } from '../../../runtime/io/http/listen.ts';
@@ -163,6 +164,26 @@ test('a request that is sent too slowly is disconnected', async () => {
   const node = await start(healthyPeers(), { request_timeout_ms: 300, headers_timeout_ms: 200 });
   const answer = await raw(node.url, 'POST / HTTP/1.1\r\nhost: x\r\n');
   assert.match(answer, /^HTTP\/1\.1 408 .*"code":"REQUEST_TIMEOUT"/s);
+});
+
+test('a silent connection is closed after idle_timeout_ms, and a used one after keep_alive_timeout_ms', async () => {
+  const [idle, kept] = [
+    await start(healthyPeers(), { idle_timeout_ms: 50 }),
+    await start(healthyPeers(), { keep_alive_timeout_ms: 50 }),
+  ];
+  assert.equal(await raw(idle.url, ''), '', 'a later timeout would send status 408');
+  const answer = await raw(kept.url, 'GET /v1/version HTTP/1.1\r\nhost: x\r\n\r\n');
+  assert.match(answer, /^HTTP\/1\.1 200 .*Keep-Alive: timeout=0\b/s);
+});
+
+test('a trickle of submissions reaches the mempool once in each submit_interval_ms', async () => {
+  const node = await start(healthyPeers(), { submit_interval_ms: 400 });
+  const beganMs = performance.now();
+  await submit(node);
+  // A submission that follows a response at once never waits.
+  await sleep(20);
+  assert.equal((await submit(node)).status, 200);
+  assert.ok(performance.now() - beganMs >= 390);
 });
 
 test('transactions reach the mempool in order, and their results are returned', async () => {

@@ -106,6 +106,16 @@ test('the allowance has a margin only where some relays do not count, and is est
   }
 });
 
+test("a servicer exceeds a session's cap by relay_mining_volume_accuracy", async (t) => {
+  const world = await startWorld(t, { compute_units: 1, methods: [], target: toHex(TENTH) });
+  // A quarter of it pays for ten units of 42 uPOKT.
+  world.node.stake = String(4 * 10 * 42);
+  const backend = await world.backend((_request, response) => response.end());
+  const servicer = await world.servicer(1, backend, { relay_mining_volume_accuracy: 0.5 });
+  const { codes } = await postBatch(servicer, batchOfPaths(world, servicer.key, new Array(20).fill('/')));
+  assert.equal(codes.filter((code) => code === ANSWER.SERVED).length, 15);
+});
+
 test("the gateway pays the service's prices up to its limit, and the servicer refuses less", async (t) => {
   const world = await startWorld(t, PRICES);
   const backend = await world.backend((_request, response) => response.end('{"jsonrpc":"2.0","id":1,"result":1}'));

@@ -119,6 +119,15 @@ test('relays signed by the application or its gateway are served in one batch, a
   assert.deepEqual([log.relays, log.units], [3, 3n]);
 });
 
+test("relays are refused while the node's latest block is older than max_chain_age_ms", async () => {
+  world.node.ageMs = 700_000;
+  servicer = await world.servicer(1, await world.backend(backend), { max_chain_age_ms: 600_000 });
+  assert.equal((await send(batchOf())).refusal, 'RELAY_NODE_BEHIND');
+  world.node.ageMs = 500_000;
+  world.node.height++;
+  await sendUntil(200);
+});
+
 test('each batch validation failure has its own status and code', async () => {
   const unknown = testKey(99);
   const { node } = world;

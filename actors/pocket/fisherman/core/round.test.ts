@@ -79,6 +79,29 @@ for (const [name, backends, expected] of CASES) {
   test(name, async () => assert.equal((await classify(...backends)).join(' '), expected));
 }
 
+test('a sample is pinned as many blocks below the latest as the service has confirmations', async () => {
+  const findPinned = async (service: object): Promise<number[]> => {
+    const requests = [{ body: '{"block":{{height}}}' }];
+    const { services } = fishermanConfigSchema.parse({ services: { '0021': { ...service, requests } } });
+    const pinned: number[] = [];
+    await runRound({
+      sampler: toSampler(services['0021']!),
+      application: '',
+      servicers: 2,
+      random: seededRandom(1n),
+      ask: async (_servicer, { body }) => {
+        const { block } = JSON.parse(body!);
+        if (block !== undefined) pinned.push(block);
+        return A(block);
+      },
+    });
+    return pinned;
+  };
+  assert.deepEqual(await findPinned({}), [988, 988]);
+  assert.deepEqual(await findPinned({ confirmations: 0 }), [1_000, 1_000]);
+  assert.deepEqual(await findPinned({ confirmations: 30 }), [970, 970]);
+});
+
 test('answers are equal whatever their layout, and differ in their last digit', () => {
   const read = (text: string, ...fields: string[]) => normalizeAnswer(200, text, fields);
   assert.equal(

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, type TestContext, test } from 'node:test';
 import { WebSocket } from 'ws';
+import { systemClock } from '../../../../runtime/clock.ts';
 import { NO_VALKEY, ValkeyServer } from '../../../../runtime/io/valkey/testing/server.ts';
 import { potoroo, until } from '../../../../test/support/command.ts';
 import { countLoggedRelays, startSocketServer } from '../../../../test/support/relays/relay-transport.ts';
@@ -147,6 +148,21 @@ test('a budget holds against concurrent calls, a reload and a restart, and only 
   await gateway.stop();
   const again = await start(t, { budget_units: 6 }, {}, gateway.home);
   assert.deepEqual([(await again.call(FIRST)).status, (await again.call(FIRST)).status], [200, 402]);
+});
+
+test("yesterday's spending counts if the budget_period is a month, and not if it is a day", async (t) => {
+  let day = '2026-01-30';
+  t.mock.method(systemClock, 'now', () => Date.parse(day));
+  const monthly = { budget_units: 1, budget_period: 'month' };
+  const yesterday = await start(t, monthly);
+  assert.equal((await yesterday.call(FIRST)).status, 200);
+  await yesterday.gateway.stop();
+  day = '2026-01-31';
+  const { gateway, call } = await start(t, monthly, {}, yesterday.gateway.home);
+  assert.match((await call(FIRST)).json.message, /1 for each month/);
+  await gateway.reload({ applications: [{ address, api_keys: [FIRST], budget_units: 1, budget_period: 'day' }] });
+  assert.equal((await call(FIRST)).status, 200);
+  assert.match((await call(FIRST)).json.message, /1 for each day/);
 });
 
 test('a stream ends with its budget, and a client that disconnects still spends it', async (t) => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { HttpClient } from '../../../../runtime/io/http/client.ts';
 import { NO_VALKEY, ValkeyServer } from '../../../../runtime/io/valkey/testing/server.ts';
 import { until } from '../../../../test/support/command.ts';
@@ -99,6 +100,24 @@ test('an answer near the tip lasts until the next head', async () => {
   three.follow();
   await call('eth_blockNumber');
   assert.equal((await ask()).json.result, hashAt(three.chain.height));
+});
+
+test('a final answer expires after cache_ttl_ms, whether one owner has given it or two', async () => {
+  const readThrice = async (cache_ttl_ms: number) => {
+    const { url } = await three.gateway({ cache: true, cache_ttl_ms });
+    const read = async () => statusOf(await post(url, balanceAt(1)));
+    return [await read(), await sleep(110).then(read), await sleep(110).then(read)];
+  };
+  assert.deepEqual(await readThrice(100), ['miss', 'miss', 'miss']);
+  assert.deepEqual(await readThrice(60_000), ['miss', 'hit', 'hit']);
+});
+
+test('an answer that does not fit into cache_bytes is relayed again', async () => {
+  const { url } = await three.gateway({ cache: true }, { cache_bytes: 65_536 });
+  const result = hex(0).padEnd(70_000, '0');
+  for (const node of three.nodes) node.intercept = ({ params }) => (params?.[1] === hex(2) ? { result } : undefined);
+  const read = async (number: number) => statusOf(await post(url, balanceAt(number)));
+  assert.deepEqual([await read(1), await read(2), await read(1), await read(2)], ['miss', 'miss', 'hit', 'miss']);
 });
 
 test("one owner's wrong answer is served 150 times, and then replaced by that of two others", async () => {

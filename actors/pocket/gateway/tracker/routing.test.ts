@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../../../../test/support/command.ts';
 import { hex, word } from '../testing/forking-chain.ts';
 import { ThreeNodes } from '../testing/three-nodes.ts';
@@ -41,6 +42,18 @@ describe('heights', () => {
       }
     }
     assert.equal((await call('eth_getBlockByNumber', hex(chain.height + 1), false)).json.result, null);
+  });
+
+  test('a call at latest waits for a probe only if the head is older than head_refresh_ms', async () => {
+    const isProbed = async (head_refresh_ms: number): Promise<boolean> => {
+      const { call } = await three.gateway({ head_refresh_ms });
+      await call('eth_blockNumber');
+      await sleep(150);
+      three.reset();
+      assert.equal((await call('eth_getBalance', '0x0', 'latest')).status, 200);
+      return three.calls()[0]!.method === 'eth_blockNumber';
+    };
+    assert.deepEqual([await isProbed(10_000), await isProbed(100)], [false, true]);
   });
 
   test('the receipt of a log that a client has seen is found', async () => {

@@ -7,13 +7,15 @@ import { json } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { create, toBinary } from '@bufbuild/protobuf';
 import { QueryAccountInfoResponse } from 'cosmjs-types/cosmos/auth/v1beta1/query';
+import { QueryBalanceResponse } from 'cosmjs-types/cosmos/bank/v1beta1/query';
 import { SimulateRequest, SimulateResponse } from 'cosmjs-types/cosmos/tx/v1beta1/service';
 import { Tx } from 'cosmjs-types/cosmos/tx/v1beta1/tx';
 import { listenHttp } from '../../../../runtime/io/http/listen.ts';
 import { QueryConsensusStatesResponseSchema } from '../../chain/gen/cosmos/sdk_pb.ts';
 import { MsgUpdateClientSchema } from '../../chain/gen/ibc/client_pb.ts';
+import { checkFunds } from '../check/finding.ts';
 import { type CosmosChainConfig, ibcRelayerConfigSchema } from '../config.ts';
-import { mayBeTooLarge } from '../core/transactions.ts';
+import { countFitting, mayBeTooLarge } from '../core/transactions.ts';
 import { LightClient } from '../light-client.ts';
 import { COMET_RESULTS } from '../testing/comet-results.ts';
 import { CosmosChain } from './cosmos-chain.ts';
@@ -217,6 +219,25 @@ test('a transaction takes the sequence that the node expects, and pays for the s
     authInfo!.fee!.amount,
   ]);
   assert.deepEqual(paid, [[5n, 150_000n, [{ denom: 'uatom', amount: '15000' }]]]);
+});
+
+test('gas_multiplier sets the gas limit of a transaction, and max_tx_bytes how many messages it has', async (context) => {
+  const settings = { gas_multiplier: 2, max_tx_bytes: 20_000 };
+  const { chain, sent } = await busyNode(context, 100_000n, { code: 0 }, { settings });
+  const messages = Array(20).fill(create(MsgUpdateClientSchema, { clientId: 'x'.repeat(2_000) }));
+  await chain.submit(messages.slice(0, countFitting(messages, chain.limits)));
+  assert.equal(sent[0]!.authInfo!.fee!.gasLimit, 200_000n);
+  const { length } = Tx.encode(sent[0]!).finish();
+  assert.ok(length > 10_000 && length <= 20_000, `${length} bytes`);
+});
+
+test('an account with less than min_balance gets a warning', async (context) => {
+  const bytes = QueryBalanceResponse.encode({ balance: { denom: 'uatom', amount: '5000000' } }).finish();
+  const response = { code: 0, height: '1', value: Buffer.from(bytes).toString('base64') };
+  const results = ({ method }: Call): unknown => (method === 'abci_query' ? { response } : undefined);
+  const check = async (min_balance: number | string) =>
+    checkFunds(await (await cosmosAnswering(context, results, { min_balance })).funds(), 'link')[0];
+  assert.deepEqual([await check(5_000_000), await check('5000001')], ['ok', 'warning']);
 });
 
 test('a transaction whose response was lost is not signed again, although the index does not show it yet', async (context) => {

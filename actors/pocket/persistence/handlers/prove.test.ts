@@ -96,6 +96,16 @@ describe('a state proof', () => {
     assert.match(await actor.metrics.metrics(), /potoroo_persistence_proof_heights 4\n/);
   });
 
+  it('is unavailable for the oldest heights once their states exceed proof_memory_mb', async () => {
+    const actor = await server.startActor({ schema: 'proof_memory', genesis, database: { proof_memory_mb: 1 } });
+    const addresses = Array.from({ length: 2_000 }, (_, number) => name(String(number).padStart(20)));
+    for (let amount = 1n; amount <= 8n; amount++) {
+      await decide(actor, { accounts: addresses.map((one) => ({ address: one, amount })) });
+    }
+    await assert.rejects(prove(actor, 'account', addresses[0]!, 1n), { code: 'PROOF_PRUNED' });
+    assert.equal(amountOf((await prove(actor, 'account', addresses[0]!, 7n)).value), 7n);
+  });
+
   it('is available after a restart for the tip and for blocks committed later', async () => {
     const actor = await startFresh();
     for (let height = 1n; height <= 3n; height++) await decide(actor, pay(height));

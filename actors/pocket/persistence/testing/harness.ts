@@ -150,6 +150,8 @@ export async function startActor(
     genesisSource?: PersistenceStart['genesisSource'];
     timeoutMs?: number;
     proofHeights?: number;
+    /** Further keys of the `database` section. */
+    database?: Partial<PersistenceStart['database']>;
     snapshots?: string;
     interval?: number;
     retention?: number;
@@ -184,6 +186,7 @@ export async function startActor(
         sql_rows: options.sqlRows ?? false,
         start_from: options.startFrom ?? 'snapshot',
         snapshot_interval_blocks: options.interval ?? 0,
+        ...options.database,
       },
       genesis: parseGenesis(text),
       genesisSource: options.genesisSource ?? keptText(text),
