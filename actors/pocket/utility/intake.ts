@@ -38,8 +38,7 @@ export class Intake {
   #mustReconcile = true;
   /** Set until the next page may be repriced. */
   #cancelPause: (() => void) | null = null;
-  #running = false;
-  #stopped = false;
+  #phase: 'idle' | 'running' | 'stopped' = 'idle';
 
   constructor(
     context: UtilityContext,
@@ -83,23 +82,23 @@ export class Intake {
 
   /** Call when journaled transactions or gossip may have become due. */
   wake(): void {
-    if (this.#running || this.#stopped) return;
-    this.#running = true;
+    if (this.#phase !== 'idle') return;
+    this.#phase = 'running';
     this.#run().catch((error: unknown) => this.#context.fail(error));
   }
 
   stop(): void {
-    this.#stopped = true;
+    this.#phase = 'stopped';
     this.#cancelPause?.();
   }
 
   async #run(): Promise<void> {
     // There is no await between the last check and clearing the flag, so new work always starts a new run.
-    while (this.#hasWork() && !this.#stopped) {
+    while (this.#hasWork() && this.#phase === 'running') {
       await this.#blocks.idle();
       await this.#step();
     }
-    this.#running = false;
+    if (this.#phase === 'running') this.#phase = 'idle';
   }
 
   #hasWork(): boolean {

@@ -47,6 +47,7 @@ function admit(chain: IbcChain, messages: Message[], balance = FUNDS) {
   const balances = packAmounts(messages.map(() => balance));
   const rest = { replayed: new Set<number>(), validators: new Map(), relays: null, daoBalance: 0n };
   admission.admit({ height, balances, vouchers, groups: groupOverlay(), ...rest }, rules);
+  mempool.checkInvariants();
   const errors = new Map(admission.reply.refusals.map(({ index, message }) => [index, message.split(':')[0]]));
   return { mempool, codes: messages.map((_, index) => errors.get(index) ?? 'ok') };
 }

@@ -1,3 +1,4 @@
+import { invariant } from '../../../../../runtime/errors.ts';
 import { ABSENT, fitted, KeyTable } from '../../../../../wasm/key-table.ts';
 import { copyBytes, equalRanges, viewOf } from '../../../../../wasm/slices.ts';
 import { fieldBytes, splitBody, writeTransactionHead } from '../../../chain/blocks/body.ts';
@@ -87,7 +88,9 @@ export class EntryStore {
     const { bytes, starts, ends } = batch.transactions;
     const length = batch.lengthOf(index);
     if (this.#arenaEnd + length > this.#arena.length) this.#compact(length);
+    const { size } = this;
     const entry = this.#keys.add(batch.replayKeys, index * HASH_BYTES);
+    invariant(this.size > size, 'a replay key is pending at most once');
     if (entry >= this.#starts.length) this.#grow();
     copyBytes(batch.hashes, index * HASH_BYTES, (index + 1) * HASH_BYTES, this.#hashes, entry * HASH_BYTES);
     this.#starts[entry] = this.#arenaEnd;
@@ -101,8 +104,10 @@ export class EntryStore {
   }
 
   remove(entry: Entry): void {
-    this.#link(this.#older[entry]!, this.#newer[entry]!);
+    const { size } = this;
     this.#keys.deleteEntry(entry);
+    invariant(this.size < size, 'only a pending entry is removed');
+    this.#link(this.#older[entry]!, this.#newer[entry]!);
     this.#others.delete(entry);
     this.#bytes -= this.#lengths[entry]!;
   }

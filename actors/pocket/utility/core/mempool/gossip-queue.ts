@@ -1,3 +1,4 @@
+import { invariant } from '../../../../../runtime/errors.ts';
 import { ABSENT, fitted, KeyTable } from '../../../../../wasm/key-table.ts';
 import { concatBytes, type Slices } from '../../../../../wasm/slices.ts';
 import { type ByteList, LENGTH_BYTES, splitByteList } from '../../../chain/encoding/byte-list.ts';
@@ -131,6 +132,18 @@ export class GossipQueue {
     return this.#take(limit, ({ hashes, peerId }) => hashes !== null && (this.#suspects.get(peerId) ?? 0) <= nowMs);
   }
 
+  /** For tests, because it visits every batch. */
+  checkInvariants(): void {
+    const sumOf = (parts: readonly { weight: number }[]): number => parts.reduce((sum, { weight }) => sum + weight, 0);
+    const queues = [...this.#peers.values()];
+    for (const { batches, weight } of queues) {
+      invariant(weight === sumOf(batches), "a peer's weight is that of its batches");
+      invariant(weight > 0 && weight <= MAX_PEER_BYTES, "a peer's queue is neither empty nor over its limit");
+    }
+    invariant(this.#weight === sumOf(queues) && this.#weight <= MAX_BYTES, 'all queues together are within the limit');
+    invariant(!this.isEmpty || this.deferred === 0, 'an empty queue defers nothing');
+  }
+
   #take(limit: number, isWanted: (batch: Received) => boolean): TakenGossip {
     const lists: ByteList[] = [];
     const sources: TakenGossip['sources'] = [];
@@ -202,6 +215,7 @@ export class GossipQueue {
     queue.weight -= batch.weight;
     this.#weight -= batch.weight;
     if (queue.batches.length === 0) this.#peers.delete(batch.peerId);
+    invariant(this.isEmpty === (this.#weight === 0), 'only queued gossip counts against the limit');
     return batch;
   }
 }

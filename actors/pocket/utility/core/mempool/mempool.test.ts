@@ -141,6 +141,7 @@ test("the mempool's accounting matches a plain list for any sequence of operatio
           const paid = list.filter(({ one }) => one.sender === hex).slice(0, Number(step.balance / fee));
           list = list.filter((entry) => entry.one.sender !== hex || paid.includes(entry));
         }
+        mempool.real.checkInvariants();
         assert.deepEqual(
           mempool.page(0, 99),
           list.map(({ one }) => one),
@@ -189,6 +190,8 @@ test("claims and proofs have reserved capacity, one per seat, and precede transf
   for (const { replayKey } of [claims[0]!, payment]) mempool.real.removeCommitted(replayKey, 0);
   mempool.checkRoom(claim(0, 'Claim', '2'));
   mempool.checkRoom(tx(1, 0));
+  mempool.real.checkInvariants();
+  assert.throws(() => mempool.add(claim(1, 'Claim', '2'), 1n, 9n, false), /a slot has one pending/);
 });
 
 test('a transaction that is too large for any proposal does not hold up the queue', () => {

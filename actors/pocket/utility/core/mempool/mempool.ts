@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
+import { CodedError, invariant } from '../../../../../runtime/errors.ts';
 import { ABSENT, fitted } from '../../../../../wasm/key-table.ts';
 import { viewOf } from '../../../../../wasm/slices.ts';
 import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
@@ -338,6 +338,39 @@ export class Mempool {
     return count;
   }
 
+  /** Compares the counts and indexes with the entries. For tests, because it scans them once for each sender. */
+  checkInvariants(): void {
+    const store = this.#store;
+    const entries = this.#filter(() => true);
+    const sumOf = (value: (entry: Entry) => number): number => entries.reduce((sum, entry) => sum + value(entry), 0);
+    invariant(entries.length === this.size, 'the order of arrival has every entry');
+    invariant(this.bytes === sumOf((entry) => store.lengthOf(entry)), 'the bytes add up');
+    invariant(this.#ibcBytes === sumOf((entry) => ibcBytesOf(store.other(entry))), 'the IBC bytes add up');
+    invariant(this.#journaledCount === sumOf((entry) => this.#isJournaled[entry]!), 'the journaled entries add up');
+    const slotted = [...this.#slots.evidence(), ...this.#slots.submissions()];
+    for (const entry of [...slotted, ...this.governance.entries(), ...this.referenda.entries()]) {
+      invariant(store.other(entry) !== null, 'a lane has only pending entries');
+    }
+    for (const entry of entries) {
+      const [other, lastHeight] = [store.other(entry), this.#lastHeights[entry]!];
+      invariant(slotted.includes(entry) === (other !== null && hasSlot(other)), 'every slot is indexed');
+      invariant(lastHeight === 0 || lastHeight >= this.#firstExpiry, 'nothing expires before the next scan');
+    }
+    this.#checkSenders(entries);
+  }
+
+  #checkSenders(entries: readonly Entry[]): void {
+    const senders = new Set(entries.map((entry) => this.#senderOf[entry]!).filter((sender) => sender !== ABSENT));
+    invariant(senders.size === this.#senders.size, 'every sender has a pending transaction');
+    for (const sender of senders) {
+      const own = entries.filter((entry) => this.#senderOf[entry] === sender);
+      const cost = own.reduce((sum, entry) => sum + amountAt(this.#costs, entry * AMOUNT_BYTES), 0n);
+      const limited = own.filter((entry) => !isClaim(this.#store.other(entry)));
+      invariant(this.#senders.pendingOf(sender) === cost, "a sender's costs add up");
+      invariant(this.#senders.countOf(sender) === limited.length, "a sender's transactions add up");
+    }
+  }
+
   /** @param left the remaining balances of senders that cannot pay for all their transactions */
   #isFunded(left: Map<Sender, bigint>, entry: Entry): boolean {
     const sender = this.#senderOf[entry]!;
@@ -376,6 +409,7 @@ export class Mempool {
 
   #remove(entry: Entry): void {
     const other = this.#store.other(entry);
+    this.#store.remove(entry);
     const sender = this.#senderOf[entry]!;
     if (sender !== ABSENT) this.#senders.remove(sender, amountAt(this.#costs, entry * AMOUNT_BYTES), isClaim(other));
     if (other !== null && hasSlot(other)) this.#slots.remove(other);
@@ -384,7 +418,17 @@ export class Mempool {
     if (other !== null) this.referenda.remove(entry);
     this.#ibcBytes -= ibcBytesOf(other);
     if (this.isJournaled(entry)) this.#journaledCount--;
-    this.#store.remove(entry);
+    if (this.size === 0) this.#assertEmpty();
+  }
+
+  /** A count that drifts would refuse transactions for ever. With nothing pending, it shows without a scan. */
+  #assertEmpty(): void {
+    invariant(this.#sharedBytes === 0 && this.#ibcBytes === 0, 'an empty mempool counts no bytes');
+    invariant(this.#senders.size === 0 && this.#journaledCount === 0, 'an empty mempool counts no transactions');
+    invariant(
+      !this.hasSlotted && this.governance.isEmpty && this.referenda.isEmpty,
+      'an empty mempool has empty lanes',
+    );
   }
 
   #grow(): void {

@@ -1,3 +1,4 @@
+import { invariant } from '../../../../../runtime/errors.ts';
 import { balanceKey } from '../../../chain/ibc/paths.ts';
 import { voucherOf } from '../../../chain/transactions/messages.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
@@ -21,6 +22,7 @@ export class PendingVouchers {
     const spending = voucherSpending(prepared);
     if (spending === null) return;
     const amount = this.of(spending.key) + sign * spending.amount;
+    invariant(amount >= 0n, 'no more vouchers are released than are pending');
     if (amount === 0n) this.#amounts.delete(spending.key);
     else this.#amounts.set(spending.key, amount);
   }

@@ -1,3 +1,4 @@
+import { invariant } from '../../../../../runtime/errors.ts';
 import { ABSENT, fitted, KeyTable } from '../../../../../wasm/key-table.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 
@@ -14,6 +15,10 @@ export class Senders {
   readonly #pending: bigint[] = [];
   /** The last known committed balance. */
   readonly #balances: bigint[] = [];
+
+  get size(): number {
+    return this.#addresses.size;
+  }
 
   find(addresses: Uint8Array, offset: number): Sender {
     return this.#addresses.find(addresses, offset);
@@ -59,7 +64,11 @@ export class Senders {
 
   remove(sender: Sender, cost: bigint, isClaim: boolean): void {
     if (isClaim) this.#claims[sender]!--;
-    if (--this.#transactions[sender]! === 0) this.#addresses.deleteEntry(sender);
-    else this.#pending[sender]! -= cost;
+    if (--this.#transactions[sender]! > 0) {
+      this.#pending[sender]! -= cost;
+      return;
+    }
+    invariant(this.#pending[sender] === cost, "a sender's last transaction is all that it has pending");
+    this.#addresses.deleteEntry(sender);
   }
 }

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
+import { CodedError, invariant } from '../../../../../runtime/errors.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { isProof } from '../block-space.ts';
 import { getOffence, type PreparedTransaction } from '../prepared-transaction.ts';
@@ -65,11 +65,15 @@ export class SlotIndex {
   add(prepared: PreparedTransaction, entry: Entry): void {
     const offence = getOffence(prepared);
     if (offence === null) {
-      this.#claims.set(claimSlotOf(prepared), { entry, prepared });
+      const slot = claimSlotOf(prepared);
+      invariant(!this.#claims.has(slot), 'a slot has one pending transaction');
+      this.#claims.set(slot, { entry, prepared });
       this.#claimBytes += prepared.bytes.length;
     } else {
       const offender = toHex(offence.address);
-      this.#evidence.set(offender, (this.#evidence.get(offender) ?? new Map()).set(offence.height, entry));
+      const pieces = this.#evidence.get(offender) ?? new Map<bigint, Entry>();
+      invariant(!pieces.has(offence.height), 'an offence has one pending piece of evidence');
+      this.#evidence.set(offender, pieces.set(offence.height, entry));
     }
   }
 
