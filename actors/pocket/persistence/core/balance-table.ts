@@ -26,6 +26,10 @@ export class BalanceTable {
    */
   #expected: Int32Array = new Int32Array();
 
+  get size(): number {
+    return this.#addresses.size;
+  }
+
   /** Sets the balances that the block at `height` changed. */
   apply(list: BalanceList, height: bigint): void {
     const source = viewOf(list);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import fc from 'fast-check';
+import { CodedError } from '../../../../runtime/errors.ts';
 import { sha3_256, sha256 } from '../../../../wasm/hash/hash.ts';
 import { TrieKernel } from '../../../../wasm/trie/trie.ts';
 import { BLOCK_VERSION, blockHash, bodyRoot, type Header } from '../../chain/blocks/block.ts';
@@ -245,6 +246,7 @@ it('on every branch, has the balances and replay keys of a plain model, before a
         models = models.filter(({ header }) => isAlive(blockHash(header)));
         assert.equal(chain.replayKeys, models[0]!.window.length);
       }
+      chain.checkInvariants();
       for (const { header, amounts, window } of [models[0]!, ...models.slice(-2)]) {
         const request = { accounts: Buffer.concat(ADDRESSES), pools: [], replayKeys: joinHashes(keys) };
         const found = chain.lookUp(chain.view(blockHash(header)), request);
@@ -274,4 +276,51 @@ it('splits the keys of a large block into leaves that fit a snapshot, and refuse
   assert.equal(stageOn(chain, full.header, { added: [], isActivation: false }).tries.size('replay'), 0);
   const late = { added: [transaction(-1, 1n)], isActivation: false };
   assert.throws(() => stageOn(chain, full.header, late), { code: 'HEADER_INVALID' });
+});
+
+function executeEmpty(chain: ChainState, header: Header): StagedBlock {
+  const changes = { pools: [], actors: [], removedActors: [], values: [] };
+  return chain.execute({ header, body: none, receipts: packReceipts([]), balances: none, changes });
+}
+
+it('keeps its invariants when headers lie, and when saves end late, twice or after a rival is committed', () => {
+  const wrong = sha256(none);
+  const lie = fc.constantFrom<Partial<Header>>(
+    { height: 0n },
+    { height: 2n ** 64n - 1n },
+    { parentHash: wrong },
+    { prevStateHash: wrong },
+    { stateHash: wrong },
+    { networkId: 'other' },
+  );
+  const step = fc.record({ do: fc.constantFrom('execute', 'execute', 'save', 'save', 'commit'), pick: fc.nat(), lie });
+  const property = fc.property(fc.array(step, { minLength: 40 }), (steps) => {
+    const chain = chainIn(undefined, 3);
+    const saving: StagedBlock[] = [];
+    for (const { do: action, pick, lie } of steps) {
+      const { header, hash } = [chain.tip, ...chain.stagedList][pick % (chain.stagedBlocks + 1)]!;
+      if (action === 'execute') {
+        const block = executeEmpty(chain, { ...headerOn(header), timestamp_ms: BigInt(pick % 5) });
+        assert.throws(() => executeEmpty(chain, { ...block.header, ...lie }), CodedError);
+        saving.push(block);
+      } else if (action === 'save') {
+        for (const block of saving.splice(pick % 3, 1)) if (chain.canStage(block)) chain.stage(block);
+      } else {
+        for (const block of chain.pathTo(hash)) chain.commit(block, none);
+      }
+      chain.checkInvariants();
+    }
+  });
+  fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 15 });
+});
+
+it('stops a caller that stages a block twice or without its parent, or commits out of order', () => {
+  const chain = chainIn(undefined, 1);
+  const parent = stageOn(chain, chain.tip.header, { added: [], isActivation: false });
+  const child = executeEmpty(chain, headerOn(parent.header));
+  assert.throws(() => chain.stage(parent), /staged once/);
+  assert.throws(() => chain.commit(child, none), /child of the tip/);
+  advance(chain);
+  assert.throws(() => chain.stage(child), /on the tip or on a staged block/);
+  chain.checkInvariants();
 });

@@ -1,4 +1,4 @@
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { CodedError, hasCode, invariant } from '../../../../runtime/errors.ts';
 import { blockHash } from '../../chain/blocks/block.ts';
 import { splitBody } from '../../chain/blocks/body.ts';
 import { verifyLateVotes } from '../../chain/blocks/late-votes.ts';
@@ -20,7 +20,7 @@ import type { IbcRequest } from '../protocol.ts';
 import { BalanceEntries } from './balance-entries.ts';
 import { openedPositions } from './delegation/position-keys.ts';
 import { accountEntries, actorEntries, ibcEntries, valueEntries } from './entries.ts';
-import { completeHeader, requireBeacon } from './header.ts';
+import { completeHeader, findDifferingTrees, requireBeacon } from './header.ts';
 import type { CommittedBalances } from './history/balance-pages.ts';
 import { type CommittedState, type ProofLimits, RecentStates } from './recent-states.ts';
 import { BranchState } from './relays/branch-state.ts';
@@ -74,6 +74,7 @@ export class ChainState {
     this.#index = index;
     this.#recent = new RecentStates(proofs);
     this.#relays = relays;
+    this.#assertTip();
   }
 
   get tip(): TipState {
@@ -249,17 +250,29 @@ export class ChainState {
     };
   }
 
+  /** False if the block is staged already, or if its parent was left behind or evicted since `execute`. */
+  canStage({ hash, header }: StagedBlock): boolean {
+    if (this.#staging.get(hash) !== undefined) return false;
+    return equalBytes(header.parentHash, this.#tip.hash) || this.#staging.get(header.parentHash) !== undefined;
+  }
+
   /**
    * Stages a block that is now durable and returns the evicted blocks. Their tries are left to the garbage collector,
    * because one of them may be in the middle of a commit.
    */
   stage(block: StagedBlock): StagedBlock[] {
+    invariant(this.canStage(block), 'a block is staged once, on the tip or on a staged block');
     return this.#staging.add(block);
   }
 
   /** The blocks from the one above the tip to this one; empty if it is not staged. */
   pathTo(hash: Uint8Array): StagedBlock[] {
-    return this.#staging.branch(hash).reverse();
+    const path = this.#staging.branch(hash).reverse();
+    invariant(
+      path.length === 0 || equalBytes(path[0]!.header.parentHash, this.#tip.hash),
+      'a branch starts at the tip',
+    );
+    return path;
   }
 
   /**
@@ -268,12 +281,35 @@ export class ChainState {
   commit(block: StagedBlock, commitQc: Uint8Array): void {
     const { header, hash, tries, validators, voters, params, stateBytes } = block;
     const before = this.#tip;
+    invariant(equalBytes(header.parentHash, before.hash), 'a committed block is a child of the tip');
     this.#tip = { header, hash, tries, commitQc, validators, voters, params, stateBytes };
     this.#index.apply(block);
     this.#branch = null;
     this.#relays.state.apply(block.relays);
     for (const staged of this.#staging.settle(hash)) if (staged.tries !== tries) staged.tries.release();
     this.#recent.add(before, this.#tip);
+    this.#assertTip();
+  }
+
+  #assertTip(): void {
+    const { header, tries } = this.#tip;
+    invariant(equalBytes(tries.stateHash, header.stateHash), "the tip's tries have its state hash");
+    invariant(this.#index.accounts.size === tries.size('account'), 'the index and the trie have the same accounts');
+  }
+
+  /** For tests, because it hashes every balance again. */
+  checkInvariants(): void {
+    this.#staging.checkInvariants();
+    for (const { hash, header, tries } of this.#staging.blocks) {
+      const depth = BigInt(this.pathTo(hash).length);
+      invariant(header.height === this.#tip.header.height + depth, 'a branch has consecutive heights');
+      invariant(findDifferingTrees(tries.treeHashes, header.stateTreeHashes).length === 0, 'a staged state is kept');
+    }
+    for (const balances of this.#index.accounts.slicesByPath()) {
+      const tries = this.#tip.tries.update({ account: new BalanceEntries(balances) });
+      invariant(equalBytes(tries.stateHash, this.#tip.header.stateHash), 'the index has the balances of the trie');
+      tries.release();
+    }
   }
 
   /** States kept only for proofs must not stop the node from voting, so they are freed first when memory runs out. */

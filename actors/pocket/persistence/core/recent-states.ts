@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError, invariant } from '../../../../runtime/errors.ts';
 import type { Header } from '../../chain/blocks/block.ts';
 import type { ValidatorSet } from '../../chain/consensus/validators.ts';
 import type { StateTries } from './tries.ts';
@@ -41,6 +41,7 @@ export class RecentStates {
 
   /** Takes ownership of the state before `tip`, and releases states that exceed the age or memory limit. */
   add(state: CommittedState, tip: CommittedState): void {
+    invariant(state.header.height + 1n === tip.header.height, 'the states for proofs have no gaps');
     this.#states.push(state);
     while (this.#isOver(tip.tries)) this.#states.shift()?.tries.release();
   }

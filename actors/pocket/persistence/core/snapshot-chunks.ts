@@ -1,3 +1,4 @@
+import { invariant } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import {
   encodeSnapshotChunk,
@@ -28,6 +29,7 @@ export class ChunkCutter {
    * @throws SNAPSHOT_MALFORMED
    */
   add(tree: SnapshotTree, value: Uint8Array): CutChunk | null {
+    invariant(this.#tree === null || this.#tree <= tree, 'a snapshot has its trees in order of name');
     const bytes = snapshotValueBytes(value);
     const isFull = tree !== this.#tree || this.#bytes + bytes > MAX_SNAPSHOT_CHUNK_BYTES;
     const full = isFull ? this.end() : null;

@@ -1,4 +1,4 @@
-import { CodedError } from '../../../../runtime/errors.ts';
+import { CodedError, invariant } from '../../../../runtime/errors.ts';
 import type { Header } from '../../chain/blocks/block.ts';
 import type { Body } from '../../chain/blocks/body.ts';
 import type { ValidatorSet } from '../../chain/consensus/validators.ts';
@@ -116,6 +116,8 @@ export class StagingTree {
       this.#remove(victim);
       evicted.push(victim.block);
     }
+    // A branch is shorter than this limit, so there is always a leaf to evict. That does not hold for the bytes.
+    invariant(this.size <= MAX_BLOCKS, 'the number of staged blocks is limited');
     return evicted;
   }
 
@@ -132,6 +134,12 @@ export class StagingTree {
     }
     for (const entry of dropped) this.#remove(entry);
     return dropped.map(({ block }) => block);
+  }
+
+  /** For tests. */
+  checkInvariants(): void {
+    const bytes = this.blocks.reduce((sum, { body }) => sum + body.length, 0);
+    invariant(this.#bytes === bytes, 'the staged bytes add up');
   }
 
   /** The block to evict: never the new block, and never one that has a staged child. */

@@ -33,9 +33,9 @@ export async function stageBlock(
   const { state } = chain;
   const executed = { ...request, header };
   const block = request.skipsSave ? hashState(store, executed) : await hashAndSave(store, executed, hash, deadlineMs);
-  // Its height may have been committed while it was being saved.
-  if (state.staged(block.hash) || header.height <= state.tip.header.height) block.tries.release();
-  else await deleteEvicted(store, state.stage(block), deadlineMs);
+  // Other blocks may have been staged or committed while it was being saved.
+  if (state.canStage(block)) await deleteEvicted(store, state.stage(block), deadlineMs);
+  else block.tries.release();
   metrics.staged.set(chain.state.stagedBlocks);
   done();
   return { header: encodeHeader(block.header), blockHash: block.hash };

@@ -16,17 +16,22 @@ export interface JobOptions {
 /** @returns false if there was nothing to do */
 type Step = (run: Runner, builder: IndexPageBuilder) => Promise<boolean>;
 
+type JobState =
+  | { readonly kind: 'idle' }
+  /** `isWanted` asks for another step after the current one. */
+  | { readonly kind: 'running'; isWanted: boolean }
+  | { readonly kind: 'retrying'; readonly cancel: () => void }
+  | { readonly kind: 'stopped' };
+
 /** Repeats a step of the indexer until it finds nothing to do, and retries it after a failure. */
 export class BackgroundJob {
   readonly #options: JobOptions;
   readonly #step: Step;
   readonly #queue = new SerialQueue();
   #builder = new IndexPageBuilder();
-  #isWanted = false;
-  #isRunning = false;
-  #isStopped = false;
+  #state: JobState = { kind: 'idle' };
+  /** An outage is logged once, however many retries it lasts. */
   #isFailing = false;
-  #cancelRetry: (() => void) | null = null;
 
   constructor(options: JobOptions, step: Step) {
     this.#options = options;
@@ -35,14 +40,14 @@ export class BackgroundJob {
 
   /** At least one step begins after this call. */
   wake(): void {
-    this.#cancelRetry?.();
-    this.#isWanted = true;
-    if (!this.#isRunning) void this.#work();
+    if (this.#state.kind === 'retrying') this.#state.cancel();
+    if (this.#state.kind === 'running') this.#state.isWanted = true;
+    else if (this.#state.kind !== 'stopped') void this.#work();
   }
 
   stop(): void {
-    this.#isStopped = true;
-    this.#cancelRetry?.();
+    if (this.#state.kind === 'retrying') this.#state.cancel();
+    this.#state = { kind: 'stopped' };
   }
 
   /** Takes one step, in turn with the others. */
@@ -65,21 +70,22 @@ export class BackgroundJob {
 
   async #work(): Promise<void> {
     const { clock, log } = this.#options;
-    this.#isRunning = true;
+    const running: JobState = { kind: 'running', isWanted: true };
+    this.#state = running;
     try {
-      while (this.#isWanted && !this.#isStopped) {
-        this.#isWanted = false;
+      while (running.isWanted) {
+        running.isWanted = false;
         // A single attempt: the timer is the retry.
-        if (await this.step(clock.monotonicMs())) this.#isWanted = true;
+        if (await this.step(clock.monotonicMs())) running.isWanted = true;
+        if (this.#state !== running) return;
       }
       this.#isFailing = false;
+      this.#state = { kind: 'idle' };
     } catch (error) {
-      if (this.#isStopped) return;
+      if (this.#state !== running) return;
       if (!this.#isFailing) log.warn({ err: error }, 'indexing failed: retrying');
       this.#isFailing = true;
-      this.#cancelRetry = clock.after(RETRY_MS, () => this.wake());
-    } finally {
-      this.#isRunning = false;
+      this.#state = { kind: 'retrying', cancel: clock.after(RETRY_MS, () => this.wake()) };
     }
   }
 }

@@ -1,6 +1,6 @@
 import { mkdir, rename, rm } from 'node:fs/promises';
 import { syncDirectory } from '../../../../../runtime/util/atomic-write.ts';
-import { CodedError } from '../../../../../runtime/errors.ts';
+import { CodedError, invariant } from '../../../../../runtime/errors.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import {
@@ -88,6 +88,7 @@ export class IncomingSnapshot {
   /** Hands the complete directory to `take`. */
   async end(take: (directory: string, height: bigint) => Promise<void>): Promise<void> {
     const { height } = this.manifest.header;
+    invariant(this.#required.missing.size === 0, 'only a complete snapshot is served to peers');
     this.#begun = null;
     await take(this.#directory, height);
   }

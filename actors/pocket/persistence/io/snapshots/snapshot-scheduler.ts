@@ -20,6 +20,12 @@ export interface SchedulerOptions {
   openDatabase(): Database;
 }
 
+type SchedulerState =
+  | { readonly kind: 'idle' }
+  /** `next` is the latest height that has become due meanwhile. */
+  | { readonly kind: 'writing'; readonly database: Database; readonly done: Promise<void>; next: bigint | null }
+  | { readonly kind: 'stopped' };
+
 /**
  * Creates snapshots in the background, one at a time. If several become due meanwhile, only the latest is created. A
  * failure loses only that snapshot.
@@ -27,10 +33,7 @@ export interface SchedulerOptions {
 export class SnapshotScheduler {
   readonly #store: SnapshotStore;
   readonly #options: SchedulerOptions;
-  #wanted: bigint | null = null;
-  #running: Promise<void> | null = null;
-  #database: Database | null = null;
-  #stopped = false;
+  #state: SchedulerState = { kind: 'idle' };
 
   constructor(store: SnapshotStore, options: SchedulerOptions) {
     this.#store = store;
@@ -63,33 +66,37 @@ export class SnapshotScheduler {
 
   /** Aborts the snapshot in progress. It is created again at the next start. */
   async stop(): Promise<void> {
-    this.#stopped = true;
-    await this.#database?.close();
-    await this.#running;
+    const state = this.#state;
+    this.#state = { kind: 'stopped' };
+    if (state.kind !== 'writing') return;
+    await state.database.close();
+    await state.done;
   }
 
   #want(height: bigint): void {
-    if (height < 1n || this.#stopped || this.#store.heights.includes(height)) return;
-    this.#wanted = height;
-    this.#running ??= this.#run();
+    if (height < 1n || this.#store.heights.includes(height)) return;
+    if (this.#state.kind === 'writing') this.#state.next = height;
+    else if (this.#state.kind === 'idle') this.#start(height);
   }
 
-  async #run(): Promise<void> {
-    while (this.#wanted !== null && !this.#stopped) {
-      const height = this.#wanted;
-      this.#wanted = null;
-      await this.#make(height);
-    }
-    this.#running = null;
+  #start(height: bigint): void {
+    const database = this.#options.openDatabase();
+    const done = this.#make(database, height).then(() => this.#startNext());
+    this.#state = { kind: 'writing', database, done, next: null };
   }
 
-  async #make(height: bigint): Promise<void> {
-    const { clock, log, metrics, openDatabase } = this.#options;
+  #startNext(): void {
+    if (this.#state.kind !== 'writing') return;
+    if (this.#state.next === null) this.#state = { kind: 'idle' };
+    else this.#start(this.#state.next);
+  }
+
+  async #make(database: Database, height: bigint): Promise<void> {
+    const { clock, log, metrics } = this.#options;
     const beganMs = clock.monotonicMs();
-    const database = openDatabase();
-    this.#database = database;
+    const isStopped = (): boolean => this.#state.kind === 'stopped';
     try {
-      const request = { ...this.#options, height, pause: createPacer(clock, () => this.#stopped) };
+      const request = { ...this.#options, height, pause: createPacer(clock, isStopped) };
       const bytes = await database.longTransaction((tx) => writeSnapshot(tx, this.#store, request));
       const tookMs = clock.monotonicMs() - beganMs;
       metrics.snapshotHeight.set(Number(height));
@@ -97,11 +104,10 @@ export class SnapshotScheduler {
       metrics.snapshotSeconds.set(tookMs / 1_000);
       log.info({ height, bytes, took_ms: tookMs }, 'snapshot made');
     } catch (error) {
-      if (this.#stopped) return;
+      if (isStopped()) return;
       metrics.snapshotFailures.inc();
       log.warn({ err: error, height }, 'failed to create a snapshot');
     } finally {
-      this.#database = null;
       await database.close();
     }
   }
