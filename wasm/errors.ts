@@ -3,7 +3,6 @@ export const WASM_ERRORS = {
   KERNEL_FAILED: 'A WebAssembly kernel failed during a call. The next call uses a new instance.',
   KERNEL_MESSAGE_TOO_LONG: 'A message exceeds the input buffer of the hash kernel (1 MiB).',
   KERNEL_MISSING: 'The compiled WebAssembly kernels are missing. Run `npm run build`.',
-  PROOF_MALFORMED: 'A trie proof has an invalid size or structure. Its sender violated the protocol.',
   SEED_INVALID: 'An Ed25519 seed must be exactly 32 bytes.',
   TARGET_INVALID: 'A relay difficulty target must be a 256-bit number (32 bytes, big-endian).',
   TRIE_KEY_INVALID: 'A key or path is too short for a trie that uses it unhashed.',

@@ -10,7 +10,7 @@ export interface FoundModule {
 }
 
 /** The directories of the product's code. */
-const SOURCES = ['runtime', 'wasm', 'config', 'actors', 'sdk', 'local-network', 'cli', 'bench'];
+const SOURCES = ['runtime', 'wasm', 'config', 'actors', 'sdk', 'local-network', 'cli', 'bench', 'operator/core', 'web'];
 
 /** Imports every module whose file name matches, in the order of their paths. */
 export async function findModules(built: string, name: RegExp): Promise<FoundModule[]> {

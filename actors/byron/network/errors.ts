@@ -1,6 +1,5 @@
 /** Error codes for closed connections, the topology file and the local socket. */
 export const BYRON_NETWORK_ERRORS = {
-  PEER_PROTOCOL: 'The peer violated a mini-protocol or exceeded a size limit. Only its connection is closed.',
   PEER_TIMEOUT: 'The peer did not send a required message in time, or stopped reading.',
   PEER_CLOSED: 'The connection to the peer was closed.',
   PEER_REFUSED:

@@ -126,7 +126,7 @@ export const CHAIN_ERRORS = {
   STATE_NOT_CANONICAL: 'The state value is not canonically encoded.',
   STATE_TOO_LARGE: 'The state value exceeds the size limit.',
 
-  PROOF_MALFORMED: 'The proof cannot be decoded or has an invalid field. Fetch it again.',
+  PROOF_MALFORMED: 'The proof cannot be decoded, or has an invalid field, size or structure. Fetch it again.',
   PROOF_NOT_CANONICAL: 'The proof is not canonically encoded.',
   PROOF_TOO_LARGE: 'The proof exceeds the size limit.',
   PROOF_MISMATCH: "A field of the proof document contradicts the proof's bytes. The message names the field.",

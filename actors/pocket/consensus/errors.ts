@@ -12,4 +12,6 @@ export const CONSENSUS_ERRORS = {
     'The consensus journal cannot be opened, read or written. Check the owner of its directory, the disk and the free space, or change consensus.journal_file. A starting node exits. A running node continues without a journal until the next height.',
   CONSENSUS_JOURNAL_FOREIGN:
     'consensus.journal_file points to a file that is not a consensus journal. The file was not modified. Choose an unused path, or remove the setting.',
+  PARENT_DIFFERS:
+    "A decided block does not follow this node's tip, so the node is on another chain. Check its genesis file and database.",
 } as const;

@@ -35,6 +35,21 @@ export const GATEWAY_ERRORS = {
     "A servicer's response has an invalid signature, status or headers, or belongs to other relays (502).",
 } as const;
 
+/** What the gateway finds wrong with a backend. They appear in its log, and as a servicer's last failure. */
+export const GATEWAY_BACKEND_ERRORS = {
+  ANSWER_FAULTY: 'The response does not answer the request, or the backend refused a subscription.',
+  BACKEND_REFUSED: "The backend rejected the servicer's key or path, or limited its rate.",
+  BACKEND_QUOTA_SPENT: "The servicer's quota at its backend is spent.",
+  BACKEND_LACKS_METHOD: 'The backend does not support the method.',
+  BACKEND_LACKS_STATE: 'The backend has pruned the requested state.',
+  BACKEND_NOT_SYNCED: 'The backend is still syncing.',
+  BACKEND_ONLY_FAILS: 'The backend returned an error where another one had a result.',
+  BACKEND_WRONG_CHAIN: "The backend has not shown the service's chain ID.",
+  BACKEND_TOO_FAR_AHEAD: 'The backend reports a height too far above those of the others.',
+  CHAIN_ID_UNKNOWN: 'The backend has not reported a chain ID.',
+  SERVICE_ERROR: 'The service returned a JSON-RPC error to a call that the gateway made or handles itself.',
+} as const;
+
 export type GatewayErrorCode = keyof typeof GATEWAY_ERRORS;
 
 const STATUS: Readonly<Record<GatewayErrorCode, number>> = {

@@ -1,7 +1,8 @@
-/** Every error code that p2p throws or sends to a peer. The error reference is generated from this list. */
+/** The error codes of p2p, which it throws or sends to a peer. The error reference is generated from this list. */
 export const P2P_ERRORS = {
   PEER_UNREACHABLE: 'The peer is not connected or is too busy. Try another peer.',
-  PEER_PROTOCOL: "The peer's response violates the protocol. The peer was penalized.",
+  PEER_PROTOCOL:
+    "The peer's response violates the protocol, and the peer was penalized. On a Byron node: the peer violated a mini-protocol or a size limit, and only its connection is closed.",
   PEER_INVALID: 'The argument is not a multiaddr, peer id or validator address of another node.',
   PEER_UNKNOWN: 'The node has no such peer. See `potoroo peer list`.',
   PEER_BANNED: 'The peer is banned. Lift the ban with `potoroo peer unban` first.',
@@ -9,7 +10,6 @@ export const P2P_ERRORS = {
   PEER_RULES_INVALID: 'The file of added peers and bans (p2p.rules_file) cannot be read. Repair or delete it.',
   PEER_RULES_UNWRITABLE:
     'The file of added peers and bans (p2p.rules_file) cannot be written. The change was not applied.',
-  DEADLINE_EXCEEDED: 'The peer did not respond in time.',
   LIST_MALFORMED:
     'A peer sent a list of messages or transactions that is empty, is truncated, or has an entry of an invalid size.',
   HELLO_MALFORMED: 'The first frame of a consensus stream is not a handshake.',

@@ -26,7 +26,8 @@ export const UTILITY_ERRORS = {
     'A stake cannot be raised or delegated to for 100,000 blocks after a slash for evidence. Wait, or use another validator.',
   STAKE_LOWERED: 'A stake cannot be lowered. Unstake to withdraw it.',
   ACTOR_EXISTS: 'An actor of this type is already staked with this key.',
-  ACTOR_UNKNOWN: 'No actor of this type is staked at this address.',
+  ACTOR_UNKNOWN:
+    'No actor of this type is staked at this address. From `potoroo actor` or a supervisor: no thread has that name.',
   ACTOR_STATUS: 'The actor is unstaking and accepts no further messages.',
   ACTOR_PAUSED: 'The actor is already paused.',
   ACTOR_NOT_PAUSED: 'The actor is not paused.',

@@ -11,5 +11,5 @@ export const HTTP_ERRORS = {
   PROXY_FAILED: 'The proxy in HTTP_PROXY or HTTPS_PROXY is unreachable, or refused to open a connection.',
   BODY_TOO_LARGE: 'The request body exceeds the size limit.',
   SERVER_FULL: 'Too many requests are in progress. Retry in a second.',
-  NODE_ANSWER: 'The node returned an error without a code, or a response in an unexpected format.',
+  NODE_ANSWER: 'The response is an error without a code, or is not what a Potoroo node returns. Check the URL.',
 } as const;

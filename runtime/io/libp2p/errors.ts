@@ -6,5 +6,4 @@ export const NET_ERRORS = {
     'The node key file cannot be read or created. The message names the path and its configuration key.',
   NODE_KEY_EXPOSED: 'The file of a node key can be read by other users: chmod 600 it.',
   FRAME_TOO_LARGE: 'A peer announced a frame larger than the protocol allows.',
-  FRAME_MALFORMED: 'A peer sent an empty or malformed frame.',
 } as const;

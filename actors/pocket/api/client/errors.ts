@@ -7,7 +7,6 @@ export const CONNECTION_ERRORS = {
   ARGUMENT_INVALID: 'A function of the client library received an invalid argument. The message names it and the fix.',
   NODE_UNREACHABLE: 'No node could be reached at this URL.',
   NODE_TIMEOUT: 'The node did not respond in time. The request may or may not have been processed.',
-  NODE_ANSWER: 'The response is not what a Potoroo node returns. Check the URL.',
   NODE_BEHIND: 'The node does not have the block that the request needs yet. Retry, or use another node.',
   NODE_WRONG_NETWORK: 'The node belongs to another network than the client. Check the URLs and the network ID.',
 } as const;
