@@ -4,17 +4,18 @@
  * - `npm test` runs every file that no scenario of test/e2e/scenarios.ts selects.
  * - `npm test -- PART…` runs every file whose path contains one of the parts, for example `runtime/supervisor`.
  * - `--scenario NAME [PART…]` runs the files of one scenario. `npm run test:e2e` calls it.
- * - `--reverse` runs the tests of each file in reverse order.
+ * - `--reverse` runs the tests of each file in reverse order, and each file in its own process.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { scenarioOfFile } from '../dist/test/e2e/scenarios.js';
 import { withoutExtraCertificates } from '../dist/test/support/environment.js';
+import { shareProcesses } from './test/shared-processes.mjs';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const dist = join(root, 'dist');
@@ -29,11 +30,8 @@ const BUSY = 'test/cluster';
 /** These tests run whole nodes but are idle half of the time, so three run at once. */
 const CALM = 'test/node';
 
-/**
- * Cores and formats do no I/O, so their tests can share a process. Starting one takes longer than most of these tests.
- */
-const PURE = /\/(core|chain)\//;
-const SHARED_PROCESSES = 4;
+/** Fewer of a scenario's slow files share a process, so that all cores have work until the end. */
+const FILES_PER_PROCESS = values.scenario === undefined ? 30 : 4;
 
 /** The slowest file takes five minutes on a busy machine. A file that reaches this limit is hanging. */
 const TIMEOUT_MS = 900_000;
@@ -45,7 +43,7 @@ process.once('exit', () => rmSync(scratch, { recursive: true, force: true }));
 const times = [];
 
 /** The path of a compiled file's source, from the root. */
-const sourceOf = (file) => relative(dist, file).replaceAll('\\', '/').replace(/\.js$/, '.ts');
+const sourceOf = (file) => relative(dist, resolve(root, file)).replaceAll('\\', '/').replace(/\.js$/, '.ts');
 
 function isSelected(file) {
   const source = sourceOf(file);
@@ -63,7 +61,7 @@ async function run(files, concurrency) {
     '--test',
     '--test-reporter=spec',
     '--test-reporter-destination=stdout',
-    `--test-reporter=${new URL('file-times.mjs', import.meta.url)}`,
+    `--test-reporter=${new URL('test/file-times.mjs', import.meta.url)}`,
     `--test-reporter-destination=${timesFile}`,
     `--test-concurrency=${concurrency}`,
     `--test-timeout=${TIMEOUT_MS}`,
@@ -76,19 +74,6 @@ async function run(files, concurrency) {
   const [code] = await once(spawn(process.execPath, parameters, options), 'exit');
   for (const [, ms, file] of readFileSync(timesFile, 'utf8').matchAll(/^(\d+) (.*)$/gm)) times.push([Number(ms), file]);
   return code ?? 1;
-}
-
-/** Distributes the files over a few wrapper modules, each of which runs in one process. */
-function shared(files) {
-  if (files.length <= SHARED_PROCESSES) return files;
-  const directory = join(dist, 'shared-tests');
-  mkdirSync(directory, { recursive: true });
-  return Array.from({ length: SHARED_PROCESSES }, (_, process) => {
-    const own = files.filter((_file, index) => index % SHARED_PROCESSES === process);
-    const path = join(directory, `cores-and-formats-${process + 1}.js`);
-    writeFileSync(path, own.map((file) => `import ${JSON.stringify(pathToFileURL(file).href)};\n`).join(''));
-    return path;
-  });
 }
 
 function printSlowest() {
@@ -110,11 +95,11 @@ if (files.length === 0) {
 }
 const directoryOf = (file) => dirname(sourceOf(file));
 const inDirectory = (directory) => files.filter((file) => directoryOf(file) === directory);
-const isPure = (file) => PURE.test(`${directoryOf(file)}/`);
-const others = files.filter((file) => ![BUSY, CALM].includes(directoryOf(file)) && !isPure(file));
+const others = files.filter((file) => ![BUSY, CALM].includes(directoryOf(file)));
+const processes = values.reverse ? others : shareProcesses(dist, others, scratch, FILES_PER_PROCESS);
 const codes = [
   // Two more than the core count, because many tests wait for a process to start or a peer to time out.
-  await run([...shared(files.filter(isPure)), ...others], availableParallelism() + 2),
+  await run(processes, availableParallelism() + 2),
   await run(inDirectory(BUSY), 1),
   await run(inDirectory(CALM), 3),
 ];
