@@ -66,6 +66,7 @@ export const SLOW_FILES: readonly string[] = [
   'runtime/supervision/supervisor.test.ts',
   'runtime/supervision/supervisor.virtual.test.ts',
   'test/ibc/ledger.test.ts',
+  'test/kubernetes/chart.test.ts',
   'test/raintree/sockets.test.ts',
   'test/recovery/export.test.ts',
   'test/simulation/broken-rules.test.ts',

@@ -1,6 +1,4 @@
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { outputOf } from '../support/command.ts';
 import { chooseParts, runScenario } from '../support/scenario.ts';
 import { step } from '../support/step.ts';
 import { type Cluster, startCluster } from './harness/cluster.ts';
@@ -11,20 +9,21 @@ import { sentriesScenario } from './scenarios/sentries.ts';
 
 /** The scenario `kubernetes`. See README.md. */
 
+const { positionals, values } = parseArgs({
+  allowPositionals: true,
+  options: { released: { type: 'string' }, validators: { type: 'string', default: '4' } },
+});
+
 const SCENARIOS: Readonly<Record<string, (cluster: Cluster) => Promise<void>>> = {
   chart: chartScenario,
   sentries: sentriesScenario,
   released: releasedScenario,
-  operator: operatorScenario,
+  operator: (cluster) => operatorScenario(cluster, Number(values.validators)),
 };
 
-const { positionals, values } = parseArgs({ allowPositionals: true, options: { released: { type: 'string' } } });
 const names = chooseParts(Object.keys(SCENARIOS), positionals);
 
 await runScenario('k8s', async ({ directory, defer, onFailure }) => {
-  // `npm test` skips this file on a machine without Helm.
-  const rendering = fileURLToPath(new URL('./chart.test.js', import.meta.url));
-  await step('what the chart renders', () => outputOf([process.execPath, '--test', rendering]));
   const cluster = await step('start the control plane', () => startCluster(directory, values.released));
   defer(() => cluster.stop());
   onFailure(() => cluster.kubectl(['get', 'pods', '--all-namespaces']));

@@ -8,7 +8,16 @@ export const FILE_SCENARIOS: readonly Scenario[] = [
   {
     name: 'modules',
     summary: 'The slow test files of single modules',
-    when: [...PRODUCT, 'test/ibc/ledger.test.ts', 'test/raintree/', 'test/simulation/', 'test/sql/', 'test/upgrade/'],
+    when: [
+      ...PRODUCT,
+      'deploy/helm/',
+      'test/ibc/ledger.test.ts',
+      'test/kubernetes/chart.test.ts',
+      'test/raintree/',
+      'test/simulation/',
+      'test/sql/',
+      'test/upgrade/',
+    ],
     files: SLOW_FILES,
     short: { seconds: 440, cpuSeconds: 790 },
   },

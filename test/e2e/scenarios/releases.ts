@@ -22,10 +22,13 @@ export const RELEASE_SCENARIOS: readonly Scenario[] = [
     when: [
       ...BUILD,
       ...INSTALLATION,
+      'runtime/index.ts',
+      'runtime/library/',
       'runtime/io/postgres/',
       'sdk/',
       'web/',
       'examples/',
+      'docs/develop/actors.md',
       'docs/develop/client.md',
       'docs/develop/exchange.md',
       'docs/operate/offline-signing.md',
