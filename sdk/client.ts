@@ -6,7 +6,7 @@ export type { Transport, TransportRequest, TransportResponse } from '../actors/p
 export type { ResponseSchema } from '../actors/pocket/api/routes/route.ts';
 export { fromHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
 export { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
-export { type Trust, trustGenesis } from '../actors/pocket/chain/state/proofs/state-proof.ts';
+export { type Trust, trustGenesis } from '../actors/pocket/chain/proofs/state-proof.ts';
 export type { KeyProof, Message } from '../actors/pocket/chain/transactions/messages.ts';
 export { decodeSignBytes, type UnsignedTransaction } from '../actors/pocket/chain/transactions/transaction.ts';
 export { createMnemonic, type MnemonicOptions } from '../actors/pocket/keys/mnemonic.ts';

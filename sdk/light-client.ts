@@ -20,7 +20,7 @@ export {
 export { fromHex, toHex } from '../actors/pocket/chain/encoding/hex.ts';
 export { type Genesis, genesisValidators } from '../actors/pocket/chain/genesis/genesis.ts';
 export { parseGenesis } from '../actors/pocket/chain/genesis/parse-genesis.ts';
-export { parseStateProof } from '../actors/pocket/chain/state/proofs/parse-state-proof.ts';
+export { parseStateProof } from '../actors/pocket/chain/proofs/parse-state-proof.ts';
 export {
   type Proven,
   type StateProof,
@@ -28,8 +28,8 @@ export {
   trustGenesis,
   type Voter,
   verifyStateProof,
-} from '../actors/pocket/chain/state/proofs/state-proof.ts';
-export type { StateProofJson } from '../actors/pocket/chain/state/proofs/state-proof-json.ts';
+} from '../actors/pocket/chain/proofs/state-proof.ts';
+export type { StateProofJson } from '../actors/pocket/chain/proofs/state-proof-json.ts';
 export type { Param, StateValue } from '../actors/pocket/chain/state/state-values.ts';
 export { CodedError, hasCode } from '../runtime/errors.ts';
 export { addressToBech32, addressToHex } from './client/address.ts';

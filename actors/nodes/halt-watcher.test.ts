@@ -6,7 +6,7 @@ import { Registry } from 'prom-client';
 import { type NodeConfigInput, nodeConfigSchema } from '../../config/schema.ts';
 import type { Envelope } from '../../runtime/actor/actor.ts';
 import { VirtualClock } from '../../runtime/testing/virtual-clock.ts';
-import { scheduleOf } from '../pocket/chain/governance/activation.ts';
+import { scheduleOf } from '../pocket/chain/activation/activation.ts';
 import { HaltWatcher } from './halt-watcher.ts';
 
 function watch(config: NodeConfigInput = {}) {

@@ -14,8 +14,8 @@ import type { ChildSpec, GroupSpec } from '../../runtime/supervision/child-spec.
 import type { Supervisor } from '../../runtime/supervision/supervisor.ts';
 import { homeLayout } from '../home-layout.ts';
 import { type Genesis, genesisValidators } from '../pocket/chain/genesis/genesis.ts';
-import { scheduleOf } from '../pocket/chain/governance/activation.ts';
-import { isIbcEnabled } from '../pocket/chain/governance/ibc-feature.ts';
+import { scheduleOf } from '../pocket/chain/activation/activation.ts';
+import { isIbcEnabled } from '../pocket/chain/ibc/ibc-feature.ts';
 import type { CheckpointerStart } from '../pocket/checkpointer/config.ts';
 import type { ConsensusStart } from '../pocket/consensus/config.ts';
 import { readKeyInfo } from '../pocket/keys/keystore.ts';

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { homeLayout } from '../../actors/home-layout.ts';
 import { MALLOC_SETTINGS } from '../../actors/nodes/malloc.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { BASE_TARGET, encodeTarget } from '../../actors/pocket/chain/relays/relay-mining.ts';
+import { BASE_TARGET, encodeTarget } from '../../actors/pocket/chain/pricing/relay-mining.ts';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { BIN, until } from '../../test/support/command.ts';

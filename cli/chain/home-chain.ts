@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Logger } from 'pino';
 import type { HomeLayout } from '../../actors/home-layout.ts';
 import type { Genesis } from '../../actors/pocket/chain/genesis/genesis.ts';
-import { scheduleOf } from '../../actors/pocket/chain/governance/activation.ts';
+import { scheduleOf } from '../../actors/pocket/chain/activation/activation.ts';
 import { type RelayRules, relayRulesOf } from '../../actors/pocket/chain/relays/relay-rules.ts';
 import type { DatabaseConfig } from '../../actors/pocket/persistence/config.ts';
 import { Database, LONG_ATTEMPT_MS } from '../../actors/pocket/persistence/io/database.ts';

@@ -1,7 +1,7 @@
 import type { ConnectionOptions, RequestOptions } from '../../actors/pocket/api/client/connection.ts';
 import { checkArgument } from '../../actors/pocket/api/client/errors.ts';
 import type { NodeUrls } from '../../actors/pocket/api/client/transport.ts';
-import type { Trust } from '../../actors/pocket/chain/state/proofs/state-proof.ts';
+import type { Trust } from '../../actors/pocket/chain/proofs/state-proof.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import type { Hex } from './arguments.ts';

@@ -3,14 +3,14 @@ import { listValidatorChanges } from '../../actors/pocket/api/routes/proofs.ts';
 import type { ResponseOf } from '../../actors/pocket/api/routes/route.ts';
 import { decodeHeader } from '../../actors/pocket/chain/blocks/block.ts';
 import { equalBytes, fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { parseVoters } from '../../actors/pocket/chain/state/proofs/parse-state-proof.ts';
+import { parseVoters } from '../../actors/pocket/chain/proofs/parse-state-proof.ts';
 import {
   type Proven,
   type StateProof,
   type Trust,
   verifyCertifiedHeader,
   verifyStateProof,
-} from '../../actors/pocket/chain/state/proofs/state-proof.ts';
+} from '../../actors/pocket/chain/proofs/state-proof.ts';
 import { CodedError, hasCode, orNull } from '../../runtime/errors.ts';
 
 type Page = ResponseOf<typeof listValidatorChanges>;

@@ -2,7 +2,7 @@
 export const SLOW_FILES: readonly string[] = [
   'actors/byron/storage/model.test.ts',
   'actors/byron/storage/recovery.test.ts',
-  'actors/pocket/chain/state/proofs/state-proof.test.ts',
+  'actors/pocket/chain/proofs/state-proof.test.ts',
   'actors/pocket/consensus/core/sync/sync.test.ts',
   'actors/pocket/fisherman/reporter.test.ts',
   'actors/pocket/gateway/cache/cache.test.ts',

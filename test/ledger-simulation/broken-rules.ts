@@ -2,7 +2,7 @@ import { drawLeader } from '../../actors/pocket/chain/consensus/epoch-schedule.t
 import { ABSENT_AFTER_BLOCKS } from '../../actors/pocket/chain/consensus/leader-schedule.ts';
 import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { paramsAfter } from '../../actors/pocket/chain/governance/activation.ts';
+import { paramsAfter } from '../../actors/pocket/chain/activation/activation.ts';
 import { integerParam } from '../../actors/pocket/chain/state/param-value.ts';
 import { RULES_SINCE } from '../../actors/pocket/chain/governance/versions.ts';
 import { ACL_OWNER, decodeParam } from '../../actors/pocket/chain/state/params.ts';

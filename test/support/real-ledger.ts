@@ -8,7 +8,7 @@ import { encodeQc, STEP_COMMIT } from '../../actors/pocket/chain/consensus/conse
 import { joinByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { firstBeaconHeight } from '../../actors/pocket/chain/governance/activation.ts';
+import { firstBeaconHeight } from '../../actors/pocket/chain/activation/activation.ts';
 import { POOL_VALIDATOR_STAKE } from '../../actors/pocket/chain/state/pools.ts';
 import { databaseConfigSchema } from '../../actors/pocket/persistence/config.ts';
 import { prune } from '../../actors/pocket/persistence/io/pruning/prune.ts';

@@ -1,4 +1,4 @@
-import { BASE_TARGET } from '../../actors/pocket/chain/relays/relay-mining.ts';
+import { BASE_TARGET } from '../../actors/pocket/chain/pricing/relay-mining.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 
 /** The rules of poktroll that the vectors cover, but that Potoroo's ledger does not use. */

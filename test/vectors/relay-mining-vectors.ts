@@ -8,7 +8,7 @@ import {
   estimatedComputeUnits,
   nextAverage,
   nextTarget,
-} from '../../actors/pocket/chain/relays/relay-mining.ts';
+} from '../../actors/pocket/chain/pricing/relay-mining.ts';
 import { HashKernel } from '../../wasm/hash/kernel.ts';
 import { packRelays, relayDifficulty } from '../../wasm/relay/difficulty.ts';
 import { proofPath, relayMultiplier, seededFraction } from './poktroll.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { hexSchema } from '../chain/encoding/schemas.ts';
-import { MAX_COMPUTE_UNITS } from '../chain/relays/price.ts';
+import { MAX_COMPUTE_UNITS } from '../chain/pricing/price.ts';
 import { hasHttpScheme } from '../relay/chain/role-config.ts';
 import { MAX_BATCH_CALLS } from '../relay/wire/json-rpc.ts';
 import { namePatternsSchema } from '../relay/wire/name-patterns.ts';

@@ -1,7 +1,7 @@
 import { orNull } from '../../../runtime/errors.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { hasRule } from '../chain/governance/versions.ts';
-import { BASE_TARGET, decodeTarget, relayProbability } from '../chain/relays/relay-mining.ts';
+import { BASE_TARGET, decodeTarget, relayProbability } from '../chain/pricing/relay-mining.ts';
 import type { RelayRules } from '../chain/relays/relay-rules.ts';
 import type { SessionWindows } from '../chain/relays/windows.ts';
 import { OPEN_SESSION } from '../relay/chain/session-api.ts';

@@ -1,8 +1,8 @@
 import { CodedError } from '../../../runtime/errors.ts';
 import { beaconOf } from '../chain/blocks/beacon.ts';
 import { firstEpoch } from '../chain/consensus/epochs.ts';
-import { paramsAt, type Schedule } from '../chain/governance/activation.ts';
-import { type IbcNetwork, isIbcEnabled } from '../chain/governance/ibc-feature.ts';
+import { paramsAt, type Schedule } from '../chain/activation/activation.ts';
+import { type IbcNetwork, isIbcEnabled } from '../chain/ibc/ibc-feature.ts';
 import { protocolVersion } from '../chain/governance/protocol-state.ts';
 import { hasRule } from '../chain/governance/versions.ts';
 import type { Epoch } from '../chain/state/epoch.ts';

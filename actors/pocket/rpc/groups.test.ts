@@ -3,7 +3,7 @@ import { after, test } from 'node:test';
 import { pruneAll, type RealLedger } from '../../../test/support/real-ledger.ts';
 import { toBech32 } from '../chain/encoding/address-text.ts';
 import { toHex } from '../chain/encoding/hex.ts';
-import { parseStateProof } from '../chain/state/proofs/parse-state-proof.ts';
+import { parseStateProof } from '../chain/proofs/parse-state-proof.ts';
 import { signerOf } from '../chain/transactions/message-codecs.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { connect } from '../persistence/testing/harness.ts';

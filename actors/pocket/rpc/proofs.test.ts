@@ -7,9 +7,9 @@ import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { genesisValidators } from '../chain/genesis/genesis.ts';
 import { parseGenesis } from '../chain/genesis/parse-genesis.ts';
 import { checkpointOf, checkpointSet, encodeCheckpointSet, encodeSignedHeader } from '../chain/ibc/checkpoint.ts';
-import { parseStateProof } from '../chain/state/proofs/parse-state-proof.ts';
-import { type Proven, trustGenesis, verifyStateProof } from '../chain/state/proofs/state-proof.ts';
-import { stateProofJsonSchema } from '../chain/state/proofs/state-proof-schema.ts';
+import { parseStateProof } from '../chain/proofs/parse-state-proof.ts';
+import { type Proven, trustGenesis, verifyStateProof } from '../chain/proofs/state-proof.ts';
+import { stateProofJsonSchema } from '../chain/proofs/state-proof-schema.ts';
 import {
   address,
   decide,

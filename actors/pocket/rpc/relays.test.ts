@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
-import { parseStateProof } from '../chain/state/proofs/parse-state-proof.ts';
+import { parseStateProof } from '../chain/proofs/parse-state-proof.ts';
 import { genesisText, type TestKey, testKey } from '../utility/testing/fixtures.ts';
 import { claimOf, serve } from '../utility/testing/relays.ts';
 import { signedBy, startLedgerApi } from './testing/ledger-api.ts';

@@ -8,7 +8,7 @@ import { checkAndRollBack, type RealLedger } from '../../../test/support/real-le
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import { buildReportProof } from '../chain/transactions/report-proof.ts';
 import { ACTOR_SERVICER } from '../chain/state/actor.ts';
-import { parseStateProof } from '../chain/state/proofs/parse-state-proof.ts';
+import { parseStateProof } from '../chain/proofs/parse-state-proof.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { createKey } from '../keys/keystore.ts';
 import { connect } from '../persistence/testing/harness.ts';

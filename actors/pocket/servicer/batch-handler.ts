@@ -3,7 +3,7 @@ import { toErrorRecord } from '../../../runtime/errors.ts';
 import { SignatureBatcher } from '../../../wasm/ed25519/signature-batcher.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { type SignedBatch, unverifiedBatch } from '../chain/relays/batch-signature.ts';
-import { countComputeUnits } from '../chain/relays/price.ts';
+import { countComputeUnits } from '../chain/pricing/price.ts';
 import { ANSWER, decodeHttpRequest, type HttpRequest, type RelayBatch } from '../chain/relays/relay.ts';
 import { encodeMetas, sha256Each } from '../chain/relays/relay-leaves.ts';
 import type { ServedSession } from './core/served-session.ts';

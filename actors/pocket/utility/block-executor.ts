@@ -4,7 +4,7 @@ import { ABSENT } from '../../../wasm/key-table.ts';
 import { bodyRootOf, encodeHeader, HASH_BYTES, locateBlock, requireBodyRoot } from '../chain/blocks/block.ts';
 import { joinBlock } from '../chain/blocks/body.ts';
 import { hexHashes } from '../chain/encoding/hash-list.ts';
-import { paramsAfter } from '../chain/governance/activation.ts';
+import { paramsAfter } from '../chain/activation/activation.ts';
 import { findHaltReason } from '../chain/activation/halt.ts';
 import type { Params } from '../chain/governance/protocol-state.ts';
 import { sessionRules } from '../chain/relays/session-rules.ts';

@@ -1,6 +1,6 @@
 import type { Peer } from '../../../runtime/actor/actor.ts';
 import type { PersistenceProtocol } from '../persistence/protocol.ts';
-import { type GroupsRead, groupRequest } from './core/groups/group-view.ts';
+import { type GroupsRead, groupRequest } from './core/overlays/group-view.ts';
 import type { PreparedTransaction } from './core/prepared-transaction.ts';
 import type { LedgerRules } from './core/rules.ts';
 

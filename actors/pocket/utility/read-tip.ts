@@ -7,7 +7,7 @@ import type { PersistenceProtocol } from '../persistence/protocol.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
 import { CheckpointRecord } from './core/checkpoints/record.ts';
 import { stakeRequest } from './core/delegation/stake-overlay.ts';
-import { groupOverlay } from './core/groups/group-view.ts';
+import { groupOverlay } from './core/overlays/group-view.ts';
 import { accountPrice } from './core/max-fee.ts';
 import type { TipView } from './core/mempool/admission.ts';
 import { voucherSpending } from './core/mempool/pending-vouchers.ts';

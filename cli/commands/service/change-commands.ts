@@ -1,6 +1,6 @@
 import { getParam } from '../../../actors/pocket/api/routes/governance.ts';
-import { findPricesProblem } from '../../../actors/pocket/chain/relays/price.ts';
-import { MAX_COMPUTE_UNITS } from '../../../actors/pocket/chain/relays/price.ts';
+import { findPricesProblem } from '../../../actors/pocket/chain/pricing/price.ts';
+import { MAX_COMPUTE_UNITS } from '../../../actors/pocket/chain/pricing/price.ts';
 import { type PricesJson, parsePricesJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import { isServiceName, SERVICE_NAME_FIX } from '../../../actors/pocket/chain/state/service.ts';
 import { CodedError, orNull } from '../../../runtime/errors.ts';

@@ -1,12 +1,8 @@
 import { existsSync } from 'node:fs';
 import { blockHash, encodeHeader } from '../../../actors/pocket/chain/blocks/block.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import {
-  type Trust,
-  trustGenesis,
-  verifyCertifiedHeader,
-} from '../../../actors/pocket/chain/state/proofs/state-proof.ts';
-import type { SnapshotManifest } from '../../../actors/pocket/chain/state/snapshots/snapshot.ts';
+import { type Trust, trustGenesis, verifyCertifiedHeader } from '../../../actors/pocket/chain/proofs/state-proof.ts';
+import type { SnapshotManifest } from '../../../actors/pocket/chain/sync/snapshot.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { type CommonFlags, parseHeightArgument, withNode } from '../../client/resolve-node.ts';
 import { resolveTrust, type TrustFlags, verifyWithAdvice } from '../../client/trust.ts';

@@ -8,8 +8,8 @@ import { validatorSet, validatorSetHash } from '../../../actors/pocket/chain/con
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { encodeAccount } from '../../../actors/pocket/chain/state/account.ts';
 import { encodeParam } from '../../../actors/pocket/chain/state/params.ts';
-import { encodeTrieProof } from '../../../actors/pocket/chain/state/proofs/state-proof.ts';
-import { type StateProofJson, stateProofJson } from '../../../actors/pocket/chain/state/proofs/state-proof-json.ts';
+import { encodeTrieProof } from '../../../actors/pocket/chain/proofs/state-proof.ts';
+import { type StateProofJson, stateProofJson } from '../../../actors/pocket/chain/proofs/state-proof-json.ts';
 import { stateHashOf } from '../../../actors/pocket/chain/state/state-root.ts';
 import {
   TEST_NETWORK,

@@ -1,7 +1,7 @@
 import { decodeHeader } from '../../../actors/pocket/chain/blocks/block.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { type Proven, verifyStateProof } from '../../../actors/pocket/chain/state/proofs/state-proof.ts';
-import { keyText, stateValueJson } from '../../../actors/pocket/chain/state/proofs/state-proof-json.ts';
+import { type Proven, verifyStateProof } from '../../../actors/pocket/chain/proofs/state-proof.ts';
+import { keyText, stateValueJson } from '../../../actors/pocket/chain/proofs/state-proof-json.ts';
 import { toErrorRecord } from '../../../runtime/errors.ts';
 import { followAndVerify } from '../../../sdk/client/follow-validators.ts';
 import { withClient } from '../../../sdk/node/node-client.ts';

@@ -5,7 +5,7 @@ import { normalizeParamValue } from '../../../actors/pocket/chain/state/param-va
 import { unpackIbcMessage } from '../../../actors/pocket/chain/ibc/messages.ts';
 import { NATIVE_DENOM, normalizeDenom } from '../../../actors/pocket/chain/ibc/packet.ts';
 import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
-import type { MethodUnits } from '../../../actors/pocket/chain/relays/price.ts';
+import type { MethodUnits } from '../../../actors/pocket/chain/pricing/price.ts';
 import { ACTOR_TYPE_NAMES } from '../../../actors/pocket/chain/state/actor.ts';
 import { DEFAULT_VOTING_BLOCKS, type GroupPolicy } from '../../../actors/pocket/chain/state/groups/group.ts';
 import type { MessageRateLimit } from '../../../actors/pocket/chain/transactions/governance-messages.ts';

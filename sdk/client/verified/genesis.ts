@@ -2,7 +2,7 @@ import type { Connection, RequestOptions } from '../../../actors/pocket/api/clie
 import { getGenesis } from '../../../actors/pocket/api/routes/node.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { type Trust, trustGenesis } from '../../../actors/pocket/chain/state/proofs/state-proof.ts';
+import { type Trust, trustGenesis } from '../../../actors/pocket/chain/proofs/state-proof.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { type Hex, toBytes } from '../arguments.ts';

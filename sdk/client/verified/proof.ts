@@ -1,8 +1,8 @@
 import type { Connection, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
 import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { parseStateProof } from '../../../actors/pocket/chain/state/proofs/parse-state-proof.ts';
-import type { Proven, StateProof, Trust } from '../../../actors/pocket/chain/state/proofs/state-proof.ts';
+import { parseStateProof } from '../../../actors/pocket/chain/proofs/parse-state-proof.ts';
+import type { Proven, StateProof, Trust } from '../../../actors/pocket/chain/proofs/state-proof.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { followAndVerify } from '../follow-validators.ts';
 import { toJsonHeight } from '../queries/options.ts';

@@ -1,5 +1,5 @@
 import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { DEFAULT_PRICES } from '../../../actors/pocket/chain/relays/price.ts';
+import { DEFAULT_PRICES } from '../../../actors/pocket/chain/pricing/price.ts';
 import type { Session, SessionServicer } from '../../../actors/pocket/relay/chain/session-api.ts';
 import { RandomSource } from '../../simulation/world/random-source.ts';
 import { MIN_OWNERS, type WorldSettings } from './settings.ts';

@@ -1,12 +1,12 @@
 import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { paramsAfter } from '../../../actors/pocket/chain/governance/activation.ts';
+import { paramsAfter } from '../../../actors/pocket/chain/activation/activation.ts';
 import type { Params } from '../../../actors/pocket/chain/governance/protocol-state.ts';
 import { checkpointDigest, checkpointSignBytes } from '../../../actors/pocket/chain/ibc/checkpoint-vote.ts';
 import { amountsByAddress } from '../../../actors/pocket/chain/state/account.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../../actors/pocket/chain/state/actor.ts';
-import { selectStakeRecords } from '../../../actors/pocket/chain/state/delegation/stake-records.ts';
+import { selectStakeRecords } from '../../../actors/pocket/chain/state/stake-records.ts';
 import { ENTRY_BYTES } from '../../../actors/pocket/chain/state/state-size.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { genesisEpoch } from '../../../actors/pocket/persistence/core/genesis/genesis-state.ts';
@@ -16,7 +16,7 @@ import type { AccountRow, ChangeSet } from '../../../actors/pocket/persistence/p
 import { RelaySource } from '../../../actors/pocket/persistence/testing/relay-source.ts';
 import { type CheckpointView, checkpointKeys } from '../../../actors/pocket/utility/core/checkpoints/record.ts';
 import { stakeRequest } from '../../../actors/pocket/utility/core/delegation/stake-overlay.ts';
-import { groupRequest } from '../../../actors/pocket/utility/core/groups/group-view.ts';
+import { groupRequest } from '../../../actors/pocket/utility/core/overlays/group-view.ts';
 import { IbcReader } from '../../../actors/pocket/utility/core/ibc/reads.ts';
 import { getFalseVote, type PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
 import { relayRequest, relayView } from '../../../actors/pocket/utility/core/relays/relay-view.ts';

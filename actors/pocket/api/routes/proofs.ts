@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { stateProofJsonSchema } from '../../chain/state/proofs/state-proof-schema.ts';
+import { stateProofJsonSchema } from '../../chain/proofs/state-proof-schema.ts';
 import { ACTOR_KINDS } from '../../chain/state/state-values.ts';
 import {
   addressField,

@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import type { Schedule } from '../governance/activation.ts';
+import type { Schedule } from './activation.ts';
 import { findUnsupported, type Params, type Unsupported } from '../governance/protocol-state.ts';
 import { LATEST_VERSION } from '../governance/versions.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeValidatorSet, validatorSet } from '../consensus/validators.ts';
 import { toHex } from '../encoding/hex.ts';
-import { decodeSnapshotManifest, encodeSnapshotManifest } from '../state/snapshots/snapshot.ts';
+import { decodeSnapshotManifest, encodeSnapshotManifest } from '../sync/snapshot.ts';
 import { TEST_NETWORK, testHeaderQc, testHeaders, testValidators } from '../testing/fixtures.ts';
 import { beaconOf, proveBeacon } from './beacon.ts';
 import { blockHash, decodeHeader, encodeHeader, type Header } from './block.ts';

@@ -8,7 +8,7 @@ import { decodeBlock } from '../blocks/block.ts';
 import { decodeQc } from '../consensus/consensus.ts';
 import { decodeTimeoutCertificate } from '../consensus/timeout-certificate.ts';
 import { decodeValidatorSet, encodeValidatorSet } from '../consensus/validators.ts';
-import { decodeSnapshotManifest } from '../state/snapshots/snapshot.ts';
+import { decodeSnapshotManifest } from '../sync/snapshot.ts';
 import { nullIfInvalid } from './invalid-data.ts';
 
 test('a local failure is not mistaken for invalid data', () => {

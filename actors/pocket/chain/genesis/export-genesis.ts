@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { fromHex, toHex } from '../encoding/hex.ts';
-import { isIbcEnabled } from '../governance/ibc-feature.ts';
+import { isIbcEnabled } from '../ibc/ibc-feature.ts';
 import { checkParamValue } from '../state/param-value.ts';
 import {
   featureEntry,

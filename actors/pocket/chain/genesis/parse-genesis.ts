@@ -5,7 +5,7 @@ import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { compareBytes, equalBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 import { findOversizedTerms } from '../activation/conditions.ts';
-import { findIbcObstacle } from '../governance/ibc-feature.ts';
+import { findIbcObstacle } from '../ibc/ibc-feature.ts';
 import {
   featureEntry,
   hasFeature,

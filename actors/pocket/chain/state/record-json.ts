@@ -1,6 +1,6 @@
 import { toHex } from '../encoding/hex.ts';
-import type { Prices } from '../relays/price.ts';
-import { decodeTarget, relayProbability } from '../relays/relay-mining.ts';
+import type { Prices } from '../pricing/price.ts';
+import { decodeTarget, relayProbability } from '../pricing/relay-mining.ts';
 import type { Bond } from './bond.ts';
 import type { Epoch, Weight } from './epoch.ts';
 import { mapOptions, type VoteOption } from './delegation/vote-option.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { toHex } from '../encoding/hex.ts';
 import { genesisJson } from '../genesis/genesis.ts';
 import { parseGenesis } from '../genesis/parse-genesis.ts';
-import { countComputeUnits, lowestPrice } from '../relays/price.ts';
+import { countComputeUnits, lowestPrice } from '../pricing/price.ts';
 import { buildReport } from '../transactions/report-proof.ts';
 import { testGenesis, testValidators } from '../testing/fixtures.ts';
 import { checkMessage, decodeMessage, encodeMessage } from '../transactions/message-codecs.ts';

@@ -13,7 +13,7 @@ import { equalBytes } from '../encoding/hex.ts';
 import { HASH_BYTES, MAX_VALUE_BYTES } from '../encoding/sizes.ts';
 import { hasControlCharacter, SERVICE_ID } from '../encoding/text.ts';
 import { ServiceSchema, ServiceTermSchema, type ServiceTerm as WireTerm } from '../gen/state_pb.ts';
-import { copyPrices, DEFAULT_PRICES, findPricesProblem, type Prices } from '../relays/price.ts';
+import { copyPrices, DEFAULT_PRICES, findPricesProblem, type Prices } from '../pricing/price.ts';
 
 const MAX_NAME_CHARACTERS = 64;
 export const SERVICE_NAME_FIX = `a service name is 1 to ${MAX_NAME_CHARACTERS} characters, without control characters`;

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { toHex } from '../encoding/hex.ts';
 import { MAX_BLOCK_BYTES, MAX_QC_BYTES } from '../encoding/sizes.ts';
-import { MAX_SNAPSHOT_CHUNK_BYTES, MAX_SNAPSHOT_MANIFEST_BYTES } from '../state/snapshots/snapshot.ts';
+import { MAX_SNAPSHOT_CHUNK_BYTES, MAX_SNAPSHOT_MANIFEST_BYTES } from './snapshot.ts';
 import {
   decodeSyncRequest,
   decodeSyncResponse,

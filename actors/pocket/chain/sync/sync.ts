@@ -24,7 +24,7 @@ import {
   type SyncResponse as WireResponse,
 } from '../gen/consensus_pb.ts';
 import { MAX_CHECKPOINT_VOTE_BYTES } from '../ibc/checkpoint-vote.ts';
-import { MAX_SNAPSHOT_CHUNK_BYTES, MAX_SNAPSHOT_MANIFEST_BYTES } from '../state/snapshots/snapshot.ts';
+import { MAX_SNAPSHOT_CHUNK_BYTES, MAX_SNAPSHOT_MANIFEST_BYTES } from './snapshot.ts';
 
 const SYNC_VERSION = 1;
 const MAX_REQUEST_BYTES = 64;

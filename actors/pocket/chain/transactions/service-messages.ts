@@ -1,4 +1,4 @@
-import type { Prices } from '../relays/price.ts';
+import type { Prices } from '../pricing/price.ts';
 import type { RevenueShare } from '../state/actor-options.ts';
 import type { Measurements, ReportId } from '../state/report.ts';
 

@@ -5,7 +5,7 @@ import type { RoundEntry } from '../../chain/consensus/timeout-certificate.ts';
 import type { Validator, ValidatorSet } from '../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { LeaderElection } from '../../chain/genesis/genesis.ts';
-import type { HistoryPolicy } from '../../chain/state/snapshots/snapshot-policy.ts';
+import type { HistoryPolicy } from '../../chain/sync/snapshot-policy.ts';
 import type { Statement } from '../../chain/transactions/evidence.ts';
 import type { Tip } from '../../persistence/protocol.ts';
 import type { SafetyRecord } from '../../signer/protocol.ts';

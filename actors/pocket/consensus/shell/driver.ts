@@ -1,6 +1,6 @@
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { firstBeaconHeight } from '../../chain/governance/activation.ts';
-import type { HistoryPolicy } from '../../chain/state/snapshots/snapshot-policy.ts';
+import { firstBeaconHeight } from '../../chain/activation/activation.ts';
+import type { HistoryPolicy } from '../../chain/sync/snapshot-policy.ts';
 import type { Tip } from '../../persistence/protocol.ts';
 import type { SafetyRecord } from '../../signer/protocol.ts';
 import type { ConsensusStart } from '../config.ts';

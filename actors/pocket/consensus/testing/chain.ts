@@ -12,11 +12,7 @@ import {
   validatorSetHash,
 } from '../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import {
-  encodeSnapshotChunk,
-  encodeSnapshotManifest,
-  type SnapshotChunk,
-} from '../../chain/state/snapshots/snapshot.ts';
+import { encodeSnapshotChunk, encodeSnapshotManifest, type SnapshotChunk } from '../../chain/sync/snapshot.ts';
 import type { Tip } from '../../persistence/protocol.ts';
 
 export const NETWORK = 'test';

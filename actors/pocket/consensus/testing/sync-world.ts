@@ -5,12 +5,8 @@ import { blockHash, decodeBlock, decodeHeader, encodeBlock, encodeHeader } from 
 import type { SyncedHeader } from '../../chain/sync/sync.ts';
 import { changesValidators } from '../../chain/blocks/validator-changes.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import {
-  decodeSnapshotManifest,
-  isSnapshotChunk,
-  type SnapshotManifest,
-} from '../../chain/state/snapshots/snapshot.ts';
-import type { HistoryPolicy } from '../../chain/state/snapshots/snapshot-policy.ts';
+import { decodeSnapshotManifest, isSnapshotChunk, type SnapshotManifest } from '../../chain/sync/snapshot.ts';
+import type { HistoryPolicy } from '../../chain/sync/snapshot-policy.ts';
 import { UNSIGNED_STATE } from '../../signer/core/rules.ts';
 import type { CoreEvent, CoreRequest, Effect, HeaderQuery, PeerRequest, RunBlock } from '../core/effect.ts';
 import type { Input } from '../core/input.ts';

@@ -3,17 +3,13 @@ import { blockHash } from '../../chain/blocks/block.ts';
 import { splitBody } from '../../chain/blocks/body.ts';
 import { verifyLateVotes } from '../../chain/blocks/late-votes.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { paramsAfter } from '../../chain/governance/activation.ts';
+import { paramsAfter } from '../../chain/activation/activation.ts';
 import { type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
 import type { IbcEntry } from '../../chain/ibc/entries.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { ACTOR_VALIDATOR, type Actor, decodeActor, encodeActor } from '../../chain/state/actor.ts';
-import {
-  type StakeRecords,
-  type StakeRequest,
-  selectStakeRecords,
-} from '../../chain/state/delegation/stake-records.ts';
+import { type StakeRecords, type StakeRequest, selectStakeRecords } from '../../chain/state/stake-records.ts';
 import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
 import { receiptCount } from '../../chain/transactions/receipts.ts';
 import type { IbcRequest } from '../protocol.ts';

@@ -7,7 +7,7 @@ import {
   type SnapshotChunkInfo,
   type SnapshotTree,
   snapshotValueBytes,
-} from '../../chain/state/snapshots/snapshot.ts';
+} from '../../chain/sync/snapshot.ts';
 
 /** A chunk as it is written to disk and listed in the manifest. */
 export interface CutChunk {

@@ -7,7 +7,7 @@ import { decodeParam } from '../../chain/state/params.ts';
 import { isRecordTree, locateRecord } from '../../chain/state/records.ts';
 import { replayGroupKey } from '../../chain/state/replay-group.ts';
 import { decodeSessionStart, sessionKey } from '../../chain/state/session-start.ts';
-import type { SnapshotTree } from '../../chain/state/snapshots/snapshot.ts';
+import type { SnapshotTree } from '../../chain/sync/snapshot.ts';
 import { decodeTransaction, replayKey } from '../../chain/transactions/transaction.ts';
 
 /**

@@ -9,11 +9,7 @@ import { type Actor, decodeActor } from '../../chain/state/actor.ts';
 import { decodeParam } from '../../chain/state/params.ts';
 import type { RecordTree } from '../../chain/state/records.ts';
 import { isRecordTree } from '../../chain/state/records.ts';
-import {
-  decodeSnapshotChunk,
-  type SnapshotChunk,
-  type SnapshotChunkInfo,
-} from '../../chain/state/snapshots/snapshot.ts';
+import { decodeSnapshotChunk, type SnapshotChunk, type SnapshotChunkInfo } from '../../chain/sync/snapshot.ts';
 import type { AccountRow } from '../protocol.ts';
 import { actorTree, type ParamRow } from './entries.ts';
 import { indexEntry } from './index-entry.ts';

@@ -1,6 +1,6 @@
 import { type CompactProof, SparseMerkleTrie, type TrieChanges, type TrieKernel } from '../../../../wasm/trie/trie.ts';
 import { type KeyTrace, traceKey } from '../../chain/ibc/ics23/prove.ts';
-import { SNAPSHOT_TREES } from '../../chain/state/snapshots/snapshot.ts';
+import { SNAPSHOT_TREES } from '../../chain/sync/snapshot.ts';
 import { rootEntries, rootKey, type TreeHash } from '../../chain/state/state-root.ts';
 import { OPTIONAL_TREES } from '../../chain/state/state-values.ts';
 

@@ -3,7 +3,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { encodeHeader } from '../../chain/blocks/block.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { encodeTrieProof } from '../../chain/state/proofs/state-proof.ts';
+import { encodeTrieProof } from '../../chain/proofs/state-proof.ts';
 import { trieKeyOf } from '../../chain/state/state-values.ts';
 import { readStateValue } from '../io/read-state-value.ts';
 import type { ProofParts, ProofRequest } from '../protocol.ts';

@@ -7,7 +7,7 @@ import { splitBody } from '../../chain/blocks/body.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { type FullGenesis, type Genesis, genesisJson } from '../../chain/genesis/genesis.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
-import { type Schedule, storedUpgradeV2 } from '../../chain/governance/activation.ts';
+import { type Schedule, storedUpgradeV2 } from '../../chain/activation/activation.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { ChainState } from '../core/chain-state.ts';
 import { genesisHash } from '../core/genesis/genesis-block.ts';

@@ -13,7 +13,7 @@ import {
   decodeSnapshotManifest,
   encodeSnapshotChunk,
   encodeSnapshotManifest,
-} from '../../chain/state/snapshots/snapshot.ts';
+} from '../../chain/sync/snapshot.ts';
 import { untilSnapshot } from '../testing/fixtures.ts';
 import { address, advance, draft, qcOf, silent, type TestActor, testGenesis } from '../testing/harness.ts';
 import { suiteServer } from '../testing/suite.ts';

@@ -7,7 +7,7 @@ import { toHex } from '../../chain/encoding/hex.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import { sharesJson } from '../../chain/state/actor-options.ts';
 import { decodeParam } from '../../chain/state/params.ts';
-import { stateValueJson } from '../../chain/state/proofs/state-proof-json.ts';
+import { stateValueJson } from '../../chain/proofs/state-proof-json.ts';
 import { isDated } from '../../chain/state/report-cards.ts';
 import { stateSpaceOf } from '../../chain/state/state-size.ts';
 import { decodeStateValue } from '../../chain/state/state-values.ts';

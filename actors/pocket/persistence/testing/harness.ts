@@ -24,7 +24,7 @@ import { encodeQc, STEP_COMMIT, voteSignBytes } from '../../chain/consensus/cons
 import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
-import type { UpgradeV2 } from '../../chain/governance/activation.ts';
+import type { UpgradeV2 } from '../../chain/activation/activation.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import { POOL_DAO } from '../../chain/state/pools.ts';
 import { decodeTransaction, replayKey, signTransaction } from '../../chain/transactions/transaction.ts';

@@ -5,7 +5,7 @@ import type { StakedActor } from '../../api/routes/actors.ts';
 import { getSession, type Session as SessionJson } from '../../api/routes/relays.ts';
 import { parseAmount } from '../../chain/encoding/amounts.ts';
 import { fromHex } from '../../chain/encoding/hex.ts';
-import { findPricesProblem } from '../../chain/relays/price.ts';
+import { findPricesProblem } from '../../chain/pricing/price.ts';
 import { parsePricesJson } from '../../chain/state/record-json.ts';
 import { type Caller, convertAnswer, PINNED } from './node-api.ts';
 

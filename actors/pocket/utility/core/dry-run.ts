@@ -11,7 +11,7 @@ import { decodeSignBytes, encodeWithBlankSignature } from '../../chain/transacti
 import type { DryRunReply } from '../protocol.ts';
 import type { BatchView } from './batch/batch-ledger.ts';
 import { TransactionBatch } from './batch/transaction-batch.ts';
-import { groupOverlay } from './groups/group-view.ts';
+import { groupOverlay } from './overlays/group-view.ts';
 import { BlockLedger } from './ledger.ts';
 import { Admission, type TipView } from './mempool/admission.ts';
 import type { Mempool } from './mempool/mempool.ts';

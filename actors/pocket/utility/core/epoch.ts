@@ -1,7 +1,7 @@
 import { firstEpoch, nextDelegated, nextEpoch } from '../../chain/consensus/epochs.ts';
 import { activeValidators } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
-import { withChanges } from '../../chain/governance/activation.ts';
+import { withChanges } from '../../chain/activation/activation.ts';
 import { integerParam } from '../../chain/state/param-value.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
 import { voteWeightInForce } from '../../chain/consensus/voting-rules.ts';

@@ -1,6 +1,6 @@
 import { type BalanceCause, type BalanceChange, NO_TRANSACTION } from '../../chain/state/balance-changes.ts';
 import type { Funds } from './balances.ts';
-import type { WriteJournal } from './growth/write-journal.ts';
+import type { WriteJournal } from './overlays/write-journal.ts';
 
 /** The balances of accounts during a block. No balance changes without a reason, so every history adds up. */
 export class RecordedAccounts {

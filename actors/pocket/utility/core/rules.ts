@@ -3,9 +3,9 @@ import { MAX_STAKED_VALIDATORS, type VoteWeight } from '../../chain/consensus/va
 import { min } from '../../chain/encoding/bigint.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type Genesis, maxValidators } from '../../chain/genesis/genesis.ts';
-import { activatedAt, type Schedule, withChanges } from '../../chain/governance/activation.ts';
+import { activatedAt, type Schedule, withChanges } from '../../chain/activation/activation.ts';
 import { missedBlocksLimit } from '../../chain/governance/downtime.ts';
-import { isIbcEnabled } from '../../chain/governance/ibc-feature.ts';
+import { isIbcEnabled } from '../../chain/ibc/ibc-feature.ts';
 import { integerParam } from '../../chain/state/param-value.ts';
 import { type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../chain/governance/versions.ts';

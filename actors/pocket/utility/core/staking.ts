@@ -2,7 +2,7 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { max } from '../../chain/encoding/bigint.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { withChanges } from '../../chain/governance/activation.ts';
+import { withChanges } from '../../chain/activation/activation.ts';
 import { listsAddress } from '../../chain/state/param-value.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
 import {

@@ -1,7 +1,7 @@
 import { toHex } from '../../chain/encoding/hex.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
-import type { StakeRecords } from '../../chain/state/delegation/stake-records.ts';
+import type { StakeRecords } from '../../chain/state/stake-records.ts';
 import type { Epoch } from '../../chain/state/epoch.ts';
 import {
   POOL_APP_STAKE,
@@ -16,7 +16,7 @@ import {
 } from '../../chain/state/pools.ts';
 import type { AccountRow, ValidatorsReply } from '../../persistence/protocol.ts';
 import type { CheckpointView } from './checkpoints/record.ts';
-import type { GroupsRead } from './groups/group-view.ts';
+import type { GroupsRead } from './overlays/group-view.ts';
 import type { IbcView } from './ibc/overlay.ts';
 import type { RelayView } from './relays/relay-overlay.ts';
 

@@ -7,7 +7,7 @@ import {
   MessageRevenueShareSchema,
   MessageServiceSchema,
 } from '../../gen/service_pb.ts';
-import { copyPrices, findPricesProblem } from '../../relays/price.ts';
+import { copyPrices, findPricesProblem } from '../../pricing/price.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER } from '../../state/actor.ts';
 import { copyShares, findSharesProblem, sharesJson } from '../../state/actor-options.ts';
 import { measurementsJson, pricesJson, reportIdJson } from '../../state/record-json.ts';

@@ -5,11 +5,7 @@ import { blockHash } from '../../../chain/blocks/block.ts';
 import type { SyncedHeader } from '../../../chain/sync/sync.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
-import {
-  decodeSnapshotManifest,
-  isSnapshotChunk,
-  type SnapshotManifest,
-} from '../../../chain/state/snapshots/snapshot.ts';
+import { decodeSnapshotManifest, isSnapshotChunk, type SnapshotManifest } from '../../../chain/sync/snapshot.ts';
 import type { Tip } from '../../../persistence/protocol.ts';
 import type { RestoreRequest, SnapshotStage } from '../effect.ts';
 import { ask, cancelRequests, canRequest, hasPendingRequest, report, type State } from '../state.ts';

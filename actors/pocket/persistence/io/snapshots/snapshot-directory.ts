@@ -14,7 +14,7 @@ import {
   isSnapshotChunk,
   type SnapshotChunkInfo,
   type SnapshotManifest,
-} from '../../../chain/state/snapshots/snapshot.ts';
+} from '../../../chain/sync/snapshot.ts';
 import { snapshotTrieEntry } from '../../core/snapshot-keys.ts';
 import { StateTries } from '../../core/tries.ts';
 import type { StoredHeader } from '../../protocol.ts';

@@ -8,7 +8,7 @@ import {
   isSnapshotChunk,
   type SnapshotChunkInfo,
   type SnapshotManifest,
-} from '../../../chain/state/snapshots/snapshot.ts';
+} from '../../../chain/sync/snapshot.ts';
 import { chunkFile, manifestFile, readIfExists, writeDurable } from './snapshot-files.ts';
 
 /**

@@ -6,7 +6,7 @@ import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
 import { packBalances } from '../../../chain/state/balance-list.ts';
-import type { SnapshotManifest } from '../../../chain/state/snapshots/snapshot.ts';
+import type { SnapshotManifest } from '../../../chain/sync/snapshot.ts';
 import { LatestBalances, withHeight } from '../../core/history/balance-pages.ts';
 import { SnapshotReader } from '../../core/snapshot-rows.ts';
 import type { Validators } from '../../core/validators.ts';

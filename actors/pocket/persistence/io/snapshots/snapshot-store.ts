@@ -8,7 +8,7 @@ import {
   MAX_SNAPSHOT_CHUNKS,
   type SnapshotChunkInfo,
   type SnapshotManifest,
-} from '../../../chain/state/snapshots/snapshot.ts';
+} from '../../../chain/sync/snapshot.ts';
 import type { CutChunk } from '../../core/snapshot-chunks.ts';
 import { chunkFile, manifestFile, readIfExists, writeDurable } from './snapshot-files.ts';
 

@@ -7,7 +7,7 @@ import { encodeAccount } from '../../../chain/state/account.ts';
 import { encodeActor } from '../../../chain/state/actor.ts';
 import { encodeParam } from '../../../chain/state/params.ts';
 import { isRecordTree } from '../../../chain/state/records.ts';
-import { SNAPSHOT_TREES, type SnapshotTree } from '../../../chain/state/snapshots/snapshot.ts';
+import { SNAPSHOT_TREES, type SnapshotTree } from '../../../chain/sync/snapshot.ts';
 import { ACTOR_KINDS } from '../../../chain/state/state-values.ts';
 import type { ParamRow } from '../../core/entries.ts';
 import { ChunkCutter } from '../../core/snapshot-chunks.ts';

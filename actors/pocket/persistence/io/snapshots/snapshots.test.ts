@@ -36,7 +36,7 @@ import {
   encodeSnapshotManifest,
   type SnapshotChunk,
   type SnapshotManifest,
-} from '../../../chain/state/snapshots/snapshot.ts';
+} from '../../../chain/sync/snapshot.ts';
 import { evidenceOf } from '../../../chain/transactions/evidence.ts';
 import { evidenceTransaction } from '../../../chain/transactions/transaction.ts';
 import { indexEntry } from '../../core/index-entry.ts';

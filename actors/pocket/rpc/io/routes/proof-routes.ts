@@ -5,7 +5,7 @@ import { fromHex } from '../../../chain/encoding/hex.ts';
 import { type ClaimId, claimKey } from '../../../chain/state/claim.ts';
 import { EPOCH_KEY } from '../../../chain/state/epoch.ts';
 import { proposalKey } from '../../../chain/state/groups/proposal.ts';
-import { type StateProofJson, stateProofJson } from '../../../chain/state/proofs/state-proof-json.ts';
+import { type StateProofJson, stateProofJson } from '../../../chain/proofs/state-proof-json.ts';
 import { REFERENDUM_INDEX_KEY, referendumKey } from '../../../chain/state/referenda/referendum.ts';
 import { reportKey } from '../../../chain/state/report.ts';
 import { serviceKey } from '../../../chain/state/service.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
-import { storedSkips } from '../../../chain/governance/activation.ts';
+import { storedSkips } from '../../../chain/activation/activation.ts';
 import { findHaltReason } from '../../../chain/activation/halt.ts';
 import { checkParamValue } from '../../../chain/state/param-value.ts';
 import { PARAM_SPECS } from '../../../chain/governance/parameters.ts';

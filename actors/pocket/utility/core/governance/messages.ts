@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { withChanges } from '../../../chain/governance/activation.ts';
+import { withChanges } from '../../../chain/activation/activation.ts';
 import { type ChainMoment, findConflict, sessionStartFrom } from '../../../chain/activation/conditions.ts';
 import { checkParamValue, integerParam } from '../../../chain/state/param-value.ts';
 import {

@@ -4,7 +4,7 @@ import { DEFAULT_OWNER, ownerParamsIn } from '../../../chain/state/params.ts';
 import { governanceOf, isMemberMessage } from '../../../chain/transactions/message-kinds.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { isReferendumOwner, missingOwnerError, newOwnerGroupOf } from '../../../chain/transactions/new-owner.ts';
-import type { GroupOverlay } from '../groups/group-view.ts';
+import type { GroupOverlay } from '../overlays/group-view.ts';
 
 /** Groups are never removed, so an owner that passes stays one. @throws PARAM_VALUE_INVALID */
 export function requireExistingOwner({ groups }: GroupOverlay, message: Message, version: number): void {

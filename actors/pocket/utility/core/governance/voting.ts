@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { activeValidators, isQuorumOf, type VoteWeight, validatorSet } from '../../../chain/consensus/validators.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { withChanges } from '../../../chain/governance/activation.ts';
+import { withChanges } from '../../../chain/activation/activation.ts';
 import type { Params } from '../../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import {

@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { compareBytes, equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { withChanges } from '../../../chain/governance/activation.ts';
+import { withChanges } from '../../../chain/activation/activation.ts';
 import {
   copySummary,
   type Group,
@@ -22,7 +22,7 @@ import { isGovernanceMessage } from '../../../chain/transactions/message-kinds.t
 import { payeeId } from '../../../chain/transactions/receipts.ts';
 import type { BlockState } from '../block-state.ts';
 import { checkAuthority } from '../governance/messages.ts';
-import { requireMember } from './group-view.ts';
+import { requireMember } from '../overlays/group-view.ts';
 
 /**
  * The handlers of group messages. Each does all its checks, and runs the proposed message, before it writes. They

@@ -1,6 +1,6 @@
 import { ENTRY_BYTES } from '../../../chain/state/state-size.ts';
 import type { Accounts, Funds } from '../balances.ts';
-import type { WriteJournal } from './write-journal.ts';
+import type { WriteJournal } from '../overlays/write-journal.ts';
 
 export function journaledPools(pools: Funds, journal: WriteJournal): Funds {
   return {

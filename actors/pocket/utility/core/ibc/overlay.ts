@@ -1,7 +1,7 @@
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import type { IbcChange, IbcTree } from '../../../chain/ibc/entries.ts';
 import { ibcEntryBytes } from '../../../chain/state/state-size.ts';
-import type { WriteJournal } from '../growth/write-journal.ts';
+import type { WriteJournal } from '../overlays/write-journal.ts';
 import { missedRead } from '../overlays/overlay.ts';
 
 /** The values that were read, by key. Null means that the key was read and is absent. */

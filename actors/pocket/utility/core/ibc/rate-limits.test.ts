@@ -15,7 +15,7 @@ import { changeOf, featureOf } from '../../testing/fixtures.ts';
 import { executionOf, REFERENDUM, submitOf, voteOf } from '../../testing/holders.ts';
 import { type Endpoint, escrowAt, linkChains, voucherAt, withChannel } from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, OWNER } from '../../testing/ibc/ibc-chain.ts';
-import { WriteJournal } from '../growth/write-journal.ts';
+import { WriteJournal } from '../overlays/write-journal.ts';
 import type { IbcContext } from './context.ts';
 import { IbcOverlay } from './overlay.ts';
 import { admitInflow, reserveOutflow, setRateLimit, settleOutflow } from './rate-limits.ts';

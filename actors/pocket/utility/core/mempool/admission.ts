@@ -3,7 +3,7 @@ import { ABSENT } from '../../../../../wasm/key-table.ts';
 import { viewOf } from '../../../../../wasm/slices.ts';
 import type { HashList } from '../../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
-import { findIbcObstacle } from '../../../chain/governance/ibc-feature.ts';
+import { findIbcObstacle } from '../../../chain/ibc/ibc-feature.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { AMOUNT_BYTES, type AmountList, amountAt } from '../../../chain/state/balance-list.ts';
 import {
@@ -21,7 +21,7 @@ import { isProof } from '../block-space.ts';
 import type { CheckpointRecord } from '../checkpoints/record.ts';
 import { checkAuthority, checkGovernanceMessage } from '../governance/messages.ts';
 import { requireExistingOwner } from '../governance/owners.ts';
-import { type GroupOverlay, requireMember } from '../groups/group-view.ts';
+import { type GroupOverlay, requireMember } from '../overlays/group-view.ts';
 import {
   checkStatelessRules,
   liveMessages,

@@ -10,7 +10,7 @@ import { A, ALICE, B, HolderChain, submitOf } from '../../testing/holders.ts';
 import { batchOf, hashedBatch } from '../../testing/ledger.ts';
 import { TestMempool } from '../../testing/mempool.ts';
 import { RecentTransfers } from '../batch/recent-transfers.ts';
-import { groupOverlay } from '../groups/group-view.ts';
+import { groupOverlay } from '../overlays/group-view.ts';
 import { prepareTransaction } from '../prepared-transaction.ts';
 import { slotsFilledBy } from '../slots.ts';
 import { Admission, type Source, type TipView } from './admission.ts';

@@ -6,7 +6,7 @@ import { changeOf, sendOf } from '../../testing/fixtures.ts';
 import { A, ALICE, B, HolderChain, OWNER, REFERENDUM, submitOf, voteOf } from '../../testing/holders.ts';
 import { batchOf } from '../../testing/ledger.ts';
 import { blockLimits, TestMempool } from '../../testing/mempool.ts';
-import { groupOverlay } from '../groups/group-view.ts';
+import { groupOverlay } from '../overlays/group-view.ts';
 import { Admission } from './admission.ts';
 
 const MEMPOOL_FULL = 212;

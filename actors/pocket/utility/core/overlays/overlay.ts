@@ -1,5 +1,5 @@
 import { CodedError, INTERNAL_ERROR } from '../../../../../runtime/errors.ts';
-import { type WriteJournal, writeEntry } from '../growth/write-journal.ts';
+import { type WriteJournal, writeEntry } from './write-journal.ts';
 
 /** The hex keys that were looked up in the parent's state. One that has no value there is known to be absent. */
 export type ReadKeys = Pick<ReadonlySet<string>, 'has'>;

@@ -2,7 +2,7 @@ import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { RECORD_KINDS, type RecordKind, type RecordTree, type RecordTypes } from '../../../chain/state/records.ts';
 import { recordBytes } from '../../../chain/state/state-size.ts';
 import type { ValueChange } from '../../../persistence/protocol.ts';
-import type { WriteJournal } from '../growth/write-journal.ts';
+import type { WriteJournal } from './write-journal.ts';
 import { Overlay, type ReadKeys } from './overlay.ts';
 
 /** A block's changes to the records of one trie, overlaid on those that it read. Keyed by hex key. */

@@ -10,7 +10,7 @@ import {
 } from '../../../chain/state/referenda/referendum.ts';
 import type { ReferendumEvent } from '../../../chain/state/referenda/referendum-event.ts';
 import type { ValueChange } from '../../../persistence/protocol.ts';
-import type { WriteJournal } from '../growth/write-journal.ts';
+import type { WriteJournal } from './write-journal.ts';
 import type { RecordOverlay } from './record-overlay.ts';
 
 const INDEX_KEY = toHex(REFERENDUM_INDEX_KEY);

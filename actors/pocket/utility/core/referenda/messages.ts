@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { withChanges } from '../../../chain/governance/activation.ts';
+import { withChanges } from '../../../chain/activation/activation.ts';
 import { integerParam } from '../../../chain/state/param-value.ts';
 import { MAX_OPEN_REFERENDA, type Referendum, requiredDeposit } from '../../../chain/state/referenda/referendum.ts';
 import type { GovernanceMessage } from '../../../chain/transactions/governance-messages.ts';

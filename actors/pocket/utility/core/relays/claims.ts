@@ -5,7 +5,7 @@ import { min } from '../../../chain/encoding/bigint.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { computeDraw, drawnPosition, needsProof } from '../../../chain/relays/claim-draw.ts';
 import { claimCap, priceOfUnits } from '../../../chain/relays/payment.ts';
-import { BASE_TARGET, decodeTarget } from '../../../chain/relays/relay-mining.ts';
+import { BASE_TARGET, decodeTarget } from '../../../chain/pricing/relay-mining.ts';
 import { CLAIM_TRIE, readUnitSum, verifyRelayPath } from '../../../chain/relays/relay-path.ts';
 import { settlementHeight } from '../../../chain/relays/windows.ts';
 import { ACTOR_APP, ACTOR_SERVICER, termAt } from '../../../chain/state/actor.ts';

@@ -22,7 +22,7 @@ import { encodeSessionStart, type SessionStart, sessionKey } from '../../../chai
 import type { ChangeSet, ValueChange } from '../../../persistence/protocol.ts';
 import { ActorOverlay } from '../overlays/actor-overlay.ts';
 import type { Quota } from '../block-space.ts';
-import type { WriteJournal } from '../growth/write-journal.ts';
+import type { WriteJournal } from '../overlays/write-journal.ts';
 import type { ReadKeys } from '../overlays/overlay.ts';
 import { RecordOverlay } from '../overlays/record-overlay.ts';
 

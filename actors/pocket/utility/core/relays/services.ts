@@ -3,7 +3,7 @@ import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { integerParam } from '../../../chain/state/param-value.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { relayPrice, retarget } from '../../../chain/relays/difficulty.ts';
-import { copyPrices } from '../../../chain/relays/price.ts';
+import { copyPrices } from '../../../chain/pricing/price.ts';
 import { ACL_OWNER, DEFAULT_OWNER } from '../../../chain/state/params.ts';
 import { POOL_DAO } from '../../../chain/state/pools.ts';
 import type { MessageService } from '../../../chain/transactions/service-messages.ts';

@@ -1,6 +1,6 @@
 import type { Random } from '../../../../../runtime/random.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { encodeTarget } from '../../../chain/relays/relay-mining.ts';
+import { encodeTarget } from '../../../chain/pricing/relay-mining.ts';
 import { buildReport, buildReportProof } from '../../../chain/transactions/report-proof.ts';
 import {
   ACTOR_APP,

@@ -1,22 +1,28 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import type { CompactProof } from '../../../../../wasm/trie/proof.ts';
-import { SparseMerkleTrie } from '../../../../../wasm/trie/trie.ts';
-import { decodeHeader, type Header } from '../../blocks/block.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import type { CompactProof } from '../../../../wasm/trie/proof.ts';
+import { SparseMerkleTrie } from '../../../../wasm/trie/trie.ts';
+import { decodeHeader, type Header } from '../blocks/block.ts';
 import {
   type TrustedHeader,
   trustHeader,
   type VerifiedHeader,
   verifyDecided,
   verifyHeader,
-} from '../../blocks/light-client.ts';
-import { type Validator, type ValidatorSet, validatorSet, validatorSetHash } from '../../consensus/validators.ts';
-import { decodeCanonical, defineFormat, encodeCanonical, ensure, nullIfEmpty } from '../../encoding/canonical.ts';
-import { equalBytes, toHex } from '../../encoding/hex.ts';
-import { HASH_BYTES } from '../../encoding/sizes.ts';
-import { TrieProofSchema } from '../../gen/proof_pb.ts';
-import { type Genesis, genesisValidators } from '../../genesis/genesis.ts';
-import { stateHashOf } from '../state-root.ts';
-import { decodeStateValue, OPTIONAL_TREES, type ProvableTree, type StateValue, trieKeyOf } from '../state-values.ts';
+} from '../blocks/light-client.ts';
+import { type Validator, type ValidatorSet, validatorSet, validatorSetHash } from '../consensus/validators.ts';
+import { decodeCanonical, defineFormat, encodeCanonical, ensure, nullIfEmpty } from '../encoding/canonical.ts';
+import { equalBytes, toHex } from '../encoding/hex.ts';
+import { HASH_BYTES } from '../encoding/sizes.ts';
+import { TrieProofSchema } from '../gen/proof_pb.ts';
+import { type Genesis, genesisValidators } from '../genesis/genesis.ts';
+import { stateHashOf } from '../state/state-root.ts';
+import {
+  decodeStateValue,
+  OPTIONAL_TREES,
+  type ProvableTree,
+  type StateValue,
+  trieKeyOf,
+} from '../state/state-values.ts';
 
 /** The fields of a validator that the validator set hash covers. */
 export type Voter = Pick<Validator, 'address' | 'publicKey' | 'power'>;

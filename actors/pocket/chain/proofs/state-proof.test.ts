@@ -1,39 +1,39 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { SparseMerkleTrie } from '../../../../../wasm/trie/trie.ts';
-import { blockHash, encodeHeader, type Header } from '../../blocks/block.ts';
-import { trustHeader } from '../../blocks/light-client.ts';
-import { STEP_PRECOMMIT } from '../../consensus/consensus.ts';
-import { firstEpoch } from '../../consensus/epochs.ts';
-import { validatorSet, validatorSetHash } from '../../consensus/validators.ts';
-import { compareBytes, toHex } from '../../encoding/hex.ts';
-import { genesisJson } from '../../genesis/genesis.ts';
-import { parseGenesis } from '../../genesis/parse-genesis.ts';
-import { TEST_NETWORK, testGenesis, testHeader, testHeaderQc, testValidators } from '../../testing/fixtures.ts';
-import { encodeAccount } from '../account.ts';
-import { encodeActor } from '../actor.ts';
-import { encodeBond } from '../bond.ts';
-import { claimKey, encodeClaim } from '../claim.ts';
-import { encodeDelegator } from '../delegation/delegator.ts';
-import { encodeProfile } from '../delegation/profile.ts';
-import { EPOCH_KEY, encodeEpoch } from '../epoch.ts';
-import { encodeGroup, groupAddress, newGroup } from '../groups/group.ts';
-import { encodeProposal, proposalKey } from '../groups/proposal.ts';
-import { encodeParam } from '../params.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { SparseMerkleTrie } from '../../../../wasm/trie/trie.ts';
+import { blockHash, encodeHeader, type Header } from '../blocks/block.ts';
+import { trustHeader } from '../blocks/light-client.ts';
+import { STEP_PRECOMMIT } from '../consensus/consensus.ts';
+import { firstEpoch } from '../consensus/epochs.ts';
+import { validatorSet, validatorSetHash } from '../consensus/validators.ts';
+import { compareBytes, toHex } from '../encoding/hex.ts';
+import { genesisJson } from '../genesis/genesis.ts';
+import { parseGenesis } from '../genesis/parse-genesis.ts';
+import { TEST_NETWORK, testGenesis, testHeader, testHeaderQc, testValidators } from '../testing/fixtures.ts';
+import { encodeAccount } from '../state/account.ts';
+import { encodeActor } from '../state/actor.ts';
+import { encodeBond } from '../state/bond.ts';
+import { claimKey, encodeClaim } from '../state/claim.ts';
+import { encodeDelegator } from '../state/delegation/delegator.ts';
+import { encodeProfile } from '../state/delegation/profile.ts';
+import { EPOCH_KEY, encodeEpoch } from '../state/epoch.ts';
+import { encodeGroup, groupAddress, newGroup } from '../state/groups/group.ts';
+import { encodeProposal, proposalKey } from '../state/groups/proposal.ts';
+import { encodeParam } from '../state/params.ts';
 import {
   encodeReferendumRecord,
   type ReferendumRecord,
   referendumKey,
   referendumRecordKey,
-} from '../referenda/referendum.ts';
-import { encodeReport, reportKey } from '../report.ts';
-import { addToCards, encodeReportCards } from '../report-cards.ts';
-import { defaultService, encodeService, serviceKey } from '../service.ts';
-import { encodeSessionStart, sessionKey } from '../session-start.ts';
-import { stateHashOf } from '../state-root.ts';
-import { decodeStateValue, PROVABLE_TREES, type ProvableTree, trieKeyOf } from '../state-values.ts';
+} from '../state/referenda/referendum.ts';
+import { encodeReport, reportKey } from '../state/report.ts';
+import { addToCards, encodeReportCards } from '../state/report-cards.ts';
+import { defaultService, encodeService, serviceKey } from '../state/service.ts';
+import { encodeSessionStart, sessionKey } from '../state/session-start.ts';
+import { stateHashOf } from '../state/state-root.ts';
+import { decodeStateValue, PROVABLE_TREES, type ProvableTree, trieKeyOf } from '../state/state-values.ts';
 import { parseStateProof } from './parse-state-proof.ts';
 import { encodeTrieProof, type StateProof, type Trust, trustGenesis, verifyStateProof } from './state-proof.ts';
 import { stateProofJson } from './state-proof-json.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { MAX_VALIDATORS } from '../../consensus/validators.ts';
-import { delegatorSchema, profileSchema } from '../delegation/delegation-schema.ts';
-import { groupSchema, proposalSchema } from '../groups/group-schema.ts';
+import { MAX_VALIDATORS } from '../consensus/validators.ts';
+import { delegatorSchema, profileSchema } from '../state/delegation/delegation-schema.ts';
+import { groupSchema, proposalSchema } from '../state/groups/group-schema.ts';
 import {
   actorOptionsSchema,
   bondSchema,
@@ -9,9 +9,9 @@ import {
   reportCardsSchema,
   reportSchema,
   serviceSchema,
-} from '../record-schema.ts';
-import { referendumIndexSchema, referendumSchema } from '../referenda/referendum-schema.ts';
-import { ACTOR_KINDS, PROVABLE_TREES } from '../state-values.ts';
+} from '../state/record-schema.ts';
+import { referendumIndexSchema, referendumSchema } from '../state/referenda/referendum-schema.ts';
+import { ACTOR_KINDS, PROVABLE_TREES } from '../state/state-values.ts';
 
 const hex = (what: string) =>
   z

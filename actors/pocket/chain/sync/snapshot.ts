@@ -1,9 +1,9 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { hasValidBeaconProof } from '../../blocks/beacon.ts';
-import { blockHash, decodeHeader, type Header } from '../../blocks/block.ts';
-import { decodeQc, STEP_COMMIT } from '../../consensus/consensus.ts';
-import { decodeValidatorSet, type ValidatorSet, validatorSetHash } from '../../consensus/validators.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { hasValidBeaconProof } from '../blocks/beacon.ts';
+import { blockHash, decodeHeader, type Header } from '../blocks/block.ts';
+import { decodeQc, STEP_COMMIT } from '../consensus/consensus.ts';
+import { decodeValidatorSet, type ValidatorSet, validatorSetHash } from '../consensus/validators.ts';
 import {
   decodeCanonical,
   defineFormat,
@@ -11,10 +11,10 @@ import {
   ensure,
   ensureVersion,
   isUint32,
-} from '../../encoding/canonical.ts';
-import { equalBytes } from '../../encoding/hex.ts';
-import { HASH_BYTES, MAX_QC_BYTES, MAX_VALUE_BYTES } from '../../encoding/sizes.ts';
-import { SnapshotChunkSchema, SnapshotManifestSchema } from '../../gen/snapshot_pb.ts';
+} from '../encoding/canonical.ts';
+import { equalBytes } from '../encoding/hex.ts';
+import { HASH_BYTES, MAX_QC_BYTES, MAX_VALUE_BYTES } from '../encoding/sizes.ts';
+import { SnapshotChunkSchema, SnapshotManifestSchema } from '../gen/snapshot_pb.ts';
 
 const SNAPSHOT_VERSION = 1;
 /** A peer holds and sends one chunk at a time. The largest value fits twice. */

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
-import { blockHash, encodeHeader } from '../../blocks/block.ts';
-import { encodeQc, STEP_COMMIT, STEP_PRECOMMIT } from '../../consensus/consensus.ts';
-import { decodeValidatorSet, encodeValidatorSet, validatorSet, validatorSetHash } from '../../consensus/validators.ts';
-import { toHex } from '../../encoding/hex.ts';
-import { MAX_VALUE_BYTES } from '../../encoding/sizes.ts';
-import { testHeader, testQc, testValidators } from '../../testing/fixtures.ts';
+import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { blockHash, encodeHeader } from '../blocks/block.ts';
+import { encodeQc, STEP_COMMIT, STEP_PRECOMMIT } from '../consensus/consensus.ts';
+import { decodeValidatorSet, encodeValidatorSet, validatorSet, validatorSetHash } from '../consensus/validators.ts';
+import { toHex } from '../encoding/hex.ts';
+import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
+import { testHeader, testQc, testValidators } from '../testing/fixtures.ts';
 import {
   decodeSnapshotChunk,
   decodeSnapshotManifest,

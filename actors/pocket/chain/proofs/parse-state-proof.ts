@@ -1,7 +1,7 @@
-import { CodedError } from '../../../../../runtime/errors.ts';
-import { fromHex, toHex } from '../../encoding/hex.ts';
-import { REFERENDUM_INDEX_KEY } from '../referenda/referendum.ts';
-import { hasTextKeys, type ProvableTree } from '../state-values.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { fromHex, toHex } from '../encoding/hex.ts';
+import { REFERENDUM_INDEX_KEY } from '../state/referenda/referendum.ts';
+import { hasTextKeys, type ProvableTree } from '../state/state-values.ts';
 import type { StateProof, Voter } from './state-proof.ts';
 import { type StateProofJson, stateProofJson } from './state-proof-json.ts';
 import { stateProofJsonSchema } from './state-proof-schema.ts';

@@ -11,7 +11,7 @@ import {
   V2_PARAMS,
 } from '../state/params.ts';
 import type { Param } from '../state/state-values.ts';
-import { findOversizedTerms } from '../activation/conditions.ts';
+import { findOversizedTerms } from './conditions.ts';
 import {
   featureEntry,
   listFeatures,
@@ -23,8 +23,8 @@ import {
   SKIP_UPGRADES,
   UPGRADE_V2,
   upgradeEntries,
-} from './protocol-state.ts';
-import { hasRule } from './versions.ts';
+} from '../governance/protocol-state.ts';
+import { hasRule } from '../governance/versions.ts';
 
 /** The switch of a version 1 network to version 2. All its nodes have it in their configuration. */
 export interface UpgradeV2 {

@@ -1,16 +1,16 @@
-import { toHex } from '../../encoding/hex.ts';
-import { type Actor, NO_HEIGHT } from '../actor.ts';
-import type { Bond } from '../bond.ts';
-import type { Epoch } from '../epoch.ts';
-import type { RecordTypes } from '../records.ts';
+import { toHex } from '../encoding/hex.ts';
+import { type Actor, NO_HEIGHT } from './actor.ts';
+import type { Bond } from './bond.ts';
+import type { Epoch } from './epoch.ts';
+import type { RecordTypes } from './records.ts';
 import {
   REFERENDUM_INDEX_KEY,
   type ReferendumRecord,
   referendumHeights,
   referendumKey,
-} from '../referenda/referendum.ts';
-import type { Delegator } from './delegator.ts';
-import type { Profile } from './profile.ts';
+} from './referenda/referendum.ts';
+import type { Delegator } from './delegation/delegator.ts';
+import type { Profile } from './delegation/profile.ts';
 
 /** Which records of delegation and referenda a block reads. Their number does not depend on the number of delegators. */
 

@@ -1,10 +1,15 @@
-import { blockHash, decodeHeader } from '../../blocks/block.ts';
-import { toHex } from '../../encoding/hex.ts';
-import type { Actor, Term } from '../actor.ts';
-import { type ActorOptionsJson, actorOptionsJson } from '../actor-options.ts';
-import type { Claim } from '../claim.ts';
-import { type DelegatorJson, delegatorJson, type ProfileJson, profileJson } from '../delegation/delegation-json.ts';
-import { type GroupJson, groupJson, type ProposalJson, proposalJson } from '../groups/group-json.ts';
+import { blockHash, decodeHeader } from '../blocks/block.ts';
+import { toHex } from '../encoding/hex.ts';
+import type { Actor, Term } from '../state/actor.ts';
+import { type ActorOptionsJson, actorOptionsJson } from '../state/actor-options.ts';
+import type { Claim } from '../state/claim.ts';
+import {
+  type DelegatorJson,
+  delegatorJson,
+  type ProfileJson,
+  profileJson,
+} from '../state/delegation/delegation-json.ts';
+import { type GroupJson, groupJson, type ProposalJson, proposalJson } from '../state/groups/group-json.ts';
 import {
   type BondJson,
   bondJson,
@@ -16,10 +21,20 @@ import {
   reportJson,
   type ServiceJson,
   serviceJson,
-} from '../record-json.ts';
-import { type ReferendumIndexJson, type ReferendumJson, referendumRecordJson } from '../referenda/referendum-json.ts';
-import type { SessionStart } from '../session-start.ts';
-import { ACTOR_KINDS, decodeStateValue, hasTextKeys, type ProvableTree, type StateValue } from '../state-values.ts';
+} from '../state/record-json.ts';
+import {
+  type ReferendumIndexJson,
+  type ReferendumJson,
+  referendumRecordJson,
+} from '../state/referenda/referendum-json.ts';
+import type { SessionStart } from '../state/session-start.ts';
+import {
+  ACTOR_KINDS,
+  decodeStateValue,
+  hasTextKeys,
+  type ProvableTree,
+  type StateValue,
+} from '../state/state-values.ts';
 import type { StateProof } from './state-proof.ts';
 
 /** The first field of a proof file. An incompatible format gets a new number. */
