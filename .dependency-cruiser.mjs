@@ -20,6 +20,23 @@ const LAYERS = [
   '^runtime/(?!io/)',
 ];
 
+/** The same for the subdirectories of a module. */
+const SUBDIRECTORIES = {
+  cli: 'commands relays chain client process terminal log',
+  'actors/pocket': 'relay api keys chain',
+  'actors/pocket/api': 'client routes',
+  'actors/pocket/chain':
+    'proofs genesis transactions sync activation ibc relays blocks consensus state pricing governance encoding',
+  'actors/pocket/chain/state': 'referenda delegation groups',
+  'actors/pocket/gateway': 'subscriptions filters events cache tracker io accounts transport core',
+  'actors/pocket/p2p/io': 'sentries gossip discovery consensus connections',
+  'actors/pocket/relay': 'chain status shared-log wire',
+  'actors/pocket/rpc/io': 'routes live holders explorer queries ibc',
+  'actors/pocket/utility/core':
+    'referenda mempool growth groups governance relays ibc delegation batch checkpoints overlays',
+  runtime: 'library supervision actor messaging logging metrics tracing util',
+};
+
 const TEST_CODE = '\\.test\\.ts$|/testing/';
 
 /** Modules without a thread, which every actor of the same protocol may import. */
@@ -33,12 +50,19 @@ const PURE_PACKAGES = 'node_modules/(@bufbuild/protobuf|@noble/(curves|hashes)|@
 
 const KUBERNETES_CLIENT = '@kubernetes/client-node';
 
-const rules = [
-  ...LAYERS.slice(1).map((layer, index) => ({
+function importsPointDown(layers) {
+  return layers.slice(1).map((layer, index) => ({
     name: 'imports-point-down',
     from: { path: layer, pathNot: TEST_CODE },
-    to: { path: LAYERS.slice(0, index + 1) },
-  })),
+    to: { path: layers.slice(0, index + 1) },
+  }));
+}
+
+const rules = [
+  ...importsPointDown(LAYERS),
+  ...Object.entries(SUBDIRECTORIES).flatMap(([parent, names]) =>
+    importsPointDown(names.split(' ').map((name) => `^${parent}/${name}/`)),
+  ),
   {
     name: 'protocols-are-independent',
     from: { path: '^actors/(pocket|byron)/' },

@@ -486,7 +486,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
     ),
     /** The heights of the local snapshots in ascending order, and the first height that `blocks` serves. */
     snapshots: request<object, { heights: bigint[]; earliest: bigint }>('normal', 10_000, [], ['heights', 'earliest']),
-    /** The canonical manifest (chain/state/snapshots/snapshot.ts) of the snapshot at a height, or null. */
+    /** The canonical manifest (chain/sync/snapshot.ts) of the snapshot at a height, or null. */
     manifest: request<{ height: bigint }, { manifest: Uint8Array | null }>('normal', 10_000, ['height'], ['manifest']),
     /** One chunk of that snapshot, by its index in the manifest. */
     chunk: request<{ height: bigint; index: number }, { chunk: Uint8Array | null }>(

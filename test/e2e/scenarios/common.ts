@@ -34,14 +34,14 @@ export const NODE = [
   'runtime/worker.ts',
   'test/support/',
 ];
-export const CONSENSUS = pocket('consensus/', 'chain/consensus/', 'chain/blocks/');
+export const CONSENSUS = pocket('consensus/', 'chain/consensus/', 'chain/blocks/', 'chain/sync/');
 /** What decides the state hashes of a chain. */
 export const LEDGER = [...pocket('chain/', 'utility/'), 'wasm/'];
 export const STORAGE = [...pocket('persistence/', 'utility/journal/'), 'runtime/io/files/', 'runtime/io/postgres/'];
 export const BROADCAST = [...pocket('p2p/'), 'runtime/io/libp2p/'];
 export const API = [...pocket('api/', 'relay/chain/', 'rpc/'), 'runtime/io/http/'];
 export const RELAYS = [
-  ...pocket('gateway/', 'servicer/', 'chain/relays/', 'relay/status/', 'relay/wire/'),
+  ...pocket('gateway/', 'servicer/', 'chain/relays/', 'chain/pricing/', 'relay/status/', 'relay/wire/'),
   'actors/nodes/relays.ts',
   'cli/relays/',
   'runtime/io/http/',

@@ -14,7 +14,7 @@ export const IBC_SCENARIOS: readonly Scenario[] = [
       'local-network/ibc/',
       'test/ibc/transfers/',
       'examples/exchange-books.mjs',
-      ...pocket('rpc/io/balance-changes/'),
+      ...pocket('rpc/io/queries/balance-changes/'),
       'docs/ibc/transfer.md',
     ],
     command: ['dist/test/ibc/transfers/main.js'],
