@@ -152,7 +152,7 @@ describe('the web page', { skip }, () => {
   async function createGroups(): Promise<string> {
     const signer = network.accounts[1]!;
     const groups = [1, 2].map(async (threshold) => {
-      const policy = { signer, members: network.accounts.slice(0, 2), threshold };
+      const policy = { signer, members: network.accounts.slice(0, 2), threshold, delayBlocks: 0 };
       const group = messages.groupAddress(policy);
       const funding = Array.from({ length: 15 }, () => messages.send({ from: signer, to: group, amount: 1_000_000n }));
       const message = messages.send({ from: group, to: GROUP_PAYEE, amount: 3_000_000n });

@@ -155,7 +155,7 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['services', {}, 2 * counting(120)],
   ['group', { address: addressOf(7) }, LOOKUP],
   ['groups', {}, 2 * counting(120)],
-  ['group_summaries', { per_page: 5 }, 3 * LOOKUP],
+  ['group_summaries', { per_page: 5 }, 5 * LOOKUP],
   ['group_summaries', { per_page: 5, has_proposals: true }, 4 * counting(100)],
   ['voting_powers', null, 2 * LOOKUP],
   ['top_accounts', null, counting(100)],

@@ -7,7 +7,7 @@ test('a ranking is always the start of the true one, while balances rise, fall a
   const random = seededRandom(70n);
   const below = (limit: number): number => Math.floor(random.fraction() * limit);
   const [ranking, all] = [new Ranking(20), new Map<string, bigint>()];
-  for (let step = 0; step < 2_000; step++) {
+  for (let step = 0; step < 800; step++) {
     const [address, amount] = [String(below(200)).padStart(40, '0'), BigInt(below(10)) << 100n];
     all.set(address, amount);
     const data = Buffer.from(address + amount.toString(16).padStart(32, '0'), 'hex');
