@@ -23,15 +23,12 @@ test('the configuration reference lists every key, including those inside maps a
 });
 
 test('every configuration key is named by a test', () => {
-  const words = new Set(
-    ['actors', 'cli', 'config', 'test']
-      .flatMap((top) =>
-        readdirSync(join(ROOT, top), { recursive: true, encoding: 'utf8' }).map((one) => join(top, one)),
-      )
-      // Scenarios and simulators count. Shared harnesses do not, because they set keys without testing them.
-      .filter((file) => /\.test\.ts$|^test\/(?!support\/).*\.ts$/.test(file) && !file.includes('node_modules'))
-      .flatMap((file) => readPage(file).match(/\w+/g) ?? []),
-  );
-  const missing = propertyNames(configJsonSchema()).filter((name) => !words.has(name));
+  const sources = ['actors', 'cli', 'config', 'test']
+    .flatMap((top) => readdirSync(join(ROOT, top), { recursive: true, encoding: 'utf8' }).map((one) => join(top, one)))
+    // Scenarios and simulators count. Shared harnesses do not, because they set keys without testing them.
+    .filter((file) => /\.test\.ts$|^test\/(?!support\/).*\.ts$/.test(file) && !file.includes('node_modules'))
+    .map(readPage)
+    .join('\n');
+  const missing = propertyNames(configJsonSchema()).filter((name) => !new RegExp(`\\b${name}\\b`).test(sources));
   assert.deepEqual(missing, [], `Add a test that sets each of these keys and observes its effect: ${missing}`);
 });

@@ -81,7 +81,7 @@ for (const [name, backends, expected] of CASES) {
 
 test('a sample is pinned as many blocks below the latest as the service has confirmations', async () => {
   const findPinned = async (service: object): Promise<number[]> => {
-    const requests = [{ body: '{"block":{{height}}}' }];
+    const requests = [{ body: { block: '{{height}}' } }];
     const { services } = fishermanConfigSchema.parse({ services: { '0021': { ...service, requests } } });
     const pinned: number[] = [];
     await runRound({
