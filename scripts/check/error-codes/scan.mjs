@@ -35,8 +35,8 @@ function kindOfString(node) {
   const other = comparedWith(node);
   const property = ts.isPropertyAssignment(parent) ? parent : undefined;
   if (!SEVERAL_WORDS.test(text) && nameOf(other ?? property) !== 'code') return undefined;
-  // An array is a set to test against, unless it pairs the code with a status.
-  const isInSet = ts.isArrayLiteralExpression(parent) && !parent.elements.some(ts.isNumericLiteral);
+  // An array is a set to test against, unless it pairs the code with an HTTP status.
+  const isInSet = ts.isArrayLiteralExpression(parent) && !/^\d{3}\b/.test(parent.elements[0].text);
   return other || isInSet || ts.isLiteralTypeNode(parent) ? 'compared' : 'thrown';
 }
 
