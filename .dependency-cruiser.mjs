@@ -34,7 +34,7 @@ const SUBDIRECTORIES = {
   'actors/pocket/rpc/io': 'routes live holders explorer queries ibc',
   'actors/pocket/utility/core':
     'referenda mempool growth groups governance relays ibc delegation batch checkpoints overlays',
-  runtime: 'library supervision actor messaging logging metrics tracing util',
+  runtime: 'library supervision actor messaging logging metrics tracing formats util',
 };
 
 const TEST_CODE = '\\.test\\.ts$|/testing/';

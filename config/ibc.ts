@@ -6,7 +6,7 @@ import { parseGasPrice } from '../actors/pocket/ibc-relayer/core/cosmos/gas-pric
 import { telemetryConfigSchema } from '../actors/telemetry/config.ts';
 import { writeFileAtomically } from '../runtime/util/atomic-write.ts';
 import { CodedError, hasCode } from '../runtime/errors.ts';
-import type { ParsedText } from '../runtime/io/files/text.ts';
+import type { ParsedText } from '../runtime/formats/text.ts';
 import { checkConfig, parseConfigText, readConfigText } from './load.ts';
 import { logSchema, section, supervisionSchema } from './schema.ts';
 

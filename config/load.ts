@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { homeLayout } from '../actors/home-layout.ts';
 import { CodedError, hasCode, toErrorRecord } from '../runtime/errors.ts';
 import { readText } from '../runtime/io/files/file.ts';
-import { lineOf, type ParsedText, parseJson } from '../runtime/io/files/text.ts';
+import { lineOf, type ParsedText, parseJson } from '../runtime/formats/text.ts';
 import { shownValue } from '../runtime/logging/secrets.ts';
 import { applyEnvironment, type Environment, type Override } from './environment.ts';
 import { type JsonSchema, type NodeConfig, nodeConfigSchema } from './schema.ts';

@@ -15,7 +15,7 @@ import { loadConfig } from '../../config/load.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../runtime/errors.ts';
 import type { PinnedText } from '../../runtime/io/files/pinned-text.ts';
-import { parseJson } from '../../runtime/io/files/text.ts';
+import { parseJson } from '../../runtime/formats/text.ts';
 import { startEmbedded } from '../../runtime/io/postgres/embedded/embedded.ts';
 import { findDataDirectory } from '../../runtime/io/postgres/embedded/location.ts';
 import { clearLibpqEnvironment } from '../../runtime/io/postgres/parameters.ts';

@@ -7,7 +7,7 @@ import { parseStateProof } from '../../actors/pocket/chain/proofs/parse-state-pr
 import { type StateProof, type Trust, trustGenesis } from '../../actors/pocket/chain/proofs/state-proof.ts';
 import { readGenesis } from '../../config/genesis-file.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
-import { decodeText, parseJson } from '../../runtime/io/files/text.ts';
+import { decodeText, parseJson } from '../../runtime/formats/text.ts';
 import { parseHex32 } from '../terminal/arguments.ts';
 import { usageError } from '../terminal/terminal.ts';
 

@@ -4,7 +4,7 @@ import type { LoadedKey } from '../../actors/pocket/keys/keystore.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import { HttpClient } from '../../runtime/io/http/client.ts';
-import { parseAddressRule } from '../../runtime/io/http/ip-address.ts';
+import { parseAddressRule } from '../../runtime/formats/ip-address.ts';
 import { buildRequest, MAX_ANSWER_BYTES, RELAY_TIMEOUT_MS, sendRelay } from '../../sdk/client/relay.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { signerOf } from '../client/sender.ts';

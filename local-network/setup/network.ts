@@ -14,7 +14,7 @@ import type { NodeConfigInput } from '../../config/schema.ts';
 import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { readText } from '../../runtime/io/files/file.ts';
-import { parseJson } from '../../runtime/io/files/text.ts';
+import { parseJson } from '../../runtime/formats/text.ts';
 import { loadNodeKey } from '../../runtime/io/libp2p/node-key.ts';
 import { withoutPassword } from '../../runtime/logging/secrets.ts';
 import { systemRandom } from '../../runtime/random.ts';

@@ -21,7 +21,7 @@ import { parseServiceUrl } from '../../actors/pocket/gateway/core/service-url.ts
 import { RELAYS_PATH } from '../../actors/pocket/relay/wire/frames.ts';
 import { filterResponseHeaders, findRequestProblem } from '../../actors/pocket/relay/wire/http-policy.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
-import { isPublicAddress } from '../../runtime/io/http/ip-address.ts';
+import { isPublicAddress } from '../../runtime/formats/ip-address.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 import { type Hex, toBytes } from './arguments.ts';
 import type { QueryClient } from './queries/query-client.ts';

@@ -1,4 +1,4 @@
-import '../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import type { Stream } from '@libp2p/interface';
@@ -14,7 +14,7 @@ import { encodeControl } from '../../actors/pocket/p2p/core/tree/frames.ts';
 import { CONSENSUS_PROTOCOL } from '../../actors/pocket/p2p/io/connections/outbound-stream.ts';
 import { hexOf, type TestNode, until } from '../../actors/pocket/p2p/testing/network.ts';
 import { authenticate } from '../../actors/pocket/p2p/testing/scripted-peer.ts';
-import { encodeFrame, FrameReader } from '../../runtime/io/libp2p/frame.ts';
+import { encodeFrame, FrameReader } from '../../runtime/formats/frame.ts';
 import { sha256 } from '../../wasm/hash/hash.ts';
 import { startUnknownPeer } from '../support/faults/unknown-peer.ts';
 

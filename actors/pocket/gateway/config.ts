@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { parseAddressRule } from '../../../runtime/io/http/ip-address.ts';
+import { parseAddressRule } from '../../../runtime/formats/ip-address.ts';
 import { valkeyUrlSchema } from '../../../runtime/io/valkey/url.ts';
 import { serviceIdSchema } from '../chain/encoding/schemas.ts';
 import { nodeUrlSchema } from '../relay/chain/config.ts';

@@ -3,7 +3,7 @@ import { type Behaviour, type Context, defineActor } from '../../../runtime/acto
 import { openResources } from '../../../runtime/actor/resources.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { readText } from '../../../runtime/io/files/file.ts';
-import { parseJson } from '../../../runtime/io/files/text.ts';
+import { parseJson } from '../../../runtime/formats/text.ts';
 import { checkLinks } from './check/check.ts';
 import { CheckJob } from './check/check-job.ts';
 import { type IbcRelayerConfig, type Substitute, substitutesSchema } from './config.ts';

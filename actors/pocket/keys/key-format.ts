@@ -8,7 +8,7 @@ import {
 } from 'node:crypto';
 import * as z from 'zod';
 import { CodedError } from '../../../runtime/errors.ts';
-import { parseJson } from '../../../runtime/io/files/text.ts';
+import { parseJson } from '../../../runtime/formats/text.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { addressOf } from '../chain/encoding/address.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';

@@ -5,7 +5,7 @@ import { syncDirectory, writeFileAtomically } from '../../../runtime/util/atomic
 import { CodedError, type ErrorRecord, fromErrorRecord, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
 import { readBytes } from '../../../runtime/io/files/file.ts';
 import { protectSecret } from '../../../runtime/io/files/secret-access.ts';
-import { decodeText } from '../../../runtime/io/files/text.ts';
+import { decodeText } from '../../../runtime/formats/text.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { addressOf } from '../chain/encoding/address.ts';
 import { toHex } from '../chain/encoding/hex.ts';

@@ -1,4 +1,4 @@
-import { decodeText } from '../../../runtime/io/files/text.ts';
+import { decodeText } from '../../../runtime/formats/text.ts';
 
 /**
  * Reads the password for a new key: the first line, without the trailing white space that editors and shells add.

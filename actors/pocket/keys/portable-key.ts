@@ -2,7 +2,7 @@ import { createDecipheriv, randomBytes, type ScryptOptions, scryptSync } from 'n
 import { secretbox } from '@noble/ciphers/salsa.js';
 import * as z from 'zod';
 import { CodedError } from '../../../runtime/errors.ts';
-import { parseJson } from '../../../runtime/io/files/text.ts';
+import { parseJson } from '../../../runtime/formats/text.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { equalBytes, fromHex, normalizeHex, toHex } from '../chain/encoding/hex.ts';
 import { openSeed, parseKeyFile } from './key-format.ts';

@@ -4,7 +4,7 @@ import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { encodeMessage, messageJson } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { readText } from '../../../runtime/io/files/file.ts';
-import { parseJson } from '../../../runtime/io/files/text.ts';
+import { parseJson } from '../../../runtime/formats/text.ts';
 import { toProposal } from '../../../sdk/client/queries/results.ts';
 import type { Proposal } from '../../../sdk/client/queries/types.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';

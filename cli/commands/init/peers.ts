@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { listPeers } from '../../../actors/pocket/api/routes/node.ts';
-import { hostOf } from '../../../runtime/io/http/ip-address.ts';
+import { hostOf } from '../../../runtime/formats/ip-address.ts';
 import { type NodeClient, splitUrls } from '../../../sdk/node/node-client.ts';
 import { usageError } from '../../terminal/terminal.ts';
 

@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { CodedError } from '../../errors.ts';
-import { decodeText, type Source } from './text.ts';
+import { decodeText, type Source } from '../../formats/text.ts';
 
 const CHUNK_BYTES = 65_536;
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryDirectory } from '../../testing/temporary-directory.ts';
 import { readText } from './file.ts';
-import { decodeText, lineOf, parseJson } from './text.ts';
+import { decodeText, lineOf, parseJson } from '../../formats/text.ts';
 
 const source = { name: 'a.json', code: 'A_INVALID' };
 

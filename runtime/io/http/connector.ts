@@ -3,7 +3,7 @@ import { lookup } from 'node:dns/promises';
 import { isIP, type LookupFunction, type Socket } from 'node:net';
 import { buildConnector } from 'undici';
 import { CodedError } from '../../errors.ts';
-import { hostOf } from './ip-address.ts';
+import { hostOf } from '../../formats/ip-address.ts';
 import { portOf, proxyFor } from './proxy/settings.ts';
 import { openTunnel } from './proxy/tunnel.ts';
 

@@ -1,4 +1,4 @@
-import './promise-with-resolvers.ts';
+import '../../util/promise-with-resolvers.ts';
 import { noise } from '@libp2p/noise';
 
 /** The private parts of a Noise connection that this file patches. They are why the version is pinned. */

@@ -1,8 +1,8 @@
-import './promise-with-resolvers.ts';
+import '../../util/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
 import type { Clock } from '../../clock.ts';
 import { hasCode } from '../../errors.ts';
-import { type Frame, FrameReader } from './frame.ts';
+import { type Frame, FrameReader } from '../../formats/frame.ts';
 
 /**
  * A partial frame must complete, or grow by MIN_PROGRESS_BYTES, within this time. Otherwise the peer is stalling. A 2

@@ -1,4 +1,4 @@
-import './promise-with-resolvers.ts';
+import '../../util/promise-with-resolvers.ts';
 import type { Connection, StreamMuxerFactory } from '@libp2p/interface';
 import { yamux } from '@libp2p/yamux';
 

@@ -1,4 +1,4 @@
-import './promise-with-resolvers.ts';
+import '../../util/promise-with-resolvers.ts';
 import { createPrivateKey, createPublicKey } from 'node:crypto';
 import { constants } from 'node:fs';
 import { mkdir, open, rename } from 'node:fs/promises';
@@ -9,7 +9,7 @@ import { CodedError, hasCode } from '../../errors.ts';
 import type { Random } from '../../random.ts';
 import { readBytes } from '../files/file.ts';
 import { protectSecret } from '../files/secret-access.ts';
-import { decodeText } from '../files/text.ts';
+import { decodeText } from '../../formats/text.ts';
 
 const SEED = /^(?:0x)?([0-9a-f]{64})$/i;
 const INVALID = 'NODE_KEY_INVALID';

@@ -8,7 +8,7 @@ import {
   isPublicAddress,
   mayBePublicHost,
   parseAddressRule,
-} from '../../../../runtime/io/http/ip-address.ts';
+} from '../../../../runtime/formats/ip-address.ts';
 import { listValidators } from '../../api/routes/actors.ts';
 import type { Caller } from '../../relay/chain/node-api.ts';
 import { parseServiceUrl } from '../core/service-url.ts';

@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { FRAME_HEADER_BYTES, writeFrameHeader } from '../../../../runtime/io/libp2p/frame.ts';
+import { FRAME_HEADER_BYTES, writeFrameHeader } from '../../../../runtime/formats/frame.ts';
 import { concatBytes } from '../../../../wasm/slices.ts';
 import { FRAME_BODY, FRAME_PART } from './frame-kinds.ts';
 

@@ -1,4 +1,4 @@
-import { FRAME_HEADER_BYTES, writeFrameHeader } from '../../../../runtime/io/libp2p/frame.ts';
+import { FRAME_HEADER_BYTES, writeFrameHeader } from '../../../../runtime/formats/frame.ts';
 import { MAX_QC_BYTES } from '../../chain/consensus/consensus.ts';
 import { LENGTH_BYTES, listBytes, writeList } from '../../chain/encoding/byte-list.ts';
 import { MAX_TIMEOUT_CERTIFICATE_BYTES } from '../../chain/encoding/sizes.ts';

@@ -1,6 +1,6 @@
 import { findFreePort } from '../../../../runtime/testing/free-port.ts';
 import { joinByteList } from '../../chain/encoding/byte-list.ts';
-import '../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { createHash, randomBytes } from 'node:crypto';
 import { connect, type Socket } from 'node:net';
@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { create } from '@bufbuild/protobuf';
 import type { Connection, Libp2p, Stream } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
-import { encodeFrame, type Frame, FrameReader } from '../../../../runtime/io/libp2p/frame.ts';
+import { encodeFrame, type Frame, FrameReader } from '../../../../runtime/formats/frame.ts';
 import { seededRandom } from '../../../../runtime/random.ts';
 import { encodeSyncRequest } from '../../chain/sync/sync.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';

@@ -1,5 +1,5 @@
 import { MAX_PEERS_OF_ADDRESS } from '../core/connection-limit.ts';
-import '../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../runtime/util/promise-with-resolvers.ts';
 import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { type GossipSub, gossipsub, StrictNoSign } from '@libp2p/gossipsub';

@@ -1,7 +1,7 @@
 import type { ByteList } from '../../chain/encoding/byte-list.ts';
 import { countMeshSlots } from '../core/connection-limit.ts';
 import { GossipRouter } from './gossip/gossip-router.ts';
-import '../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../runtime/util/promise-with-resolvers.ts';
 import type { Connection, PrivateKey, Stream, StreamHandlerOptions } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import type { Registry } from 'prom-client';

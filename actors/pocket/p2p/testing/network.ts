@@ -2,7 +2,7 @@ import type { TestContext } from 'node:test';
 import { findFreePort } from '../../../../runtime/testing/free-port.ts';
 import { toArrays } from '../../../../wasm/slices.ts';
 import { splitByteList } from '../../chain/encoding/byte-list.ts';
-import '../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../runtime/util/promise-with-resolvers.ts';
 import { generateKeyPair } from '@libp2p/crypto/keys';
 import type { PrivateKey } from '@libp2p/interface';
 import { type Logger, pino } from 'pino';

@@ -1,4 +1,4 @@
-import { mayBePublicHost } from '../../../../runtime/io/http/ip-address.ts';
+import { mayBePublicHost } from '../../../../runtime/formats/ip-address.ts';
 import type { Validator } from '../../chain/consensus/validators.ts';
 import { fromHex } from '../../chain/encoding/hex.ts';
 import { type Params, pendingUpgrade, protocolVersion } from '../../chain/governance/protocol-state.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { parseJson } from '../../../../runtime/io/files/text.ts';
+import { parseJson } from '../../../../runtime/formats/text.ts';
 import { decodeQc, MESSAGE_PROPOSE, MESSAGE_VOTE } from '../../chain/consensus/consensus.ts';
 import { fromHex, normalizeHex, toHex } from '../../chain/encoding/hex.ts';
 import type { RecordContent, RecordOwner } from './record.ts';

@@ -1,8 +1,8 @@
-import '../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../runtime/util/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
-import { encodeFrame, type Frame } from '../../../../runtime/io/libp2p/frame.ts';
+import { encodeFrame, type Frame } from '../../../../runtime/formats/frame.ts';
 import { FramedStream } from '../../../../runtime/io/libp2p/framed-stream.ts';
 import { MAX_REMOTE_BYTES } from '../core/remote-wire.ts';
 

@@ -1,5 +1,5 @@
 import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
-import '../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';

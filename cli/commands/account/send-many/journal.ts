@@ -5,7 +5,7 @@ import { syncDirectory, writeFileAtomically } from '../../../../runtime/util/ato
 import { CodedError } from '../../../../runtime/errors.ts';
 import { inUseError } from '../../../../runtime/io/files/file-lock.ts';
 import { takeLease } from '../../../../runtime/io/files/lease.ts';
-import { parseJson } from '../../../../runtime/io/files/text.ts';
+import { parseJson } from '../../../../runtime/formats/text.ts';
 import type { Attempt } from './plan.ts';
 
 const FORMAT = 'potoroo/payments/1';

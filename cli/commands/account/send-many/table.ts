@@ -1,6 +1,6 @@
 import { CsvError, parse } from 'csv-parse/sync';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { decodeText } from '../../../../runtime/io/files/text.ts';
+import { decodeText } from '../../../../runtime/formats/text.ts';
 
 /** Splits a CSV file into rows, whatever its encoding, separator and line ending. */
 

@@ -5,7 +5,7 @@ import { isIP, type Socket } from 'node:net';
 import * as querystring from 'node:querystring';
 import { connect as connectTls } from 'node:tls';
 import { CodedError, toErrorRecord } from '../../../errors.ts';
-import { hostOf } from '../ip-address.ts';
+import { hostOf } from '../../../formats/ip-address.ts';
 import { isSecure, portOf, proxyFor } from './settings.ts';
 
 /** For the proxy's answer and the TLS handshake together. */

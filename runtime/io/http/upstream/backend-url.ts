@@ -1,4 +1,4 @@
-import { isPublicAddress } from '../ip-address.ts';
+import { isPublicAddress } from '../../../formats/ip-address.ts';
 
 const PERCENT_ESCAPE = /%([0-9a-f]{2})/gi;
 const IP_ADDRESS = /^[0-9.]+$|^\[/;

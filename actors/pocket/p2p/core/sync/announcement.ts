@@ -1,5 +1,5 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
-import type { Frame } from '../../../../../runtime/io/libp2p/frame.ts';
+import type { Frame } from '../../../../../runtime/formats/frame.ts';
 import type { Announcement } from '../../../chain/sync/announcement.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { FRAME_SYNC, FRAME_TIP } from '../frame-kinds.ts';

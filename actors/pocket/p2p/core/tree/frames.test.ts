@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { FRAME_HEADER_BYTES, FrameReader } from '../../../../../runtime/io/libp2p/frame.ts';
+import { FRAME_HEADER_BYTES, FrameReader } from '../../../../../runtime/formats/frame.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { encodeFragment } from '../fragmentation.ts';

@@ -9,7 +9,7 @@
  *   BRIEF     id of the certificate, its offset u32, the message without it
  */
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { encodeFrame } from '../../../../../runtime/io/libp2p/frame.ts';
+import { encodeFrame } from '../../../../../runtime/formats/frame.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';

@@ -1,6 +1,6 @@
 import { findFreePort } from '../../../../../runtime/testing/free-port.ts';
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
-import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { subscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';

@@ -1,7 +1,7 @@
-import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/util/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { encodeFrame, type Frame } from '../../../../../runtime/io/libp2p/frame.ts';
+import { encodeFrame, type Frame } from '../../../../../runtime/formats/frame.ts';
 import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
 import { MAX_VALIDATORS } from '../../../chain/consensus/validators.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';

@@ -5,7 +5,7 @@ import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { readText } from '../../../../../runtime/io/files/file.ts';
-import { parseJson } from '../../../../../runtime/io/files/text.ts';
+import { parseJson } from '../../../../../runtime/formats/text.ts';
 import { NO_RULES, type PeerRules, peerRulesSchema } from '../../core/peer-rules.ts';
 
 const INVALID = 'PEER_RULES_INVALID';

@@ -1,5 +1,5 @@
 import { exponentialDelayMs } from '../../../../../runtime/util/backoff.ts';
-import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/util/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { measureRoundTripMs } from '../../../../../runtime/io/libp2p/muxer.ts';

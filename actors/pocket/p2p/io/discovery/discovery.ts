@@ -1,5 +1,5 @@
 import { shuffled } from '../../../../../runtime/util/shuffle.ts';
-import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/util/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';

@@ -1,4 +1,4 @@
-import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/util/promise-with-resolvers.ts';
 import { PeerRecord, RecordEnvelope } from '@libp2p/peer-record';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { decodeCertificate, verifyCertificate } from '../../../chain/consensus/certificate.ts';

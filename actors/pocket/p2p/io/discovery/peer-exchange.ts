@@ -1,8 +1,8 @@
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
-import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/util/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { encodeFrame } from '../../../../../runtime/io/libp2p/frame.ts';
+import { encodeFrame } from '../../../../../runtime/formats/frame.ts';
 import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { FRAME_PEERS } from '../../core/frame-kinds.ts';

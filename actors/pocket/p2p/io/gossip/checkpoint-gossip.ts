@@ -1,4 +1,4 @@
-import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/util/promise-with-resolvers.ts';
 import { TopicValidatorResult } from '@libp2p/gossipsub';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';

@@ -1,4 +1,4 @@
-import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/util/promise-with-resolvers.ts';
 import type { Connection } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';

@@ -1,6 +1,6 @@
 import { type ByteList, LENGTH_BYTES, splitByteList } from '../../../chain/encoding/byte-list.ts';
 import { type GossipRoutes, routeGossipsub } from './gossipsub-limits.ts';
-import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/util/promise-with-resolvers.ts';
 import { TopicValidatorResult } from '@libp2p/gossipsub';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';

@@ -1,11 +1,11 @@
 import { temporaryDirectory } from '../../../../../runtime/testing/temporary-directory.ts';
-import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { encodeFrame } from '../../../../../runtime/io/libp2p/frame.ts';
+import { encodeFrame } from '../../../../../runtime/formats/frame.ts';
 import { connectValidator } from '../../../../../test/raintree/faulty-validator.ts';
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
 import { equalBytes, fromHex, toHex } from '../../../chain/encoding/hex.ts';

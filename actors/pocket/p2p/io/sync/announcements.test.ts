@@ -1,9 +1,9 @@
-import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { Stream } from '@libp2p/interface';
 import { systemClock } from '../../../../../runtime/clock.ts';
-import { encodeFrame } from '../../../../../runtime/io/libp2p/frame.ts';
+import { encodeFrame } from '../../../../../runtime/formats/frame.ts';
 import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
 import type { Announcement } from '../../../chain/sync/announcement.ts';
 import { encodeSyncRequest } from '../../../chain/sync/sync.ts';

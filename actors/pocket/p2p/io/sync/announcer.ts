@@ -1,7 +1,7 @@
-import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/util/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { encodeFrame, FRAME_HEADER_BYTES } from '../../../../../runtime/io/libp2p/frame.ts';
+import { encodeFrame, FRAME_HEADER_BYTES } from '../../../../../runtime/formats/frame.ts';
 import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
 import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
 import { FRAME_TIP } from '../../core/frame-kinds.ts';

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
-import { encodeFrame } from '../../../../../runtime/io/libp2p/frame.ts';
+import { encodeFrame } from '../../../../../runtime/formats/frame.ts';
 import { encodeSyncResponse } from '../../../chain/sync/sync.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import { FRAME_SYNC } from '../../core/frame-kinds.ts';

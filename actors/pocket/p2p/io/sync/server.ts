@@ -1,10 +1,10 @@
-import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/util/promise-with-resolvers.ts';
 import type { Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../../runtime/errors.ts';
-import { encodeFrame, FRAME_HEADER_BYTES, type Frame } from '../../../../../runtime/io/libp2p/frame.ts';
+import { encodeFrame, FRAME_HEADER_BYTES, type Frame } from '../../../../../runtime/formats/frame.ts';
 import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
 import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
 import { decodeSyncRequest, encodeSyncResponse, type SyncRequest } from '../../../chain/sync/sync.ts';

@@ -1,8 +1,8 @@
-import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/util/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
 import { backoffMs } from '../../../../../runtime/util/backoff.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
-import { FRAME_HEADER_BYTES } from '../../../../../runtime/io/libp2p/frame.ts';
+import { FRAME_HEADER_BYTES } from '../../../../../runtime/formats/frame.ts';
 import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
 import type { Random } from '../../../../../runtime/random.ts';
 import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';

@@ -1,9 +1,9 @@
-import '../../../../../runtime/io/libp2p/promise-with-resolvers.ts';
+import '../../../../../runtime/util/promise-with-resolvers.ts';
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { multiaddr } from '@multiformats/multiaddr';
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { encodeFrame } from '../../../../../runtime/io/libp2p/frame.ts';
+import { encodeFrame } from '../../../../../runtime/formats/frame.ts';
 import {
   decodeSyncResponse,
   encodeSyncRequest,

@@ -6,7 +6,7 @@ import * as z from 'zod';
 import { syncDirectory, writeFileAtomically } from '../../../../../runtime/util/atomic-write.ts';
 import { type ContentDigest, checkStream } from '../../../../../runtime/io/files/checked-stream.ts';
 import { readText } from '../../../../../runtime/io/files/file.ts';
-import { parseJson } from '../../../../../runtime/io/files/text.ts';
+import { parseJson } from '../../../../../runtime/formats/text.ts';
 import {
   type BackupSource,
   type BackupTable,

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { constants, createGunzip, gzip } from 'node:zlib';
 import { syncDirectory } from '../../../../../runtime/util/atomic-write.ts';
 import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
-import { parseJson } from '../../../../../runtime/io/files/text.ts';
+import { parseJson } from '../../../../../runtime/formats/text.ts';
 import {
   type BackupHeader,
   type BackupSource,

@@ -1,5 +1,5 @@
 import { isNode, LineCounter, parseDocument } from 'yaml';
-import { CodedError } from '../../errors.ts';
+import { CodedError } from '../errors.ts';
 import { lineOf, type ParsedText, parseJson, type Source } from './text.ts';
 
 /**

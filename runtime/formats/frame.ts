@@ -1,4 +1,4 @@
-import { CodedError } from '../../errors.ts';
+import { CodedError } from '../errors.ts';
 
 /**
  * A frame is a 4-byte big-endian length (of the rest), a type byte and the payload. The stream may deliver it in any
