@@ -152,7 +152,7 @@ describe('the web page', { skip }, () => {
   async function createGroups(): Promise<string> {
     const signer = network.accounts[1]!;
     const groups = [1, 2].map(async (threshold) => {
-      const policy = { signer, members: network.accounts.slice(0, 2), threshold, delayBlocks: 0 };
+      const policy = { signer, members: network.accounts.slice(0, 2), threshold, delayBlocks: 0n };
       const group = messages.groupAddress(policy);
       const funding = Array.from({ length: 15 }, () => messages.send({ from: signer, to: group, amount: 1_000_000n }));
       const message = messages.send({ from: group, to: GROUP_PAYEE, amount: 3_000_000n });
@@ -288,7 +288,8 @@ describe('the web page', { skip }, () => {
     for (const [name, hasText] of Object.entries({
       Groups: /^grouppoto1.*1 of 2012 POKT/,
       Proposals: /1: Transfer1 of 2with more approvals/,
-      'Top holders': /^\d+ownerpoto1/,
+      'Top holders': /^1poto1.*\d POKT/,
+      Parameters: /^acl_owner.*ownerpoto1/,
       Validators: /poto1.*\d %\d+ %/,
     })) {
       await page.getByRole('link', { name, exact: true }).click();
@@ -519,7 +520,9 @@ describe('the web page', { skip }, () => {
         const [validator] = network.nodes.map(({ address }) => address);
         const { servicers } = network.status.relays!;
         const views = [
-          ...['network', 'node', 'explore', 'blocks', 'block/2', 'block/0', 'transactions'],
+          ...['network', 'node', 'explore', 'blocks', 'block/2', 'block/0'],
+          // These repeat the tables of other views.
+          ...(short ? [] : ['transactions', 'staked/servicers', 'staked/gateways']),
           ...Object.values(examples).map(({ hash }) => `transaction/${hash}`),
           ...[
             `account/${network.accounts[3]}`,
@@ -527,8 +530,8 @@ describe('the web page', { skip }, () => {
             `account/${servicers[0]!.address}`,
             `balances/${validator}`,
           ],
-          ...['staked/validators', 'staked/apps', 'staked/servicers', 'relays', 'supply', 'parameters', 'nothing'],
-          ...['staked/gateways', 'services', 'reports', 'broadcasts', 'ibc'],
+          ...['staked/validators', 'staked/apps', 'relays', 'supply', 'parameters', 'nothing'],
+          ...['services', 'reports', 'broadcasts', 'ibc'],
           ...['groups', 'proposals', 'holders', 'referenda', 'referendum/1', `transaction/${holderHashes.batch}`],
         ];
         for (const view of views) {

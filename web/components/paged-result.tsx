@@ -77,7 +77,7 @@ function PrunedNote({ below }: { below: number | undefined }) {
   );
 }
 
-function Pager({ view, id = '', page, pages }: PagerProps & { pages: number }) {
+export function Pager({ view, id = '', page, pages }: PagerProps & { pages: number }) {
   if (page === undefined || pages <= 1) return null;
   const link = (name: string, to: number) =>
     to >= 1 && to <= pages && to !== page && <a href={toHref(view, id, to)}>{name}</a>;

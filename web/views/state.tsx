@@ -2,7 +2,7 @@ import { getSupply } from '../../actors/pocket/api/routes/accounts.ts';
 import { ACTOR_ROUTES, type ActorTypeName, actorsOn, type StakedActor } from '../../actors/pocket/api/routes/actors.ts';
 import { listTopAccounts } from '../../actors/pocket/api/routes/explorer.ts';
 import { formatCommission } from '../components/holders/profile.tsx';
-import { PagedResult } from '../components/paged-result.tsx';
+import { PagedResult, Pager } from '../components/paged-result.tsx';
 import { QueryResult } from '../components/query-result.tsx';
 import { StakingStatus } from '../components/staking-status.tsx';
 import { type Column, Table } from '../components/table.tsx';
@@ -16,6 +16,7 @@ import type { Route } from '../data/route.ts';
 import { formatPercent, formatShare, orUnknown } from '../text/format.ts';
 
 const PER_PAGE = 50;
+const HOLDERS_PER_PAGE = 25;
 
 /** The lists of staked actors, by the ID in their route. */
 const LISTS: Readonly<Record<string, readonly [type: ActorTypeName, title: string]>> = {
@@ -81,7 +82,7 @@ export function Staked({ id, page }: Route) {
   );
 }
 
-export function TopHolders() {
+export function TopHolders({ view, page }: Route) {
   const query = useQuery(listTopAccounts, undefined);
   return (
     <>
@@ -93,7 +94,9 @@ export function TopHolders() {
               The largest balances at block <Height value={height} />. Stakes, delegations and pools do not count.
             </p>
             <Table
-              rows={accounts.map((account, index) => ({ ...account, rank: index + 1 }))}
+              rows={accounts
+                .map((account, index) => ({ ...account, rank: index + 1 }))
+                .slice((page - 1) * HOLDERS_PER_PAGE, page * HOLDERS_PER_PAGE)}
               columns={[
                 { name: 'Rank', cell: ({ rank }) => rank },
                 { name: 'Account', hasLabel: false, cell: ({ address }) => <Address value={address} /> },
@@ -102,6 +105,7 @@ export function TopHolders() {
               keyOf={({ address }) => address}
               empty="No accounts."
             />
+            <Pager view={view} page={page} pages={Math.ceil(accounts.length / HOLDERS_PER_PAGE)} />
           </section>
         )}
       </QueryResult>
