@@ -281,7 +281,7 @@ describe('the web page', { skip }, () => {
       address: GROUP_PAYEE,
     });
     const fee = Number(txs[0]!.cost.total) / 1e6;
-    assert.equal(await paid.locator('.fee').textContent(), `Fee ${fee}`);
+    assert.equal(await paid.locator('.fee').textContent(), `Fee ${fee} POKT`);
     const change = region(page, 'Balance history').locator('tr', { hasText: /ago.*Transfer.*\+3 POKT3 POKT/ });
     await change.locator('a[href^="#/transaction/"]').click();
     await page.getByText(`Total fee${fee} POKT`).waitFor();

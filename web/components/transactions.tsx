@@ -80,7 +80,7 @@ function Sum({ transaction, of }: { transaction: CommittedTx; of: string | undef
 function Fee({ cost, tx }: CommittedTx) {
   return (
     <small class="fee soft">
-      {cost ? 'Fee' : 'Fixed fee'} {formatPokt(cost?.total ?? tx.txMsg.fee.amount)}
+      {cost ? 'Fee' : 'Fixed fee'} {formatPokt(cost?.total ?? tx.txMsg.fee.amount)} POKT
     </small>
   );
 }

@@ -66,12 +66,11 @@ export function formatDuration(valueMs: number): string {
   return `${formatNumber(Math.floor(ms / DAY))} d ${hours % 24} h`;
 }
 
-/** A round span in the largest unit that divides it: `90 s`, `2 min`, `7 d`. */
+/** A round span in the largest unit of which it has several: `60 s`, `2 min`, `7 d`. */
 export function formatSpan(ms: number): string {
-  const [unit, size] = Object.entries({ d: DAY, h: HOUR, min: MINUTE }).find(([, one]) => ms % one === 0) ?? [
-    's',
-    SECOND,
-  ];
+  const [unit, size] = Object.entries({ d: DAY, h: HOUR, min: MINUTE }).find(
+    ([, one]) => ms > one && ms % one === 0,
+  ) ?? ['s', SECOND];
   return `${ms / size} ${unit}`;
 }
 

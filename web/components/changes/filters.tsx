@@ -1,5 +1,5 @@
 import { CHANGE_REASONS } from '../../../actors/pocket/api/routes/balance-changes.ts';
-import { type Route, toHref } from '../../data/route.ts';
+import { parseRoute, type Route, toHref } from '../../data/route.ts';
 import { fieldName, MESSAGE_TYPES, messageName } from '../../text/message.ts';
 
 const sortedChoices = (values: readonly string[], nameOf: (value: string) => string): Record<string, string> =>
@@ -21,7 +21,7 @@ const DAYS = [
 export function Filters({ view, id, params }: Route) {
   const onChange = (event: Event): void => {
     const { name, value } = event.currentTarget as HTMLInputElement;
-    location.replace(toHref(view, id, 1, { ...params, [name]: value, cursor: undefined }));
+    location.replace(toHref(view, id, 1, { ...parseRoute(location.hash).params, [name]: value, cursor: undefined }));
   };
   return (
     <div class="filters">
