@@ -4,9 +4,9 @@ import { homeLayout } from '../actors/home-layout.ts';
 import { type EndpointConfig, GAS_PRICE, ibcRelayerConfigSchema } from '../actors/pocket/ibc-relayer/config.ts';
 import { parseGasPrice } from '../actors/pocket/ibc-relayer/core/cosmos/gas-price.ts';
 import { telemetryConfigSchema } from '../actors/telemetry/config.ts';
-import { writeFileAtomically } from '../runtime/util/atomic-write.ts';
 import { CodedError, hasCode } from '../runtime/errors.ts';
 import type { ParsedText } from '../runtime/formats/text.ts';
+import { writeFileAtomically } from '../runtime/util/atomic-write.ts';
 import { checkConfig, parseConfigText, readConfigText } from './load.ts';
 import { logSchema, section, supervisionSchema } from './schema.ts';
 

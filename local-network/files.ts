@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import * as z from 'zod';
-import { writeFileAtomically } from '../runtime/util/atomic-write.ts';
 import { CodedError, hasCode, toErrorRecord } from '../runtime/errors.ts';
+import { writeFileAtomically } from '../runtime/util/atomic-write.ts';
 
 /** The paths in a local network's directory. */
 export interface LocalnetLayout {

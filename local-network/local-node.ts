@@ -3,9 +3,9 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, renameSync, s
 import { dirname } from 'node:path';
 import { MALLOC_SETTINGS } from '../actors/nodes/malloc.ts';
 import type { NodeNotice, StopRequest } from '../actors/nodes/parent.ts';
-import { exponentialDelayMs } from '../runtime/util/backoff.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { CodedError } from '../runtime/errors.ts';
+import { exponentialDelayMs } from '../runtime/util/backoff.ts';
 
 /** A node allows itself 3.5 s to shut down. After that it is stuck. */
 const STOP_DEADLINE_MS = 4_000;

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { backoffMs } from '../runtime/util/backoff.ts';
 import { hasCode, INTERNAL_ERROR, toErrorRecord } from '../runtime/errors.ts';
 import { systemRandom } from '../runtime/random.ts';
+import { backoffMs } from '../runtime/util/backoff.ts';
 import { isWaiting, type Step } from './core/step.ts';
 import type { Cluster } from './io/cluster.ts';
 import { OVERTAKEN, reconcile } from './reconcile.ts';

@@ -1,7 +1,7 @@
 import { type Context, listen } from '../../runtime/actor/actor.ts';
-import type { MainProtocol } from '../../runtime/supervision/main-protocol.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import type { MainPart } from '../../runtime/supervision/main-actor.ts';
+import type { MainProtocol } from '../../runtime/supervision/main-protocol.ts';
 import type { Schedule } from '../pocket/chain/activation/activation.ts';
 import { describeUnsupported, findHaltReason } from '../pocket/chain/activation/halt.ts';
 import { findUnsupported, type Params, protocolVersion } from '../pocket/chain/governance/protocol-state.ts';

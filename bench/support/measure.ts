@@ -2,8 +2,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { arch, cpus, loadavg, platform, release, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { version } from '../../runtime/io/process/version.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { LocalNetwork } from '../../test/support/networks/local-network.ts';
 
 /** The repository root, relative to the compiled file. */

@@ -26,7 +26,6 @@ import { type SignedTransaction, signTransaction } from '../../sdk/client/transa
 import { toTransactionFile } from '../../sdk/client/transactions/transaction-file.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import type { Command } from '../command.ts';
-import { slashWarning } from './slash-warning.ts';
 import { note, print, printJson, usageError } from '../terminal/terminal.ts';
 import { nodeAddressPrefix, resolveAddress } from './address.ts';
 import { type MemoAndFeeFlags, maxFeeOption, memoAndFeeOf, memoOption } from './memo-and-fee.ts';
@@ -41,6 +40,7 @@ import {
   withNode,
 } from './resolve-node.ts';
 import { findSender, type Sender, signerOf } from './sender.ts';
+import { slashWarning } from './slash-warning.ts';
 
 /** Signing elsewhere takes minutes. This is the longest lifetime that the default `tx_window_blocks` accepts. */
 export const OFFLINE_VALID_BLOCKS = 1_000;

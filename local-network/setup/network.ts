@@ -11,13 +11,13 @@ import { type DevnetPlan, devnetGenesis, findEntriesProblem, newDevnetKey } from
 import { createHome, writeConfig } from '../../config/home.ts';
 import { loadConfig, parseConfig, readConfigText } from '../../config/load.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
-import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
 import { CodedError } from '../../runtime/errors.ts';
-import { readText } from '../../runtime/io/files/file.ts';
 import { parseJson } from '../../runtime/formats/text.ts';
+import { readText } from '../../runtime/io/files/file.ts';
 import { loadNodeKey } from '../../runtime/io/libp2p/node-key.ts';
 import { withoutPassword } from '../../runtime/logging/secrets.ts';
 import { systemRandom } from '../../runtime/random.ts';
+import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
 import {
   type LocalnetLayout,
   type LocalnetStatus,

@@ -4,11 +4,11 @@ import type { DeclaredPeers, PortBinding } from '../actor/control.ts';
 import { BIND_DEADLINE_MS } from '../actor/host.ts';
 import type { Clock } from '../clock.ts';
 import { hasCode } from '../errors.ts';
-import { areLinked, type Party, protocolsBetween } from './topology.ts';
 import type { Child } from './child.ts';
 import { failureOf, type Incarnation, StartFailure } from './incarnation.ts';
 import type { SupervisorMetrics } from './metrics.ts';
 import type { Death } from './thread.ts';
+import { areLinked, type Party, protocolsBetween } from './topology.ts';
 
 /** Longer than the host's own deadline, so that the host's BIND_TIMEOUT is the error that gets reported. */
 const BIND_CALL_MS = BIND_DEADLINE_MS + 1_000;

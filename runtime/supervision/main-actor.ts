@@ -4,7 +4,6 @@ import { declaredPeers } from '../actor/control.ts';
 import { ActorHost } from '../actor/host.ts';
 import { threadMetrics } from '../actor/host-metrics.ts';
 import { LoopDelay } from '../actor/loop-delay.ts';
-import { type ActorEvent, MAX_NOTE_BYTES, type MainProtocol, mainProtocol } from './main-protocol.ts';
 import { createScheduler } from '../actor/scheduler.ts';
 import type { Clock } from '../clock.ts';
 import { portChannel } from '../messaging/channel.ts';
@@ -13,6 +12,7 @@ import type { Random } from '../random.ts';
 import type { Child } from './child.ts';
 import type { ActorStatus } from './child-spec.ts';
 import type { ConnectionEnd } from './connections.ts';
+import { type ActorEvent, MAX_NOTE_BYTES, type MainProtocol, mainProtocol } from './main-protocol.ts';
 
 /** The main thread as an actor: which actors it calls and listens to, and a callback for when it can call them. */
 export interface MainPart extends Pick<Behaviour<Protocol>, 'on' | 'rebound'> {

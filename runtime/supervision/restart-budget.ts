@@ -1,5 +1,5 @@
-import { exponentialDelayMs } from '../util/backoff.ts';
 import type { Random } from '../random.ts';
+import { exponentialDelayMs } from '../util/backoff.ts';
 import type { Intensity } from './child-spec.ts';
 
 /** The delay before the second restart in a period. It doubles for each later one. The first restart is immediate. */

@@ -1,6 +1,5 @@
 import type { Logger } from 'pino';
 import type { Notice } from '../actor/control.ts';
-import { mainProtocol } from './main-protocol.ts';
 import type { Clock } from '../clock.ts';
 import { CodedError, toErrorRecord } from '../errors.ts';
 import type { LogLevel, LogOptions } from '../logging/logging.ts';
@@ -13,6 +12,7 @@ import { type Decision, decide } from './decision.ts';
 import { createGroup, type Group } from './group.ts';
 import { attributeFailure, failureOf, type Incarnation, StartFailure } from './incarnation.ts';
 import { MainActor, type MainPart } from './main-actor.ts';
+import { mainProtocol } from './main-protocol.ts';
 import { type SupervisorMetrics, supervisorMetrics } from './metrics.ts';
 import { monitorThreads } from './monitor.ts';
 import { DeathRecords } from './records/death-records.ts';

@@ -5,8 +5,8 @@ import { ActorHost } from '../actor/host.ts';
 import { CodedError } from '../errors.ts';
 import { memoryChannels } from '../messaging/channel.ts';
 import type { Protocol } from '../messaging/protocol.ts';
-import { areLinked, type Party, protocolsBetween } from '../supervision/topology.ts';
 import { seededRandom } from '../random.ts';
+import { areLinked, type Party, protocolsBetween } from '../supervision/topology.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
 /**

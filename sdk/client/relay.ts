@@ -2,8 +2,8 @@ import { type Abortable, Deadline } from '../../actors/pocket/api/client/abort.t
 import { checkTimeout } from '../../actors/pocket/api/client/errors.ts';
 import { fetchTransport, readBody, type Transport } from '../../actors/pocket/api/client/transport.ts';
 import { fromHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { batchSignBytes, verifyBatch } from '../../actors/pocket/chain/relays/batch-signature.ts';
 import { countComputeUnits } from '../../actors/pocket/chain/pricing/price.ts';
+import { batchSignBytes, verifyBatch } from '../../actors/pocket/chain/relays/batch-signature.ts';
 import {
   ANSWER,
   decodeHttpResponse,

@@ -1,10 +1,10 @@
+import { paramsAfter } from '../../actors/pocket/chain/activation/activation.ts';
 import { drawLeader } from '../../actors/pocket/chain/consensus/epoch-schedule.ts';
 import { ABSENT_AFTER_BLOCKS } from '../../actors/pocket/chain/consensus/leader-schedule.ts';
 import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { equalBytes, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { paramsAfter } from '../../actors/pocket/chain/activation/activation.ts';
-import { integerParam } from '../../actors/pocket/chain/state/param-value.ts';
 import { RULES_SINCE } from '../../actors/pocket/chain/governance/versions.ts';
+import { integerParam } from '../../actors/pocket/chain/state/param-value.ts';
 import { ACL_OWNER, decodeParam } from '../../actors/pocket/chain/state/params.ts';
 import { type KeyProofTerms, signKeyProof } from '../../actors/pocket/chain/transactions/key-proof.ts';
 import { NETWORK } from '../../actors/pocket/utility/testing/fixtures.ts';

@@ -4,8 +4,8 @@ import { readChangePages } from '../../actors/pocket/api/client/balance-changes.
 import { Connection } from '../../actors/pocket/api/client/connection.ts';
 import { type BalanceEntry, listBalanceChanges } from '../../actors/pocket/api/routes/balance-changes.ts';
 import type { RequestOf } from '../../actors/pocket/api/routes/route.ts';
-import { balanceChangeQueries } from '../../actors/pocket/rpc/io/queries/balance-changes/pages.ts';
 import { TYPES } from '../../actors/pocket/rpc/io/pool.ts';
+import { balanceChangeQueries } from '../../actors/pocket/rpc/io/queries/balance-changes/pages.ts';
 import { collect } from '../../sdk/client/testing/collect.ts';
 import { measureQuery, type QueryCost } from './queries.ts';
 import { type SyntheticChain, timeOf } from './synthetic-chain.ts';

@@ -1,8 +1,8 @@
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { SHARES_PER_UPOKT } from '../../actors/pocket/chain/state/delegation/shares.ts';
+import type { VoteOption } from '../../actors/pocket/chain/state/delegation/vote-option.ts';
 import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
 import { REFERENDUM_ADDRESS } from '../../actors/pocket/chain/state/referenda/referendum.ts';
-import type { VoteOption } from '../../actors/pocket/chain/state/delegation/vote-option.ts';
 import type { GovernanceMessage } from '../../actors/pocket/chain/transactions/governance-messages.ts';
 import type { BatchedMessage } from '../../actors/pocket/chain/transactions/holder-messages.ts';
 import { signerOf } from '../../actors/pocket/chain/transactions/message-codecs.ts';

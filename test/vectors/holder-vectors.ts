@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { NO_HEIGHT } from '../../actors/pocket/chain/state/actor.ts';
-import { REFERENDUM_ADDRESS } from '../../actors/pocket/chain/state/referenda/referendum.ts';
 import type { VoteOption } from '../../actors/pocket/chain/state/delegation/vote-option.ts';
+import { REFERENDUM_ADDRESS } from '../../actors/pocket/chain/state/referenda/referendum.ts';
 import { toResult } from '../../actors/pocket/utility/core/result-codes.ts';
 import type { TestKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import {

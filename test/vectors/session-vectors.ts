@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { min } from '../../actors/pocket/chain/encoding/bigint.ts';
 import { fromHex, toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { decodeTarget } from '../../actors/pocket/chain/pricing/relay-mining.ts';
 import { computeDraw, drawnPosition, needsProof } from '../../actors/pocket/chain/relays/claim-draw.ts';
 import { claimCap, priceOfUnits, splitEarnings, splitPayment } from '../../actors/pocket/chain/relays/payment.ts';
-import { decodeTarget } from '../../actors/pocket/chain/pricing/relay-mining.ts';
 import { readUnitSum, relayAt, verifyRelayPath } from '../../actors/pocket/chain/relays/relay-path.ts';
 import {
   assignSeats,

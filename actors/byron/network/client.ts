@@ -1,8 +1,8 @@
 import { connect } from 'node:net';
-import { backoffMs } from '../../../runtime/util/backoff.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { systemRandom } from '../../../runtime/random.ts';
+import { backoffMs } from '../../../runtime/util/backoff.ts';
 import { headerOf } from '../chain/block.ts';
 import { CborReader } from '../chain/cbor-reader.ts';
 import { sleep } from '../peering/wait.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type { Genesis } from '../chain/genesis/genesis.ts';
 import type { UpgradeV2 } from '../chain/activation/activation.ts';
+import type { Genesis } from '../chain/genesis/genesis.ts';
 
 /** The `consensus` section of the node configuration. Block intervals are set in the genesis file, not here. */
 export const consensusConfigSchema = z.strictObject({

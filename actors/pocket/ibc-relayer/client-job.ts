@@ -1,5 +1,5 @@
-import { BoundedMap } from '../../../runtime/util/bounded-map.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { BoundedMap } from '../../../runtime/util/bounded-map.ts';
 import { min } from '../chain/encoding/bigint.ts';
 import type { Header } from '../chain/gen/ibc/cometbft_pb.ts';
 import { heightOf, revisionOf } from '../chain/ibc/tendermint/height.ts';

@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { type FileHandle, mkdir, open, readdir, unlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { syncDirectory, writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
 import { CodedError, type ErrorRecord, fromErrorRecord, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
+import { decodeText } from '../../../runtime/formats/text.ts';
 import { readBytes } from '../../../runtime/io/files/file.ts';
 import { protectSecret } from '../../../runtime/io/files/secret-access.ts';
-import { decodeText } from '../../../runtime/formats/text.ts';
+import { syncDirectory, writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { addressOf } from '../chain/encoding/address.ts';
 import { toHex } from '../chain/encoding/hex.ts';

@@ -1,6 +1,6 @@
 import { defineProtocol, message, request } from '../../../runtime/messaging/protocol.ts';
-import type { Announcement } from '../chain/sync/announcement.ts';
 import type { ByteList } from '../chain/encoding/byte-list.ts';
+import type { Announcement } from '../chain/sync/announcement.ts';
 import type { PeerChange, PeerChangeResult, PeerList } from './core/peer-control.ts';
 
 export interface PeerInfo {

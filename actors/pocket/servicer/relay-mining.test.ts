@@ -14,11 +14,11 @@ import {
 import { RelayWorld, type TestServicer } from '../../../test/support/relays/relay-world.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
 import { compareBytes, toHex } from '../chain/encoding/hex.ts';
-import { decodeCountedRelay, relayDigest } from '../chain/relays/counted-relay.ts';
 import { DEFAULT_PRICES } from '../chain/pricing/price.ts';
+import { BASE_TARGET, encodeTarget } from '../chain/pricing/relay-mining.ts';
+import { decodeCountedRelay, relayDigest } from '../chain/relays/counted-relay.ts';
 import { ANSWER, decodeRelayBatch, decodeRelayMeta } from '../chain/relays/relay.ts';
 import { encodeMetas } from '../chain/relays/relay-leaves.ts';
-import { BASE_TARGET, encodeTarget } from '../chain/pricing/relay-mining.ts';
 import { relayRules } from '../chain/relays/relay-rules.ts';
 import { proveRelaySecret } from '../chain/relays/relay-secret.ts';
 import { V2_PARAMS } from '../chain/state/params.ts';

@@ -1,11 +1,11 @@
 import type { Peer } from '../../../runtime/actor/actor.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { ABSENT } from '../../../wasm/key-table.ts';
+import { paramsAfter } from '../chain/activation/activation.ts';
+import { findHaltReason } from '../chain/activation/halt.ts';
 import { bodyRootOf, encodeHeader, HASH_BYTES, locateBlock, requireBodyRoot } from '../chain/blocks/block.ts';
 import { joinBlock } from '../chain/blocks/body.ts';
 import { hexHashes } from '../chain/encoding/hash-list.ts';
-import { paramsAfter } from '../chain/activation/activation.ts';
-import { findHaltReason } from '../chain/activation/halt.ts';
 import type { Params } from '../chain/governance/protocol-state.ts';
 import { sessionRules } from '../chain/relays/session-rules.ts';
 import type { SessionStart } from '../chain/state/session-start.ts';

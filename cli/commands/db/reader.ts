@@ -10,9 +10,9 @@ import {
   removeReader,
 } from '../../../actors/pocket/persistence/io/reader/reader-role.ts';
 import { readerSchemaOf } from '../../../actors/pocket/persistence/io/reader/reader-schema.ts';
-import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
 import { passwordLine } from '../../../runtime/io/postgres/password-file.ts';
 import { urlForRole } from '../../../runtime/io/postgres/url.ts';
+import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
 import { type HomeChain, withChain } from '../../chain/home-chain.ts';
 import type { CommonFlags } from '../../client/resolve-node.ts';
 import { newPasswordFromFile } from '../../terminal/password.ts';

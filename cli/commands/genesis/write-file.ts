@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
-import { type FullGenesis, genesisJson, genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { openNetworkWarning, shortEpochWarning } from '../../../actors/pocket/chain/consensus/voting-rules.ts';
+import { type FullGenesis, genesisJson, genesisValidators } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { ACL_OWNER, DEFAULT_OWNER } from '../../../actors/pocket/chain/state/params.ts';
 import { hasCode } from '../../../runtime/errors.ts';
 import { formatFields } from '../../terminal/columns.ts';

@@ -1,11 +1,11 @@
 import { Argument } from 'commander';
 import { type Governance, getGovernance, listSessions } from '../../../actors/pocket/api/routes/governance.ts';
+import { sessionStartFrom } from '../../../actors/pocket/chain/activation/conditions.ts';
 import { convertIfBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { parseAmount } from '../../../actors/pocket/chain/encoding/amounts.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { sessionStartFrom } from '../../../actors/pocket/chain/activation/conditions.ts';
-import { normalizeParamValue } from '../../../actors/pocket/chain/state/param-value.ts';
 import { FEATURES } from '../../../actors/pocket/chain/governance/versions.ts';
+import { normalizeParamValue } from '../../../actors/pocket/chain/state/param-value.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { missingOwnerError, newOwnerGroupOf } from '../../../actors/pocket/chain/transactions/new-owner.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';

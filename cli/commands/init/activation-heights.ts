@@ -1,8 +1,8 @@
 import type { Connection } from '../../../actors/pocket/api/client/connection.ts';
 import { getParam } from '../../../actors/pocket/api/routes/governance.ts';
 import { getHeight } from '../../../actors/pocket/api/routes/height.ts';
-import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { storedSkips, storedUpgradeV2 } from '../../../actors/pocket/chain/activation/activation.ts';
+import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { RELAYS_FROM, SKIP_UPGRADES, UPGRADE_V2 } from '../../../actors/pocket/chain/governance/protocol-state.ts';
 import type { NodeConfigInput } from '../../../config/schema.ts';
 import { orNull } from '../../../runtime/errors.ts';

@@ -1,8 +1,8 @@
 import { Option } from 'commander';
 import { convertIfBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { checkOwner } from '../../../actors/pocket/chain/state/param-value.ts';
 import { LATEST_VERSION } from '../../../actors/pocket/chain/governance/versions.ts';
+import { checkOwner } from '../../../actors/pocket/chain/state/param-value.ts';
 import { isOwnerParam, RELAY_PARAMS } from '../../../actors/pocket/chain/state/params.ts';
 import { usageError } from '../../terminal/terminal.ts';
 

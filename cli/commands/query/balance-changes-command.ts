@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option } from 'commander';
 import * as z from 'zod';
-import { CSV_HEADER, toCsvLine } from '../../../actors/pocket/api/client/balance-changes-csv.ts';
 import { readChangePages } from '../../../actors/pocket/api/client/balance-changes.ts';
+import { CSV_HEADER, toCsvLine } from '../../../actors/pocket/api/client/balance-changes-csv.ts';
 import { type BalanceEntry, CHANGE_REASONS } from '../../../actors/pocket/api/routes/balance-changes.ts';
 import { MAX_PER_PAGE } from '../../../actors/pocket/api/routes/fields.ts';
 import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';

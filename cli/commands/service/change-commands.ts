@@ -1,17 +1,16 @@
 import { getParam } from '../../../actors/pocket/api/routes/governance.ts';
-import { findPricesProblem } from '../../../actors/pocket/chain/pricing/price.ts';
-import { MAX_COMPUTE_UNITS } from '../../../actors/pocket/chain/pricing/price.ts';
+import { findPricesProblem, MAX_COMPUTE_UNITS } from '../../../actors/pocket/chain/pricing/price.ts';
 import { type PricesJson, parsePricesJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import { isServiceName, SERVICE_NAME_FIX } from '../../../actors/pocket/chain/state/service.ts';
 import { CodedError, orNull } from '../../../runtime/errors.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { parseServiceId } from '../../client/service-id.ts';
 import { type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { collect } from '../../terminal/arguments.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
-import { parseServiceId } from '../../client/service-id.ts';
 import { findService, ID_HELP } from './read-services.ts';
 
 type Method = PricesJson['methods'][number];

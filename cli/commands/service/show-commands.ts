@@ -1,10 +1,10 @@
 import type { ServiceJson } from '../../../actors/pocket/chain/state/record-json.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type QueryFlags, queryAtOneHeight, withQuery } from '../../client/query-node.ts';
+import { parseServiceId } from '../../client/service-id.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
-import { parseServiceId } from '../../client/service-id.ts';
 import { findService, ID_HELP, listServed, readServices } from './read-services.ts';
 
 const HEADINGS = ['id', 'name', 'owner', 'units', 'methods', 'probability'];

@@ -3,10 +3,10 @@ import { getSession, type Session } from '../../../actors/pocket/api/routes/rela
 import { ADDRESS_FORMS, EXAMPLE_ADDRESS, resolveAddress } from '../../client/address.ts';
 import { type QueryFlags, queryNode } from '../../client/query-node.ts';
 import { withHeight, withNode } from '../../client/resolve-node.ts';
+import { parseServiceId } from '../../client/service-id.ts';
 import { Command } from '../../command.ts';
 import { formatColumns } from '../../terminal/columns.ts';
 import { print, printJson } from '../../terminal/terminal.ts';
-import { parseServiceId } from '../../client/service-id.ts';
 
 export function sessionCommand(): Command {
   return new Command('session')

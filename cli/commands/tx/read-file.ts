@@ -1,7 +1,7 @@
 import type { UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { readText } from '../../../runtime/io/files/file.ts';
 import { parseJson } from '../../../runtime/formats/text.ts';
+import { readText } from '../../../runtime/io/files/file.ts';
 import type { SignedTransaction } from '../../../sdk/client/transactions/sign.ts';
 import { isSigned, parseTransactionFile } from '../../../sdk/client/transactions/transaction-file.ts';
 

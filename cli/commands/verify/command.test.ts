@@ -6,10 +6,10 @@ import { blockHash, encodeHeader, type Header } from '../../../actors/pocket/cha
 import { encodeQc, STEP_COMMIT } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { validatorSet, validatorSetHash } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { encodeAccount } from '../../../actors/pocket/chain/state/account.ts';
-import { encodeParam } from '../../../actors/pocket/chain/state/params.ts';
 import { encodeTrieProof } from '../../../actors/pocket/chain/proofs/state-proof.ts';
 import { type StateProofJson, stateProofJson } from '../../../actors/pocket/chain/proofs/state-proof-json.ts';
+import { encodeAccount } from '../../../actors/pocket/chain/state/account.ts';
+import { encodeParam } from '../../../actors/pocket/chain/state/params.ts';
 import { stateHashOf } from '../../../actors/pocket/chain/state/state-root.ts';
 import {
   TEST_NETWORK,

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { decodeText, lineOf, parseJson } from '../../formats/text.ts';
 import { temporaryDirectory } from '../../testing/temporary-directory.ts';
 import { readText } from './file.ts';
-import { decodeText, lineOf, parseJson } from '../../formats/text.ts';
 
 const source = { name: 'a.json', code: 'A_INVALID' };
 

@@ -1,5 +1,5 @@
-import { BoundedMap } from '../../util/bounded-map.ts';
 import { CodedError } from '../../errors.ts';
+import { BoundedMap } from '../../util/bounded-map.ts';
 
 /** When the cache is full, the oldest entry is dropped. */
 const MAX_ENTRIES = 20_000;

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { Server as HttpServer } from 'node:http';
 import type { Server } from 'node:net';
-import { writeFileAtomically } from '../../util/atomic-write.ts';
 import { CodedError } from '../../errors.ts';
+import { writeFileAtomically } from '../../util/atomic-write.ts';
 
 /** The address that an actor listens on, and where it is configured. */
 export interface ListenAddress {

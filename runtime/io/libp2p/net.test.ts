@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { RateLimiter } from '../../util/rate-limiter.ts';
 import { encodeFrame, FRAME_HEADER_BYTES, type Frame, FrameReader } from '../../formats/frame.ts';
+import { RateLimiter } from '../../util/rate-limiter.ts';
 
 describe('frames', () => {
   const frame = fc.record({ kind: fc.integer({ min: 0, max: 255 }), payload: fc.uint8Array({ maxLength: 500 }) });

@@ -6,10 +6,10 @@ import { dirname } from 'node:path';
 import { privateKeyFromRaw } from '@libp2p/crypto/keys';
 import type { PrivateKey } from '@libp2p/interface';
 import { CodedError, hasCode } from '../../errors.ts';
+import { decodeText } from '../../formats/text.ts';
 import type { Random } from '../../random.ts';
 import { readBytes } from '../files/file.ts';
 import { protectSecret } from '../files/secret-access.ts';
-import { decodeText } from '../../formats/text.ts';
 
 const SEED = /^(?:0x)?([0-9a-f]{64})$/i;
 const INVALID = 'NODE_KEY_INVALID';

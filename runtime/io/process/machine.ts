@@ -2,8 +2,8 @@
 import { accessSync, constants, readFileSync, statfsSync } from 'node:fs';
 import { availableParallelism, totalmem } from 'node:os';
 import * as z from 'zod';
-import { cgroupLimits } from './cgroup.ts';
 import { CodedError } from '../../errors.ts';
+import { cgroupLimits } from './cgroup.ts';
 
 const machineSchema = z.strictObject({
   /** The cores that this process may use, within the CPU limit of its container or service. */

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { fileTime, RetainedFiles } from './retained-files.ts';
 import { temporaryDirectory } from '../../testing/temporary-directory.ts';
+import { fileTime, RetainedFiles } from './retained-files.ts';
 
 test('the newest files are kept, and only their owner can read them', () => {
   const directory = temporaryDirectory();

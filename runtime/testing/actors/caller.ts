@@ -1,6 +1,6 @@
 import { defineActor, listen } from '../../actor/actor.ts';
-import { mainProtocol } from '../../supervision/main-protocol.ts';
 import { toErrorRecord } from '../../errors.ts';
+import { mainProtocol } from '../../supervision/main-protocol.ts';
 import { callerProtocol, echoProtocol } from './protocols.ts';
 
 interface CallerConfig {

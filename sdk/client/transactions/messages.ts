@@ -1,13 +1,13 @@
 import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
 import { listsBech32 } from '../../../actors/pocket/chain/encoding/address-text.ts';
 import { compareBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { normalizeParamValue } from '../../../actors/pocket/chain/state/param-value.ts';
 import { unpackIbcMessage } from '../../../actors/pocket/chain/ibc/messages.ts';
 import { NATIVE_DENOM, normalizeDenom } from '../../../actors/pocket/chain/ibc/packet.ts';
 import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
 import type { MethodUnits } from '../../../actors/pocket/chain/pricing/price.ts';
 import { ACTOR_TYPE_NAMES } from '../../../actors/pocket/chain/state/actor.ts';
 import { DEFAULT_VOTING_BLOCKS, type GroupPolicy } from '../../../actors/pocket/chain/state/groups/group.ts';
+import { normalizeParamValue } from '../../../actors/pocket/chain/state/param-value.ts';
 import type { MessageRateLimit } from '../../../actors/pocket/chain/transactions/governance-messages.ts';
 import type { ProposedMessage } from '../../../actors/pocket/chain/transactions/group-messages.ts';
 import { DEFAULT_TRANSFER_TIMEOUT_MS } from '../../../actors/pocket/chain/transactions/ibc-messages.ts';

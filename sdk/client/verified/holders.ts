@@ -1,9 +1,9 @@
 import type { Connection } from '../../../actors/pocket/api/client/connection.ts';
 import { proveBond, proveDelegator, proveReferendum } from '../../../actors/pocket/api/routes/proofs.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { Proven, Trust } from '../../../actors/pocket/chain/proofs/state-proof.ts';
 import type { Bond } from '../../../actors/pocket/chain/state/bond.ts';
 import { entryLoss, shareValue } from '../../../actors/pocket/chain/state/delegation/shares.ts';
-import type { Proven, Trust } from '../../../actors/pocket/chain/proofs/state-proof.ts';
 import { referendumKey } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
 import { referendumJson } from '../../../actors/pocket/chain/state/referenda/referendum-json.ts';
 import { invariant } from '../../../runtime/errors.ts';

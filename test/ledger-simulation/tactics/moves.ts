@@ -1,5 +1,4 @@
 import { max } from '../../../actors/pocket/chain/encoding/bigint.ts';
-import { buildReport, buildReportProof, type Sample } from '../../../actors/pocket/chain/transactions/report-proof.ts';
 import {
   ACTOR_APP,
   ACTOR_FISHERMAN,
@@ -11,6 +10,7 @@ import {
 import { POOL_VALIDATOR_STAKE } from '../../../actors/pocket/chain/state/pools.ts';
 import { decodeMessage, signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { buildReport, buildReportProof, type Sample } from '../../../actors/pocket/chain/transactions/report-proof.ts';
 import type { MessageReport } from '../../../actors/pocket/chain/transactions/service-messages.ts';
 import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
 import { editOf, stakeOf } from '../../../actors/pocket/utility/testing/chain.ts';

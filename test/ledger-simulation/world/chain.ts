@@ -1,7 +1,7 @@
+import { paramsAfter } from '../../../actors/pocket/chain/activation/activation.ts';
 import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
-import { paramsAfter } from '../../../actors/pocket/chain/activation/activation.ts';
 import type { Params } from '../../../actors/pocket/chain/governance/protocol-state.ts';
 import { checkpointDigest, checkpointSignBytes } from '../../../actors/pocket/chain/ibc/checkpoint-vote.ts';
 import { amountsByAddress } from '../../../actors/pocket/chain/state/account.ts';
@@ -16,8 +16,8 @@ import type { AccountRow, ChangeSet } from '../../../actors/pocket/persistence/p
 import { RelaySource } from '../../../actors/pocket/persistence/testing/relay-source.ts';
 import { type CheckpointView, checkpointKeys } from '../../../actors/pocket/utility/core/checkpoints/record.ts';
 import { stakeRequest } from '../../../actors/pocket/utility/core/delegation/stake-overlay.ts';
-import { groupRequest } from '../../../actors/pocket/utility/core/overlays/group-view.ts';
 import { IbcReader } from '../../../actors/pocket/utility/core/ibc/reads.ts';
+import { groupRequest } from '../../../actors/pocket/utility/core/overlays/group-view.ts';
 import { getFalseVote, type PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
 import { relayRequest, relayView } from '../../../actors/pocket/utility/core/relays/relay-view.ts';
 import { type LedgerRules, ledgerRules } from '../../../actors/pocket/utility/core/rules.ts';

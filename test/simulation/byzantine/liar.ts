@@ -1,6 +1,6 @@
-import type { SyncedBlock } from '../../../actors/pocket/chain/sync/sync.ts';
 import type { ConsensusMessage } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { SyncedBlock } from '../../../actors/pocket/chain/sync/sync.ts';
 import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
 import type { BlockRange, ByzantineHooks, SimulatedMessage, SimulatedNode } from '../node/node.ts';
 import type { RandomSource } from '../world/random-source.ts';

@@ -1,5 +1,5 @@
-import type { SyncedBlock } from '../../../actors/pocket/chain/sync/sync.ts';
 import { MESSAGE_PROPOSE, STEP_NEWROUND, STEP_PRECOMMIT } from '../../../actors/pocket/chain/consensus/consensus.ts';
+import type { SyncedBlock } from '../../../actors/pocket/chain/sync/sync.ts';
 import type { Rules } from '../../../actors/pocket/consensus/core/rules.ts';
 import { forgeBlocks } from '../../../actors/pocket/consensus/testing/forged-blocks.ts';
 import type { BlockRange } from '../node/node.ts';

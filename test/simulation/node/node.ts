@@ -1,4 +1,3 @@
-import type { SyncedBlock } from '../../../actors/pocket/chain/sync/sync.ts';
 import {
   type ConsensusMessage,
   consensusSignBytes,
@@ -10,6 +9,7 @@ import {
 import { electionInput } from '../../../actors/pocket/chain/consensus/sortition.ts';
 import type { ValidatorSet } from '../../../actors/pocket/chain/consensus/validators.ts';
 import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { SyncedBlock } from '../../../actors/pocket/chain/sync/sync.ts';
 import type { Evidence } from '../../../actors/pocket/chain/transactions/evidence.ts';
 import type { CoreEvent, CoreRequest, Effect, PeerRequest } from '../../../actors/pocket/consensus/core/effect.ts';
 import type { Input, TimerName } from '../../../actors/pocket/consensus/core/input.ts';

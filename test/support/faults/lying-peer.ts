@@ -1,9 +1,9 @@
 import { generateKeyPair } from '@libp2p/crypto/keys';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { decodeSyncResponse, encodeSyncRequest } from '../../../actors/pocket/chain/sync/sync.ts';
 import { decodeQc, encodeQc } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
+import { decodeSyncResponse, encodeSyncRequest } from '../../../actors/pocket/chain/sync/sync.ts';
 import { p2pConfigSchema } from '../../../actors/pocket/p2p/config.ts';
 import { Network } from '../../../actors/pocket/p2p/io/network.ts';
 import { testCheckpointer, testSigner, testTip } from '../../../actors/pocket/p2p/testing/network.ts';

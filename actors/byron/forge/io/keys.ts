@@ -1,8 +1,8 @@
 import { closeSync, openSync } from 'node:fs';
 import * as z from 'zod';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
-import { readBytes } from '../../../../runtime/io/files/file.ts';
 import { decodeText, parseJson } from '../../../../runtime/formats/text.ts';
+import { readBytes } from '../../../../runtime/io/files/file.ts';
 import { equalBytes, toHex } from '../../../../wasm/bytes.ts';
 import { verify } from '../../../../wasm/ed25519/ed25519.ts';
 import { CborReader } from '../../chain/cbor-reader.ts';

@@ -1,7 +1,7 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import type { Connection, RequestOptions } from './connection.ts';
 import { listBalanceChanges } from '../routes/balance-changes.ts';
 import type { RequestOf, ResponseOf } from '../routes/route.ts';
+import type { Connection, RequestOptions } from './connection.ts';
 
 /**
  * Yields the pages of a list of balance changes, each from any URL that has its blocks. The first page fixes the last

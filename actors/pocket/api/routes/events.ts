@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { fromCursor, splitPosition } from './change-position.ts';
 import { balanceEntry, changeCursorField } from './balance-changes.ts';
+import { fromCursor, splitPosition } from './change-position.ts';
 import { actorStats } from './diagnostics.ts';
 import { addressField, hex, integer, queryHeight, recentField } from './fields.ts';
 import { getConsensusState, getHealth } from './node.ts';

@@ -1,17 +1,4 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import { relayRulesOf } from '../relays/relay-rules.ts';
-import {
-  addedByRelays,
-  DEFAULT_OWNER,
-  decodeParam,
-  IBC_PARAMS,
-  isOwnerParam,
-  laterParams,
-  missingParams,
-  V2_PARAMS,
-} from '../state/params.ts';
-import type { Param } from '../state/state-values.ts';
-import { findOversizedTerms } from './conditions.ts';
 import {
   featureEntry,
   listFeatures,
@@ -25,6 +12,19 @@ import {
   upgradeEntries,
 } from '../governance/protocol-state.ts';
 import { hasRule } from '../governance/versions.ts';
+import { relayRulesOf } from '../relays/relay-rules.ts';
+import {
+  addedByRelays,
+  DEFAULT_OWNER,
+  decodeParam,
+  IBC_PARAMS,
+  isOwnerParam,
+  laterParams,
+  missingParams,
+  V2_PARAMS,
+} from '../state/params.ts';
+import type { Param } from '../state/state-values.ts';
+import { findOversizedTerms } from './conditions.ts';
 
 /** The switch of a version 1 network to version 2. All its nodes have it in their configuration. */
 export interface UpgradeV2 {

@@ -1,13 +1,13 @@
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import { max } from '../encoding/bigint.ts';
 import { MAX_VALUE_BYTES } from '../encoding/sizes.ts';
+import { PARAM_SPECS } from '../governance/parameters.ts';
+import { listFeatures, type Params, pendingUpgrade } from '../governance/protocol-state.ts';
 import { type RelayRules, relayRules } from '../relays/relay-rules.ts';
 import { sessionRules } from '../relays/session-rules.ts';
 import { sessionWindows } from '../relays/windows.ts';
-import type { SessionStart } from '../state/session-start.ts';
 import { integerParam } from '../state/param-value.ts';
-import { PARAM_SPECS } from '../governance/parameters.ts';
-import { listFeatures, type Params, pendingUpgrade } from '../governance/protocol-state.ts';
+import type { SessionStart } from '../state/session-start.ts';
 
 /** Every open session adds a term to the actors that change in it, and a state value has a size limit. */
 const MAX_OPEN_SESSIONS = 16n;

@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
-import type { Schedule } from './activation.ts';
 import { findUnsupported, type Params, type Unsupported } from '../governance/protocol-state.ts';
 import { LATEST_VERSION } from '../governance/versions.ts';
+import type { Schedule } from './activation.ts';
 
 /**
  * Why this node must not execute a block, or null if it may.

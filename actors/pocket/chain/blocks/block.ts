@@ -14,9 +14,9 @@ import {
 } from '../encoding/canonical.ts';
 import { equalBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { merkleRoot, merkleRootOfSlices } from '../encoding/merkle.ts';
+import { maxTransactionBytes } from '../encoding/size-limit.ts';
 import { HASH_BYTES, MAX_BLOCK_BYTES, MAX_HEADER_BYTES, MAX_QC_BYTES } from '../encoding/sizes.ts';
 import { type BlockHeader, BlockHeaderSchema, BlockSchema } from '../gen/block_pb.ts';
-import { maxTransactionBytes } from '../encoding/size-limit.ts';
 import { splitBlock, splitBody } from './body.ts';
 import { type HeaderCertificates, joinCertificates, splitCertificates } from './header-certificates.ts';
 

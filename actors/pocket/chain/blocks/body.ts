@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { copyBytes, type Slices } from '../../../../wasm/slices.ts';
-import { MAX_IBC_TRANSACTION_BYTES, MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 import { maxTransactionBytes } from '../encoding/size-limit.ts';
+import { MAX_IBC_TRANSACTION_BYTES, MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 
 /**
  * The transactions of an encoded block: all bytes after its header field. Each transaction is a protobuf field: the tag

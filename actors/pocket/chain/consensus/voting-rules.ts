@@ -1,10 +1,10 @@
-import { SAFE_EPOCH_BLOCKS } from './epochs.ts';
-import type { VoteWeight } from './validators.ts';
 import { toHex } from '../encoding/hex.ts';
-import { DEFAULT_OWNER, ownerOf } from '../state/params.ts';
-import { splitAddresses } from '../state/param-value.ts';
 import { IN_FORCE_PREFIX, type Params, protocolVersion } from '../governance/protocol-state.ts';
 import { hasRule } from '../governance/versions.ts';
+import { splitAddresses } from '../state/param-value.ts';
+import { DEFAULT_OWNER, ownerOf } from '../state/params.ts';
+import { SAFE_EPOCH_BLOCKS } from './epochs.ts';
+import type { VoteWeight } from './validators.ts';
 
 /**
  * Who may validate, and what a vote weighs. From protocol version 4, governance sets both as parameters. They take

@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { decodeBlock, decodeHeader, encodeBlock, encodeHeader } from '../blocks/block.ts';
-import { decodeSyncRequest, decodeSyncResponse, encodeSyncRequest, encodeSyncResponse } from '../sync/sync.ts';
 import { decodeCertificate, encodeCertificate } from '../consensus/certificate.ts';
 import {
   decodeConsensusMessage,
@@ -13,6 +12,7 @@ import {
   STEP_PREPARE,
 } from '../consensus/consensus.ts';
 import { CHAIN_ERRORS } from '../errors.ts';
+import { decodeSyncRequest, decodeSyncResponse, encodeSyncRequest, encodeSyncResponse } from '../sync/sync.ts';
 import { TEST_NETWORK, testHeader, testQc, testValidators } from '../testing/fixtures.ts';
 import { decodeTransaction, encodeTransaction, signTransaction } from '../transactions/transaction.ts';
 import { equalBytes } from './hex.ts';

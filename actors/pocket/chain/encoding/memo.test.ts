@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { decodeSignBytes, replayKey, signedBytes, type UnsignedTransaction } from '../transactions/transaction.ts';
 import { toHex } from './hex.ts';
 import { nullIfInvalid } from './invalid-data.ts';
 import { isEncodedMemo } from './memo.ts';
-import { decodeSignBytes, replayKey, signedBytes, type UnsignedTransaction } from '../transactions/transaction.ts';
 
 const address = new Uint8Array(20).fill(1);
 const PLAIN: UnsignedTransaction = {

@@ -1,7 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import { allowListInForce, isPermitted, VALIDATOR_ALLOW_LIST, voteWeightInForce } from '../consensus/voting-rules.ts';
 import { fromHex, toHex } from '../encoding/hex.ts';
-import { isIbcEnabled } from '../ibc/ibc-feature.ts';
-import { checkParamValue } from '../state/param-value.ts';
 import {
   featureEntry,
   isProtocolState,
@@ -11,7 +10,7 @@ import {
   protocolVersion,
 } from '../governance/protocol-state.ts';
 import { LATEST_VERSION, RULES_SINCE } from '../governance/versions.ts';
-import { allowListInForce, isPermitted, VALIDATOR_ALLOW_LIST, voteWeightInForce } from '../consensus/voting-rules.ts';
+import { isIbcEnabled } from '../ibc/ibc-feature.ts';
 import { revisionOf } from '../ibc/tendermint/height.ts';
 import { type Account, amountsByAddress } from '../state/account.ts';
 import {
@@ -28,6 +27,7 @@ import type { Bond } from '../state/bond.ts';
 import type { Claim } from '../state/claim.ts';
 import { commissionAt, type Profile } from '../state/delegation/profile.ts';
 import type { Group } from '../state/groups/group.ts';
+import { checkParamValue } from '../state/param-value.ts';
 import { addedByRelays, IBC_PARAMS, isOwnerParam } from '../state/params.ts';
 import { POOL_IBC_ESCROW, POOL_VALIDATOR_STAKE } from '../state/pools.ts';
 import type { Referendum } from '../state/referenda/referendum.ts';

@@ -1,7 +1,7 @@
+import { pendingVotingEntries, VOTE_WEIGHT } from '../consensus/voting-rules.ts';
 import { toHex } from '../encoding/hex.ts';
 import { listFeatures, type Params, pendingUpgrade, protocolVersion } from '../governance/protocol-state.ts';
 import { hasRule } from '../governance/versions.ts';
-import { pendingVotingEntries, VOTE_WEIGHT } from '../consensus/voting-rules.ts';
 import { type Account, sumAmounts } from '../state/account.ts';
 import { ACTOR_TYPE_NAMES, NO_HEIGHT } from '../state/actor.ts';
 import type { Group } from '../state/groups/group.ts';

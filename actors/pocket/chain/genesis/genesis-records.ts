@@ -3,8 +3,7 @@ import { compareBytes, fromHex, normalizeHex, toHex } from '../encoding/hex.ts';
 import { SERVICE_ID } from '../encoding/text.ts';
 import { IBC_KEY, IBC_TREES, type IbcKey } from '../ibc/entries.ts';
 import { CHECKPOINTS_PREFIX } from '../ibc/paths.ts';
-import { findPricesProblem } from '../pricing/price.ts';
-import { MAX_COMPUTE_UNITS } from '../pricing/price.ts';
+import { findPricesProblem, MAX_COMPUTE_UNITS } from '../pricing/price.ts';
 import { findSharesProblem, GEO_ZONE_FIX, isGeoZone } from '../state/actor-options.ts';
 import { findProfileProblem, MAX_COMMISSION } from '../state/delegation/profile.ts';
 import {

@@ -8,7 +8,6 @@ import { equalBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { hexSchema, userHexSchema } from '../encoding/schemas.ts';
 import { MAX_BLOCK_BYTES } from '../encoding/sizes.ts';
 import { isStorableText, SERVICE_ID } from '../encoding/text.ts';
-import { checkParamValue, MAX_PARAM_CHARACTERS, normalizeParamValue } from '../state/param-value.ts';
 import { FEATURES, LATEST_VERSION } from '../governance/versions.ts';
 import {
   ACTOR_APP,
@@ -20,6 +19,7 @@ import {
   NO_HEIGHT,
 } from '../state/actor.ts';
 import { actorOptions } from '../state/actor-options.ts';
+import { checkParamValue, MAX_PARAM_CHARACTERS, normalizeParamValue } from '../state/param-value.ts';
 import { isOwnerParam, paramSince, RELAY_PARAMS } from '../state/params.ts';
 import { IBC_POOLS } from '../state/pools.ts';
 import { isServiceUrl, MAX_URL_CHARACTERS, SERVICE_URL_FIX } from '../transactions/service-url.ts';

@@ -5,12 +5,12 @@ import {
   type VoteWeight,
   validatorSet,
 } from '../consensus/validators.ts';
+import { VOTE_WEIGHT } from '../consensus/voting-rules.ts';
 import { DEFAULT_ADDRESS_PREFIX } from '../encoding/address-text.ts';
 import { formatAmount } from '../encoding/amounts.ts';
 import { toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
 import { isProtocolState, listFeatures, protocolVersion } from '../governance/protocol-state.ts';
-import { VOTE_WEIGHT } from '../consensus/voting-rules.ts';
 import type { IbcEntry } from '../ibc/entries.ts';
 import type { Account } from '../state/account.ts';
 import {

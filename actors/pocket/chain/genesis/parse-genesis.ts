@@ -1,11 +1,17 @@
 import type * as z from 'zod';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { findOversizedTerms } from '../activation/conditions.ts';
 import { MAX_VALIDATORS, type VoteWeight } from '../consensus/validators.ts';
+import {
+  allowListInForce,
+  initialVotingEntries,
+  isPermitted,
+  VALIDATOR_ALLOW_LIST,
+  VOTE_WEIGHT,
+} from '../consensus/voting-rules.ts';
 import { MAX_AMOUNT } from '../encoding/amounts.ts';
 import { compareBytes, equalBytes, fromHex, toHex } from '../encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../encoding/sizes.ts';
-import { findOversizedTerms } from '../activation/conditions.ts';
-import { findIbcObstacle } from '../ibc/ibc-feature.ts';
 import {
   featureEntry,
   hasFeature,
@@ -14,13 +20,7 @@ import {
   protocolVersion,
 } from '../governance/protocol-state.ts';
 import { hasRule } from '../governance/versions.ts';
-import {
-  allowListInForce,
-  initialVotingEntries,
-  isPermitted,
-  VALIDATOR_ALLOW_LIST,
-  VOTE_WEIGHT,
-} from '../consensus/voting-rules.ts';
+import { findIbcObstacle } from '../ibc/ibc-feature.ts';
 import { relayRules } from '../relays/relay-rules.ts';
 import { type Account, sumAmounts } from '../state/account.ts';
 import { type Actor, isActive } from '../state/actor.ts';

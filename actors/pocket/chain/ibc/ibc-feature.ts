@@ -1,5 +1,5 @@
-import { MAX_CHAIN_ID_BYTES } from './tendermint/client-state.ts';
 import { hasFeature, type Params } from '../governance/protocol-state.ts';
+import { MAX_CHAIN_ID_BYTES } from './tendermint/client-state.ts';
 
 /** Room for the largest IBC transaction beside a header and other transactions. */
 const MIN_BLOCK_BYTES = 1_048_576;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MAX_COMPUTE_UNITS } from '../pricing/price.ts';
 import {
   ANSWER,
   decodeHttpRequest,
@@ -14,7 +15,6 @@ import {
   MAX_RELAYS,
   type RelayBatch,
 } from './relay.ts';
-import { MAX_COMPUTE_UNITS } from '../pricing/price.ts';
 
 const bytes = (length: number, value = 7): Uint8Array => new Uint8Array(length).fill(value);
 const relay = { computeUnits: 1n, nonce: bytes(16), payload: bytes(5) };

@@ -4,7 +4,6 @@ import { ADDRESS_BYTES } from '../encoding/address.ts';
 import { decodeCanonical, defineFormat, encodeCanonical, ensure, type Format } from '../encoding/canonical.ts';
 import { HASH_BYTES, PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';
 import { SERVICE_ID } from '../encoding/text.ts';
-import { MAX_COMPUTE_UNITS } from '../pricing/price.ts';
 import {
   HttpRequestSchema,
   HttpResponseSchema,
@@ -13,6 +12,7 @@ import {
   RelayMetaSchema,
   RelayResultSchema,
 } from '../gen/relay_pb.ts';
+import { MAX_COMPUTE_UNITS } from '../pricing/price.ts';
 
 /** Messages between gateways and servicers. One signature covers a batch of relays, and another its responses. */
 

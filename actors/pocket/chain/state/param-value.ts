@@ -1,9 +1,9 @@
 import { HEX_ADDRESS } from '../encoding/address-text.ts';
 import { normalizeHex, toHex } from '../encoding/hex.ts';
-import { DEFAULT_OWNER, isOwnerParam } from './params.ts';
-import { isPoolAddress } from './pools.ts';
 import { PARAM_SPECS } from '../governance/parameters.ts';
 import type { Params } from '../governance/protocol-state.ts';
+import { DEFAULT_OWNER, isOwnerParam } from './params.ts';
+import { isPoolAddress } from './pools.ts';
 
 const INTEGER = /^(?:0|[1-9][0-9]{0,38})$/;
 

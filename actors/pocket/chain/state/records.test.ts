@@ -4,10 +4,10 @@ import { toHex } from '../encoding/hex.ts';
 import { genesisJson } from '../genesis/genesis.ts';
 import { parseGenesis } from '../genesis/parse-genesis.ts';
 import { countComputeUnits, lowestPrice } from '../pricing/price.ts';
-import { buildReport } from '../transactions/report-proof.ts';
 import { testGenesis, testValidators } from '../testing/fixtures.ts';
 import { checkMessage, decodeMessage, encodeMessage } from '../transactions/message-codecs.ts';
 import type { Message } from '../transactions/messages.ts';
+import { buildReport } from '../transactions/report-proof.ts';
 import { POOL_DAO } from './pools.ts';
 import { addToCards, cardScore, payFactor, type ReportCards } from './report-cards.ts';
 

@@ -1,6 +1,8 @@
 import { toHex } from '../encoding/hex.ts';
 import { type Actor, NO_HEIGHT } from './actor.ts';
 import type { Bond } from './bond.ts';
+import type { Delegator } from './delegation/delegator.ts';
+import type { Profile } from './delegation/profile.ts';
 import type { Epoch } from './epoch.ts';
 import type { RecordTypes } from './records.ts';
 import {
@@ -9,8 +11,6 @@ import {
   referendumHeights,
   referendumKey,
 } from './referenda/referendum.ts';
-import type { Delegator } from './delegation/delegator.ts';
-import type { Profile } from './delegation/profile.ts';
 
 /** Which records of delegation and referenda a block reads. Their number does not depend on the number of delegators. */
 

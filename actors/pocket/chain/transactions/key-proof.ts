@@ -1,11 +1,11 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { sign, verify } from '../../../../wasm/ed25519/ed25519.ts';
+import { canStakeAnyKey } from '../consensus/voting-rules.ts';
 import { addressOf } from '../encoding/address.ts';
 import { encodeCanonical } from '../encoding/canonical.ts';
 import { equalBytes, toHex } from '../encoding/hex.ts';
 import { KeyProofTermsSchema } from '../gen/message_pb.ts';
 import type { Params } from '../governance/protocol-state.ts';
-import { canStakeAnyKey } from '../consensus/voting-rules.ts';
 import { ACTOR_VALIDATOR } from '../state/actor.ts';
 import type { KeyProof, MessageStake } from './account-messages.ts';
 import { messagesRunBy } from './message-codecs.ts';

@@ -2,16 +2,16 @@ import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha3_256, sha256 } from '../../../../wasm/hash/hash.ts';
 import { check, decodeCanonical, encodeCanonical, type Format, isUint64, NETWORK_ID } from '../encoding/canonical.ts';
 import { toHex } from '../encoding/hex.ts';
+import { isValidMemo, MAX_MEMO_BYTES } from '../encoding/memo.ts';
+import { maxTransactionBytes } from '../encoding/size-limit.ts';
 import { MAX_TRANSACTION_BYTES, PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from '../encoding/sizes.ts';
 import { findField, withoutField } from '../encoding/wire-reader.ts';
 import { TransactionSchema } from '../gen/transaction_pb.ts';
 import type { CheckpointVote } from '../ibc/vote-types.ts';
 import type { Evidence } from './evidence.ts';
-import { isValidMemo, MAX_MEMO_BYTES } from '../encoding/memo.ts';
 import { checkMessage, decodeMessage, encodeMessage, signerOf } from './message-codecs.ts';
 import { isSubmission } from './message-kinds.ts';
 import type { Message } from './messages.ts';
-import { maxTransactionBytes } from '../encoding/size-limit.ts';
 
 export { MAX_TRANSACTION_BYTES };
 

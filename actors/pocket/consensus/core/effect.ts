@@ -1,6 +1,6 @@
 import type { Header } from '../../chain/blocks/block.ts';
-import type { SyncedHeader } from '../../chain/sync/sync.ts';
 import type { ConsensusMessage } from '../../chain/consensus/consensus.ts';
+import type { SyncedHeader } from '../../chain/sync/sync.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
 import type { SignRequest } from '../../signer/protocol.ts';
 import type { BlockTimestamp } from './clock-estimator.ts';

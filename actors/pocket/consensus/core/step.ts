@@ -1,5 +1,5 @@
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import { STEP_NEWROUND } from '../../chain/consensus/consensus.ts';
 import { validatorSet } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';

@@ -1,11 +1,11 @@
 import type { Peer } from '../../../../runtime/actor/actor.ts';
-import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
+import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
-import { decodeSyncResponse, encodeSyncRequest, type SyncRequest } from '../../chain/sync/sync.ts';
 import { CHANGES_OFFSET } from '../../chain/blocks/validator-changes.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import { decodeSyncResponse, encodeSyncRequest, type SyncRequest } from '../../chain/sync/sync.ts';
 import type { P2pProtocol } from '../../p2p/protocol.ts';
 import type { NextHeight, PersistenceProtocol } from '../../persistence/protocol.ts';
 import type { SignerProtocol } from '../../signer/protocol.ts';

@@ -1,7 +1,7 @@
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { FailureCache } from '../../../../runtime/io/http/failure-cache.ts';
+import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import { RateLimiter } from '../../../../runtime/util/rate-limiter.ts';
 import type { Session as SessionJson } from '../../api/routes/relays.ts';
 import { toHex } from '../../chain/encoding/hex.ts';

@@ -1,5 +1,5 @@
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import { sleep } from '../../../../runtime/clock.ts';
+import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import { max, min } from '../../chain/encoding/bigint.ts';
 import { isTag, type Tag } from '../core/rpc/methods.ts';
 import type { CommonOptions } from '../options.ts';

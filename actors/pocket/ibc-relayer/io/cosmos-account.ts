@@ -1,6 +1,6 @@
 import { create, toBinary } from '@bufbuild/protobuf';
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { printable } from '../../api/client/node-error.ts';

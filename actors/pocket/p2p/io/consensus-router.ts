@@ -5,10 +5,10 @@ import type { SignerProtocol } from '../../signer/protocol.ts';
 import { maxMessageBytesFor } from '../core/send-queue.ts';
 import type { PersistentPeer } from './connections/dialer.ts';
 import type { Session } from './connections/session.ts';
-import { SentryClient } from './sentries/sentry-client.ts';
-import { SentryServer } from './sentries/sentry-server.ts';
 import type { ConsensusSender } from './consensus/mesh-sender.ts';
 import { ConsensusStreams, type ConsensusStreamsEvents, type ConsensusStreamsOptions } from './consensus/streams.ts';
+import { SentryClient } from './sentries/sentry-client.ts';
+import { SentryServer } from './sentries/sentry-server.ts';
 
 /** A new validator has found the others by then. */
 const ISOLATION_GRACE_MS = 10_000;

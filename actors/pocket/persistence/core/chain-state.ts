@@ -1,9 +1,9 @@
 import { CodedError, hasCode, invariant } from '../../../../runtime/errors.ts';
+import { paramsAfter } from '../../chain/activation/activation.ts';
 import { blockHash } from '../../chain/blocks/block.ts';
 import { splitBody } from '../../chain/blocks/body.ts';
 import { verifyLateVotes } from '../../chain/blocks/late-votes.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { paramsAfter } from '../../chain/activation/activation.ts';
 import { type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
 import type { IbcEntry } from '../../chain/ibc/entries.ts';

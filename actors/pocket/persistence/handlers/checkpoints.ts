@@ -1,9 +1,9 @@
 import type { Behaviour } from '../../../../runtime/actor/actor.ts';
 import { encodeHeader } from '../../chain/blocks/block.ts';
 import { encodeValidatorSet } from '../../chain/consensus/validators.ts';
-import { isIbcEnabled } from '../../chain/ibc/ibc-feature.ts';
 import { checkpointOf, checkpointSet } from '../../chain/ibc/checkpoint.ts';
 import { checkpointDigest } from '../../chain/ibc/checkpoint-vote.ts';
+import { isIbcEnabled } from '../../chain/ibc/ibc-feature.ts';
 import type { CHECKPOINT_REQUESTS } from '../checkpoint-protocol.ts';
 import {
   readCheckpointSet,

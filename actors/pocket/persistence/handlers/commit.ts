@@ -1,10 +1,10 @@
 import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { traceOf } from '../../../../runtime/tracing/span.ts';
+import { findHaltReason } from '../../chain/activation/halt.ts';
 import { beaconOf } from '../../chain/blocks/beacon.ts';
 import { hexHashes } from '../../chain/encoding/hash-list.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { findHaltReason } from '../../chain/activation/halt.ts';
 import { receiptCount } from '../../chain/transactions/receipts.ts';
 import { transactionTrace } from '../../chain/transactions/trace.ts';
 import { commitBlocks, type DecidedBlock } from '../io/commit-blocks.ts';

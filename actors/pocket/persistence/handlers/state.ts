@@ -1,6 +1,6 @@
+import { paramsAt } from '../../chain/activation/activation.ts';
 import { beaconOf } from '../../chain/blocks/beacon.ts';
 import { ADDRESS_BYTES } from '../../chain/encoding/address.ts';
-import { paramsAt } from '../../chain/activation/activation.ts';
 import { protocolVersion } from '../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
 import { readRelayRules } from '../../chain/relays/relay-rules.ts';

@@ -1,9 +1,9 @@
 import type { Logger } from 'pino';
-import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
 import { afterAwake, type Clock } from '../../../../runtime/clock.ts';
 import { LostConnection } from '../../../../runtime/io/postgres/errors.ts';
 import { searchPath } from '../../../../runtime/io/postgres/session.ts';
 import { withoutPassword } from '../../../../runtime/logging/secrets.ts';
+import { exponentialDelayMs } from '../../../../runtime/util/backoff.ts';
 import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
 import { describeFault, isConnectionError, isLostConnection, toDatabaseError } from './database-errors.ts';
 import { type ChainPool, createPool, type Sql } from './pool.ts';

@@ -1,11 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { storedRelaysStart } from '../../chain/activation/activation.ts';
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { decodeValidatorSet, type ValidatorSet } from '../../chain/consensus/validators.ts';
+import { VOTE_WEIGHT_IN_FORCE } from '../../chain/consensus/voting-rules.ts';
 import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
 import type { Genesis } from '../../chain/genesis/genesis.ts';
-import { storedRelaysStart } from '../../chain/activation/activation.ts';
-import { VOTE_WEIGHT_IN_FORCE } from '../../chain/consensus/voting-rules.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
 import { parseActorOptionsJson } from '../../chain/state/actor-options.ts';
 import { packBalances } from '../../chain/state/balance-list.ts';

@@ -12,6 +12,7 @@ import { type EmbeddedDatabase, startEmbedded } from '../../../../runtime/io/pos
 import { testContext } from '../../../../runtime/testing/context.ts';
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha3_256 } from '../../../../wasm/hash/hash.ts';
+import type { UpgradeV2 } from '../../chain/activation/activation.ts';
 import {
   BEACON_BLOCK_VERSION,
   type BeaconProof,
@@ -24,7 +25,6 @@ import { encodeQc, STEP_COMMIT, voteSignBytes } from '../../chain/consensus/cons
 import { addressOf } from '../../chain/encoding/address.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
-import type { UpgradeV2 } from '../../chain/activation/activation.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import { POOL_DAO } from '../../chain/state/pools.ts';
 import { decodeTransaction, replayKey, signTransaction } from '../../chain/transactions/transaction.ts';

@@ -1,5 +1,5 @@
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import type { MessageOf } from '../../../../runtime/messaging/protocol.ts';
+import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import { hexHashes } from '../../chain/encoding/hash-list.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { PersistenceProtocol } from '../../persistence/protocol.ts';

@@ -1,10 +1,10 @@
 import { invariant } from '../../../../runtime/errors.ts';
 import type { Referendum } from '../../api/routes/referenda.ts';
 import { fromHex } from '../../chain/encoding/hex.ts';
+import { mapOptions } from '../../chain/state/delegation/vote-option.ts';
 import { decodeReferendumRecord } from '../../chain/state/referenda/referendum.ts';
 import { referendumJson, type TallyJson } from '../../chain/state/referenda/referendum-json.ts';
 import { tallyOutcome } from '../../chain/state/referenda/tally.ts';
-import { mapOptions } from '../../chain/state/delegation/vote-option.ts';
 import { decodeMessage, messageJson } from '../../chain/transactions/message-codecs.ts';
 
 /** A referendum as read from the database, with its running or final tally. */

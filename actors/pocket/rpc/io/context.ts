@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
-import type { MainProtocol } from '../../../../runtime/supervision/main-protocol.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
+import type { MainProtocol } from '../../../../runtime/supervision/main-protocol.ts';
 import type { Tracer } from '../../../../runtime/tracing/span.ts';
 import type { CheckpointerProtocol } from '../../checkpointer/protocol.ts';
 import type { ConsensusProtocol } from '../../consensus/protocol.ts';

@@ -1,8 +1,8 @@
 import { addressOf } from '../../chain/encoding/address.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
-import { claimCap, priceOfUnits } from '../../chain/relays/payment.ts';
 import type { Prices } from '../../chain/pricing/price.ts';
 import { decodeTarget, estimatedComputeUnits } from '../../chain/pricing/relay-mining.ts';
+import { claimCap, priceOfUnits } from '../../chain/relays/payment.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { proveRelaySecret } from '../../chain/relays/relay-secret.ts';
 import { sessionWindows } from '../../chain/relays/windows.ts';

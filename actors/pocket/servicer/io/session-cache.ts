@@ -1,8 +1,8 @@
 import type { Peer } from '../../../../runtime/actor/actor.ts';
-import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { FailureCache } from '../../../../runtime/io/http/failure-cache.ts';
+import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { RelayBatch } from '../../chain/relays/relay.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';

@@ -2,11 +2,11 @@ import '../../../../runtime/util/promise-with-resolvers.ts';
 import type { Libp2p, PrivateKey } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';
-import { backoffMs } from '../../../../runtime/util/backoff.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, fromErrorRecord, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Frame } from '../../../../runtime/formats/frame.ts';
 import type { Random } from '../../../../runtime/random.ts';
+import { backoffMs } from '../../../../runtime/util/backoff.ts';
 import { decodeHeader } from '../../chain/blocks/block.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import {

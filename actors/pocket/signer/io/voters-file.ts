@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Logger } from 'pino';
-import { writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
 import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
+import { writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
 import type { Validator } from '../../chain/consensus/validators.ts';
 import { genesisVoters, type Voters } from '../core/voters.ts';
 import { formatVoters, parseVoters } from '../core/voters-format.ts';

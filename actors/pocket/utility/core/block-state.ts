@@ -1,12 +1,12 @@
 import { ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
 import type { Epoch } from '../../chain/state/epoch.ts';
-import type { ActorOverlay } from './overlays/actor-overlay.ts';
 import type { Funds } from './balances.ts';
 import type { CheckpointRecord } from './checkpoints/record.ts';
 import type { StakeOverlay } from './delegation/stake-overlay.ts';
+import type { IbcOverlay } from './ibc/overlay.ts';
+import type { ActorOverlay } from './overlays/actor-overlay.ts';
 import type { GroupOverlay } from './overlays/group-view.ts';
 import type { WriteJournal } from './overlays/write-journal.ts';
-import type { IbcOverlay } from './ibc/overlay.ts';
 import type { RecordedAccounts } from './recorded-accounts.ts';
 import type { RelayOverlay } from './relays/relay-overlay.ts';
 import type { LedgerRules } from './rules.ts';

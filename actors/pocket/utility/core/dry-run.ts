@@ -11,11 +11,11 @@ import { decodeSignBytes, encodeWithBlankSignature } from '../../chain/transacti
 import type { DryRunReply } from '../protocol.ts';
 import type { BatchView } from './batch/batch-ledger.ts';
 import { TransactionBatch } from './batch/transaction-batch.ts';
-import { groupOverlay } from './overlays/group-view.ts';
 import { BlockLedger } from './ledger.ts';
 import { Admission, type TipView } from './mempool/admission.ts';
 import type { Mempool } from './mempool/mempool.ts';
 import { voucherSpending } from './mempool/pending-vouchers.ts';
+import { groupOverlay } from './overlays/group-view.ts';
 import { RelayOverlay } from './relays/relay-overlay.ts';
 import { toResult } from './result-codes.ts';
 import { feeOf, type LedgerRules } from './rules.ts';

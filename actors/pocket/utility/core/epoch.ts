@@ -1,11 +1,11 @@
+import { withChanges } from '../../chain/activation/activation.ts';
 import { firstEpoch, nextDelegated, nextEpoch } from '../../chain/consensus/epochs.ts';
 import { activeValidators } from '../../chain/consensus/validators.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
-import { withChanges } from '../../chain/activation/activation.ts';
-import { integerParam } from '../../chain/state/param-value.ts';
-import { hasRule } from '../../chain/governance/versions.ts';
 import { voteWeightInForce } from '../../chain/consensus/voting-rules.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
+import { hasRule } from '../../chain/governance/versions.ts';
 import { EPOCH_KEY, type Epoch, encodeEpoch } from '../../chain/state/epoch.ts';
+import { integerParam } from '../../chain/state/param-value.ts';
 import type { ValueChange } from '../../persistence/protocol.ts';
 import type { BlockState } from './block-state.ts';
 import type { LedgerRules } from './rules.ts';

@@ -1,15 +1,14 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import { activatedAt, type Schedule, withChanges } from '../../chain/activation/activation.ts';
 import { MAX_STAKED_VALIDATORS, type VoteWeight } from '../../chain/consensus/validators.ts';
+import { initialVotingEntries, VOTE_WEIGHT } from '../../chain/consensus/voting-rules.ts';
 import { min } from '../../chain/encoding/bigint.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { type Genesis, maxValidators } from '../../chain/genesis/genesis.ts';
-import { activatedAt, type Schedule, withChanges } from '../../chain/activation/activation.ts';
 import { missedBlocksLimit } from '../../chain/governance/downtime.ts';
-import { isIbcEnabled } from '../../chain/ibc/ibc-feature.ts';
-import { integerParam } from '../../chain/state/param-value.ts';
 import { type Params, protocolVersion } from '../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
-import { initialVotingEntries, VOTE_WEIGHT } from '../../chain/consensus/voting-rules.ts';
+import { isIbcEnabled } from '../../chain/ibc/ibc-feature.ts';
 import { type RelayRules, readRelayRules, relayRulesOf } from '../../chain/relays/relay-rules.ts';
 import {
   ACTOR_APP,
@@ -19,6 +18,7 @@ import {
   ACTOR_TYPE_NAMES,
   ACTOR_VALIDATOR,
 } from '../../chain/state/actor.ts';
+import { integerParam } from '../../chain/state/param-value.ts';
 import {
   POOL_APP_STAKE,
   POOL_FISHERMAN_STAKE,

@@ -1,9 +1,8 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import { withChanges } from '../../chain/activation/activation.ts';
 import { addressOf } from '../../chain/encoding/address.ts';
 import { max } from '../../chain/encoding/bigint.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { withChanges } from '../../chain/activation/activation.ts';
-import { listsAddress } from '../../chain/state/param-value.ts';
 import { hasRule } from '../../chain/governance/versions.ts';
 import {
   ACTOR_FISHERMAN,
@@ -17,6 +16,7 @@ import {
 import { actorOptions } from '../../chain/state/actor-options.ts';
 import type { BalanceCause } from '../../chain/state/balance-changes.ts';
 import { coveredUntil } from '../../chain/state/bond.ts';
+import { listsAddress } from '../../chain/state/param-value.ts';
 import { needsKeyProof, requireKeyProof } from '../../chain/transactions/key-proof.ts';
 import type {
   MessageEditStake,
@@ -26,9 +26,9 @@ import type {
   MessageUnstake,
 } from '../../chain/transactions/messages.ts';
 import type { ActorKey } from '../../persistence/protocol.ts';
-import type { ActorOverlay } from './overlays/actor-overlay.ts';
 import { actorsOfType, allActorOverlays, type BlockState } from './block-state.ts';
 import { requirePermitted } from './governance/voting.ts';
+import type { ActorOverlay } from './overlays/actor-overlay.ts';
 import { removeCards } from './relays/cards.ts';
 import { type LedgerRules, stakingRules } from './rules.ts';
 

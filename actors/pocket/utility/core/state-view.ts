@@ -1,7 +1,6 @@
 import { toHex } from '../../chain/encoding/hex.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../chain/state/actor.ts';
-import type { StakeRecords } from '../../chain/state/stake-records.ts';
 import type { Epoch } from '../../chain/state/epoch.ts';
 import {
   POOL_APP_STAKE,
@@ -14,10 +13,11 @@ import {
   POOL_SERVICER_STAKE,
   POOL_VALIDATOR_STAKE,
 } from '../../chain/state/pools.ts';
+import type { StakeRecords } from '../../chain/state/stake-records.ts';
 import type { AccountRow, ValidatorsReply } from '../../persistence/protocol.ts';
 import type { CheckpointView } from './checkpoints/record.ts';
-import type { GroupsRead } from './overlays/group-view.ts';
 import type { IbcView } from './ibc/overlay.ts';
+import type { GroupsRead } from './overlays/group-view.ts';
 import type { RelayView } from './relays/relay-overlay.ts';
 
 const POOLS_OF_RELAYS = [

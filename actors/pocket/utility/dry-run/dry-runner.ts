@@ -1,6 +1,6 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
-import { max } from '../../chain/encoding/bigint.ts';
 import { findHaltReason } from '../../chain/activation/halt.ts';
+import { max } from '../../chain/encoding/bigint.ts';
 import { persistenceProtocol } from '../../persistence/protocol.ts';
 import type { TransactionBatch } from '../core/batch/transaction-batch.ts';
 import { assumeSigned, dryRun, type NextBlock } from '../core/dry-run.ts';

@@ -1,14 +1,14 @@
 import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { paramsAfter, type Schedule } from '../../chain/activation/activation.ts';
 import { STEP_COMMIT } from '../../chain/consensus/consensus.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../chain/genesis/parse-genesis.ts';
-import { paramsAfter, type Schedule } from '../../chain/activation/activation.ts';
 import type { Params } from '../../chain/governance/protocol-state.ts';
 import type { IbcEntry } from '../../chain/ibc/entries.ts';
 import { amountsByAddress } from '../../chain/state/account.ts';
 import { ACTOR_VALIDATOR, type Actor, isActive } from '../../chain/state/actor.ts';
-import { selectStakeRecords } from '../../chain/state/stake-records.ts';
 import type { RecordTree, RecordTypes } from '../../chain/state/records.ts';
+import { selectStakeRecords } from '../../chain/state/stake-records.ts';
 import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
 import { testMessage } from '../../chain/testing/fixtures.ts';
 import { evidenceOf } from '../../chain/transactions/evidence.ts';
@@ -26,9 +26,9 @@ import type {
   RelayStateReply,
 } from '../../persistence/protocol.ts';
 import { stakeRequest } from '../core/delegation/stake-overlay.ts';
-import { groupRequest } from '../core/overlays/group-view.ts';
 import type { IbcView } from '../core/ibc/overlay.ts';
 import { IbcReader } from '../core/ibc/reads.ts';
+import { groupRequest } from '../core/overlays/group-view.ts';
 import { type PreparedTransaction, prepareTransaction } from '../core/prepared-transaction.ts';
 import type { RelayView } from '../core/relays/relay-overlay.ts';
 import { relayRequest, relayView } from '../core/relays/relay-view.ts';

@@ -1,8 +1,8 @@
 import { toHex } from '../../chain/encoding/hex.ts';
 import { shareValue } from '../../chain/state/delegation/shares.ts';
+import type { VoteOption } from '../../chain/state/delegation/vote-option.ts';
 import { POOL_DAO } from '../../chain/state/pools.ts';
 import { REFERENDUM_ADDRESS, type Referendum, referendumKey } from '../../chain/state/referenda/referendum.ts';
-import type { VoteOption } from '../../chain/state/delegation/vote-option.ts';
 import type { GovernanceMessage } from '../../chain/transactions/governance-messages.ts';
 import type { BatchedMessage, MessageBatch } from '../../chain/transactions/holder-messages.ts';
 import type { Message } from '../../chain/transactions/messages.ts';

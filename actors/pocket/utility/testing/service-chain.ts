@@ -1,5 +1,5 @@
-import { toHex } from '../../chain/encoding/hex.ts';
 import type { Schedule } from '../../chain/activation/activation.ts';
+import { toHex } from '../../chain/encoding/hex.ts';
 import { LATEST_VERSION } from '../../chain/governance/versions.ts';
 import type { Actor } from '../../chain/state/actor.ts';
 import { type Service, serviceKey } from '../../chain/state/service.ts';

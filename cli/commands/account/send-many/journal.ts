@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import * as z from 'zod';
-import { syncDirectory, writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { parseJson } from '../../../../runtime/formats/text.ts';
 import { inUseError } from '../../../../runtime/io/files/file-lock.ts';
 import { takeLease } from '../../../../runtime/io/files/lease.ts';
-import { parseJson } from '../../../../runtime/formats/text.ts';
+import { syncDirectory, writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
 import type { Attempt } from './plan.ts';
 
 const FORMAT = 'potoroo/payments/1';

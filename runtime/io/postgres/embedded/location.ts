@@ -14,8 +14,8 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import type { Logger } from 'pino';
-import { writeFileAtomically } from '../../../util/atomic-write.ts';
 import { CodedError, hasCode } from '../../../errors.ts';
+import { writeFileAtomically } from '../../../util/atomic-write.ts';
 import { countAnchorLinks, createAnchor, isAnchored, ORPHANED_LINK_COUNT } from './anchor.ts';
 import type { Identity } from './program.ts';
 import { readSmallFile, removeDirectories, withHandle } from './untrusted-files.ts';

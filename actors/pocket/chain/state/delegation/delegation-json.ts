@@ -1,7 +1,7 @@
 import { toHex } from '../../encoding/hex.ts';
-import type { VoteOption } from './vote-option.ts';
 import type { Delegator } from './delegator.ts';
 import type { Profile } from './profile.ts';
+import type { VoteOption } from './vote-option.ts';
 
 /** Profiles and delegators as state proofs show them. `delegation-schema.ts` describes each field. */
 

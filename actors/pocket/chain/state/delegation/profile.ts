@@ -1,8 +1,8 @@
 import { ADDRESS_BYTES } from '../../encoding/address.ts';
 import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../../encoding/canonical.ts';
+import { isValidMemo } from '../../encoding/memo.ts';
 import { MAX_VALUE_BYTES } from '../../encoding/sizes.ts';
 import { ProfileSchema } from '../../gen/delegation_pb.ts';
-import { isValidMemo } from '../../encoding/memo.ts';
 
 /** 100 %, in basis points. */
 export const MAX_COMMISSION = 10_000;

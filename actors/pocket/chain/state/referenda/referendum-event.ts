@@ -1,6 +1,6 @@
+import type { VoteOption } from '../delegation/vote-option.ts';
 import type { Referendum, Tally } from './referendum.ts';
 import type { TallyOutcome } from './tally.ts';
-import type { VoteOption } from '../delegation/vote-option.ts';
 
 /** What happened to referendum `id` in a block. The state forgets it, and SQL keeps it. `index` is a transaction's. */
 export type ReferendumEvent = { readonly id: bigint } & (

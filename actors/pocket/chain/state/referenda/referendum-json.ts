@@ -1,4 +1,5 @@
 import { toHex } from '../../encoding/hex.ts';
+import { mapOptions } from '../delegation/vote-option.ts';
 import {
   type Referendum,
   type ReferendumPeriod,
@@ -6,7 +7,6 @@ import {
   referendumHeights,
   type Tally,
 } from './referendum.ts';
-import { mapOptions } from '../delegation/vote-option.ts';
 
 /** Referenda as state proofs show them. `referendum-schema.ts` describes each field. */
 

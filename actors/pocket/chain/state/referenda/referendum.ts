@@ -1,9 +1,9 @@
 import { ADDRESS_BYTES } from '../../encoding/address.ts';
 import { formatAmount, parseAmount } from '../../encoding/amounts.ts';
 import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../../encoding/canonical.ts';
+import { isValidMemo } from '../../encoding/memo.ts';
 import { MAX_VALUE_BYTES } from '../../encoding/sizes.ts';
 import { ReferendumRecordSchema, type Referendum as WireReferendum } from '../../gen/referendum_pb.ts';
-import { isValidMemo } from '../../encoding/memo.ts';
 import { mapOptions, type VoteOption } from '../delegation/vote-option.ts';
 
 /** Signs what a referendum executes. It has the prefix of a group, so no key can sign for it. */

@@ -1,7 +1,7 @@
 import type { Bond } from '../bond.ts';
 import { shareValue } from '../delegation/shares.ts';
-import type { Referendum, Tally } from './referendum.ts';
 import { VOTE_OPTIONS } from '../delegation/vote-option.ts';
+import type { Referendum, Tally } from './referendum.ts';
 
 /** `no_quorum` burns the deposit. The others return it. */
 export type TallyOutcome = 'passed' | 'rejected' | 'no_quorum';

@@ -8,8 +8,8 @@ import {
   MessageOwnersSchema,
   MessageUpgradeSchema,
 } from '../../gen/governance_pb.ts';
-import { MAX_PARAM_CHARACTERS } from '../../state/param-value.ts';
 import { FEATURE_NAME } from '../../governance/protocol-state.ts';
+import { MAX_PARAM_CHARACTERS } from '../../state/param-value.ts';
 import type { MessageChangeParameter, MessageDaoTreasury, MessageOwners } from '../governance-messages.ts';
 import { newOwnerGroupOf } from '../new-owner.ts';
 import {

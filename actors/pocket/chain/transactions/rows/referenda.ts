@@ -1,16 +1,16 @@
 import { formatAmount } from '../../encoding/amounts.ts';
 import { check } from '../../encoding/canonical.ts';
 import { equalBytes, toHex } from '../../encoding/hex.ts';
+import { isValidMemo, MAX_MEMO_BYTES } from '../../encoding/memo.ts';
 import {
   MessageReferendumExecuteSchema,
   MessageReferendumSubmitSchema,
   MessageReferendumVoteSchema,
 } from '../../gen/holder_pb.ts';
-import { REFERENDUM_ADDRESS, referendumKey } from '../../state/referenda/referendum.ts';
 import { VOTE_OPTIONS } from '../../state/delegation/vote-option.ts';
 import { readOption, writeOption } from '../../state/delegation/vote-option-codec.ts';
+import { REFERENDUM_ADDRESS, referendumKey } from '../../state/referenda/referendum.ts';
 import type { GovernanceMessage } from '../governance-messages.ts';
-import { isValidMemo, MAX_MEMO_BYTES } from '../../encoding/memo.ts';
 import { GOVERNANCE_ROWS } from './governance.ts';
 import { RATE_LIMIT_ROW } from './ibc.ts';
 import { MAX_PROPOSED_BYTES, mapMessages, NestedRows } from './nested.ts';

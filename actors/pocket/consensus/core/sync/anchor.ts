@@ -1,11 +1,11 @@
 import { invariant } from '../../../../../runtime/errors.ts';
 import { blockHash, decodeHeader, type Header } from '../../../chain/blocks/block.ts';
 import { verifyHeader } from '../../../chain/blocks/light-client.ts';
-import type { SyncedHeader } from '../../../chain/sync/sync.ts';
 import { changesValidators, decodeNextValidators } from '../../../chain/blocks/validator-changes.ts';
 import { validatorSetHash } from '../../../chain/consensus/validators.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
+import type { SyncedHeader } from '../../../chain/sync/sync.ts';
 import type { HeaderQuery } from '../effect.ts';
 import type { State } from '../state.ts';
 import { backOffPeer, penalizePeer } from './peers.ts';

@@ -1,5 +1,5 @@
-import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
+import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { concatBytes } from '../../../../../wasm/slices.ts';
 import { MAX_QC_BYTES } from '../../../chain/consensus/consensus.ts';

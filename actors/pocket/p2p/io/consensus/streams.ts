@@ -23,12 +23,12 @@ import { maxMessageBytesFor, sendQueueLimits } from '../../core/send-queue.ts';
 import type { Credentials } from '../../core/sentries/roles.ts';
 import type { TreeFrame } from '../../core/tree/frames.ts';
 import { P2P_ERRORS } from '../../errors.ts';
+import { InboundStream } from '../connections/inbound-stream.ts';
+import { OutboundStream } from '../connections/outbound-stream.ts';
 import type { Session } from '../connections/session.ts';
 import type { CompactStreamsOptions } from './compact-streams.ts';
 import { Forwarding } from './forwarding.ts';
-import { InboundStream } from '../connections/inbound-stream.ts';
 import { MeshSender } from './mesh-sender.ts';
-import { OutboundStream } from '../connections/outbound-stream.ts';
 import { RoundTripMeter } from './round-trip-meter.ts';
 
 /** Addresses in a `connected` event: the maximum size of the validator set. */

@@ -9,12 +9,12 @@ import { RainTree } from '../../core/tree/rain-tree.ts';
 import { CertificateReferences } from '../../core/tree/references.ts';
 import { isTreeUsed } from '../../core/tree/timing.ts';
 import { type BroadcastRecord, MIN_REFERENCED_BYTES, type TreeMode } from '../../protocol.ts';
+import type { OutboundStream } from '../connections/outbound-stream.ts';
 import type { Session } from '../connections/session.ts';
 import type { Sessions } from '../connections/sessions.ts';
 import type { P2pMetrics } from '../metrics.ts';
 import type { ViolationTracker } from '../violations.ts';
 import type { CertificateManager } from './certificate-manager.ts';
-import type { OutboundStream } from '../connections/outbound-stream.ts';
 import type { ValidatorTracker } from './validator-tracker.ts';
 
 /** A peer sends at most about a dozen tree frames per view. A body counts once more for every 64 KB. */

@@ -4,8 +4,8 @@ import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { publicKeyOf } from '../../../../../wasm/ed25519/ed25519.ts';
-import { encodeSyncRequest } from '../../../chain/sync/sync.ts';
 import type { Validator } from '../../../chain/consensus/validators.ts';
+import { encodeSyncRequest } from '../../../chain/sync/sync.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import {
   addressOfValidator,

@@ -1,8 +1,8 @@
 import type { Connection, Stream } from '@libp2p/interface';
 import type { Logger } from 'pino';
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
-import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
 import type { Random } from '../../../../../runtime/random.ts';
+import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
 import { equalBytes, fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import type { SignerProtocol } from '../../../signer/protocol.ts';
 import { printable } from '../../core/handshake.ts';

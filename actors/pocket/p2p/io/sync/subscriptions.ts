@@ -1,14 +1,14 @@
 import '../../../../../runtime/util/promise-with-resolvers.ts';
 import type { Connection, Stream } from '@libp2p/interface';
-import { backoffMs } from '../../../../../runtime/util/backoff.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { FRAME_HEADER_BYTES } from '../../../../../runtime/formats/frame.ts';
 import { FramedStream } from '../../../../../runtime/io/libp2p/framed-stream.ts';
 import type { Random } from '../../../../../runtime/random.ts';
+import { backoffMs } from '../../../../../runtime/util/backoff.ts';
 import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
-import type { Announcement } from '../../../chain/sync/announcement.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { MAX_QC_BYTES } from '../../../chain/encoding/sizes.ts';
+import type { Announcement } from '../../../chain/sync/announcement.ts';
 import { MAX_TRACKED_PEERS, type Violation } from '../../core/score.ts';
 import { AnnouncementReader } from '../../core/sync/announcement.ts';
 import { SLOW_PEER_TIMEOUT_MS } from '../libp2p-host.ts';

@@ -1,16 +1,16 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import {
+  type BalanceCheckpointBacklog,
+  MIN_CHANGES,
+  planBalanceCheckpoint,
+} from '../../core/history/balance-checkpoint-plan.ts';
+import {
   type CommittedBalances,
   DATED_BYTES,
   type DatedBalances,
   LatestBalances,
 } from '../../core/history/balance-pages.ts';
-import {
-  type BalanceCheckpointBacklog,
-  MIN_CHANGES,
-  planBalanceCheckpoint,
-} from '../../core/history/balance-checkpoint-plan.ts';
 import type { SortedPage } from '../../core/history/index-pages.ts';
 import type { Database, Transaction } from '../database.ts';
 import type { Sql } from '../pool.ts';

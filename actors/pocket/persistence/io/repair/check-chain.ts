@@ -9,6 +9,7 @@ import type { StateTries } from '../../core/tries.ts';
 import { findIbcCheckpointFaults } from '../checkpoints/check.ts';
 import type { Transaction } from '../database.ts';
 import { findHolderFaults } from '../delegation/holder-tables.ts';
+import { HeightRows } from '../height-rows.ts';
 import { BATCH_PAGES } from '../history/read-pages.ts';
 import { hasSoundIbcKeys } from '../ibc/ibc-rows.ts';
 import { isMigrated } from '../migrate.ts';
@@ -21,7 +22,6 @@ import { findChangeFaults } from '../validator-changes/check.ts';
 import { decodeBlockPages, findBalanceCheckpointFaults, IndexCheck, type PageRow } from './check-history.ts';
 import { findStateSizeFault } from './check-state-size.ts';
 import { openTokenCheck } from './check-tokens.ts';
-import { HeightRows } from '../height-rows.ts';
 import { StateReplay } from './replay-state.ts';
 
 /** The first faults are enough to diagnose a badly damaged chain. */

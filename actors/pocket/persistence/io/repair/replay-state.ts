@@ -5,10 +5,10 @@ import { packWindowEntries, transactionChanges } from '../../core/replay-changes
 import { isInWindow, ReplayWindow, type WindowEntry } from '../../core/replay-window.ts';
 import { StateTries, type TreeChanges } from '../../core/tries.ts';
 import type { Transaction } from '../database.ts';
+import { HeightRows } from '../height-rows.ts';
 import { readBalanceCheckpoint, readRemembered } from '../history/read-pages.ts';
 import { firstCompactHeight } from '../replay-rows.ts';
 import { STATE_TABLES, type StateTable } from '../state-tables.ts';
-import { HeightRows } from '../height-rows.ts';
 
 interface TableRows extends Pick<StateTable, 'changesOf'> {
   readonly rows: HeightRows<{ readonly height: bigint }>;

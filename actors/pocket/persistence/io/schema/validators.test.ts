@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { firstEpoch } from '../../../chain/consensus/epochs.ts';
 import { activeValidators, type VoteWeight } from '../../../chain/consensus/validators.ts';
+import { VOTE_WEIGHT_IN_FORCE } from '../../../chain/consensus/voting-rules.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { MAX_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
 import {
@@ -12,7 +13,6 @@ import {
   maxValidators,
 } from '../../../chain/genesis/genesis.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
-import { VOTE_WEIGHT_IN_FORCE } from '../../../chain/consensus/voting-rules.ts';
 import type { Actor } from '../../../chain/state/actor.ts';
 import { emptyBond, SLASH_COVER_BLOCKS } from '../../../chain/state/bond.ts';
 import { EPOCH_KEY } from '../../../chain/state/epoch.ts';

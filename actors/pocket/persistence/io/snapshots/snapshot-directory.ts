@@ -1,9 +1,8 @@
 import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { syncDirectory } from '../../../../../runtime/util/atomic-write.ts';
 import { CodedError } from '../../../../../runtime/errors.ts';
+import { syncDirectory } from '../../../../../runtime/util/atomic-write.ts';
 import { decodeHeader } from '../../../chain/blocks/block.ts';
-import { decodeSyncResponse, encodeSyncResponse } from '../../../chain/sync/sync.ts';
 import { max } from '../../../chain/encoding/bigint.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import type { Genesis } from '../../../chain/genesis/genesis.ts';
@@ -15,6 +14,7 @@ import {
   type SnapshotChunkInfo,
   type SnapshotManifest,
 } from '../../../chain/sync/snapshot.ts';
+import { decodeSyncResponse, encodeSyncResponse } from '../../../chain/sync/sync.ts';
 import { snapshotTrieEntry } from '../../core/snapshot-keys.ts';
 import { StateTries } from '../../core/tries.ts';
 import type { StoredHeader } from '../../protocol.ts';

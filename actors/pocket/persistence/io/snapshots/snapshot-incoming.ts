@@ -1,6 +1,6 @@
 import { mkdir, rename, rm } from 'node:fs/promises';
-import { syncDirectory } from '../../../../../runtime/util/atomic-write.ts';
 import { CodedError, invariant } from '../../../../../runtime/errors.ts';
+import { syncDirectory } from '../../../../../runtime/util/atomic-write.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import {

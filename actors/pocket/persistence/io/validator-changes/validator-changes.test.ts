@@ -11,10 +11,10 @@ import { fetchTransportWith } from '../../../api/client/testing/scripted-transpo
 import { listValidatorChanges } from '../../../api/routes/proofs.ts';
 import type { ResponseOf } from '../../../api/routes/route.ts';
 import { decodeHeader } from '../../../chain/blocks/block.ts';
-import { decodeSyncRequest, encodeSyncResponse } from '../../../chain/sync/sync.ts';
 import { CHANGES_OFFSET } from '../../../chain/blocks/validator-changes.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
+import { decodeSyncRequest, encodeSyncResponse } from '../../../chain/sync/sync.ts';
 import { ChangeBackfill } from '../../../consensus/shell/change-backfill.ts';
 import type { Peers } from '../../../consensus/shell/requests.ts';
 import { healthyPeers, startNode } from '../../../rpc/testing/node.ts';

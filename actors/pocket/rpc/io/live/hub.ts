@@ -1,5 +1,5 @@
-import type { ActorEvent } from '../../../../../runtime/supervision/main-protocol.ts';
 import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
+import type { ActorEvent } from '../../../../../runtime/supervision/main-protocol.ts';
 import type { EventName, LiveEvent } from '../../../api/routes/events.ts';
 import type { ConsensusState } from '../../../consensus/protocol.ts';
 import type { Serializable } from '../../core/json.ts';

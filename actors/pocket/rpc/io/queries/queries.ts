@@ -1,12 +1,12 @@
-import { balanceChangeQueries } from './balance-changes/pages.ts';
 import type { Database } from '../database.ts';
-import { delegationQueries } from './delegation.ts';
-import { referendumQueries } from './referenda.ts';
 import { ibcStateQueries } from '../ibc/state-queries.ts';
+import { balanceChangeQueries } from './balance-changes/pages.ts';
 import { blockQueries } from './blocks.ts';
 import { claimQueries } from './claims.ts';
+import { delegationQueries } from './delegation.ts';
 import { groupQueries } from './groups.ts';
 import { heightQueries } from './heights.ts';
+import { referendumQueries } from './referenda.ts';
 import { serviceQueries } from './services.ts';
 import { stateQueries } from './state.ts';
 import { transactionQueries } from './transactions.ts';

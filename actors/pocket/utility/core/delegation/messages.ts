@@ -1,10 +1,10 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { divideUp, max, min } from '../../../chain/encoding/bigint.ts';
 import { compareBytes, equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { integerParam } from '../../../chain/state/param-value.ts';
 import { ACTOR_VALIDATOR } from '../../../chain/state/actor.ts';
 import { MAX_ENTRIES, MAX_POSITIONS, type Position } from '../../../chain/state/delegation/delegator.ts';
 import { settleEntries, sharesFor, shareValue } from '../../../chain/state/delegation/shares.ts';
+import { integerParam } from '../../../chain/state/param-value.ts';
 import type {
   MessageStakeDelegate,
   MessageStakeRedelegate,
@@ -12,10 +12,10 @@ import type {
   MessageStakeWithdraw,
 } from '../../../chain/transactions/holder-messages.ts';
 import type { BlockState } from '../block-state.ts';
-import { withCountedShares } from './vote-counts.ts';
 import { stakingRules } from '../rules.ts';
 import { payIntoPool, requireNotUnstaking, requireUncovered } from '../staking.ts';
 import { requireValidator, STAKE_POOL, setProfile, validatorError } from './validators.ts';
+import { withCountedShares } from './vote-counts.ts';
 
 export const DELEGATION_HANDLERS = {
   'utility.MessageValidatorProfile': setProfile,

@@ -5,11 +5,11 @@ import type { Delegator } from '../../../chain/state/delegation/delegator.ts';
 import type { StakeRecords, StakeRequest } from '../../../chain/state/stake-records.ts';
 import { readsOf } from '../../../chain/transactions/message-codecs.ts';
 import type { ValueChange } from '../../../persistence/protocol.ts';
-import type { WriteJournal } from '../overlays/write-journal.ts';
 import { ALL_KEYS } from '../overlays/overlay.ts';
-import type { PreparedTransaction } from '../prepared-transaction.ts';
-import { ReferendumOverlay } from '../overlays/referendum-overlay.ts';
 import { RecordOverlay } from '../overlays/record-overlay.ts';
+import { ReferendumOverlay } from '../overlays/referendum-overlay.ts';
+import type { WriteJournal } from '../overlays/write-journal.ts';
+import type { PreparedTransaction } from '../prepared-transaction.ts';
 import type { LedgerRules } from '../rules.ts';
 
 /** What to read for these transactions. Undefined before protocol version 5. @param block null for the mempool */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { canStakeAnyKey } from '../../../chain/consensus/voting-rules.ts';
+import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_APP } from '../../../chain/state/actor.ts';
 import { DEFAULT_OWNER } from '../../../chain/state/params.ts';
 import { POOL_DAO } from '../../../chain/state/pools.ts';

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { storedSkips } from '../../../chain/activation/activation.ts';
 import { findHaltReason } from '../../../chain/activation/halt.ts';
-import { checkParamValue } from '../../../chain/state/param-value.ts';
+import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { PARAM_SPECS } from '../../../chain/governance/parameters.ts';
 import { pendingUpgrade, protocolVersion, readFeature } from '../../../chain/governance/protocol-state.ts';
 import { computeDraw, needsProof } from '../../../chain/relays/claim-draw.ts';
 import { sessionRules } from '../../../chain/relays/session-rules.ts';
 import { sessionWindows } from '../../../chain/relays/windows.ts';
 import { ACTOR_APP, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
+import { checkParamValue } from '../../../chain/state/param-value.ts';
 import { DEFAULT_OWNER, V2_PARAMS } from '../../../chain/state/params.ts';
 import { POOL_DAO } from '../../../chain/state/pools.ts';
 import type { GovernanceMessage } from '../../../chain/transactions/governance-messages.ts';

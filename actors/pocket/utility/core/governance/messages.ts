@@ -1,8 +1,8 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
 import { withChanges } from '../../../chain/activation/activation.ts';
 import { type ChainMoment, findConflict, sessionStartFrom } from '../../../chain/activation/conditions.ts';
-import { checkParamValue, integerParam } from '../../../chain/state/param-value.ts';
+import { VOTING_PARAMS } from '../../../chain/consensus/voting-rules.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
 import {
   featureEntry,
   isProtocolState,
@@ -14,7 +14,7 @@ import {
   upgradeEntries,
 } from '../../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
-import { VOTING_PARAMS } from '../../../chain/consensus/voting-rules.ts';
+import { checkParamValue, integerParam } from '../../../chain/state/param-value.ts';
 import { ACL_OWNER, DEFAULT_OWNER, isOwnerParam, ownerOf, ownerParamsIn } from '../../../chain/state/params.ts';
 import { isAnyPoolAddress, POOL_DAO } from '../../../chain/state/pools.ts';
 import type {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { allowListInForce, openNetworkWarning, VOTE_WEIGHT_IN_FORCE } from '../../../chain/consensus/voting-rules.ts';
 import { genesisJson } from '../../../chain/genesis/genesis.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
-import { allowListInForce, openNetworkWarning, VOTE_WEIGHT_IN_FORCE } from '../../../chain/consensus/voting-rules.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
 import { actorMessageOf, stakeOf } from '../../testing/chain.ts';
 import { changeOf, genesisText, SHORT_SESSIONS, type TestKey, testKeys, upgradeOf } from '../../testing/fixtures.ts';

@@ -1,9 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { activeValidators, isQuorumOf, type VoteWeight, validatorSet } from '../../../chain/consensus/validators.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
 import { withChanges } from '../../../chain/activation/activation.ts';
-import type { Params } from '../../../chain/governance/protocol-state.ts';
-import { hasRule } from '../../../chain/governance/versions.ts';
+import { activeValidators, isQuorumOf, type VoteWeight, validatorSet } from '../../../chain/consensus/validators.ts';
 import {
   allowListInForce,
   isPermitted,
@@ -11,6 +8,9 @@ import {
   VALIDATOR_ALLOW_LIST,
   VOTE_WEIGHT,
 } from '../../../chain/consensus/voting-rules.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
+import type { Params } from '../../../chain/governance/protocol-state.ts';
+import { hasRule } from '../../../chain/governance/versions.ts';
 import { ACTOR_VALIDATOR, type Actor, isActive } from '../../../chain/state/actor.ts';
 import type { Epoch } from '../../../chain/state/epoch.ts';
 import type { ActorKey } from '../../../persistence/protocol.ts';

@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { compareBytes, equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { withChanges } from '../../../chain/activation/activation.ts';
+import { compareBytes, equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import {
   copySummary,
   type Group,

@@ -1,13 +1,13 @@
-import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { withChanges } from '../../../chain/activation/activation.ts';
+import { equalBytes } from '../../../chain/encoding/hex.ts';
 import type { Params } from '../../../chain/governance/protocol-state.ts';
 import type { MemberMessage, ProposedMessage } from '../../../chain/transactions/group-messages.ts';
 import { isVoteOrExit } from '../../../chain/transactions/message-codecs.ts';
 import { isGovernanceMessage, isMemberMessage } from '../../../chain/transactions/message-kinds.ts';
 import type { BlockState } from '../block-state.ts';
 import { isGovernanceByOwner, ownersIn } from '../governance/owners.ts';
-import { requireMember } from '../overlays/group-view.ts';
 import { canRecover } from '../ibc/clients.ts';
+import { requireMember } from '../overlays/group-view.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import { hasSlot } from '../slots.ts';
 

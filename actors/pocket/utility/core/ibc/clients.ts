@@ -14,7 +14,6 @@ import {
   ConsensusStateSchema,
   HeaderSchema,
 } from '../../../chain/gen/ibc/tendermint_pb.ts';
-import { listsAddress } from '../../../chain/state/param-value.ts';
 import type { Params } from '../../../chain/governance/protocol-state.ts';
 import { unpack } from '../../../chain/ibc/messages.ts';
 import { clientStateKey, consensusStateKey, substituteKey } from '../../../chain/ibc/paths.ts';
@@ -28,6 +27,7 @@ import {
   encodeClientState,
   encodeConsensusState,
 } from '../../../chain/ibc/values.ts';
+import { listsAddress } from '../../../chain/state/param-value.ts';
 import { createId, type IbcContext, requireStored, requireSupported } from './context.ts';
 
 /** An update adds one consensus state, so deleting two drains the expired ones. */

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { paramsAt } from '../../../chain/activation/activation.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { exportGenesis } from '../../../chain/genesis/export-genesis.ts';
 import { genesisJson } from '../../../chain/genesis/genesis.ts';
 import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
-import { paramsAt } from '../../../chain/activation/activation.ts';
-import { isIbcEnabled } from '../../../chain/ibc/ibc-feature.ts';
 import { hasFeature } from '../../../chain/governance/protocol-state.ts';
+import { isIbcEnabled } from '../../../chain/ibc/ibc-feature.ts';
 import { denomOf } from '../../../chain/ibc/packet.ts';
 import { balanceKey } from '../../../chain/ibc/paths.ts';
 import { packAmounts } from '../../../chain/state/balance-list.ts';
@@ -17,10 +17,10 @@ import { createClientOf, withChannel } from '../../testing/ibc/endpoint.ts';
 import { ALICE, BOB, FUNDS, IbcChain, ibcGenesis, ibcOf, OWNER, RELAYER } from '../../testing/ibc/ibc-chain.ts';
 import { batchOf } from '../../testing/ledger.ts';
 import { blockLimits } from '../../testing/mempool.ts';
-import { groupOverlay } from '../overlays/group-view.ts';
-import { WriteJournal } from '../overlays/write-journal.ts';
 import { Admission } from '../mempool/admission.ts';
 import { Mempool } from '../mempool/mempool.ts';
+import { groupOverlay } from '../overlays/group-view.ts';
+import { WriteJournal } from '../overlays/write-journal.ts';
 import { IbcOverlay } from './overlay.ts';
 
 const [a] = withChannel();

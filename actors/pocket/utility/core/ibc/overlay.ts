@@ -1,8 +1,8 @@
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import type { IbcChange, IbcTree } from '../../../chain/ibc/entries.ts';
 import { ibcEntryBytes } from '../../../chain/state/state-size.ts';
-import type { WriteJournal } from '../overlays/write-journal.ts';
 import { missedRead } from '../overlays/overlay.ts';
+import type { WriteJournal } from '../overlays/write-journal.ts';
 
 /** The values that were read, by key. Null means that the key was read and is absent. */
 export type TrieView = ReadonlyMap<string, Uint8Array | null>;

@@ -3,8 +3,8 @@ import { ABSENT } from '../../../../../wasm/key-table.ts';
 import { viewOf } from '../../../../../wasm/slices.ts';
 import type { HashList } from '../../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
-import { findIbcObstacle } from '../../../chain/ibc/ibc-feature.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
+import { findIbcObstacle } from '../../../chain/ibc/ibc-feature.ts';
 import { AMOUNT_BYTES, type AmountList, amountAt } from '../../../chain/state/balance-list.ts';
 import {
   effectiveMessage,

@@ -2,8 +2,8 @@ import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { type Actor, encodeActor, isActive } from '../../../chain/state/actor.ts';
 import { actorBytes } from '../../../chain/state/state-size.ts';
 import type { ChangeSet } from '../../../persistence/protocol.ts';
-import type { WriteJournal } from './write-journal.ts';
 import { Overlay, type ReadKeys } from './overlay.ts';
+import type { WriteJournal } from './write-journal.ts';
 
 /** A block's changes to the actors of one type, overlaid on the parent's state. Keyed by hex address. */
 export class ActorOverlay extends Overlay<Actor> {

@@ -6,10 +6,10 @@ import type { MemberMessage } from '../../../chain/transactions/group-messages.t
 import { readsOf } from '../../../chain/transactions/message-codecs.ts';
 import { groupOf } from '../../../chain/transactions/message-kinds.ts';
 import type { GroupRequest, GroupView } from '../../../persistence/protocol.ts';
-import type { WriteJournal } from './write-journal.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
-import { RecordOverlay } from './record-overlay.ts';
 import type { LedgerRules } from '../rules.ts';
+import { RecordOverlay } from './record-overlay.ts';
+import type { WriteJournal } from './write-journal.ts';
 
 /** The groups and proposals that a block has read, with its changes. */
 export interface GroupOverlay {

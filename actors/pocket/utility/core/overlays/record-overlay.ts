@@ -2,8 +2,8 @@ import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { RECORD_KINDS, type RecordKind, type RecordTree, type RecordTypes } from '../../../chain/state/records.ts';
 import { recordBytes } from '../../../chain/state/state-size.ts';
 import type { ValueChange } from '../../../persistence/protocol.ts';
-import type { WriteJournal } from './write-journal.ts';
 import { Overlay, type ReadKeys } from './overlay.ts';
+import type { WriteJournal } from './write-journal.ts';
 
 /** A block's changes to the records of one trie, overlaid on those that it read. Keyed by hex key. */
 export class RecordOverlay<T extends RecordTree> extends Overlay<RecordTypes[T]> {

@@ -10,8 +10,8 @@ import {
 } from '../../../chain/state/referenda/referendum.ts';
 import type { ReferendumEvent } from '../../../chain/state/referenda/referendum-event.ts';
 import type { ValueChange } from '../../../persistence/protocol.ts';
-import type { WriteJournal } from './write-journal.ts';
 import type { RecordOverlay } from './record-overlay.ts';
+import type { WriteJournal } from './write-journal.ts';
 
 const INDEX_KEY = toHex(REFERENDUM_INDEX_KEY);
 const EMPTY_INDEX: ReferendumIndex = { kind: 'index', lastId: 0n, open: [] };

@@ -1,6 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { withChanges } from '../../../chain/activation/activation.ts';
+import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { integerParam } from '../../../chain/state/param-value.ts';
 import { MAX_OPEN_REFERENDA, type Referendum, requiredDeposit } from '../../../chain/state/referenda/referendum.ts';
 import type { GovernanceMessage } from '../../../chain/transactions/governance-messages.ts';
@@ -14,9 +14,9 @@ import { payeeId } from '../../../chain/transactions/receipts.ts';
 import { mapMessages } from '../../../chain/transactions/rows/nested.ts';
 import type { BlockState } from '../block-state.ts';
 import { requireOutput, STAKE_POOL } from '../delegation/validators.ts';
+import { bondVote, withCountedShares, withVote } from '../delegation/vote-counts.ts';
 import { applyGovernanceMessage, checkAuthority } from '../governance/messages.ts';
 import { payIntoPool } from '../staking.ts';
-import { bondVote, withCountedShares, withVote } from '../delegation/vote-counts.ts';
 
 export const REFERENDUM_HANDLERS = {
   'utility.MessageReferendumSubmit': submitReferendum,

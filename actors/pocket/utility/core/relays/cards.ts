@@ -1,6 +1,6 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { integerParam } from '../../../chain/state/param-value.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
+import { integerParam } from '../../../chain/state/param-value.ts';
 import type { Report } from '../../../chain/state/report.ts';
 import {
   addToCards,

@@ -1,8 +1,8 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { isInvalidData } from '../../../chain/encoding/invalid-data.ts';
-import { type RecordTerms, type VerifiedRecord, verifyRecord } from '../../../chain/relays/counted-relay.ts';
 import { lowestPrice } from '../../../chain/pricing/price.ts';
+import { type RecordTerms, type VerifiedRecord, verifyRecord } from '../../../chain/relays/counted-relay.ts';
 import { verifyRelaySecret } from '../../../chain/relays/relay-secret.ts';
 import { applicationSessionId } from '../../../chain/relays/session.ts';
 import { ACTOR_APP, ACTOR_SERVICER, termAt } from '../../../chain/state/actor.ts';

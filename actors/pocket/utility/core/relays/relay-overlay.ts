@@ -20,11 +20,11 @@ import {
 } from '../../../chain/state/service.ts';
 import { encodeSessionStart, type SessionStart, sessionKey } from '../../../chain/state/session-start.ts';
 import type { ChangeSet, ValueChange } from '../../../persistence/protocol.ts';
-import { ActorOverlay } from '../overlays/actor-overlay.ts';
 import type { Quota } from '../block-space.ts';
-import type { WriteJournal } from '../overlays/write-journal.ts';
+import { ActorOverlay } from '../overlays/actor-overlay.ts';
 import type { ReadKeys } from '../overlays/overlay.ts';
 import { RecordOverlay } from '../overlays/record-overlay.ts';
+import type { WriteJournal } from '../overlays/write-journal.ts';
 
 /** The part of the parent's relay state that a block needs. */
 export interface RelayView {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { buildReport, buildReportProof } from '../../../chain/transactions/report-proof.ts';
 import { ACTOR_FISHERMAN, ACTOR_GATEWAY, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
 import { POOL_DAO } from '../../../chain/state/pools.ts';
 import { reportCardsJson } from '../../../chain/state/record-json.ts';
+import { buildReport, buildReportProof } from '../../../chain/transactions/report-proof.ts';
 import { actorMessageOf, relayStakeOf } from '../../testing/chain.ts';
 import { changeOf, SHORT_SESSIONS, sendOf, stakedEntry, type TestKey } from '../../testing/fixtures.ts';
 import { blockLimits, TestMempool } from '../../testing/mempool.ts';

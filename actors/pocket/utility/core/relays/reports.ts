@@ -1,9 +1,9 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
-import { needsReportProof, requireDrawnSample } from '../../../chain/transactions/report-proof.ts';
 import { settlementHeight } from '../../../chain/relays/windows.ts';
 import { ACTOR_FISHERMAN } from '../../../chain/state/actor.ts';
 import { type Report, reportedFields } from '../../../chain/state/report.ts';
+import { needsReportProof, requireDrawnSample } from '../../../chain/transactions/report-proof.ts';
 import type { MessageReport, MessageReportProof } from '../../../chain/transactions/service-messages.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import { requireAuthorizedActor } from '../staking.ts';

@@ -1,9 +1,9 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
-import { integerParam } from '../../../chain/state/param-value.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
-import { relayPrice, retarget } from '../../../chain/relays/difficulty.ts';
 import { copyPrices } from '../../../chain/pricing/price.ts';
+import { relayPrice, retarget } from '../../../chain/relays/difficulty.ts';
+import { integerParam } from '../../../chain/state/param-value.ts';
 import { ACL_OWNER, DEFAULT_OWNER } from '../../../chain/state/params.ts';
 import { POOL_DAO } from '../../../chain/state/pools.ts';
 import type { MessageService } from '../../../chain/transactions/service-messages.ts';

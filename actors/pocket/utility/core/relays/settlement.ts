@@ -6,7 +6,6 @@ import { hasRule } from '../../../chain/governance/versions.ts';
 import { computeDraw, needsProof } from '../../../chain/relays/claim-draw.ts';
 import { reprice } from '../../../chain/relays/difficulty.ts';
 import { missingProofFine, splitEarnings, splitPayment } from '../../../chain/relays/payment.ts';
-import { needsReportProof, reportPay } from '../../../chain/transactions/report-proof.ts';
 import {
   ACTOR_APP,
   ACTOR_FISHERMAN,
@@ -18,12 +17,13 @@ import {
 import type { Claim } from '../../../chain/state/claim.ts';
 import { POOL_APP_STAKE, POOL_DAO, POOL_PROPOSER_REWARD } from '../../../chain/state/pools.ts';
 import type { Report } from '../../../chain/state/report.ts';
+import { needsReportProof, reportPay } from '../../../chain/transactions/report-proof.ts';
 import { actorsOfType, type BlockState } from '../block-state.ts';
 import { payReward } from '../delegation/validators.ts';
+import { takeDue } from '../overlays/record-overlay.ts';
 import { stakingRules } from '../rules.ts';
 import { beginUnstaking } from '../staking.ts';
 import { addReport, currentCards } from './cards.ts';
-import { takeDue } from '../overlays/record-overlay.ts';
 import type { RelayOverlay } from './relay-overlay.ts';
 
 const [APP_STAKES, DAO, REWARDS] = [toHex(POOL_APP_STAKE), toHex(POOL_DAO), toHex(POOL_PROPOSER_REWARD)];

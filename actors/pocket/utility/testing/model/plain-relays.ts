@@ -1,7 +1,7 @@
 import { min } from '../../../chain/encoding/bigint.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
-import { drawOf } from '../../../chain/relays/claim-draw.ts';
 import { BASE_TARGET, nextAverage } from '../../../chain/pricing/relay-mining.ts';
+import { drawOf } from '../../../chain/relays/claim-draw.ts';
 import { readUnitSum } from '../../../chain/relays/relay-path.ts';
 import { assignSeats, rankServicers, sessionId } from '../../../chain/relays/session.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, ACTOR_SERVICER } from '../../../chain/state/actor.ts';

@@ -1,7 +1,6 @@
 import type { Random } from '../../../../../runtime/random.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { encodeTarget } from '../../../chain/pricing/relay-mining.ts';
-import { buildReport, buildReportProof } from '../../../chain/transactions/report-proof.ts';
 import {
   ACTOR_APP,
   ACTOR_FISHERMAN,
@@ -11,6 +10,7 @@ import {
 } from '../../../chain/state/actor.ts';
 import { actorOptions } from '../../../chain/state/actor-options.ts';
 import type { Message } from '../../../chain/transactions/messages.ts';
+import { buildReport, buildReportProof } from '../../../chain/transactions/report-proof.ts';
 import { decodeTransaction } from '../../../chain/transactions/transaction.ts';
 import { doubleSign } from '../chain.ts';
 import type { TestKey } from '../fixtures.ts';
