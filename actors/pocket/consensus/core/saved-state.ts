@@ -5,6 +5,7 @@ import { newForwardingState } from './messages/forwarding-state.ts';
 import type { VerifiedQc } from './rules.ts';
 import type { KnownBlock, Lead, Start, State, View } from './state.ts';
 import { initialState } from './step.ts';
+import { SNAPSHOT_WRITES } from './sync/snapshot.ts';
 
 /** Fields that are not journaled: those rebuilt from the settings and the tip, the caches, and the effect buffer. */
 type DerivedField =
@@ -73,6 +74,7 @@ export function saveState(s: State): SavedState {
     view: saveView(s.view),
     // Validator sets come from the tip, and everything derived from them is rebuilt.
     sync: { ...s.sync, set: null, setHash: null, snapshot: null },
+    asks: new Map([...s.asks].filter(([, { kind }]) => !SNAPSHOT_WRITES.includes(kind))),
   };
 }
 

@@ -7,7 +7,7 @@ import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import { decodeSnapshotManifest, isSnapshotChunk, type SnapshotManifest } from '../../../chain/sync/snapshot.ts';
 import type { SyncedHeader } from '../../../chain/sync/sync.ts';
 import type { Tip } from '../../../persistence/protocol.ts';
-import type { RestoreRequest, SnapshotStage } from '../effect.ts';
+import type { RequestKind, RestoreRequest, SnapshotStage } from '../effect.ts';
 import { ask, cancelRequests, canRequest, hasPendingRequest, report, type State } from '../state.ts';
 import { enterHeight } from '../voting/pacemaker.ts';
 import { anchorAtTip, nextQuery, verifyHeaders } from './anchor.ts';
@@ -275,10 +275,13 @@ function withdraw(s: State, snapshot: SnapshotSync, peer: SyncPeer) {
   backOffPeer(s, peer, 'empty');
 }
 
+/** The requests that end with their snapshot. */
+export const SNAPSHOT_WRITES: readonly RequestKind[] = ['restoreChanges', 'restoreBegin', 'restoreChunk'];
+
 /** Gives up the snapshot. Blocks are fetched instead, and another snapshot may be started later. */
 function abandon(s: State, snapshot: SnapshotSync) {
   reportStage(s, snapshot, 'abandoned');
-  cancelRequests(s, 'restoreChanges', 'restoreBegin', 'restoreChunk');
+  cancelRequests(s, ...SNAPSHOT_WRITES);
   s.sync.snapshot = null;
   for (const peer of s.sync.peers.values()) if (isOffering(peer, snapshot) || snapshot.asked.has(peer)) peer.letDowns++;
   s.sync.noSnapshotUntilMs = s.nowMs + exponentialDelayMs(bestOffer(s)?.letDowns ?? 0, RETRY_MS, MAX_RETRY_MS);

@@ -5,6 +5,7 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { Chain, member } from '../../testing/chain.ts';
 import { eventsOf } from '../../testing/events.ts';
 import { type Behaviour, type ScriptedPeer, SyncWorld, type WorldOptions } from '../../testing/sync-world.ts';
+import { saveState } from '../saved-state.ts';
 import { getSyncStatus } from './sync.ts';
 
 /** A key outside the validator set. */
@@ -420,6 +421,17 @@ describe('snapshot sync', () => {
     one.catchUp(20_000);
     assert.equal(one.restores, 1);
     assert.ok(one.totalRequests < 100, `${one.totalRequests} requests`);
+  });
+
+  it('is not journaled, and neither are its writes, whose responses a later snapshot would count', () => {
+    const one = world({ chain: new Chain(320), peers: peersOf('pruned', 'pruned'), snapshotAt: 300n });
+    const restoresOf = ({ asks }: Pick<typeof one.state, 'asks'>) =>
+      [...asks.values()].map(({ kind }) => kind).filter((kind) => kind.startsWith('restore'));
+    for (const kind of ['restoreChanges', 'restoreBegin', 'restoreChunk'] as const) {
+      assert.ok(one.run(60_000, () => restoresOf(one.state).includes(kind)));
+      const saved = saveState(one.state);
+      assert.deepEqual([saved.sync.snapshot, restoresOf(saved)], [null, []]);
+    }
   });
 
   it('does not keep a node from the tip when a snapshot is advertised but never served', () => {
