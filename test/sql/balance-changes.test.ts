@@ -144,7 +144,7 @@ test('every filter selects exactly its rows', async () => {
       [{ from_height: 2, to_height: 3 }, ({ height }) => height === 2 || height === 3],
       [{ from_time_ms: timeOf(2), to_time_ms: timeOf(4) }, ({ height }) => height === 2 || height === 3],
       [{ reason: 'stake' }, ({ reason }) => reason === 'stake'],
-      [{ type: 'MessageStake' }, ({ message_type }) => message_type === 'utility.MessageStake'],
+      [{ type: 'MessageSend' }, ({ message_type }) => message_type === 'utility.MessageSend'],
       [{ direction: 'in' }, ({ amount }) => BigInt(amount) > 0n],
       [{ reason: 'transfer', direction: 'out' }, ({ reason, amount }) => reason === 'transfer' && BigInt(amount) < 0n],
     ];

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import type postgres from 'postgres';
-import { until } from '../../../test/support/command.ts';
 import { LedgerNode } from '../../../test/support/ledger-node.ts';
 import { documentedQueries } from '../../../test/support/sql-page.ts';
 import { toHex } from '../chain/encoding/hex.ts';
@@ -178,6 +177,7 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['claims', {}, 1.1 * CLAIMS + counting(550)],
 ];
 
+/** Only their first request is sure to reach the database. */
 const CACHED = ['voting_powers', 'top_accounts', 'activity'];
 
 async function pagesTouched(route: string, body: object | null): Promise<number> {
@@ -206,14 +206,8 @@ test('every query route reads only the rows that it returns, among 20,000 actors
   const excess: string[] = [];
   for (const [route, body, budget] of BUDGETS) {
     // The first request fills the catalog caches. From the sixth on, the server may switch to a generic plan.
-    await pagesTouched(route, body);
-    let pages = 0;
-    // A cached response touches none.
-    if (CACHED.includes(route))
-      await until(route, async () => {
-        pages = await pagesTouched(route, body);
-        return pages > 0;
-      });
+    const first = await pagesTouched(route, body);
+    let pages = CACHED.includes(route) ? first : 0;
     for (let run = 0; run < (budget > 10_000 ? 1 : 6); run++) pages = Math.max(pages, await pagesTouched(route, body));
     if (pages > budget) excess.push(`${route} ${JSON.stringify(body).slice(0, 70)}: ${pages} pages, not ${budget}`);
   }
