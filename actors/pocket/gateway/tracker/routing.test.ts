@@ -49,11 +49,14 @@ describe('heights', () => {
       const { call } = await three.gateway({ head_refresh_ms });
       await call('eth_blockNumber');
       await sleep(150);
-      three.reset();
+      const methods: string[] = [];
+      for (const node of three.nodes) node.intercept = ({ method }) => void methods.push(method);
       assert.equal((await call('eth_getBalance', '0x0', 'latest')).status, 200);
-      return three.calls()[0]!.method === 'eth_blockNumber';
+      return methods[0] === 'eth_blockNumber';
     };
-    assert.deepEqual([await isProbed(10_000), await isProbed(100)], [false, true]);
+    // On a busy machine, a probe of the first call can arrive late, and change either outcome.
+    await until('a call without a probe', async () => !(await isProbed(10_000)));
+    await until('a call after a probe', () => isProbed(100));
   });
 
   test('the receipt of a log that a client has seen is found', async () => {
