@@ -4,7 +4,8 @@ import { dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 /** A file that changes or measures its whole process gets its own. */
-const PROCESS_STATE = /process\.(env|on|chdir|memoryUsage)\b|globalThis|syncBuiltinESMExports/;
+const PROCESS_STATE =
+  /process\.env\S* = |assign\(process\.env|process\.(on|chdir|memoryUsage)\(|globalThis|syncBuiltinESMExports/;
 const MODULE = /^(actors\/pocket\/[^/]+|(actors|test)\/[^/]+|[^/]+)/;
 
 /** Each file is a suite, so that its hooks apply only to its own tests. It is loaded when the previous one has ended. */

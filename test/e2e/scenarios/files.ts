@@ -13,6 +13,8 @@ export const FILE_SCENARIOS: readonly Scenario[] = [
       'deploy/helm/',
       'test/ibc/ledger.test.ts',
       'test/kubernetes/chart.test.ts',
+      'test/ledger-simulation/',
+      'test/machine/',
       'test/raintree/',
       'test/simulation/',
       'test/sql/',
