@@ -3,11 +3,11 @@ import type { Clock } from '../../../../runtime/clock.ts';
 /**
  * Caches a value briefly. Concurrent callers share one fetch, so clients cannot make another actor work more than
  * once per `keepMs`.
- * @param keepMs may depend on how long the fetch took
+ * @param keepMs a number keeps no failure. A function also chooses how long a failure is kept
  */
 export function cached<T>(
   clock: Clock,
-  keepMs: number | ((tookMs: number) => number),
+  keepMs: number | ((tookMs: number, hasFailed: boolean) => number),
   fetch: () => Promise<T>,
 ): () => Promise<T> {
   let value: Promise<T> | null = null;
@@ -18,13 +18,13 @@ export function cached<T>(
     const fetched = fetch();
     value = fetched;
     until = Number.POSITIVE_INFINITY;
-    const settled = (kept: boolean) => () => {
+    const settled = (hasFailed: boolean) => () => {
       if (value !== fetched) return;
       const nowMs = clock.monotonicMs();
-      until = nowMs + (typeof keepMs === 'number' ? keepMs : keepMs(nowMs - startMs));
-      if (!kept) value = null;
+      if (typeof keepMs === 'number') until = hasFailed ? nowMs : nowMs + keepMs;
+      else until = nowMs + keepMs(nowMs - startMs, hasFailed);
     };
-    fetched.then(settled(true), settled(false));
+    fetched.then(settled(false), settled(true));
     return fetched;
   };
 }

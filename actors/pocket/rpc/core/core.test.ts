@@ -92,3 +92,21 @@ test('a cached response is fetched once for all callers, and again after it expi
   fails = false;
   assert.equal(await ask(), 3);
 });
+
+test('a costly fetch that fails is not repeated at once', async () => {
+  const clock = new VirtualClock();
+  let fetches = 0;
+  const ask = cached(
+    clock,
+    (tookMs, hasFailed) => (hasFailed ? 10 * tookMs : 0),
+    async () => {
+      clock.moveTo(clock.monotonicMs() + 5);
+      throw new Error(`failure ${++fetches}`);
+    },
+  );
+  await assert.rejects(ask(), /failure 1/);
+  clock.moveTo(54);
+  await assert.rejects(ask(), /failure 1/);
+  clock.moveTo(55);
+  await assert.rejects(ask(), /failure 2/);
+});
