@@ -31,3 +31,10 @@ test('an export that is too long is refused, not cut', async () => {
   }
   await assert.rejects(collectCsv(pages(), String, String), { code: 'PAGE_TOO_LARGE' });
 });
+
+test('an export reports the blocks that the node lacks, also if only its first page says so', async () => {
+  async function* pages() {
+    yield* [{ changes: [], pruned_below: 40 }, { changes: [] }];
+  }
+  assert.equal((await collectCsv(pages(), String, String)).prunedBelow, 40);
+});

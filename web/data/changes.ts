@@ -30,15 +30,21 @@ export function toChangeRequest(address: string, params: Params, latestMs: numbe
   };
 }
 
-/** The lines of a CSV file. It is complete or refused, because a cut one would look complete. @throws PAGE_TOO_LARGE */
+/**
+ * The lines of a CSV file, and the first block if the node lacks earlier ones that were asked for. A long file is refused,
+ * because a cut one would look complete.
+ * @throws PAGE_TOO_LARGE
+ */
 export async function collectCsv(
-  pages: AsyncIterable<{ readonly changes: readonly BalanceEntry[] }>,
+  pages: AsyncIterable<{ readonly changes: readonly BalanceEntry[]; readonly pruned_below?: number | undefined }>,
   formatAddress: (hex: string) => string,
   onProgress: (rows: number) => void,
-): Promise<string[]> {
+): Promise<{ lines: string[]; prunedBelow: number | undefined }> {
   const lines = [`${CSV_HEADER}\n`];
   let count = 0;
-  for await (const { changes } of pages) {
+  let prunedBelow: number | undefined;
+  for await (const { changes, pruned_below } of pages) {
+    prunedBelow = pruned_below ?? prunedBelow;
     if (++count > MAX_CSV_PAGES)
       throw new CodedError(
         'PAGE_TOO_LARGE',
@@ -47,5 +53,5 @@ export async function collectCsv(
     lines.push(...changes.map((change) => `${toCsvLine(change, formatAddress)}\n`));
     onProgress(lines.length - 1);
   }
-  return lines;
+  return { lines, prunedBelow };
 }

@@ -19,8 +19,12 @@ export function CsvExport({ request }: { request: ChangeRequest }) {
     setRunning(controller);
     try {
       const pages = readChangePages(api, { ...request, per_page: MAX_PER_PAGE }, { signal: controller.signal });
-      const lines = await collectCsv(pages, formatAddress, (rows) => setStatus(formatCount(rows, 'row')));
-      save(`balance-changes-${request.address ? formatAddress(request.address) : 'all'}.csv`, lines);
+      const { lines, prunedBelow } = await collectCsv(pages, formatAddress, (rows) =>
+        setStatus(formatCount(rows, 'row')),
+      );
+      const range = prunedBelow === undefined ? '' : `-from-block-${prunedBelow}`;
+      save(`balance-changes-${request.address ? formatAddress(request.address) : 'all'}${range}.csv`, lines);
+      if (range) setStatus(`The file begins at block ${prunedBelow}, because this node lacks the earlier ones.`);
     } catch (error) {
       setStatus(controller.signal.aborted ? '' : `Nothing was exported. ${(error as Error).message}`);
     }
