@@ -19,7 +19,13 @@ async function loadActor({ name, module, names }: WorkerStart): Promise<ActorDef
     async start(context): Promise<Behaviour<Protocol>> {
       const handlers = await actor.start(publicContext(context, protocol, uses));
       parseSpec(`${name}.start()`, handlersSchema(declared), handlers);
-      return { ...handlers, stop: () => handlers.stop?.() };
+      // These may be methods of a class, or use `this`.
+      return {
+        ...handlers,
+        ready: () => handlers.ready?.(),
+        rebound: (peer) => handlers.rebound?.(peer),
+        stop: () => handlers.stop?.(),
+      };
     },
   };
 }

@@ -52,6 +52,17 @@ test('actors exchange requests and events, outlive bad messages, and stop when o
   );
 });
 
+test('an actor may be an instance of a class', async (t) => {
+  const module = moduleOf(`export default { protocol: front, start: () => new class {
+    #isReady = false;
+    ask = { say: () => ({ isReady: this.#isReady }) };
+    ready() { this.#isReady = true; }
+  } };`);
+  const system = await supervise([{ protocol: front, module }], QUIET);
+  t.after(() => system.stop());
+  assert.deepEqual(await system.peer(front).ask('say', {}), { isReady: true });
+});
+
 const withSource = (source: string): unknown[] => [{ ...ECHO, module: moduleOf(source) }];
 const MISTAKES: readonly [string, children: unknown, RegExp][] = [
   ['no list', ECHO, /^children: .*expected array/],
