@@ -28,6 +28,12 @@ function findChanges({ changed, since }: Options): string[] | null {
   return changes;
 }
 
+/** CI systems often keep only the end of the output, and a flaky failure is hard to reproduce. */
+function printFirstError(name: string): void {
+  const error = /^.*Error\b.*(\n.*){0,7}/m.exec(readFileSync(join(LOGS, `${name}.log`), 'utf8'));
+  if (error !== null) console.log(`The first run of ${name} failed with:\n${error[0]}`);
+}
+
 async function runAll(jobs: readonly Job[], { budgetSeconds, strict }: Options): Promise<number> {
   const interrupt = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interrupt.abort(signal));
@@ -63,6 +69,7 @@ async function runAll(jobs: readonly Job[], { budgetSeconds, strict }: Options):
 
   const failures = findFailures(results, strict);
   console.log(`\n${formatSummary(results, failures, process.uptime())}`);
+  for (const { task, outcome } of results) if (outcome === 'flaky') printFirstError(task.name);
   if (interrupt.signal.aborted) return EXIT_INTERRUPTED;
   return failures.length > 0 ? 1 : 0;
 }
