@@ -42,7 +42,7 @@ export async function operatorScenario(cluster: Cluster, size: number): Promise<
   const violations: string[] = [];
   const stopWatching = cluster.kubelet.onStart(NAMESPACE, (started) => violations.push(...findTwins(cluster, started)));
   try {
-    await step('a wrong parameter is reported in the conditions', () => checkWrongParameter(cluster));
+    await step('a wrong parameter is reported in the conditions', () => checkWrongParameter(cluster, size));
     await step('a pod that the cluster refuses is reported in its words', () => checkRefusedPod(cluster, size));
     await withKills(cluster, 'create the network', () => create(cluster, size));
     await withKills(cluster, 'add a validator', () => scale(cluster, idsUpTo(size + 1)));
@@ -86,7 +86,7 @@ async function install(cluster: Cluster): Promise<void> {
 }
 
 /** The first resource in the manual. */
-function documentedNetwork(size = 4): string {
+function documentedNetwork(size: number): string {
   const resource = /```yaml\n(apiVersion: potoroo[^`]+)```/.exec(readPage('docs/operate/operator.md'))![1]!;
   return resource.replace('validators: 4', `validators: ${size}`);
 }
@@ -100,8 +100,8 @@ function finalIds(size: number): number[] {
   return [...idsUpTo(size), size + 2];
 }
 
-async function checkWrongParameter(cluster: Cluster): Promise<void> {
-  const resource = `${documentedNetwork()}  genesis:\n    params: { validator_maximum_missed_block: 5 }\n`;
+async function checkWrongParameter(cluster: Cluster, size: number): Promise<void> {
+  const resource = `${documentedNetwork(size)}  genesis:\n    params: { validator_maximum_missed_block: 5 }\n`;
   await apply(cluster, resource);
   const message = await awaitReason(cluster, 'InvalidSpec');
   assert.match(message, /spec\.genesis\.params\.validator_maximum_missed_block is .*unknown parameter/);
