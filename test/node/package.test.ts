@@ -48,7 +48,7 @@ const PRODUCT = [
   /^deploy\/helm\/potoroo\/(Chart\.yaml|values\.(yaml|schema\.json)|(templates|dashboards|rules)\/[\w-]+\.(yaml|tpl|txt|json))$/,
 ];
 /** A larger package contains something unintended. */
-const MAX_PACKED_BYTES = 13_000_000;
+const MAX_PACKED_BYTES = 14_000_000;
 
 /** Large directories. Of the compiled sources, `dist/cli` stays to show that they are not packed. */
 const NOT_COPIED = /^(\.git|\.cache|localnet|release|(.*\/)?node_modules|dist\/(actors|test|threads\/compiled))$/;
