@@ -11,6 +11,8 @@ test('a gateway and a servicer use the current session, although one node is a s
   Object.assign(lagging, { height: 12, ageMs: 7_200_000 });
   const start = async (): Promise<string> => {
     const balancer = await LaggingBalancer.start(world.node.url, lagging.url);
+    // A servicer and its miner poll in turn.
+    balancer.syncedRepeats = 2;
     world.defer(() => balancer.stop());
     return balancer.url;
   };

@@ -10,7 +10,9 @@ export class LaggingBalancer {
   hasSyncedNode = true;
   /** Responses then lack the headers and the field `searched`, which tell a client the node's height. */
   actsAsReleased = true;
-  readonly #seen = new Set<string>();
+  /** How many repeats in a row reach the synced node. With fewer than there are pollers, one of them may never. */
+  syncedRepeats = 1;
+  readonly #counts = new Map<string, number>();
   readonly #server = createServer();
 
   static async start(synced: string, lagging: string): Promise<LaggingBalancer> {
@@ -18,8 +20,9 @@ export class LaggingBalancer {
     balancer.#server.on('request', async (request, response) => {
       const { method, url: path } = request;
       const body = method === 'POST' ? await text(request) : null;
-      const isRepeat = balancer.#seen.delete(`${path} ${body}`);
-      if (!isRepeat) balancer.#seen.add(`${path} ${body}`);
+      const count = balancer.#counts.get(`${path} ${body}`) ?? 0;
+      balancer.#counts.set(`${path} ${body}`, count + 1);
+      const isRepeat = count % (1 + balancer.syncedRepeats) > 0;
       const node = isRepeat && balancer.hasSyncedNode ? synced : lagging;
       const headers = { 'content-type': 'application/json' };
       const answer = await fetch(node + path, { method, body, headers }).catch(() =>
