@@ -14,8 +14,8 @@ import { cosmosUser, potorooUser } from '../cosmos/users.ts';
 import type { Setup } from './setup.ts';
 
 const PAGE = 'docs/ibc/recovery.md';
-/** Longer than the pause between two steps of a handshake on a busy machine. */
-const TRUSTING_PERIOD = '45s';
+/** On a busy machine, `ibc link` can take 50 s from its start to the first update of the client. */
+const TRUSTING_PERIOD = '90s';
 /** Three weeks, instead of two. */
 const UNSTAKING_BLOCKS = '3628800';
 
