@@ -9,18 +9,14 @@ import { sentriesScenario } from './scenarios/sentries.ts';
 
 /** The scenario `kubernetes`. See README.md. */
 
-const { positionals, values } = parseArgs({
-  allowPositionals: true,
-  options: { released: { type: 'string' }, validators: { type: 'string', default: '4' } },
-});
-
 const SCENARIOS: Readonly<Record<string, (cluster: Cluster) => Promise<void>>> = {
   chart: chartScenario,
   sentries: sentriesScenario,
   released: releasedScenario,
-  operator: (cluster) => operatorScenario(cluster, Number(values.validators)),
+  operator: operatorScenario,
 };
 
+const { positionals, values } = parseArgs({ allowPositionals: true, options: { released: { type: 'string' } } });
 const names = chooseParts(Object.keys(SCENARIOS), positionals);
 
 await runScenario('k8s', async ({ directory, defer, onFailure }) => {

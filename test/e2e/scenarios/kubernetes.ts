@@ -15,8 +15,7 @@ export const KUBERNETES_SCENARIOS: readonly Scenario[] = [
       'docs/operate/operator.md',
     ],
     command: ['dist/test/kubernetes/main.js'],
-    short: { seconds: 480, cpuSeconds: 820, args: ['--released', RELEASE_0_5, '--validators', '2'] },
-    full: { seconds: 900, args: ['--released', RELEASE_0_5] },
+    short: { seconds: 620, cpuSeconds: 1_100, args: ['--released', RELEASE_0_5] },
     needs: [linux, programs('etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'helm')],
   },
 ];

@@ -33,8 +33,7 @@ interface Network {
   };
 }
 
-/** @param size the number of validators with which the network begins, at least 2 */
-export async function operatorScenario(cluster: Cluster, size: number): Promise<void> {
+export async function operatorScenario(cluster: Cluster): Promise<void> {
   await step('build the operator', build);
   await cluster.createNamespace(NAMESPACE);
   await step('install it, with no rights beyond its namespace', () => install(cluster));
@@ -42,23 +41,21 @@ export async function operatorScenario(cluster: Cluster, size: number): Promise<
   const violations: string[] = [];
   const stopWatching = cluster.kubelet.onStart(NAMESPACE, (started) => violations.push(...findTwins(cluster, started)));
   try {
-    await step('a wrong parameter is reported in the conditions', () => checkWrongParameter(cluster, size));
-    await step('a pod that the cluster refuses is reported in its words', () => checkRefusedPod(cluster, size));
-    await withKills(cluster, 'create the network', () => create(cluster, size));
-    await withKills(cluster, 'add a validator', () => scale(cluster, idsUpTo(size + 1)));
-    await withKills(cluster, 'remove it', () => scale(cluster, idsUpTo(size)));
-    await step('no pod is replaced by one that the cluster would refuse', () => checkDryRun(cluster, size));
-    await step('an image that never starts stops at one validator, and is reverted', () =>
-      checkBadImage(cluster, size),
-    );
-    await withKills(cluster, 'roll out a version', () => rollOut(cluster, size));
+    await step('a wrong parameter is reported in the conditions', () => checkWrongParameter(cluster));
+    await step('a pod that the cluster refuses is reported in its words', () => checkRefusedPod(cluster));
+    await withKills(cluster, 'create the network', () => create(cluster));
+    await withKills(cluster, 'scale from 4 to 5', () => scale(cluster, 5, [1, 2, 3, 4, 5]));
+    await withKills(cluster, 'scale back to 4', () => scale(cluster, 4, [1, 2, 3, 4]));
+    await step('no pod is replaced by one that the cluster would refuse', () => checkDryRun(cluster));
+    await step('an image that never starts stops at one validator, and is reverted', () => checkBadImage(cluster));
+    await withKills(cluster, 'roll out a version', () => rollOut(cluster));
     await kubectl(cluster, 'delete', 'quota', 'full');
-    await step('a validator in maintenance is paused, and unpaused afterwards', () => checkMaintenance(cluster, size));
+    await step('a validator in maintenance is paused, and unpaused afterwards', () => checkMaintenance(cluster));
     await step('the chart adds a full node for public clients', () => checkFullNode(cluster));
-    await step('scale up again, with two operator processes', () => checkOverlap(cluster, size));
-    await step('the chain made blocks throughout, with exactly these transactions', () => checkHistory(cluster, size));
+    await step('scale up again, with two operator processes', () => checkOverlap(cluster));
+    await step('the chain made blocks throughout, with exactly these transactions', () => checkHistory(cluster));
     await step('the treasury key in the Secret funds an account', () => checkTreasury(cluster));
-    await step('a new resource adopts the keys and volumes of a deleted one', () => checkAdoption(cluster, size));
+    await step('a new resource adopts the keys and volumes of a deleted one', () => checkAdoption(cluster));
   } catch (error) {
     console.error(await kubectl(cluster, 'get', 'potoroonetworks', '-o', 'yaml').catch(String));
     throw error;
@@ -86,40 +83,30 @@ async function install(cluster: Cluster): Promise<void> {
 }
 
 /** The first resource in the manual. */
-function documentedNetwork(size: number): string {
-  const resource = /```yaml\n(apiVersion: potoroo[^`]+)```/.exec(readPage('docs/operate/operator.md'))![1]!;
-  return resource.replace('validators: 4', `validators: ${size}`);
+function documentedNetwork(): string {
+  return /```yaml\n(apiVersion: potoroo[^`]+)```/.exec(readPage('docs/operate/operator.md'))![1]!;
 }
 
-function idsUpTo(last: number): number[] {
-  return Array.from({ length: last }, (_, index) => index + 1);
-}
-
-/** The ID of the removed validator is not used again. */
-function finalIds(size: number): number[] {
-  return [...idsUpTo(size), size + 2];
-}
-
-async function checkWrongParameter(cluster: Cluster, size: number): Promise<void> {
-  const resource = `${documentedNetwork(size)}  genesis:\n    params: { validator_maximum_missed_block: 5 }\n`;
+async function checkWrongParameter(cluster: Cluster): Promise<void> {
+  const resource = `${documentedNetwork()}  genesis:\n    params: { validator_maximum_missed_block: 5 }\n`;
   await apply(cluster, resource);
   const message = await awaitReason(cluster, 'InvalidSpec');
   assert.match(message, /spec\.genesis\.params\.validator_maximum_missed_block is .*unknown parameter/);
 }
 
-async function checkRefusedPod(cluster: Cluster, size: number): Promise<void> {
+async function checkRefusedPod(cluster: Cluster): Promise<void> {
   await kubectl(cluster, 'create', 'quota', 'none', '--hard=pods=1');
-  await apply(cluster, documentedNetwork(size));
+  await apply(cluster, documentedNetwork());
   await awaitReason(cluster, 'Refused', /does not run devnet-validator-1: .*exceeded quota: none/);
   await kubectl(cluster, 'delete', 'quota', 'none');
 }
 
 /** It leaves a quota without room for a further pod, which must not stop the rollouts that follow. */
-async function checkDryRun(cluster: Cluster, size: number): Promise<void> {
+async function checkDryRun(cluster: Cluster): Promise<void> {
   const podUids = () => validatorPods(cluster).map(({ uid }) => uid);
   const before = podUids();
-  await kubectl(cluster, 'create', 'quota', 'full', `--hard=pods=${size + 1},requests.cpu=${250 * size + 50}m`);
-  await kubectl(cluster, 'wait', `--for=jsonpath={.status.used.pods}=${size + 1}`, 'quota/full');
+  await kubectl(cluster, 'create', 'quota', 'full', '--hard=pods=5,requests.cpu=1050m');
+  await kubectl(cluster, 'wait', '--for=jsonpath={.status.used.pods}=5', 'quota/full');
   const valid = { priorityClassName: null, resources: null };
   const cases = [
     [{ priorityClassName: 'mistyped' }, /dry run.*no PriorityClass with name mistyped/],
@@ -130,23 +117,20 @@ async function checkDryRun(cluster: Cluster, size: number): Promise<void> {
     await awaitReason(cluster, 'Refused', refusal);
   }
   await patch(cluster, valid);
-  await awaitReady(cluster, idsUpTo(size));
+  await awaitReady(cluster, [1, 2, 3, 4]);
   assert.deepEqual(podUids(), before);
 }
 
-async function create(cluster: Cluster, size: number): Promise<void> {
-  await awaitReady(cluster, idsUpTo(size));
+async function create(cluster: Cluster): Promise<void> {
+  await awaitReady(cluster, [1, 2, 3, 4]);
   await kubectl(cluster, 'wait', '--for=condition=Ready', `potoroonetwork/${NAME}`, `--timeout=${WAIT_MS}ms`);
-  assert.match(
-    await kubectl(cluster, 'get', 'potnet'),
-    new RegExp(`VALIDATORS +HEALTHY +UPDATED +HEIGHT +STATUS.*\ndevnet +${size} `),
-  );
+  assert.match(await kubectl(cluster, 'get', 'potnet'), /VALIDATORS +HEALTHY +UPDATED +HEIGHT +STATUS.*\ndevnet +4 /);
   await assert.rejects(patch(cluster, { genesis: { chainId: 'other' } }), /spec\.genesis: .*cannot change/);
   await assert.rejects(kubectl(cluster, 'scale', `potoroonetwork/${NAME}`, '--replicas=0'), /spec\.validators/);
 }
 
-async function scale(cluster: Cluster, ids: readonly number[]): Promise<void> {
-  await kubectl(cluster, 'scale', `potoroonetwork/${NAME}`, `--replicas=${ids.length}`);
+async function scale(cluster: Cluster, validators: number, ids: readonly number[]): Promise<void> {
+  await kubectl(cluster, 'scale', `potoroonetwork/${NAME}`, `--replicas=${validators}`);
   await awaitReady(cluster, ids);
   const expected = ['statefulset.apps', 'persistentvolumeclaim'].flatMap((kind) =>
     ids.map((id) => `${kind}/${NAME}-validator-${id}\n`),
@@ -155,20 +139,20 @@ async function scale(cluster: Cluster, ids: readonly number[]): Promise<void> {
   await until('the removal of what retired validators have left', isClean, WAIT_MS);
 }
 
-async function checkBadImage(cluster: Cluster, size: number): Promise<void> {
+async function checkBadImage(cluster: Cluster): Promise<void> {
   const { image } = (await readNetwork(cluster)).status!.validators[0]!;
   await patch(cluster, { image: 'potoroo:missing' });
   await awaitReason(cluster, 'WaitingForReadiness', /ErrImagePull.*unstakes it if it is still paused after height/);
   const height = await client(cluster).height();
   await until('more blocks', async () => (await client(cluster).height()) >= height + 5n, WAIT_MS);
   const states = (await readNetwork(cluster)).status!.validators.map((one) => `${one.state} ${one.image}`);
-  assert.deepEqual(states.sort(), [...Array(size - 1).fill(`Active ${image}`), 'Paused potoroo:missing']);
+  assert.deepEqual(states.sort(), [...Array(3).fill(`Active ${image}`), 'Paused potoroo:missing']);
   await patch(cluster, { image });
-  await awaitReady(cluster, idsUpTo(size));
+  await awaitReady(cluster, [1, 2, 3, 4]);
 }
 
 /** Each pod of the new version must find its validator, and no other, paused. */
-async function rollOut(cluster: Cluster, size: number): Promise<void> {
+async function rollOut(cluster: Cluster): Promise<void> {
   const { validators } = (await readNetwork(cluster)).status!;
   const image = 'potoroo:next';
   const pausedAtStart = new Map<string, Promise<string[]>>();
@@ -189,21 +173,21 @@ async function rollOut(cluster: Cluster, size: number): Promise<void> {
   for (let count = 1; count <= validators.length; count++) {
     await until(`${count} validators have the new image`, () => pausedAtStart.size >= count, WAIT_MS);
   }
-  await awaitReady(cluster, idsUpTo(size)).finally(stopWatching);
+  await awaitReady(cluster, [1, 2, 3, 4]).finally(stopWatching);
   for (const { name, address } of validators) assert.deepEqual(await pausedAtStart.get(`${name}-0`), [address]);
-  assert.deepEqual(await Promise.all(budgetsAtStart), Array(size).fill('0'), 'a drain could evict a second validator');
+  assert.deepEqual(await Promise.all(budgetsAtStart), ['0', '0', '0', '0'], 'a drain could evict a second validator');
   assert.equal(await readBudget(), '1');
   assert.deepEqual(new Set(validatorPods(cluster).map((pod) => pod.image)), new Set([image]));
   await assert.rejects(client(cluster).get('/v1/node/actors'), 'spec.env did not reach the node');
 }
 
-async function checkMaintenance(cluster: Cluster, size: number): Promise<void> {
+async function checkMaintenance(cluster: Cluster): Promise<void> {
   const pod = `${NAME}-validator-1-0`;
   await annotateMaintenance(cluster, NAMESPACE, pod, true);
   await awaitReason(cluster, 'WaitingForReadiness', /is in maintenance.*still paused/);
   assert.match(await cluster.kubelet.exec(NAMESPACE, pod, 'rollback', '--blocks', '2'), /2 blocks were removed/);
   await annotateMaintenance(cluster, NAMESPACE, pod, false);
-  await awaitReady(cluster, idsUpTo(size));
+  await awaitReady(cluster, [1, 2, 3, 4]);
 }
 
 async function checkFullNode(cluster: Cluster): Promise<void> {
@@ -223,24 +207,22 @@ async function checkFullNode(cluster: Cluster): Promise<void> {
   await kubectl(cluster, 'delete', 'pvc', '-l', 'app.kubernetes.io/instance=public');
 }
 
-async function checkOverlap(cluster: Cluster, size: number): Promise<void> {
+async function checkOverlap(cluster: Cluster): Promise<void> {
   await kubectl(cluster, 'scale', 'deployment/potoroo-operator', '--replicas=2');
   await kubectl(cluster, 'rollout', 'status', 'deployment/potoroo-operator', `--timeout=${WAIT_MS}ms`);
-  await scale(cluster, finalIds(size));
+  await scale(cluster, 5, [1, 2, 3, 4, 6]);
 }
 
-async function checkHistory(cluster: Cluster, size: number): Promise<void> {
+async function checkHistory(cluster: Cluster): Promise<void> {
   const node = client(cluster);
   const types: string[] = [];
   for await (const { messageType, error } of node.history((await readNetwork(cluster)).status!.treasury)) {
     types.unshift(messageType.replace('utility.Message', '') + error);
   }
-  const restarts = Array(size + 2)
-    .fill(['Pause', 'Unpause'])
-    .flat();
+  const restarts = Array(6).fill(['Pause', 'Unpause']).flat();
   assert.deepEqual(types, ['Stake', 'Unstake', ...restarts, 'Stake']);
   const stakes = (await node.actors('validator')).map(({ stakedAmount }) => stakedAmount);
-  assert.deepEqual(stakes, Array(size + 2).fill(20_000_000_000n), 'a validator was slashed');
+  assert.deepEqual(stakes, Array(6).fill(20_000_000_000n), 'a validator was slashed');
 
   const latest = await node.height();
   let previousMs = Date.parse((await node.block({ height: 1 })).timestamp);
@@ -263,7 +245,7 @@ async function checkTreasury(cluster: Cluster): Promise<void> {
 }
 
 /** The new resource is created at once, while the pods of the old one are still terminating. */
-async function checkAdoption(cluster: Cluster, size: number): Promise<void> {
+async function checkAdoption(cluster: Cluster): Promise<void> {
   const identify = async () => ({
     validators: (await readNetwork(cluster)).status!.validators.map(({ address }) => address),
     block: (await client(cluster).block({ height: 3 })).blockHash,
@@ -271,10 +253,10 @@ async function checkAdoption(cluster: Cluster, size: number): Promise<void> {
   const before = await identify();
   const podUids = validatorPods(cluster).map(({ uid }) => uid);
   await kubectl(cluster, 'delete', `potoroonetwork/${NAME}`);
-  await apply(cluster, documentedNetwork(size + 1));
+  await apply(cluster, documentedNetwork().replace('validators: 4', 'validators: 5'));
   const isReplaced = () => !validatorPods(cluster).some(({ uid }) => podUids.includes(uid));
   await until('the end of the old pods', isReplaced, WAIT_MS);
-  await awaitReady(cluster, finalIds(size));
+  await awaitReady(cluster, [1, 2, 3, 4, 6]);
   assert.deepEqual(await identify(), before);
 }
 
