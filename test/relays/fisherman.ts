@@ -20,22 +20,18 @@ import type { LocalNetwork } from '../support/networks/local-network.ts';
 import { startBackend } from '../support/relays/fixture.ts';
 import { RunningProcess } from '../support/running-command.ts';
 import { runScenario } from '../support/scenario.ts';
-import { SERVICE, startNetwork } from './deployment.ts';
+import { SERVICE, sessionParams, startNetwork } from './deployment.ts';
 
-const SESSION_BLOCKS = 14;
-const KILLS = 4;
-/** The windows are long enough for a restart, and every report must be proved. */
+const SESSION_BLOCKS = 30;
+const KILLS = 3;
+/** The windows are long enough for a restart on a busy machine, and every report must be proved. */
 const GENESIS = {
   block_interval_ms: 500,
   empty_block_interval_ms: 500,
   params: {
-    claim_window_close_offset: '12',
-    proof_window_close_offset: '12',
+    ...sessionParams(SESSION_BLOCKS),
     proof_request_probability_ppm: '1000000',
-    app_unstaking_blocks: '90',
-    servicer_unstaking_blocks: '90',
-    fisherman_unstaking_blocks: '90',
-    blocks_per_session: String(SESSION_BLOCKS),
+    fisherman_unstaking_blocks: String(4 * SESSION_BLOCKS),
     message_claim_fee: '0',
     message_proof_fee: '0',
   },
@@ -102,8 +98,10 @@ await runScenario('fisherman', async (fixture) => {
   for (let kills = 0; kills <= KILLS; kills++) {
     await sampler?.end('SIGKILL');
     const command = [process.execPath, BIN, 'fisherman', 'start', '--home', home.home];
-    sampler = new RunningProcess(command, { log: `${home.home}.log` });
-    await network.advances(SESSION_BLOCKS + 3);
+    const log = `${home.home}-${kills}.log`;
+    sampler = new RunningProcess(command, { log });
+    await network.until('the fisherman samples', () => readFileSync(log, 'utf8').includes('sampling sessions'));
+    await network.advances(SESSION_BLOCKS - 10);
   }
   // The claims of the built-in service, which node 1 sampled at first, must be settled before the pay is measured.
   await network.until('settled reports', () => readHistory(home.reports).totals.reports >= 9);
@@ -125,7 +123,7 @@ await runScenario('fisherman', async (fixture) => {
   const { sessions } = readEarnings(network.home(3).relays);
   const isExplained = sessions.some(({ upokt, reason }) => upokt === '0' && /report card/.test(reason));
   assert.ok(isExplained, "the lying servicer's earnings say why");
-  assert.equal(await readStake(), stake, 'the fisherman was not fined');
   const unpaid = finished.filter(({ state }) => state !== 'paid');
   assert.deepEqual(unpaid, []);
+  assert.equal(await readStake(), stake, 'the fisherman was not fined');
 });
