@@ -16,15 +16,17 @@ export function buildGouroboros(): string {
 
 export function buildPallas(): string {
   const target = join(CACHE, 'pallas');
-  runIn('pallas', 'cargo', 'build', '--release', '--target-dir', target);
-  return join(target, 'release', 'pallas-peer');
+  runIn('pallas', 'cargo', 'build', '--target-dir', target);
+  return join(target, 'debug', 'pallas-peer');
 }
 
 /** Installs python-cardano into a virtual environment, and returns its interpreter. */
 export function installPythonCardano(): string {
   const environment = join(CACHE, 'python-cardano');
+  // Optimizing its C extensions would take longer than the scenario.
+  const options = { env: { ...process.env, CFLAGS: '-O0 -g0' }, stdio: 'inherit' } as const;
   const install = (...args: string[]) =>
-    execFileSync(join(environment, 'bin', 'pip'), ['install', '--quiet', ...args], { stdio: 'inherit' });
+    execFileSync(join(environment, 'bin', 'pip'), ['install', '--quiet', ...args], options);
   execFileSync('python3', ['-m', 'venv', environment], { stdio: 'inherit' });
   install('Cython<3', 'setuptools', 'wheel', 'cbor', 'gevent', 'recordclass');
   install('--no-build-isolation', '--no-deps', 'python-cardano==1.0.1');
