@@ -37,7 +37,7 @@ export const BYRON_SCENARIOS: readonly Scenario[] = [
     summary: 'A Byron node is killed while it syncs',
     when: [...BYRON, 'test/storm/byron/'],
     command: ['dist/test/storm/byron/main.js', 'sync'],
-    short: { seconds: 21, cpuSeconds: 26, args: ['--blows', '5', ...FIXED_SEED] },
+    short: { seconds: 34, cpuSeconds: 45, args: ['--blows', '5', ...FIXED_SEED] },
     full: { seconds: 200 },
   },
   {

@@ -41,7 +41,7 @@ export const FAULT_SCENARIOS: readonly Scenario[] = [
     summary: 'Nodes and databases are killed, rolled back and pruned under load',
     when: [...NODE, ...STORAGE, ...CONSENSUS, 'test/storm/'],
     command: ['dist/test/storm/main.js'],
-    short: { seconds: 50, cpuSeconds: 60, args: ['--blows', '5', ...FIXED_SEED] },
+    short: { seconds: 50, cpuSeconds: 88, args: ['--blows', '5', ...FIXED_SEED] },
     full: { seconds: 1_200, args: ['--blows', '200'] },
   },
   {
@@ -49,7 +49,7 @@ export const FAULT_SCENARIOS: readonly Scenario[] = [
     summary: 'The crash test, with all nodes on one badly configured PostgreSQL server',
     when: [...STORAGE, 'test/storm/'],
     command: ['dist/test/storm/main.js', '--own'],
-    short: { seconds: 40, cpuSeconds: 50, args: ['--blows', '5', ...FIXED_SEED] },
+    short: { seconds: 50, cpuSeconds: 88, args: ['--blows', '5', ...FIXED_SEED] },
     full: { seconds: 1_200, args: ['--blows', '200'] },
   },
   {

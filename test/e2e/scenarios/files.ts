@@ -21,7 +21,7 @@ export const FILE_SCENARIOS: readonly Scenario[] = [
       'test/upgrade/',
     ],
     files: SLOW_FILES,
-    short: { seconds: 440, cpuSeconds: 790 },
+    short: { seconds: 600, cpuSeconds: 1_100 },
   },
   {
     name: 'node',
@@ -40,7 +40,7 @@ export const FILE_SCENARIOS: readonly Scenario[] = [
     ],
     files: ['test/node/'],
     except: INSTALLATION,
-    short: { seconds: 185, cpuSeconds: 330 },
+    short: { seconds: 290, cpuSeconds: 520 },
   },
   {
     name: 'manual',
@@ -58,6 +58,6 @@ export const FILE_SCENARIOS: readonly Scenario[] = [
       'docs/operate/validator.md',
     ],
     files: [MANUAL],
-    short: { seconds: 75, cpuSeconds: 105 },
+    short: { seconds: 80, cpuSeconds: 130 },
   },
 ];

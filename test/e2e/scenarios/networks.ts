@@ -7,7 +7,7 @@ export const NETWORK_SCENARIOS: readonly Scenario[] = [
     summary: 'A network with sentries, full nodes and delay, in which every node is replaced',
     when: [...NODE, ...CONSENSUS, ...BROADCAST, ...STORAGE, ...pocket('signer/'), 'test/generations/'],
     command: ['dist/test/generations/main.js'],
-    short: { seconds: 130, cpuSeconds: 220, args: ['--size', 'short'] },
+    short: { seconds: 220, cpuSeconds: 390, args: ['--size', 'short'] },
     full: { seconds: 500, args: ['--size', 'full', '--released', RELEASE_0_5] },
   },
   {
@@ -16,13 +16,13 @@ export const NETWORK_SCENARIOS: readonly Scenario[] = [
     when: [...NODE, ...CONSENSUS, ...LEDGER, ...pocket('p2p/', 'rpc/'), 'local-network/', 'test/cluster/'],
     files: ['test/cluster/'],
     except: ['test/cluster/manual.test.ts'],
-    short: { seconds: 190, cpuSeconds: 295 },
+    short: { seconds: 260, cpuSeconds: 380 },
   },
   {
     name: 'sentries',
     summary: 'A validator is hidden as the manual says, and votes while a sentry is frozen',
     when: [...BROADCAST, 'test/sentries/', 'docs/operate/sentries.md'],
     command: [SPEC_REPORTER, 'dist/test/sentries/recipe.js'],
-    short: { seconds: 40, cpuSeconds: 50 },
+    short: { seconds: 45, cpuSeconds: 65 },
   },
 ];

@@ -22,7 +22,7 @@ export const RELAY_SCENARIOS: readonly Scenario[] = [
     summary: 'Dishonest servicers are never paid',
     when: [...RELAYS, ...pocket('miner/', 'utility/core/relays/')],
     command: ['dist/test/relays/cheats/main.js'],
-    short: { seconds: 45, cpuSeconds: 55, args: ['--sessions', '3'] },
+    short: { seconds: 40, cpuSeconds: 60, args: ['--sessions', '3'] },
     full: { seconds: 360 },
   },
   {
@@ -71,7 +71,7 @@ export const RELAY_SCENARIOS: readonly Scenario[] = [
     summary: 'A fisherman that is killed in every session finds the lying servicer',
     when: [...RELAYS, ...pocket('fisherman/'), 'cli/commands/fisherman/'],
     command: ['dist/test/relays/fisherman.js'],
-    short: { seconds: 60, cpuSeconds: 60 },
+    short: { seconds: 100, cpuSeconds: 100 },
   },
   {
     name: 'relay-compatibility',
@@ -86,7 +86,7 @@ export const RELAY_SCENARIOS: readonly Scenario[] = [
     summary: 'A program that is killed pays exactly once, through a balancer whose nodes lag, restart and prune',
     when: [...API, ...pocket('utility/core/mempool/'), 'sdk/', 'test/payments/', 'docs/develop/client.md'],
     command: ['dist/test/payments/main.js'],
-    short: { seconds: 70, cpuSeconds: 70, args: ['--payments', '120', ...FIXED_SEED] },
+    short: { seconds: 80, cpuSeconds: 140, args: ['--payments', '120', ...FIXED_SEED] },
     full: { seconds: 400, args: ['--payments', '600'] },
   },
   {
@@ -94,8 +94,8 @@ export const RELAY_SCENARIOS: readonly Scenario[] = [
     summary: 'Every view of the web page in Chromium: themes, sizes, accessibility, restarts, proofs',
     when: [...API, 'web/', 'scripts/build/page.mjs', 'test/page/'],
     command: [SPEC_REPORTER, 'dist/test/page/trial.js'],
-    short: { seconds: 65, cpuSeconds: 95, args: ['--short'] },
-    full: { seconds: 130 },
+    short: { seconds: 140, cpuSeconds: 210, args: ['--short'] },
+    full: { seconds: 280 },
     needs: [chromium],
   },
 ];

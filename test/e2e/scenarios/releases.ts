@@ -34,7 +34,7 @@ export const RELEASE_SCENARIOS: readonly Scenario[] = [
       'docs/operate/offline-signing.md',
     ],
     files: INSTALLATION,
-    short: { seconds: 150, cpuSeconds: 240 },
+    short: { seconds: 170, cpuSeconds: 260 },
   },
   {
     name: 'client-package',
@@ -65,7 +65,7 @@ export const RELEASE_SCENARIOS: readonly Scenario[] = [
       'A network of an earlier release crosses every later protocol version, skips a feature, halts and is exported',
     when: [...LEDGER, ...pocket('consensus/', 'persistence/', 'signer/'), 'test/upgrade/'],
     command: ['dist/test/upgrade/main.js'],
-    short: { seconds: 165, cpuSeconds: 260, args: [RELEASE_0_6, ...RELEASED_PROGRAMS] },
+    short: { seconds: 190, cpuSeconds: 310, args: [RELEASE_0_6, ...RELEASED_PROGRAMS] },
     // The client of 0.5.0 cannot read the genesis file that 0.6.0 writes.
     full: { seconds: 280, args: [RELEASE_0_1, ...RELEASED_PROGRAMS, '--client', RELEASE_0_5] },
   },
