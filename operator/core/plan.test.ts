@@ -102,6 +102,33 @@ describe('the operator planner', () => {
     simulation.settle();
   });
 
+  test('pauses each validator once, although nodes miss a health request now and then', () => {
+    for (let run = 0; run < RUNS; run++) {
+      const simulation = started(4, SEED * 3_000 + run);
+      const { cluster, draw } = simulation;
+      cluster.chain!.params.minimumPauseBlocks = 4n;
+      simulation.afterTick = () => {
+        assertUndisturbed(simulation);
+        cluster.busy.clear();
+        if (draw(5) === 0) cluster.busy.add(1 + draw(4));
+      };
+      change(simulation, { revision: 'v2' });
+      assert.deepEqual(simulation.transactions().sort(), rollout(1, 2, 3, 4).sort());
+    }
+  });
+
+  test('unpauses the next validator with its old version if an updated one signs but stays unready', () => {
+    const simulation = watched(started());
+    const { cluster } = simulation;
+    cluster.edit({ revision: 'v2' });
+    simulation.until(() => simulation.transactions().includes('pause 3'));
+    cluster.busy.add(4);
+    simulation.run(100);
+    assert.deepEqual([simulation.transactions(), cluster.podsWith((one) => one === 'v2')], [rollout(4, 3), [4]]);
+    cluster.busy.clear();
+    simulation.settle();
+  });
+
   test('quotes the refusal of a first pod or an evicted one, and recovers with a corrected spec', () => {
     for (const simulation of [new Simulation(SEED), started()]) {
       simulation.cluster.refused.add('v1');

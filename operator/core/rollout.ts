@@ -11,6 +11,8 @@ import { describeValidators, leastNeeded, setWithout, type Validator } from './v
 
 /** A pause must allow this many blocks beyond its minimum for the restart, or the chain would unstake the validator. */
 const RESTART_BLOCKS = 100n;
+/** For this many blocks, a pause outlasts the failed health requests of other validators that still sign. */
+const GRACE_BLOCKS = 30n;
 
 /** The validator whose new pod gets a dry run. Pods differ only in names, so one stands for all. */
 export function findNextToReplace(observation: Observation): Validator | undefined {
@@ -43,21 +45,29 @@ export function planRollout(observation: Observation, chain: ChainState, validat
   const { dryRunRefusal } = observation;
   const kept = validators.filter(({ isLeaving }) => !isLeaving);
   // An updated validator that is unhealthy may have a bad version, which must not spread.
-  const isBlocked = kept.some(({ isOutdated, isHealthy }) => !isOutdated && !isHealthy);
-  const next = isBlocked ? undefined : leastNeeded(kept.filter(({ isOutdated }) => isOutdated));
+  const suspects = kept.filter(({ isOutdated, isHealthy }) => !isOutdated && !isHealthy);
+  const next = suspects.length > 0 ? undefined : leastNeeded(kept.filter(({ isOutdated }) => isOutdated));
   // A validator in maintenance is paused like one that is updated, and then waits like one that is not ready.
   const updates = kept.filter((one) =>
     one.pod?.isInMaintenance
       ? one.isActive
       : dryRunRefusal === undefined && (one === next || (one.isOutdated && !one.isActive && one.unready !== undefined)),
   );
-  const paused = kept.filter((one) => one.stake?.pausedHeight !== undefined && !updates.includes(one));
+  const paused = kept.filter(
+    (one) => one.stake?.pausedHeight !== undefined && !updates.includes(one) && !keepsPause(one, suspects, chain),
+  );
   return [
     ...(dryRunRefusal === undefined ? [] : [stallRollout(dryRunRefusal)]),
     ...updates.map((validator) => planUpdate(observation, chain, validators, validator)),
     ...paused.map((validator) => planUnpause(observation, chain, validator)),
     ...kept.filter(({ isActive }) => isActive).flatMap((validator) => planActive(observation, validator) ?? []),
   ];
+}
+
+/** A busy node fails a health request now and then. Undoing the next pause each time would cost two transactions. */
+function keepsPause({ isOutdated, stake }: Validator, suspects: readonly Validator[], chain: ChainState): boolean {
+  if (!isOutdated || suspects.length === 0 || chain.height >= stake!.pausedHeight! + GRACE_BLOCKS) return false;
+  return suspects.every(({ isActive, member }) => isActive && chain.recentSigners.has(member.address!));
 }
 
 function planUpdate(

@@ -35,6 +35,8 @@ export class ModelCluster {
   readonly objects = new Map<number, ModelObjects>();
   /** The validators whose machines are down. */
   readonly down = new Set<number>();
+  /** The validators that vote, but answer the operator's health requests too late. */
+  readonly busy = new Set<number>();
   /** The revisions whose pods the API server does not admit. */
   readonly refused = new Set<string>();
   /** The ticks since the last block. */
@@ -150,7 +152,7 @@ export class ModelCluster {
     const nodes = new Map<number, NodeHealth>();
     for (const [id, { pod }] of objects) {
       const health = pod?.uid === this.objects.get(id)!.pod?.uid ? this.#health(id) : undefined;
-      if (health !== undefined) nodes.set(id, health);
+      if (health !== undefined && !this.busy.has(id)) nodes.set(id, health);
     }
     const isServed = [...nodes].some(([id, { isReady }]) => isReady && !objects.get(id)!.pod!.isTerminating);
     const height = (this.chain?.height ?? 0n) - BigInt(this.#draw(3));
