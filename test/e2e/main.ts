@@ -2,8 +2,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { delimiter, join } from 'node:path';
+import { CACHE } from '../support/cache.ts';
 import { ROOT } from '../support/pages.ts';
-import { CACHE } from '../support/programs.ts';
 import { findBase, hasCommit, listChanges, numberOfHead } from './git.ts';
 import { HELP, type Options, parseOptions, UsageError } from './options.ts';
 import { type Job, planJobs } from './plan.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { CACHE } from '../support/programs.ts';
+import { CACHE } from '../support/cache.ts';
 import { type Options, UsageError } from './options.ts';
 import { commandOf, type Preparation, type Release, type Scenario, type Size } from './scenario.ts';
 
@@ -39,7 +39,7 @@ const limitOf = (seconds: number): number => 3 * seconds + 240;
 const checkoutOf = ({ commit }: Release): string => join(CACHE, 'releases', commit);
 
 function buildOf(release: Release): Preparation {
-  const command = ['dist/test/e2e/build-release.js', release.commit, checkoutOf(release)];
+  const command = ['dist/test/e2e/build-release.js', release.commit];
   return { name: `release-${release.commit}`, command };
 }
 

@@ -9,7 +9,8 @@ import { parseConfig } from '../../config/load.ts';
 import { nodeConfig } from '../../operator/core/objects.ts';
 import { podTemplate } from '../../operator/core/pod-template.ts';
 import { exampleNetwork } from '../../operator/testing/example-network.ts';
-import { CACHE, findProgram } from '../support/programs.ts';
+import { CACHE } from '../support/cache.ts';
+import { findProgram } from '../support/programs.ts';
 import type { Container } from './harness/objects.ts';
 import { CHART } from './scenarios/chart-values.ts';
 

@@ -1,34 +1,36 @@
 /** Builds the third-party programs into the cache. Each function returns its program's path. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
+import { cached, digestOf } from '../support/cache.ts';
 import { ROOT } from '../support/pages.ts';
-import { CACHE } from '../support/programs.ts';
+import { buildGo } from '../support/programs.ts';
 
-function runIn(directory: string, program: string, ...args: string[]): void {
-  execFileSync(program, args, { cwd: join(ROOT, 'test', 'peers', directory), stdio: 'inherit' });
-}
+const PEERS = join(ROOT, 'test', 'peers');
+const PYTHON_CARDANO = '1.0.1';
 
 export function buildGouroboros(): string {
-  const path = join(CACHE, 'gouroboros');
-  runIn('gouroboros', 'go', 'build', '-buildvcs=false', '-o', path);
-  return path;
+  return buildGo('gouroboros', join(PEERS, 'gouroboros'));
 }
 
 export function buildPallas(): string {
-  const target = join(CACHE, 'pallas');
-  runIn('pallas', 'cargo', 'build', '--target-dir', target);
+  const cwd = join(PEERS, 'pallas');
+  const sources = ['Cargo.toml', 'Cargo.lock', 'src'].map((name) => join(cwd, name));
+  const target = cached(`pallas-${digestOf(...sources)}`, (into) => {
+    execFileSync('cargo', ['build', '--target-dir', into], { cwd, stdio: 'inherit' });
+  });
   return join(target, 'debug', 'pallas-peer');
 }
 
 /** Installs python-cardano into a virtual environment, and returns its interpreter. */
 export function installPythonCardano(): string {
-  const environment = join(CACHE, 'python-cardano');
-  // Optimizing its C extensions would take longer than the scenario.
-  const options = { env: { ...process.env, CFLAGS: '-O0 -g0' }, stdio: 'inherit' } as const;
-  const install = (...args: string[]) =>
-    execFileSync(join(environment, 'bin', 'pip'), ['install', '--quiet', ...args], options);
-  execFileSync('python3', ['-m', 'venv', environment], { stdio: 'inherit' });
-  install('Cython<3', 'setuptools', 'wheel', 'cbor', 'gevent', 'recordclass');
-  install('--no-build-isolation', '--no-deps', 'python-cardano==1.0.1');
+  const environment = cached(`python-cardano-${PYTHON_CARDANO}`, (into) => {
+    // Optimizing its C extensions would take longer than the scenario.
+    const options = { env: { ...process.env, CFLAGS: '-O0 -g0' }, stdio: 'inherit' } as const;
+    const install = (...args: string[]) =>
+      execFileSync(join(into, 'bin', 'pip'), ['install', '--quiet', ...args], options);
+    execFileSync('python3', ['-m', 'venv', into], options);
+    install('Cython<3', 'setuptools', 'wheel', 'cbor', 'gevent', 'recordclass');
+    install('--no-build-isolation', '--no-deps', `python-cardano==${PYTHON_CARDANO}`);
+  });
   return join(environment, 'bin', 'python');
 }

@@ -1,9 +1,7 @@
+import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-
-/** What tests build or download, and keep for their next run. Git ignores it. */
-export const CACHE = fileURLToPath(new URL('../../../.cache', import.meta.url));
+import { cached, digestOf } from './cache.ts';
 
 /** The path of the first of these programs that is on PATH. */
 export function findProgram(...names: string[]): string | undefined {
@@ -15,4 +13,13 @@ export function findChromium(): string | undefined {
   const { CHROMIUM } = process.env;
   if (CHROMIUM) return existsSync(CHROMIUM) ? CHROMIUM : undefined;
   return findProgram('chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable');
+}
+
+/** Builds a Go program into the cache, and returns its path. Debug information would only slow the build. */
+export function buildGo(name: string, module: string, ...args: string[]): string {
+  const flags = ['-mod=readonly', '-buildvcs=false', '-gcflags=all=-dwarf=false', '-ldflags=-s -w'];
+  const directory = cached(`${name}-${digestOf(module)}`, (into) => {
+    execFileSync('go', ['build', ...flags, '-o', join(into, name), ...args], { cwd: module, stdio: 'inherit' });
+  });
+  return join(directory, name);
 }
