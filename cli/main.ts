@@ -1,23 +1,4 @@
-import { refuseDebugSignal } from '../runtime/io/process/debugger.ts';
-import { program } from './program.ts';
-import { reportError } from './terminal/terminal.ts';
-
 /** The entry point of the `potoroo` command. */
+import { runCommandLine } from './run.ts';
 
-refuseDebugSignal();
-// Some container runtimes start processes with a umask of 0. No file or directory of a node may be world-writable.
-process.umask(process.umask(0o077) | 0o002);
-// Errors outside the command's own promise chain also end in a coded line.
-process.on('uncaughtException', (error) => process.exit(reportError(error)));
-try {
-  const potoroo = await program(process.argv[2]);
-  await potoroo.parseAsync(process.argv);
-} catch (error) {
-  process.exitCode = reportError(error);
-}
-// A full pipe takes the rest of the output only as its reader gets to it. The reader may also have left.
-for (const stream of [process.stdout, process.stderr]) {
-  if (stream.writableLength > 0) await new Promise((resolve) => stream.on('error', resolve).write('', resolve));
-}
-// Exit even if an abandoned request or timer is still open.
-process.exit();
+await runCommandLine();

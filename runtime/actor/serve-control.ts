@@ -1,0 +1,121 @@
+/** The actor's side of the supervisor's control calls. */
+import { randomBytes } from 'node:crypto';
+import type { Logger } from 'pino';
+import { type Clock, systemClock } from '../clock.ts';
+import { CodedError, toErrorRecord } from '../errors.ts';
+import { reopenLog } from '../logging/logging.ts';
+import { portChannel } from '../messaging/channel.ts';
+import type { Protocol } from '../messaging/protocol.ts';
+import { systemRandom } from '../random.ts';
+import type { SpanRecorder } from '../tracing/recorder.ts';
+import type { ActorDefinition } from './actor.ts';
+import { declaredActor, type Notice, type Outcome, type WorkerControl, type WorkerStart } from './control.ts';
+import { injectFault } from './fault.ts';
+import type { FlightRecorder } from './flight-recorder.ts';
+import { ActorHost } from './host.ts';
+import { threadMetrics } from './host-metrics.ts';
+import type { LoopDelay } from './loop-delay.ts';
+import { createScheduler } from './scheduler.ts';
+
+/** Imports the module with an actor's definition. */
+export type Load = (start: WorkerStart) => Promise<{ default: ActorDefinition<Protocol, unknown> }>;
+
+/** The thread on which an actor runs. */
+export interface Thread {
+  readonly log: Logger;
+  readonly box: FlightRecorder;
+  readonly delay: LoopDelay;
+  readonly clock: Clock;
+  readonly load: Load;
+  /** Called once the actor is ready. */
+  readonly started: () => void;
+  /** Sends a notice to the supervisor. */
+  readonly notify: (notice: Notice) => void;
+  /** Ends the actor because of its own fault. */
+  readonly crash: (error: unknown) => void;
+  /** Set once the module is loaded. */
+  host: ActorHost | undefined;
+  isReady: boolean;
+}
+
+async function outcome<T>(work: () => T | Promise<T>): Promise<Outcome<T>> {
+  try {
+    return { ok: true, value: await work() };
+  } catch (error) {
+    return { ok: false, error: toErrorRecord(error) };
+  }
+}
+
+export function createControl(start: WorkerStart, thread: Thread): Omit<WorkerControl, 'beat'> {
+  const { log, box } = thread;
+  const hosted = (): ActorHost => {
+    if (!thread.host) throw new Error(`${start.name}: a control call came before load`);
+    return thread.host;
+  };
+  return {
+    load: () =>
+      outcome(async () => {
+        const definition = (await thread.load(start)).default;
+        requireName(start, definition.protocol);
+        thread.host = createHost(definition, start, { ...thread, recorder: await recorderOf(start) });
+        return declaredActor(definition);
+      }),
+    start: () => outcome(() => hosted().start()),
+    connect: ({ port, ...binding }) => outcome(() => hosted().bind({ ...binding, channel: portChannel(port) })),
+    ready: () =>
+      outcome(async () => {
+        await hosted().ready();
+        thread.started();
+        thread.isReady = true;
+      }),
+    inject: (fault) =>
+      outcome(() => {
+        // Messages that happen to be in progress did not cause this crash.
+        box.absolve();
+        injectFault(fault);
+      }),
+    renewLog: (level) => outcome(() => reopenLog(log, level)),
+    reconfigure: (config) => outcome(() => hosted().reconfigure(config)),
+    stop: () => outcome(() => hosted().stop()),
+  };
+}
+
+/** Peers address an actor by its protocol's name, so nothing would reach a child that has another. */
+function requireName({ name, module }: WorkerStart, protocol: Protocol): void {
+  if (name === protocol.name) return;
+  throw new CodedError(
+    'ACTOR_SPEC_INVALID',
+    `The child is named ${name}, but ${module} implements the protocol ${protocol.name}. Use one name for both.`,
+  );
+}
+
+/** The recorder's module is loaded only if tracing is enabled. */
+async function recorderOf({ name, tracing }: WorkerStart): Promise<SpanRecorder | undefined> {
+  if (tracing === undefined) return undefined;
+  const { SpanRecorder } = await import('../tracing/recorder.ts');
+  return new SpanRecorder(name, systemClock, randomBytes(4).toString('hex'), tracing);
+}
+
+function createHost(
+  definition: ActorDefinition<Protocol, unknown>,
+  { name, incarnation, config, quarantine }: WorkerStart,
+  { log, box, delay, recorder, clock, notify, crash }: Thread & { recorder: SpanRecorder | undefined },
+): ActorHost {
+  const host = new ActorHost(definition, {
+    name,
+    incarnation,
+    config,
+    clock,
+    random: systemRandom,
+    log,
+    schedule: createScheduler(),
+    fail: (error) => {
+      box.blameRunning();
+      crash(error);
+    },
+    thread: { box, quarantine, notify },
+    recorder,
+  });
+  threadMetrics(host.registry, delay, box);
+  return host;
+}
