@@ -74,7 +74,7 @@ async function soak(): Promise<number> {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => network.end());
     await watch(network, file);
     const code = (await network.exit) ?? 1;
-    const report = network.stdout.trim().split('\n').at(-1);
+    const report = network.command.stdout.trim().split('\n').at(-1);
     if (!report)
       process.stderr.write(`the local network ended with ${code} and without a report:\n${network.output}\n`);
     conclude(file, report ? JSON.parse(report) : null);

@@ -187,7 +187,8 @@ export class Localnet {
   }
 }
 
-function published({ home }: NodeStatus): Pick<NodeStatus, 'psql_url'> {
+/** The status fields that a node publishes when it has started. */
+export function published({ home }: NodeStatus): Pick<NodeStatus, 'psql_url'> {
   try {
     const node = JSON.parse(readFileSync(homeLayout(home).nodeFile, 'utf8')) as { psql_url?: string };
     return { psql_url: node.psql_url ?? null };

@@ -3,7 +3,7 @@ import { basename, delimiter, dirname, join } from 'node:path';
 import { homeLayout } from '../../actors/home-layout.ts';
 import type { NodeStatus } from '../../local-network/files.ts';
 import { findDataDirectory } from '../../runtime/io/postgres/embedded/location.ts';
-import { wipeHome } from '../../test/support/networks/in-process-network.ts';
+import { wipeHome } from '../../test/support/edit-config.ts';
 import type { RunningProcess } from '../../test/support/running-command.ts';
 import { scrape } from '../support/exposition.ts';
 import { diskBytes } from './disk.ts';

@@ -62,7 +62,7 @@ const SCRIPT = {
 const DYNAMIC_IMPORT = /(?<![\w$.#])import\((?![\w,\s]*\)\s*\{).*/;
 
 /** The name and directory of each actor. An actor is a directory with an index.ts. */
-function actors() {
+export function actors() {
   return readdirSync(join(root, 'actors'), { recursive: true })
     .filter((file) => /^([^/]+\/){1,2}index\.ts$/.test(file))
     .map(dirname)
@@ -81,10 +81,8 @@ export function writtenEntries(textOf) {
 }
 
 /** An actor's entry point, which serves its definition. */
-const actorEntries = writtenEntries(
-  (path) => `import { serveActor } from './runtime/actor/serve-actor.ts';
-serveActor(() => import('./${path}/index.ts'), keepCode);`,
-);
+const entryOf = (path) => `import { serveActor } from './runtime/actor/serve-actor.ts';
+serveActor(() => import('./${path}/index.ts'), keepCode);`;
 
 /**
  * Writes dist/threads/ and returns esbuild's metafiles. The directory has the same depth as the compiled modules that
@@ -96,13 +94,14 @@ export async function bundleThreads(dist) {
   rmSync(directory, { recursive: true, force: true });
   return Promise.all([
     bundle({ ...PARTS, outdir: directory, entryPoints: ENTRIES }),
-    ...actors().map(([name, path]) => bundleActor(directory, name, path)),
+    ...actors().map(([name, path]) => bundleScript(directory, name, entryOf(path))),
   ]);
 }
 
-/** Writes an actor's script and the module that its thread starts from. */
-async function bundleActor(directory, name, path) {
-  const made = await bundle({ ...SCRIPT, outdir: directory, entryPoints: { [name]: `written:${path}` } });
+/** Bundles this source text into a script, and writes the module that runs the script from the code cache. */
+export async function bundleScript(directory, name, source) {
+  const options = { ...SCRIPT, outdir: directory, entryPoints: { [name]: `written:${name}` } };
+  const made = await bundle(options, [writtenEntries(() => source)]);
   const script = Object.keys(made.outputs).find((file) => file.endsWith('.cjs'));
   const [call] = DYNAMIC_IMPORT.exec(readFileSync(join(root, script), 'latin1')) ?? [];
   if (call !== undefined) throw new Error(`${script} calls import(), which a cached script cannot do: ${call.trim()}`);
@@ -114,8 +113,8 @@ runCompiled(new URL('./${basename(script)}', import.meta.url));
 }
 
 /** Returns esbuild's metafile. */
-async function bundle(options) {
-  const plugins = [actorEntries, leanPackages, binaryBytea];
+async function bundle(options, entryPlugins = []) {
+  const plugins = [...entryPlugins, leanPackages, binaryBytea];
   const { metafile } = await build({
     ...options,
     plugins,

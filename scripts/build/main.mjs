@@ -78,7 +78,8 @@ const BUILD = {
     }
     await compile('tsconfig.json');
     const { bundlePackages } = await import('./packages.mjs');
-    await bundlePackages(root, dist);
+    const { bundleOneThread } = await import('./one-thread.mjs');
+    await Promise.all([bundlePackages(root, dist), bundleOneThread(dist)]);
   },
 };
 

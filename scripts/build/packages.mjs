@@ -70,7 +70,7 @@ export async function bundlePackages(root, dist) {
 function importedBy(dist) {
   const modules = new Set();
   for (const file of readdirSync(dist, { recursive: true })) {
-    if (!file.endsWith('.js') || /^(threads|client|page|node_modules)\b/.test(file)) continue;
+    if (!file.endsWith('.js') || /^(threads|one-thread|client|page|node_modules)\b/.test(file)) continue;
     for (const [, bound, loaded] of readFileSync(join(dist, file), 'utf8').matchAll(IMPORT))
       modules.add(bound ?? loaded);
   }

@@ -20,9 +20,8 @@ import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { openSql } from '../support/checks/chain-audit.ts';
 import { potoroo, potorooJson } from '../support/command.ts';
-import { editConfig } from '../support/edit-config.ts';
+import { editConfig, wipeHome } from '../support/edit-config.ts';
 import { MovedSigner } from '../support/faults/moved-signer.ts';
-import { wipeHome } from '../support/networks/in-process-network.ts';
 import { LocalNetwork } from '../support/networks/local-network.ts';
 import { step } from '../support/step.ts';
 

@@ -49,7 +49,7 @@ test('a local network stops on Ctrl-C, resumes where it stopped, and traces a tr
 
   await network.reaches(before + 3);
   assert.equal(await network.end('SIGINT'), 0, network.output);
-  const report = JSON.parse(network.stdout) as LocalnetReport;
+  const report = JSON.parse(network.command.stdout) as LocalnetReport;
   assert.ok(report.height >= before + 3);
   assert.ok(report.state_hashes_equal);
 });

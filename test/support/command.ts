@@ -5,6 +5,8 @@ import { exponentialDelayMs } from '../../runtime/util/backoff.ts';
 
 /** The command that users run. */
 export const BIN = fileURLToPath(new URL('../../../bin/potoroo', import.meta.url));
+/** The same command with all actors on its main thread. It is cheaper, but an actor cannot be killed or blocked alone. */
+export const ONE_THREAD_BIN = fileURLToPath(new URL('../../one-thread/main.js', import.meta.url));
 
 const FIRST_POLL_MS = 10;
 const MAX_POLL_MS = 100;

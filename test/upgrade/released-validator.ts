@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
+import { wipeHome } from '../support/edit-config.ts';
 import { MovedSigner } from '../support/faults/moved-signer.ts';
-import { wipeHome } from '../support/networks/in-process-network.ts';
 import type { LocalNetwork } from '../support/networks/local-network.ts';
 import { RunningProcess } from '../support/running-command.ts';
 

@@ -16,7 +16,7 @@ export async function interruptAndResume(directory: string): Promise<void> {
     const next = new LocalNetwork(directory, ...options, '--blocks', '2', '--json');
     assert.equal(await next.exit, 0, next.output);
     assert.equal(next.output.includes('linking:'), reports.length === 0, next.output);
-    reports.push(JSON.parse(next.stdout));
+    reports.push(JSON.parse(next.command.stdout));
   }
   assert.deepEqual(reports[1].link, reports[0].link);
   assert.ok(reports[1].a.height > reports[0].a.height);

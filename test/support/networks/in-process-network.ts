@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { homeLayout } from '../../../actors/home-layout.ts';
@@ -16,15 +16,7 @@ import { latestHeight } from '../../../sdk/node/block-hashes.ts';
 import { NodeClient } from '../../../sdk/node/node-client.ts';
 import { assertOneChain, loadKeysOf, loadOn } from '../checks/load.ts';
 import { type Poll, retryUntil } from '../command.ts';
-import { editGenesis } from '../edit-config.ts';
-
-/** The entries of a home that `wipeHome` keeps. */
-const KEPT = new Set(['config.json', 'genesis.json', 'keys', 'signer']);
-
-/** Deletes everything but a stopped node's identity and safety record, so that it starts from genesis. */
-export function wipeHome(home: string): void {
-  for (const name of readdirSync(home)) if (!KEPT.has(name)) rmSync(join(home, name), { recursive: true });
-}
+import { editGenesis, wipeHome } from '../edit-config.ts';
 
 /** Real nodes in this process, under load. Tests inject faults into the first, the target. */
 export class InProcessNetwork {
