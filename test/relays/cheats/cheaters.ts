@@ -12,7 +12,7 @@ import { CHEATS, FALSE_UNITS } from '../../../actors/pocket/utility/testing/chea
 import type { TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
 import { claimOf, type Served, serve } from '../../../actors/pocket/utility/testing/relays.ts';
 import { refusingPort } from '../../../runtime/testing/refusing-port.ts';
-import type { LocalNetwork } from '../../support/networks/local-network.ts';
+import type { TestNetwork } from '../../support/networks/test-network.ts';
 
 const SERVICE = '0002';
 const OTHER_SERVICE = '0003';
@@ -20,7 +20,13 @@ const APPLICATION_STAKE_UPOKT = 10_000_000_000_000n;
 /** A cheater can pay the penalties of a thousand sessions. */
 const SERVICER_STAKE_UPOKT = 1_000_000_000_000n;
 /** The blocks allowed for the stakes to be committed. */
-const STAKING_BLOCKS = 20n;
+const STAKING_BLOCKS = 40n;
+
+/** What the test does once the chain has this height. */
+export interface Move {
+  readonly height: bigint;
+  run(): Promise<void>;
+}
 
 /** How many keys they need. */
 export const CHEATERS = 3 + Object.keys(CHEATS).length;
@@ -33,7 +39,9 @@ export class Cheaters {
   readonly refusals = new Map<string, number>();
   /** Each servicer's output address, which receives only its rewards. The first servicer is honest. */
   readonly outputs: ReadonlyMap<TestKey, Uint8Array>;
-  readonly #network: LocalNetwork;
+  /** The uPOKT that the honest servicer must have received. */
+  earned = 0n;
+  readonly #network: TestNetwork;
   readonly #rules: RelayRules;
   readonly #api: NodeApi;
   readonly #chain: ChainApi;
@@ -44,7 +52,7 @@ export class Cheaters {
   readonly #cheats: readonly TestKey[];
 
   /** @param keys CHEATERS funded keys */
-  constructor(network: LocalNetwork, rules: RelayRules, keys: readonly TestKey[]) {
+  constructor(network: TestNetwork, rules: RelayRules, keys: readonly TestKey[]) {
     this.#network = network;
     this.#rules = rules;
     this.#api = new NodeApi({ url: network.node(1).rpc_url, address_file: '' });
@@ -76,13 +84,15 @@ export class Cheaters {
       const refusal = await this.#submit({ type: 'utility.MessageStake', actorType, ...common }, key, soon);
       if (refusal !== null) throw new Error(`a stake was refused with ${refusal.code}, ${refusal.message}`);
     };
-    await stake(this.#application, ACTOR_APP, SERVICE, APPLICATION_STAKE_UPOKT);
-    await stake(this.#otherService, ACTOR_SERVICER, OTHER_SERVICE, SERVICER_STAKE_UPOKT);
-    for (const key of this.outputs.keys()) await stake(key, ACTOR_SERVICER, SERVICE, SERVICER_STAKE_UPOKT);
+    await Promise.all([
+      stake(this.#application, ACTOR_APP, SERVICE, APPLICATION_STAKE_UPOKT),
+      stake(this.#otherService, ACTOR_SERVICER, OTHER_SERVICE, SERVICER_STAKE_UPOKT),
+      ...[...this.outputs.keys()].map((key) => stake(key, ACTOR_SERVICER, SERVICE, SERVICER_STAKE_UPOKT)),
+    ]);
   }
 
-  /** Runs the session of this height until its claims are settled. Returns the honest servicer's reward in uPOKT. */
-  async play(height: number): Promise<bigint> {
+  /** Serves the session of this height, and returns the moves until its claims are settled. */
+  async serve(height: number): Promise<Move[]> {
     const [application, honest, otherService] = [this.#application, this.#honest, this.#otherService];
     const session = await fetchSession(this.#api, application.hex, SERVICE, BigInt(height));
     const { session_height: sessionHeight, num_session_blocks: blocks, session_id: sessionId } = session;
@@ -95,39 +105,44 @@ export class Cheaters {
       return { how, key, lie: cheat(claimId, key, application) };
     });
 
-    await this.#reaches(windows.claimOpen);
-    const claims: [Served, TestKey][] = [[truth, honest], ...lies.map(({ lie, key }): [Served, TestKey] => [lie, key])];
-    // All at once, because on a busy machine the window could close before the last one's turn.
-    await Promise.all(claims.map(([served, key]) => this.#mustPass(claimOf(served, key), key, windows.claimClose)));
-    const foreign = { ...truth, claimId: { ...truth.claimId, servicer: otherService.address } };
-    await this.#mustFail(
-      'a claim of another servicer',
-      claimOf(foreign, otherService),
-      otherService,
-      windows.claimClose,
-    );
-    for (const [, key] of claims) await this.#isClaimed(sessionHeight, key);
-    await this.#mustFail('a second claim', claimOf(truth, honest), honest, windows.claimClose);
-
-    await this.#reaches(windows.proofOpen);
-    const seed = (await this.#chain.beacon(windows.proofOpen - 1n))!;
-    await this.#mustPass(truth.prove(seed, honest), honest, windows.proofClose);
-    await Promise.all(
-      lies.map(({ how, lie, key }) =>
-        this.#mustFail(`the proof of a servicer that ${how}`, lie.prove(seed, key), key, windows.proofClose),
-      ),
-    );
-    await this.#mustFail('a late claim', claimOf(truth, honest), honest, windows.proofClose);
-    await this.#reaches(windows.lastSettlement);
-    return splitPayment(priceOfUnits(units + 1n, this.#rules)).servicer;
-  }
-
-  #reaches(height: bigint): Promise<void> {
-    return this.#network.reaches(Number(height), [1]);
+    const claim = async (): Promise<void> => {
+      const claims: [Served, TestKey][] = [
+        [truth, honest],
+        ...lies.map(({ lie, key }): [Served, TestKey] => [lie, key]),
+      ];
+      await Promise.all(claims.map(([served, key]) => this.#mustPass(claimOf(served, key), key, windows.claimClose)));
+      const foreign = { ...truth, claimId: { ...truth.claimId, servicer: otherService.address } };
+      await this.#mustFail(
+        'a claim of another servicer',
+        claimOf(foreign, otherService),
+        otherService,
+        windows.claimClose,
+      );
+      for (const [, key] of claims) await this.#isClaimed(sessionHeight, key);
+      await this.#mustFail('a second claim', claimOf(truth, honest), honest, windows.claimClose);
+    };
+    const prove = async (): Promise<void> => {
+      const seed = (await this.#chain.beacon(windows.proofOpen - 1n))!;
+      await this.#mustPass(truth.prove(seed, honest), honest, windows.proofClose);
+      await Promise.all(
+        lies.map(({ how, lie, key }) =>
+          this.#mustFail(`the proof of a servicer that ${how}`, lie.prove(seed, key), key, windows.proofClose),
+        ),
+      );
+      await this.#mustFail('a late claim', claimOf(truth, honest), honest, windows.proofClose);
+    };
+    const settle = async (): Promise<void> => {
+      this.earned += splitPayment(priceOfUnits(units + 1n, this.#rules)).servicer;
+    };
+    return [
+      { height: windows.claimOpen, run: claim },
+      { height: windows.proofOpen, run: prove },
+      { height: windows.lastSettlement, run: settle },
+    ];
   }
 
   async #isClaimed(session: bigint, { hex }: TestKey): Promise<void> {
-    await this.#network.until(`the claim of ${hex} on session ${session}`, async () =>
+    await this.#network.advanceUntil(`the claim of ${hex} on session ${session}`, async () =>
       (await this.#chain.claims([hex], 0n)).find((one) => one.session_height === Number(session)),
     );
   }

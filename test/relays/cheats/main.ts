@@ -7,38 +7,31 @@
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { homeLayout } from '../../../actors/home-layout.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { relayRulesOf } from '../../../actors/pocket/chain/relays/relay-rules.ts';
-import { readEarnings } from '../../../cli/relays/earnings-command.ts';
-import { localnetLayout } from '../../../local-network/files.ts';
 import { loadAccounts } from '../../../local-network/load/accounts.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { potoroo, potorooOrThrow } from '../../support/command.ts';
-import { wipeHome } from '../../support/networks/in-process-network.ts';
-import type { LocalNetwork } from '../../support/networks/local-network.ts';
+import { wipeHome } from '../../support/edit-config.ts';
+import { TestNetwork } from '../../support/networks/test-network.ts';
+import { MinerPace } from '../../support/relays/miners.ts';
 import { runScenario } from '../../support/scenario.ts';
-import { startNetwork } from '../deployment.ts';
+import { sessionParams } from '../deployment.ts';
 import { findBalanceFaults, findStateFaults, readBalances } from './balances.ts';
-import { CHEATERS, Cheaters } from './cheaters.ts';
+import { CHEATERS, Cheaters, type Move } from './cheaters.ts';
 
 /** The length of a session in blocks. */
-const SESSION = 10;
+const SESSION = 12;
 const GENESIS = {
-  block_interval_ms: 250,
-  empty_block_interval_ms: 250,
   params: {
-    blocks_per_session: String(SESSION),
-    claim_window_close_offset: '8',
-    proof_window_close_offset: '8',
+    ...sessionParams(SESSION),
     // Otherwise some false claims would be paid, offset by the penalties for the others.
     proof_request_probability_ppm: '1000000',
     // The scripted servicers do not mine, and their large claims would lower the target.
     target_num_relays: '1000000000',
-    app_unstaking_blocks: '50',
-    servicer_unstaking_blocks: '50',
   },
 };
 
@@ -47,11 +40,10 @@ const sessions = Number(flags.sessions);
 const faults: string[] = [];
 
 /** Wipes the last node, and restores the first node's snapshot of this height. */
-async function restore(network: LocalNetwork, height: number): Promise<void> {
+async function restore(network: TestNetwork, height: number): Promise<void> {
   const { number, home } = network.nodes.at(-1)!;
   await network.control('stop', number);
   wipeHome(home);
-  await network.reaches(height + 1, [1]);
   const state = `${network.directory}.snapshot`;
   await potorooOrThrow(
     'snapshot',
@@ -68,51 +60,39 @@ async function restore(network: LocalNetwork, height: number): Promise<void> {
   console.log(`node ${number} was restored at height ${height}`);
 }
 
-/** Waits until every relay of the network's own servicers is paid. */
-async function settle(network: LocalNetwork, answered: number): Promise<void> {
-  const sum = (name: 'relays' | 'lost'): number =>
-    network.nodes.reduce((total, { home }) => total + readEarnings(homeLayout(home).relays).settled[name], 0);
-  await network.until('all that was answered is settled', () => sum('relays') >= answered);
-  if (sum('lost') > 0) faults.push(`${sum('lost')} relays of the network's own servicers were not paid`);
-}
-
-/** Runs in the background. A failure is reported where the result is awaited. */
-function inBackground<T>(work: Promise<T>): Promise<T> {
-  work.catch(() => undefined);
-  return work;
-}
-
-async function play(network: LocalNetwork, cheaters: Cheaters): Promise<{ first: number; earned: bigint }> {
+/** Returns the height of the first session. */
+async function play(network: TestNetwork, miners: MinerPace, cheaters: Cheaters): Promise<number> {
   await cheaters.stake();
-  await network.until('the first relay', async () => (await network.relay()) === 200);
-  // The stakes are committed by then, and count from the next session.
-  const first = (Math.ceil((await network.height(1)) / SESSION) + 2) * SESSION;
-  const pay: Promise<bigint>[] = [];
-  let restored: Promise<void> | undefined;
-  // One relay has been answered already.
-  let answered = 1;
-  for (let session = 0; session < sessions; session++) {
-    const height = first + session * SESSION;
-    await network.reaches(height, [1]);
-    pay.push(inBackground(cheaters.play(height)));
-    if (session === Math.floor(sessions / 2)) restored = inBackground(restore(network, height + SESSION / 2));
-    const status = await network.relay();
-    if (status === 200) answered++;
-    else faults.push(`session ${height}: a call was answered with ${status}`);
+  // The stakes count from the next session.
+  const first = (Math.floor((await network.advance()) / SESSION) + 1) * SESSION;
+  const moves: Move[] = [];
+  const serve = async (session: number): Promise<void> => {
+    moves.push(...(await cheaters.serve(first + session * SESSION)));
+    await network.until('a relay', async () => (await network.relay()) === 200);
+    await network.until(
+      'the relay is logged',
+      () => miners.earnings.flatMap((one) => one.sessions).reduce((sum, one) => sum + one.relays, 0) > session,
+    );
     if ((session + 1) % 10 === 0) console.log(`${session + 1} sessions`);
+  };
+  for (let session = 0; session < sessions; session++) {
+    moves.push({ height: BigInt(first + session * SESSION), run: () => serve(session) });
   }
-  const earned = (await Promise.all(pay)).reduce((sum, one) => sum + one, 0n);
-  await restored;
-  await settle(network, answered);
-  return { first, earned };
+  const halfway = first + Math.floor(sessions / 2) * SESSION + SESSION / 2;
+  moves.push({ height: BigInt(halfway + 1), run: () => restore(network, halfway) });
+  while (moves.length > 0) {
+    const { height, run } = moves.sort((a, b) => Number(a.height - b.height)).shift()!;
+    await miners.advanceTo(Number(height));
+    await run();
+  }
+  const sum = (name: 'relays' | 'lost') => miners.earnings.reduce((total, { settled }) => total + settled[name], 0);
+  await network.until('all that was answered is settled', () => sum('relays') + sum('lost') >= sessions);
+  if (sum('lost') > 0) faults.push(`${sum('lost')} relays of the network's own servicers were not paid`);
+  return first;
 }
 
 /** Checks the databases of all nodes. */
-async function audit(
-  network: LocalNetwork,
-  { outputs, fines }: Cheaters,
-  { first, earned }: { first: number; earned: bigint },
-): Promise<void> {
+async function audit(network: TestNetwork, { outputs, fines, earned }: Cheaters, first: number): Promise<void> {
   await network.reaches(await network.height(1));
   const books = await Promise.all(network.nodes.map(({ psql_url }) => readBalances(psql_url!, first)));
   const [{ heights }] = books as [(typeof books)[number]];
@@ -131,17 +111,25 @@ async function audit(
   console.log(`the honest servicer earned ${earned} uPOKT, the others lost ${burned}`);
 }
 
-await runScenario('cheats', async (fixture) => {
-  const network = await startNetwork(fixture, GENESIS, '--no-fisherman');
-  const layout = localnetLayout(network.directory);
+await runScenario('cheats', async ({ directory, defer }) => {
+  const options = { validators: 3, fullNodes: 1, relays: true, fisherman: false, genesis: GENESIS };
+  const network = await TestNetwork.start(join(directory, 'net'), options);
+  defer(() => network.stop());
   const genesis = parseGenesis(readFileSync(network.home(1).genesis, 'utf8'));
-  const accounts = loadAccounts(fromHex(readFileSync(layout.loadSeed, 'utf8').trim())).slice(0, CHEATERS);
+  const accounts = loadAccounts(fromHex(readFileSync(network.layout.loadSeed, 'utf8').trim())).slice(0, CHEATERS);
   const keys = accounts.map((one) => ({ ...one, publicKey: publicKeyOf(one.seed), hex: toHex(one.address) }));
-  const cheaters = new Cheaters(network, relayRulesOf(genesis, null)!, keys);
-  await audit(network, cheaters, await play(network, cheaters).finally(() => cheaters.close()));
+  const rules = relayRulesOf(genesis, null)!;
+  const cheaters = new Cheaters(network, rules, keys);
+  const miners = new MinerPace(
+    network,
+    network.nodes.map(({ home }) => home),
+    rules,
+    SESSION,
+  );
+  await audit(network, cheaters, await play(network, miners, cheaters).finally(() => cheaters.close()));
   faults.push(...cheaters.faults);
   for (const [what, times] of cheaters.refusals) console.log(`${times} times refused: ${what}`);
-  await network.end();
+  await network.stop();
   for (const { number, home } of network.nodes) {
     const { code, stdout, stderr } = await potoroo('db', 'check', '--home', home);
     console.log(`node ${number}: ${(stdout || stderr).trim()}`);
