@@ -11,12 +11,7 @@ const LISTED_TRANSFERS = 10;
 /** Describes the nodes and the transfers after a failure. */
 export async function diagnose(network: Network, transactions: Transactions): Promise<string[]> {
   const nodes = await Promise.all(network.members.map(describeNode));
-  return [
-    ...nodes.flat(),
-    ...network.crashes,
-    ...transactions.describe(),
-    await describeMissing(network, transactions),
-  ];
+  return [...nodes.flat(), ...network.crashes, await describeMissing(network, transactions)];
 }
 
 async function describeNode({ name, process, client, isRunning }: Member): Promise<string[]> {

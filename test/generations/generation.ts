@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { prepareNetwork } from '../../local-network/setup/network.ts';
+import type { Mode } from '../support/networks/test-node.ts';
 import type { DelayedLink } from './link.ts';
 import type { Member } from './member.ts';
 import type { Network } from './network.ts';
@@ -13,6 +14,8 @@ const RELEASED_ROLE = 'validator-b';
 const RELEASED_GENESIS = { protocol_version: 3 };
 /** A newcomer has its first turns after one to two epochs. */
 const GENESIS = { params: { validator_epoch_blocks: '4' } };
+/** The scenario drives the chain. Its few blocks between the steps make nodes join a chain that moves. */
+const PACE = { empty_block_interval_ms: 8_000 };
 
 /** One set of nodes that is a complete network. */
 export interface Generation {
@@ -40,10 +43,11 @@ export function publicNodesOf({ validators, sentries }: Generation): Member[] {
 export async function createFounders(network: Network, released: string | undefined): Promise<Generation> {
   const options = { validators: 4, sentries: true, fullNodes: 2, relays: false, databaseUrl: undefined };
   const genesis = join(network.layout.directory, 'entries.json');
-  writeFileSync(genesis, JSON.stringify(released === undefined ? GENESIS : RELEASED_GENESIS));
+  writeFileSync(genesis, JSON.stringify({ ...PACE, ...(released === undefined ? GENESIS : RELEASED_GENESIS) }));
   const { nodes } = await prepareNetwork(network.layout, { ...options, genesis });
+  // These sentries are killed.
   const founders = await assemble(network, (role, index) =>
-    network.adopt(`${role}-1`, nodes[index]!.ports, role === RELEASED_ROLE ? released : undefined),
+    network.adopt(`${role}-1`, nodes[index]!.ports, role.startsWith('sentry') ? 'process' : modeOf(role, released)),
   );
   for (const member of [...publicNodesOf(founders), founders.bridge]) setPeers(member, publicNodesOf(founders));
   // The first newcomers get their snapshots from this pruned node.
@@ -53,9 +57,11 @@ export async function createFounders(network: Network, released: string | undefi
 
 /** Creates the homes of a later generation. Its public nodes and its bridge have no peers yet. */
 export function createSuccessors(network: Network, number: number, released: string | undefined): Promise<Generation> {
-  return assemble(network, (role) =>
-    network.create(`${role}-${number}`, role === RELEASED_ROLE ? released : undefined),
-  );
+  return assemble(network, (role) => network.create(`${role}-${number}`, modeOf(role, released)));
+}
+
+function modeOf(role: string, released: string | undefined): Mode {
+  return role === RELEASED_ROLE && released !== undefined ? { script: released } : 'shared';
 }
 
 export function setPeers(member: Member, peers: readonly Member[]): void {

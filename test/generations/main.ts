@@ -28,7 +28,6 @@ await runScenario('generations', ({ directory, defer, onFailure }) => {
   const privacy = new PrivacyWatch(network);
   onFailure(async () => (await diagnose(network, transactions)).join('\n'));
   defer(async () => {
-    transactions.close();
     await privacy.stop();
     await network.stop();
   });

@@ -1,17 +1,16 @@
 import { type HomeLayout, homeLayout } from '../../actors/home-layout.ts';
 import type { BlockHashes } from '../../actors/pocket/api/routes/blocks.ts';
-import type { NodeConfigInput } from '../../config/schema.ts';
-import type { LocalNode } from '../../local-network/local-node.ts';
 import type { NodePorts } from '../../local-network/ports.ts';
 import type { LocalSigner } from '../../sdk/client.ts';
 import { allBlockHashes, latestHeight } from '../../sdk/node/block-hashes.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
-import { editConfig } from '../support/edit-config.ts';
+import { type ConfigChanges, setConfig } from '../support/edit-config.ts';
+import type { TestNode } from '../support/networks/test-node.ts';
 import type { DelayedLink } from './link.ts';
 
 interface MemberOptions {
   readonly name: string;
-  readonly process: LocalNode;
+  readonly process: TestNode;
   readonly ports: NodePorts;
   readonly peerId: string;
   /** Its validator key. */
@@ -20,12 +19,10 @@ interface MemberOptions {
   readonly link: DelayedLink;
 }
 
-type Sections = Pick<NodeConfigInput, 'p2p' | 'database' | 'consensus' | 'supervision'>;
-
 /** One node of the scenario. */
 export class Member {
   readonly name: string;
-  readonly process: LocalNode;
+  readonly process: TestNode;
   readonly ports: NodePorts;
   readonly peerId: string;
   readonly signer: LocalSigner;
@@ -41,7 +38,7 @@ export class Member {
     this.signer = options.signer;
     this.link = options.link;
     this.home = homeLayout(options.process.status.home);
-    this.client = new NodeClient(`http://127.0.0.1:${options.ports.rpc}`);
+    this.client = new NodeClient(`http://127.0.0.1:${options.ports.rpc}`, { connections: 16 });
   }
 
   get isRunning(): boolean {
@@ -54,14 +51,8 @@ export class Member {
   }
 
   /** Sets these keys for the next start, and keeps the others. */
-  configure({ p2p, database, consensus, supervision }: Sections): void {
-    editConfig(this.home, (config) => ({
-      ...config,
-      p2p: { ...config.p2p, ...p2p },
-      database: { ...config.database, ...database },
-      consensus: { ...config.consensus, ...consensus },
-      supervision: { ...config.supervision, ...supervision },
-    }));
+  configure(changes: ConfigChanges): void {
+    setConfig(this.home, changes);
   }
 
   height(): Promise<number> {

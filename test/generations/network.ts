@@ -8,18 +8,17 @@ import { newDevnetKey } from '../../config/devnet.ts';
 import { createHome } from '../../config/home.ts';
 import { loadConfig } from '../../config/load.ts';
 import type { LocalnetLayout } from '../../local-network/files.ts';
-import { LocalNode } from '../../local-network/local-node.ts';
 import { choosePorts, type NodePorts } from '../../local-network/ports.ts';
 import { loadNodeKey } from '../../runtime/io/libp2p/node-key.ts';
 import { systemRandom } from '../../runtime/random.ts';
 import { signerFromKey } from '../../sdk/client.ts';
-import { BIN, type Poll, pauseBetweenPolls, retryUntil } from '../support/command.ts';
+import { type Poll, pauseBetweenPolls, retryUntil } from '../support/command.ts';
+import { STALL_MS, waitForHeight } from '../support/networks/heights.ts';
+import { createNode, type Mode } from '../support/networks/test-node.ts';
 import { DelayedLink } from './link.ts';
 import { Member } from './member.ts';
 import type { Size } from './sizes.ts';
 
-/** Many times what any one step takes on two idle cores. */
-const LIMIT_MS = 300_000;
 const PAUSE_MS = 200;
 /** A dozen nodes share the cores, and several start at once. An actor that waits for the CPU has not stalled. */
 const STALL_TIMEOUT_MS = 60_000;
@@ -51,12 +50,10 @@ export class Network {
   }
 
   /** Takes over the next home of the local network, and puts a link in front of its node. The node stays stopped. */
-  async adopt(name: string, ports: NodePorts, script = BIN): Promise<Member> {
+  async adopt(name: string, ports: NodePorts, mode: Mode): Promise<Member> {
     const number = this.members.length + 1;
     const home = homeLayout(this.layout.home(number));
-    const process = new LocalNode({
-      script,
-      nodeOptions: ['--v8-pool-size=1'],
+    const process = createNode(mode, {
       status: { number, home: home.home, log: join(home.logs, 'node.log'), state: 'stopped', pid: null },
       changed: () => undefined,
       note: (text) => this.#exits.push(`${name}: ${text}`),
@@ -76,7 +73,7 @@ export class Network {
   }
 
   /** As `adopt`, with a new home and a new key. */
-  async create(name: string, script?: string): Promise<Member> {
+  async create(name: string, mode: Mode = 'shared'): Promise<Member> {
     const taken = this.members.map(({ ports }) => ports);
     const ports = (await choosePorts(1, [], taken))[0]!;
     createHome(this.layout.home(this.members.length + 1), {
@@ -89,7 +86,7 @@ export class Network {
       genesis: readFileSync(homeLayout(this.layout.home(1)).genesis, 'utf8'),
       validatorKey: await encodeKeyFile(newDevnetKey().seed, { unencrypted: true }),
     });
-    return this.adopt(name, ports, script);
+    return this.adopt(name, ports, mode);
   }
 
   async openLink({ p2p }: NodePorts): Promise<DelayedLink> {
@@ -101,7 +98,7 @@ export class Network {
   /** Starts the nodes, and waits until they have caught up. */
   async start(...members: Member[]): Promise<void> {
     await Promise.all(members.map(({ process }) => process.start()));
-    await this.reach(Math.max(1, await this.topHeight()), members);
+    await this.reach(await this.topHeight(), members);
   }
 
   /** Stops the nodes permanently, and keeps their block hashes for the final comparison. */
@@ -119,9 +116,7 @@ export class Network {
   }
 
   async reach(height: number, members: readonly Member[] = this.running): Promise<void> {
-    for (const member of members) {
-      await this.until(`height ${height} on ${member.name}`, async () => (await member.height()) >= height);
-    }
+    await Promise.all(members.map(({ client }) => waitForHeight(client, height)));
   }
 
   /** False if the node has pruned its first blocks, or started from a snapshot. */
@@ -132,7 +127,7 @@ export class Network {
 
   /** Polls until there is a result. A failed request is repeated, and the last failure is reported at the limit. */
   until<T>(what: string, poll: Poll<T>): Promise<T> {
-    return retryUntil(what, poll, LIMIT_MS, pauseBetweenPolls(PAUSE_MS));
+    return retryUntil(what, poll, STALL_MS, pauseBetweenPolls(PAUSE_MS));
   }
 
   async stop(): Promise<void> {

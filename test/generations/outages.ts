@@ -9,7 +9,12 @@ import { awaitProposal, readMisses } from './votes.ts';
 const MAX_MISSED_IN_A_ROW = 4;
 
 /** Kills a sentry with SIGKILL, and checks that its validator keeps signing and proposing. */
-export async function killSentry(network: Network, generation: Generation, sentry: Member): Promise<void> {
+export async function killSentry(
+  network: Network,
+  transactions: Transactions,
+  generation: Generation,
+  sentry: Member,
+): Promise<void> {
   const { hidden, validators } = generation;
   const witness = validators[2];
   await network.until(`both sentries of ${hidden.name}`, async () => {
@@ -18,7 +23,10 @@ export async function killSentry(network: Network, generation: Generation, sentr
   });
   const from = await network.topHeight();
   await sentry.process.kill();
-  await Promise.all([awaitProposal(network, hidden), network.reach(from + network.size.outageBlocks, [witness])]);
+  await Promise.all([
+    awaitProposal(network, transactions, hidden),
+    transactions.advanceTo(from + network.size.outageBlocks, [witness]),
+  ]);
   const misses = await network.until('the signers', () => readMisses(witness, hidden, from));
   const timeline = misses.map((isMissed) => (isMissed ? 'x' : '.')).join('');
   console.log(`       blocks that ${hidden.name} signed (.) and missed (x): ${timeline}`);
@@ -35,14 +43,15 @@ export async function cutEntryLink(
 ): Promise<void> {
   const { entry, entryLink, bridge } = generation;
   entryLink.cut();
+  transactions.enterAt(bridge);
   const goal = (await network.topHeight()) + network.size.outageBlocks;
-  const before = transactions.acknowledged.length;
-  await network.until('a transfer acknowledged during the outage', () => transactions.acknowledged.length > before);
-  await network.reach(goal, [bridge]);
+  await transactions.submit(entry);
+  await transactions.advanceTo(goal, [bridge]);
   assert.ok(
     (await network.until('its height', () => entry.height())) < goal,
     `${entry.name} has another path to the network`,
   );
   entryLink.restore();
   await network.reach(goal, [entry]);
+  transactions.enterAt(entry);
 }

@@ -23,10 +23,15 @@ export async function runSteps(scenario: Scenario): Promise<void> {
   const founders = await startFounders(scenario);
   const [sentry, archive] = founders.sentries;
   await step(`the hidden validator signs while ${sentry.name} is dead, and the entry node is cut off`, async () => {
-    await Promise.all([killSentry(network, founders, sentry), cutEntryLink(network, founders, transactions)]);
+    await Promise.all([
+      killSentry(network, transactions, founders, sentry),
+      cutEntryLink(network, founders, transactions),
+    ]);
     await network.start(sentry);
   });
-  await step(`the hidden validator signs while ${archive.name} is dead`, () => killSentry(network, founders, archive));
+  await step(`the hidden validator signs while ${archive.name} is dead`, () =>
+    killSentry(network, transactions, founders, archive),
+  );
   // The second sentry is the archive that stays offline. It has at most this height.
   const archivedHeight = await network.topHeight();
 
@@ -43,7 +48,7 @@ export async function runSteps(scenario: Scenario): Promise<void> {
   const peers = publicNodesOf(generation);
   await Promise.all([
     step(`the archive ${archive.name} returns, and fetches every block`, async () => {
-      await network.reach(archivedHeight + 2 * network.size.snapshotThresholdBlocks, peers);
+      await transactions.advanceTo(archivedHeight + 2 * network.size.snapshotThresholdBlocks, peers);
       setPeers(archive, peers);
       await network.start(archive);
     }),
@@ -58,14 +63,14 @@ function startFounders({ network, transactions, privacy, released }: Scenario): 
     const founders = await createFounders(network, released);
     privacy.add(founders);
     await network.start(...membersOf(founders));
-    await transactions.enterAt(founders.entry);
-    await Promise.all([transactions.fund(founders), awaitProposal(network, founders.hidden)]);
+    transactions.enterAt(founders.entry);
+    await Promise.all([transactions.fund(founders), awaitProposal(network, transactions, founders.hidden)]);
     return founders;
   });
 }
 
 async function audit({ network, transactions }: Scenario, archive: Member): Promise<void> {
-  await transactions.finish();
+  await transactions.drain();
   const history = await assertOneHistory(network, archive);
   const { acknowledged } = transactions;
   assert.ok(acknowledged.length > 0);

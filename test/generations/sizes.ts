@@ -3,7 +3,7 @@ export interface Size {
   readonly replacements: number;
   /** Of every link except those between a validator and its sentries. */
   readonly rttMs: number;
-  readonly transfersPerSecond: number;
+  readonly transfersPerBlock: number;
   /** `consensus.snapshot_threshold_blocks`, which is 2,000 by default. */
   readonly snapshotThresholdBlocks: number;
   /** `database.snapshot_interval_blocks`, which is 1,000 by default. */
@@ -16,7 +16,7 @@ export const SIZES: Readonly<Record<string, Size>> = {
   short: {
     replacements: 1,
     rttMs: 40,
-    transfersPerSecond: 2,
+    transfersPerBlock: 2,
     snapshotThresholdBlocks: 20,
     snapshotIntervalBlocks: 10,
     outageBlocks: 9,
@@ -24,7 +24,7 @@ export const SIZES: Readonly<Record<string, Size>> = {
   full: {
     replacements: 2,
     rttMs: 150,
-    transfersPerSecond: 10,
+    transfersPerBlock: 10,
     snapshotThresholdBlocks: 30,
     snapshotIntervalBlocks: 15,
     outageBlocks: 20,

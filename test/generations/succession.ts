@@ -19,7 +19,9 @@ export async function replaceGeneration(
     await network.retire(old.hidden, ...old.sentries.filter(({ isRunning }) => isRunning));
     // Newcomers must verify this change of the validator set, so their snapshot has to be above it.
     const interval = network.size.snapshotIntervalBlocks;
-    await Promise.all([transactions.fund(next), network.reach(interval * Math.ceil((height + 1) / interval) + 1)]);
+    const snapshot = interval * Math.ceil((height + 1) / interval);
+    const pruned = network.size.snapshotThresholdBlocks + interval;
+    await Promise.all([transactions.fund(next), transactions.advanceTo(Math.max(snapshot, pruned) + 1)]);
   });
   await step('eight new nodes join: one by block sync, the others from snapshots', () =>
     joinAll(network, old.validators, next),
@@ -27,12 +29,13 @@ export async function replaceGeneration(
   await step('the new validators stake, and each proposes a block', async () => {
     const stake = async (validator: Member, front: Member): Promise<void> => {
       await transactions.stake(validator, front);
-      await awaitProposal(network, validator);
+      await awaitProposal(network, transactions, validator);
     };
     await Promise.all([...next.validators.map((one) => stake(one, one)), stake(next.hidden, next.sentries[0])]);
   });
   await step('the load moves to the new entry node, and the old nodes unstake and leave', async () => {
-    await transactions.enterAt(next.entry);
+    await transactions.drain();
+    transactions.enterAt(next.entry);
     await Promise.all([
       network.retire(old.entry, old.bridge),
       ...old.validators.map((one) => transactions.unstake(one)),

@@ -1,8 +1,7 @@
+import { listUnconfirmedTxs } from '../../actors/pocket/api/routes/transactions.ts';
 import { listKeys, loadKey } from '../../actors/pocket/keys/keystore.ts';
-import type { LoadDriver } from '../../local-network/load/driver.ts';
-import { isSettled } from '../../local-network/load/transaction-tracker.ts';
 import { Client, type LocalSigner, type Message, messages, signerFromKey } from '../../sdk/client.ts';
-import { loadOn } from '../support/checks/load.ts';
+import { ChainDriver } from '../support/networks/chain-driver.ts';
 import type { Generation } from './generation.ts';
 import type { Member } from './member.ts';
 import type { Network } from './network.ts';
@@ -11,11 +10,12 @@ import type { Network } from './network.ts';
 const STAKE_UPOKT = 15_000_000_000n;
 const FEES_UPOKT = 1_000_000n;
 
-/** Sends everything through one entry node at a time: a steady load of transfers, and validator set changes. */
+/** Sends everything through one entry node at a time: the transfers that drive the chain, and validator set changes. */
 export class Transactions {
   readonly #network: Network;
-  /** The last one is running. */
-  readonly #loads: LoadDriver[] = [];
+  #driver: ChainDriver | undefined;
+  /** The step in progress, which all that wait for blocks share. */
+  #step: Promise<number> | undefined;
   #entry: Member | undefined;
 
   constructor(network: Network) {
@@ -24,32 +24,39 @@ export class Transactions {
 
   /** The hashes of the transfers that a node has acknowledged. */
   get acknowledged(): string[] {
-    return this.#loads.flatMap((load) => load.acceptedHashes());
+    return this.#driver?.accepted ?? [];
   }
 
-  /** Moves the load to this node. Resolves when the previous one has committed all that it acknowledged. */
-  async enterAt(entry: Member): Promise<void> {
-    const previous = this.#loads.at(-1);
-    const load = loadOn(this.#network.layout, [entry.client.url], this.#network.size.transfersPerSecond);
-    this.#loads.push(load);
+  /** Sends everything through this node from now on. */
+  enterAt(entry: Member): void {
+    this.#driver ??= new ChainDriver(this.#network.layout);
     this.#entry = entry;
-    await load.start();
-    if (previous) await this.#drain(previous);
   }
 
-  /** Ends the load, and waits until all of it is committed. */
-  finish(): Promise<void> {
-    return this.#drain(this.#loads.at(-1)!);
+  /** Resolves when the node has acknowledged transfers, without waiting for a block. */
+  async submit(member = this.#entry!): Promise<void> {
+    await this.#driver!.submit(member.client, this.#network.size.transfersPerBlock);
   }
 
-  close(): void {
-    for (const load of this.#loads) load.close();
+  /** Commits transfers, and returns the height of the entry node. */
+  advance(): Promise<number> {
+    this.#step ??= this.#driver!.commit(this.#entry!.client, this.#network.size.transfersPerBlock).finally(() => {
+      this.#step = undefined;
+    });
+    return this.#step;
   }
 
-  describe(): string[] {
-    return this.#loads.map((load, index) => {
-      const { submitted, committed, unanswered, refused } = load.figures();
-      return `entry node ${index + 1}: ${JSON.stringify({ submitted, committed, unanswered, refused })}`;
+  /** Advances the chain until these nodes, or all, have the height. */
+  async advanceTo(goal: number, members?: readonly Member[]): Promise<void> {
+    for (let height = await this.#entry!.height(); height < goal; ) height = await this.advance();
+    await this.#network.reach(goal, members);
+  }
+
+  /** Resolves when the entry node has nothing left to deliver. */
+  async drain(): Promise<void> {
+    await this.#network.until('the commit of every acknowledged transfer', async () => {
+      const { total_txs } = await this.#entry!.client.call(listUnconfirmedTxs, { per_page: 1 });
+      return total_txs === 0;
     });
   }
 
@@ -74,18 +81,13 @@ export class Transactions {
   async unstake(validator: Member): Promise<number> {
     const { signer } = validator;
     const height = await this.#send(signer, messages.unstake({ signer: signer.address, actorType: 'validator' }));
-    await this.#network.reach(height + 1, [this.#entry!]);
+    await this.advanceTo(height + 1, [this.#entry!]);
     return height;
   }
 
-  async #drain(load: LoadDriver): Promise<void> {
-    load.halt();
-    await this.#network.until('the commit of every acknowledged transfer', () => isSettled(load.figures()));
-    load.close();
-  }
-
-  /** Returns the height of the commit. */
+  /** Sends transfers with it, and returns the height of its commit. */
   async #send(signer: LocalSigner, message: Message): Promise<number> {
+    await this.submit();
     return Number((await new Client(this.#entry!.client.url).send(signer, message)).height);
   }
 }

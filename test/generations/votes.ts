@@ -1,5 +1,7 @@
+import assert from 'node:assert/strict';
 import type { Member } from './member.ts';
 import type { Network } from './network.ts';
+import type { Transactions } from './transactions.ts';
 
 /** The API's largest page, and more blocks than any outage of the scenario lasts. */
 const PAGE_BLOCKS = 100;
@@ -20,11 +22,14 @@ async function blocksAbove(witness: Member, height: number): Promise<BlockLine[]
 }
 
 /** Waits for a new block by this validator, which proves that it exchanges messages with a quorum both ways. */
-export async function awaitProposal(network: Network, validator: Member): Promise<void> {
+export async function awaitProposal(network: Network, transactions: Transactions, validator: Member): Promise<void> {
   const from = await network.topHeight();
-  await network.until(`a block proposed by ${validator.name}`, async () =>
-    (await blocksAbove(validator, from)).some(({ proposer }) => proposer === validator.signer.address),
-  );
+  for (;;) {
+    const height = await transactions.advance();
+    const blocks = await network.until(`the blocks of ${validator.name}`, () => blocksAbove(validator, from));
+    if (blocks.some(({ proposer }) => proposer === validator.signer.address)) return;
+    assert.ok(height < from + PAGE_BLOCKS, `${validator.name} proposed no block from height ${from} to ${height}`);
+  }
 }
 
 /** For each block above a height, whether the chain counts it as missed by the validator. */
