@@ -59,7 +59,7 @@ function hasReadinessOnMetricsPort(image: string): boolean {
   return !/:v?0\.[0-5]\.\d+[^/]*$/.test(image);
 }
 
-/** test/kubernetes/chart.test.ts keeps this equal to a validator's pod in the Helm chart. */
+/** test/kubernetes/chart.integration.test.ts keeps this equal to a validator's pod in the Helm chart. */
 function renderTemplate({ metadata: { name }, spec }: Network, id: number, revision: string): PodTemplate {
   const container = {
     image: spec.image,

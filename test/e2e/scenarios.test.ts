@@ -84,7 +84,7 @@ test('a scenario that needs --full is covered by one that does not', () => {
 
 test('npm test keeps the unlisted files', () => {
   assert.equal(scenarioOfFile('runtime/new.test.ts'), undefined);
-  assert.equal(scenarioOfFile('test/cluster/manual.test.ts')?.name, 'manual');
+  assert.equal(scenarioOfFile('test/cluster/manual.integration.test.ts')?.name, 'manual');
   assert.equal(scenarioOfFile('test/cluster/new.test.ts')?.name, 'cluster');
-  assert.equal(scenarioOfFile('cli/cli.test.ts')?.name, 'modules');
+  assert.equal(scenarioOfFile('cli/cli.integration.test.ts')?.name, 'modules');
 });

@@ -6,7 +6,7 @@ import { migrateSchema } from '../../actors/pocket/persistence/testing/earlier-r
 import { suiteServer } from '../../actors/pocket/persistence/testing/suite.ts';
 
 const GENERATED = new URL('../../actors/pocket/chain/gen/', import.meta.url);
-/** `test/sql/history.test.ts` covers the fields that hold another message in encoded form. */
+/** `test/sql/history.integration.test.ts` covers the fields that hold another message in encoded form. */
 const PACKED = ['google.protobuf.Any', 'utility.ProposedMessage'];
 
 type Sample = readonly [value: unknown, json: unknown];

@@ -36,7 +36,7 @@ function faults(expr: string): string[] {
 }
 
 test('every dashboard panel shows metrics that a node exports', () => {
-  // cli/commands/db/reader.test.ts runs the SQL of chain.json.
+  // cli/commands/db/reader.integration.test.ts runs the SQL of chain.json.
   const files = readdirSync(GRAFANA).filter((name) => name.endsWith('.json') && name !== 'chain.json');
   assert.deepEqual(files, ['database.json', 'network.json', 'node.json', 'relays.json']);
   const exprs = files.flatMap((name) => {

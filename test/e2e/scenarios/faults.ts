@@ -33,7 +33,7 @@ export const FAULT_SCENARIOS: readonly Scenario[] = [
     name: 'ledger-attacks',
     summary: 'The ledger simulator catches each broken rule, and its long attacks fail',
     when: LEDGER_SIMULATION,
-    files: ['test/ledger-simulation/broken-rules.test.ts', 'test/ledger-simulation/strategies.test.ts'],
+    files: ['test/ledger-simulation/broken-rules.integration.test.ts', 'test/ledger-simulation/strategies.integration.test.ts'],
     short: { seconds: 85, cpuSeconds: 115 },
   },
   {

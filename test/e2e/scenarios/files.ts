@@ -2,7 +2,7 @@ import type { Scenario } from '../scenario.ts';
 import { INSTALLATION, SLOW_FILES } from '../slow-files.ts';
 import { PRODUCT } from './common.ts';
 
-const MANUAL = 'test/cluster/manual.test.ts';
+const MANUAL = 'test/cluster/manual.integration.test.ts';
 
 export const FILE_SCENARIOS: readonly Scenario[] = [
   {
@@ -11,8 +11,8 @@ export const FILE_SCENARIOS: readonly Scenario[] = [
     when: [
       ...PRODUCT,
       'deploy/helm/',
-      'test/ibc/ledger.test.ts',
-      'test/kubernetes/chart.test.ts',
+      'test/ibc/ledger.integration.test.ts',
+      'test/kubernetes/chart.integration.test.ts',
       'test/ledger-simulation/',
       'test/machine/',
       'test/raintree/',

@@ -15,7 +15,7 @@ export const NETWORK_SCENARIOS: readonly Scenario[] = [
     summary: 'Real networks: staking, outages, sync, two nodes with one key',
     when: [...NODE, ...CONSENSUS, ...LEDGER, ...pocket('p2p/', 'rpc/'), 'local-network/', 'test/cluster/'],
     files: ['test/cluster/'],
-    except: ['test/cluster/manual.test.ts'],
+    except: ['test/cluster/manual.integration.test.ts'],
     short: { seconds: 260, cpuSeconds: 380 },
   },
   {

@@ -55,7 +55,7 @@ export const RELAY_SCENARIOS: readonly Scenario[] = [
     name: 'gateway-rules',
     summary: 'The gateway simulator catches each broken rule, and no earlier bug has returned',
     when: GATEWAY_SIMULATION,
-    files: ['test/gateway-simulation/broken-rules.test.ts', 'test/gateway-simulation/cases.test.ts'],
+    files: ['test/gateway-simulation/broken-rules.integration.test.ts', 'test/gateway-simulation/cases.integration.test.ts'],
     short: { seconds: 20, cpuSeconds: 25 },
   },
   {

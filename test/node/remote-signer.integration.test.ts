@@ -1,6 +1,6 @@
 /**
  * A validator whose signer is another process. It is the only validator, so its blocks show whether the signer signs.
- * cluster.test.ts covers one among others, which follows their chain while its signer is down.
+ * cluster.integration.test.ts covers one among others, which follows their chain while its signer is down.
  */
 
 import assert from 'node:assert/strict';

@@ -12,7 +12,7 @@ import { extend, failedRounds, missedBy, startUnderLoad, turnsOf } from './testi
 import type { WorldSettings } from './world/settings.ts';
 import { World } from './world/world.ts';
 
-/** Leaders and absence in protocol version 4, unless a test names another. epochs.test.ts covers version 5. */
+/** Leaders and absence in protocol version 4, unless a test names another. epochs.integration.test.ts covers version 5. */
 
 const ELECTIONS = ['round_robin', 'sortition'] as const;
 /** In POKT. */

@@ -82,7 +82,7 @@ test('validators whose core forgets its locks are stopped by their signers alone
     },
   };
   const scenario: Omit<Scenario, 'seed'> = { nodes: [4, 10], faults: careless.shownBy };
-  // Start near a seed that catches it, as in broken-rules.test.ts.
+  // Start near a seed that catches it, as in broken-rules.integration.test.ts.
   const seed = caught(155, 200, scenario, careless);
   simulate({ ...scenario, seed }, { ...careless, signer: safeSigner });
 });

@@ -123,7 +123,7 @@ test('every query of docs/operate/sql.md gives the right answer to the reader', 
   const [funds, fees] = [10n * STAKE, 51_000n];
   const holding = (amount: bigint, ...keys: TestKey[]) => keys.map(({ hex }) => `${hex} ${amount}`).sort();
   assert.deepEqual(answers, {
-    // `test/sql/holders.test.ts` has a chain that answers these four.
+    // `test/sql/holders.integration.test.ts` has a chain that answers these four.
     'Which deposits do the batches of a block contain?': [],
     'What has an account delegated, and what can it withdraw?': [],
     "How much has a validator's share gained since a height?": [],
