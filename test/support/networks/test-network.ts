@@ -121,6 +121,8 @@ export class TestNetwork extends NetworkView {
   }
 
   override async control(action: NodeCommand['action'], ...numbers: number[]): Promise<void> {
+    // A test that starts a node after an exit has expected that exit.
+    if (action === 'start' && this.#control !== undefined) this.#failure = undefined;
     await Promise.all(numbers.map((number) => this.process(number)[action]()));
   }
 
