@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto';
+import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
-import { CodedError } from '../runtime/errors.ts';
+import { CodedError, hasCode } from '../runtime/errors.ts';
 
 const HOST = '127.0.0.1';
 /**
@@ -21,11 +22,23 @@ function isFree(port: number): Promise<boolean> {
   });
 }
 
+/**
+ * Keeps other local networks from choosing a port while its node is starting or down, until this process ends. The
+ * reservation is the UDP port of the same number. False if another network has it.
+ */
+function reserve(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = createSocket('udp4').unref();
+    socket.once('error', (error) => socket.close(() => resolve(!hasCode(error, 'EADDRINUSE'))));
+    socket.bind({ address: HOST, port, exclusive: true }, () => resolve(true));
+  });
+}
+
 /** A free port that is not in `taken`. @throws PORTS_EXHAUSTED */
 async function freePort(taken: ReadonlySet<number>): Promise<number> {
   for (let tries = 0; tries < MAX_TRIES; tries++) {
     const port = randomInt(FIRST_PORT, LAST_PORT + 1);
-    if (!taken.has(port) && (await isFree(port))) return port;
+    if (!taken.has(port) && (await isFree(port)) && (await reserve(port))) return port;
   }
   throw new CodedError('PORTS_EXHAUSTED', 'No free port on 127.0.0.1. Stop some of the programs that listen there.');
 }
