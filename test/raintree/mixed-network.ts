@@ -4,10 +4,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { parseExposition } from '../../bench/support/exposition.ts';
 import { choosePorts, type NodePorts } from '../../local-network/ports.ts';
 import { BIN, until } from '../support/command.ts';
 import { RunningProcess } from '../support/running-command.ts';
+import { usesTree } from './tree-metrics.ts';
 
 const VALIDATORS = 7;
 /** Indexes of the nodes. The one that joins is not in the genesis. */
@@ -64,16 +64,7 @@ async function changeValidators(members: readonly Member[]): Promise<void> {
 
 async function checkMembers(members: readonly Member[]): Promise<void> {
   for (const [index, { bin, ports }] of members.entries()) {
-    const samples = parseExposition(await (await fetch(`http://127.0.0.1:${ports.metrics}/metrics`)).text());
-    const named = (name: string) => samples.filter((one) => one.name === `potoroo_p2p_${name}_total` && one.value > 0);
-    const sum = (name: string): number => named(name).reduce((total, { value }) => total + value, 0);
-    const violations = Object.fromEntries(named('violations').map(({ labels, value }) => [labels.reason, value]));
-    const [led, received] = [sum('tree_broadcasts'), sum('tree_bodies')];
-    console.log(JSON.stringify({ node: index + 1, released: bin !== BIN, led, received, violations }));
-    // Released nodes sometimes request blocks before their hello is accepted, and the metric does not name the peer.
-    const { sync_before_handshake: _, ...others } = violations;
-    assert.deepEqual(others, {});
-    assert.equal(led > 0 && received > 0, bin === BIN);
+    assert.equal(await usesTree(`http://127.0.0.1:${ports.metrics}`), bin === BIN, `node ${index + 1}`);
   }
 }
 

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
+import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
 import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { wipeHome } from '../support/edit-config.ts';
 import { MovedSigner } from '../support/faults/moved-signer.ts';
-import type { LocalNetwork } from '../support/networks/local-network.ts';
+import type { TestNetwork } from '../support/networks/test-network.ts';
 import { RunningProcess } from '../support/running-command.ts';
 
 /** The node without a relay role. */
@@ -16,12 +17,12 @@ const PAGE_BLOCKS = 100;
 
 /** A validator that runs the previous release until the latest protocol version begins, and its signer throughout. */
 export class ReleasedValidator {
-  readonly #network: LocalNetwork;
+  readonly #network: TestNetwork;
   readonly #bin: string;
   #node: RunningProcess | undefined;
   #signer: MovedSigner | undefined;
 
-  constructor(network: LocalNetwork, checkout: string) {
+  constructor(network: TestNetwork, checkout: string) {
     this.#network = network;
     this.#bin = join(checkout, 'bin', 'potoroo');
   }
@@ -35,7 +36,7 @@ export class ReleasedValidator {
     this.#signer = await MovedSigner.from(layout, join(network.directory, 'signer'), this.#bin);
     this.#node = new RunningProcess([process.execPath, this.#bin, 'start', '--home', layout.home]);
     await this.#node.waitForOutput(/node .*: rpc http/);
-    await network.advances(1);
+    await network.reaches(await network.advance());
   }
 
   /** Waits until the release stops at the switch, and continues its home with the current code. */
@@ -44,9 +45,12 @@ export class ReleasedValidator {
     await node.exit;
     const needed = new RegExp(`UPGRADE_NEEDED: Block (\\d+) needs protocol version ${LATEST_VERSION}`);
     const height = Number(needed.exec(node.output)?.[1] ?? assert.fail(node.output));
-    assert.ok(await this.#hasProposedAbove(height - 1 - RECENT_BLOCKS), 'the release took no part before the switch');
+    assert.ok(
+      await hasProposedAbove(network, height - 1 - RECENT_BLOCKS),
+      'the release took no part before the switch',
+    );
     await network.control('start', NODE);
-    await network.until('a block through the released signer', () => this.#hasProposedAbove(height));
+    await network.until('a block through the released signer', () => hasProposedAbove(network, height));
     console.log(`${this.#bin} validated until height ${height}, and its signer goes on`);
   }
 
@@ -55,17 +59,9 @@ export class ReleasedValidator {
     await Promise.all([this.#node?.end(), this.#signer?.process.end()]);
     if (this.#signer) cpSync(this.#signer.home.validatorKey, this.#network.home(NODE).validatorKey);
   }
+}
 
-  async #hasProposedAbove(least: number): Promise<boolean> {
-    const { blocks } = await this.#network.query<{ blocks: { height: number; proposer: string }[] }>(
-      1,
-      '/v1/query/blocks',
-      {
-        per_page: PAGE_BLOCKS,
-        sort: 'desc',
-      },
-    );
-    const { address } = this.#network.node(NODE);
-    return blocks.some(({ height, proposer }) => height > least && proposer === address);
-  }
+async function hasProposedAbove(network: TestNetwork, least: number): Promise<boolean> {
+  const { blocks } = await network.client(1).call(listBlocks, { per_page: PAGE_BLOCKS, sort: 'desc' });
+  return blocks.some(({ height, proposer }) => height > least && proposer === network.node(NODE).address);
 }

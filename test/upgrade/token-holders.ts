@@ -5,7 +5,7 @@ import { loadKey } from '../../actors/pocket/keys/keystore.ts';
 import { testKeys } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { Client, type Message, messages, signerFromKey } from '../../sdk/client.ts';
 import { postJson } from '../support/http.ts';
-import type { LocalNetwork } from '../support/networks/local-network.ts';
+import type { TestNetwork } from '../support/networks/test-network.ts';
 
 /** Enough for a delegation that changes the validator set, and for the deposit of a referendum. */
 const AMOUNT = 1_000_000_000n;
@@ -28,7 +28,7 @@ function holderMessages(signer: string): Message[] {
 }
 
 /** Bypasses the client, which could refuse them by itself. */
-export async function assertHolderMessagesRefused(network: LocalNetwork): Promise<void> {
+export async function assertHolderMessagesRefused(network: TestNetwork): Promise<void> {
   const { address, rpc_url } = network.node(1);
   const { seed } = await loadKey(network.home(1).validatorKey);
   const terms = { nonce: 'early', networkId: await new Client(rpc_url).networkId(), validUntilHeight: 900n };
@@ -39,7 +39,7 @@ export async function assertHolderMessagesRefused(network: LocalNetwork): Promis
   }
 }
 
-export async function sendHolderMessages(network: LocalNetwork): Promise<void> {
+export async function sendHolderMessages(network: TestNetwork): Promise<void> {
   const client = new Client(network.node(2).rpc_url);
   const signer = signerFromKey((await loadKey(network.home(1).validatorKey)).seed);
   for (const message of holderMessages(signer.address)) await client.send(signer, message);

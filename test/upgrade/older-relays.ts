@@ -1,8 +1,6 @@
-/** `npm run test:e2e -- relay-compatibility -- PATH`: relays to and from an earlier release. See README.md. */
+/** `npm run test:e2e -- relay-compatibility -- CHECKOUT…`: relays to and from older releases. See README.md. */
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import type { RequestListener } from 'node:http';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { homeLayout } from '../../actors/home-layout.ts';
@@ -13,6 +11,7 @@ import { type Fixture, startBackend } from '../support/relays/fixture.ts';
 import { RunningProcess } from '../support/running-command.ts';
 import { runScenario } from '../support/scenario.ts';
 import { step } from '../support/step.ts';
+import { relayBodies, SERVICE, serveBodies } from './relays.ts';
 
 const LIMIT_MS = 90_000;
 /** On a busy machine, a miner's first claim can take longer than the default windows of a local network. */
@@ -22,21 +21,9 @@ const PARAMS = {
   app_unstaking_blocks: '60',
   servicer_unstaking_blocks: '60',
 };
-const BODIES = new Map([
-  ['/small', Buffer.from('small')],
-  ['/large', randomBytes(2 ** 20)],
-  ['/events', Buffer.from('data: 1\n\ndata: 2\n\n')],
-]);
 
-const [checkout] = process.argv.slice(2);
-if (checkout === undefined)
-  throw new Error('usage: npm run test:e2e -- relay-compatibility -- <built checkout of an earlier release>');
-const RELEASED = join(resolve(process.env.INIT_CWD ?? '.', checkout), 'bin', 'potoroo');
-
-const serve: RequestListener = ({ url }, response) => {
-  if (url === '/events') response.setHeader('content-type', 'text/event-stream');
-  response.end(BODIES.get(url!));
-};
+const checkouts = process.argv.slice(2);
+assert.ok(checkouts.length > 0, 'usage: npm run test:e2e -- relay-compatibility -- CHECKOUT…');
 
 /** Runs a local network with its servicers from one program, and a gateway for it from the other. */
 async function run(fixture: Fixture, networkBin: string, gatewayBin: string): Promise<void> {
@@ -48,11 +35,11 @@ async function run(fixture: Fixture, networkBin: string, gatewayBin: string): Pr
   };
   fixture.defer(stop);
   const attempt = <T>(what: string, poll: Poll<T>) => retryUntil(what, poll, LIMIT_MS);
-  const backendUrl = await startBackend(fixture, serve);
+  const backendUrl = await startBackend(fixture, serveBodies);
   const directory = join(scratch, 'net');
   const genesis = join(scratch, 'genesis.json');
   writeFileSync(genesis, JSON.stringify({ params: PARAMS }));
-  const options = ['--validators', '1', '--genesis', genesis, '--service', `0021=${backendUrl}`];
+  const options = ['--validators', '1', '--genesis', genesis, '--service', `${SERVICE}=${backendUrl}`];
   start(networkBin, 'localnet', '--dir', directory, ...options);
   const { nodes, relays } = await attempt('the network', async () => {
     const status = readStatus(localnetLayout(directory));
@@ -63,16 +50,12 @@ async function run(fixture: Fixture, networkBin: string, gatewayBin: string): Pr
   const section = { port: 0, node_url: nodes[0]!.rpc_url, applications: [{ address: relays!.gateway.address }] };
   writeFileSync(gateway.config, JSON.stringify({ gateway: section }));
   start(gatewayBin, 'gateway', 'start', '--home', gateway.home);
-  const get = (path: string) => fetch(`${readFileSync(gateway.gatewayAddress, 'utf8').trim()}/v1/0021${path}`);
-  await attempt('the first relay', async () => (await get('/small')).ok);
+  const url = () => readFileSync(gateway.gatewayAddress, 'utf8').trim();
+  await attempt('the first relay', async () => (await fetch(`${url()}/v1/${SERVICE}/small`)).ok);
   let answered = 1;
   // Twelve seconds cover two session changes, and a repeated attempt to upgrade.
   for (let second = 0; second < 12; second++) {
-    const calls = [...BODIES, ...BODIES].map(async ([path, body]) =>
-      assert.ok(body.equals(Buffer.from(await (await get(path)).arrayBuffer())), path),
-    );
-    answered += calls.length;
-    await Promise.all([...calls, sleep(1_000)]);
+    answered += (await Promise.all([relayBodies(url()), sleep(1_000)]))[0];
   }
   await attempt('the claims', async () => readEarnings(node.relays).settled.relays >= answered);
   assert.deepEqual(
@@ -83,9 +66,10 @@ async function run(fixture: Fixture, networkBin: string, gatewayBin: string): Pr
   await stop();
 }
 
-await runScenario('compatibility', (fixture) =>
-  Promise.all([
-    step('released gateway, current servicers', () => run(fixture, BIN, RELEASED)),
-    step('current gateway, released servicers', () => run(fixture, RELEASED, BIN)),
-  ]),
-);
+await runScenario('compatibility', async (fixture) => {
+  for (const checkout of checkouts) {
+    const released = resolve(process.env.INIT_CWD ?? '.', checkout, 'bin', 'potoroo');
+    await step(`the gateway of ${checkout}, current servicers`, () => run(fixture, BIN, released));
+    await step(`a current gateway, the servicers of ${checkout}`, () => run(fixture, released, BIN));
+  }
+});

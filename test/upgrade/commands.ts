@@ -1,0 +1,17 @@
+import { outputOf } from '../support/command.ts';
+import type { TestNetwork } from '../support/networks/test-network.ts';
+
+const COMMAND_LIMIT_MS = 180_000;
+
+export function run(bin: string, ...parameters: string[]): Promise<string> {
+  return outputOf([process.execPath, bin, ...parameters], { timeout: COMMAND_LIMIT_MS });
+}
+
+export function pay(network: TestNetwork, to: string, amount: number) {
+  return network.json('account', 'send', network.accounts[0]!, to, String(amount), '--wait');
+}
+
+/** @param owner an address or a key file */
+export function govern(network: TestNetwork, owner: string, command: string, ...rest: string[]) {
+  return network.json('governance', command, owner, ...rest, '--wait');
+}

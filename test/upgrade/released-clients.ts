@@ -1,0 +1,62 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
+import { pinGenesis } from '../../config/genesis-file.ts';
+import type * as Sdk from '../../sdk/client.ts';
+import type { TestNetwork } from '../support/networks/test-network.ts';
+import { pay } from './commands.ts';
+
+/** As much as each of the four validators has. */
+const STAKE_UPOKT = 15_000_000_000n;
+
+function importClient(root: string): Promise<typeof Sdk> {
+  return import(pathToFileURL(join(root, 'dist', 'threads', 'client.js')).href);
+}
+
+/** Sends one transfer after the other with the client of a checkout, which drives the chain, until `work` has ended. */
+export async function transferDuring(
+  network: TestNetwork,
+  checkout: string,
+  index: number,
+  work: Promise<unknown>,
+): Promise<void> {
+  const { Client, messages, signerFromKey } = await importClient(checkout);
+  const client = new Client(network.node(2).rpc_url);
+  const [signer, recipient] = [signerFromKey(testKey(10 + index).seed), testKey(20 + index)];
+  await pay(network, signer.address, 1_000_000_000);
+  const transfer = () => client.send(signer, messages.send({ from: signer.address, to: recipient.hex, amount: 1n }));
+  let [sent, isDone] = [0n, false];
+  const sendAll = async (): Promise<void> => {
+    for (; !isDone; sent++) await transfer();
+  };
+  await Promise.all([
+    sendAll(),
+    work.finally(() => {
+      isDone = true;
+    }),
+  ]);
+  const { height } = await transfer();
+  const { sha256 } = pinGenesis(network.home(1).genesis).source;
+  const proven = await client.verifiedBalance(recipient.hex, await client.trustGenesis(sha256), { minHeight: height });
+  assert.equal(proven.amount, sent + 1n);
+  console.log(
+    `the client of ${checkout} sent ${proven.amount} transfers meanwhile, and verified the recipient's balance`,
+  );
+}
+
+/** Stakes a fifth validator that never runs. Until it is unstaked, each block needs all four signers. */
+export async function stakeAnotherKey(network: TestNetwork, checkout: string): Promise<void> {
+  const { Client, messages, signerFromKey } = await importClient(checkout);
+  const client = new Client(network.node(2).rpc_url);
+  const [output, { publicKey, address }] = [signerFromKey(testKey(2).seed), signerFromKey(testKey(3).seed)];
+  const actor = { signer: output.address, actorType: 'validator' } as const;
+  await pay(network, output.address, 2 * Number(STAKE_UPOKT));
+  await client.send(output, messages.stake({ ...actor, publicKey, amount: STAKE_UPOKT, serviceUrl: '127.0.0.1:1' }));
+  assert.equal((await client.actor('validator', address))?.stakedAmount, STAKE_UPOKT);
+  const { height } = await client.send(output, messages.unstake({ ...actor, address }));
+  const trusted = await client.trustGenesis(pinGenesis(network.home(1).genesis).source.sha256);
+  const proven = await client.verifiedBalance(output.address, trusted, { minHeight: height });
+  assert.equal(proven.amount, await client.balance(output.address, { height: proven.height }));
+  console.log(`the client of ${checkout} staked and unstaked a validator with another key`);
+}

@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import { homeLayout } from '../../actors/home-layout.ts';
+import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
+import { transactionHash } from '../../actors/pocket/chain/transactions/transaction.ts';
+import { send, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
+import { readGenesis } from '../../config/genesis-file.ts';
+import { postJson } from '../support/http.ts';
+import type { TestNetwork } from '../support/networks/test-network.ts';
+import { govern, pay } from './commands.ts';
+import { assertHolderMessagesRefused, HOLDER_FUNDS, sendHolderMessages } from './token-holders.ts';
+
+/** Where a chain of version 1 switches to version 2. */
+export const UPGRADE_HEIGHT = 50;
+/** The result code of a replayed transaction. */
+const TX_COMMITTED = 95;
+/** In an order that their conditions allow. */
+const CHANGES = {
+  message_send_fee: 20_000,
+  blocks_per_session: 12,
+  proof_window_close_offset: 10,
+  claim_window_close_offset: 10,
+};
+
+/** Switches to a version while the replay window holds transfers, and checks that those of both versions stay in it. */
+async function switchTo(network: TestNetwork, owner: string, version: number): Promise<void> {
+  const { home, rpc_url } = network.node(1);
+  const { networkId } = readGenesis(homeLayout(home).genesis).genesis;
+  const submit = async (bytes: Uint8Array): Promise<number> =>
+    (await network.query<{ code: number }>(1, '/v1/client/broadcast_tx_sync', { raw_hex_bytes: toHex(bytes) })).code;
+  const sender = testKey(1);
+  const commit = async (nonce: string): Promise<Uint8Array> => {
+    const bytes = send(sender, sender.address, 1n, nonce, { networkId, validUntilHeight: 900n });
+    assert.equal(await submit(bytes), 0);
+    const hash = toHex(transactionHash(bytes));
+    await network.until(
+      'the transfer is committed',
+      async () => (await postJson(`${rpc_url}/v1/query/tx`, { hash })).ok,
+    );
+    return bytes;
+  };
+  await pay(network, sender.hex, 1_000_000);
+  const before = await commit(`before ${version}`);
+  const upgrade = await govern(network, owner, 'upgrade', String(version), 'next');
+  await network.reaches(upgrade.activation_height, [1]);
+  const after = await commit(`after ${version}`);
+  assert.deepEqual([await submit(before), await submit(after)], [TX_COMMITTED, TX_COMMITTED]);
+  console.log(`the network switched to version ${version} at height ${upgrade.activation_height}, and refuses replays`);
+}
+
+/** Changes parameters and a feature, and goes through every later version. */
+export async function crossVersions(network: TestNetwork, owner: string, from: number): Promise<void> {
+  if (from === 1) await network.reaches(UPGRADE_HEIGHT);
+  for (const [name, value] of Object.entries(CHANGES))
+    await govern(network, owner, 'change-parameter', name, String(value));
+  await govern(network, owner, 'feature', 'burn_fees', 'on', 'next');
+  await pay(network, network.node(1).address, HOLDER_FUNDS);
+  await assertHolderMessagesRefused(network);
+  for (let version = Math.max(from, 2) + 1; version <= LATEST_VERSION; version++)
+    await switchTo(network, owner, version);
+  await sendHolderMessages(network);
+  const { protocol_version, features } = await network.json('query', 'params');
+  assert.deepEqual([protocol_version, features[0].enabled], [LATEST_VERSION, true]);
+  assert.equal((await pay(network, testKey(1).hex, 1)).fee, 20_000);
+  console.log(`the network runs version ${LATEST_VERSION}, with another fee, session length and feature`);
+}
