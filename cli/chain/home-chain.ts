@@ -64,7 +64,8 @@ export function withChain<T>(options: Options, work: (chain: HomeChain) => Promi
     if (!options.mayBeNew && !(await database.run(NO_DEADLINE, hasGenesis))) throw chainMissing(layout);
     // A node does the same at every start.
     if (!isRunning && !options.keepsSchema) {
-      await migrate(database, { schema: settings.schema, deadlineMs: NO_DEADLINE, log });
+      const { schema, durable_storage: hasDurableStorage } = settings;
+      await migrate(database, { schema, hasDurableStorage, deadlineMs: NO_DEADLINE, log });
     }
     await database.transaction(NO_DEADLINE, (tx) => requireGenesis(tx, source, log), LONG_ATTEMPT_MS);
     return work(chain);

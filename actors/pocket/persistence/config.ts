@@ -31,6 +31,13 @@ export const databaseConfigSchema = z
       .describe(
         'Longest wait of an API query for a standby to replay the latest block. After that the primary answers',
       ),
+    durable_storage: z
+      .boolean()
+      .default(false)
+      .describe(
+        'Accept an external server that has fsync or full_page_writes off. Set it only for a managed service whose storage layer makes every ' +
+          'commit durable. On any other server, a power failure can then lose blocks or corrupt tables',
+      ),
     programs: z
       .string()
       .refine((directory) => directory === '' || isAbsolute(directory), 'an absolute path')

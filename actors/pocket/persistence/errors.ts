@@ -58,7 +58,8 @@ export const PERSISTENCE_ERRORS = {
   DATABASE_SCHEMA_NEWER: 'The schema was written by a newer version of Potoroo.',
   DATABASE_SCHEMA_OLDER:
     'An earlier version of Potoroo is running on this database. Restart the node with this version.',
-  DATABASE_SCHEMA_CHANGED: 'A released migration differs from the one that built this schema.',
+  DATABASE_SCHEMA_CHANGED:
+    'A released migration differs from the one that built this schema, or a table or column is missing.',
   DATABASE_READER_REFUSED:
     'A read-only role cannot be created, granted access or removed. The message gives the reason.',
   DATABASE_URL_INVALID:

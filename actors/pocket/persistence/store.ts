@@ -61,7 +61,7 @@ export interface Store {
 export async function openStore(context: Store['context']): Promise<Store> {
   const { config, clock, log } = context;
   const { genesis, genesisSource, database: settings } = config;
-  const { url, schema } = settings;
+  const { url, schema, durable_storage: hasDurableStorage } = settings;
   const sharedTip = new SharedTip(config.sharedTip);
   sharedTip.hide();
   const metrics = persistenceMetrics(context.metrics);
@@ -74,7 +74,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
   if (settings.read_url !== '') parseReadUrl(settings.read_url);
   const database = connect(settings.pool_size);
   try {
-    await migrate(database, { schema, deadlineMs: clock.monotonicMs() + CONNECT_TIMEOUT_MS, log });
+    await migrate(database, { schema, hasDurableStorage, deadlineMs: clock.monotonicMs() + CONNECT_TIMEOUT_MS, log });
     const startedMs = clock.monotonicMs();
     const deadlineMs = startedMs + CONNECT_TIMEOUT_MS;
     const relays = relayRulesOf(genesis, config.relaysFrom);
@@ -101,6 +101,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
     await snapshots.open(height, deadlineMs);
     const monitor = new DatabaseMonitor({
       database,
+      hasDurableStorage,
       sharedTip,
       clock,
       log,

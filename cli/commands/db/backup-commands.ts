@@ -48,8 +48,8 @@ export function verifyBackupCommand(): Command {
     .argument('<backup>', BACKUP_ARGUMENT)
     .jsonOption()
     .notes(`
-Checks every byte against the backup's checksums, and that this release knows its schema. Damage that the database had before
-the backup is found only by \`potoroo db check\`. Exits with 1 if the backup cannot be used.
+Checks every byte against the backup's checksums, that this release knows its schema, and that no table is missing. Damage that
+the database had before the backup is found only by \`potoroo db check\`. Exits with 1 if the backup cannot be used.
 `)
     .examples('potoroo db verify-backup /mnt/backups/monday', 'ssh vault cat monday.gz | potoroo db verify-backup -')
     .action(async (path: string, { json }: CommonFlags) => {
@@ -97,8 +97,8 @@ async function restore(path: string, source: BackupSource, { json, ...target }: 
   const onBytes = reportProgress('restored', source.bytes);
   const { skipped, ...summary } = await withDatabase(
     { ...target, mayBeNew: true },
-    ({ database, settings: { schema }, log }, genesis) =>
-      restoreBackup(database, { source, schema, genesis, log, onBytes }),
+    ({ database, settings: { schema, durable_storage: hasDurableStorage }, log }, genesis) =>
+      restoreBackup(database, { source, schema, hasDurableStorage, genesis, log, onBytes }),
   );
   show(path, summary, json);
   if (skipped.length > 0) note(`Not restored, because they are not the node's: tables ${skipped.join(', ')}.`);

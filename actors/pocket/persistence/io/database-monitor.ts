@@ -4,9 +4,9 @@ import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { ChainState } from '../core/chain-state.ts';
 import type { SharedTip } from '../shared-tip.ts';
 import type { Database } from './database.ts';
-import { requireServerSettings } from './migrate.ts';
 import type { Sql } from './pool.ts';
 import { insertProposal } from './proposals.ts';
+import { requireServerSettings, type StorageOptions } from './server-settings.ts';
 import { type BlockId, chainMissing, requireStoredChain } from './stored-tip.ts';
 
 /** The longest time for which a node without new blocks misses that its database has changed. */
@@ -17,7 +17,7 @@ const UNDEFINED_TABLE = '42P01';
 /** Conditions that need the operator. Reloading would not help, and could disturb a restore in progress. */
 const FAULTS = ['CHAIN_MISSING', 'DATABASE_SETTING'];
 
-export interface MonitorOptions {
+export interface MonitorOptions extends StorageOptions {
   readonly database: Database;
   /** Hidden after any error, until the next commit. */
   readonly sharedTip: SharedTip;
@@ -98,7 +98,11 @@ export class DatabaseMonitor {
     try {
       // A single attempt: the next check is the retry.
       const serverStart = await database.run(clock.monotonicMs(), async (sql) => {
-        const [start] = await Promise.all([readServerStart(sql), this.#verify(sql, chain), requireServerSettings(sql)]);
+        const [start] = await Promise.all([
+          readServerStart(sql),
+          this.#verify(sql, chain),
+          requireServerSettings(sql, this.#options),
+        ]);
         return start;
       });
       if (this.#serverStart !== null && serverStart !== this.#serverStart) {

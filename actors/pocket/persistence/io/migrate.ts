@@ -6,33 +6,14 @@ import type { Database, Transaction } from './database.ts';
 import { transactionWithLockRetries } from './migration-locks.ts';
 import { MIGRATIONS } from './migrations/index.ts';
 import { checksumOf, type Migration } from './migrations/migration.ts';
+import { shareAmongOwners } from './owners.ts';
 import type { Sql } from './pool.ts';
 import { withReaderSchemaRebuilt } from './reader/reader-schema.ts';
 import { applyDefinitions, type Definitions, hasDefinitions } from './schema/apply.ts';
 import { DEFINITIONS_SQL } from './schema/index.ts';
 import { lockSchema } from './schema-lock.ts';
+import { requireServerSettings, type StorageOptions } from './server-settings.ts';
 
-/** Required settings that a session cannot change. */
-const SERVER_SETTINGS = [
-  {
-    setting: 'fsync',
-    needed: 'on',
-    otherwise: 'a power failure can lose blocks that the node voted for',
-    fix: 'run `alter system set fsync = on`, then `select pg_reload_conf()`',
-  },
-  {
-    setting: 'full_page_writes',
-    needed: 'on',
-    otherwise: 'a power failure can corrupt tables',
-    fix: 'run `alter system set full_page_writes = on`, then `select pg_reload_conf()`',
-  },
-  {
-    setting: 'server_encoding',
-    needed: 'UTF8',
-    otherwise: 'some transaction text cannot be stored',
-    fix: "run `create database NAME encoding 'UTF8' template template0`, and name it in database.url",
-  },
-] as const;
 /** Readers wait while a migration holds its locks. One with a slower statement gets its own transaction. */
 const QUICK_STATEMENT_MS = 1_000;
 const DEPENDENT_OBJECTS = '2BP01';
@@ -49,10 +30,13 @@ export interface SchemaTarget {
   readonly definitions?: Definitions;
 }
 
-/** What earlier transactions of one run have done and found. */
-interface Run {
+export interface SchemaOptions extends StorageOptions {
   readonly schema: string;
   readonly log: Logger;
+}
+
+/** What earlier transactions of one run have done and found. */
+interface Run extends SchemaOptions {
   readonly prepared: Set<Migration>;
   readonly slow: Set<Migration>;
 }
@@ -65,14 +49,19 @@ interface Run {
  */
 export async function migrate(
   database: Database,
-  options: { schema: string; deadlineMs: number; log: Logger },
+  options: SchemaOptions & { deadlineMs: number },
   target: SchemaTarget = { migrations: MIGRATIONS, definitions: { release: softwareVersion(), sql: DEFINITIONS_SQL } },
 ): Promise<void> {
-  const { schema, log } = options;
-  const run: Run = { schema, log, prepared: new Set(), slow: new Set() };
+  const { log } = options;
+  const run: Run = { ...options, prepared: new Set(), slow: new Set() };
+  const step = async (tx: Transaction): Promise<Migration | undefined> => {
+    const next = await applyBatch(tx, target, run);
+    if (next === undefined && target.definitions !== undefined) await shareAmongOwners(tx);
+    return next;
+  };
   for (let { deadlineMs } = options; ; deadlineMs = Number.POSITIVE_INFINITY) {
     try {
-      const next = await transactionWithLockRetries(database, { deadlineMs, log }, (tx) => applyBatch(tx, target, run));
+      const next = await transactionWithLockRetries(database, { deadlineMs, log }, step);
       if (next === undefined) return;
       if (!run.prepared.has(next)) await next.prepare?.(database, log);
       run.prepared.add(next);
@@ -91,10 +80,11 @@ export async function migrate(
 export async function createSchemaLike(
   tx: Transaction,
   applied: readonly AppliedMigration[],
-  { schema, log }: { schema: string; log: Logger },
+  options: SchemaOptions,
 ): Promise<void> {
+  const { schema, log } = options;
   requireKnownMigrations(applied, schema);
-  if ((await openSchema(tx, schema)).length > 0) {
+  if ((await openSchema(tx, options)).length > 0) {
     throw new CodedError(
       'DATABASE_NOT_EMPTY',
       `Schema ${schema} already holds a chain. Move the home's database directory away, or with database.url, ` +
@@ -123,7 +113,7 @@ async function applyBatch(
   run: Run,
 ): Promise<Migration | undefined> {
   const { schema, log, prepared, slow } = run;
-  const applied = await openSchema(tx, schema);
+  const applied = await openSchema(tx, run);
   requireKnownMigrations(applied, schema, migrations);
   const pending = migrations.slice(applied.length);
   // A new schema has no rows and no readers.
@@ -165,8 +155,9 @@ export async function isMigrated(sql: Sql, { version }: Migration): Promise<bool
 }
 
 /** Locks the schema and creates it if it is new. @returns the migrations that it has */
-async function openSchema(tx: Transaction, schema: string): Promise<AppliedMigration[]> {
-  await requireServerSettings(tx());
+async function openSchema(tx: Transaction, options: SchemaOptions): Promise<AppliedMigration[]> {
+  const { schema } = options;
+  await requireServerSettings(tx(), options);
   await tx()`set local statement_timeout = 0`;
   await lockSchema(tx);
   await requireNoStrayChain(tx(), schema);
@@ -193,7 +184,7 @@ async function requireNoStrayChain(sql: Sql, schema: string): Promise<void> {
     select from pg_namespace n
     where n.nspname = ${schema} and not exists (select from pg_class c where c.relnamespace = n.oid)
       and (select count(*) from pg_tables
-           where schemaname = 'public' and tableowner = current_user and tablename in ('migration', 'genesis', 'proposal')) = 3`;
+           where schemaname = 'public' and pg_has_role(tableowner, 'usage') and tablename in ('migration', 'genesis', 'proposal')) = 3`;
   if (rows.length === 0) return;
   throw new CodedError(
     'DATABASE_SCHEMA_MISPLACED',
@@ -201,19 +192,6 @@ async function requireNoStrayChain(sql: Sql, schema: string): Promise<void> {
       `Set database.schema to "public" to keep using it, or run \`drop schema ${schema}\` to sync from genesis.`,
     { schema },
   );
-}
-
-/** @throws DATABASE_SETTING */
-export async function requireServerSettings(sql: Sql): Promise<void> {
-  const [row] = await sql<{ fsync: string; full_page_writes: string; server_encoding: string }[]>`
-    select current_setting('fsync') as fsync, current_setting('full_page_writes') as full_page_writes,
-      current_setting('server_encoding') as server_encoding`;
-  for (const { setting, needed, otherwise, fix } of SERVER_SETTINGS) {
-    const value = row?.[setting];
-    if (value === needed) continue;
-    const message = `The database has ${setting} = ${value}, so ${otherwise}. To fix this, ${fix}.`;
-    throw new CodedError('DATABASE_SETTING', message, { setting, value });
-  }
 }
 
 /** @throws DATABASE_SCHEMA_NEWER, DATABASE_SCHEMA_CHANGED */

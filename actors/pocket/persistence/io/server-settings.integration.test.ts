@@ -1,16 +1,19 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { chownSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { createHome } from '../../../../config/home.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { findFreePort } from '../../../../runtime/testing/free-port.ts';
 import { refusingPort } from '../../../../runtime/testing/refusing-port.ts';
 import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
-import { until } from '../../../../test/support/command.ts';
+import { BIN, until } from '../../../../test/support/command.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { openDatabase } from '../testing/earlier-rows.ts';
-import { address, advance, connect, startActor, type TestServer, testServer } from '../testing/harness.ts';
+import { address, advance, connect, startActor, type TestServer, testGenesis, testServer } from '../testing/harness.ts';
 import { HOSTILE_SETTINGS } from '../testing/hostile-settings.ts';
+import { queryValue } from '../testing/replica.ts';
 import type { Sql } from './pool.ts';
 
 /** The user that the server runs as when root runs the node. */
@@ -124,7 +127,13 @@ describe('a server over TCP that does not sync', () => {
     writeFileSync(keyFile, KEY, { mode: 0o600 });
     if (process.getuid?.() === 0) for (const path of [directory, keyFile]) chownSync(path, UNPRIVILEGED, UNPRIVILEGED);
     const tls = { ssl: 'on', ssl_key_file: keyFile, ssl_cert_file: certificateFile };
-    server = await testServer({ fsync: 'off', listen_addresses: '127.0.0.1', port: String(port), ...tls });
+    server = await testServer({
+      fsync: 'off',
+      full_page_writes: 'off',
+      listen_addresses: '127.0.0.1',
+      port: String(port),
+      ...tls,
+    });
   });
   after(() => server.stop());
   /** Whether the connection is encrypted. */
@@ -140,8 +149,38 @@ describe('a server over TCP that does not sync', () => {
   it('is rejected with the setting to change', async () => {
     await assert.rejects(startActor(`${server.url}?port=${port}`), {
       code: 'DATABASE_SETTING',
-      message: /fsync = off.*alter system set fsync = on/,
+      message: /fsync = off.*alter system set fsync = on.*database\.durable_storage/,
     });
+  });
+
+  it('is accepted if its storage is declared durable, but not with a wrong encoding', async (t) => {
+    const options = { database: { durable_storage: true } };
+    const url = `postgresql://potoroo@127.0.0.1:${port}`;
+    const actor = await startActor(`${url}/potoroo`, options);
+    t.after(() => actor.stop());
+    await advance(actor);
+    assert.deepEqual(await actor.ask.health({}), { fault: '' });
+    await queryValue(`${url}/potoroo`, "create database narrow encoding 'SQL_ASCII' template template0");
+    await assert.rejects(startActor(`${url}/narrow`, options), { code: 'DATABASE_SETTING', message: /encoding/ });
+  });
+
+  it('is checked, backed up and restored by commands with that declaration', async () => {
+    const url = `postgresql://potoroo@127.0.0.1:${port}/potoroo`;
+    await (await startActor(url, { database: { durable_storage: true } })).stop();
+    const [source, target, backup] = [join(server.home, 'a'), join(server.home, 'b'), join(server.home, 'backup')];
+    for (const [home, schema] of [
+      [source, 'potoroo'],
+      [target, 'restored'],
+    ] as const) {
+      createHome(home, { config: { database: { url, schema, durable_storage: true } }, genesis: testGenesis() });
+    }
+    for (const command of [
+      ['backup', '--home', source, '--out', backup],
+      ['restore', backup, '--home', target],
+      ['check', '--home', target],
+    ]) {
+      execFileSync(process.execPath, [BIN, 'db', ...command], { stdio: 'pipe' });
+    }
   });
 
   it('is reachable by the URLs that psql accepts', async () => {

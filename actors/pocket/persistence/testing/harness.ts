@@ -177,6 +177,7 @@ export async function startActor(
         url,
         read_url: '',
         read_wait_ms: 0,
+        durable_storage: false,
         programs: '',
         schema: options.schema ?? 'potoroo',
         pool_size: 3,

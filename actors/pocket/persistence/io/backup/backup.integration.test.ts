@@ -171,6 +171,36 @@ describe('backups', () => {
     assert.deepEqual((await server.check('refilled')).faults, []);
   });
 
+  it('fail verification if they lack a table or a column, though all checksums match', async () => {
+    const { header } = directorySource(first);
+    const others = header.tables.filter(({ name }) => name !== 'index_tail');
+    for (const tables of [others, [...others, { name: 'index_tail', columns: ['height'], sequences: {} }]]) {
+      const path = join(server.home, `lacking-${tables.length}.gz`);
+      await (await fileTarget(path)).write({ ...header, tables }, ({ name }, send) => send(Buffer.from(name)));
+      const refusal = { code: 'BACKUP_INVALID', message: /lacks table index_tail/ };
+      await assert.rejects(verify(path), refusal);
+      await assert.rejects(restore(path, 'lacking'), refusal);
+    }
+  });
+
+  it("leave the operator's tables and columns alone, and are not made of an incomplete or newer schema", async () => {
+    await sql.unsafe('create schema altered; create table altered.mine as select 1 as id');
+    await restore(first, 'altered');
+    assert.equal((await sql`select from altered.mine`).length, 1);
+    await sql`alter table altered.block add column "My note" text`;
+    const path = join(server.home, 'altered');
+    await backUp(path, ignore, 'altered');
+    await verify(path);
+    for (const [change, code, message] of [
+      ['alter table altered.joining drop until_height', 'DATABASE_SCHEMA_CHANGED', /table joining/],
+      ['drop table altered.joining', 'DATABASE_SCHEMA_CHANGED', /table joining/],
+      ["insert into altered.migration values (999, '', '')", 'DATABASE_SCHEMA_NEWER', /999/],
+    ] as const) {
+      await sql.unsafe(change);
+      await assert.rejects(backUp(`${path}.gz`, ignore, 'altered'), { code, message });
+    }
+  });
+
   it('never replace a chain or a directory', async () => {
     await assert.rejects(restore(first, 'potoroo'), { code: 'DATABASE_NOT_EMPTY' });
     await assert.rejects(fileTarget(join(first, MANIFEST_FILE)), { code: 'FILE_UNUSABLE', message: /exists/ });
@@ -198,10 +228,7 @@ describe('backups', () => {
     const invalid = { code: 'BACKUP_INVALID' };
     const pipe = new PassThrough();
     const { header } = directorySource(first);
-    const writing = pipeTarget(pipe, 'output').write(
-      { ...header, migrations: header.migrations.slice(0, 1) },
-      ({ name }, send) => send(Buffer.from(name)),
-    );
+    const writing = pipeTarget(pipe, 'output').write(header, ({ name }, send) => send(Buffer.from(name)));
     const [parts] = await Promise.all([pipe.toArray(), writing.then(() => pipe.end())]);
     const stream = Buffer.concat(parts);
     const content = gunzipSync(stream);

@@ -1,6 +1,7 @@
 import { hasCode } from '../../../../../runtime/errors.ts';
 import type { Database, Transaction } from '../database.ts';
-import { readMigrations } from '../migrate.ts';
+import { readMigrations, requireKnownMigrations } from '../migrate.ts';
+import type { TableLayout } from '../migrations/table-layouts.ts';
 import { copyOut } from '../sql/copy-stream.ts';
 import {
   BACKUP_FORMAT,
@@ -12,7 +13,7 @@ import {
   type OnBytes,
   unwritable,
 } from './backup.ts';
-import { listTables, quoteAll, type TableLayout } from './tables.ts';
+import { listTables, quoteAll, requireNodeTables } from './tables.ts';
 
 /** Copying years of blocks takes hours. */
 export const BACKUP_LIMIT_MS = 7 * 24 * 3_600_000;
@@ -24,7 +25,7 @@ interface BackupOptions {
 
 /**
  * Writes all tables, as they were at one instant. The node may be running.
- * @throws FILE_UNUSABLE, BACKUP_INTERRUPTED
+ * @throws FILE_UNUSABLE, BACKUP_INTERRUPTED, BACKUP_INVALID, and the errors of `listTables`
  */
 export async function createBackup(
   database: Database,
@@ -53,6 +54,9 @@ async function writeTables(
   // Before the first query takes the snapshot: a table that is truncated after that would look empty.
   await tx().unsafe(`lock table ${quoteAll(tables.map(({ name }) => name))} in access share mode`);
   const header = await readHeader(tx, tables, networkId);
+  // A migration may have run since the tables were listed.
+  requireKnownMigrations(header.migrations, 'of the node');
+  requireNodeTables(header);
   let bytes = 0;
   await target.write(header, ({ name, columns }, write) =>
     copyOut(tx, `copy (select ${quoteAll(columns)} from "${name}") to stdout (format binary)`, (chunk) => {
@@ -83,8 +87,14 @@ async function readHeader(tx: Transaction, layouts: readonly TableLayout[], netw
 }
 
 async function readSequences(tx: Transaction, { name }: TableLayout): Promise<BackupTable['sequences']> {
-  const sequences = await tx()<{ name: string; last: string }[]>`
-    select attname as name, coalesce(pg_sequence_last_value(pg_get_serial_sequence(${name}, attname)), 1)::text as last
+  const columns = await tx()<{ attname: string; sequence: string }[]>`
+    select attname, pg_get_serial_sequence(${name}, attname) as sequence
     from pg_attribute where attrelid = ${name}::text::regclass and attidentity <> '' and not attisdropped`;
-  return Object.fromEntries(sequences.map(({ name: column, last }) => [column, last]));
+  const sequences: BackupTable['sequences'] = {};
+  for (const { attname, sequence } of columns) {
+    // Not pg_sequence_last_value, which hides a missing privilege by returning null.
+    const [row] = await tx().unsafe<{ last: string }[]>(`select last_value::text as last from ${sequence}`);
+    sequences[attname] = row!.last;
+  }
+  return sequences;
 }

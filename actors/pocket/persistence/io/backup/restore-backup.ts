@@ -1,32 +1,21 @@
-import { isDeepStrictEqual } from 'node:util';
-import type { Logger } from 'pino';
 import type { PinnedText } from '../../../../../runtime/io/files/pinned-text.ts';
 import type { Database, Transaction } from '../database.ts';
-import { createSchemaLike } from '../migrate.ts';
+import { createSchemaLike, type SchemaOptions } from '../migrate.ts';
 import { requireGenesis } from '../open-chain.ts';
 import { copyIn } from '../sql/copy-stream.ts';
-import {
-  type BackupHeader,
-  type BackupSource,
-  type BackupSummary,
-  type BackupTable,
-  invalidBackup,
-  type OnBytes,
-} from './backup.ts';
+import type { BackupSource, BackupSummary, BackupTable, OnBytes } from './backup.ts';
 import { BACKUP_LIMIT_MS } from './create-backup.ts';
-import { listTables, quoteAll, type TableLayout } from './tables.ts';
+import { quoteAll, requireNodeTables } from './tables.ts';
 
 interface Restored extends BackupSummary {
   /** The tables that were left out, because no migration creates them. */
   readonly skipped: string[];
 }
 
-interface RestoreOptions {
+interface RestoreOptions extends SchemaOptions {
   readonly source: BackupSource;
-  readonly schema: string;
   /** The home's genesis file. */
   readonly genesis: PinnedText;
-  readonly log: Logger;
   readonly onBytes: OnBytes;
 }
 
@@ -40,7 +29,7 @@ export function restoreBackup(database: Database, options: RestoreOptions): Prom
   const { header } = source;
   const restore = async (tx: Transaction): Promise<Restored> => {
     await createSchemaLike(tx, header.migrations, options);
-    const tables = (await listTables(tx())).map((layout) => findTable(header, layout));
+    const tables = requireNodeTables(header);
     let bytes = 0;
     for await (const { table, chunks } of source.tables()) {
       const count = ({ length }: Buffer): void => {
@@ -59,13 +48,6 @@ export function restoreBackup(database: Database, options: RestoreOptions): Prom
     return { ...header, bytes, skipped };
   };
   return database.transaction(Number.POSITIVE_INFINITY, restore, BACKUP_LIMIT_MS);
-}
-
-/** @throws BACKUP_INVALID */
-function findTable({ tables, migrations }: BackupHeader, { name, columns }: TableLayout): BackupTable {
-  const table = tables.find((found) => found.name === name);
-  if (table !== undefined && isDeepStrictEqual(table.columns, columns)) return table;
-  throw invalidBackup(`The backup lacks table ${name} with the columns of schema version ${migrations.length}.`);
 }
 
 async function restoreTable(

@@ -1,6 +1,7 @@
 import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
 import { scramVerifier } from '../../../../../runtime/io/postgres/scram.ts';
 import type { Transaction } from '../database.ts';
+import { isTableOwner } from '../owners.ts';
 import { lockSchema } from '../schema-lock.ts';
 import { createReaderSchema, grantTables, hasReaderSchema, READER_MARK, readerSchemaOf } from './reader-schema.ts';
 
@@ -119,7 +120,9 @@ async function findRole(tx: Transaction, role: string): Promise<'missing' | 'man
 async function requireOtherRole(tx: Transaction, role: string): Promise<void> {
   const [row] = await tx()`select rolname = current_user as is_own from pg_roles where rolname = ${role}`;
   if (row === undefined) throw refused(`Role ${role} does not exist. Check --role.`);
-  if (row.is_own) throw refused(`Role ${role} is the node's own. Choose another --role.`);
+  if (row.is_own || (await isTableOwner(tx, role))) {
+    throw refused(`Role ${role} is the node's own. Choose another --role.`);
+  }
 }
 
 async function quotedDatabase(tx: Transaction): Promise<string> {
