@@ -6,16 +6,20 @@ import { multiaddr } from '@multiformats/multiaddr';
 import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { POOL_DAO } from '../../actors/pocket/chain/state/pools.ts';
+import type { NodeStatus } from '../../local-network/files.ts';
 import { seededRandom } from '../../runtime/random.ts';
 import { refusingPort } from '../../runtime/testing/refusing-port.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 import { openSql } from '../support/checks/chain-audit.ts';
-import { type Outcome, potoroo, potorooOrThrow, until } from '../support/command.ts';
+import { type Outcome, potoroo, potorooOrThrow, potorooWithin, until } from '../support/command.ts';
 import { BrokenHome } from '../support/faults/broken-home.ts';
 import { encodeRaw, otherSignature, type RawTransaction, rawTransaction } from '../support/faults/raw-transaction.ts';
 import { startUnknownPeer } from '../support/faults/unknown-peer.ts';
-import { exchange, OneNode } from '../support/networks/one-node.ts';
+import { fetchText } from '../support/http.ts';
+import { seedsIn } from '../support/networks/account-seeds.ts';
+import { TestNetwork } from '../support/networks/test-network.ts';
+import { exchange, get, post } from './requests.ts';
 
 /** Bad input to one running node. Each must be rejected at the border with an error code, and change nothing. */
 
@@ -25,9 +29,14 @@ const SUBMIT = '/v1/client/broadcast_tx_sync';
 const SUBMIT_BATCH = '/v1/client/broadcast_txs_sync';
 const TX_WINDOW_BLOCKS = 1_000n;
 const SEND_FEE_UPOKT = 10_000;
+/** Only an empty block can show that the whole state is unchanged, so this chain advances by itself. */
+const GENESIS = { empty_block_interval_ms: 1_000 };
+/** It includes the wait for a database. */
+const START_LIMIT_MS = 120_000;
 
 const directory = temporaryDirectory();
-let node: OneNode;
+let network: TestNetwork;
+let node: NodeStatus;
 let seeds: Uint8Array[];
 let slowClient: Promise<string>;
 /** A node waits 25 s for its database: meanwhile the other tests run. */
@@ -35,40 +44,61 @@ let withoutDatabase: Promise<void>;
 /** Connections that the node closes only after a timeout, because their bytes could start a valid message. */
 let cutOff: Promise<string>[] = [];
 before(async () => {
-  node = await OneNode.start(join(directory, 'net'));
-  seeds = node.accountSeeds;
+  // On threads, so that input that exhausts an actor's memory kills it.
+  network = await TestNetwork.create(join(directory, 'net'), { mode: 'product', genesis: GENESIS });
+  await network.control('start', 1);
+  await network.reaches(1);
+  node = network.node(1);
+  seeds = seedsIn(network.layout.accounts);
   // Never finishes its headers. Its response is checked after the other tests.
-  slowClient = exchange(node.entry.ports.rpc, 'POST /v1/query/height HTTP/1.1\r\nhost: x\r\n');
+  slowClient = exchange(node.ports.rpc, 'POST /v1/query/height HTTP/1.1\r\nhost: x\r\n');
   const url = `postgresql://me:secret@127.0.0.1:${await refusingPort()}/x`;
   withoutDatabase = refusesToStart(
-    new BrokenHome(node, 'no_database').configure({ database: { url } }),
+    new BrokenHome(network, 'no_database').configure({ database: { url } }),
     'DATABASE_UNREACHABLE',
     /postgresql:\/\/me@127\.0\.0\.1:\d+\/x does not answer.*Start it, or correct database\.url/,
   );
   // The failure is reported where it is awaited.
   withoutDatabase.catch(() => undefined);
 });
-after(() => checkAfterAllInput().finally(() => node?.stop()), { timeout: 90_000 });
+after(() => checkAfterAllInput().finally(() => network?.stop()), { timeout: 90_000 });
+
+/** The roots of the state tries, apart from those of sessions and epochs, which change without transactions. */
+async function stateRoots(): Promise<Record<string, string>> {
+  type Response = { block: { block_header: { state_tree_hashes: Record<string, string> } } };
+  const { block } = await network.query<Response>(1, '/v1/query/block', {});
+  const { session, epoch, ...roots } = block.block_header.state_tree_hashes;
+  return roots;
+}
+
+async function nextBlock(): Promise<void> {
+  await network.reaches((await network.height(1)) + 1);
+}
+
+async function commitPending(): Promise<void> {
+  await network.until('an empty mempool', async () => (await network.pending(1)) === 0);
+  await nextBlock();
+}
 
 /** Runs a test, and asserts that the state and the mempool are unchanged and that the chain advances. */
 function unchanging(name: string, test: () => Promise<void>): void {
   it(name, async () => {
-    const state = await node.stateRoots();
+    const state = await stateRoots();
     await test();
-    assert.equal((await node.post('/v1/query/unconfirmed_txs', {})).body.total_txs, 0);
-    await node.commits();
-    assert.deepEqual(await node.stateRoots(), state);
+    assert.equal(await network.pending(1), 0);
+    await nextBlock();
+    assert.deepEqual(await stateRoots(), state);
   });
 }
 
 /** Valid for longer than the tests take, because the expiry of a replay key changes the state. */
 async function payment(change: Partial<RawTransaction> = {}, from = seeds[0]!): Promise<RawTransaction> {
-  const validUntilHeight = BigInt(await node.height()) + TX_WINDOW_BLOCKS - 100n;
-  return rawTransaction(from, { networkId: node.networkId, validUntilHeight }, change);
+  const validUntilHeight = BigInt(await network.height(1)) + TX_WINDOW_BLOCKS - 100n;
+  return rawTransaction(from, { networkId: network.status.network_id, validUntilHeight }, change);
 }
 
 async function submit(bytes: Uint8Array): Promise<{ code: number; message: string }> {
-  const { status, body } = await node.post(SUBMIT, { raw_hex_bytes: toHex(bytes) });
+  const { status, body } = await post(node, SUBMIT, { raw_hex_bytes: toHex(bytes) });
   assert.equal(status, 200, JSON.stringify(body));
   return body as { code: number; message: string };
 }
@@ -134,14 +164,15 @@ describe('an invalid transaction', { timeout: 120_000 }, () => {
     await refused(Buffer.concat([valid, nonce('again')]), 206, 'TX_NOT_CANONICAL');
     await refused(Buffer.concat([nonce('first'), valid]), 206, 'TX_NOT_CANONICAL');
     // Fields 4 and 5 of a correctly signed transaction, swapped.
-    const network = Buffer.concat([Uint8Array.of(0x22, node.networkId.length), Buffer.from(node.networkId)]);
-    const at = Buffer.from(valid).indexOf(network);
-    const swapped = [valid.subarray(0, at), valid.subarray(at + network.length), network];
+    const { network_id } = network.status;
+    const field = Buffer.concat([Uint8Array.of(0x22, network_id.length), Buffer.from(network_id)]);
+    const at = Buffer.from(valid).indexOf(field);
+    const swapped = [valid.subarray(0, at), valid.subarray(at + field.length), field];
     await refused(Buffer.concat(swapped), 206, 'TX_NOT_CANONICAL');
   });
 
   unchanging('is rejected outside the validity window, exact to the block', async () => {
-    const next = BigInt(await node.height()) + 1n;
+    const next = BigInt(await network.height(1)) + 1n;
     // The chain advances meanwhile, so start well beyond the limit.
     const far = await payment({ validUntilHeight: next + TX_WINDOW_BLOCKS + 20n });
     await refused(encodeRaw(far), 203, 'TX_TOO_FAR');
@@ -152,26 +183,26 @@ describe('an invalid transaction', { timeout: 120_000 }, () => {
     const first = await payment({ amount: '25000', to: new Uint8Array(20).fill(8) });
     const bytes = encodeRaw(first);
     const twin = encodeRaw({ ...first, signature: otherSignature(first) });
-    const both = await node.post(SUBMIT_BATCH, { raw_hex_bytes: [bytes, twin, bytes].map(toHex) });
+    const both = await post(node, SUBMIT_BATCH, { raw_hex_bytes: [bytes, twin, bytes].map(toHex) });
     const codes = (both.body.results as { code: number }[]).map(({ code }) => code);
     assert.deepEqual(codes, [0, 35, 35]);
-    await node.commits(2);
+    await commitPending();
     await refused(bytes, 95, 'TX_COMMITTED');
     await refused(twin, 95, 'TX_COMMITTED');
     // Only the first of the two is in the chain.
-    assert.equal((await node.post('/v1/query/balance', { address: toHex(first.to) })).body.balance, 25_000);
+    assert.equal((await post(node, '/v1/query/balance', { address: toHex(first.to) })).body.balance, 25_000);
   });
 
   it('is rejected if the balance does not cover it together with the pending ones', async () => {
     const poor = new Uint8Array(32).fill(9);
     const to = addressOf(publicKeyOf(poor));
-    const balance = async () => (await node.post('/v1/query/balance', { address: toHex(to) })).body.balance;
+    const balance = async () => (await post(node, '/v1/query/balance', { address: toHex(to) })).body.balance;
     await submit(encodeRaw(await payment({ amount: '25000', to })));
     await until('the funds', async () => (await balance()) === 25_000);
-    await node.commits();
+    await nextBlock();
     const each = async (): Promise<Uint8Array> => encodeRaw(await payment({ amount: '1' }, poor));
     const batch = await Promise.all([each(), each(), each(), each()]);
-    const { body } = await node.post(SUBMIT_BATCH, { raw_hex_bytes: batch.map(toHex) });
+    const { body } = await post(node, SUBMIT_BATCH, { raw_hex_bytes: batch.map(toHex) });
     const results = body.results as { code: number; message: string }[];
     // 25,000 uPOKT cover two transfers of 10,001.
     assert.deepEqual(
@@ -179,7 +210,7 @@ describe('an invalid transaction', { timeout: 120_000 }, () => {
       [0, 0, 41, 41],
     );
     assert.match(results[2]!.message, /^INSUFFICIENT_FUNDS: The account has 25000 uPOKT; .* need 30003\.$/);
-    await node.commits(2);
+    await commitPending();
     assert.equal(await balance(), 25_000 - 2 * (SEND_FEE_UPOKT + 1));
     await refused(batch[3]!, 41, 'INSUFFICIENT_FUNDS');
   });
@@ -221,7 +252,7 @@ describe('a malformed HTTP request', { timeout: 120_000 }, () => {
   ];
   unchanging('is rejected for its body', async () => {
     for (const [path, body, status, code] of bodies) {
-      const answer = await node.post(path, body);
+      const answer = await post(node, path, body);
       assert.deepEqual([answer.status, answer.body.code], [status, code], JSON.stringify([path, body]).slice(0, 200));
       assert.ok(String(answer.body.message).length >= 20, JSON.stringify(answer.body));
       assert.doesNotMatch(JSON.stringify(answer.body), /node_modules|at .*:\d+:\d+/);
@@ -230,7 +261,7 @@ describe('a malformed HTTP request', { timeout: 120_000 }, () => {
 
   unchanging('is rejected for its type, path or query', async () => {
     for (const type of ['text/plain', '', 'application/xml']) {
-      const answer = await node.post(SUBMIT, '{}', type);
+      const answer = await post(node, SUBMIT, '{}', type);
       assert.deepEqual([answer.status, answer.body.code], [415, 'UNSUPPORTED_MEDIA_TYPE'], type);
       assert.match(String(answer.body.message), /application\/json/);
     }
@@ -243,13 +274,13 @@ describe('a malformed HTTP request', { timeout: 120_000 }, () => {
       '/v1/query/tx_hashes': [400, 'INVALID_REQUEST'],
     };
     for (const [path, expected] of Object.entries(gets)) {
-      const answer = await node.get(path);
+      const answer = await get(node, path);
       assert.deepEqual([answer.status, answer.body.code], expected, path);
     }
   });
 
   unchanging('is rejected for malformed bytes', async () => {
-    const { rpc, metrics } = node.entry.ports;
+    const { rpc, metrics } = node.ports;
     assert.match(await exchange(rpc, 'garbage\r\n\r\n'), /^HTTP\/1\.1 400 .*"code":"BAD_HTTP"/s);
     assert.match(await exchange(rpc, random.bytes(2_000)), /^HTTP\/1\.1 400 .*"code":"BAD_HTTP"/s);
     const long = `GET /v1/health HTTP/1.1\r\nx: ${'x'.repeat(10_000)}\r\n\r\n`;
@@ -257,22 +288,29 @@ describe('a malformed HTTP request', { timeout: 120_000 }, () => {
     const two = 'POST /v1/query/height HTTP/1.1\r\nhost: x\r\ncontent-length: 1\r\ntransfer-encoding: chunked\r\n\r\n';
     assert.match(await exchange(rpc, two), /^HTTP\/1\.1 400 .*"code":"BAD_HTTP"/s);
     assert.match(await exchange(metrics, 'garbage\r\n\r\n'), /^HTTP\/1\.1 400 /);
-    const post = await fetch(`${node.entry.metrics_url}/metrics`, { method: 'POST', body: 'x' });
-    assert.deepEqual([post.status, ((await post.json()) as { code: string }).code], [405, 'METHOD_NOT_ALLOWED']);
+    const posted = await fetch(`${node.metrics_url}/metrics`, { method: 'POST', body: 'x' });
+    assert.deepEqual([posted.status, ((await posted.json()) as { code: string }).code], [405, 'METHOD_NOT_ALLOWED']);
   });
 });
 
 const VIOLATIONS = 'potoroo_p2p_violations_total';
 
+/** The value of a metric, summed over the series that have this label. */
+async function metric(name: string, label = ''): Promise<number> {
+  const text = await fetchText(`${node.metrics_url}/metrics`);
+  const lines = text.split('\n').filter((line) => line.startsWith(`${name}{`) && line.includes(label));
+  return lines.reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
+}
+
 async function counted(reason: string, work: () => Promise<unknown>): Promise<void> {
-  const before = await node.metric(VIOLATIONS, `reason="${reason}"`);
+  const before = await metric(VIOLATIONS, `reason="${reason}"`);
   await work();
-  await until(reason, async () => (await node.metric(VIOLATIONS, `reason="${reason}"`)) > before);
+  await until(reason, async () => (await metric(VIOLATIONS, `reason="${reason}"`)) > before);
 }
 
 describe('a peer that sends garbage', { timeout: 120_000 }, () => {
   unchanging('on the port is disconnected and counted', async () => {
-    const port = node.entry.ports.p2p;
+    const port = node.ports.p2p;
     const garbage = [random.bytes(5_000), 'GET / HTTP/1.1\r\n\r\n', Buffer.alloc(100_000)];
     await counted('upgrade_failed', async () => {
       cutOff = garbage.map((bytes) => exchange(port, bytes));
@@ -283,7 +321,7 @@ describe('a peer that sends garbage', { timeout: 120_000 }, () => {
   unchanging('on its streams is reset, counted and eventually banned', async () => {
     const [peer, hasty] = [await startUnknownPeer(), await startUnknownPeer()];
     try {
-      const connection = await peer.dial(multiaddr(node.entry.p2p_address));
+      const connection = await peer.dial(multiaddr(node.p2p_address));
       const say = async (protocol: string, bytes: Uint8Array, over = connection): Promise<void> => {
         const stream = await over.newStream(protocol);
         stream.send(bytes);
@@ -291,18 +329,18 @@ describe('a peer that sends garbage', { timeout: 120_000 }, () => {
       // The stream may be reset while it is still being opened.
       const trySend = (protocol: string, bytes: Uint8Array): Promise<unknown> => say(protocol, bytes).catch(() => null);
       const consensus = '/potoroo/consensus/1.0.0';
-      const topic = `potoroo/tx/${node.networkId}/1`;
+      const topic = `potoroo/tx/${network.status.network_id}/1`;
       peer.services.pubsub.subscribe(topic);
       await until('the subscription', () => peer.services.pubsub.getSubscribers(topic)[0]);
       await counted('gossip_malformed', () => peer.services.pubsub.publish(topic, random.bytes(1_000)));
       // A second peer commits this offence, because it would get the first one banned too early.
-      const other = await hasty.dial(multiaddr(node.entry.p2p_address));
+      const other = await hasty.dial(multiaddr(node.p2p_address));
       const early = Uint8Array.of(0, 0, 0, 3, 4, 9, 9);
       await counted('sync_before_handshake', () => say('/potoroo/sync/1.0.0', early, other).catch(() => null));
       await counted('frame_too_large', () => trySend(consensus, Buffer.alloc(64, 0xff)));
       // This takes the peer's score over the limit.
       await counted('hello_malformed', () => trySend(consensus, Uint8Array.of(0, 0, 0, 2, 1, 0)));
-      assert.ok((await node.metric('potoroo_p2p_bans_total')) >= 1);
+      assert.ok((await metric('potoroo_p2p_bans_total')) >= 1);
       await until('the end of the connection', () => connection.status !== 'open');
       await assert.rejects(peer.dial(connection.remoteAddr).then((again) => again.newStream(consensus)));
     } finally {
@@ -313,7 +351,7 @@ describe('a peer that sends garbage', { timeout: 120_000 }, () => {
 
 /** Asserts that the node of this home fails to start, and checks its error message. */
 async function refusesToStart(home: BrokenHome, code: string, advice: RegExp): Promise<void> {
-  const outcome = await potoroo('start', '--home', home.home);
+  const outcome = await potorooWithin(START_LIMIT_MS, ['start', '--home', home.home]);
   failed(outcome, code, advice);
   assert.equal(home.has('run/node.json') || home.has('run/node.lock'), false, 'nothing claims to run');
 }
@@ -363,16 +401,12 @@ describe('a broken home', { timeout: 240_000 }, () => {
       /place\.json is damaged/,
       (home) => home.configure({ database: { url: '' } }).write('database/place.json', '{"version":1'),
     ],
-    busy_p2p: [
-      'PORT_BUSY',
-      /change p2p\.listen/,
-      (home) => home.configure({ p2p: { listen: [node.entry.p2p_address] } }),
-    ],
-    busy_rpc: ['PORT_BUSY', /change rpc\.port/, (home) => home.configure({ rpc: { port: node.entry.ports.rpc } })],
+    busy_p2p: ['PORT_BUSY', /change p2p\.listen/, (home) => home.configure({ p2p: { listen: [node.p2p_address] } })],
+    busy_rpc: ['PORT_BUSY', /change rpc\.port/, (home) => home.configure({ rpc: { port: node.ports.rpc } })],
     busy_metrics: [
       'PORT_BUSY',
       /change telemetry\.port/,
-      (home) => home.configure({ telemetry: { port: node.entry.ports.metrics } }),
+      (home) => home.configure({ telemetry: { port: node.ports.metrics } }),
     ],
     newer_schema: ['DATABASE_SCHEMA_NEWER', /schema newer_schema has version 99, .*database\.schema/, (home) => home],
   };
@@ -383,15 +417,15 @@ describe('a broken home', { timeout: 240_000 }, () => {
     const waiting = Object.entries(cases).values();
     const worker = async (): Promise<void> => {
       for (const [name, [code, advice, damage]] of waiting)
-        await refusesToStart(damage(new BrokenHome(node, name)), code, advice);
+        await refusesToStart(damage(new BrokenHome(network, name)), code, advice);
     };
     await Promise.all([worker(), worker(), withoutDatabase]);
-    const record = readFileSync(join(node.directory, 'broken', 'broken_record', 'signer', 'record'), 'utf8');
+    const record = readFileSync(join(network.directory, 'broken', 'broken_record', 'signer', 'record'), 'utf8');
     assert.equal(record, 'garbage', 'the record is left as it was');
   });
 
   unchanging('does not start if it is in use', async () => {
-    failed(await potoroo('start', '--home', node.entry.home), 'HOME_IN_USE', /in use by process \d+: stop it first/);
+    failed(await potoroo('start', '--home', node.home), 'HOME_IN_USE', /in use by process \d+: stop it first/);
   });
 });
 
@@ -403,7 +437,7 @@ function duplicateAccount(text: string): string {
 
 /** A schema as a later version of this program would leave it. */
 async function newerSchema(schema: string): Promise<void> {
-  const sql = openSql(node.entry.psql_url!);
+  const sql = openSql(node.psql_url!);
   try {
     await sql.unsafe(`create schema ${schema};
       create table ${schema}.migration (like potoroo.migration including all);
@@ -433,7 +467,7 @@ describe('an invalid command line', { timeout: 120_000 }, () => {
     await potorooOrThrow('keys', 'create', '--name', 'a', '--password-file', password, '--keys-dir', keys);
     writeFileSync(password, 'wrong\n');
     const to = '00'.repeat(20);
-    const at = ['--node', node.entry.rpc_url];
+    const at = ['--node', node.rpc_url];
     const send = (...more: string[]): Promise<Outcome> =>
       potoroo('account', 'send', 'a', to, '1', ...at, '--keys-dir', keys, ...more);
     failed(await send('--password-file', password), 'KEY_PASSWORD_WRONG', /password/i);
@@ -458,7 +492,7 @@ async function checkAfterAllInput(): Promise<void> {
   assert.match(await slowClient, /^HTTP\/1\.1 408 .*"code":"REQUEST_TIMEOUT"/s);
   await Promise.all(cutOff);
 
-  const { log } = node;
+  const log = readFileSync(node.log, 'utf8');
   const entries = (log.match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line) as { level: string; msg: string });
   const ofLevel = (...levels: string[]) => entries.filter(({ level }) => levels.includes(level));
   assert.deepEqual(ofLevel('error', 'fatal'), []);
@@ -467,15 +501,16 @@ async function checkAfterAllInput(): Promise<void> {
   assert.ok(other.length < 30, `${other.length} lines`);
   for (const secret of secrets()) assert.equal(log.includes(secret), false);
 
-  assert.equal(await node.stop(), 0);
-  assert.match(node.log, /"msg":"stopped"/);
+  await network.stop();
+  assert.deepEqual(network.exits, []);
+  assert.match(readFileSync(node.log, 'utf8'), /"msg":"stopped"/);
 }
 
 /** Every seed of the network, in hex. */
 function secrets(): string[] {
-  const keys = join(node.entry.home, 'keys');
+  const keys = join(node.home, 'keys');
   const paths = readdirSync(keys, { recursive: true, encoding: 'utf8' }).map((name) => join(keys, name));
-  const files = [join(node.directory, 'load-seed'), ...paths.filter((path) => statSync(path).isFile())];
+  const files = [join(network.directory, 'load-seed'), ...paths.filter((path) => statSync(path).isFile())];
   const found = files.flatMap((file) => {
     const text = readFileSync(file, 'utf8').trim();
     return text.startsWith('{') ? [(JSON.parse(text) as { seed: string }).seed] : [text];

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { createInterface } from 'node:readline';
 import { it } from 'node:test';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { potorooOrThrow } from '../support/command.ts';
-import { RunningCommand } from '../support/running-command.ts';
+import { ONE_THREAD_BIN, potorooOrThrow } from '../support/command.ts';
+import { RunningProcess } from '../support/running-command.ts';
 
 const LOCALNET = ['byron', 'localnet'];
 const K = 5;
@@ -16,7 +16,8 @@ it('Byron-era nodes take turns, and one that was offline for more than k blocks 
   const directory = temporaryDirectory();
   const run = (...parameters: string[]) => potorooOrThrow(...LOCALNET, ...parameters, '--dir', directory);
   const size = ['--nodes', '3', '--k', String(K), '--slot-ms', '300', '--slots', '120'];
-  const network = new RunningCommand(...LOCALNET, '--dir', directory, ...size, '--json');
+  const command = [...LOCALNET, '--dir', directory, ...size, '--json'];
+  const network = new RunningProcess([process.execPath, ONE_THREAD_BIN, ...command]);
   try {
     let killedAt: number | undefined;
     let isBack = false;

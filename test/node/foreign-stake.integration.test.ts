@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chmodSync } from 'node:fs';
+import { chmodSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { createKey } from '../../actors/pocket/keys/keystore.ts';
@@ -7,7 +7,8 @@ import { genesisText, stakedEntry, type TestKey, testKeys } from '../../actors/p
 import { createHome } from '../../config/home.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { potoroo, potorooOrThrow } from '../support/command.ts';
-import { RunningCommand } from '../support/running-command.ts';
+import { interceptBroadcast } from '../support/faults/intercepted-sender.ts';
+import { startHome } from './start-home.ts';
 
 const STAKE = 20_000_000_000n;
 const [VALIDATOR, SERVICER, OPERATOR, OUTSIDER, CONTESTED] = testKeys(1, 2, 3, 4, 5);
@@ -17,7 +18,6 @@ const GENESIS = genesisText(
   {
     protocol_version: LATEST_VERSION,
     tx_window_blocks: 1_000,
-    block_interval_ms: 1_000,
     validators: [{ ...stakedEntry(VALIDATOR, STAKE), chains: [], output: OUTSIDER.hex }],
     servicers: [{ ...stakedEntry(SERVICER, STAKE), output: OUTSIDER.hex }],
   },
@@ -26,9 +26,6 @@ const GENESIS = genesisText(
 test('the log, status and the staking commands tell an operator that an outsider has staked its keys', async (t) => {
   const config = {
     output_addresses: [OPERATOR.hex],
-    p2p: { listen: ['/ip4/127.0.0.1/tcp/0'] },
-    rpc: { port: 0 },
-    telemetry: { port: 0 },
     servicer: { enabled: true, host: '127.0.0.1', port: 0 },
   };
   const layout = createHome(temporaryDirectory(), { config, genesis: GENESIS });
@@ -43,10 +40,13 @@ test('the log, status and the staking commands tell an operator that an outsider
     save('outsider', OUTSIDER),
     save('contested', CONTESTED),
   ]);
-  const node = new RunningCommand('start', '--home', layout.home);
-  t.after(() => node.end());
-  await node.waitForOutput(/validator's output address is not in output_addresses/);
-  await node.waitForOutput(/servicer's output address is not in output_addresses/);
+  const network = await startHome(layout);
+  t.after(() => network.stop());
+  const { log, rpc_url } = network.node(1);
+  for (const role of ['validator', 'servicer']) {
+    const warning = `${role}'s output address is not in output_addresses`;
+    await network.until(warning, () => readFileSync(log, 'utf8').includes(warning));
+  }
   const { stdout } = await potoroo('status', '--home', layout.home);
   assert.match(stdout, new RegExp(`problem +validator: FOREIGN_OUTPUT ${OUTSIDER.hex}.*\n.*unstake`));
   assert.match(stdout, new RegExp(`problem +servicer: KEY_FOREIGN_OUTPUT: ${SERVICER.hex}\n.*unstake`));
@@ -57,11 +57,11 @@ test('the log, status and the staking commands tell an operator that an outsider
   assert.deepEqual([late.code, late.stdout], [1, ''], 'nothing is sent');
 
   const terms = [`${STAKE + 1n}`, '0001', 'http://127.0.0.1:1', ...flags];
-  const stakeBy = ({ path }: { path: string }) =>
-    potoroo('servicer', 'stake', path, ...terms, '--operator', contested.publicKey);
-  const race = await Promise.all([operator, outsider].map(stakeBy));
-  assert.deepEqual(race.map(({ code }) => code).sort(), [0, 1]);
-  assert.match(race.find(({ code }) => code === 1)!.stderr, /someone else has staked your key/);
+  const stakeBy = (key: string) => ['servicer', 'stake', key, ...terms, '--operator', contested.publicKey];
+  const overtake = () => potorooOrThrow(...stakeBy(outsider.path));
+  const overtaken = await interceptBroadcast(rpc_url, stakeBy(operator.path), overtake);
+  assert.equal(await overtaken.exit, 1);
+  assert.match(overtaken.output.replace(overtaken.stdout, ''), /someone else has staked your key/);
 
   assert.match((await potoroo('servicer', 'edit', servicer.path, ...terms)).stderr, /added stake will belong to/);
   await potorooOrThrow('servicer', 'unstake', servicer.path, ...flags);

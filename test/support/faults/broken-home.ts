@@ -1,7 +1,7 @@
 import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { NodeConfigInput } from '../../../config/schema.ts';
-import type { OneNode } from '../networks/one-node.ts';
+import type { NetworkView } from '../networks/network-view.ts';
 
 /**
  * The home of a node that must refuse to start. It copies the keys and genesis of a running node, and by default uses
@@ -10,14 +10,14 @@ import type { OneNode } from '../networks/one-node.ts';
 export class BrokenHome {
   readonly home: string;
 
-  constructor(node: OneNode, name: string) {
-    const original = node.entry.home;
-    this.home = join(node.directory, 'broken', name);
+  constructor(network: NetworkView, name: string) {
+    const { home: original, psql_url } = network.node(1);
+    this.home = join(network.directory, 'broken', name);
     mkdirSync(join(this.home, 'signer'), { recursive: true, mode: 0o700 });
     for (const part of ['genesis.json', 'keys'])
       cpSync(join(original, part), join(this.home, part), { recursive: true });
     const config: NodeConfigInput = {
-      database: { url: node.entry.psql_url!.split('?')[0]!, schema: name },
+      database: { url: psql_url!.split('?')[0]!, schema: name },
       p2p: { listen: ['/ip4/127.0.0.1/tcp/0'] },
       rpc: { port: 0 },
       telemetry: { port: 0 },
