@@ -30,6 +30,8 @@ if (!isInstalled()) {
   console.error('potoroo: installing packages and building (about half a minute)');
   const client = process.env.npm_execpath;
   const [command, leading] = client ? [process.execPath, [client]] : ['npm', []];
-  execFileSync(command, [...leading, 'ci', '--include=dev', '--no-audit', '--no-fund'], options);
+  // npm would build the product alone. The build below overlaps it with the tests.
+  const env = { ...process.env, POTOROO_BUILD_LATER: 'true' };
+  execFileSync(command, [...leading, 'ci', '--include=dev', '--no-audit', '--no-fund'], { ...options, env });
 }
 execFileSync(process.execPath, [join(root, 'scripts/build/main.mjs'), ...process.argv.slice(2)], options);

@@ -5,8 +5,10 @@
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { Piscina } from 'piscina';
 import { generateField } from '../../wasm/assembly/ed25519/generate.mjs';
 import { newestMs } from './newest.mjs';
 
@@ -21,31 +23,34 @@ const KERNELS = {
   trie: ['plain', 'simd'],
 };
 
+const COMPILER = join(root, 'scripts/build/compile-kernel.mjs');
+/** Each thread has to load and warm up its own compiler, so more would gain little. */
+const MAX_THREADS = 2;
+
 const files = Object.entries(KERNELS).flatMap(([kernel, builds]) => builds.map((build) => ({ kernel, build })));
 const fileOf = ({ kernel, build }) => `${kernel}.${build}.wasm`;
-
-/**
- * Compiles in this process, because starting the compiler takes longer than compiling a kernel. @throws compiler errors
- */
-async function compile({ kernel, build }) {
-  const { default: asc } = await import('assemblyscript/asc');
-  const parameters = [`wasm/assembly/${kernel}.ts`, '--config', 'asconfig.json', '--target', build, '--baseDir', root];
-  const outFile = join('wasm', 'build', fileOf({ kernel, build }));
-  const { error, stderr } = await asc.main([...parameters, '--outFile', outFile]);
-  const messages = stderr.toString();
-  if (error) throw new Error(`${messages}${kernel}, ${build}: ${error.message}`);
-  // Print warnings only. The compiler also emits a harmless note about its last optimisation pass.
-  if (messages.includes('WARNING')) process.stderr.write(messages);
-}
 
 /** Compiles the kernels that are older than their sources. @throws compiler errors */
 export async function buildKernels() {
   mkdirSync(output, { recursive: true });
   generateField();
-  const sources = [join(root, 'wasm', 'assembly'), join(root, 'asconfig.json'), fileURLToPath(import.meta.url)];
+  const sources = [
+    join(root, 'wasm', 'assembly'),
+    join(root, 'asconfig.json'),
+    COMPILER,
+    fileURLToPath(import.meta.url),
+  ];
   const changedMs = Math.max(...sources.map(newestMs));
   const stale = files.filter((file) => newestMs(join(output, fileOf(file))) < changedMs);
-  for (const file of stale) await compile(file);
+  if (stale.length === 0) return;
+  const threads = Math.min(MAX_THREADS, availableParallelism());
+  const pool = new Piscina({ filename: COMPILER, minThreads: threads, maxThreads: threads });
+  const compile = async (file) => {
+    const messages = await pool.run({ ...file, root, outFile: join('wasm', 'build', fileOf(file)) });
+    // Print warnings only. The compiler also emits a harmless note about its last optimisation pass.
+    if (messages.includes('WARNING')) process.stderr.write(messages);
+  };
+  await Promise.all(stale.map(compile)).finally(() => pool.destroy());
 }
 
 function digests() {

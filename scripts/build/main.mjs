@@ -1,5 +1,5 @@
 /**
- * Builds the parts that are out of date. Without arguments it builds both.
+ * Builds the parts that are out of date. Without arguments it builds both, at the same time.
  *
  * - `product` is what users install: kernels (wasm/build), bundles (dist/threads), client library (dist/client), web
  *   page (dist/page), type declarations (dist/types), licence notices and the SBOM.
@@ -8,6 +8,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { availableParallelism, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { SOURCES } from '../sources.mjs';
@@ -43,6 +44,11 @@ const IBC_MESSAGE_TYPE = `/** One of ibc-go's messages, with the fields of its .
 export type IbcMessage = { readonly $typeName: string; readonly [field: string]: unknown };
 `;
 
+/** The compiler's default is four. Each checker repeats the work on shared types, so it needs a core to itself. */
+const CHECKERS = Math.min(4, Math.ceil(availableParallelism() / 2));
+/** With this much memory, the compiler and esbuild, which are written in Go, can collect garbage less often. */
+const AMPLE_MEMORY_BYTES = 12e9;
+
 const BUILD = {
   async product() {
     const { bundleThreads } = await import('./bundle.mjs');
@@ -50,10 +56,13 @@ const BUILD = {
     const { buildKernels } = await import('./kernels.mjs');
     const { bundlePage } = await import('./page.mjs');
     rmSync(types, { recursive: true, force: true });
-    // The kernel build uses one core and the compiler another.
-    const declared = compile('tsconfig.types.json');
-    await buildKernels();
-    const [threads, client, page] = await Promise.all([bundleThreads(dist), bundleClient(dist), bundlePage(dist)]);
+    const kernels = buildKernels();
+    const [threads, client, page] = await Promise.all([
+      bundleThreads(dist),
+      kernels.then(() => bundleClient(dist)),
+      kernels.then(() => bundlePage(dist)),
+      compile('tsconfig.types.json'),
+    ]);
     checkNamedFiles(root, join(dist, 'threads'));
     // Earlier releases have the library at this path.
     writeFileSync(join(dist, 'threads', 'client.js'), "export * from '../client/index.js';\n");
@@ -61,7 +70,6 @@ const BUILD = {
     writeFileSync(join(dist, 'client', 'LICENSES.txt'), licences(root, bundledPackages([client])));
     writeFileSync(join(dist, 'page', 'LICENSES.txt'), licences(root, bundledPackages(page)));
     writeFileSync(join(dist, 'sbom.cdx.json'), sbom(root, bundledPackages([...threads, client, ...page])));
-    await declared;
     writeFileSync(join(types, 'actors/pocket/chain/ibc/messages.d.ts'), IBC_MESSAGE_TYPE);
     keepDeclarationsOf(
       ['runtime/index.d.ts', 'sdk/client.d.ts', 'sdk/light-client.d.ts'].map((file) => join(types, file)),
@@ -89,8 +97,23 @@ const BUILD = {
  */
 async function compile(project) {
   const tsc = join(root, 'node_modules/typescript-native/bin/tsc');
-  const [code] = await once(spawn(process.execPath, [tsc, '-p', project], { cwd: root, stdio: 'inherit' }), 'exit');
-  if (code !== 0) process.exit(1);
+  const parameters = [tsc, '-p', project, '--checkers', String(CHECKERS)];
+  const [code] = await once(spawn(process.execPath, parameters, { cwd: root, stdio: 'inherit' }), 'exit');
+  if (code !== 0) throw new Error(`${project} does not compile`);
+}
+
+/** A failure lets the other part finish. */
+async function buildPart(part) {
+  console.error(`potoroo: building (${part})`);
+  // A build that fails halfway must not count as an earlier build.
+  rmSync(BUILT[part], { force: true });
+  try {
+    await BUILD[part]();
+    writeFileSync(BUILT[part], '');
+  } catch (error) {
+    console.error(`potoroo: the build failed (${part}): ${error.message}`);
+    process.exitCode = 1;
+  }
 }
 
 /** Deletes the declaration files that the libraries' public types do not refer to. */
@@ -106,6 +129,9 @@ function recordedCommit() {
   return existsSync(COMMIT) ? readFileSync(COMMIT, 'utf8') : undefined;
 }
 
+// Set by scripts/prepare.mjs.
+if (process.env.POTOROO_BUILD_LATER) process.exit(0);
+
 const changedMs = Math.max(...SOURCES.map((source) => newestMs(join(root, source))));
 const parts = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(BUILD);
 const stale = parts.filter((part) => newestMs(BUILT[part]) < changedMs);
@@ -115,12 +141,8 @@ if (stale.length > 0 && !existsSync(join(root, 'node_modules/esbuild'))) {
   process.exit(hasEarlierBuild ? 0 : 1);
 }
 const commit = findCommit(root, process.env.POTOROO_COMMIT);
-for (const part of stale) {
-  console.error(`potoroo: building (${part})`);
-  // A build that fails halfway must not count as an earlier build.
-  rmSync(BUILT[part], { force: true });
-  await BUILD[part]();
-  writeFileSync(BUILT[part], '');
-}
+if (Math.min(totalmem(), process.constrainedMemory() || Infinity) >= AMPLE_MEMORY_BYTES) process.env.GOGC ??= '300';
+await Promise.all(stale.map(buildPart));
 // Committing changes no source file, so this is checked even when nothing is stale.
-if (parts.includes('product') && commit !== undefined && commit !== recordedCommit()) writeFileSync(COMMIT, commit);
+const hasProduct = parts.includes('product') && existsSync(BUILT.product);
+if (hasProduct && commit !== undefined && commit !== recordedCommit()) writeFileSync(COMMIT, commit);
