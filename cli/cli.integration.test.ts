@@ -7,15 +7,14 @@ import { identityOf } from '../runtime/io/files/process-identity.ts';
 import { refusingPort } from '../runtime/testing/refusing-port.ts';
 import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
 import { cliReference } from '../scripts/docs/cli.ts';
+import { BIN, potoroo, runProgram } from '../test/support/command.ts';
 import { ROOT } from '../test/support/pages.ts';
 import { StopSignals } from './process/signals.ts';
-import { potorooSync } from './testing/potoroo-sync.ts';
+import { runCommand } from './testing/in-process.ts';
 
 const DOWN_PORT = await refusingPort();
 
 const directory = temporaryDirectory();
-
-const potoroo = (...parameters: string[]) => potorooSync(parameters);
 
 describe('potoroo', () => {
   it('has a description and an example for every command', async () => {
@@ -27,18 +26,18 @@ describe('potoroo', () => {
     }
   });
 
-  it('checks and shows a configuration with its environment', () => {
+  it('checks and shows a configuration with its environment', async () => {
     const home = temporaryDirectory();
     writeFileSync(join(home, 'config.json'), '{"signer":{"password_file":"missing"}}');
     const env = { POTOROO_HOME: home, POTOROO_RPC__PORT: '81' };
-    const config = (...words: string[]) => potorooSync(['config', ...words], { env });
-    assert.match(config('show').stdout, /^rpc\.port +POTOROO_RPC__PORT +81$/m);
-    assert.match(config('check').stderr, /^error CONFIG_INVALID: signer\.password_file .*readable file/);
+    const config = (...words: string[]) => runProgram([process.execPath, BIN, 'config', ...words], { env });
+    assert.match((await config('show')).stdout, /^rpc\.port +POTOROO_RPC__PORT +81$/m);
+    assert.match((await config('check')).stderr, /^error CONFIG_INVALID: signer\.password_file .*readable file/);
   });
 
-  it('exits with 0 after help, 2 after a usage error, 1 after a failure', () => {
-    assert.equal(potoroo('--help').status, 0);
-    assert.equal(potoroo('localnet', 'node', '--help').status, 0);
+  it('exits with 0 after help, 2 after a usage error, 1 after a failure', async () => {
+    assert.equal((await runCommand('--help')).code, 0);
+    assert.equal((await runCommand('localnet', 'node', '--help')).code, 0);
     for (const wrong of [
       ['nonsense'],
       ['localnet', '--blocks', '0'],
@@ -55,27 +54,32 @@ describe('potoroo', () => {
       ['servicer', 'stake', 'alice', '1', '0001', 'here'],
       ['application', 'delegate', 'alice', '1234'],
     ]) {
-      const { status, stdout, stderr } = potoroo(...wrong);
-      assert.deepEqual({ wrong, status, stdout }, { wrong, status: 2, stdout: '' });
+      const { code, stdout, stderr } = await runCommand(...wrong);
+      assert.deepEqual({ wrong, code, stdout }, { wrong, code: 2, stdout: '' });
       assert.match(stderr, /^error [A-Z_]+: /);
     }
-    const { status, stderr } = potoroo('start', '--home', join(directory, 'absent'));
-    assert.equal(status, 1);
+    const { code, stderr } = await potoroo('start', '--home', join(directory, 'absent'));
+    assert.equal(code, 1);
     assert.match(stderr, /^error HOME_MISSING: .*docs\/operate\/home\.md/);
     assert.ok(existsSync(join(ROOT, 'docs/operate/home.md')));
-    assert.match(potoroo('localnet', 'node', 'stop', '1', '--dir', directory).stderr, /LOCALNET_MISSING/);
+    assert.match((await potoroo('localnet', 'node', 'stop', '1', '--dir', directory)).stderr, /LOCALNET_MISSING/);
     const file = join(directory, 'file');
     writeFileSync(file, '');
-    assert.match(potoroo('keys', 'list', '--keys-dir', file).stderr, /^error FILE_UNUSABLE: .*file.*check the path/);
     assert.match(
-      potoroo('query', 'height', '--node', `http://127.0.0.1:${DOWN_PORT}`).stderr,
+      (await runCommand('keys', 'list', '--keys-dir', file)).stderr,
+      /^error FILE_UNUSABLE: .*file.*check the path/,
+    );
+    assert.match(
+      (await runCommand('query', 'height', '--node', `http://127.0.0.1:${DOWN_PORT}`)).stderr,
       /^error NODE_UNREACHABLE: /,
     );
   });
 
-  it('writes a genesis file from Bech32 addresses of its own prefix', () => {
+  it('writes a genesis file from Bech32 addresses of its own prefix', async () => {
     const [hex, other] = ['ab'.repeat(20), 'cd'.repeat(20)];
-    const bech32 = potoroo('account', 'address', hex, '--address-prefix', 'test', '--field', 'bech32').stdout.trim();
+    const bech32 = (
+      await potoroo('account', 'address', hex, '--address-prefix', 'test', '--field', 'bech32')
+    ).stdout.trim();
     const file = join(directory, 'bech32-genesis.json');
     const network = ['genesis', file, '--chain-id', 'a', '--validator', `${'11'.repeat(32)}@a.example:1`];
     const words = [
@@ -87,23 +91,32 @@ describe('potoroo', () => {
       '--validator-allow-list',
       bech32,
     ];
-    assert.match(potoroo(...words).stderr, /ADDRESS_INVALID: .* its prefix is test, not poto/);
-    assert.equal(potoroo(...words, '--address-prefix', 'test').status, 0);
+    assert.match((await runCommand(...words)).stderr, /ADDRESS_INVALID: .* its prefix is test, not poto/);
+    assert.equal((await runCommand(...words, '--address-prefix', 'test')).code, 0);
     const { address_prefix, accounts, groups, params } = JSON.parse(readFileSync(file, 'utf8'));
     assert.deepEqual([address_prefix, accounts[0].address, groups[0].members], ['test', hex, [hex, other]]);
     assert.match(params.validator_allow_list, new RegExp(hex));
   });
 
-  it('creates, lists and shows keys', () => {
+  it('creates, lists and shows keys', async () => {
     const keys = join(directory, 'keys');
-    const created = potoroo('keys', 'create', '--name', 'alice', '--unencrypted', '--keys-dir', keys, '--json');
-    assert.equal(created.status, 0, created.stderr);
+    const created = await runCommand(
+      'keys',
+      'create',
+      '--name',
+      'alice',
+      '--unencrypted',
+      '--keys-dir',
+      keys,
+      '--json',
+    );
+    assert.equal(created.code, 0, created.stderr);
     const { address, encrypted } = JSON.parse(created.stdout);
     assert.equal(encrypted, false);
     writeFileSync(join(directory, 'password'), 'secret\n');
     const bob = ['keys', 'create', '--name', 'bob', '--password-file', join(directory, 'password'), '--keys-dir', keys];
-    assert.equal(potoroo(...bob).status, 0);
-    const listed = JSON.parse(potoroo('keys', 'list', '--keys-dir', keys, '--json').stdout);
+    assert.equal((await runCommand(...bob)).code, 0);
+    const listed = JSON.parse((await runCommand('keys', 'list', '--keys-dir', keys, '--json')).stdout);
     assert.deepEqual(
       listed.map((key: { name: string; encrypted: boolean }) => [key.name, key.encrypted]),
       [
@@ -111,12 +124,15 @@ describe('potoroo', () => {
         ['bob', true],
       ],
     );
-    assert.equal(JSON.parse(potoroo('keys', 'show', address, '--keys-dir', keys, '--json').stdout).name, 'alice');
-    assert.match(potoroo('keys', 'show', 'carol', '--keys-dir', keys).stderr, /KEY_UNKNOWN/);
+    assert.equal(
+      JSON.parse((await runCommand('keys', 'show', address, '--keys-dir', keys, '--json')).stdout).name,
+      'alice',
+    );
+    assert.match((await runCommand('keys', 'show', 'carol', '--keys-dir', keys)).stderr, /KEY_UNKNOWN/);
     // No terminal, no password: refused, not guessed.
-    assert.equal(potoroo('keys', 'create', '--keys-dir', keys).status, 2);
-    const both = potoroo('keys', 'create', '--unencrypted', '--password-file', 'x', '--keys-dir', keys);
-    assert.equal(both.status, 2);
+    assert.equal((await runCommand('keys', 'create', '--keys-dir', keys)).code, 2);
+    const both = await runCommand('keys', 'create', '--unencrypted', '--password-file', 'x', '--keys-dir', keys);
+    assert.equal(both.code, 2);
   });
 });
 

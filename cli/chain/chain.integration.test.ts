@@ -21,9 +21,16 @@ import { startEmbedded } from '../../runtime/io/postgres/embedded/embedded.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { potoroo, potorooJson } from '../../test/support/command.ts';
 import { lockHome } from '../process/lock.ts';
+import { runCommand } from '../testing/in-process.ts';
 
 const GENESIS = testGenesis({ window: 6 });
 const BLOCKS = 6;
+
+async function runJson(...parameters: string[]) {
+  const { code, stdout, stderr } = await runCommand(...parameters, '--json');
+  assert.equal(code, 0, stderr);
+  return JSON.parse(stdout);
+}
 
 /** One home has the embedded server, one a schema in a server of its operator. */
 test('the chain of a stopped node', async (t) => {
@@ -32,7 +39,7 @@ test('the chain of a stopped node', async (t) => {
   const carried = join(directory, 'carried');
 
   const refused = async (pattern: RegExp, ...parameters: string[]) => {
-    const { code, stderr } = await potoroo(...parameters);
+    const { code, stderr } = await runCommand(...parameters);
     assert.equal(code, 1);
     assert.match(stderr, pattern);
   };
@@ -62,7 +69,9 @@ test('the chain of a stopped node', async (t) => {
       assert.match((await potoroo('db', 'check', '--home', own)).stdout, /^sound: heights 0 to 6, 6 transactions$/m);
       const { height } = await potorooJson('snapshot', 'create', '--home', own, '--out', carried);
       assert.equal(height, BLOCKS - 1);
-      await refused(/^error HOME_IN_USE/m, 'rollback', '--home', own, '--blocks', '1');
+      const inUse = await potoroo('rollback', '--home', own, '--blocks', '1');
+      assert.equal(inUse.code, 1);
+      assert.match(inUse.stderr, /^error HOME_IN_USE/m);
     } finally {
       await embedded.stop();
       release();
@@ -71,29 +80,22 @@ test('the chain of a stopped node', async (t) => {
 
   await t.test('is rolled back by whole blocks', async () => {
     await refused(/^error ROLLBACK_SOLE_VALIDATOR/m, 'rollback', '--home', own, '--blocks', '2');
-    const { height, removed_blocks, journaled } = await potorooJson(
-      'rollback',
-      '--home',
-      own,
-      '--blocks',
-      '2',
-      '--yes',
-    );
+    const { height, removed_blocks, journaled } = await runJson('rollback', '--home', own, '--blocks', '2', '--yes');
     assert.deepEqual({ height, removed_blocks, journaled }, { height: 4, removed_blocks: 2, journaled: 2 });
-    const { sound, sound_to } = await potorooJson('db', 'check', '--home', own);
+    const { sound, sound_to } = await runJson('db', 'check', '--home', own);
     assert.deepEqual({ sound, sound_to }, { sound: true, sound_to: 4 });
     await refused(/^error ROLLBACK_BEYOND_GENESIS: .*at most 4/m, 'rollback', '--home', own, '--blocks', '5', '--yes');
   });
 
   await t.test('is restored on another machine from a copy, if the copy is intact and committed', async () => {
     const genesis = homeLayout(own).genesis;
-    const { verified, height, block_hash } = await potorooJson('snapshot', 'verify', carried, '--genesis', genesis);
+    const { verified, height, block_hash } = await runJson('snapshot', 'verify', carried, '--genesis', genesis);
     assert.deepEqual({ verified, height }, { verified: true, height: 5 });
     const restore = ['snapshot', 'restore', carried, '--home', other];
     await refused(/^error LIGHT_HASH_FOREIGN/m, ...restore, '--trusted-hash', '0'.repeat(64));
-    const restored = await potorooJson(...restore);
+    const restored = await runJson(...restore);
     assert.equal(restored.block_hash, block_hash);
-    assert.match((await potoroo('db', 'check', '--home', other)).stdout, /^sound: heights 5 to 5/m);
+    assert.match((await runCommand('db', 'check', '--home', other)).stdout, /^sound: heights 5 to 5/m);
     await refused(/^error ROLLBACK_BEFORE_STATE: .*height 5/m, 'rollback', '--home', other, '--blocks', '1');
 
     appendFileSync(join(carried, 'chunk-00000'), 'x');
@@ -108,7 +110,7 @@ test('the chain of a stopped node', async (t) => {
     await damageBalance(sql, 3);
     await sql.end();
     await embedded.stop();
-    const { code, stdout } = await potoroo('db', 'check', '--home', own);
+    const { code, stdout } = await runCommand('db', 'check', '--home', own);
     assert.equal(code, 1);
     assert.match(stdout, /state +height 3: the rows do not match the state hash in the header \(account\)/);
     assert.match(stdout, /The chain is intact up to height 2\..*\n.* rollback --home .*own --blocks 2$/m);

@@ -18,6 +18,7 @@ import { potoroo } from '../../test/support/command.ts';
 import { listenLocally } from '../../test/support/http.ts';
 import { RealLedger } from '../../test/support/real-ledger.ts';
 import { fetchActivationHeights } from '../commands/init/activation-heights.ts';
+import { runCommand } from '../testing/in-process.ts';
 
 const [VALIDATOR, ALICE, BOB] = [testKey(1), testKey(2), testKey(3)];
 const WALLET = new TestGroup(ALICE, policyOf([ALICE, BOB], 2));
@@ -78,7 +79,7 @@ async function balancer(t: TestContext, nodes: TestNode[], isReleased = false) {
 
 /** The balance and the number of proposals, or the error code. */
 async function showWallet(urls: string): Promise<string> {
-  const { code, stdout, stderr } = await potoroo('group', 'show', WALLET.hex, '--json', '--node', urls);
+  const { code, stdout, stderr } = await runCommand('group', 'show', WALLET.hex, '--json', '--node', urls);
   if (code !== 0) return /[A-Z_]{6,}/.exec(stderr)![0];
   const { balance, proposals } = JSON.parse(stdout);
   return `${balance} ${proposals.length}`;
@@ -98,14 +99,14 @@ test('--node takes several URLs, whose logins and queries are sent and never pri
   const { host, seen } = await balancer(t, [ahead]);
   const down = `127.0.0.1:${await refusingPort()}`;
   const secret = (at: string) => `http://user:hunter2@${at}/?key=a,s3cret`;
-  const height = await potoroo('query', 'height', '--json', '--node', `http://${down},${secret(host)}`);
+  const height = await runCommand('query', 'height', '--json', '--node', `http://${down},${secret(host)}`);
   assert.deepEqual([height.code, height.stdout], [0, '{"height":2}\n']);
   assert.deepEqual(seen.at(-1), { url: '/v1/query/height?key=a,s3cret', login: `Basic ${btoa('user:hunter2')}` });
   const failures = await Promise.all([
     potoroo('query', 'height', '--node', secret(down)),
-    potoroo('query', 'height', '--node', secret('no host')),
-    potoroo('query', 'height', '--node', secret(host).replace('http://', '')),
-    potoroo('actor', 'list', '--node', secret(host)),
+    runCommand('query', 'height', '--node', secret('no host')),
+    runCommand('query', 'height', '--node', secret(host).replace('http://', '')),
+    runCommand('actor', 'list', '--node', secret(host)),
   ]);
   for (const { code, stdout, stderr } of failures) {
     assert.notEqual(code, 0);
@@ -114,7 +115,7 @@ test('--node takes several URLs, whose logins and queries are sent and never pri
 });
 
 test('`query tx` says up to which height a transaction is absent', async () => {
-  const { stderr } = await potoroo('query', 'tx', 'ab'.repeat(32), '--node', behind.url);
+  const { stderr } = await runCommand('query', 'tx', 'ab'.repeat(32), '--node', behind.url);
   assert.match(stderr, /TX_NOT_FOUND.*up to height 1 /);
 });
 

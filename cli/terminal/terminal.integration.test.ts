@@ -5,6 +5,7 @@ import { logTo } from '../../runtime/logging/logging.ts';
 import { potoroo } from '../../test/support/command.ts';
 import { listenLocally } from '../../test/support/http.ts';
 import { LiveTable } from '../commands/localnet/display/table.ts';
+import { runCommand } from '../testing/in-process.ts';
 import { selectField } from './json-text.ts';
 
 const ADDRESS = 'ab'.repeat(20);
@@ -55,7 +56,7 @@ describe('output that quotes a hostile node', () => {
   });
   const url = listenLocally(server);
   after(() => void server.close());
-  const run = async (...words: string[]) => potoroo(...words, '--node', await url);
+  const run = async (...words: string[]) => runCommand(...words, '--node', await url);
 
   it('is escaped in fields, tables and errors', async () => {
     for (const command of [
@@ -74,7 +75,7 @@ describe('output that quotes a hostile node', () => {
   });
 
   it('is one line of JSON with the same value, or an error', async () => {
-    const { stdout } = await run('query', 'block', '--json');
+    const { stdout } = await potoroo('query', 'block', '--json', '--node', await url);
     assert.doesNotMatch(stdout.trimEnd(), /\n/);
     assert.doesNotMatch(stdout, UNSAFE);
     assert.equal(JSON.parse(stdout).block.block_header.network_id, HOSTILE);

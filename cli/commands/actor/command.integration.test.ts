@@ -10,10 +10,11 @@ import type { ActorStatus, Fault } from '../../../runtime/supervision/child-spec
 import type { CrashReport } from '../../../runtime/supervision/records/crash-report.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { potoroo } from '../../../test/support/command.ts';
+import { runCommand } from '../../testing/in-process.ts';
 
 const directory = temporaryDirectory();
 
-const actor = (...parameters: string[]) => potoroo('actor', ...parameters);
+const actor = (...parameters: string[]) => runCommand('actor', ...parameters);
 
 function makeHome(): HomeLayout {
   const layout = homeLayout(temporaryDirectory());
@@ -100,7 +101,7 @@ describe('potoroo actor, on a running node', () => {
   afterEach(() => server.close());
 
   it('lists the actors', async () => {
-    const { code, stdout } = await actor('list', '--home', home);
+    const { code, stdout } = await potoroo('actor', 'list', '--home', home);
     assert.equal(code, 0);
     const lines = stdout.trimEnd().split('\n');
     assert.match(

@@ -9,8 +9,9 @@ import { testGenesis, testValidators } from '../../../actors/pocket/chain/testin
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
+import { potoroo } from '../../../test/support/command.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
-import { potorooSync } from '../../testing/potoroo-sync.ts';
+import { runCommand } from '../../testing/in-process.ts';
 import { explainPortMismatch, filterDialable, parsePeerAddress } from './peers.ts';
 
 const directory = temporaryDirectory();
@@ -22,25 +23,18 @@ describe('potoroo init', () => {
   const hash = sha256(text);
   writeFileSync(genesis, text);
 
-  const init = (home: string, ...parameters: string[]) => {
-    const { status, stdout, stderr } = potorooSync([
-      'init',
-      '--home',
-      home,
-      '--genesis',
-      genesis,
-      '--json',
-      ...parameters,
-    ]);
-    return { status, stderr, answer: stdout === '' ? null : JSON.parse(stdout) };
+  const initWith = async (start: typeof potoroo, home: string, ...parameters: string[]) => {
+    const { code, stdout, stderr } = await start('init', '--home', home, '--genesis', genesis, '--json', ...parameters);
+    return { code, stderr, answer: stdout === '' ? null : JSON.parse(stdout) };
   };
+  const init = (home: string, ...parameters: string[]) => initWith(runCommand, home, ...parameters);
 
-  it('creates a complete home, and only once', () => {
+  it('creates a complete home, and only once', async () => {
     const home = join(directory, 'one');
     const peers = ['--peer', '203.0.113.7:42069', '--peer', 'node.example.org:1'];
     const pin = ['--genesis-hash', `0x${hash.toUpperCase()}`];
-    const { status, stderr, answer } = init(home, '--unencrypted', ...pin, ...peers);
-    assert.equal(status, 0, stderr);
+    const { code, stderr, answer } = await initWith(potoroo, home, '--unencrypted', ...pin, ...peers);
+    assert.equal(code, 0, stderr);
     const [, program] = /^Next: (\S+) start --home /m.exec(stderr)!;
     assert.ok(existsSync(program!), `${program} can be copied`);
     assert.deepEqual([answer.genesis_sha256, answer.start_from], [hash, 'snapshot']);
@@ -57,10 +51,10 @@ describe('potoroo init', () => {
 
     // It listens on loopback, and its peers are elsewhere: nobody would reach it.
     const stake = ['validator', 'stake', 'validator', '15000000000', '--home', home];
-    assert.match(potorooSync(stake).stderr, /^error SERVICE_URL_UNKNOWN: .*announce/);
+    assert.match((await potoroo(...stake)).stderr, /^error SERVICE_URL_UNKNOWN: .*announce/);
 
     const before = readFileSync(join(home, 'config.json'), 'utf8');
-    assert.match(init(home, '--unencrypted').stderr, /^error HOME_EXISTS: /m);
+    assert.match((await init(home, '--unencrypted')).stderr, /^error HOME_EXISTS: /m);
     assert.equal(readFileSync(join(home, 'config.json'), 'utf8'), before);
   });
 
@@ -70,13 +64,13 @@ describe('potoroo init', () => {
     for (const url of ['example.org:42069', '/ip6/::1/tcp/42069', '']) assert.equal(explain(url), null);
   });
 
-  it('keeps an existing validator key if the node could open it', () => {
+  it('keeps an existing validator key if the node could open it', async () => {
     const home = join(directory, 'two');
     const password = join(directory, 'password');
     writeFileSync(password, 'secret\n', { mode: 0o600 });
     const options = ['--announce', 'node.example.org:7', '--start-from', 'genesis'];
-    const { status, stderr, answer } = init(home, '--password-file', password, ...options);
-    assert.equal(status, 0, stderr);
+    const { code, stderr, answer } = await init(home, '--password-file', password, ...options);
+    assert.equal(code, 0, stderr);
     const { signer, p2p, database } = loadConfig(home);
     assert.deepEqual([database.start_from, answer.start_from], ['genesis', 'genesis']);
     assert.equal(signer.password_file, password);
@@ -84,12 +78,12 @@ describe('potoroo init', () => {
     assert.match(p2p.listen[0]!, /^\/ip4\/0\.0\.0\.0\/tcp\/\d+$/);
 
     rmSync(join(home, 'config.json'));
-    assert.match(init(home, '--unencrypted').stderr, /^error KEY_PASSWORD_MISSING: /m);
-    const again = init(home, '--password-file', password);
+    assert.match((await init(home, '--unencrypted')).stderr, /^error KEY_PASSWORD_MISSING: /m);
+    const again = await init(home, '--password-file', password);
     assert.equal(again.answer.validator, answer.validator);
   });
 
-  it('creates nothing if the input is invalid', () => {
+  it('creates nothing if the input is invalid', async () => {
     const home = join(directory, 'three');
     const wrong: [RegExp, ...string[]][] = [
       [/^error USAGE: .*--unencrypted/m],
@@ -98,21 +92,21 @@ describe('potoroo init', () => {
       [/^error USAGE: .*--announce/m, '--unencrypted', '--announce', 'localhost'],
       [/^error USAGE: .*which network/m, '--unencrypted', '--join', '1'],
     ];
-    for (const [message, ...parameters] of wrong) assert.match(init(home, ...parameters).stderr, message);
+    for (const [message, ...parameters] of wrong) assert.match((await init(home, ...parameters)).stderr, message);
     assert.equal(existsSync(home), false);
   });
 
-  it('copies the state file of a genesis file, but not a missing or different one', () => {
+  it('copies the state file of a genesis file, but not a missing or different one', async () => {
     const [home, file] = [join(directory, 'four'), join(directory, 'large.json')];
     const state = `["accounts",{"address":"${'ab'.repeat(20)}","amount":"1"}]\n`;
     const state_file = { sha256: sha256(state), bytes: state.length };
     writeFileSync(file, JSON.stringify({ ...JSON.parse(text), protocol_version: 4, state_file }));
     const initLarge = () => init(home, '--unencrypted', '--genesis', file);
-    assert.match(initLarge().stderr, /^error GENESIS_UNREADABLE: .*large\.state\.jsonl is missing/m);
+    assert.match((await initLarge()).stderr, /^error GENESIS_UNREADABLE: .*large\.state\.jsonl is missing/m);
     writeFileSync(join(directory, 'large.state.jsonl'), state.replace('"1"', '"2"'));
-    assert.match(initLarge().stderr, /^error GENESIS_HASH: /m);
+    assert.match((await initLarge()).stderr, /^error GENESIS_HASH: /m);
     writeFileSync(join(directory, 'large.state.jsonl'), state);
-    assert.equal(initLarge().status, 0);
+    assert.equal((await initLarge()).code, 0);
     assert.equal(readFileSync(join(home, 'genesis.state.jsonl'), 'utf8'), state);
   });
 });
@@ -147,39 +141,43 @@ describe('potoroo genesis', () => {
   const key = (number: number) => toHex(publicKeyOf(new Uint8Array(32).fill(number)));
   const account = '0x5E9C4AB5AE2E2D4F3DBB0F1E0A83D0E4C1A3F7AA=1000000000000';
   const network = ['--chain-id', 'example-1', '--account', account];
-  const run = (...parameters: string[]) => potorooSync(['genesis', ...parameters]);
+  const run = (...parameters: string[]) => runCommand('genesis', ...parameters);
 
-  it('weighs votes by stake, and gives one vote per validator only with an allow list or a warning', () => {
-    const write = (name: string, ...flags: string[]) => {
+  it('weighs votes by stake, and gives one vote per validator only with an allow list or a warning', async () => {
+    const write = async (name: string, ...flags: string[]) => {
       const file = join(directory, name);
-      const { stderr } = run(file, ...network, '--validator', `${key(1)}@a.org:1`, ...flags);
+      const { stderr } = await run(file, ...network, '--validator', `${key(1)}@a.org:1`, ...flags);
       const { voteWeight, params } = readGenesis(file).genesis;
       const listed = params.get('validator_allow_list')?.match(/[0-9a-f]{40}/g)?.length ?? 0;
       return [voteWeight, listed, /costs 15000000000 uPOKT/.test(stderr)];
     };
-    assert.deepEqual(write('default'), ['stake', 0, false]);
-    const listed = write('listed', '--vote-weight', 'validator', '--validator-allow-list', 'AB'.repeat(20));
+    assert.deepEqual(await write('default'), ['stake', 0, false]);
+    const listed = await write('listed', '--vote-weight', 'validator', '--validator-allow-list', 'AB'.repeat(20));
     assert.deepEqual(listed, ['validator', 2, false]);
-    assert.deepEqual(write('older', '--vote-weight', 'validator', '--protocol-version', '3'), ['validator', 0, true]);
+    assert.deepEqual(await write('older', '--vote-weight', 'validator', '--protocol-version', '3'), [
+      'validator',
+      0,
+      true,
+    ]);
   });
 
-  it('warns about short epochs, and writes none before protocol version 5', () => {
-    const write = (name: string, ...flags: string[]) => {
+  it('warns about short epochs, and writes none before protocol version 5', async () => {
+    const write = async (name: string, ...flags: string[]) => {
       const file = join(directory, name);
-      const { stderr } = run(file, ...network, '--validator', `${key(1)}@a.org:1`, ...flags);
+      const { stderr } = await run(file, ...network, '--validator', `${key(1)}@a.org:1`, ...flags);
       return [JSON.parse(readGenesis(file).text).params.validator_epoch_blocks, /warning: epochs/.test(stderr)];
     };
-    assert.deepEqual(write('safe-epochs'), ['1200', false]);
-    assert.deepEqual(write('short-epochs', '--epoch-blocks', '1199'), ['1199', true]);
-    assert.deepEqual(write('no-epochs', '--protocol-version', '4'), [undefined, false]);
+    assert.deepEqual(await write('safe-epochs'), ['1200', false]);
+    assert.deepEqual(await write('short-epochs', '--epoch-blocks', '1199'), ['1199', true]);
+    assert.deepEqual(await write('no-epochs', '--protocol-version', '4'), [undefined, false]);
   });
 
-  it('writes the file that `init` accepts, and does not overwrite an existing one', () => {
+  it('writes the file that `init` accepts, and does not overwrite an existing one', async () => {
     const file = join(directory, 'written.json');
     const validators = [`${key(1)}@node1.example.org:42069`, `0x${key(2).toUpperCase()}@203.0.113.7:42069`];
     const flags = [...network, ...validators.flatMap((one) => ['--validator', one])];
-    const { status, stdout, stderr } = run(file, ...flags, '--feature', 'ibc', '--json');
-    assert.equal(status, 0, stderr);
+    const { code, stdout, stderr } = await potoroo('genesis', file, ...flags, '--feature', 'ibc', '--json');
+    assert.equal(code, 0, stderr);
     const { genesis, text } = readGenesis(file);
     assert.equal(JSON.parse(stdout).genesis_sha256, sha256(text));
     assert.equal(genesis.networkId, 'example-1');
@@ -191,13 +189,16 @@ describe('potoroo genesis', () => {
     assert.deepEqual([genesis.params.get('feature.ibc'), genesis.params.get('ibc_fee_per_byte')], ['on', '1']);
     assert.match(stderr, /nobody governs/);
     const other = join(directory, 'governed.json');
-    assert.match(run(other, ...flags, '--owner', DEFAULT_OWNER.toUpperCase()).stderr, /^error USAGE: .*private key/);
-    assert.equal(run(other, ...flags, '--owner', account.slice(0, 42), '--protocol-version', '1').stderr, '');
+    assert.match(
+      (await run(other, ...flags, '--owner', DEFAULT_OWNER.toUpperCase())).stderr,
+      /^error USAGE: .*private key/,
+    );
+    assert.equal((await run(other, ...flags, '--owner', account.slice(0, 42), '--protocol-version', '1')).stderr, '');
     const { params } = readGenesis(other).genesis;
     assert.deepEqual([params.has('protocol_version'), [...params.values()].includes(DEFAULT_OWNER)], [false, false]);
-    assert.match(run(file, ...flags).stderr, /^error USAGE: .* already exists/);
+    assert.match((await run(file, ...flags)).stderr, /^error USAGE: .* already exists/);
     assert.match(
-      run(join(directory, 'other'), ...flags, '--validator', 'abc@here:1').stderr,
+      (await run(join(directory, 'other'), ...flags, '--validator', 'abc@here:1')).stderr,
       /^error USAGE: --validator must be/,
     );
   });

@@ -8,6 +8,7 @@ import { createKey, loadKey } from '../../../actors/pocket/keys/keystore.ts';
 import { RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { potoroo } from '../../../test/support/command.ts';
+import { runCommand } from '../../testing/in-process.ts';
 
 const seed = Uint8Array.from({ length: 32 }, (_, i) => i);
 const ADDRESS = '56475aa75463474c0285df5dbf2bcab73da65135';
@@ -28,7 +29,7 @@ function file(name: string, text: string): string {
 
 /** The JSON output of a command on the keys, or the code of its error. */
 async function run(...parameters: string[]) {
-  const { code, stdout, stderr } = await potoroo('keys', ...parameters, '--keys-dir', keys, '--json');
+  const { code, stdout, stderr } = await runCommand('keys', ...parameters, '--keys-dir', keys, '--json');
   assert.doesNotMatch(stdout + stderr, new RegExp(`${RAW.slice(0, 32)}|secret$`, 'm'));
   return code === 0 ? JSON.parse(stdout) : (/^error ([A-Z_]+)/m.exec(stderr)?.[1] ?? stderr);
 }
@@ -38,7 +39,14 @@ describe('potoroo keys', () => {
     const words = join(directory, 'words');
     const common = ['--unencrypted', '--field', 'address', '--keys-dir'];
     const created = await potoroo('keys', 'create', '--mnemonic-out', words, ...common, join(directory, 'first'));
-    const recovered = await potoroo('keys', 'recover', '--mnemonic-file', words, ...common, join(directory, 'second'));
+    const recovered = await runCommand(
+      'keys',
+      'recover',
+      '--mnemonic-file',
+      words,
+      ...common,
+      join(directory, 'second'),
+    );
     assert.match(created.stdout, /^[0-9a-f]{40}\n$/);
     assert.equal(recovered.stdout, created.stdout);
     assert.equal(statSync(words).mode & 0o777, 0o600);
@@ -108,7 +116,9 @@ describe('potoroo keys', () => {
       networkId: 'test',
     });
     // This process holds the record, like a node that signs.
-    assert.equal(await run('delete', 'validator', '--yes', '--validator'), 'KEY_OF_VALIDATOR');
+    const inUse = await potoroo('keys', 'delete', 'validator', '--yes', '--validator', '--keys-dir', keys);
+    assert.equal(inUse.code, 1);
+    assert.match(inUse.stderr, /^error KEY_OF_VALIDATOR: /m);
     record.close();
     writeFileSync(layout.config, '{"signer": {"key_file": "elsewhere.json"}}');
     assert.equal(await run('delete', 'validator', '--yes'), 'KEY_OF_VALIDATOR');

@@ -12,20 +12,21 @@ import { RecordFile } from '../../../actors/pocket/signer/io/record-file.ts';
 import { localnetLayout } from '../../../local-network/files.ts';
 import { prepareNetwork } from '../../../local-network/setup/network.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { potorooSync } from '../../testing/potoroo-sync.ts';
+import { potoroo } from '../../../test/support/command.ts';
+import { runCommand } from '../../testing/in-process.ts';
 
 const directory = temporaryDirectory();
 const { nodes, network_id } = await prepareNetwork(localnetLayout(join(directory, 'network')), { validators: 1 });
 const original = homeLayout(nodes[0]!.home);
 const owner: RecordOwner = { address: fromHex(nodes[0]!.address), networkId: network_id };
 
-const signer = (...parameters: string[]) => potorooSync(['signer', ...parameters]);
+const signer = (...parameters: string[]) => runCommand('signer', ...parameters);
 const accept = ({ home }: HomeLayout, ...flags: string[]) =>
   signer('accept', '--home', home, '--sole-signer', ...flags);
 
-function statusOf(home: HomeLayout) {
-  const { status, stdout, stderr } = signer('status', '--home', home.home, '--json');
-  assert.equal(status, 0, stderr);
+async function statusOf(home: HomeLayout, run = runCommand) {
+  const { code, stdout, stderr } = await run('signer', 'status', '--home', home.home, '--json');
+  assert.equal(code, 0, stderr);
   return JSON.parse(stdout);
 }
 
@@ -45,101 +46,104 @@ function homeAt(name: string, height: bigint, change: Partial<RecordContent> = {
 }
 
 describe('potoroo signer', () => {
-  it('shows what was signed, even while the safety record is in use', () => {
+  it('shows what was signed, even while the safety record is in use', async () => {
     const empty = homeAt('empty', 0n);
-    assert.equal(statusOf(empty), null);
+    assert.equal(await statusOf(empty), null);
     const home = homeAt('used', 12n);
     const { file } = RecordFile.open(recordIn(home), owner);
-    const status = statusOf(home);
+    const status = await statusOf(home, potoroo);
     assert.equal(status.verdict, 'ready');
     assert.equal(status.height, 12);
     assert.equal(status.used_by, process.pid);
-    const refused = signer('export', '--home', home.home, '--out', join(directory, 'never'));
-    assert.equal(refused.status, 1);
+    const refused = await potoroo('signer', 'export', '--home', home.home, '--out', join(directory, 'never'));
+    assert.equal(refused.code, 1);
     assert.match(
       refused.stderr,
       new RegExp(`error SIGNER_RECORD_LOCKED: Process ${process.pid} .*Stop that node first`),
     );
     file.close();
-    assert.match(signer('status', '--home', home.home).stdout, /last signed +height 12, round 0, PREPARE/);
+    assert.match((await signer('status', '--home', home.home)).stdout, /last signed +height 12, round 0, PREPARE/);
   });
 
-  it('moves a safety record to another home, which then knows everything that the old one signed', () => {
+  it('moves a safety record to another home, which then knows everything that the old one signed', async () => {
     const old = homeAt('old', 20n);
     const out = join(directory, 'export.json');
-    assert.equal(signer('export', '--home', old.home, '--out', out).status, 0);
+    assert.equal((await signer('export', '--home', old.home, '--out', out)).code, 0);
     assert.equal(statSync(out).mode & 0o777, 0o600);
     const seed = JSON.parse(readFileSync(old.validatorKey, 'utf8')).seed as string;
     assert.ok(seed.length === 64 && !readFileSync(out, 'utf8').includes(seed), 'the key stays where it is');
-    assert.match(signer('export', '--home', old.home, '--out', out).stderr, /error FILE_UNUSABLE/);
+    assert.match((await signer('export', '--home', old.home, '--out', out)).stderr, /error FILE_UNUSABLE/);
 
     const fresh = homeAt('new', 0n);
-    assert.match(signer('import', out, '--home', fresh.home).stderr, /error USAGE: there is no terminal.*--yes/);
-    assert.equal(signer('import', out, '--home', fresh.home, '--yes').status, 0);
-    const { verdict, height } = statusOf(fresh);
+    assert.match(
+      (await signer('import', out, '--home', fresh.home)).stderr,
+      /error USAGE: there is no terminal.*--yes/,
+    );
+    assert.equal((await signer('import', out, '--home', fresh.home, '--yes')).code, 0);
+    const { verdict, height } = await statusOf(fresh);
     assert.deepEqual({ verdict, height }, { verdict: 'ready', height: 20 });
 
     const bare = homeAt('bare', 0n);
     rmSync(bare.signer, { recursive: true });
-    const imported = signer('import', out, '--home', bare.home, '--yes');
-    assert.equal(imported.status, 0, imported.stderr);
-    assert.equal(statusOf(bare).height, 20, 'the new home needs no more than configuration, genesis and key');
+    const imported = await signer('import', out, '--home', bare.home, '--yes');
+    assert.equal(imported.code, 0, imported.stderr);
+    assert.equal((await statusOf(bare)).height, 20, 'the new home needs no more than configuration, genesis and key');
 
     const ahead = homeAt('ahead', 30n);
-    assert.equal(signer('import', out, '--home', ahead.home, '--yes').status, 0);
-    assert.equal(statusOf(ahead).height, 30, 'nothing is lowered');
+    assert.equal((await signer('import', out, '--home', ahead.home, '--yes')).code, 0);
+    assert.equal((await statusOf(ahead)).height, 30, 'nothing is lowered');
   });
 
-  it('accepts a copied safety record only with --sole-signer, and above the height of the network', () => {
+  it('accepts a copied safety record only with --sole-signer, and above the height of the network', async () => {
     const source = homeAt('source', 40n);
     const copied = homeLayout(join(directory, 'copied'));
     cpSync(source.home, copied.home, { recursive: true });
-    assert.equal(statusOf(copied).verdict, 'copied');
+    assert.equal((await statusOf(copied)).verdict, 'copied');
     const out = join(directory, 'of-a-copy.json');
-    assert.match(signer('export', '--home', copied.home, '--out', out).stderr, /error SIGNER_RECORD_COPIED/);
+    assert.match((await signer('export', '--home', copied.home, '--out', out)).stderr, /error SIGNER_RECORD_COPIED/);
     assert.equal(existsSync(out), false, 'an import could not tell that it came from a copy');
-    assert.match(signer('accept', '--home', copied.home).stderr, /error USAGE: pass --sole-signer/);
-    assert.match(accept(copied).stderr, /error SIGNER_RISK.*--height/);
-    const tooLow = accept(copied, '--height', '39');
+    assert.match((await signer('accept', '--home', copied.home)).stderr, /error USAGE: pass --sole-signer/);
+    assert.match((await accept(copied)).stderr, /error SIGNER_RISK.*--height/);
+    const tooLow = await accept(copied, '--height', '39');
     assert.match(tooLow.stderr, /error SIGNER_RISK.*signature at height 40/);
-    const tooEarly = accept(copied, '--unsigned-from', '40');
+    const tooEarly = await accept(copied, '--unsigned-from', '40');
     assert.match(tooEarly.stderr, /error SIGNER_RISK.*signed at height 40.*at least 41/);
-    const accepted = accept(copied, '--height', '50', '--json');
-    assert.equal(accepted.status, 0, accepted.stderr);
+    const accepted = await accept(copied, '--height', '50', '--json');
+    assert.equal(accepted.code, 0, accepted.stderr);
     const { verdict, floor } = JSON.parse(accepted.stdout);
     assert.deepEqual({ verdict, floor }, { verdict: 'ready', floor: 51 });
   });
 
-  it('rejects a height for a healthy safety record: a typo would stop its key from signing permanently', () => {
+  it('rejects a height for a healthy safety record: a typo would stop its key from signing permanently', async () => {
     const home = homeAt('sound', 40n);
-    assert.match(accept(home, '--height', '812500').stderr, /error SIGNER_RISK.*nothing to accept/);
-    assert.match(accept(home, '--unsigned-from', '812500').stderr, /error SIGNER_RISK.*nothing to accept/);
-    assert.equal(statusOf(home).floor, 0);
+    assert.match((await accept(home, '--height', '812500')).stderr, /error SIGNER_RISK.*nothing to accept/);
+    assert.match((await accept(home, '--unsigned-from', '812500')).stderr, /error SIGNER_RISK.*nothing to accept/);
+    assert.equal((await statusOf(home)).floor, 0);
     const waiting = homeAt('waiting', 40n, { guard: { ...COMPLETE, floor: 66n } });
-    assert.match(accept(waiting, '--height', '99').stderr, /error SIGNER_RISK.*nothing to accept/);
-    assert.equal(accept(waiting, '--unsigned-from', '66').status, 0);
-    assert.equal(statusOf(waiting).floor, 65);
+    assert.match((await accept(waiting, '--height', '99')).stderr, /error SIGNER_RISK.*nothing to accept/);
+    assert.equal((await accept(waiting, '--unsigned-from', '66')).code, 0);
+    assert.equal((await statusOf(waiting)).floor, 65);
   });
 
-  it('signs at the height that the network waits for with --unsigned-from, which is rejected if that height was signed', () => {
+  it('signs at the height that the network waits for with --unsigned-from, which is rejected if that height was signed', async () => {
     const home = homeAt('waited-for', 40n, { guard: { ...COMPLETE, stale: { height: 65n, round: 0 } } });
-    assert.match(accept(home, '--unsigned-from', '0').stderr, /first height is 1/);
-    assert.match(accept(home, '--unsigned-from', '66', '--height', '65').stderr, /cannot be used with/);
-    assert.match(accept(home, '--unsigned-from', '65').stderr, /error SIGNER_RISK.*65.*at least 66/);
-    assert.equal(statusOf(home).verdict, 'stale');
-    const { verdict, floor } = JSON.parse(accept(home, '--unsigned-from', '66', '--json').stdout);
+    assert.match((await accept(home, '--unsigned-from', '0')).stderr, /first height is 1/);
+    assert.match((await accept(home, '--unsigned-from', '66', '--height', '65')).stderr, /cannot be used with/);
+    assert.match((await accept(home, '--unsigned-from', '65')).stderr, /error SIGNER_RISK.*65.*at least 66/);
+    assert.equal((await statusOf(home)).verdict, 'stale');
+    const { verdict, floor } = JSON.parse((await accept(home, '--unsigned-from', '66', '--json')).stdout);
     assert.deepEqual({ verdict, floor }, { verdict: 'ready', floor: 65 });
   });
 
-  it('clears a stale safety record by importing the newer one, only with --sole-signer', () => {
+  it('clears a stale safety record by importing the newer one, only with --sole-signer', async () => {
     const newer = homeAt('newer', 70n);
     const out = join(directory, 'newer.json');
-    assert.equal(signer('export', '--home', newer.home, '--out', out).status, 0);
+    assert.equal((await signer('export', '--home', newer.home, '--out', out)).code, 0);
     const stale = homeAt('stale', 60n, { guard: { ...COMPLETE, stale: { height: 65n, round: 0 } } });
-    assert.match(signer('import', out, '--home', stale.home, '--yes').stderr, /error SIGNER_RISK/);
-    assert.equal(statusOf(stale).verdict, 'stale');
-    assert.equal(signer('import', out, '--home', stale.home, '--yes', '--sole-signer').status, 0);
-    const { verdict, height, floor } = statusOf(stale);
+    assert.match((await signer('import', out, '--home', stale.home, '--yes')).stderr, /error SIGNER_RISK/);
+    assert.equal((await statusOf(stale)).verdict, 'stale');
+    assert.equal((await signer('import', out, '--home', stale.home, '--yes', '--sole-signer')).code, 0);
+    const { verdict, height, floor } = await statusOf(stale);
     assert.deepEqual({ verdict, height, floor }, { verdict: 'ready', height: 70, floor: 66 });
   });
 
@@ -147,24 +151,24 @@ describe('potoroo signer', () => {
     const home = homeAt('encrypted', 0n);
     rmSync(home.validatorKey);
     await createKey(home.keys, { name: 'validator', password: 'secret' });
-    const start = potorooSync(['start', '--home', home.home]);
-    assert.equal(start.status, 1);
+    const start = await potoroo('start', '--home', home.home);
+    assert.equal(start.code, 1);
     assert.match(start.stderr, /error KEY_PASSWORD_MISSING: .*password_file.*signer serve/);
     assert.equal(existsSync(join(home.home, 'database')), false);
   });
 
-  it('rejects a file that is not an export, or is for another key or network', () => {
+  it('rejects a file that is not an export, or is for another key or network', async () => {
     const home = homeAt('strict', 0n);
     const file = join(directory, 'bad.json');
     writeFileSync(file, '{"format":"something"}');
-    assert.match(signer('import', file, '--home', home.home, '--yes').stderr, /error SIGNER_EXPORT_INVALID/);
+    assert.match((await signer('import', file, '--home', home.home, '--yes')).stderr, /error SIGNER_EXPORT_INVALID/);
     const out = join(directory, 'good.json');
-    assert.equal(signer('export', '--home', homeAt('good', 20n).home, '--out', out).status, 0);
+    assert.equal((await signer('export', '--home', homeAt('good', 20n).home, '--out', out)).code, 0);
     const good = JSON.parse(readFileSync(out, 'utf8'));
     writeFileSync(file, JSON.stringify({ ...good, network: 'other' }));
-    assert.match(signer('import', file, '--home', home.home, '--yes').stderr, /error SIGNER_RECORD_FOREIGN/);
-    assert.equal(statusOf(home), null, 'no record was made');
-    assert.match(signer('export', '--home', home.home, '--out', file).stderr, /error SIGNER_RECORD_MISSING/);
-    assert.match(signer('status', '--home', home.home, '--node', '1').stderr, /error USAGE/);
+    assert.match((await signer('import', file, '--home', home.home, '--yes')).stderr, /error SIGNER_RECORD_FOREIGN/);
+    assert.equal(await statusOf(home), null, 'no record was made');
+    assert.match((await signer('export', '--home', home.home, '--out', file)).stderr, /error SIGNER_RECORD_MISSING/);
+    assert.match((await signer('status', '--home', home.home, '--node', '1')).stderr, /error USAGE/);
   });
 });

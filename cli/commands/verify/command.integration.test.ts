@@ -20,9 +20,10 @@ import {
   testValidators,
 } from '../../../actors/pocket/chain/testing/fixtures.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
+import { BIN, type Outcome, runProgram } from '../../../test/support/command.ts';
 import { sha3_256 } from '../../../wasm/hash/hash.ts';
 import { SparseMerkleTrie } from '../../../wasm/trie/trie.ts';
-import { potorooSync } from '../../testing/potoroo-sync.ts';
+import { runCommandWith } from '../../testing/in-process.ts';
 
 const address = new Uint8Array(20).fill(5);
 const value = encodeAccount({ address, amount: 10n ** 30n });
@@ -70,101 +71,103 @@ const save = (name: string, text: string): void => writeFileSync(join(directory,
 save('genesis.json', testGenesis(early));
 for (const height of [2n, 4n, 6n]) save(`${height}.json`, JSON.stringify(proofAt(height)));
 
-const verify = (parameters: string[], input = '') => potorooSync(['verify', ...parameters], { cwd: directory, input });
+const verify = (parameters: string[], input = '') =>
+  runCommandWith({ cwd: directory, input }, ['verify', ...parameters]);
 
-function refused(outcome: ReturnType<typeof verify>, code: string, status = 1): void {
+function refused(outcome: Outcome, code: string, status = 1): void {
   assert.equal(outcome.stderr.split(':')[0], `error ${code}`, outcome.stderr);
-  assert.deepEqual([outcome.status, outcome.stdout], [status, '']);
+  assert.deepEqual([outcome.code, outcome.stdout], [status, '']);
 }
 
 describe('potoroo verify', () => {
-  it('prints what a proof shows, as text and as one line of JSON', () => {
-    const { status, stdout, stderr } = verify(['2.json', '--genesis', 'genesis.json']);
-    assert.equal(status, 0, stderr);
+  it('prints what a proof shows, as text and as one line of JSON', async () => {
+    const { code, stdout, stderr } = await verify(['2.json', '--genesis', 'genesis.json']);
+    assert.equal(code, 0, stderr);
     assert.match(stdout, new RegExp(`^address +${toHex(address)}$`, 'm'));
     assert.match(stdout, new RegExp(`^amount +${10n ** 30n}$`, 'm'));
     assert.match(stdout, /^verified +the proof is valid$/m);
-    const json = verify(['2.json', '--genesis', 'genesis.json', '--json']);
+    const json = await verify(['2.json', '--genesis', 'genesis.json', '--json']);
     const { verified, height, decoded, network_id } = JSON.parse(json.stdout);
     assert.deepEqual([verified, height, network_id], [true, 2, TEST_NETWORK]);
     assert.deepEqual(decoded, { address: toHex(address), amount: String(10n ** 30n) });
     assert.equal(json.stdout.trim().split('\n').length, 1);
   });
 
-  it('prints the height of the header, and the height at which a parameter last changed', () => {
+  it('prints the height of the header, and the height at which a parameter last changed', async () => {
     const proof = JSON.stringify(proofAt(2n, paramKey, 'params'));
-    const { stdout, stderr } = verify(['-', '--genesis', 'genesis.json'], proof);
+    const command = [process.execPath, BIN, 'verify', '-', '--genesis', 'genesis.json'];
+    const { stdout, stderr } = await runProgram(command, { cwd: directory, input: proof });
     assert.match(stdout, /^height +2$/m, stderr);
     assert.match(stdout, /^value height +1$/m);
   });
 
-  it('forwards the error that a node returned instead of a proof', () => {
+  it('forwards the error that a node returned instead of a proof', async () => {
     const refusal = JSON.stringify({ code: 'HEIGHT_UNKNOWN', message: 'there is no block 900 yet' });
-    const outcome = verify(['-', '--genesis', 'genesis.json'], refusal);
+    const outcome = await verify(['-', '--genesis', 'genesis.json'], refusal);
     refused(outcome, 'HEIGHT_UNKNOWN');
     assert.match(outcome.stderr, /standard input.*there is no block 900 yet/);
   });
 
-  it('reports an invalid proof in JSON too', () => {
-    const { status, stdout, stderr } = verify(['2.json', '--trusted-hash', '00'.repeat(32), '--json']);
+  it('reports an invalid proof in JSON too', async () => {
+    const { code: status, stdout, stderr } = await verify(['2.json', '--trusted-hash', '00'.repeat(32), '--json']);
     assert.match(stderr, /^error LIGHT_HASH_FOREIGN: /);
     const { verified, code, message } = JSON.parse(stdout);
     assert.deepEqual([status, verified, code, typeof message], [1, false, 'LIGHT_HASH_FOREIGN', 'string']);
   });
 
-  it('reports that a key is absent', () => {
+  it('reports that a key is absent', async () => {
     save('absent.json', JSON.stringify(proofAt(2n, new Uint8Array(20).fill(6))));
-    assert.match(verify(['absent.json', '--genesis', 'genesis.json']).stdout, /^value +absent$/m);
-    const { stdout } = verify(['absent.json', '--genesis', 'genesis.json', '--json']);
+    assert.match((await verify(['absent.json', '--genesis', 'genesis.json'])).stdout, /^value +absent$/m);
+    const { stdout } = await verify(['absent.json', '--genesis', 'genesis.json', '--json']);
     assert.equal(JSON.parse(stdout).decoded, null);
   });
 
-  it('reads standard input, and accepts a block hash or a validator set hash', () => {
+  it('reads standard input, and accepts a block hash or a validator set hash', async () => {
     const proof = proofAt(6n);
     const text = JSON.stringify(proof);
-    assert.equal(verify(['-', '--trusted-hash', proof.block_hash.toUpperCase()], text).status, 0);
+    assert.equal((await verify(['-', '--trusted-hash', proof.block_hash.toUpperCase()], text)).code, 0);
     const validators = ['--validators-hash', toHex(hashOf(late))];
-    assert.equal(verify(['-', ...validators], text).status, 0);
-    assert.equal(verify(['-', ...validators, '--network-id', TEST_NETWORK], text).status, 0);
-    refused(verify(['-', ...validators, '--network-id', 'other'], text), 'LIGHT_HEADER_INVALID');
-    refused(verify(['-', '--trusted-hash', '00'.repeat(32)], text), 'LIGHT_HASH_FOREIGN');
-    refused(verify(['-', '--validators-hash', toHex(hashOf(early))], text), 'LIGHT_VALIDATORS_UNKNOWN');
+    assert.equal((await verify(['-', ...validators], text)).code, 0);
+    assert.equal((await verify(['-', ...validators, '--network-id', TEST_NETWORK], text)).code, 0);
+    refused(await verify(['-', ...validators, '--network-id', 'other'], text), 'LIGHT_HEADER_INVALID');
+    refused(await verify(['-', '--trusted-hash', '00'.repeat(32)], text), 'LIGHT_HASH_FOREIGN');
+    refused(await verify(['-', '--validators-hash', toHex(hashOf(early))], text), 'LIGHT_VALIDATORS_UNKNOWN');
   });
 
-  it('follows a validator set change through its header, and reports when that header is missing', () => {
-    const alone = verify(['6.json', '--genesis', 'genesis.json']);
+  it('follows a validator set change through its header, and reports when that header is missing', async () => {
+    const alone = await verify(['6.json', '--genesis', 'genesis.json']);
     refused(alone, 'LIGHT_VALIDATORS_UNKNOWN');
     assert.match(alone.stderr, /genesis file.*--trusted-header.*--trusted-hash/);
-    assert.equal(verify(['4.json', '--genesis', 'genesis.json']).status, 0);
-    assert.equal(verify(['4.json', '--trusted-header', '2.json']).status, 0);
-    assert.equal(verify(['6.json', '--trusted-header', '4.json']).status, 0);
-    const skipped = verify(['6.json', '--trusted-header', '2.json']);
+    assert.equal((await verify(['4.json', '--genesis', 'genesis.json'])).code, 0);
+    assert.equal((await verify(['4.json', '--trusted-header', '2.json'])).code, 0);
+    assert.equal((await verify(['6.json', '--trusted-header', '4.json'])).code, 0);
+    const skipped = await verify(['6.json', '--trusted-header', '2.json']);
     refused(skipped, 'LIGHT_VALIDATORS_UNKNOWN');
     assert.match(skipped.stderr, /First verify a proof of the height at which it changed/);
-    refused(verify(['2.json', '--trusted-header', '4.json']), 'LIGHT_HEADER_INVALID');
+    refused(await verify(['2.json', '--trusted-header', '4.json']), 'LIGHT_HEADER_INVALID');
   });
 
-  it('rejects a modified proof', () => {
+  it('rejects a modified proof', async () => {
     const proof = proofAt(2n);
     const richer = toHex(encodeAccount({ address, amount: 10n ** 31n }));
     const decoded = { address: toHex(address), amount: String(10n ** 31n) };
     const by = ['--genesis', 'genesis.json'];
-    refused(verify(['-', ...by], JSON.stringify({ ...proof, decoded })), 'PROOF_MISMATCH');
-    refused(verify(['-', ...by], JSON.stringify({ ...proof, decoded, value: richer })), 'PROOF_WRONG');
-    refused(verify(['-', ...by], JSON.stringify({ ...proof, decoded: null, value: null })), 'PROOF_WRONG');
-    refused(verify(['-', ...by], JSON.stringify({ ...proof, height: 3 })), 'PROOF_MISMATCH');
-    refused(verify(['-', ...by], JSON.stringify({ ...proof, more: 1 })), 'PROOF_MALFORMED');
-    refused(verify(['-', ...by], 'no JSON'), 'PROOF_MALFORMED');
-    refused(verify(['-', ...by], ' '.repeat(9_000_000)), 'PROOF_TOO_LARGE');
+    refused(await verify(['-', ...by], JSON.stringify({ ...proof, decoded })), 'PROOF_MISMATCH');
+    refused(await verify(['-', ...by], JSON.stringify({ ...proof, decoded, value: richer })), 'PROOF_WRONG');
+    refused(await verify(['-', ...by], JSON.stringify({ ...proof, decoded: null, value: null })), 'PROOF_WRONG');
+    refused(await verify(['-', ...by], JSON.stringify({ ...proof, height: 3 })), 'PROOF_MISMATCH');
+    refused(await verify(['-', ...by], JSON.stringify({ ...proof, more: 1 })), 'PROOF_MALFORMED');
+    refused(await verify(['-', ...by], 'no JSON'), 'PROOF_MALFORMED');
+    refused(await verify(['-', ...by], ' '.repeat(9_000_000)), 'PROOF_TOO_LARGE');
   });
 
-  it('requires exactly one trust anchor, and readable files', () => {
-    refused(verify(['2.json']), 'USAGE', 2);
-    refused(verify(['2.json', '--genesis', 'genesis.json', '--trusted-header', '4.json']), 'USAGE', 2);
-    refused(verify(['2.json', '--trusted-hash', '1234']), 'USAGE', 2);
-    refused(verify(['2.json', '--genesis', 'genesis.json', '--network-id', 'x']), 'USAGE', 2);
-    refused(verify(['none.json', '--genesis', 'genesis.json']), 'FILE_UNUSABLE');
-    refused(verify(['.', '--genesis', 'genesis.json']), 'FILE_UNUSABLE');
-    refused(verify(['2.json', '--genesis', '2.json']), 'GENESIS_INVALID');
+  it('requires exactly one trust anchor, and readable files', async () => {
+    refused(await verify(['2.json']), 'USAGE', 2);
+    refused(await verify(['2.json', '--genesis', 'genesis.json', '--trusted-header', '4.json']), 'USAGE', 2);
+    refused(await verify(['2.json', '--trusted-hash', '1234']), 'USAGE', 2);
+    refused(await verify(['2.json', '--genesis', 'genesis.json', '--network-id', 'x']), 'USAGE', 2);
+    refused(await verify(['none.json', '--genesis', 'genesis.json']), 'FILE_UNUSABLE');
+    refused(await verify(['.', '--genesis', 'genesis.json']), 'FILE_UNUSABLE');
+    refused(await verify(['2.json', '--genesis', '2.json']), 'GENESIS_INVALID');
   });
 });
