@@ -1,9 +1,9 @@
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { ApiAccess, KubernetesApi } from '../../../cli/commands/kubernetes/api.ts';
 import { outputOf, until } from '../../support/command.ts';
-import { startControlPlane } from './control-plane.ts';
+import { GO_ENVIRONMENT, startControlPlane } from './control-plane.ts';
 import { Kubelet } from './kubelet.ts';
-import { findPodUser } from './pod-user.ts';
+import { findPodUser, shareCheckout } from './pod-user.ts';
 
 const DELETE_MS = 180_000;
 /** For pods to start, or a chain to make some blocks. */
@@ -31,19 +31,15 @@ export interface Cluster {
   stop(): Promise<void>;
 }
 
-export async function startCluster(directory: string, released: string | undefined): Promise<Cluster> {
+/** @param checkout of release 0.5.0 */
+export async function startCluster(directory: string, checkout: string | undefined): Promise<Cluster> {
+  const podUser = findPodUser();
+  const released = checkout && shareCheckout(resolve(checkout), join(directory, 'released'), podUser);
   const controlPlane = await startControlPlane(directory);
   const { api, access, kubeconfig } = controlPlane;
-  const kubelet = new Kubelet({
-    api,
-    access,
-    directory,
-    dnsFile: join(directory, 'dns.json'),
-    podUser: findPodUser(),
-    released,
-  });
+  const kubelet = new Kubelet({ api, access, directory, dnsFile: join(directory, 'dns.json'), podUser, released });
   // Nothing else is inherited, so that neither tool can reach the user's own cluster.
-  const env = { PATH: process.env.PATH, HOME: directory, KUBECONFIG: kubeconfig };
+  const env = { ...GO_ENVIRONMENT, HOME: directory, KUBECONFIG: kubeconfig };
   return {
     api,
     access,

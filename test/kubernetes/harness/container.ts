@@ -2,7 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type ApiAccess, type KubernetesApi, SERVICE_ACCOUNT_DIRECTORY } from '../../../cli/commands/kubernetes/api.ts';
-import { BIN } from '../../support/command.ts';
+import { BIN, ONE_THREAD_BIN } from '../../support/command.ts';
+import { entryPointOf } from './images.ts';
 import { writeKubeconfig } from './kubeconfig.ts';
 import type { Claim, Container, EnvVar, KeyRef, Pod, Projection, Selection, Volume } from './objects.ts';
 import { createVolumeDirectory } from './pod-user.ts';
@@ -10,11 +11,6 @@ import type { Command } from './process-group.ts';
 
 /** Turns a container's specification into a local command, with directories in place of its volumes. */
 
-/** The entry point of each image, by the last part of its repository. */
-const IMAGES: Readonly<Record<string, string>> = {
-  potoroo: BIN,
-  'potoroo-operator': join(BIN, '../../operator/dist/main.js'),
-};
 const PRELOAD = new URL('./pod-network.js', import.meta.url).href;
 
 export interface NodeContext {
@@ -32,13 +28,6 @@ export interface Sandbox {
   readonly pod: Pod;
   readonly ip: string;
   readonly directory: string;
-}
-
-/** Undefined for an image that cannot be pulled. */
-export function entryPointOf({ released }: NodeContext, image: string): string | undefined {
-  const [repository, tag] = image.split('/').at(-1)!.split(/[:@]/);
-  if (tag === '0.5.0') return released && join(released, 'bin/potoroo');
-  return tag === 'missing' ? undefined : IMAGES[repository!];
 }
 
 /** @throws if a Secret, ConfigMap or claim is missing, or if the container uses what the stand-in does not support */
@@ -59,7 +48,12 @@ export async function prepareContainer(node: NodeContext, sandbox: Sandbox, cont
   const local = (text: string) => toLocalPath(text, mounts);
   return {
     program: process.execPath,
-    args: ['--import', PRELOAD, entryPointOf(node, container.image)!, ...(container.args ?? []).map(expand).map(local)],
+    args: [
+      '--import',
+      PRELOAD,
+      entryPointOf(container, node.released)!,
+      ...(container.args ?? []).map(expand).map(local),
+    ],
     cwd: sandbox.directory,
     user: node.podUser,
     env: {
@@ -69,6 +63,8 @@ export async function prepareContainer(node: NodeContext, sandbox: Sandbox, cont
       STAND_IN_POD_IP: sandbox.ip,
       STAND_IN_NAMESPACE: sandbox.pod.metadata.namespace,
       STAND_IN_DNS_FILE: node.dnsFile,
+      // An actor that waits for the CPU has not stalled.
+      ...(container.args?.[0] === 'start' && { POTOROO_SUPERVISION__STALL_TIMEOUT_MS: '60000' }),
       ...apiEnvironment(node, sandbox, mounts.get(SERVICE_ACCOUNT_DIRECTORY)),
       ...Object.fromEntries(Object.entries(env).map(([name, value]) => [name, local(value)])),
     },
@@ -77,7 +73,8 @@ export async function prepareContainer(node: NodeContext, sandbox: Sandbox, cont
 
 /** Another command of the same image, with the container's variables and volumes. */
 export function withArguments(command: Command, args: readonly string[]): Command {
-  return { ...command, args: [...command.args.slice(0, command.args.indexOf(PRELOAD) + 2), ...args] };
+  const script = command.args[command.args.indexOf(PRELOAD) + 1]!;
+  return { ...command, args: ['--import', PRELOAD, script === ONE_THREAD_BIN ? BIN : script, ...args] };
 }
 
 /** A kubelet rewrites these files while the pod runs. */

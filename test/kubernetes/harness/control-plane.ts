@@ -7,6 +7,9 @@ import { until } from '../../support/command.ts';
 import { writeKubeconfig } from './kubeconfig.ts';
 import { ProcessGroup } from './process-group.ts';
 
+/** Fewer garbage collections trade memory for CPU time. */
+export const GO_ENVIRONMENT = { PATH: process.env.PATH, GOGC: '300' };
+
 /** An overloaded machine needs more than a minute. */
 const START_MS = 240_000;
 const CONTROLLERS = [
@@ -29,8 +32,10 @@ export async function startControlPlane(directory: string) {
   const children = new Map<string, ProcessGroup>();
   const start = (program: string, flags: Readonly<Record<string, string | number | boolean>>): void => {
     const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-    const env = { PATH: process.env.PATH };
-    children.set(program, new ProcessGroup({ program, args, env, cwd: directory }, at(`${program}.log`)));
+    children.set(
+      program,
+      new ProcessGroup({ program, args, env: GO_ENVIRONMENT, cwd: directory }, at(`${program}.log`)),
+    );
   };
   const waitFor = <T>(what: string, poll: () => T | false | Promise<T | false>): Promise<T> =>
     until(

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import {
-  entryPointOf,
   type NodeContext,
   prepareContainer,
   refreshDownwardVolumes,
   type Sandbox,
   withArguments,
 } from './container.ts';
+import { entryPointOf } from './images.ts';
 import type { Container, Pod } from './objects.ts';
 import { runProbes } from './probes.ts';
 import { type Command, ProcessGroup } from './process-group.ts';
@@ -159,7 +159,7 @@ export class PodRunner implements Sandbox {
 
   /** Undefined if the container cannot start yet. Its status then says why. */
   async #start(container: Container, status: ContainerStatus): Promise<ProcessGroup | undefined> {
-    const isPulled = entryPointOf(this.#node, container.image) !== undefined;
+    const isPulled = entryPointOf(container, this.#node.released) !== undefined;
     try {
       if (!isPulled) throw new Error(`there is no image ${container.image}`);
       const command = await prepareContainer(this.#node, this, container);

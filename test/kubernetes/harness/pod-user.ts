@@ -1,5 +1,6 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, chownSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { BIN } from '../../support/command.ts';
 
 /** Takes the place of the image's user, because every system has it in /etc/passwd. */
@@ -12,9 +13,19 @@ const FS_GROUP_MODE = 0o2775;
  * Undefined without root, or if other users cannot read the checkout. Pods then run as the test's own user.
  */
 export function findPodUser(): number | undefined {
-  if (process.getuid!() !== 0) return undefined;
-  const { status } = spawnSync(process.execPath, [BIN, '--version'], { uid: NOBODY, gid: NOBODY, env: {} });
-  return status === 0 ? NOBODY : undefined;
+  return process.getuid!() === 0 && canRun(NOBODY, BIN) ? NOBODY : undefined;
+}
+
+/** Returns a checkout that pods can run: this one, or a copy at `copy` if it is in a private home. */
+export function shareCheckout(checkout: string, copy: string, podUser: number | undefined): string {
+  if (podUser === undefined || canRun(podUser, join(checkout, 'bin/potoroo'))) return checkout;
+  execFileSync('cp', ['-a', `${checkout}/.`, copy]);
+  execFileSync('chmod', ['-R', 'a+rX', copy]);
+  return copy;
+}
+
+function canRun(user: number, script: string): boolean {
+  return spawnSync(process.execPath, [script, '--version'], { uid: user, gid: user, env: {} }).status === 0;
 }
 
 export function createVolumeDirectory(path: string, podUser: number | undefined): void {

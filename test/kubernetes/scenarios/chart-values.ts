@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { ROOT, readPage } from '../../support/pages.ts';
+import { step } from '../../support/step.ts';
 import { type Cluster, WAIT_MS } from '../harness/cluster.ts';
 
 /** Values for the chart, and the checks of it that start no pod. */
@@ -145,6 +146,13 @@ const MONITORING_CRDS = ['ServiceMonitor', 'PrometheusRule'].map((kind) => ({
   },
 }));
 
+export async function valuesScenario(cluster: Cluster): Promise<void> {
+  const namespace = 'dry-run';
+  await cluster.createNamespace(namespace);
+  await step('lint, and a strict dry run on the server', () => checkValidValues(cluster, namespace));
+  await step('bad values are rejected with the field and the fix', () => checkInvalidValues(cluster));
+}
+
 /** Writes the values to a file, and returns the option that passes it to Helm. */
 export function valuesOption({ directory }: Cluster, values: object): string {
   const file = join(directory, `values-${randomUUID()}.json`);
@@ -161,7 +169,7 @@ function documentedValues(): object[] {
 }
 
 /** Lints the chart and has the API server validate what it renders. Pod Security only warns, so warnings fail. */
-export async function checkValidValues(cluster: Cluster, namespace: string): Promise<void> {
+async function checkValidValues(cluster: Cluster, namespace: string): Promise<void> {
   const apply = ['apply', '-n', namespace, '--dry-run=server', '--validate=strict', '--warnings-as-errors', '-f', '-'];
   for (const crd of MONITORING_CRDS) {
     await cluster.kubectl(['apply', '-f', '-'], JSON.stringify(crd));
@@ -183,7 +191,7 @@ export async function checkValidValues(cluster: Cluster, namespace: string): Pro
   await assert.rejects(cluster.kubectl(apply, rendered.replace('drop: [ALL]', 'drop: []')), /PodSecurity/);
 }
 
-export async function checkInvalidValues(cluster: Cluster): Promise<void> {
+async function checkInvalidValues(cluster: Cluster): Promise<void> {
   for (const [values, message] of INVALID) {
     await assert.rejects(cluster.helm(['template', 'potoroo', CHART, valuesOption(cluster, values)]), message);
   }

@@ -13,17 +13,31 @@ import { potorooOrThrow, until } from '../../support/command.ts';
 import { fetchText, postJson } from '../../support/http.ts';
 import { step } from '../../support/step.ts';
 import { type Cluster, RPC_PORT, WAIT_MS } from '../harness/cluster.ts';
+import { THREADED_TAG } from '../harness/images.ts';
 import type { List, Metadata, Pod } from '../harness/objects.ts';
-import { CHART, checkInvalidValues, checkValidValues, claimOf, HELM_WAIT, valuesOption } from './chart-values.ts';
+import { CHART, claimOf, HELM_WAIT, valuesOption } from './chart-values.ts';
 import { annotateMaintenance } from './maintenance.ts';
 
 const DEVNET = 'devnet';
 const JOINED = 'joined';
 const REINSTALLED = 'reinstalled';
 const CLONE = 'potoroo-full-node-1';
-const VALIDATORS = [1, 2, 3, 4].map((number) => `potoroo-validator-${number}-0`);
+const VALIDATOR = 'potoroo-validator-1-0';
 const FULL_NODE = 'potoroo-full-node-0';
 const METRICS_PORT = 9_100;
+
+interface Devnet {
+  readonly values: object;
+  /** The names of their StatefulSets and Secrets. */
+  readonly validators: readonly string[];
+}
+
+const DEFAULT: Devnet = { values: {}, validators: [1, 2, 3, 4].map((number) => `potoroo-validator-${number}`) };
+/** With short epochs, a validator that joins soon proposes a block. */
+const SMALL: Devnet = {
+  values: { devnet: { validators: 1, genesis: { params: { validator_epoch_blocks: '5' } } } },
+  validators: ['potoroo-validator-1'],
+};
 
 interface Stored {
   readonly metadata: Metadata;
@@ -36,29 +50,33 @@ interface Header {
   readonly proposer_addr: string;
 }
 
-export async function chartScenario(cluster: Cluster): Promise<void> {
+export async function chartScenario(cluster: Cluster, isLong: boolean): Promise<void> {
+  const devnet = isLong ? DEFAULT : SMALL;
   await step('a new installation continues the chain of an uninstalled one, and adds a cloned full node', () =>
     checkReinstall(cluster),
   );
   // Nodes notice a halt after a minute, which passes during the next steps.
   await cluster.kubectl(['scale', 'statefulset/potoroo-validator-1', '-n', REINSTALLED, '--replicas=0']);
   await cluster.createNamespace(DEVNET);
-  await step('lint, and a strict dry run on the server', () => checkValidValues(cluster, DEVNET));
-  await step('bad values are rejected with the field and the fix', () => checkInvalidValues(cluster));
-  await step('install with the default values', () => install(cluster, DEVNET, {}));
-  await step('the validators make blocks, and the full node follows', () => checkBlocks(cluster));
+  await step('install a DevNet', () => install(cluster, DEVNET, devnet.values));
+  await step('the validators make blocks, and the full node follows', () => checkBlocks(cluster, devnet));
   await step('a relay passes through the gateway and the servicer', () => checkRelay(cluster));
   await step('each pod has only its own key, and no rights', () => checkIsolation(cluster));
   await step('the API client reports a missing right and an untrusted server', () => checkApiErrors(cluster));
-  await step('a drain may evict one validator at a time', () => checkBudget(cluster));
+  await step('a drain may evict one validator at a time', () => checkBudget(cluster, devnet));
+  await step('a killed validator is restarted, and signs again', () => checkRestart(cluster, devnet));
+  await step('a node is put into maintenance, repaired, and works again', () =>
+    // A validator with an accepted safety record needs others to make the next block.
+    isLong
+      ? checkValidatorMaintenance(cluster)
+      : checkMaintenance(cluster, FULL_NODE).then(() => checkBlocks(cluster, devnet)),
+  );
+  await step('an upgrade keeps the keys and the chain', () => checkUpgrade(cluster, devnet));
+  await step('a node whose API has no connection left passes its probes', () => checkBusyApi(cluster));
+  await step('a second pod of a validator does not start', () => checkSecondPod(cluster));
   await step('the API stays reachable while the chain is halted', () => checkHalt(cluster));
   await cluster.deleteNamespace(REINSTALLED);
-  await step('a killed validator is restarted, and signs again', () => checkRestart(cluster));
-  await step('a node whose API has no connection left passes its probes', () => checkBusyApi(cluster));
-  await step('a validator is put into maintenance, repaired, and signs again', () => checkMaintenance(cluster));
-  await step('an upgrade keeps the keys and the chain', () => checkUpgrade(cluster));
   await step('a second release joins with its own key and an external database', () => checkJoin(cluster));
-  await step('a second pod of a validator does not start', () => checkSecondPod(cluster));
   await cluster.deleteNamespace(DEVNET);
 }
 
@@ -68,9 +86,10 @@ async function install(cluster: Cluster, namespace: string, values: object, ...o
   assert.match(await cluster.helm(['upgrade', '--install', ...release, ...HELM_WAIT, ...options]), /port-forward/);
 }
 
-async function checkBlocks(cluster: Cluster): Promise<void> {
-  const height = (await heightOf(cluster, DEVNET, VALIDATORS[0]!)) + 4;
-  const headers = await Promise.all([...VALIDATORS, FULL_NODE].map((pod) => awaitHeader(cluster, DEVNET, pod, height)));
+async function checkBlocks(cluster: Cluster, { validators }: Devnet): Promise<void> {
+  const height = (await heightOf(cluster, DEVNET, VALIDATOR)) + 4;
+  const pods = [...validators.map((name) => `${name}-0`), FULL_NODE];
+  const headers = await Promise.all(pods.map((pod) => awaitHeader(cluster, DEVNET, pod, height)));
   assert.equal(new Set(headers.map(({ block_hash }) => block_hash)).size, 1);
 }
 
@@ -118,16 +137,17 @@ async function checkApiErrors({ access, kubectl }: Cluster): Promise<void> {
   }
 }
 
-async function checkBudget({ api }: Cluster): Promise<void> {
+async function checkBudget({ api }: Cluster, { validators }: Devnet): Promise<void> {
   const path = `/apis/policy/v1/namespaces/${DEVNET}/poddisruptionbudgets/potoroo-validator`;
-  await until('the budget of four validators', async () => {
+  await until('the budget of the validators', async () => {
     const { status } = await api.request<{ status: { expectedPods: number; disruptionsAllowed: number } }>('GET', path);
-    return status.expectedPods === 4 && status.disruptionsAllowed === 1;
+    return status.expectedPods === validators.length && status.disruptionsAllowed === 1;
   });
 }
 
-async function checkRestart(cluster: Cluster): Promise<void> {
-  const name = VALIDATORS[3]!;
+async function checkRestart(cluster: Cluster, { validators }: Devnet): Promise<void> {
+  const validator = validators.at(-1)!;
+  const name = `${validator}-0`;
   cluster.kubelet.kill(DEVNET, name);
   const isRestarted = async (): Promise<boolean> => {
     const { status } = await cluster.api.request<Pod>('GET', `/api/v1/namespaces/${DEVNET}/pods/${name}`);
@@ -135,7 +155,7 @@ async function checkRestart(cluster: Cluster): Promise<void> {
     return isReady && status!.containerStatuses![0]!.restartCount === 1;
   };
   await until('the restart', isRestarted, WAIT_MS);
-  await awaitProposal(cluster, JSON.parse(await readKeyFile(cluster, 'potoroo-validator-4')).address);
+  await awaitProposal(cluster, JSON.parse(await readKeyFile(cluster, validator)).address);
 }
 
 async function checkBusyApi({ kubelet }: Cluster): Promise<void> {
@@ -153,9 +173,9 @@ async function checkBusyApi({ kubelet }: Cluster): Promise<void> {
   await until('room for clients', () => heightOf({ kubelet }, DEVNET, FULL_NODE).then(Boolean, () => false));
 }
 
-async function checkMaintenance(cluster: Cluster): Promise<void> {
+/** @param repair further work while the node is stopped */
+async function checkMaintenance(cluster: Cluster, name: string, repair?: () => Promise<void>): Promise<void> {
   const { kubelet } = cluster;
-  const name = VALIDATORS[2]!;
   const exec = (...args: string[]) => kubelet.exec(DEVNET, name, ...args);
   const readPod = () => cluster.api.request<Pod>('GET', `/api/v1/namespaces/${DEVNET}/pods/${name}`);
   const { uid } = (await readPod()).metadata;
@@ -166,30 +186,41 @@ async function checkMaintenance(cluster: Cluster): Promise<void> {
   assert.deepEqual(await Promise.all(['/health', '/health?ready', '/metrics'].map(statusOf)), [200, 503, 503]);
   assert.match(await exec('rollback', '--blocks', '2'), /after 2 blocks were removed/);
   assert.match(await exec('db', 'prune', '--keep', '20', '--json'), /"dry_run": ?false/);
-  // A volume that was moved to another disk has a copy of the safety record.
-  const record = join(kubelet.home(DEVNET, name), 'signer/record');
-  copyFileSync(record, `${record}.copy`);
-  chownSync(`${record}.copy`, statSync(record).uid, statSync(record).gid);
-  renameSync(`${record}.copy`, record);
-  await assert.rejects(exec('signer', 'accept', '--sole-signer'), /the record is a copy/);
-  await exec('signer', 'accept', '--sole-signer', '--height', String((await heightOf(cluster, DEVNET, FULL_NODE)) + 1));
+  await repair?.();
 
   await annotateMaintenance(cluster, DEVNET, name, false);
   assert.equal((await readPod()).metadata.uid, uid);
+}
+
+async function checkValidatorMaintenance(cluster: Cluster): Promise<void> {
+  const { kubelet } = cluster;
+  const name = 'potoroo-validator-3-0';
+  const accept = (...args: string[]) => kubelet.exec(DEVNET, name, 'signer', 'accept', '--sole-signer', ...args);
+  await checkMaintenance(cluster, name, async () => {
+    // A volume that was moved to another disk has a copy of the safety record.
+    const record = join(kubelet.home(DEVNET, name), 'signer/record');
+    copyFileSync(record, `${record}.copy`);
+    chownSync(`${record}.copy`, statSync(record).uid, statSync(record).gid);
+    renameSync(`${record}.copy`, record);
+    await assert.rejects(accept(), /the record is a copy/);
+    await accept('--height', String((await heightOf(cluster, DEVNET, FULL_NODE)) + 1));
+  });
   await awaitProposal(cluster, JSON.parse(await readKeyFile(cluster, 'potoroo-validator-3')).address);
 }
 
-async function checkUpgrade(cluster: Cluster): Promise<void> {
+/** From here on the full node has a thread for each actor, within the chart's memory limits. */
+async function checkUpgrade(cluster: Cluster, devnet: Devnet): Promise<void> {
   const podUids = () => cluster.kubelet.running(DEVNET).map(({ uid }) => uid);
   const before = { objects: await readGenerated(cluster), pods: podUids() };
-  const { block_hash } = await awaitHeader(cluster, DEVNET, FULL_NODE, 3);
-  await install(cluster, DEVNET, { image: { tag: 'next' }, config: { rpc: { page: false } } });
+  const { block_hash } = await awaitHeader(cluster, DEVNET, VALIDATOR, 3);
+  const images = { image: { tag: 'next' }, fullNode: { image: { tag: THREADED_TAG } } };
+  await install(cluster, DEVNET, { ...devnet.values, ...images, config: { rpc: { page: false } } });
   await until('the end of the old pods', () => !podUids().some((uid) => before.pods.includes(uid)), WAIT_MS);
-  assert.equal(before.objects.length, 8);
+  assert.equal(before.objects.length, devnet.validators.length + 4);
   assert.deepEqual(await readGenerated(cluster), before.objects);
-  assert.equal((await awaitHeader(cluster, DEVNET, VALIDATORS[0]!, 3)).block_hash, block_hash);
+  assert.equal((await awaitHeader(cluster, DEVNET, VALIDATOR, 3)).block_hash, block_hash);
   assert.equal((await fetch(`${cluster.kubelet.url(DEVNET, FULL_NODE, RPC_PORT)}/v1/node/actors`)).status, 404);
-  await checkBlocks(cluster);
+  await checkBlocks(cluster, devnet);
   await checkRelay(cluster);
 }
 
@@ -252,11 +283,12 @@ async function checkSecondPod({ kubectl, kubelet }: Cluster): Promise<void> {
   await kubectl(['scale', 'statefulset/potoroo-validator-1', '-n', DEVNET, '--replicas=2']);
   await until('the refusal', () => hasPod && kubelet.logs(DEVNET, name).includes('POD_DUPLICATE'), WAIT_MS);
   stopListening();
+  await kubectl(['scale', 'statefulset/potoroo-validator-1', '-n', DEVNET, '--replicas=1']);
 }
 
 async function checkReinstall(cluster: Cluster): Promise<void> {
   const namespace = REINSTALLED;
-  const pod = VALIDATORS[0]!;
+  const pod = VALIDATOR;
   const devnet = { validators: 1, servicers: 0, chainId: 'small-1', genesis: { empty_block_interval_ms: 500 } };
   const values = { devnet, rpc: { readyWhileHalted: true }, gateway: { replicas: 0 } };
   await cluster.createNamespace(namespace);

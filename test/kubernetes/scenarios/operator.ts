@@ -33,7 +33,7 @@ interface Network {
   };
 }
 
-export async function operatorScenario(cluster: Cluster): Promise<void> {
+export async function operatorScenario(cluster: Cluster, isLong: boolean): Promise<void> {
   await step('build the operator', build);
   await cluster.createNamespace(NAMESPACE);
   await step('install it, with no rights beyond its namespace', () => install(cluster));
@@ -43,19 +43,7 @@ export async function operatorScenario(cluster: Cluster): Promise<void> {
   try {
     await step('a wrong parameter is reported in the conditions', () => checkWrongParameter(cluster));
     await step('a pod that the cluster refuses is reported in its words', () => checkRefusedPod(cluster));
-    await withKills(cluster, 'create the network', () => create(cluster));
-    await withKills(cluster, 'scale from 4 to 5', () => scale(cluster, 5, [1, 2, 3, 4, 5]));
-    await withKills(cluster, 'scale back to 4', () => scale(cluster, 4, [1, 2, 3, 4]));
-    await step('no pod is replaced by one that the cluster would refuse', () => checkDryRun(cluster));
-    await step('an image that never starts stops at one validator, and is reverted', () => checkBadImage(cluster));
-    await withKills(cluster, 'roll out a version', () => rollOut(cluster));
-    await kubectl(cluster, 'delete', 'quota', 'full');
-    await step('a validator in maintenance is paused, and unpaused afterwards', () => checkMaintenance(cluster));
-    await step('the chart adds a full node for public clients', () => checkFullNode(cluster));
-    await step('scale up again, with two operator processes', () => checkOverlap(cluster));
-    await step('the chain made blocks throughout, with exactly these transactions', () => checkHistory(cluster));
-    await step('the treasury key in the Secret funds an account', () => checkTreasury(cluster));
-    await step('a new resource adopts the keys and volumes of a deleted one', () => checkAdoption(cluster));
+    await (isLong ? runLong(cluster) : runShort(cluster));
   } catch (error) {
     console.error(await kubectl(cluster, 'get', 'potoroonetworks', '-o', 'yaml').catch(String));
     throw error;
@@ -64,6 +52,35 @@ export async function operatorScenario(cluster: Cluster): Promise<void> {
   }
   assert.deepEqual(violations, []);
   await cluster.deleteNamespace(NAMESPACE);
+}
+
+/** operator/core/plan.test.ts has the further cases of `runLong`, in virtual time. */
+async function runShort(cluster: Cluster): Promise<void> {
+  await step('create the network', () => create(cluster));
+  await step('no pod is replaced by one that the cluster would refuse', () => checkDryRun(cluster));
+  await step('roll out a version', () => rollOut(cluster));
+  await step('the chain made blocks throughout, with exactly these transactions', () =>
+    checkHistory(cluster, restarts(4), 4),
+  );
+  await step('the treasury key in the Secret funds an account', () => checkTreasury(cluster));
+}
+
+async function runLong(cluster: Cluster): Promise<void> {
+  await withKills(cluster, 'create the network', () => create(cluster));
+  await withKills(cluster, 'scale from 4 to 5', () => scale(cluster, 5, [1, 2, 3, 4, 5]));
+  await withKills(cluster, 'scale back to 4', () => scale(cluster, 4, [1, 2, 3, 4]));
+  await step('no pod is replaced by one that the cluster would refuse', () => checkDryRun(cluster));
+  await step('an image that never starts stops at one validator, and is reverted', () => checkBadImage(cluster));
+  await withKills(cluster, 'roll out a version', () => rollOut(cluster));
+  await kubectl(cluster, 'delete', 'quota', 'full');
+  await step('a validator in maintenance is paused, and unpaused afterwards', () => checkMaintenance(cluster));
+  await step('the chart adds a full node for public clients', () => checkFullNode(cluster));
+  await step('scale up again, with two operator processes', () => checkOverlap(cluster));
+  await step('the chain made blocks throughout, with exactly these transactions', () =>
+    checkHistory(cluster, ['Stake', 'Unstake', ...restarts(6), 'Stake'], 6),
+  );
+  await step('the treasury key in the Secret funds an account', () => checkTreasury(cluster));
+  await step('a new resource adopts the keys and volumes of a deleted one', () => checkAdoption(cluster));
 }
 
 async function build(): Promise<void> {
@@ -213,16 +230,20 @@ async function checkOverlap(cluster: Cluster): Promise<void> {
   await scale(cluster, 5, [1, 2, 3, 4, 6]);
 }
 
-async function checkHistory(cluster: Cluster): Promise<void> {
+function restarts(count: number): string[] {
+  return Array(count).fill(['Pause', 'Unpause']).flat();
+}
+
+/** @param validators how many have ever been staked */
+async function checkHistory(cluster: Cluster, transactions: readonly string[], validators: number): Promise<void> {
   const node = client(cluster);
   const types: string[] = [];
   for await (const { messageType, error } of node.history((await readNetwork(cluster)).status!.treasury)) {
     types.unshift(messageType.replace('utility.Message', '') + error);
   }
-  const restarts = Array(6).fill(['Pause', 'Unpause']).flat();
-  assert.deepEqual(types, ['Stake', 'Unstake', ...restarts, 'Stake']);
+  assert.deepEqual(types, transactions);
   const stakes = (await node.actors('validator')).map(({ stakedAmount }) => stakedAmount);
-  assert.deepEqual(stakes, Array(6).fill(20_000_000_000n), 'a validator was slashed');
+  assert.deepEqual(stakes, Array(validators).fill(20_000_000_000n), 'a validator was slashed');
 
   const latest = await node.height();
   let previousMs = Date.parse((await node.block({ height: 1 })).timestamp);

@@ -14,7 +14,7 @@ const VALUES = { image: { tag: '0.5.0' }, devnet: { validators: 1 }, fullNode: {
 /** Upgrades a DevNet of release 0.5.0: first its chart, and then its image. */
 export async function releasedScenario(cluster: Cluster): Promise<void> {
   const { kubelet, released } = cluster;
-  assert.ok(released, 'pass --released with a built checkout of release 0.5.0');
+  assert.ok(released);
   const apply = async (chart: string, values: object, ...options: string[]): Promise<void> => {
     const before = kubelet.running(NAMESPACE);
     const release = ['potoroo', chart, '-n', NAMESPACE, valuesOption(cluster, values)];

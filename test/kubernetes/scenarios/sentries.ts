@@ -52,11 +52,12 @@ interface Rendered {
   };
 }
 
-export async function sentriesScenario(cluster: Cluster): Promise<void> {
+export async function sentriesScenario(cluster: Cluster, isLong: boolean): Promise<void> {
   await step('a hidden validator is rendered with its sentries and its policy', () => checkRendered(cluster));
   await step('bad sentry values are rejected with the field and the fix', async () => {
     for (const [values, message] of INVALID) await assert.rejects(render(cluster, values), message);
   });
+  if (!isLong) return;
   await step('a DevNet that needs the votes of a hidden validator survives a sentry', () => checkDevnet(cluster));
 }
 
