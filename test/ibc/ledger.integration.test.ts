@@ -6,7 +6,8 @@ import { denomOf, encodeAck, pathPrefix } from '../../actors/pocket/chain/ibc/pa
 import { rateLimitKey } from '../../actors/pocket/chain/ibc/paths.ts';
 import { POOL_IBC_ESCROW } from '../../actors/pocket/chain/state/pools.ts';
 import { signedPart } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { connect, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
+import { type TestDatabases, testDatabases } from '../../actors/pocket/persistence/testing/databases.ts';
+import { connect } from '../../actors/pocket/persistence/testing/harness.ts';
 import type { DryRunReply } from '../../actors/pocket/utility/protocol.ts';
 import { SHORT_SESSIONS } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { withChannel, withClients, withConnection } from '../../actors/pocket/utility/testing/ibc/endpoint.ts';
@@ -17,14 +18,14 @@ import { checkAndRollBack, pruneAll, RealLedger } from '../support/real-ledger.t
 /** What release 0.4, which has no IBC, computes for the last block before the activation. */
 const HASH_BEFORE_ACTIVATION = '2cfd235913342c82b3bbad3d0947dcbd3691b85045d7b6057977dbeb4712a387';
 
-let server: TestServer;
+let databases: TestDatabases;
 const ledgers: RealLedger[] = [];
 before(async () => {
-  server = await testServer();
+  databases = await testDatabases();
 });
 after(async () => {
   for (const ledger of ledgers) await ledger.stop();
-  await server.stop();
+  await databases.stop();
 });
 
 /** A chain in memory that turns IBC on at height 10, opens a channel and moves tokens both ways. */
@@ -61,7 +62,7 @@ function buildChain(): IbcChain {
 test('a chain passes the activation height, and proposals, runs and replays on the database agree with the pure ledger', async (t) => {
   const chain = buildChain();
   const start = async (schema: string): Promise<RealLedger> => {
-    ledgers.push(await RealLedger.start(server.url, { schema, genesis: chain.genesis }));
+    ledgers.push(await RealLedger.start(await databases.clone(schema), { schema, genesis: chain.genesis }));
     return ledgers.at(-1)!;
   };
   const proposer = await start('proposer');
@@ -85,7 +86,7 @@ test('a chain passes the activation height, and proposals, runs and replays on t
     expected.map(({ value }) => toHex(value)),
   );
   assert.deepEqual((await proposer.balances(ALICE, BOB)).slice(0, 2), [chain.balance(ALICE), chain.balance(BOB)]);
-  const sql = connect(server.url, 'proposer');
+  const sql = connect(databases.urlOf('proposer'), 'proposer');
   const [pool] = await sql`select amount from v_pools where address = ${toHex(POOL_IBC_ESCROW)}`;
   const [fee] = await sql`select value from fees_at(10) where name = 'ibc_fee_per_byte'`;
   const receipts = await sql`
@@ -103,7 +104,7 @@ test('a chain passes the activation height, and proposals, runs and replays on t
   for (const block of blocks.slice(0, -12)) await follower.follow(block);
   assert.equal(await follower.executeRun(blocks.slice(-12)), 12);
   await ledgers.shift()!.stop();
-  await checkAndRollBack(server.url, 'proposer', chain.genesis, chain.height - 8n);
+  await checkAndRollBack(databases.urlOf('proposer'), 'proposer', chain.genesis, chain.height - 8n);
   const replayer = await start('proposer');
   for (const block of blocks.slice(8)) await replayer.follow(block);
 });
@@ -125,7 +126,7 @@ test('a rate limit holds after a snapshot, a rollback and pruning, and the token
   assert.equal(a.deliver(a.send()), null);
 
   const start = async (schema: string, interval = 0): Promise<RealLedger> => {
-    ledgers.push(await RealLedger.start(server.url, { schema, genesis: chain.genesis, interval }));
+    ledgers.push(await RealLedger.start(await databases.clone(schema), { schema, genesis: chain.genesis, interval }));
     return ledgers.at(-1)!;
   };
   const source = await start('limited', Number(snapshot));
@@ -146,7 +147,7 @@ test('a rate limit holds after a snapshot, a rollback and pruning, and the token
   await joined.restoreFrom(source, snapshot);
   await followAndCompare(joined);
   for (const ledger of ledgers.splice(-2)) await ledger.stop();
-  await checkAndRollBack(server.url, 'limited', chain.genesis, chain.height - snapshot);
-  await pruneAll(server.url, 'limited', chain.genesis);
+  await checkAndRollBack(databases.urlOf('limited'), 'limited', chain.genesis, chain.height - snapshot);
+  await pruneAll(databases.urlOf('limited'), 'limited', chain.genesis);
   await followAndCompare(await start('limited'));
 });

@@ -12,8 +12,9 @@ import { sumAmounts } from '../../actors/pocket/chain/state/account.ts';
 import { groupAddress } from '../../actors/pocket/chain/state/groups/group.ts';
 import type { Database } from '../../actors/pocket/persistence/io/database.ts';
 import { type ChainExportOptions, exportChain } from '../../actors/pocket/persistence/io/genesis/export-chain.ts';
+import { type TestDatabases, testDatabases } from '../../actors/pocket/persistence/testing/databases.ts';
 import { openDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
-import { connect, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
+import { connect } from '../../actors/pocket/persistence/testing/harness.ts';
 import { SHORT_SESSIONS, stakedEntry, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { withChannel, withClients, withConnection } from '../../actors/pocket/utility/testing/ibc/endpoint.ts';
 import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf, RELAYER } from '../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
@@ -58,21 +59,21 @@ const [delivered, undelivered, incoming] = [a.send(), a.send({ amount: 7n }), b.
 b.must(b.update(), b.receive(delivered));
 a.must(a.update(), a.receive(incoming));
 
-let server: TestServer;
+let databases: TestDatabases;
 let database: Database;
 before(async () => {
-  server = await testServer();
-  const ledger = await RealLedger.start(server.url, { genesis: OLD_GENESIS });
+  databases = await testDatabases();
+  const ledger = await RealLedger.start(databases.url, { genesis: OLD_GENESIS });
   for (const { transactions, timestamp_ms } of old.blocks) await ledger.advance(transactions, [], timestamp_ms);
   await ledger.stop();
-  database = openDatabase(server.url);
+  database = openDatabase(databases.url);
 });
 after(async () => {
   await database.close();
-  await server.stop();
+  await databases.stop();
 });
 
-const fileOf = (name: string): string => join(server.home, `${name}.json`);
+const fileOf = (name: string): string => join(databases.home, `${name}.json`);
 
 function exportAs(name: string, changed: Partial<ChainExportOptions> = {}) {
   const options = {
@@ -85,14 +86,18 @@ function exportAs(name: string, changed: Partial<ChainExportOptions> = {}) {
   return database.transaction(Infinity, (tx) => exportChain(tx, parseGenesis(OLD_GENESIS), options));
 }
 
-function start(name: string, genesis: FullGenesis): Promise<RealLedger> {
+async function start(name: string, genesis: FullGenesis): Promise<RealLedger> {
   const text = genesisJson(genesis);
   writeFileSync(fileOf(name), text);
-  return RealLedger.start(server.url, { schema: name, genesis: text, genesisSource: pinGenesis(fileOf(name)).source });
+  return RealLedger.start(await databases.clone(name), {
+    schema: name,
+    genesis: text,
+    genesisSource: pinGenesis(fileOf(name)).source,
+  });
 }
 
 async function select(schema: string, query: string): Promise<unknown[]> {
-  const sql = connect(server.url, schema);
+  const sql = connect(databases.urlOf(schema), schema);
   return [...(await sql.unsafe(query).finally(() => sql.end()))];
 }
 
@@ -135,7 +140,7 @@ test('the new chain receives no packet twice, settles each open packet once, and
   const results = `select split_part(error, ':', 1) as error from v_transactions where height = 3 order by index`;
   assert.deepEqual(await select('packets', results), [{ error: 'IBC_RATE_LIMITED' }, { error: '' }]);
   await ledger.stop();
-  await checkAndRollBack(server.url, 'packets', genesisJson(genesis), 1n);
+  await checkAndRollBack(databases.urlOf('packets'), 'packets', genesisJson(genesis), 1n);
 });
 
 test('an export needs a higher revision, and warns if later blocks have moved packets', async () => {

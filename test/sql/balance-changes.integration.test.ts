@@ -89,7 +89,7 @@ before(async () => {
     if (height === SNAPSHOT + 1) await joined.restoreFrom(api.ledger, BigInt(SNAPSHOT));
     if (height > SNAPSHOT && height < LAST) await joined.follow(block);
   }
-  partial = await startNode(healthyPeers(), {}, { url: api.databaseUrl, schema: 'joined' }, '', NETWORK);
+  partial = await startNode(healthyPeers(), {}, { url: api.databaseUrlOf('joined'), schema: 'joined' }, '', NETWORK);
 });
 after(async () => {
   await partial?.behaviour.stop();
@@ -114,7 +114,7 @@ test('the route lists the rows of the SQL view, with memos, also after a snapsho
     [api.node, 'potoroo'],
     [partial, 'joined'],
   ] as const) {
-    const sql = connect(api.databaseUrl, schema);
+    const sql = connect(api.databaseUrlOf(schema), schema);
     await assertApiEqualsView(node.url, sql, [ALICE.hex, SHOP.hex, VALIDATOR.hex]).finally(() => sql.end());
   }
   const deposits = await collect(client.balanceChanges({ address: SHOP.hex, toHeight: 4 }));

@@ -114,7 +114,7 @@ before(async () => {
     await follower.follow(await api.ledger.advance(transactionsAt(height)));
     if (height === OLD) whenOldWasLatest = await askAll(OLD);
   }
-  archive = await startNode(healthyPeers(), {}, { url: api.databaseUrl, schema: 'archive' }, '', NETWORK);
+  archive = await startNode(healthyPeers(), {}, { url: api.databaseUrlOf('archive'), schema: 'archive' }, '', NETWORK);
 });
 after(async () => {
   await Promise.all([archive.behaviour.stop(), sql.end()]);

@@ -12,7 +12,7 @@ import { directorySource, directoryTarget } from '../../actors/pocket/persistenc
 import { restoreBackup } from '../../actors/pocket/persistence/io/backup/restore-backup.ts';
 import { withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
 import { silent } from '../../actors/pocket/persistence/testing/harness.ts';
-import { suiteServer } from '../../actors/pocket/persistence/testing/suite.ts';
+import { suiteDatabases } from '../../actors/pocket/persistence/testing/suite.ts';
 import { healthyPeers, nodesOfEachTest } from '../../actors/pocket/rpc/testing/node.ts';
 import { SHORT_SESSIONS, stakedEntry, type TestKey, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { policyOf, propose, TestGroup } from '../../actors/pocket/utility/testing/groups.ts';
@@ -57,13 +57,19 @@ const GENESIS = ibcGenesis('a-1', {
 });
 
 let ledger: RealLedger;
-// Before the server's own hook, so that the ledger stops first.
+// Before the hook of the databases, so that the ledger stops first.
 after(() => ledger.stop());
-const server = await suiteServer();
-const sql = server.connect();
+const databases = await suiteDatabases();
+const sql = databases.connect();
 const startNode = nodesOfEachTest();
-const start = (sqlRows: boolean, schema = 'potoroo') =>
-  RealLedger.start(server.url, { genesis: GENESIS, schema, sqlRows, interval: Number(SNAPSHOT), retention: 1_000 });
+const start = async (sqlRows: boolean, schema = 'potoroo') =>
+  RealLedger.start(await databases.clone(schema), {
+    genesis: GENESIS,
+    schema,
+    sqlRows,
+    interval: Number(SNAPSHOT),
+    retention: 1_000,
+  });
 const rowsOf = async (query: string): Promise<string[]> =>
   (await sql.unsafe(query).values()).map((row) => row.join(' '));
 
@@ -84,7 +90,7 @@ async function restart(sqlRows: boolean): Promise<void> {
 }
 
 async function faultsOf(schema: string): Promise<string[]> {
-  return (await server.check(schema)).faults.map((fault) => Object.values(fault).join(' '));
+  return (await databases.check(schema)).faults.map((fault) => Object.values(fault).join(' '));
 }
 
 async function advanceTo(height: bigint): Promise<void> {
@@ -170,8 +176,10 @@ let isFresh = false;
 beforeEach(async () => {
   if (isFresh) return;
   isFresh = true;
-  await ledger?.stop();
-  await sql`drop schema if exists potoroo cascade`;
+  if (ledger !== undefined) {
+    await ledger.stop();
+    await sql`drop schema potoroo cascade`;
+  }
   ledger = await start(false);
   await useIbc();
   await transferAndStake();
@@ -246,20 +254,41 @@ test('blocks of an earlier release have the same fees, and their other changes a
   }
 });
 
-test('database.sql_rows gives the same answers through a backup, a snapshot, a rollback and pruning', async (t) => {
+test('the API lists the same changes, with the memos of packets, also for blocks of an earlier release', async (t) => {
+  await sql.unsafe('create temp table changes as table balance_change; create temp table start as table reason_start');
+  t.after(() =>
+    sql.unsafe(`delete from balance_change; insert into balance_change table changes;
+      delete from reason_start; insert into reason_start table start`),
+  );
+  const { url } = await startNode(healthyPeers(), {}, databases.url);
+  const addresses = [OWNER.hex, SERVICER.hex, GROUP_PAYEE.hex];
+  await assertApiEqualsView(url, sql, addresses);
+  const first = async (reason: string) => (await readChanges(url, { reason }))[0]!;
+  assert.equal((await first('ibc_receive')).memo, PACKET_MEMO.slice(0, 512));
+  assert.equal((await first('ibc_refund')).foreign_address, 'nobody');
+  await sql`update balance_change set packet = null`;
+  assert.equal((await first('ibc_receive')).memo, null);
+  await sql.unsafe('delete from balance_change where height < 50; update reason_start set first_height = 50');
+  await assertApiEqualsView(url, sql, addresses);
+});
+
+test('database.sql_rows gives the same answers through a backup, a snapshot, a rollback and pruning, and is checked', async (t) => {
   isFresh = false;
   const pages = await readViews(sql);
   await restart(true);
   assert.deepEqual(await readViews(sql), pages);
 
-  const directory = join(server.home, 'backup');
+  const directory = join(databases.home, 'backup');
   const onBytes = () => undefined;
-  await withDatabase(server.url, 'potoroo', async (database) =>
+  await withDatabase(databases.url, 'potoroo', async (database) =>
     createBackup(database, await directoryTarget(directory), { networkId: 'a-1', onBytes }),
   );
+  await databases.createEmpty('restored');
   const backup = { source: directorySource(directory), genesis: keptText(GENESIS), log: silent, onBytes };
-  await withDatabase(server.url, 'restored', (database) => restoreBackup(database, { ...backup, schema: 'restored' }));
-  const [restored, joined] = [server.connect('restored'), server.connect('joined')];
+  await withDatabase(databases.urlOf('restored'), 'restored', (database) =>
+    restoreBackup(database, { ...backup, schema: 'restored', hasDurableStorage: true }),
+  );
+  const [restored, joined] = [databases.connect('restored'), databases.connect('joined')];
   const others = [await start(true, 'restored'), await start(true, 'joined')] as const;
   t.after(() => Promise.all(others.map((one) => one.stop())));
   await until('views on rows', async () => {
@@ -277,39 +306,17 @@ test('database.sql_rows gives the same answers through a backup, a snapshot, a r
   assert.deepEqual(await faultsOf('joined'), []);
 
   await ledger.stop();
-  await checkAndRollBack(server.url, 'potoroo', GENESIS, 5n);
+  await checkAndRollBack(databases.url, 'potoroo', GENESIS, 5n);
   await assertHistoriesAddUp(sql);
   assert.deepEqual(await rowsOf(`select from v_balance_changes where reason = 'slash'`), []);
-  assert.ok((await pruneAll(server.url, 'potoroo', GENESIS)) > 1n);
+  assert.ok((await pruneAll(databases.url, 'potoroo', GENESIS)) > 1n);
   ledger = await start(true);
   await advanceTo(SNAPSHOT + 4n);
   await untilRowsFilled(sql);
   await assertHistoriesAddUp(sql);
   assert.deepEqual(await faultsOf('potoroo'), []);
 
-  const rows = await readViews(sql);
-  await restart(false);
-  assert.deepEqual(await readViews(sql), rows);
-  assert.deepEqual(await rowsOf('select count(*) from tx_row'), ['0']);
-});
-
-test('the API lists the same changes, with the memos of packets, also for blocks of an earlier release', async () => {
-  isFresh = false;
-  const { url } = await startNode(healthyPeers(), {}, server.url);
-  const addresses = [OWNER.hex, SERVICER.hex, GROUP_PAYEE.hex];
-  await assertApiEqualsView(url, sql, addresses);
-  const first = async (reason: string) => (await readChanges(url, { reason }))[0]!;
-  assert.equal((await first('ibc_receive')).memo, PACKET_MEMO.slice(0, 512));
-  assert.equal((await first('ibc_refund')).foreign_address, 'nobody');
-  await sql`update balance_change set packet = null`;
-  assert.equal((await first('ibc_receive')).memo, null);
-  await sql.unsafe('delete from balance_change where height < 50; update reason_start set first_height = 50');
-  await assertApiEqualsView(url, sql, addresses);
-});
-
-test('db check finds a row that differs from the pages', async () => {
-  isFresh = false;
-  await restart(true);
+  // db check finds a row that differs from the pages.
   await commit([OWNER, { type: 'utility.MessageSend', from: OWNER.address, to: PAYEE.address, amount: 4n }]);
   await untilRowsFilled(sql);
   for (const table of ['tx_row', 'account_row']) {
@@ -317,4 +324,9 @@ test('db check finds a row that differs from the pages', async () => {
     assert.match((await faultsOf('potoroo')).join(), /SQL rows do not match/, table);
     await sql`update ${sql(table)} set amount = amount - 1`;
   }
+
+  const rows = await readViews(sql);
+  await restart(false);
+  assert.deepEqual(await readViews(sql), rows);
+  assert.deepEqual(await rowsOf('select count(*) from tx_row'), ['0']);
 });

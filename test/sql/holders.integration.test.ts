@@ -14,7 +14,7 @@ import { restoreBackup } from '../../actors/pocket/persistence/io/backup/restore
 import { exportChain } from '../../actors/pocket/persistence/io/genesis/export-chain.ts';
 import { createReaderSchema, grantTables } from '../../actors/pocket/persistence/io/reader/reader-schema.ts';
 import { silent } from '../../actors/pocket/persistence/testing/harness.ts';
-import { suiteServer } from '../../actors/pocket/persistence/testing/suite.ts';
+import { suiteDatabases } from '../../actors/pocket/persistence/testing/suite.ts';
 import { pinGenesis } from '../../config/genesis-file.ts';
 import { keptText } from '../../runtime/io/files/testing/kept-text.ts';
 import { checkAndRollBack, pruneAll, RealLedger } from '../support/real-ledger.ts';
@@ -51,15 +51,21 @@ const SUPPLY = (height: number): string =>
   `select (select sum(amount) from accounts_at(${height})) + (select sum(amount) from pools_at(${height}))`;
 
 let ledger: RealLedger;
-// Before the server's own hook, so that the ledger stops first.
+// Before the hook of the databases, so that the ledger stops first.
 after(() => ledger.stop());
-const server = await suiteServer({ jit: 'off' });
-const [sql, database] = [server.connect(), server.open()];
+const databases = await suiteDatabases();
+const [sql, database] = [databases.connect(), databases.open()];
 const blocks: Uint8Array[] = [];
 let beforeLastBlock: unknown;
 
-const start = (sqlRows: boolean, schema = 'potoroo'): Promise<RealLedger> =>
-  RealLedger.start(server.url, { genesis: GENESIS, schema, sqlRows, interval: SNAPSHOT, retention: 1_000 });
+const start = async (sqlRows: boolean, schema = 'potoroo'): Promise<RealLedger> =>
+  RealLedger.start(await databases.clone(schema), {
+    genesis: GENESIS,
+    schema,
+    sqlRows,
+    interval: SNAPSHOT,
+    retention: 1_000,
+  });
 const rowsOf = async (query: string, on = sql): Promise<string[]> =>
   (await on.unsafe(query).values()).map((row) => row.join(' ').trim());
 
@@ -179,7 +185,8 @@ test('the reader can use the views, and the queries of the manual', async () => 
     await tx().unsafe('create role analyst; grant usage on schema potoroo_reader to analyst');
     await grantTables(tx, 'potoroo');
   });
-  const reader = server.connect('potoroo_reader');
+  const reader = databases.connect();
+  await reader`set search_path = potoroo_reader`;
   await reader`set role analyst`;
   assert.deepEqual(await readViews(reader, ALL_VIEWS), await readViews(sql, ALL_VIEWS));
   const answer = (question: string, address: string, height = 0) =>
@@ -214,7 +221,7 @@ test('an export keeps the shares, pays what is unbonding or has no validator, an
     ['unstaking', 8, false],
     ['retired', 16, true],
   ] as const) {
-    const file = join(server.home, `${schema}.json`);
+    const file = join(databases.home, `${schema}.json`);
     const options = { networkId: 'next-2', height: BigInt(height), statePath: genesisStatePath(file), isSplit };
     const exported = await database.longTransaction((tx) => exportChain(tx, parseGenesis(GENESIS), options));
     assert.match(
@@ -223,8 +230,10 @@ test('an export keeps the shares, pays what is unbonding or has no validator, an
     );
     const genesis = genesisJson(exported.genesis);
     writeFileSync(file, genesis);
-    await (await RealLedger.start(server.url, { schema, genesis, genesisSource: pinGenesis(file).source })).stop();
-    const next = server.connect(schema);
+    await (
+      await RealLedger.start(await databases.clone(schema), { schema, genesis, genesisSource: pinGenesis(file).source })
+    ).stop();
+    const next = databases.connect(schema);
     await assertPoolIsExplained(next);
     assert.deepEqual(await rowsOf(SUPPLY(0), next), [String(exported.supply)]);
     assert.deepEqual(await rowsOf(SUPPLY(height)), [String(exported.supply + 30n * POKT)]);
@@ -240,12 +249,12 @@ test('an export keeps the shares, pays what is unbonding or has no validator, an
         [gain],
       );
     }
-    assert.deepEqual((await server.check(schema)).faults, []);
+    assert.deepEqual((await databases.check(schema)).faults, []);
   }
 });
 
 test('a node that starts from a snapshot has all delegations and the open referenda', async (t) => {
-  const [node, joined] = [await start(true, 'joined'), server.connect('joined')];
+  const [node, joined] = [await start(true, 'joined'), databases.connect('joined')];
   t.after(() => node.stop());
   for (const block of blocks.slice(0, 22)) await node.follow(block);
   await node.restoreFrom(ledger, BigInt(SNAPSHOT));
@@ -254,7 +263,7 @@ test('a node that starts from a snapshot has all delegations and the open refere
   for (const query of [POSITIONS, 'select r::text from v_referenda r where id in (2, 6) order by id']) {
     assert.deepEqual(await rowsOf(query, joined), await rowsOf(query));
   }
-  assert.deepEqual((await server.check('joined')).faults, []);
+  assert.deepEqual((await databases.check('joined')).faults, []);
 });
 
 test('blocks that were staged on each other and survived a restart give the same rows', async (t) => {
@@ -264,7 +273,7 @@ test('blocks that were staged on each other and survived a restart give the same
   await node.stop();
   node = await start(false, 'staged');
   await node.follow(blocks.at(-1)!);
-  assert.deepEqual(await readViews(server.connect('staged'), ALL_VIEWS), await readViews(sql, ALL_VIEWS));
+  assert.deepEqual(await readViews(databases.connect('staged'), ALL_VIEWS), await readViews(sql, ALL_VIEWS));
 });
 
 test('the answers stay through database.sql_rows, a backup, a rollback and pruning, and db check finds missing rows', async () => {
@@ -277,33 +286,34 @@ test('the answers stay through database.sql_rows, a backup, a rollback and pruni
   await sql.unsafe('begin; delete from tx_row; delete from payee_row; update sql_rows set transactions_height = 0');
   assert.deepEqual(await readViews(sql, ALL_VIEWS).finally(() => sql`rollback`), pages, 'while the rows lag');
 
-  const [directory, onBytes] = [join(server.home, 'backup'), () => undefined];
+  const [directory, onBytes] = [join(databases.home, 'backup'), () => undefined];
   await createBackup(database, await directoryTarget(directory), {
     networkId: parseGenesis(GENESIS).networkId,
     onBytes,
   });
+  await databases.createEmpty('restored');
   const backup = { source: directorySource(directory), genesis: keptText(GENESIS), log: silent, onBytes };
-  await restoreBackup(server.open('restored'), { ...backup, schema: 'restored' });
-  assert.deepEqual((await server.check('restored')).faults, []);
+  await restoreBackup(databases.open('restored'), { ...backup, schema: 'restored', hasDurableStorage: true });
+  assert.deepEqual((await databases.check('restored')).faults, []);
   await (await start(true, 'restored')).stop();
-  assert.deepEqual(await readViews(server.connect('restored'), ALL_VIEWS), pages);
+  assert.deepEqual(await readViews(databases.connect('restored'), ALL_VIEWS), pages);
   for (const [table, fault] of [
     ['payee_row', /SQL rows/],
     ['position_key', /a delegation/],
     ['referendum_result', /a referendum/],
   ] as const) {
-    await sql`delete from restored.${sql(table)}`;
-    assert.match((await server.check('restored')).faults.map(({ message }) => message).join(), fault);
+    await databases.connect('restored').unsafe(`delete from ${table}`);
+    assert.match((await databases.check('restored')).faults.map(({ message }) => message).join(), fault);
   }
 
-  await checkAndRollBack(server.url, 'potoroo', GENESIS, 1n);
+  await checkAndRollBack(databases.url, 'potoroo', GENESIS, 1n);
   assert.deepEqual(await readViews(sql, ALL_VIEWS), beforeLastBlock);
   const state = await readViews(sql, STATE_VIEWS);
-  assert.ok((await pruneAll(server.url, 'potoroo', GENESIS)) > 36n);
+  assert.ok((await pruneAll(databases.url, 'potoroo', GENESIS)) > 36n);
   assert.deepEqual(await readViews(sql, STATE_VIEWS), state);
   assert.deepEqual(await rowsOf('select id, option, hash from v_referendum_votes'), ['6 yes']);
   assert.deepEqual(await rowsOf('select count(*) from position_key'), ['4']);
   await assert.rejects(rowsOf(`select from delegations_to('${STEADY.hex}', 3)`), /HEIGHT_PRUNED/);
-  assert.deepEqual((await server.check()).faults, []);
+  assert.deepEqual((await databases.check()).faults, []);
   ledger = await start(true);
 });

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import { create, type DescField, type DescMessage, ScalarType, toBinary } from '@bufbuild/protobuf';
-import { migrateSchema } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
-import { suiteServer } from '../../actors/pocket/persistence/testing/suite.ts';
+import { suiteDatabases } from '../../actors/pocket/persistence/testing/suite.ts';
 
 const GENERATED = new URL('../../actors/pocket/chain/gen/', import.meta.url);
 /** `test/sql/history.integration.test.ts` covers the fields that hold another message in encoded form. */
@@ -43,11 +42,10 @@ function scalarOf({ name, number, scalar }: DescField): Sample {
   return [number, number];
 }
 
-const server = await suiteServer();
+const databases = await suiteDatabases();
 
 test('SQL decodes every field of every message type', async () => {
-  const sql = server.connect();
-  await migrateSchema(server.url, 'potoroo');
+  const sql = databases.connect();
   const schemas = await messageSchemas();
   assert.ok(schemas.length >= 44);
   for (const schema of schemas) {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { compactIndex } from '../../actors/pocket/persistence/io/history/merge.ts';
 import { withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
-import { suiteServer } from '../../actors/pocket/persistence/testing/suite.ts';
+import { suiteDatabases } from '../../actors/pocket/persistence/testing/suite.ts';
 import { healthyPeers, nodesOfEachTest } from '../../actors/pocket/rpc/testing/node.ts';
 import { until } from '../support/command.ts';
 import { measurePages, readChanges } from './change-pages.ts';
@@ -12,13 +12,13 @@ import { untilRowsFilled } from './views.ts';
 
 const [BLOCKS, TRANSACTIONS] = [15, 100];
 const PROBE_BUFFERS = 3;
-const server = await suiteServer({ autovacuum: 'off' });
+const databases = await suiteDatabases();
 const startNode = nodesOfEachTest();
 
 test('no lookup reads twice as much on a chain that is ten times as long', async (t) => {
   const chain = new SyntheticChain(150);
-  const sql = server.connect();
-  const start = () => server.startActor({ genesis: chain.genesis, sqlRows: true });
+  const sql = databases.connect();
+  const start = () => databases.startActor({ genesis: chain.genesis, sqlRows: true });
   const extendAndMeasure = async (blocks: number): Promise<Map<string, QueryCost>> => {
     let actor = await start();
     await chain.extend(actor, blocks, TRANSACTIONS).finally(actor.stop);
@@ -26,9 +26,9 @@ test('no lookup reads twice as much on a chain that is ten times as long', async
     actor = await start();
     const isMerged = async () => (await sql`select from index_tail`).length === 0;
     await Promise.all([untilRowsFilled(sql), until('a merge', isMerged)]).finally(actor.stop);
-    await withDatabase(server.url, 'potoroo', compactIndex);
+    await withDatabase(databases.url, 'potoroo', compactIndex);
     await sql`vacuum analyze`;
-    const costs = await measurePages(server.url, chain, Math.floor(chain.count / TRANSACTIONS / 2));
+    const costs = await measurePages(databases.url, chain, Math.floor(chain.count / TRANSACTIONS / 2));
     for (const [name, query] of await obviousQueries(sql, chain)) costs.set(name, await measureQuery(sql, query));
     return costs;
   };
@@ -50,8 +50,8 @@ test('no lookup reads twice as much on a chain that is ten times as long', async
 
 test('a search for balance changes stops at its limit, and its cursors lose nothing of a large block', async () => {
   const chain = new SyntheticChain(150);
-  await chain.extend(await server.startActor({ genesis: chain.genesis, schema: 'large' }), 1, 2_200);
-  const node = await startNode(healthyPeers(), {}, { url: server.url, schema: 'large' });
+  await chain.extend(await databases.startActor({ genesis: chain.genesis, schema: 'large' }), 1, 2_200);
+  const node = await startNode(healthyPeers(), {}, { url: databases.urlOf('large'), schema: 'large' });
   const page = await node.query('balance_changes', { reason: 'fee', direction: 'in' });
   assert.deepEqual([page.changes, typeof page.next_cursor], [[], 'string']);
   for (const sort of ['asc', 'desc'] as const) {
@@ -63,9 +63,9 @@ test('a search for balance changes stops at its limit, and its cursors lose noth
 
 test('the summaries for explorers agree with the views, over several statements and pages', async () => {
   const chain = new SyntheticChain(6_000);
-  await chain.extend(await server.startActor({ genesis: chain.genesis, schema: 'summed' }), 70, 5);
-  const sql = server.connect('summed');
-  const node = await startNode(healthyPeers(), {}, { url: server.url, schema: 'summed' });
+  await chain.extend(await databases.startActor({ genesis: chain.genesis, schema: 'summed' }), 70, 5);
+  const sql = databases.connect('summed');
+  const node = await startNode(healthyPeers(), {}, { url: databases.urlOf('summed'), schema: 'summed' });
   const accounts =
     await sql`select address, a.amount::text from v_accounts a order by a.amount desc, address collate "C" limit 100`;
   assert.deepEqual((await node.get('/v1/query/top_accounts')).body, { height: 70, accounts: [...accounts] });

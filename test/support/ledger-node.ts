@@ -40,11 +40,21 @@ export class LedgerNode {
   }
 
   /** @param config the `utility` section of the configuration */
-  static async start(server: TestServer, schema: string, genesisText: string, config = {}): Promise<LedgerNode> {
+  static async start(
+    server: Pick<TestServer, 'url' | 'home'>,
+    schema: string,
+    genesisText: string,
+    config = {},
+  ): Promise<LedgerNode> {
     const genesis = parseGenesis(genesisText);
     const node = new LedgerNode(genesis);
     const peer = <P extends Protocol>() => node.persistence as unknown as Peer<P>;
-    const database = { ...databaseConfigSchema.parse({ schema, snapshot_interval_blocks: 0 }), url: server.url };
+    const database = databaseConfigSchema.parse({
+      url: server.url,
+      schema,
+      snapshot_interval_blocks: 0,
+      durable_storage: true,
+    });
     node.#store = await persistence.start({
       ...testContext(schema, {
         database,

@@ -19,8 +19,9 @@ import { MIGRATIONS } from '../../actors/pocket/persistence/io/migrations/index.
 import { checkChain } from '../../actors/pocket/persistence/io/repair/check-chain.ts';
 import { rollBack } from '../../actors/pocket/persistence/io/repair/rollback.ts';
 import { DEFINITIONS_SQL } from '../../actors/pocket/persistence/io/schema/index.ts';
+import { type TestDatabases, testDatabases } from '../../actors/pocket/persistence/testing/databases.ts';
 import { migrateSchema, openDatabase, withDatabase } from '../../actors/pocket/persistence/testing/earlier-rows.ts';
-import { connect, type TestServer, testServer } from '../../actors/pocket/persistence/testing/harness.ts';
+import { connect } from '../../actors/pocket/persistence/testing/harness.ts';
 import { healthyPeers, startNode } from '../../actors/pocket/rpc/testing/node.ts';
 import { ledgerRules } from '../../actors/pocket/utility/core/rules.ts';
 import { NETWORK, type TestKey, testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
@@ -46,18 +47,18 @@ const LONG_CHAIN_BLOCKS = 50_000;
 const STAKE = 15_000_000_000n;
 const [owner, leaver, sleeper] = [5, 12, 14].map(testKey) as [TestKey, TestKey, TestKey];
 
-let server: TestServer;
+let databases: TestDatabases;
 before(async () => {
-  server = await testServer();
+  databases = await testDatabases();
 });
-after(() => server.stop());
+after(() => databases.stop());
 
 /** Writes the rows into a new schema of that release's version. */
 async function restore(schema: string): Promise<void> {
   const { migration: applied = [], ...tables } = older.tables;
-  const sql = connect(server.url, schema);
+  const sql = connect(await databases.createEmpty(schema), schema);
   await sql`drop schema if exists ${sql(schema)} cascade`;
-  await migrateSchema(server.url, schema, applied.length);
+  await migrateSchema(databases.urlOf(schema), schema, applied.length);
   for (const { checksum } of await sql`select checksum from migration`) {
     assert.ok(
       applied.some((row) => row.includes(String(checksum))),
@@ -75,7 +76,7 @@ async function restore(schema: string): Promise<void> {
 /** What `init --join` writes into the configuration of a new node. */
 async function joinerActivations(): Promise<ActivationHeights> {
   const genesis = parseGenesis(older.genesis);
-  const node = await startNode(healthyPeers(), {}, server.url, '', genesis.networkId);
+  const node = await startNode(healthyPeers(), {}, databases.url, '', genesis.networkId);
   const client = new NodeClient(node.url);
   try {
     return await fetchActivationHeights(client, genesis);
@@ -88,12 +89,12 @@ async function joinerActivations(): Promise<ActivationHeights> {
 test('a chain from an earlier release continues, including past the activation height of relays', async () => {
   await restore('potoroo');
   const start = (relaysFrom: number | null) =>
-    RealLedger.start(server.url, { schema: 'potoroo', genesis: older.genesis, relaysFrom });
+    RealLedger.start(databases.url, { schema: 'potoroo', genesis: older.genesis, relaysFrom });
   let ledger = await start(Number(BEGIN));
   const tip = () => ledger.persistence.ask.tip({});
   const trees = async (): Promise<string[]> => {
     const { blockHash } = await tip();
-    const sql = connect(server.url, 'potoroo');
+    const sql = connect(databases.url, 'potoroo');
     const [row] = await sql`select header from v_blocks where hash = ${toHex(blockHash)}`;
     await sql.end();
     return decodeHeader(row!.header).stateTreeHashes.map(({ name }) => name);
@@ -127,7 +128,7 @@ test('a chain from an earlier release continues, including past the activation h
   await ledger.advance();
   await ledger.stop();
 
-  const sql = connect(server.url, 'potoroo');
+  const sql = connect(databases.url, 'potoroo');
   const actors = await sql`select address, unstaking_height from v_actors where actor_type <> 'validator'`;
   const leaving = new Map(actors.map((row) => [row.address, row.unstaking_height]));
   assert.equal(leaving.get(sleeper.hex), String(BEGIN + 2_016n), 'paused too long');
@@ -145,13 +146,13 @@ test('a chain from an earlier release continues, including past the activation h
 
 /** Migrates in another process, and kills it when it has run the statements of one migration. */
 async function killMigration(schema: string, version: number): Promise<void> {
-  const sql = connect(server.url, schema);
+  const sql = connect(databases.urlOf(schema), schema);
   await sql.unsafe(`
     create function hold() returns trigger language plpgsql as 'begin perform pg_advisory_xact_lock(1); return new; end';
     create trigger hold before insert on migration for each row when (new.version = ${version}) execute function hold();
     select pg_advisory_lock(1)`);
   const script = fileURLToPath(new URL('../../actors/pocket/persistence/testing/migrator.js', import.meta.url));
-  const child = new RunningProcess([process.execPath, script, server.url, schema], { stdio: 'inherit' });
+  const child = new RunningProcess([process.execPath, script, databases.urlOf(schema), schema], { stdio: 'inherit' });
   await until(
     `migration ${version}`,
     async () => (await sql`select from pg_locks where not granted and objid = 1`).length > 0,
@@ -166,22 +167,26 @@ for (const [release, version] of Object.entries({ '407996e': 6, '836d28e': 10, f
   test(`the schema of release ${release} migrates, also when killed halfway, and its histories add up`, async (t) => {
     const schema = `release_${release}`;
     await restore(schema);
-    await migrateSchema(server.url, schema, version);
+    await migrateSchema(databases.urlOf(schema), schema, version);
     for (const killed of [16, 21, MIGRATIONS.length]) if (killed > version) await killMigration(schema, killed);
-    await migrateSchema(server.url, schema);
-    const sql = connect(server.url, schema);
+    await migrateSchema(databases.urlOf(schema), schema);
+    const sql = connect(databases.urlOf(schema), schema);
     t.after(() => sql.end());
     await assertHistoriesAddUp(sql);
     const views = await readViews(sql);
     assert.equal(views.v_transactions!.length, older.tables.tx!.length);
 
-    const ledger = await RealLedger.start(server.url, { schema, genesis: older.genesis, sqlRows: true });
+    const ledger = await RealLedger.start(await databases.clone(schema), {
+      schema,
+      genesis: older.genesis,
+      sqlRows: true,
+    });
     t.after(() => ledger.stop());
     await untilRowsFilled(sql);
     assert.deepEqual(await readViews(sql), views);
     await ledger.advance();
     await assertHistoriesAddUp(sql);
-    const { faults } = await withDatabase(server.url, schema, (database) =>
+    const { faults } = await withDatabase(databases.urlOf(schema), schema, (database) =>
       database.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined)),
     );
     assert.deepEqual(faults, []);
@@ -190,12 +195,20 @@ for (const [release, version] of Object.entries({ '407996e': 6, '836d28e': 10, f
 
 test("an earlier release's blocks lead to the same states, whether relays are activated later or never", async () => {
   await restore('origin');
-  const sql = connect(server.url, 'origin');
+  const sql = connect(databases.urlOf('origin'), 'origin');
   const hashes = await sql`select hash, height from v_blocks where height > 0 order by height`;
   for (const relaysFrom of [null, Number(BEGIN)]) {
     const schema = `again_${relaysFrom ?? 'never'}`;
-    const ledger = await RealLedger.start(server.url, { schema, genesis: older.genesis, relaysFrom });
-    const origin = await RealLedger.start(server.url, { schema: 'origin', genesis: older.genesis, relaysFrom });
+    const ledger = await RealLedger.start(await databases.clone(schema), {
+      schema,
+      genesis: older.genesis,
+      relaysFrom,
+    });
+    const origin = await RealLedger.start(await databases.clone('origin'), {
+      schema: 'origin',
+      genesis: older.genesis,
+      relaysFrom,
+    });
     for (const { hash } of hashes) {
       const { block } = await origin.persistence.ask.block({ blockHash: Buffer.from(hash, 'hex') });
       await ledger.follow(block!);
@@ -212,7 +225,7 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
   const genesis = parseGenesis(older.genesis);
   const config = { upgrade_v2: { height: Number(BEGIN), owner: owner.hex } };
   const options = { genesis: older.genesis, ...scheduleOf(genesis, config), interval: 62 };
-  let ledger = await RealLedger.start(server.url, options);
+  let ledger = await RealLedger.start(databases.url, options);
   const tip = () => ledger.persistence.ask.tip({});
   const signer = owner.address;
   const sign = (message: Message, nonce = message.type as string, validUntilHeight = BEGIN + 10n): Uint8Array =>
@@ -233,7 +246,7 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
   assert.equal((await ledger.balances(testKey(40)))[0], 7n);
   assert.deepEqual(await joinerActivations(), { relays_from_height: Number(BEGIN), ...config });
 
-  const sql = connect(server.url, 'potoroo');
+  const sql = connect(databases.url, 'potoroo');
   const rows = async (query: Promise<readonly object[]>) => (await query).map((row) => Object.values(row).join());
   assert.deepEqual(await rows(sql`select * from v_protocol`), ['2,3,120']);
   assert.deepEqual(await rows(sql`select * from v_features`), ['burn_fees,false,120']);
@@ -242,13 +255,17 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
   assert.deepEqual(await rows(sql`select name from v_params where value = ${DEFAULT_OWNER}`), []);
 
   // One run crosses the upgrade and the change of the fee.
-  const follower = await RealLedger.start(server.url, { ...options, schema: 'follower' });
+  const follower = await RealLedger.start(await databases.clone('follower'), { ...options, schema: 'follower' });
   const stored = await ledger.persistence.ask.blocks({ from: 1n, count: 64, maxBytes: 4_000_000 });
   assert.equal(await follower.executeRun(stored.blocks.map(({ block }) => block)), 63);
   await follower.stop();
 
   // A snapshot has the changed fee and the pending upgrade.
-  const restored = await RealLedger.start(server.url, { ...options, schema: 'restored', retention: 1_000 });
+  const restored = await RealLedger.start(await databases.clone('restored'), {
+    ...options,
+    schema: 'restored',
+    retention: 1_000,
+  });
   await restored.restoreFrom(ledger, 62n);
   await restored.follow(transfer);
 
@@ -260,14 +277,14 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
   await ledger.advance([pay('before, brief', 120n), before]);
   await ledger.stop();
   for (const upgradeV2 of [undefined, { height: 120, owner: owner.hex }, { height: 60, owner: leaver.hex }]) {
-    await assert.rejects(RealLedger.start(server.url, { ...options, upgradeV2 }), { code: 'UPGRADE_MISMATCH' });
+    await assert.rejects(RealLedger.start(databases.url, { ...options, upgradeV2 }), { code: 'UPGRADE_MISMATCH' });
   }
-  ledger = await RealLedger.start(server.url, options);
+  ledger = await RealLedger.start(databases.url, options);
   const unknown = sign({ type: 'utility.MessageUpgrade', version: 99, height: 3n * BEGIN, signer }, 'unknown', 121n);
   await ledger.advance([pay('after, brief', 121n), after, unknown]);
   assert.deepEqual(await rows(sql`select * from v_protocol`), ['3,99,180']);
   await ledger.stop();
-  ledger = await RealLedger.start(server.url, options);
+  ledger = await RealLedger.start(databases.url, options);
   while ((await tip()).height < 124n) await ledger.advance();
   const refusesReplays = async (node: RealLedger): Promise<void> => {
     for (const replay of [before, after]) await assert.rejects(node.advance([replay]), /already committed/);
@@ -287,13 +304,16 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
   while ((await tip()).height < 3n * BEGIN - 1n) await ledger.advance();
   await assert.rejects(ledger.advance(), { code: 'UPGRADE_NEEDED', message: /Block 180 needs protocol version 99/ });
   await ledger.stop();
-  ledger = await RealLedger.start(server.url, { ...options, skipUpgrades: [180] });
+  ledger = await RealLedger.start(databases.url, { ...options, skipUpgrades: [180] });
   await ledger.advance();
   assert.deepEqual(await rows(sql`select * from v_protocol`), ['3,,']);
   assert.deepEqual((await joinerActivations()).skip_upgrades, [180]);
   await ledger.stop();
 
-  const [database, copy] = [openDatabase(server.url, 'potoroo'), openDatabase(server.url, 'restored')];
+  const [database, copy] = [
+    openDatabase(databases.url, 'potoroo'),
+    openDatabase(databases.urlOf('restored'), 'restored'),
+  ];
   for (const checked of [database, copy]) {
     const { faults } = await checked.transaction(Number.POSITIVE_INFINITY, (tx) => checkChain(tx, () => undefined));
     assert.deepEqual(faults, []);
@@ -301,7 +321,7 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
   await copy.close();
   // Height 57 is in version 1 and has no relays. Both have an unstaking actor.
   for (const height of [HEIGHT, 63n]) {
-    const options = { networkId: 'test-2', height, statePath: join(server.home, 'export.jsonl'), isSplit: false };
+    const options = { networkId: 'test-2', height, statePath: join(databases.home, 'export.jsonl'), isSplit: false };
     const { genesis: exported } = await database.transaction(Infinity, (tx) => exportChain(tx, genesis, options));
     const supply = await rows(sql`
       select sum(amount)::text from (
@@ -324,8 +344,8 @@ test('a chain from an earlier release crosses into versions 2 and 3, is governed
 
 test('migrations after 0.5.0 scan no table of a long chain, because SQL readers wait for their locks', async (t) => {
   await restore('quick');
-  await migrateSchema(server.url, 'quick', SCHEMA_OF_0_5);
-  const sql = connect(server.url, 'quick');
+  await migrateSchema(databases.urlOf('quick'), 'quick', SCHEMA_OF_0_5);
+  const sql = connect(databases.urlOf('quick'), 'quick');
   t.after(() => sql.end());
   await sql`
     insert into block (height, hash, header, state_hash, parent_hash, proposer, timestamp_ms, transactions, size_bytes)

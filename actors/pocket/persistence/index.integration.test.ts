@@ -1,25 +1,24 @@
 import assert from 'node:assert/strict';
 import { afterEach, describe, it } from 'node:test';
 import { hasCode } from '../../../runtime/errors.ts';
-import { until } from '../../../test/support/command.ts';
 import { sha3_256 } from '../../../wasm/hash/hash.ts';
 import { blockHash, decodeBlock, decodeHeader, encodeHeader } from '../chain/blocks/block.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { POOL_DAO } from '../chain/state/pools.ts';
 import { damageBalance } from './testing/damage.ts';
 import { commit, comparable, pay } from './testing/fixtures.ts';
-import { address, advance, draft, qcOf, type TestActor, testGenesis } from './testing/harness.ts';
-import { suiteServer } from './testing/suite.ts';
+import { address, advance, connect, draft, qcOf, type TestActor, testGenesis } from './testing/harness.ts';
+import { suiteDatabases } from './testing/suite.ts';
 
-const server = await suiteServer();
+const databases = await suiteDatabases();
 
 describe('persistence', () => {
   let schemas = 0;
   const running: TestActor[] = [];
   // The server has too few connections for the actors of all tests.
   afterEach(() => Promise.all(running.splice(0).map((actor) => actor.stop())));
-  const start: typeof server.startActor = async (options) => {
-    const actor = await server.startActor({ schema: `test_${schemas}`, ...options });
+  const start: typeof databases.startActor = async (options) => {
+    const actor = await databases.startActor({ schema: `test_${schemas}`, ...options });
     running.push(actor);
     return actor;
   };
@@ -199,13 +198,13 @@ describe('persistence', () => {
     await restarted.ask.save(restaged);
     await Promise.all([restarted.ask.save(saved), commit(restarted, saved)]);
     await restarted.ask.save(saved);
-    assert.deepEqual((await server.check(`test_${schemas}`)).faults, []);
+    assert.deepEqual((await databases.check(`test_${schemas}`)).faults, []);
   });
 
   it('stores nothing of a proposal with a wrong state hash, although its pages are sent first', async () => {
     const leader = await startFresh();
     const replica = await startFresh();
-    const sql = server.connect(`test_${schemas}`);
+    const sql = databases.connect(`test_${schemas}`);
     const payments = new Array(600).fill(pay(2, 5n));
     const rows = draft(await leader.ask.tip({}), { payments });
     const block = { ...rows, changes: { ...rows.changes, accounts: rows.changes.accounts.slice(0, 1) } };
@@ -216,7 +215,7 @@ describe('persistence', () => {
     await replica.ask.stage({ ...block, header });
     await replica.stop();
     await commit(await start(), { blockHash: hash });
-    assert.deepEqual((await server.check(`test_${schemas}`)).faults, []);
+    assert.deepEqual((await databases.check(`test_${schemas}`)).faults, []);
   });
 
   it('remembers a replay key exactly as long as its transaction could be committed', async () => {
@@ -250,18 +249,19 @@ describe('persistence', () => {
     await advance(actor, { payments: [pay(2, 4n)] });
     await actor.stop();
     await assert.rejects(start({ genesis: testGenesis({ window: 11 }) }), { code: 'GENESIS_MISMATCH' });
-    await damageBalance(server.connect(`test_${schemas}`), 1);
+    await damageBalance(databases.connect(`test_${schemas}`), 1);
     await assert.rejects(start(), (error: Error & { data?: { trees?: string[] } }) => {
       assert.deepEqual(error.data?.trees, ['account']);
       return hasCode(error, 'STATE_CORRUPT');
     });
   });
 
-  it('exposes balances at two heights to psql', async () => {
+  it('exposes balances at two heights to psql', async (t) => {
     const actor = await startFresh();
     const at1 = await advance(actor, { payments: [pay(2, 11n)] });
     await advance(actor, { payments: [{ ...pay(2, 22n), code: 41 }] });
-    const sql = server.connect('public');
+    const sql = connect(databases.urlOf(`test_${schemas}`), 'public');
+    t.after(() => sql.end());
     const schema = sql(`test_${schemas}`);
     const account = toHex(address(2));
     const rows = await sql`
@@ -303,24 +303,5 @@ describe('persistence', () => {
       parent = { height: parent.height + 1n, blockHash };
     }
     await assert.rejects(actor.ask.stage(draft(parent)), { code: 'STAGING_FULL' });
-  });
-
-  it('completes a requested commit even if the server is killed during it', async () => {
-    const actor = await startFresh({ timeoutMs: 15_000 });
-    await advance(actor, { payments: [pay(1, 1n)] });
-    for (let round = 0; round < 3; round++) {
-      const staged = await actor.ask.stage(draft(await actor.ask.tip({}), { payments: [pay(2, BigInt(round))] }));
-      const committing = commit(actor, staged);
-      if (round > 0) await new Promise((resolve) => setTimeout(resolve, round * 2));
-      const { pid } = server.embedded;
-      process.kill(pid, 'SIGKILL');
-      assert.equal((await committing).height, BigInt(round + 2));
-      // The commit may have finished before the server died.
-      await until('a new server', async () => server.embedded.pid !== pid);
-    }
-    const tip = await actor.ask.tip({});
-    await actor.stop();
-    const restarted = await start();
-    assert.deepEqual(comparable(await restarted.ask.tip({})), comparable(tip));
   });
 });

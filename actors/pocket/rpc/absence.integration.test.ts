@@ -11,17 +11,9 @@ import { RESULT_COMMITTED, RESULT_EXPIRED } from '../chain/transactions/submissi
 import { databaseConfigSchema } from '../persistence/config.ts';
 import { prune } from '../persistence/io/pruning/prune.ts';
 import { createSnapshot, restoreFrom } from '../persistence/io/snapshots/snapshot-directory.ts';
+import { type TestDatabases, testDatabases } from '../persistence/testing/databases.ts';
 import { withDatabase } from '../persistence/testing/earlier-rows.ts';
-import {
-  address,
-  decide,
-  silent,
-  startActor,
-  type TestActor,
-  type TestServer,
-  testGenesis,
-  testServer,
-} from '../persistence/testing/harness.ts';
+import { address, decide, silent, startActor, type TestActor, testGenesis } from '../persistence/testing/harness.ts';
 import { submitReply, submitted } from '../utility/testing/submit.ts';
 import { healthyPeers, nodesOfEachTest, type TestNode } from './testing/node.ts';
 
@@ -30,20 +22,20 @@ const genesis = parseGenesis(GENESIS);
 const UNKNOWN = 'ab'.repeat(32);
 
 const startTestNode = nodesOfEachTest();
-let server: TestServer;
+let databases: TestDatabases;
 let persistence: TestActor;
 /** The hash of the one transfer in each block, from height 1 on. It is known before the block is committed. */
 let hashes: string[];
 
 beforeEach(async () => {
   hashes = [];
-  server = await testServer();
-  persistence = await startActor(server.url, { genesis: GENESIS, proofHeights: 1 });
+  databases = await testDatabases();
+  persistence = await startActor(databases.url, { genesis: GENESIS, proofHeights: 1 });
   await grow(30);
 });
 afterEach(async () => {
   await persistence.stop();
-  await server.stop();
+  await databases.stop();
 });
 
 async function grow(blocks: number): Promise<void> {
@@ -63,7 +55,7 @@ function start(database?: { url: string; schema?: string }): Promise<TestNode> {
 }
 
 test('an expired transaction is reported as committed, or with the blocks that lack it', async () => {
-  const node = await start({ url: server.url });
+  const node = await start({ url: databases.url });
   const absent = { code: RESULT_EXPIRED, hash: UNKNOWN, message: 'Expired.', searched: { from: 1, to: 30 } };
   assert.deepEqual((await node.post(broadcastTxSync.path, { raw_hex_bytes: UNKNOWN })).body, absent);
   const { results } = (await node.post(broadcastTxsSync.path, { raw_hex_bytes: [hashes[4], UNKNOWN] })).body;
@@ -78,22 +70,24 @@ test('a node without its database claims no search', async () => {
 });
 
 test('a node that joined from a snapshot has searched only the blocks after it', async () => {
-  const directory = join(server.home, 'snapshot');
-  const snapshot = await withDatabase(server.url, 'potoroo', (one) =>
+  const directory = join(databases.home, 'snapshot');
+  const snapshot = await withDatabase(databases.url, 'potoroo', (one) =>
     createSnapshot(one, directory, { height: 20n, genesis }),
   );
-  await (await startActor(server.url, { genesis: GENESIS, schema: 'joined' })).stop();
-  await withDatabase(server.url, 'joined', (one) => restoreFrom(one, snapshot, { genesis, relays: null }));
-  const node = await start({ url: server.url, schema: 'joined' });
+  await (await startActor(await databases.clone('joined'), { genesis: GENESIS, schema: 'joined' })).stop();
+  await withDatabase(databases.urlOf('joined'), 'joined', (one) =>
+    restoreFrom(one, snapshot, { genesis, relays: null }),
+  );
+  const node = await start({ url: databases.urlOf('joined'), schema: 'joined' });
   const lookup = await node.post(getTx.path, { hash: hashes[19] });
   const refusal = await node.post(broadcastTxSync.path, { raw_hex_bytes: hashes[19] });
   for (const { body } of [lookup, refusal]) assert.deepEqual(body.searched, { from: 21, to: 20 });
 });
 
 test('the searched heights never include the block of a transaction, while blocks are committed and pruned', async (t) => {
-  const node = await start({ url: server.url });
-  const settings = databaseConfigSchema.parse({ url: server.url, proof_heights: 1 });
-  const target = { settings, genesis, snapshots: join(server.home, 'none'), isEmbedded: true };
+  const node = await start({ url: databases.url });
+  const settings = databaseConfigSchema.parse({ url: databases.url, proof_heights: 1 });
+  const target = { settings, genesis, snapshots: join(databases.home, 'none'), isEmbedded: true };
   const options = { mode: 'once', clock: systemClock, log: silent, signal: t.signal, onProgress: () => {} } as const;
   let isDone = false;
   const lookUp = async (pickHeight: () => number): Promise<void> => {

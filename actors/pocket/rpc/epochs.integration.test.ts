@@ -43,8 +43,12 @@ const sql = connect(api.databaseUrl, 'potoroo');
 after(() => sql.end().then(api.stop));
 
 const run = (words: string[], input = ''): Promise<string> => outputOf([process.execPath, BIN, ...words], { input });
+async function rowsIn(schema: string, query: string) {
+  const own = connect(api.databaseUrlOf(schema), schema);
+  return [...(await own.unsafe(query).finally(() => own.end()))];
+}
 const epochsIn = async (schema: string): Promise<string[]> =>
-  (await sql`select (number, first_height, last_height)::text as row from ${sql(schema)}.v_epochs order by height`).map(
+  (await rowsIn(schema, 'select (number, first_height, last_height)::text as row from v_epochs order by height')).map(
     ({ row }) => row,
   );
 
@@ -107,10 +111,9 @@ test('a node that joined from a snapshot or was pruned knows the same about late
   const joined = await api.startLedger('joined');
   await joined.restoreFrom(api.ledger, 6n);
   assert.deepEqual(await epochsIn('joined'), ['(2,,9)']);
-  assert.deepEqual(
-    [...(await sql`select * from joined.v_validators order by 1`)],
-    [...(await sql`select * from validators_at(6) order by 1`)],
-  );
+  assert.deepEqual(await rowsIn('joined', 'select * from v_validators order by 1'), [
+    ...(await sql`select * from validators_at(6) order by 1`),
+  ]);
 
   for (let height = 11; height <= 30; height++) await api.ledger.advance();
   const latest = () => Promise.all([post('query/epoch', {}), post('query/validators', {})]);
@@ -126,7 +129,7 @@ test('an upgrade brings epochs, and the downtime limit follows it without a rest
   const ledger = await api.startLedger('upgraded', genesisOf(4));
   const peers = healthyPeers();
   peers.p2p.peers = async () => ({ self: { address: OWNER.hex }, peers: [] });
-  const own = await startNode(peers, {}, { url: api.databaseUrl, schema: 'upgraded' }, '', NETWORK);
+  const own = await startNode(peers, {}, { url: api.databaseUrlOf('upgraded'), schema: 'upgraded' }, '', NETWORK);
   t.after(() => own.behaviour.stop());
   const untilLimit = async (limit: number): Promise<void> => {
     assert.equal((await own.query('validator', { address: OWNER.hex })).missed_blocks_limit, limit);

@@ -51,7 +51,7 @@ async function advanceTo(height: number): Promise<void> {
 function startOwnNode(address: string, schema = 'potoroo') {
   const peers = healthyPeers();
   peers.p2p.peers = async () => ({ self: { address }, peers: [] });
-  return startNode(peers, {}, { url: api.databaseUrl, schema }, '', NETWORK);
+  return startNode(peers, {}, { url: api.databaseUrlOf(schema), schema }, '', NETWORK);
 }
 
 /** The metrics of delegation and referenda that are not 0. */

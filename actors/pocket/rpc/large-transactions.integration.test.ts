@@ -7,6 +7,7 @@ import { MAX_IBC_TRANSACTION_BYTES } from '../chain/encoding/sizes.ts';
 import { MsgUpdateClientSchema } from '../chain/gen/ibc/client_pb.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
 import { indexEntry } from '../persistence/core/index-entry.ts';
+import { type TestDatabases, testDatabases } from '../persistence/testing/databases.ts';
 import {
   address,
   connect,
@@ -15,27 +16,25 @@ import {
   seedOf,
   startActor,
   type TestActor,
-  type TestServer,
   testGenesis,
-  testServer,
 } from '../persistence/testing/harness.ts';
 import { healthyPeers, nodesOfEachTest, refused } from './testing/node.ts';
 
 const genesis = testGenesis({ accounts: 20 });
 const startTestNode = nodesOfEachTest();
-let server: TestServer;
+let databases: TestDatabases;
 let persistence: TestActor;
 
 beforeEach(async () => {
-  server = await testServer();
-  persistence = await startActor(server.url, { genesis });
+  databases = await testDatabases();
+  persistence = await startActor(databases.url, { genesis });
 });
 afterEach(async () => {
   await persistence.stop();
-  await server.stop();
+  await databases.stop();
 });
 
-const start = () => startTestNode(healthyPeers(), {}, server.url);
+const start = () => startTestNode(healthyPeers(), {}, databases.url);
 
 /** A MessageIbc transaction of an exact size. */
 function paddedTransaction(size: number): Uint8Array {
@@ -71,11 +70,11 @@ test('transactions of up to 262,144 bytes survive a restart while staged, and ar
   const outcomes = [{ error: '07-tendermint-0 connection-0' }, { code: 261, error: 'no client' }];
   const { blockHash, transactions } = await stageWith(large, outcomes);
   await persistence.stop();
-  persistence = await startActor(server.url, { genesis });
+  persistence = await startActor(databases.url, { genesis });
   await persistence.ask.commit({ blockHash, commitQc: qcOf(blockHash, 1n) });
 
   const served = decodeBlock((await persistence.ask.block({ blockHash })).block!).transactions;
-  const sql = connect(server.url);
+  const sql = connect(databases.url);
   const rows = await sql`select bytes, error from v_transactions where height = 1 order by index`.finally(() =>
     sql.end(),
   );

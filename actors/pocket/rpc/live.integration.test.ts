@@ -16,14 +16,13 @@ import { getNodeHistory } from '../api/routes/diagnostics.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import type { Tip } from '../persistence/protocol.ts';
 import { SharedTip } from '../persistence/shared-tip.ts';
+import { type TestDatabases, testDatabases } from '../persistence/testing/databases.ts';
 import {
   address,
   advance,
   connect as connectSql,
   startActor,
   type TestActor,
-  type TestServer,
-  testServer,
   VALIDATOR,
 } from '../persistence/testing/harness.ts';
 import type { RpcConfig } from './config.ts';
@@ -33,18 +32,18 @@ import { type Answer, call, healthyPeers, nodesOfEachTest, refused, startNode, t
 type Event = any;
 
 const startTestNode = nodesOfEachTest();
-let server: TestServer;
+let databases: TestDatabases;
 let persistence: TestActor;
 let tip: Tip;
 
 before(async () => {
-  server = await testServer();
-  persistence = await startActor(server.url);
+  databases = await testDatabases();
+  persistence = await startActor(databases.url);
   for (let height = 1; height <= 3; height++) await commit();
 });
 after(async () => {
   await persistence.stop();
-  await server.stop();
+  await databases.stop();
 });
 
 /** A block with payments to accounts 2 and 3, of which the second fails. */
@@ -58,7 +57,7 @@ async function commit(change: Parameters<typeof advance>[1] = {}): Promise<bigin
 }
 
 function start(config: Partial<RpcConfig> = {}, peers = healthyPeers(), crashes = ''): Promise<TestNode> {
-  return startTestNode(peers, config, server.url, crashes);
+  return startTestNode(peers, config, databases.url, crashes);
 }
 
 /** Delivers the events of other actors. */
@@ -340,7 +339,7 @@ test('recent statistics are recorded while there are no subscribers', async () =
 });
 
 test('a stopping node closes client connections gracefully', async () => {
-  const node = await startNode(healthyPeers(), {}, server.url);
+  const node = await startNode(healthyPeers(), {}, databases.url);
   const client = await new Client(node, '').opened();
   const height = tip.height;
   await node.behaviour.stop();
@@ -448,7 +447,7 @@ test('polls are answered from memory exactly as SQL answers them, also while a b
   await same(poll(first - 1n));
 
   const shared = new SharedTip(persistence.sharedTip);
-  const sql = connectSql(server.url, 'potoroo');
+  const sql = connectSql(databases.url, 'potoroo');
   t.after(() => sql.end());
   let committing: Promise<bigint> | undefined;
   await sql.begin(async (locking) => {

@@ -10,16 +10,8 @@ import { checkpointOf, checkpointSet, encodeCheckpointSet, encodeSignedHeader } 
 import { parseStateProof } from '../chain/proofs/parse-state-proof.ts';
 import { type Proven, trustGenesis, verifyStateProof } from '../chain/proofs/state-proof.ts';
 import { stateProofJsonSchema } from '../chain/proofs/state-proof-schema.ts';
-import {
-  address,
-  decide,
-  startActor,
-  type TestActor,
-  type TestServer,
-  testGenesis,
-  testServer,
-  VALIDATOR,
-} from '../persistence/testing/harness.ts';
+import { type TestDatabases, testDatabases } from '../persistence/testing/databases.ts';
+import { address, decide, startActor, type TestActor, testGenesis, VALIDATOR } from '../persistence/testing/harness.ts';
 import {
   ATOM,
   ATOM_PATH,
@@ -42,12 +34,12 @@ const genesis = testGenesis({ accounts: 20 });
 const trust = trustGenesis(parseGenesis(genesis));
 const someone = toHex(address(1));
 const startTestNode = nodesOfEachTest();
-let server: TestServer;
+let databases: TestDatabases;
 let persistence: TestActor;
 
 before(async () => {
-  server = await testServer();
-  persistence = await startActor(server.url, { genesis, proofHeights: KEPT });
+  databases = await testDatabases();
+  persistence = await startActor(databases.url, { genesis, proofHeights: KEPT });
   for (let height = 1n; height <= HEIGHT; height++) {
     const accounts = [{ address: address(1), amount: 10n ** 25n + height }];
     await decide(persistence, { accounts, ...IBC_HISTORY[Number(height) - 1] });
@@ -55,14 +47,14 @@ before(async () => {
 });
 after(async () => {
   await persistence.stop();
-  await server.stop();
+  await databases.stop();
 });
 
 /** The HTTP API in front of a real persistence. */
 function start(prove = persistence.ask.prove, config: Partial<RpcConfig> = {}): Promise<TestNode> {
   const peers = healthyPeers();
   peers.persistence = { ...persistence.packed, prove } as typeof peers.persistence;
-  return startTestNode(peers, config, server.url);
+  return startTestNode(peers, config, databases.url);
 }
 
 function verified({ status, text }: Answer): Proven {

@@ -31,7 +31,13 @@ const claimsDigest = () =>
 
 /** Fills a database of the released schema, then migrates it. */
 before(async () => {
-  server = await testServer({ shared_preload_libraries: 'pg_stat_statements', autovacuum: 'off' });
+  server = await testServer({
+    shared_preload_libraries: 'pg_stat_statements',
+    autovacuum: 'off',
+    fsync: 'off',
+    full_page_writes: 'off',
+    shared_buffers: '64MB',
+  });
   const key = testKey(1);
   await (await LedgerNode.start(server, 'sample', genesisText([key], []))).stop();
   sql = connect(server.url);

@@ -175,14 +175,14 @@ test('the dated cards of version 4 are in snapshots and rollbacks, and SQL shows
   const joined = await api.startLedger('dated_joined', genesis);
   await joined.restoreFrom(first, 24n);
   await joined.follow(blocks.at(-1)!);
-  const sql = connect(api.databaseUrl, 'dated_joined');
+  const sql = connect(api.databaseUrlOf('dated_joined'), 'dated_joined');
   const [counts] = await sql`
     select (select count(*)::int from state_value where tree = 'card') as stored, (select count(*)::int from v_report_cards) as shown`;
   await sql.end();
   assert.deepEqual({ ...counts }, { stored: 2, shown: 1 });
 
   await api.stopLedger(first);
-  await checkAndRollBack(api.databaseUrl, 'dated', genesis, 6n);
+  await checkAndRollBack(api.databaseUrlOf('dated'), 'dated', genesis, 6n);
   const again = await api.startLedger('dated', genesis);
   for (const block of blocks.slice(-6)) await again.follow(block);
 });

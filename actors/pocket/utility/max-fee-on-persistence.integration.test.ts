@@ -60,7 +60,7 @@ test("SQL has memos, maximum fees and amounts, and the manual's query finds the 
   ];
   await node.submit(...transactions);
   await node.decide();
-  const sql = connect(database.server.url, 'deposits');
+  const sql = connect(database.urlOf('deposits'), 'deposits');
   const rowsOf = async (query: string) => [...(await sql.unsafe(query).values())];
   try {
     const hashes = transactions.map((bytes) => toHex(transactionHash(bytes)));

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { LedgerNode } from '../../../test/support/ledger-node.ts';
 import type { Message } from '../chain/transactions/messages.ts';
 import { signTransaction } from '../chain/transactions/transaction.ts';
-import { testServer } from '../persistence/testing/harness.ts';
+import { testDatabases } from '../persistence/testing/databases.ts';
 import { genesisText, NETWORK, SHORT_SESSIONS, stakedEntry, testKeys } from './testing/fixtures.ts';
 import { claimOf, serve } from './testing/relays.ts';
 
@@ -18,9 +18,9 @@ const GENESIS = genesisText([validator], [[servicer, STAKE]], {
 });
 
 test('a proof is admitted although the mempool has not learned of the block that opens its window', async (t) => {
-  const server = await testServer();
-  const node = await LedgerNode.start(server, 'potoroo', GENESIS);
-  t.after(() => node.stop().then(() => server.stop()));
+  const databases = await testDatabases();
+  const node = await LedgerNode.start(databases, 'potoroo', GENESIS);
+  t.after(() => node.stop().then(() => databases.stop()));
   const accept = async (message: Message, validUntilHeight: bigint): Promise<void> => {
     const { bytes } = signTransaction({ message, nonce: '1', networkId: NETWORK, validUntilHeight }, servicer.seed);
     const [result] = await node.submit(bytes);

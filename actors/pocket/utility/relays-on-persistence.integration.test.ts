@@ -31,7 +31,7 @@ const start = (schema: string) => database.startLedger(schema, GENESIS, 1);
 it('relays are claimed, proved and paid on the real database, also after a restart or from a snapshot at any moment', async () => {
   let ledger = await start('first');
   const tip = () => ledger.persistence.ask.tip({});
-  const sql = connect(database.server.url, 'first');
+  const sql = connect(database.urlOf('first'), 'first');
   const supply = async () => {
     const [row] = await sql`select (select sum(amount) from v_accounts) + (select sum(amount) from v_pools) as all`;
     return String(row!.all);
@@ -97,7 +97,7 @@ it('relays are claimed, proved and paid on the real database, also after a resta
     );
   }
   await database.stop(ledger);
-  await checkAndRollBack(database.server.url, 'first', GENESIS, 8n);
+  await checkAndRollBack(database.urlOf('first'), 'first', GENESIS, 8n);
   ledger = await start('first');
   for (const block of blocks.slice(-8)) await ledger.follow(block);
   assert.deepEqual(Buffer.from((await tip()).stateHash), Buffer.from(stateHash), 'after eight blocks were rolled back');

@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { assertHistoriesAddUp } from '../../../test/sql/views.ts';
-import { LedgerNode } from '../../../test/support/ledger-node.ts';
 import { MAX_AMOUNT } from '../chain/encoding/amounts.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { hasControlCharacter } from '../chain/encoding/text.ts';
@@ -37,7 +35,7 @@ const BALANCE = MAX_AMOUNT / 4n;
 const LARGEST_PARAM = String(2n ** 62n);
 
 const database = await testDatabase();
-const { server } = database;
+let schemas = 0;
 
 /** Text that means something to SQL, JSON, array literals, COPY or UTF-16. */
 const TRICKY = [
@@ -134,9 +132,11 @@ function genesisOf({ genesisUrl, genesisTime, voteWeight, unstakingBlocks }: Gen
 
 /** Commits all eleven message types on a new chain, and compares the views and the HTTP API with what was sent. */
 async function commitEveryMessage(odd: OddValues): Promise<void> {
-  const node = await LedgerNode.start(server, 'potoroo', genesisOf(odd));
-  const sql = connect(server.url);
-  const api = await startNode(healthyPeers(), {}, server.url);
+  const schema = `chain_${++schemas}`;
+  const url = database.urlOf(schema);
+  const node = await database.startNode(schema, genesisOf(odd));
+  const sql = connect(url, schema);
+  const api = await startNode(healthyPeers(), {}, { url, schema });
   const sent: Uint8Array[] = [];
   let height = 0n;
   const sign = (message: Message, by: TestKey, isBound = odd.isBound): Uint8Array => {
@@ -232,17 +232,11 @@ async function commitEveryMessage(odd: OddValues): Promise<void> {
     }
   } finally {
     await api.behaviour.stop();
-    await node.stop();
-  }
-  try {
-    // A start rebuilds the state from the rows, and fails unless it has the hash that was committed.
-    await (await LedgerNode.start(server, 'potoroo', genesisOf(odd))).stop();
-  } finally {
-    await sql`drop schema potoroo cascade`;
-    // Otherwise the next chain would get this one's transactions.
-    rmSync(`${server.home}/potoroo.journal`);
+    await database.stop(node);
     await sql.end();
   }
+  // A start rebuilds the state from the rows, and fails unless it has the hash that was committed.
+  await database.stop(await database.startNode(schema, genesisOf(odd)));
 }
 
 test('every message type is committed and read back, with the most unusual values that validation allows', async () => {

@@ -79,7 +79,7 @@ it('a change of the vote weight and late votes have the same effect after a rest
   ledger = await start('first');
   assert.deepEqual(await votingOf(ledger), excused);
   await database.stop(ledger);
-  await checkAndRollBack(database.server.url, 'first', genesisOf(4), 2n);
+  await checkAndRollBack(database.urlOf('first'), 'first', genesisOf(4), 2n);
   assert.deepEqual(await votingOf(await start('first')), { voters: [1n], next: [1n], missed: 7 });
 });
 
@@ -125,13 +125,13 @@ it('epochs, slashes and rewards are the same after a snapshot, a rollback across
   for (const node of [ledger, joined]) await database.stop(node);
   await expectSameState('epochs_joined');
 
-  await checkAndRollBack(database.server.url, 'epochs', genesis, 11n);
+  await checkAndRollBack(database.urlOf('epochs'), 'epochs', genesis, 11n);
   const rolledBack = await start('epochs');
   assert.equal(await epochOf(rolledBack), undefined);
   for (const block of blocks) await rolledBack.follow(block);
   for (let height = 20; height <= 45; height++) await rolledBack.advance();
   await database.stop(rolledBack);
-  assert.ok((await pruneAll(database.server.url, 'epochs', genesis)) > 11n);
+  assert.ok((await pruneAll(database.urlOf('epochs'), 'epochs', genesis)) > 11n);
   await expectSameState('epochs', 45n);
 });
 

@@ -11,9 +11,9 @@ import type { ProofParts } from '../protocol.ts';
 import { damageBalance } from '../testing/damage.ts';
 import { staked } from '../testing/fixtures.ts';
 import { address, decide, type TestActor, testGenesis, VALIDATOR } from '../testing/harness.ts';
-import { suiteServer } from '../testing/suite.ts';
+import { suiteDatabases } from '../testing/suite.ts';
 
-const server = await suiteServer();
+const databases = await suiteDatabases();
 const genesis = testGenesis({ accounts: 200 });
 const trust = trustGenesis(parseGenesis(genesis));
 
@@ -32,7 +32,7 @@ function servicer(stakedAmount: bigint): Actor {
 
 describe('a state proof', () => {
   let schemas = 0;
-  const start = (proofHeights = 100) => server.startActor({ schema: `proof_${schemas}`, genesis, proofHeights });
+  const start = (proofHeights = 100) => databases.startActor({ schema: `proof_${schemas}`, genesis, proofHeights });
   const startFresh = (proofHeights?: number): Promise<TestActor> => {
     schemas += 1;
     return start(proofHeights);
@@ -97,7 +97,7 @@ describe('a state proof', () => {
   });
 
   it('is unavailable for the oldest heights once their states exceed proof_memory_mb', async () => {
-    const actor = await server.startActor({ schema: 'proof_memory', genesis, database: { proof_memory_mb: 1 } });
+    const actor = await databases.startActor({ schema: 'proof_memory', genesis, database: { proof_memory_mb: 1 } });
     const addresses = Array.from({ length: 2_000 }, (_, number) => name(String(number).padStart(20)));
     for (let amount = 1n; amount <= 8n; amount++) {
       await decide(actor, { accounts: addresses.map((one) => ({ address: one, amount })) });
@@ -140,7 +140,7 @@ describe('a state proof', () => {
   it('is not built from rows that were modified outside the node', async () => {
     const actor = await startFresh();
     await decide(actor, pay(1n));
-    await damageBalance(server.connect(`proof_${schemas}`), 1);
+    await damageBalance(databases.connect(`proof_${schemas}`), 1);
     await assert.rejects(actor.ask.prove({ height: 0n, tree: 'account', key: address(1) }), {
       code: 'STATE_CORRUPT',
       data: { height: 1n, tree: 'account', key: toHex(address(1)) },

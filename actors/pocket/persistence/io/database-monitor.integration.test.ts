@@ -7,6 +7,7 @@ import { until } from '../../../../test/support/command.ts';
 import { POOL_DAO } from '../../chain/state/pools.ts';
 import type { ChainState } from '../core/chain-state.ts';
 import { SharedTip } from '../shared-tip.ts';
+import { commit, comparable, pay } from '../testing/fixtures.ts';
 import { advance, draft, qcOf, silent, startActor, type TestActor } from '../testing/harness.ts';
 import { queryValue, startReplicaPair } from '../testing/replica.ts';
 import { suiteServer } from '../testing/suite.ts';
@@ -93,4 +94,23 @@ test('a chain that an earlier version left in schema public is not ignored', asy
   await start(t, 'public', url);
   await queryValue(url, 'create schema potoroo');
   await assert.rejects(startActor(url), { code: 'DATABASE_SCHEMA_MISPLACED' });
+});
+
+test('a requested commit completes even if the server is killed during it', async () => {
+  const actor = await server.startActor({ schema: 'killed', timeoutMs: 15_000 });
+  await advance(actor, { payments: [pay(1, 1n)] });
+  for (let round = 0; round < 3; round++) {
+    const staged = await actor.ask.stage(draft(await actor.ask.tip({}), { payments: [pay(2, BigInt(round))] }));
+    const committing = commit(actor, staged);
+    if (round > 0) await new Promise((resolve) => setTimeout(resolve, round * 2));
+    const { pid } = server.embedded;
+    process.kill(pid, 'SIGKILL');
+    assert.equal((await committing).height, BigInt(round + 2));
+    // The commit may have finished before the server died.
+    await until('a new server', async () => server.embedded.pid !== pid);
+  }
+  const tip = await actor.ask.tip({});
+  await actor.stop();
+  const restarted = await server.startActor({ schema: 'killed' });
+  assert.deepEqual(comparable(await restarted.ask.tip({})), comparable(tip));
 });

@@ -16,7 +16,7 @@ import {
 } from '../../chain/sync/snapshot.ts';
 import { untilSnapshot } from '../testing/fixtures.ts';
 import { address, advance, draft, qcOf, silent, type TestActor, testGenesis } from '../testing/harness.ts';
-import { suiteServer } from '../testing/suite.ts';
+import { suiteDatabases } from '../testing/suite.ts';
 import { deleteHistory } from './pruning/delete-history.ts';
 import { withMaintenance } from './pruning/maintenance.ts';
 import { rollBack } from './repair/rollback.ts';
@@ -41,11 +41,12 @@ async function checkWindow({ ask }: TestActor): Promise<void> {
   assert.deepEqual(Buffer.concat(replayed), Buffer.concat(expected.map(({ replayKey }) => replayKey)));
 }
 
-const server = await suiteServer();
+const databases = await suiteDatabases();
 
 test('a replay window of version 3 survives a restart and a snapshot, and a changed one is refused', async () => {
   const genesis = JSON.stringify({ ...JSON.parse(testGenesis()), protocol_version: 3 });
-  const start = (schema: string) => server.startActor({ schema, genesis, interval: Number(HEIGHT), timeoutMs: 60_000 });
+  const start = (schema: string) =>
+    databases.startActor({ schema, genesis, interval: Number(HEIGHT), timeoutMs: 60_000 });
   const origin = await start('origin');
   for (const block of BLOCKS) {
     await advance(origin, block);
@@ -103,8 +104,8 @@ test('an archive drops expired replay keys, and can still check, read, roll back
   const schema = 'archive';
   const text = JSON.stringify({ ...JSON.parse(testGenesis()), protocol_version: 3 });
   const genesis = parseGenesis(text);
-  const start = () => server.startActor({ schema, genesis: text, timeoutMs: 60_000 });
-  const [sql, database] = [server.connect(schema), server.open(schema)];
+  const start = () => databases.startActor({ schema, genesis: text, timeoutMs: 60_000 });
+  const [sql, database] = [databases.connect(schema), databases.open(schema)];
   const emptied = async () =>
     (await sql`select height from state_value where tree = 'replay' and value = '' order by 1`).map(
       ({ height }) => height,
@@ -140,9 +141,9 @@ test('an archive drops expired replay keys, and can still check, read, roll back
   await rollBack(database, { blocks: 994n, genesis });
   assert.deepEqual(await emptied(), ['1', '1', '2', '3']);
   assert.deepEqual([await windowAt(1n), await windowAt(3n)], windows);
-  assert.deepEqual((await server.check(schema)).faults, []);
+  assert.deepEqual((await databases.check(schema)).faults, []);
 
-  const options = { settings: { url: server.url, schema }, clock: systemClock, log: silent };
+  const options = { settings: { url: databases.urlOf(schema), schema }, clock: systemClock, log: silent };
   await withMaintenance({ ...options, signal: new AbortController().signal }, async (maintenance) => {
     await deleteHistory(maintenance, genesis, 2n, () => undefined);
     await emptyReplayRows(maintenance.sql, 0n, 6n);
@@ -151,5 +152,5 @@ test('an archive drops expired replay keys, and can still check, read, roll back
   await rollBack(database, { blocks: 3n, genesis });
   assert.deepEqual(await emptied(), []);
   assert.deepEqual(await windowAt(3n), windows[1]);
-  assert.deepEqual((await server.check(schema)).faults, []);
+  assert.deepEqual((await databases.check(schema)).faults, []);
 });

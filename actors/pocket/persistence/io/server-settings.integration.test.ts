@@ -10,6 +10,7 @@ import { refusingPort } from '../../../../runtime/testing/refusing-port.ts';
 import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { BIN, until } from '../../../../test/support/command.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import { databaseConfigSchema } from '../config.ts';
 import { openDatabase } from '../testing/earlier-rows.ts';
 import { address, advance, connect, startActor, type TestServer, testGenesis, testServer } from '../testing/harness.ts';
 import { HOSTILE_SETTINGS } from '../testing/hostile-settings.ts';
@@ -147,10 +148,15 @@ describe('a server over TCP that does not sync', () => {
   };
 
   it('is rejected with the setting to change', async () => {
-    await assert.rejects(startActor(`${server.url}?port=${port}`), {
-      code: 'DATABASE_SETTING',
-      message: /fsync = off.*alter system set fsync = on.*database\.durable_storage/,
-    });
+    await assert.rejects(
+      startActor(`${server.url}?port=${port}`, {
+        database: { durable_storage: databaseConfigSchema.parse({}).durable_storage },
+      }),
+      {
+        code: 'DATABASE_SETTING',
+        message: /fsync = off.*alter system set fsync = on.*database\.durable_storage/,
+      },
+    );
   });
 
   it('is accepted if its storage is declared durable, but not with a wrong encoding', async (t) => {

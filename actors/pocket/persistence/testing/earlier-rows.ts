@@ -28,7 +28,7 @@ export async function withDatabase<T>(
 
 /** Creates a schema of a version, or migrates it to that version. */
 export function migrateSchema(url: string, schema: string, version = MIGRATIONS.length): Promise<void> {
-  const options = { schema, deadlineMs: Number.POSITIVE_INFINITY, log };
+  const options = { schema, hasDurableStorage: true, deadlineMs: Number.POSITIVE_INFINITY, log };
   const target = version < MIGRATIONS.length ? { migrations: MIGRATIONS.slice(0, version) } : undefined;
   return withDatabase(url, schema, (database) => migrate(database, options, target));
 }

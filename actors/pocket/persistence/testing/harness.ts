@@ -177,7 +177,8 @@ export async function startActor(
         url,
         read_url: '',
         read_wait_ms: 0,
-        durable_storage: false,
+        // The shared test server does not sync.
+        durable_storage: true,
         programs: '',
         schema: options.schema ?? 'potoroo',
         pool_size: 3,

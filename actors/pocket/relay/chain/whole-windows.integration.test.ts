@@ -75,12 +75,12 @@ async function startNetwork(genesis: string) {
     session: (request: SessionRequest) => ledger.persistence.ask('session', request),
     sessions: () => ledger.persistence.ask('sessions', {}),
   });
-  const node = await startNode(peers, {}, { url: database.server.url, schema }, '', NETWORK);
+  const node = await startNode(peers, {}, { url: database.urlOf(schema), schema }, '', NETWORK);
   const api = new NodeApi({ url: node.url, address_file: '' });
   const rules = new ChainRules(api);
   return {
     api,
-    directory: join(database.server.home, `${schema}_operators`),
+    directory: join(database.home, `${schema}_operators`),
     nextSession: () => ledger.persistence.ask('session', { application: APP.address, service: '0001', height: 0n }),
     stakeOf: async (type: string, { hex }: TestKey) => BigInt((await node.query(type, { address: hex })).staked_amount),
     govern: (message: Message, height: bigint) =>

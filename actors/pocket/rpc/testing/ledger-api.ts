@@ -8,7 +8,7 @@ import { toHex } from '../../chain/encoding/hex.ts';
 import type { Message } from '../../chain/transactions/messages.ts';
 import { signTransaction, transactionHash } from '../../chain/transactions/transaction.ts';
 import type { ProofRequest } from '../../persistence/protocol.ts';
-import { testServer } from '../../persistence/testing/harness.ts';
+import { testDatabases } from '../../persistence/testing/databases.ts';
 import { NETWORK, type TestKey, testKey } from '../../utility/testing/fixtures.ts';
 import { submitReply, submitted } from '../../utility/testing/submit.ts';
 import { healthyPeers, startNode } from './node.ts';
@@ -17,12 +17,12 @@ const KEYS = Array.from({ length: 16 }, (_, n) => testKey(n));
 
 /** The API in front of a real ledger, which writes a snapshot every six blocks. Each submission gets its own block. */
 export async function startLedgerApi(genesis: string) {
-  const server = await testServer();
+  const databases = await testDatabases();
   const running = new Set<RealLedger>();
   const snapshots = temporaryDirectory();
   const startLedger = async (schema: string, ofGenesis = genesis): Promise<RealLedger> => {
     const options = { schema, genesis: ofGenesis, snapshots: join(snapshots, schema), interval: 6 };
-    const started = await RealLedger.start(server.url, options);
+    const started = await RealLedger.start(await databases.clone(schema), options);
     running.add(started);
     return started;
   };
@@ -45,11 +45,13 @@ export async function startLedgerApi(genesis: string) {
     await ledger.advance(transactions);
     return submitReply(transactions.map((bytes) => ({ code: 0, hash: toHex(transactionHash(bytes)), message: '' })));
   };
-  const node = await startNode(peers, {}, server.url, '', NETWORK);
+  const node = await startNode(peers, {}, databases.url, '', NETWORK);
 
   return {
     node,
-    databaseUrl: server.url,
+    databaseUrl: databases.url,
+    /** The database of a further ledger. */
+    databaseUrlOf: databases.urlOf,
     startLedger,
     stopLedger,
     /** The chain that the API reads. */
@@ -60,7 +62,7 @@ export async function startLedgerApi(genesis: string) {
     async restart(rollBackBlocks = 0n, first?: () => Promise<void>) {
       await stopLedger(ledger);
       await first?.();
-      if (rollBackBlocks > 0n) await checkAndRollBack(server.url, 'potoroo', genesis, rollBackBlocks);
+      if (rollBackBlocks > 0n) await checkAndRollBack(databases.url, 'potoroo', genesis, rollBackBlocks);
       ledger = await startLedger('potoroo');
     },
     /** The body of a successful response from `/v1/path`. */
@@ -72,7 +74,7 @@ export async function startLedgerApi(genesis: string) {
     async stop() {
       await node.behaviour.stop();
       for (const one of running) await stopLedger(one);
-      await server.stop();
+      await databases.stop();
     },
   };
 }

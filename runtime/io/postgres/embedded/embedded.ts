@@ -36,6 +36,8 @@ export interface EmbeddedDatabase {
   readonly socketDirectory: string;
   /** The process ID of the current server. It changes after a restart. */
   readonly pid: number;
+  /** Lets the event loop end while the current server runs. The caller still has to stop it. */
+  unref(): void;
   /** Stops the server with a fast shutdown, and forces it after a few seconds. */
   stop(): Promise<void>;
 }
@@ -80,6 +82,7 @@ export async function startEmbedded(options: {
       get pid() {
         return server.pid;
       },
+      unref: () => server.unref(),
       stop: () => server.stop().finally(release),
     };
   } catch (error) {
@@ -137,6 +140,10 @@ class ServerSupervisor {
 
   get pid(): number {
     return this.#child.pid as number;
+  }
+
+  unref(): void {
+    this.#child.unref();
   }
 
   async stop(): Promise<void> {

@@ -16,7 +16,7 @@ import type { CheckpointVote } from '../../../chain/ibc/checkpoint-vote.ts';
 import { testVote } from '../../../chain/ibc/testing/checkpoints.ts';
 import { falseCheckpointTransaction } from '../../../chain/transactions/transaction.ts';
 import { genesisText, NETWORK, type TestKey, testKey } from '../../../utility/testing/fixtures.ts';
-import { suiteServer } from '../../testing/suite.ts';
+import { suiteDatabases } from '../../testing/suite.ts';
 import { rollBack } from '../repair/rollback.ts';
 import { deleteIbcCheckpoints } from './write.ts';
 
@@ -27,18 +27,18 @@ const GENESIS = genesisText(KEYS, [], { protocol_version: 3, max_block_bytes: 2_
 const CHANGE = 6n;
 const TIP = 26n;
 
-const server = await suiteServer();
+const databases = await suiteDatabases();
 
 // Each step continues the chain of the one before it.
 test('checkpoints on the real database', async (t) => {
-  const database = server.open();
-  let ledger = await RealLedger.start(server.url, { genesis: GENESIS, interval: 4 });
-  const restored = await RealLedger.start(server.url, { schema: 'restored', genesis: GENESIS });
+  const database = databases.open();
+  let ledger = await RealLedger.start(databases.url, { genesis: GENESIS, interval: 4 });
+  const restored = await RealLedger.start(await databases.clone('restored'), { schema: 'restored', genesis: GENESIS });
   t.after(() => restored.stop());
   const checkpoints = new Map<bigint, Checkpoint>();
 
   const ask = () => ledger.persistence.ask;
-  const faults = async () => (await server.check()).faults;
+  const faults = async () => (await databases.check()).faults;
   const stored = async () =>
     (await database.run(Infinity, (sql) => sql`select height from ibc_checkpoint order by 1`)).map(
       ({ height }) => height,
@@ -134,11 +134,11 @@ test('checkpoints on the real database', async (t) => {
 
   await t.test('a client can still follow after old checkpoints and blocks are deleted', async (t) => {
     await database.run(Infinity, (sql) => deleteIbcCheckpoints(sql, 20n));
-    const blocksFrom = await pruneAll(server.url, 'potoroo', GENESIS);
+    const blocksFrom = await pruneAll(databases.url, 'potoroo', GENESIS);
     assert.ok(blocksFrom > CHANGE + 2n);
     assert.deepEqual(await stored(), [1n, CHANGE, TIP - 1n]);
     assert.deepEqual(await faults(), []);
-    ledger = await RealLedger.start(server.url, { genesis: GENESIS });
+    ledger = await RealLedger.start(databases.url, { genesis: GENESIS });
     t.after(() => ledger.stop());
     for (const [height, { validators }] of checkpoints) {
       assert.equal(toHex((await ask().checkpointSet({ height })).validators), toHex(encodeCheckpointSet(validators)));

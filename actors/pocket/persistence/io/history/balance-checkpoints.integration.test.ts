@@ -5,7 +5,7 @@ import { parseGenesis } from '../../../chain/genesis/parse-genesis.ts';
 import { withDatabase } from '../../testing/earlier-rows.ts';
 import { restore } from '../../testing/fixtures.ts';
 import { advance, decide, type TestActor, testGenesis } from '../../testing/harness.ts';
-import { suiteServer } from '../../testing/suite.ts';
+import { suiteDatabases } from '../../testing/suite.ts';
 import { findBalanceCheckpointFaults } from '../repair/check-history.ts';
 import { rollBack } from '../repair/rollback.ts';
 
@@ -24,19 +24,19 @@ async function change(actor: TestActor, first: number, count: number): Promise<b
   return tip.height + 1n;
 }
 
-const server = await suiteServer();
+const databases = await suiteDatabases();
 
 test('a checkpoint from memory equals the stored history after a restart, a rollback and a snapshot restore', async () => {
-  const sql = server.connect('public');
-  let actor = await server.startActor({ schema: 'first' });
-  const joined = await server.startActor({ schema: 'joined' });
+  let actor = await databases.startActor({ schema: 'first' });
+  const joined = await databases.startActor({ schema: 'joined' });
   const verify = async (one: TestActor, schema: string): Promise<void> => {
     // Checkpoints are considered when the tail is merged, which 16 commits cause.
     const height = await change(one, 1_000, MANY);
     for (let count = 0; count < 15; count++) await change(one, count, 1);
-    const written = () => sql`select from ${sql(schema)}.checkpoint where is_ready and height >= ${String(height)}`;
+    const sql = databases.connect(schema);
+    const written = () => sql`select from checkpoint where is_ready and height >= ${String(height)}`;
     await until('a checkpoint', async () => (await written()).length > 0);
-    const faults = await withDatabase(server.url, schema, (database) =>
+    const faults = await withDatabase(databases.urlOf(schema), schema, (database) =>
       database.transaction(Number.POSITIVE_INFINITY, findBalanceCheckpointFaults),
     );
     assert.deepEqual(faults, []);
@@ -44,8 +44,9 @@ test('a checkpoint from memory equals the stored history after a restart, a roll
   const restart = async (blocks: bigint): Promise<void> => {
     await actor.stop();
     const genesis = parseGenesis(testGenesis());
-    if (blocks > 0n) await withDatabase(server.url, 'first', (database) => rollBack(database, { blocks, genesis }));
-    actor = await server.startActor({ schema: 'first', interval: blocks > 0n ? 0 : 4 });
+    if (blocks > 0n)
+      await withDatabase(databases.urlOf('first'), 'first', (database) => rollBack(database, { blocks, genesis }));
+    actor = await databases.startActor({ schema: 'first', interval: blocks > 0n ? 0 : 4 });
   };
 
   for (const first of [100, 150, 200]) await change(actor, first, 100);

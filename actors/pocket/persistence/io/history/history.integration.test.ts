@@ -15,7 +15,7 @@ import { writeBalanceCheckpoint } from './balance-checkpoints.ts';
 import { compactIndex } from './merge.ts';
 import { dropHistoryBelow } from './trim.ts';
 
-const server = await suiteServer({ jit: 'off' });
+const server = await suiteServer({ fsync: 'off', full_page_writes: 'off', shared_buffers: '32MB' });
 const sql = server.connect('public');
 
 /** The released views and functions that read transactions and balances. `@` stands for the schema, and `#` for the tested one. */

@@ -3,14 +3,14 @@ import { test } from 'node:test';
 import { until } from '../../../../../test/support/command.ts';
 import { decide } from '../../testing/harness.ts';
 import { similarAddress } from '../../testing/index-model.ts';
-import { suiteServer } from '../../testing/suite.ts';
+import { suiteDatabases } from '../../testing/suite.ts';
 import { INDEX_THREAD_CORES } from './index-thread.ts';
 
-const server = await suiteServer();
+const databases = await suiteDatabases();
 
 test('heavy load is indexed on a thread, and in the actor once that thread has failed', async () => {
-  const actor = await server.startActor({ cores: INDEX_THREAD_CORES });
-  const sql = server.connect();
+  const actor = await databases.startActor({ cores: INDEX_THREAD_CORES });
+  const sql = databases.connect();
   const finished = new Set<string>();
   let [started, failed] = [0, 0];
   process.on('worker', (worker) => {
@@ -41,5 +41,5 @@ test('heavy load is indexed on a thread, and in the actor once that thread has f
   await fillTail(1_300);
   assert.deepEqual([started, failed], [1, 1]);
   await actor.stop();
-  assert.deepEqual((await server.check()).faults, []);
+  assert.deepEqual((await databases.check()).faults, []);
 });

@@ -8,7 +8,7 @@ import { planMerge } from '../../core/history/merge-plan.ts';
 import { encodeTailBlock, type TailBlock } from '../../core/history/tail-block.ts';
 import { migrateSchema } from '../../testing/earlier-rows.ts';
 import { addressKey, IndexModel, type Lookup, type ModelBlock, similarAddress } from '../../testing/index-model.ts';
-import { suiteServer } from '../../testing/suite.ts';
+import { suiteDatabases } from '../../testing/suite.ts';
 import { IndexCheck } from '../repair/check-history.ts';
 import { type Runner, Statement } from '../sql/statement.ts';
 import { inSteps } from './in-steps.ts';
@@ -18,13 +18,14 @@ import { dropHistoryAbove, dropHistoryBelow } from './trim.ts';
 import { addBlockPages, addSegment } from './write-pages.ts';
 
 const SCHEMA_OF_0_6 = 27;
-const server = await suiteServer({ jit: 'off' });
+const databases = await suiteDatabases();
 const builder = new IndexPageBuilder();
 
 /** A schema, and the model of what it holds. */
 async function open(schema: string, version?: number) {
-  await migrateSchema(server.url, schema, version);
-  const [database, sql] = [server.open(schema), server.connect(schema)];
+  if (version === undefined) await databases.clone(schema);
+  else await migrateSchema(await databases.createEmpty(schema), schema, version);
+  const [database, sql] = [databases.open(schema), databases.connect(schema)];
   const run: Runner = (work) => database.run(Infinity, work);
   const model = new IndexModel(seededRandom(BigInt(process.env.SEED ?? 1)));
   const store = async (block: ModelBlock, statement: Statement): Promise<void> => {
@@ -105,7 +106,7 @@ test('lookups equal a scan of the blocks after an upgrade, and between any steps
   await prune();
   await compare();
   assert.deepEqual(await findFaults(), []);
-  await migrateSchema(server.url, 'mixed');
+  await migrateSchema(databases.urlOf('mixed'), 'mixed');
 
   for (let round = 1; round <= 50; round++) {
     for (let count = model.below(3); count >= 0; count--) await commit(next());

@@ -11,7 +11,7 @@ import { withDatabase } from '../../testing/earlier-rows.ts';
 import { comparable, pay, staked } from '../../testing/fixtures.ts';
 import { address, advance, type draft, seedOf, testGenesis, VALIDATOR } from '../../testing/harness.ts';
 import { ATOM, IBC_HISTORY } from '../../testing/ibc-history.ts';
-import { suiteServer } from '../../testing/suite.ts';
+import { suiteDatabases } from '../../testing/suite.ts';
 import { HOLDER_TABLES } from '../delegation/holder-rows.ts';
 import { STATE_TABLES } from '../state-tables.ts';
 import { type RollbackResult, rollBack } from './rollback.ts';
@@ -30,7 +30,7 @@ const BLOCKS: Parameters<typeof draft>[1][] = [
 ];
 const LAST = BigInt(BLOCKS.length);
 
-const server = await suiteServer();
+const databases = await suiteDatabases();
 
 describe('a stopped chain', () => {
   let sql: postgres.Sql;
@@ -41,12 +41,12 @@ describe('a stopped chain', () => {
   const chainOf = async (height: bigint): Promise<string[]> => {
     chains += 1;
     schema = `chain_${chains}`;
-    sql = server.connect(schema);
+    sql = databases.connect(schema);
     return growTo(height);
   };
   /** Commits blocks up to a height and returns the state hash of each. */
   const growTo = async (height: bigint): Promise<string[]> => {
-    const actor = await server.startActor({ schema, genesis: GENESIS });
+    const actor = await databases.startActor({ schema, genesis: GENESIS });
     const hashes: string[] = [];
     for (let tip = await actor.ask.tip({}); tip.height < height; ) {
       tip = await advance(actor, { ...BLOCKS[Number(tip.height)], ...IBC_HISTORY[Number(tip.height)] });
@@ -56,8 +56,10 @@ describe('a stopped chain', () => {
     return hashes;
   };
   const back = (blocks: bigint): Promise<RollbackResult> =>
-    withDatabase(server.url, schema, (database) => rollBack(database, { blocks, genesis: parseGenesis(GENESIS) }));
-  const check = () => server.check(schema);
+    withDatabase(databases.urlOf(schema), schema, (database) =>
+      rollBack(database, { blocks, genesis: parseGenesis(GENESIS) }),
+    );
+  const check = () => databases.check(schema);
   /** All rows, except pending data, schema metadata, known addresses, and the index, which `check` compares. */
   const rows = async (): Promise<Record<string, string[]>> => {
     const tables = await sql<{ name: string }[]>`
@@ -201,7 +203,7 @@ describe('a stopped chain', () => {
 
   it('is found unsound if IBC tokens lack their backing, even though every state hash matches', async () => {
     await chainOf(LAST);
-    const actor = await server.startActor({ schema, genesis: GENESIS });
+    const actor = await databases.startActor({ schema, genesis: GENESIS });
     for (const key of [`balance/${toHex(address(3))}/${ATOM}`, 'escrow/channel-1/upokt']) {
       await advance(actor, { ibc: [{ tree: 'token', key, value: Buffer.from('1') }] });
     }
@@ -217,7 +219,7 @@ describe('a stopped chain', () => {
 
   it('with a beacon accepts only valid proofs, shows it in SQL, and is found damaged with a wrong proof', async () => {
     await chainOf(1n);
-    const actor = await server.startActor({ schema, genesis: GENESIS });
+    const actor = await databases.startActor({ schema, genesis: GENESIS });
     const proved = (height: bigint, previous: Uint8Array, prover = VALIDATOR) => ({
       beacon: { previous, proof: proveBeacon(seedOf(prover), { networkId: 'test', height, previous }) },
     });

@@ -18,13 +18,11 @@ import { emptyBond, SLASH_COVER_BLOCKS } from '../../../chain/state/bond.ts';
 import { EPOCH_KEY } from '../../../chain/state/epoch.ts';
 import { bondJson, epochJson } from '../../../chain/state/record-json.ts';
 import { genesisText, testKey } from '../../../utility/testing/fixtures.ts';
-import { migrateSchema } from '../../testing/earlier-rows.ts';
-import { suiteServer } from '../../testing/suite.ts';
+import { suiteDatabases } from '../../testing/suite.ts';
 
 const GENESIS = parseGenesis(genesisText([1, 2, 3, 4, 5].map(testKey), []));
-const server = await suiteServer();
-await migrateSchema(server.url, 'potoroo');
-const sql = server.connect();
+const databases = await suiteDatabases();
+const sql = databases.connect();
 
 async function reset(actors: readonly Actor[]): Promise<void> {
   await sql.unsafe('delete from genesis; delete from param; delete from actor; delete from state_value');

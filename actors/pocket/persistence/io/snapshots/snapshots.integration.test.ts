@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { before, describe, it } from 'node:test';
+import { afterEach, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { temporaryDirectory } from '../../../../../runtime/testing/temporary-directory.ts';
 import { until } from '../../../../../test/support/command.ts';
@@ -44,7 +44,7 @@ import { StateTries } from '../../core/tries.ts';
 import { commit, comparable, download, pay, restore, staked, untilSnapshot } from '../../testing/fixtures.ts';
 import { address, advance, connect, draft, qcOf, type TestActor, testGenesis } from '../../testing/harness.ts';
 import { commitmentKey, IBC_HISTORY, RECEIPT_KEY, verifyIbcProof } from '../../testing/ibc-history.ts';
-import { suiteServer } from '../../testing/suite.ts';
+import { suiteDatabases } from '../../testing/suite.ts';
 import { SnapshotDirectory, verifyState } from './snapshot-directory.ts';
 import { chunkFile } from './snapshot-files.ts';
 
@@ -107,11 +107,13 @@ async function stateOf(actor: TestActor) {
   return comparable({ tip, decided, actors, amounts, replayed, pools: read.pools });
 }
 
-const server = await suiteServer({ max_connections: '80' });
+const databases = await suiteDatabases();
 
 describe('snapshots', () => {
   const directory = temporaryDirectory();
   let nodes = 0;
+  const running: TestActor[] = [];
+  afterEach(() => Promise.all(running.splice(0).map((actor) => actor !== origin.actor && actor.stop())));
 
   interface Node {
     actor: TestActor;
@@ -121,7 +123,8 @@ describe('snapshots', () => {
   const start = async (storage?: { schema: string; snapshots: string }, interval = INTERVAL): Promise<Node> => {
     nodes += 1;
     const { schema, snapshots } = storage ?? { schema: `node_${nodes}`, snapshots: join(directory, `node-${nodes}`) };
-    const actor = await server.startActor({ schema, snapshots, interval, genesis: GENESIS, timeoutMs: 60_000 });
+    const actor = await databases.startActor({ schema, snapshots, interval, genesis: GENESIS, timeoutMs: 60_000 });
+    running.push(actor);
     return { actor, schema, snapshots };
   };
   const restart = async (node: Node): Promise<Node> => {
@@ -270,7 +273,7 @@ describe('snapshots', () => {
     const headers = async (from: bigint) =>
       (await ask.headers({ from, count: 9 })).headers.map(({ header }) => decodeHeader(header).height);
     assert.deepEqual([await headers(1n), await headers(3n), await headers(HEIGHT)], [[2n], [4n], [4n, 5n, 6n]]);
-    const sql = server.connect(behind.schema);
+    const sql = databases.connect(behind.schema);
     assert.deepEqual(
       [...(await sql`select state_from, blocks_from, latest from v_extent`)],
       [{ state_from: '4', blocks_from: '5', latest: '6' }],
@@ -280,7 +283,7 @@ describe('snapshots', () => {
 
   it('include headers that a light client can follow from genesis across validator set changes', async () => {
     const { headers } = await origin.actor.ask.headers({ from: 1n, count: 300 });
-    const sql = server.connect(origin.schema);
+    const sql = databases.connect(origin.schema);
     const [genesis] = await sql<{ header: Uint8Array }[]>`select header from block where height = 0`;
     let trusted = trustHeader(decodeHeader((genesis as { header: Uint8Array }).header));
     let validators = genesisValidators(parseGenesis(GENESIS));
@@ -508,7 +511,14 @@ describe('snapshots', () => {
     // The origin may be writing to its own directory, and opening a store removes unfinished snapshots.
     const source = join(directory, 'source');
     if (!readdirSync(directory).includes('source')) await copySnapshot(source);
-    const parameters = [server.url, storage.schema, storage.snapshots, source, String(HEIGHT), genesis];
+    const parameters = [
+      databases.urlOf(storage.schema),
+      storage.schema,
+      storage.snapshots,
+      source,
+      String(HEIGHT),
+      genesis,
+    ];
     const child = new RunningProcess([process.execPath, RESTORER, ...parameters]);
     await child.waitForOutput(new RegExp(`^${line}$`, 'm'));
     return child;
@@ -525,7 +535,7 @@ describe('snapshots', () => {
 
   /** Locks a table so that writers wait and readers do not. */
   async function lockTable(schema: string, table: string) {
-    const [holder, watcher] = [connect(server.url, schema), connect(server.url, schema)];
+    const [holder, watcher] = [connect(databases.urlOf(schema), schema), connect(databases.urlOf(schema), schema)];
     await holder`begin`;
     await holder`lock table ${holder(table)} in exclusive mode`;
     const waiting = () =>

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { encodeTransaction } from '../../../chain/transactions/transaction.ts';
 import { pay } from '../../testing/fixtures.ts';
 import { address, draft, qcOf } from '../../testing/harness.ts';
-import { suiteServer } from '../../testing/suite.ts';
+import { suiteDatabases } from '../../testing/suite.ts';
 import { ROW_COLUMNS, transactionRows } from './transaction-rows.ts';
 
 /** Both sides of every change in the length of a varint or of a record's field. */
@@ -23,10 +23,10 @@ const transfer = fc.record({
   error: rarely(fc.constant('insufficient amount')),
 });
 
-const server = await suiteServer();
+const databases = await suiteDatabases();
 
 test('the rows of all forms of a transfer equal those of the general view', async () => {
-  const actor = await server.startActor();
+  const actor = await databases.startActor();
   const samples = fc.sample(transfer, 600);
   const parties = { from: address(1), to: address(2) };
   const block = draft(await actor.ask.tip({}), { payments: [pay(2, 1n)] });
@@ -49,7 +49,7 @@ test('the rows of all forms of a transfer equal those of the general view', asyn
   const { blockHash } = await actor.ask.stage({ ...block, transactions, receipts });
   await actor.ask.commit({ blockHash, commitQc: qcOf(blockHash) });
 
-  const sql = server.connect();
+  const sql = databases.connect();
   const read = async (rows: string) => [...(await sql.unsafe(`select t::text from (${rows}) t order by 1`))];
   const rows = await read(transactionRows('height > 0'));
   assert.equal(rows.length, samples.length);

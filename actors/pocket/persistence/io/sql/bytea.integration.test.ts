@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { suiteServer } from '../../testing/suite.ts';
+import { suiteDatabases } from '../../testing/suite.ts';
 
-const server = await suiteServer();
+const databases = await suiteDatabases();
 
 test('bytea values survive the binary format, which a prepared statement uses for its results', async () => {
-  const sql = server.connect('public');
+  const sql = databases.connect();
   const echo = async (value: Uint8Array | null) => {
     const [row] = await sql`select ${value}::bytea as value, ${'é'}::text as text, length(${value}::bytea) as length`;
     assert.deepEqual({ ...row }, { value: value && Buffer.from(value), text: 'é', length: value?.length ?? null });
@@ -19,7 +19,7 @@ test('bytea values survive the binary format, which a prepared statement uses fo
 });
 
 test('a statement that the driver repeats has the same parameters', async () => {
-  const sql = server.connect('public');
+  const sql = databases.connect();
   const echo = async () => ({ ...(await sql`select ${true}::bool as flag, ${sql.json({ a: 1 })}::jsonb as json`)[0] });
   const first = await echo();
   await sql`deallocate all`;

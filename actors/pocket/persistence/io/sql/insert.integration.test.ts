@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { suiteServer } from '../../testing/suite.ts';
+import { suiteDatabases } from '../../testing/suite.ts';
 import type { Transaction } from '../database.ts';
 import { type ColumnValue, type CopyTarget, copyRows } from './copy.ts';
 import { insertRows } from './insert.ts';
@@ -44,8 +44,8 @@ const METHODS: Record<string, Write> = {
     ),
 };
 
-const server = await suiteServer();
-const database = server.open('public');
+const databases = await suiteDatabases();
+const database = databases.open();
 const query = (text: string) => database.run(Number.POSITIVE_INFINITY, (sql) => sql.unsafe(text));
 await query(`create table sample (id int primary key, bytes bytea, words text, small int2, large int8,
   amount numeric(39, 0), flag bool, list text[], facts json)`);

@@ -23,7 +23,7 @@ import type { StoredHeader } from '../../protocol.ts';
 import { migrateSchema, withDatabase } from '../../testing/earlier-rows.ts';
 import { download, restore, untilSnapshot } from '../../testing/fixtures.ts';
 import { advance, connect, qcOf, silent, type startActor, type TestActor, testGenesis } from '../../testing/harness.ts';
-import { suiteServer } from '../../testing/suite.ts';
+import { suiteDatabases } from '../../testing/suite.ts';
 import { prune } from '../pruning/prune.ts';
 import { rollBack } from '../repair/rollback.ts';
 import { createSnapshot, restoreFrom } from '../snapshots/snapshot-directory.ts';
@@ -49,9 +49,9 @@ const TIP = 26n;
 const RELEASED = 'actors/pocket/persistence/testing/chains-f55cd62b.json.gz';
 const RELEASED_VERSION = 20;
 
-const server = await suiteServer();
+const databases = await suiteDatabases();
 const start = (schema: string, options?: Parameters<typeof startActor>[1]) =>
-  server.startActor({ schema, genesis: GENESIS, ...options });
+  databases.startActor({ schema, genesis: GENESIS, ...options });
 let origin: TestActor;
 
 before(async () => {
@@ -81,11 +81,11 @@ function heightsOf(headers: readonly StoredHeader[]): bigint[] {
 }
 
 async function faultsOf(schema: string): Promise<string[]> {
-  return (await server.check(schema)).faults.map(({ from, message }) => `${from}: ${message}`);
+  return (await databases.check(schema)).faults.map(({ from, message }) => `${from}: ${message}`);
 }
 
 async function query(schema: string, statement: string): Promise<string[]> {
-  const sql = connect(server.url, schema);
+  const sql = connect(databases.urlOf(schema), schema);
   const rows = await sql.unsafe(statement).finally(() => sql.end());
   return rows.map((row) => Object.values(row).join());
 }
@@ -94,8 +94,8 @@ const recorded = (schema: string) => query(schema, 'select height from validator
 
 async function loadReleased(schema: string, name = schema): Promise<void> {
   const chains: Record<string, Record<string, string[]>> = JSON.parse(gunzipSync(readFileSync(RELEASED)).toString());
-  await migrateSchema(server.url, schema, RELEASED_VERSION);
-  const sql = connect(server.url, schema);
+  await migrateSchema(await databases.createEmpty(schema), schema, RELEASED_VERSION);
+  const sql = connect(databases.urlOf(schema), schema);
   for (const [table, rows] of Object.entries(chains[name]!)) {
     await sql`
       insert into ${sql(table)} overriding system value
@@ -109,7 +109,9 @@ describe('the record of validator set changes', () => {
     const actor = await start('checked');
     await grow(actor, 10n);
     await actor.stop();
-    await withDatabase(server.url, 'checked', (database) => rollBack(database, { blocks: 2n, genesis }));
+    await withDatabase(databases.urlOf('checked'), 'checked', (database) =>
+      rollBack(database, { blocks: 2n, genesis }),
+    );
     assert.deepEqual(await recorded('checked'), ['3', '6']);
     assert.deepEqual(await faultsOf('checked'), []);
     await query(
@@ -125,7 +127,11 @@ describe('the record of validator set changes', () => {
 
   it('lets a light client follow the validators, and no node can mislead it', async (t) => {
     const peers = healthyPeers();
-    const node = await startNode({ ...peers, persistence: origin.packed as typeof peers.persistence }, {}, server.url);
+    const node = await startNode(
+      { ...peers, persistence: origin.packed as typeof peers.persistence },
+      {},
+      databases.url,
+    );
     t.after(() => node.behaviour.stop());
     const address = toHex(validator.address);
     const client = new Client(node.url);
@@ -134,7 +140,7 @@ describe('the record of validator set changes', () => {
       assert.equal((await client.verifiedBalance(address, trustGenesis(genesis), { height })).height, height);
       ({ trust } = await client.verifiedBalance(address, trust, { height }));
     }
-    const [proofFile, genesisFile] = [join(server.home, 'proof.json'), join(server.home, 'genesis.json')];
+    const [proofFile, genesisFile] = [join(databases.home, 'proof.json'), join(databases.home, 'genesis.json')];
     writeFileSync(proofFile, await client.post('/v1/proof/account', { address }));
     writeFileSync(genesisFile, GENESIS);
     const verify = async (...options: string[]) =>
@@ -187,15 +193,15 @@ describe('the record of validator set changes', () => {
   });
 
   it('travels with an exported snapshot, and is verified when that is restored', async () => {
-    const directory = join(server.home, 'exported');
-    const snapshot = await withDatabase(server.url, 'potoroo', (one) =>
+    const directory = join(databases.home, 'exported');
+    const snapshot = await withDatabase(databases.url, 'potoroo', (one) =>
       createSnapshot(one, directory, { height: 20n, genesis }),
     );
     const actor = await start('copied');
     await grow(actor, 4n);
     await actor.stop();
     const restoreCopy = () =>
-      withDatabase(server.url, 'copied', (one) => restoreFrom(one, snapshot, { genesis, relays: null }));
+      withDatabase(databases.urlOf('copied'), 'copied', (one) => restoreFrom(one, snapshot, { genesis, relays: null }));
     const file = join(directory, 'validator-changes-0');
     const intact = readFileSync(file);
     writeFileSync(file, encodeSyncResponse({ kind: 'headers', headers: forge(await changesOf(origin)) }));
@@ -206,12 +212,14 @@ describe('the record of validator set changes', () => {
   });
 
   it('keeps a set that was replaced by its predecessor when an exported snapshot is restored', async () => {
-    const directory = join(server.home, 'early');
-    const snapshot = await withDatabase(server.url, 'potoroo', (one) =>
+    const directory = join(databases.home, 'early');
+    const snapshot = await withDatabase(databases.url, 'potoroo', (one) =>
       createSnapshot(one, directory, { height: 8n, genesis }),
     );
     await (await start('early')).stop();
-    await withDatabase(server.url, 'early', (one) => restoreFrom(one, snapshot, { genesis, relays: null }));
+    await withDatabase(databases.urlOf('early'), 'early', (one) =>
+      restoreFrom(one, snapshot, { genesis, relays: null }),
+    );
     assert.deepEqual(await recorded('early'), ['3', '6']);
   });
 
@@ -221,7 +229,7 @@ describe('the record of validator set changes', () => {
     for (const [schema, expected] of Object.entries({ archive: all, pruned: all, joined: all.slice(3) })) {
       await loadReleased(schema);
       assert.deepEqual(await faultsOf(schema), [], 'db check works beside a released node');
-      await migrateSchema(server.url, schema);
+      await migrateSchema(databases.urlOf(schema), schema);
       assert.deepEqual([await query(schema, rows), await faultsOf(schema)], [expected, []], schema);
     }
     assert.deepEqual(await query('pruned', 'select * from v_retention'), ['true,10,11,26,false']);
@@ -239,14 +247,14 @@ describe('the record of validator set changes', () => {
       select actor_type, address, h, public_key, chains, service_url, staked_amount, -1, -1, output_address
       from actor, generate_series(25, 60000) h where height = 24`,
     );
-    await migrateSchema(server.url, 'missed');
+    await migrateSchema(databases.urlOf('missed'), 'missed');
     assert.deepEqual(await recorded('missed'), CHANGES.map(String));
   });
 
   it('is not lost by pruning beside a released node', async () => {
     await loadReleased('unmigrated', 'archive');
-    const settings = databaseConfigSchema.parse({ url: server.url, schema: 'unmigrated' });
-    const target = { settings, genesis, snapshots: join(server.home, 'none'), isEmbedded: false };
+    const settings = databaseConfigSchema.parse({ url: databases.urlOf('unmigrated'), schema: 'unmigrated' });
+    const target = { settings, genesis, snapshots: join(databases.home, 'none'), isEmbedded: false };
     const options = { mode: 'once', clock: systemClock, log: silent, signal: new AbortController().signal } as const;
     await assert.rejects(prune(target, { ...options, keep: 16n, isRunning: true, onProgress: () => undefined }), {
       code: 'DATABASE_SCHEMA_OLDER',
@@ -296,7 +304,7 @@ describe('sync', () => {
   });
 
   it('replaces the blocks that a new archive fetched during its download, also after a restart', async () => {
-    const snapshots = join(server.home, 'joining');
+    const snapshots = join(databases.home, 'joining');
     let actor = await start('joining', { snapshots });
     await download(origin, actor, SNAPSHOT);
     await grow(actor, 4n);

@@ -5,15 +5,13 @@ import { toBech32 } from '../../../../chain/encoding/address-text.ts';
 import { toHex } from '../../../../chain/encoding/hex.ts';
 import { genesisJson } from '../../../../chain/genesis/genesis.ts';
 import { parseGenesis } from '../../../../chain/genesis/parse-genesis.ts';
-import { migrateSchema } from '../../../testing/earlier-rows.ts';
 import { testGenesis } from '../../../testing/harness.ts';
-import { suiteServer } from '../../../testing/suite.ts';
+import { suiteDatabases } from '../../../testing/suite.ts';
 
-const server = await suiteServer();
+const databases = await suiteDatabases();
 
 test('SQL converts addresses as the client does, and refuses mistyped and foreign ones', async () => {
-  await migrateSchema(server.url, 'potoroo');
-  const sql = server.connect();
+  const sql = databases.connect();
   const convert = async (text: string | null) =>
     (await sql`select address_hex(${text}), address_bech32(${text})`.values())[0];
   for (const prefix of ['poto', 'ab', 'abcdefghijklmnop']) {
