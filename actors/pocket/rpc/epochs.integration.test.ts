@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { runCommand, runCommandWith } from '../../../cli/testing/in-process.ts';
 import { Client } from '../../../sdk/client.ts';
-import { BIN, outputOf, potoroo, until } from '../../../test/support/command.ts';
+import { until } from '../../../test/support/command.ts';
 import { pruneAll } from '../../../test/support/real-ledger.ts';
 import { documentedQueries } from '../../../test/support/sql-page.ts';
 import { toHex } from '../chain/encoding/hex.ts';
@@ -42,7 +43,12 @@ const { node, post } = api;
 const sql = connect(api.databaseUrl, 'potoroo');
 after(() => sql.end().then(api.stop));
 
-const run = (words: string[], input = ''): Promise<string> => outputOf([process.execPath, BIN, ...words], { input });
+async function run(words: string[], input = ''): Promise<string> {
+  const { code, stdout, stderr } = await runCommandWith({ input }, words);
+  assert.equal(code, 0, stderr);
+  return stdout;
+}
+
 async function rowsIn(schema: string, query: string) {
   const own = connect(api.databaseUrlOf(schema), schema);
   return [...(await own.unsafe(query).finally(() => own.end()))];
@@ -146,7 +152,7 @@ test('an upgrade brings epochs, and the downtime limit follows it without a rest
   assert.equal(await new Client(own.url).epoch(), null);
   // Under this path the node lacks the route, as an earlier release does.
   assert.equal(await new Client(`${own.url}/earlier`).epoch(), null);
-  assert.match((await potoroo('query', 'epoch', '--node', `${own.url}/earlier`)).stderr, /EPOCH_NOT_FOUND.*release/);
+  assert.match((await runCommand('query', 'epoch', '--node', `${own.url}/earlier`)).stderr, /EPOCH_NOT_FOUND.*release/);
 
   for (let height = 2; height <= 20; height++) await ledger.advance();
   await untilLimit(500);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { runCommand } from '../../../cli/testing/in-process.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
-import { potoroo } from '../../../test/support/command.ts';
 import { shellBlocks } from '../../../test/support/pages.ts';
 import { checkAndRollBack, type RealLedger } from '../../../test/support/real-ledger.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
@@ -192,7 +192,7 @@ test('the commands of docs/relays/services.md do what the page says', async (t) 
   t.after(stop);
   const { path } = await createKey(join(temporaryDirectory(), 'keys'), { unencrypted: true, seed: OWNER.seed });
   const run = (line: string) =>
-    potoroo(...line.split(' ').map((word) => (word === 'alice' ? path : word)), '--node', node.url);
+    runCommand(...line.split(' ').map((word) => (word === 'alice' ? path : word)), '--node', node.url);
   const outputs = new Map<string, string>();
   for (const line of shellBlocks('docs/relays/services.md').join('').trim().split('\n')) {
     const { code, stdout, stderr } = await run(line.slice('potoroo '.length));

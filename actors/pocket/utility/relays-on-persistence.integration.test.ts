@@ -105,7 +105,7 @@ it('relays are claimed, proved and paid on the real database, also after a resta
 
 /** A node that starts from another node's snapshot of a height. */
 async function restore(from: RealLedger, height: bigint): Promise<RealLedger> {
-  const other = await start(`from_${height}`);
+  const other = await database.startLedger(`from_${height}`, GENESIS);
   await other.restoreFrom(from, height);
   return other;
 }

@@ -25,6 +25,8 @@ export interface TestDatabases {
   clone(schema?: string): Promise<string>;
   /** Creates the schema's database without the schema, for a restore or an earlier version. @returns its URL */
   createEmpty(schema: string): Promise<string>;
+  /** Drops one early, which is faster than after its files have reached the disk. */
+  drop(schema: string): Promise<void>;
   /** Drops the databases. */
   stop(): Promise<void>;
 }
@@ -63,15 +65,18 @@ export async function testDatabases(): Promise<TestDatabases> {
     if (!created.has(schema)) created.set(schema, copy(schema, template));
     return created.get(schema)!;
   };
+  const drop = async (schema: string): Promise<void> => {
+    if (created.delete(schema)) await administer(`drop database "${prefix}${schema}" with (force)`);
+  };
   return {
     url: await copyOnce(TEMPLATE, TEMPLATE),
     home: temporaryDirectory(),
     urlOf,
     clone: (schema = TEMPLATE) => copyOnce(schema, TEMPLATE),
     createEmpty: (schema) => copyOnce(schema, 'template1'),
+    drop,
     async stop() {
-      for (const schema of created.keys()) await administer(`drop database "${prefix}${schema}" with (force)`);
-      created.clear();
+      for (const schema of created.keys()) await drop(schema);
     },
   };
 }

@@ -112,8 +112,12 @@ const databases = await suiteDatabases();
 describe('snapshots', () => {
   const directory = temporaryDirectory();
   let nodes = 0;
-  const running: TestActor[] = [];
-  afterEach(() => Promise.all(running.splice(0).map((actor) => actor !== origin.actor && actor.stop())));
+  const started: Node[] = [];
+  afterEach(async () => {
+    const own = started.splice(0).filter(({ schema }) => schema !== origin.schema);
+    await Promise.all(own.map(({ actor }) => actor.stop()));
+    for (const { schema } of own) await databases.drop(schema);
+  });
 
   interface Node {
     actor: TestActor;
@@ -124,7 +128,7 @@ describe('snapshots', () => {
     nodes += 1;
     const { schema, snapshots } = storage ?? { schema: `node_${nodes}`, snapshots: join(directory, `node-${nodes}`) };
     const actor = await databases.startActor({ schema, snapshots, interval, genesis: GENESIS, timeoutMs: 60_000 });
-    running.push(actor);
+    started.push({ actor, schema, snapshots });
     return { actor, schema, snapshots };
   };
   const restart = async (node: Node): Promise<Node> => {
