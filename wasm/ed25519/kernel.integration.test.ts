@@ -69,9 +69,10 @@ for (const build of BUILDS) {
     const valid = cases.filter((_, i) => verdicts[i]);
     assert.ok(kernel.verifyBatch(valid).every(Boolean));
     assert.ok(kernel.verifyAll(valid));
+    assert.ok(kernel.verifyAll([...valid, ...valid]));
     cases.forEach((item, i) => {
       assert.equal(kernel.verifyAll([item]), verdicts[i], item.name);
-      assert.equal(kernel.verifyAll([...valid, item]), verdicts[i], `${item.name}, among valid ones`);
+      if (!verdicts[i]) assert.equal(kernel.verifyAll([...valid, item]), false, `${item.name}, among valid ones`);
     });
     assert.deepEqual(kernel.verifyBatch([]), []);
   });
