@@ -1,18 +1,35 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { formatMissedBug } from '../simulation/report.ts';
 import { runSeed } from './batch.ts';
-import { BROKEN_RULE_NAMES, BROKEN_RULES, SEEDS_FOR_RULES } from './broken-rules.ts';
+import { BROKEN_RULE_NAMES, BROKEN_RULES, type BrokenRuleName } from './broken-rules.ts';
+
+/** The seed whose run shows the bug, if it is not 1. */
+const SEEDS: Partial<Record<BrokenRuleName, number>> = {
+  'trusted-hints': 2,
+  'only-latest': 6,
+  'no-view': 3,
+  'no-witness': 4,
+  'empty-by-hash': 3,
+  'first-null': 6,
+  'early-store': 6,
+  'repeated-write': 4,
+  'unmarked-write': 2,
+  'discarded-write': 3,
+  'unchecked-split': 16,
+  'closed-head': 6,
+  'repeated-logs': 3,
+  'no-withdrawals': 2,
+  'no-early-withdrawals': 6,
+};
 
 for (const rules of BROKEN_RULE_NAMES) {
   const { shownBy, caughtBy } = BROKEN_RULES[rules];
+  const seed = SEEDS[rules] ?? 1;
   test(`a broken rule is caught: ${rules}`, async () => {
-    for (let seed = 1; seed <= SEEDS_FOR_RULES; seed++) {
-      const [failure] = (await runSeed({ args: { ...shownBy, rules }, seed })).failures;
-      assert.notEqual(failure?.check, 'crash', failure?.message);
-      if (failure?.check !== caughtBy) continue;
-      assert.deepEqual((await runSeed({ args: shownBy, seed })).failures, [], 'the seed fails without the bug too');
-      return;
-    }
-    assert.fail(`not by the check "${caughtBy}" within ${SEEDS_FOR_RULES} seeds`);
+    const [failure] = (await runSeed({ args: { ...shownBy, rules }, seed })).failures;
+    assert.notEqual(failure?.check, 'crash', failure?.message);
+    assert.equal(failure?.check, caughtBy, formatMissedBug('sim:gateway', rules, seed));
+    assert.deepEqual((await runSeed({ args: shownBy, seed })).failures, [], 'the seed fails without the bug too');
   });
 }

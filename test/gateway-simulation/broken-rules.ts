@@ -12,8 +12,6 @@ import { Inquiry } from '../../actors/pocket/gateway/tracker/inquiry.ts';
 import type { Check } from './oracle/history.ts';
 import type { Choices } from './scenario.ts';
 
-/** A broken rule must be caught within this many seeds. */
-export const SEEDS_FOR_RULES = 200;
 const ANY_HEIGHT = 2n ** 31n;
 
 /** Puts a bug into the real code, and returns the function that takes it out. */

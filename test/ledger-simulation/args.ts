@@ -23,7 +23,7 @@ const FIRST_VERSION = 4;
 /** A run keeps the hashes of all its transactions. */
 const MAX_BLOCKS = 5_000_000;
 /** A broken rule must be caught within this many seeds. */
-export const SEEDS_FOR_RULES = 200;
+const SEEDS_FOR_RULES = 200;
 
 /** @returns null if help was asked for. @throws UsageError */
 export function parseLedgerArgs(args: readonly string[]): LedgerArgs | null {

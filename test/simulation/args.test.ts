@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import { commandOf, help, parseSimulationArgs, scenarioOf, UsageError } from './args.ts';
 import { RULES } from './broken-rules.ts';
 import { ALL_FAULTS, FAULTS } from './faults/faults.ts';
-import { type FailedRun, failure } from './scenario.ts';
+import { formatMissedBug } from './report.ts';
+import { failure } from './scenario.ts';
 import { shrink } from './shrink.ts';
 
 function options(...args: string[]) {
@@ -65,9 +66,8 @@ test('help names every fault and every rule set', () => {
 
 test('a failure is shrunk to a shorter run with the same violation, and its command reproduces it', () => {
   const broken = options('--rules', 'duplicate-signers');
-  let failed: FailedRun | null = null;
-  for (let seed = 5; seed <= 64 && !failed; seed++) failed = failure(scenarioOf(broken, seed));
-  assert.ok(failed);
+  const failed = failure(scenarioOf(broken, 5));
+  assert.ok(failed, formatMissedBug('sim', 'duplicate-signers', 5));
   const shortest = shrink(failed);
   assert.equal(shortest.violation.invariant, failed.violation.invariant);
   assert.ok(shortest.scenario.faults.length <= failed.scenario.faults.length);

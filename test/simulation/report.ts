@@ -78,3 +78,8 @@ export function formatVerdict(rules: string, caught: Omit<Failure, 'invariant'> 
   if (caught) return `${rules} was caught at seed ${caught.seed}: ${caught.message}`;
   return `${rules} was not caught in ${counted(seeds, 'seed')}: the simulator does not see this mistake`;
 }
+
+/** For a test whose recorded seed has stopped showing a bug. Any change to the simulated code can cause that. */
+export function formatMissedBug(script: string, rules: string, seed: number): string {
+  return `Seed ${seed} does not catch ${rules}. Record the seed that this command finds: npm run ${script} -- --rules ${rules}`;
+}

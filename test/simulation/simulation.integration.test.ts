@@ -10,7 +10,10 @@ import { signaturesFit } from './node/keys.ts';
 import { safeSigner } from './node/signer.ts';
 import { failure, type Scenario, simulate } from './scenario.ts';
 
-/** Runs the seeds. A failure includes the command that reproduces it. */
+/**
+ * Runs the seeds. A failure includes the command that reproduces it. Networks of 4 to 10 validators, with model and
+ * with real signatures, are left to the scenario `simulation`.
+ */
 function run(from: number, count: number, scenario: Omit<Scenario, 'seed'>) {
   for (let seed = from; seed < from + count; seed++) {
     const failed = failure({ ...scenario, seed });
@@ -18,16 +21,14 @@ function run(from: number, count: number, scenario: Omit<Scenario, 'seed'>) {
   }
 }
 
-/** The first seed at which a bug violates a safety invariant. */
-function caught(from: number, count: number, scenario: Omit<Scenario, 'seed'>, broken: BrokenRules): number {
-  for (let seed = from; seed < from + count; seed++) {
-    const failed = failure({ ...scenario, seed }, broken);
-    if (failed && failed.violation.invariant !== 'liveness') return seed;
-  }
-  assert.fail(`not caught within ${count} seeds`);
+/** The recorded seed must show the bug. If it does not, the failure names one that does. */
+function assertCaught(scenario: Scenario, broken: BrokenRules): void {
+  const isCaught = (seed: number) =>
+    (failure({ ...scenario, seed }, broken)?.violation.invariant ?? 'liveness') !== 'liveness';
+  if (isCaught(scenario.seed)) return;
+  const found = Array.from({ length: 500 }, (_, index) => index + 1).find(isCaught);
+  assert.fail(`Seed ${scenario.seed} does not catch the bug. ${found ? `Record seed ${found}.` : 'No other does.'}`);
 }
-
-test('networks of 4 to 10 validators stay safe and live under any fault', () => run(1, 12, { nodes: [4, 10] }));
 
 test('networks too small to tolerate a faulty validator stay safe and live', () => {
   run(1, 8, { nodes: 1 });
@@ -37,9 +38,6 @@ test('networks too small to tolerate a faulty validator stay safe and live', () 
 
 test('networks on slow wide-area links stay safe and live under any fault', () =>
   run(1, 4, { nodes: [4, 7], wideArea: { rttMs: [100, 300], kbitPerSecond: [100, 1_000] } }));
-
-test('a network with real signatures stays safe and live', () =>
-  run(100, 1, { nodes: 4, faultsMs: 2_000, real: true }));
 
 test('the same seed gives the same run, in this process and in another one', () => {
   const scenario: Scenario = { seed: 5, nodes: [4, 10] };
@@ -67,7 +65,7 @@ test('with a quorum of only half of the validators, the network forks', () => {
     }),
     signer: safeSigner,
   };
-  caught(1, 20, { nodes: 4, faults: broken.shownBy }, broken);
+  assertCaught({ seed: 1, nodes: 4, faults: broken.shownBy }, broken);
 });
 
 test('validators whose core forgets its locks are stopped by their signers alone', () => {
@@ -81,8 +79,7 @@ test('validators whose core forgets its locks are stopped by their signers alone
       return { ...safe, decide: (state, ...rest) => safe.decide({ ...state, lockedQc: null }, ...rest) };
     },
   };
-  const scenario: Omit<Scenario, 'seed'> = { nodes: [4, 10], faults: careless.shownBy };
-  // Start near a seed that catches it, as in broken-rules.integration.test.ts.
-  const seed = caught(155, 200, scenario, careless);
-  simulate({ ...scenario, seed }, { ...careless, signer: safeSigner });
+  const scenario: Scenario = { seed: 155, nodes: [4, 10], faults: careless.shownBy };
+  assertCaught(scenario, careless);
+  simulate(scenario, { ...careless, signer: safeSigner });
 });
