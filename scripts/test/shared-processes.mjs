@@ -6,7 +6,7 @@ import { compiledOf } from './select.mjs';
 
 /** A file that changes or measures its whole process gets its own. */
 const PROCESS_STATE =
-  /process\.env\S* = |assign\(process\.env|process\.(on|chdir|memoryUsage)\(|globalThis|syncBuiltinESMExports/;
+  /process\.env\S* = |assign\(process\.env|process\.(on|chdir|memoryUsage)\(|globalThis|syncBuiltinESMExports|queryObjects/;
 const MODULE = /^(actors\/pocket\/[^/]+|(actors|test)\/[^/]+|[^/]+)/;
 
 /** Each file is a suite, so that its hooks apply only to its own tests. It is loaded when the previous one has ended. */
