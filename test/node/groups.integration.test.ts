@@ -5,40 +5,37 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { homeLayout } from '../../actors/home-layout.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
-import { chooseAdditionalPorts } from '../../local-network/ports.ts';
-import { orNull } from '../../runtime/errors.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { addressToBech32, Client, type Message, messages, signerFromKey } from '../../sdk/client.ts';
-import { until } from '../support/command.ts';
-import { editConfig, editGenesis } from '../support/edit-config.ts';
-import { killAtFirstBroadcast } from '../support/faults/killed-sender.ts';
+import { editGenesis } from '../support/edit-config.ts';
+import { killAtFirstBroadcast } from '../support/faults/intercepted-sender.ts';
+import type { TestNetwork } from '../support/networks/test-network.ts';
 import { pasteIntoShell, shellBlocks } from '../support/pages.ts';
-import { RunningCommand } from '../support/running-command.ts';
+import { startHome } from './start-home.ts';
 
 const directory = temporaryDirectory();
 const layout = homeLayout(join(directory, 'home'));
 const [setUp, propose, approve, replace, pay] = shellBlocks('docs/operate/groups.md');
-let node: RunningCommand | undefined;
+let network: TestNetwork;
 let client: Client;
 
 const paste = (commands: string) => pasteIntoShell(directory, commands, { POTOROO_HOME: layout.home });
 
 before(async () => {
   await paste(setUp!);
-  // The page waits twice for ten blocks.
-  editGenesis(layout, { address_prefix: 'test', block_interval_ms: 250, empty_block_interval_ms: 250 });
-  const [rpc, p2p, metrics] = await chooseAdditionalPorts([], 3);
-  editConfig(layout, (config) => ({
-    ...config,
-    p2p: { ...config.p2p, listen: [`/ip4/127.0.0.1/tcp/${p2p}`] },
-    rpc: { port: rpc },
-    telemetry: { port: metrics },
-  }));
-  node = new RunningCommand('start', '--home', layout.home);
-  client = new Client(`http://127.0.0.1:${rpc}`);
-  await until('the first block', async () => (await orNull(client.health(), 'NODE_UNREACHABLE'))?.ready);
+  editGenesis(layout, { address_prefix: 'test' });
+  network = await startHome(layout);
+  client = new Client(network.node(1).rpc_url);
 });
-after(() => node?.end());
+after(() => network?.stop());
+
+/** Pastes commands that approve a proposal and wait for its delay. The chain advances from the second approval on. */
+async function pasteThroughDelay(commands: string, group: string, id: number): Promise<string> {
+  const output = paste(commands);
+  const isApproved = async () => (await client.proposal(group, id))?.approvals.length === 2;
+  await Promise.race([output, network.until(`proposal ${id} is approved`, isApproved)]);
+  return network.advanceDuring(output, { pauseMs: 500 });
+}
 
 async function keyOf(name: string) {
   return signerFromKey((await loadKey(join(layout.keys, `${name}.json`))).seed);
@@ -69,14 +66,14 @@ test('a 2-of-3 group owns a network as in docs/operate/groups.md, and one member
 
   const tried = await paste(`potoroo group approve ${bob.address} ${group} 1 --dry-run`);
   assert.match(tried, /^result +would succeed: approval-1$/m);
-  const output = await paste(approve!);
+  const output = await pasteThroughDelay(approve!, group, 1);
   assert.equal(/^cost .*/m.exec(output)![0], /^cost .*/m.exec(tried)![0]);
   const [approved, executed] = [...output.matchAll(/committed at height (\d+)/g)].map(([, height]) => Number(height));
   assert.ok(executed! >= approved! + 10, output);
   assert.match(output, new RegExp(`reached its threshold of 2\\. .* from height ${approved! + 10} to`));
   assert.match(output, /proposal 1 was executed\n.*^value +20000$/ms);
 
-  assert.match(await paste(replace!), new RegExp(`^${group} +2 of 3 +10$`, 'm'));
+  assert.match(await pasteThroughDelay(replace!, group, 2), new RegExp(`^${group} +2 of 3 +10$`, 'm'));
   assert.deepEqual((await client.group(group))!.members, [alice, bob, dave].map(({ address }) => address).sort());
   await refuses(carol, messages.propose({ message: first.proposal.message, signer: carol.address }), /NOT_MEMBER/);
 
@@ -147,8 +144,7 @@ describe('token holders on the same network', { concurrency: true }, () => {
     const { balances } = writePayments('offline', 65);
     const generate = 'potoroo account send-many "$DAVE" offline.csv --run cold --generate-only --output-dir';
     await paste(`${generate} expired --valid-for 1`);
-    const last = (await client.height()) + 1n;
-    await until('they have expired', async () => (await client.height()) >= last);
+    await network.advance();
     await paste(`
 ${generate} unsigned
 potoroo tx sign unsigned/cold-3.json --yes > cold.json

@@ -20,9 +20,11 @@ import { devnetGenesis, newDevnetKey } from '../../config/devnet.ts';
 import { createHome } from '../../config/home.ts';
 import { environmentOf } from '../../runtime/testing/machines.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { Client, messages, signerFromKey } from '../../sdk/client.ts';
 import { BATCH_TRANSFERS, commitBatch } from '../support/checks/signature-pool.ts';
 import { BIN, potorooJson, retryUntil, until } from '../support/command.ts';
 import { fetchJson } from '../support/http.ts';
+import { ON_DEMAND } from '../support/networks/chain-driver.ts';
 
 /** One validator in an environment that does its worst. It must keep committing blocks in the same process. */
 
@@ -75,7 +77,6 @@ function untilBlocked(step: () => unknown): void {
 
 test('a validator keeps voting in a hostile environment', async (t) => {
   const key = newDevnetKey();
-  const entries = { block_interval_ms: 250, empty_block_interval_ms: 250 };
   const layout = createHome(join(directory, 'home'), {
     config: {
       p2p: { listen: ['/ip4/127.0.0.1/tcp/0'] },
@@ -87,7 +88,7 @@ test('a validator keeps voting in a hostile environment', async (t) => {
       chainId: 'hostile-1',
       validators: [{ ...key, serviceUrl: '127.0.0.1:1' }],
       funded: [key.address],
-      entries,
+      entries: ON_DEMAND,
     }),
     validatorKey: await encodeKeyFile(key.seed, { unencrypted: true }),
   });
@@ -108,10 +109,9 @@ test('a validator keeps voting in a hostile environment', async (t) => {
   const read = (file: string) => readFileSync(file, 'utf8').trim();
   const urls = () => ({ rpc_url: read(layout.rpcAddress), metrics_url: read(layout.metricsAddress) });
   const get = <T>(path: string) => retryUntil(path, () => fetchJson<T>(urls().rpc_url + path));
-  const height = async () => (await get<{ height: number }>('/v1/query/height')).height;
   const commits = async (blocks: number) => {
-    const goal = (await height()) + blocks;
-    await until(`height ${goal}`, async () => (await height()) >= goal);
+    const transfer = messages.send({ from: key.address, to: 'ab'.repeat(20), amount: 1n });
+    for (let sent = 0; sent < blocks; sent++) await new Client(urls().rpc_url).send(signerFromKey(key.seed), transfer);
   };
   const actors = async () => (await get<{ actors: ActorStats[] }>('/v1/node/actors')).actors;
   const actor = (...words: string[]) => potorooJson('actor', ...words, '--home', layout.home);

@@ -3,19 +3,16 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { homeLayout } from '../../actors/home-layout.ts';
 import { loadKey } from '../../actors/pocket/keys/keystore.ts';
-import { chooseAdditionalPorts } from '../../local-network/ports.ts';
-import { orNull } from '../../runtime/errors.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { Client, type LocalSigner, messages, signerFromKey, toHex } from '../../sdk/client.ts';
-import { until } from '../support/command.ts';
-import { editConfig, editGenesis } from '../support/edit-config.ts';
+import type { TestNetwork } from '../support/networks/test-network.ts';
 import { pasteIntoShell } from '../support/pages.ts';
-import { RunningCommand } from '../support/running-command.ts';
+import { startHome } from './start-home.ts';
 
 const directory = temporaryDirectory();
 const layout = homeLayout(join(directory, 'home'));
 const STAKE = 20_000_000_000n;
-let node: RunningCommand | undefined;
+let network: TestNetwork;
 let client: Client;
 let alice: LocalSigner;
 
@@ -35,20 +32,11 @@ potoroo genesis genesis.json --chain-id listed-1 --validator "$(new_key validato
   --validator-allow-list "$SECOND,$(new_key validator signer address),$(new_key spare home address)"
 potoroo init --genesis genesis.json --unencrypted
 potoroo init --genesis genesis.json --home second --password-file secret`);
-  editGenesis(layout, { block_interval_ms: 250, empty_block_interval_ms: 250 });
-  const [rpc, p2p, metrics] = await chooseAdditionalPorts([], 3);
-  editConfig(layout, (config) => ({
-    ...config,
-    p2p: { ...config.p2p, listen: [`/ip4/127.0.0.1/tcp/${p2p}`] },
-    rpc: { port: rpc },
-    telemetry: { port: metrics },
-  }));
-  node = new RunningCommand('start', '--home', layout.home);
-  client = new Client(`http://127.0.0.1:${rpc}`);
+  network = await startHome(layout);
+  client = new Client(network.node(1).rpc_url);
   alice = await keyAt('home/keys/alice.json');
-  await until('the first block', async () => (await orNull(client.health(), 'NODE_UNREACHABLE'))?.height);
 });
-after(() => node?.end());
+after(() => network?.stop());
 
 test('a key on another machine is staked with the proof that it makes offline, and not without', async () => {
   const { publicKey, address } = await keyAt('signer/keys/validator.json');

@@ -2,31 +2,30 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { publicKeyOf } from '../../wasm/ed25519/ed25519.ts';
 import { outputOf, potorooJson, potorooOrThrow } from '../support/command.ts';
-import { OneNode } from '../support/networks/one-node.ts';
+import { TestNetwork } from '../support/networks/test-network.ts';
 import { ROOT, readPage } from '../support/pages.ts';
+import { post } from './requests.ts';
 
 /** A client that trusts only the genesis file can verify a node's proofs. */
 
 const directory = temporaryDirectory();
-let node: OneNode;
+let network: TestNetwork;
 let genesis: string;
 let account: string;
 
 before(async () => {
-  node = await OneNode.start(join(directory, 'net'));
-  genesis = join(node.entry.home, 'genesis.json');
-  account = toHex(addressOf(publicKeyOf(node.accountSeeds[0]!)));
+  // One test kills an actor.
+  network = await TestNetwork.start(join(directory, 'net'), { mode: 'product' });
+  genesis = network.home(1).genesis;
+  account = network.accounts[0]!;
 });
-after(() => node?.stop());
+after(() => network?.stop());
 
 /** Requests a proof from the node, and saves it to a file. */
 async function save(route: string, request: object): Promise<string> {
-  const { status, body } = await node.post(`/v1/proof/${route}`, request);
+  const { status, body } = await post(network.node(1), `/v1/proof/${route}`, request);
   assert.equal(status, 200, JSON.stringify(body));
   const path = join(directory, 'proof.json');
   writeFileSync(path, JSON.stringify(body));
@@ -40,16 +39,16 @@ describe('a proof from a running node', () => {
       ['account', { address: account }],
       ['account', { address: '00'.repeat(20) }],
       ['actor', { actor_type: 'validator', address: validators[0].address }],
-      ['param', { param_name: 'message_send_fee', height: await node.height() }],
+      ['param', { param_name: 'message_send_fee', height: await network.height(1) }],
     ];
     for (const [route, request] of requests) {
       const path = await save(route, request);
       const { height, decoded, block_hash } = await potorooJson('verify', path, '--genesis', genesis);
-      const answer = await node.post('/v1/query/block', { height });
+      const answer = await post(network.node(1), '/v1/query/block', { height });
       const { block } = answer.body as { block: { block_header: { block_hash: string } } };
       assert.equal(block.block_header.block_hash, block_hash);
       if (route === 'account' && 'address' in request) {
-        const query = await node.post('/v1/query/account', { ...request, height });
+        const query = await post(network.node(1), '/v1/query/account', { ...request, height });
         const coins = query.body.coins as { amount: string }[];
         assert.equal(decoded?.amount ?? '0', coins[0]?.amount);
       }
@@ -58,13 +57,13 @@ describe('a proof from a running node', () => {
   });
 
   it('is available for past heights, but not for those before a restart', async () => {
-    await node.commits(2);
-    const before = await node.height();
+    await network.advance(2);
+    const before = await network.height(1);
     await save('account', { address: account, height: before - 1 });
-    await potorooOrThrow('actor', 'kill', 'persistence', '--by', 'throw', '--wait', '--home', node.entry.home);
-    const restarted = await node.height();
-    await node.commits(2);
-    const gone = await node.post('/v1/proof/account', { address: account, height: before - 1 });
+    await potorooOrThrow('actor', 'kill', 'persistence', '--by', 'throw', '--wait', '--home', network.node(1).home);
+    const restarted = await network.height(1);
+    await network.advance(2);
+    const gone = await post(network.node(1), '/v1/proof/account', { address: account, height: before - 1 });
     assert.deepEqual([gone.status, gone.body.code], [410, 'PROOF_PRUNED']);
     const path = await save('account', { address: account, height: restarted + 1 });
     await potorooOrThrow('verify', path, '--genesis', genesis);
@@ -77,7 +76,7 @@ describe('a proof from a running node', () => {
     try {
       const path = join(dir, 'balance.mjs');
       writeFileSync(path, program ?? '');
-      const stdout = await outputOf([process.execPath, path, node.entry.rpc_url, genesis, account]);
+      const stdout = await outputOf([process.execPath, path, network.node(1).rpc_url, genesis, account]);
       const { amount } = JSON.parse(readFileSync(genesis, 'utf8')).accounts.find(
         (one: { address: string }) => one.address === account,
       );
