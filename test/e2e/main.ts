@@ -1,87 +1,66 @@
 /** `npm run test:e2e`: see --help, and docs/develop/testing.md. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { CACHE } from '../support/cache.ts';
 import { ROOT } from '../support/pages.ts';
-import { findBase, hasCommit, listChanges, numberOfHead } from './git.ts';
+import { hasChanged, hasCommit } from './git.ts';
 import { HELP, type Options, parseOptions, UsageError } from './options.ts';
 import { type Job, planJobs } from './plan.ts';
-import { formatList, formatResults, formatSummary, formatTime } from './report.ts';
+import { formatList, formatSummary, formatTime } from './report.ts';
 import { findMissing } from './requirements.ts';
 import { runTask } from './run-task.ts';
 import { SCENARIOS } from './scenarios.ts';
-import { findFailures, type Machine, type Result, runJobs } from './schedule.ts';
+import { hasPassed, type Machine, NOT_RUN, retryFailures, runJobs } from './schedule.ts';
 
 const LOGS = join(CACHE, 'logs');
 const EXIT_USAGE = 2;
 const EXIT_INTERRUPTED = 130;
+/** A scenario fails by itself when its progress stops. These limits are for one that hangs in spite of that. */
+const LIMIT_SECONDS = { short: 30 * 60, full: 4 * 60 * 60 };
 
-/** Null if the changes are unknown. @throws UsageError */
-function findChanges({ changed, since }: Options): string[] | null {
-  if (!changed) return [];
-  if (since !== null && !hasCommit(ROOT, since)) throw new UsageError(`--since: there is no commit "${since}".`);
-  const base = since ?? findBase(ROOT);
-  const changes = base === null ? null : listChanges(ROOT, base);
-  if (changes === null) console.log('The Git history has no commit to compare with, so everything counts as changed.');
-  else console.log(`Files changed since ${base}: ${changes.length}`);
-  return changes;
-}
-
-/** CI systems often keep only the end of the output, and a flaky failure is hard to reproduce. */
-function printFirstError(name: string): void {
-  const error = /^.*Error\b.*(\n.*){0,7}/m.exec(readFileSync(join(LOGS, `${name}.log`), 'utf8'));
-  if (error !== null) console.log(`The first run of ${name} failed with:\n${error[0]}`);
-}
-
-async function runAll(jobs: readonly Job[], { budgetSeconds, strict }: Options): Promise<number> {
+async function runAll(jobs: readonly Job[], { full, args, strict, retry }: Options): Promise<number> {
   const interrupt = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interrupt.abort(signal));
   const announce = (name: string, text: string) => console.log(`=== ${formatTime(process.uptime())} ${name}: ${text}`);
-  // Several scenarios may run at once, and a strict run looks for skipped tests in their output.
+  const timeoutSeconds = full || args !== null ? LIMIT_SECONDS.full : LIMIT_SECONDS.short;
+  // Two scenarios may run at once, and a strict run looks for skipped tests in their output.
   const hasLogs = jobs.length > 1 || strict;
   if (hasLogs) {
     mkdirSync(LOGS, { recursive: true });
-    console.log(`Each scenario writes its output to ${LOGS}. summary.txt there has the results so far.`);
+    console.log(`Each scenario writes its output to ${LOGS}.`);
   }
-  const finished: Result[] = [];
   const machine: Machine = {
-    cores: availableParallelism(),
-    now: () => process.uptime(),
-    secondsLeft: () => (interrupt.signal.aborted ? 0 : (budgetSeconds ?? Infinity) - process.uptime()),
     findMissing,
-    async run(task, timeoutSeconds, isRepeat) {
-      announce(task.name, `${isRepeat ? 'repeating alone' : 'started'}: node ${task.command.join(' ')}`);
-      const log = hasLogs ? join(LOGS, `${task.name}${isRepeat ? '.repeat' : ''}.log`) : null;
-      const exit = await runTask(task, { timeoutSeconds, log, interrupt: interrupt.signal });
-      if (log !== null && (exit.status === 'failed' || exit.status === 'timed out')) {
-        announce(task.name, `${exit.reason ?? exit.status}, with this output\n${readFileSync(log, 'utf8').trimEnd()}`);
-      }
-      return exit;
-    },
-    report(result) {
-      finished.push(result);
-      announce(result.task.name, result.outcome);
-      if (hasLogs) writeFileSync(join(LOGS, 'summary.txt'), `${formatResults(finished)}\n`);
+    async run(task) {
+      if (interrupt.signal.aborted) return { ...NOT_RUN, task, outcome: 'failed', reason: 'interrupted' };
+      announce(task.name, `started: node ${task.command.join(' ')}`);
+      const log = hasLogs ? join(LOGS, `${task.name}.log`) : null;
+      const result = await runTask(task, { timeoutSeconds, log, interrupt: interrupt.signal });
+      announce(
+        task.name,
+        `${result.outcome} after ${formatTime(result.seconds)}, with ${result.cpuSeconds.toFixed(0)} CPU seconds`,
+      );
+      if (log !== null && result.outcome === 'failed') console.log(readFileSync(log, 'utf8').trimEnd());
+      return result;
     },
   };
-  const results = await runJobs(jobs, machine, strict);
+  const first = await runJobs(jobs, machine);
+  const results = retry ? await retryFailures(first, machine) : first;
 
-  const failures = findFailures(results, strict);
-  console.log(`\n${formatSummary(results, failures, process.uptime())}`);
-  for (const { task, outcome } of results) if (outcome === 'flaky') printFirstError(task.name);
+  const summary = formatSummary(jobs, results, process.uptime());
+  if (hasLogs) writeFileSync(join(LOGS, 'summary.txt'), `${summary}\n`);
+  console.log(`\n${summary}`);
   if (interrupt.signal.aborted) return EXIT_INTERRUPTED;
-  return failures.length > 0 ? 1 : 0;
+  return hasPassed(results, strict) ? 0 : 1;
 }
 
 // `.ci/install-programs --all` installs programs there.
 process.env.PATH = [process.env.PATH, join(CACHE, 'programs', 'bin')].join(delimiter);
 try {
   const options = parseOptions(process.argv.slice(2));
-  const jobs = planJobs(SCENARIOS, options, {
-    changes: findChanges(options),
-    rotation: options.changed ? numberOfHead(ROOT) : 0,
-  });
+  const { since } = options;
+  if (since !== null && !hasCommit(ROOT, since)) throw new UsageError(`--since: there is no commit "${since}".`);
+  const jobs = planJobs(SCENARIOS, options, (commit, paths) => hasChanged(ROOT, commit, paths));
   if (options.help) console.log(HELP);
   else if (options.list) console.log(formatList(jobs, findMissing));
   else process.exitCode = await runAll(jobs, options);

@@ -1,68 +1,42 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseOptions } from './options.ts';
-import { type Job, planJobs } from './plan.ts';
+import { parseOptions, UsageError } from './options.ts';
+import { planJobs } from './plan.ts';
+import { checkoutOf } from './releases.ts';
 import type { Scenario } from './scenario.ts';
 
-const SIZES = { short: { seconds: 10, cpuSeconds: 10, args: ['short'] }, full: { seconds: 100, args: ['full'] } };
-const BUILD = { name: 'build', command: [] };
-const TABLE: Scenario[] = [
-  { name: 'core', summary: '', when: ['src/'], command: [], ...SIZES },
-  { name: 'chart', summary: '', when: ['deploy/', 'manual/chart.md'], command: [], prepare: [BUILD], ...SIZES },
-  { name: 'ibc', summary: '', when: ['src/ibc/'], command: [], prepare: [BUILD], short: SIZES.short },
-  { name: 'long', summary: '', when: ['src/'], command: [], coveredBy: 'core', ...SIZES },
+const row = (name: string, cpuSeconds: number, rest: Partial<Scenario>) => ({
+  name,
+  summary: '',
+  command: [name],
+  cpuSeconds,
+  ...rest,
+});
+const TABLE = [
+  row('a', 2, { short: ['few'], full: ['many'] }),
+  row('b', 3, { full: ['long'], fullIfChanged: { paths: ['deploy'], since: 'good' } }),
+  row('c', 1, { short: [{ commit: 'abc' }], isFullOnly: true }),
 ];
+const plan = (...argv: string[]) => planJobs(TABLE, parseOptions(argv), (commit) => commit !== 'good');
+const commands = (...argv: string[]) => plan(...argv).map(({ command }) => command.join(' '));
 
-function plan(line: string, changes: string[] | null = [], rotation = 0, table = TABLE): Job[] {
-  return planJobs(table, parseOptions(line.split(' ').filter(Boolean)), { changes, rotation });
-}
-
-const namesOf = (jobs: Job[]): string => jobs.map(({ name }) => name).join(' ');
-const describePlan = (line: string): string =>
-  plan(line)
-    .map(({ name, command }) => `${name} ${command}`)
-    .join(', ');
-
-test('options and names select scenarios and sizes', () => {
-  assert.equal(describePlan(''), 'core short, chart short, ibc short');
-  assert.equal(describePlan('--all ibc'), 'ibc short, core short, chart short');
-  assert.equal(describePlan('--list'), 'core short, chart short, ibc short, long short');
-  assert.equal(describePlan('--full'), 'core full, chart full, ibc short, long full');
-  assert.equal(describePlan('long chart long'), 'long short, chart short');
-  assert.equal(describePlan('--full chart'), 'chart full');
+test('the options choose the scenarios and their sizes', () => {
+  assert.deepEqual(commands(), ['b', 'a few']);
+  assert.deepEqual(commands('--since', 'older'), ['b long', 'a few']);
+  assert.deepEqual(commands('--full'), ['b long', 'a many', `c ${checkoutOf('abc')}`]);
+  assert.deepEqual(commands('a', '--', '--seed', '7'), ['a --seed 7']);
+  assert.deepEqual(
+    plan('c')[0]!.preparations.map(({ name }) => name),
+    ['prepare-abc'],
+  );
 });
 
-test('the most recent change comes first, and then the narrowest trigger', () => {
-  assert.equal(namesOf(plan('--changed', ['src/ibc/a.ts', 'deploy/b.yaml'])), 'ibc core chart');
-  assert.equal(namesOf(plan('--changed', ['manual/chart.md', 'src/a.ts'])), 'chart core');
-  assert.equal(namesOf(plan('--changed', ['manual/other.md', 'other/deploy/a.ts'])), '');
-  assert.equal(namesOf(plan('--changed ibc', ['src/a.ts'])), 'ibc core');
-  assert.equal(namesOf(plan('--changed', null)), 'core chart ibc');
+test('the command that repeats a job plans the same job', () => {
+  for (const argv of [[], ['--full'], ['--since', 'older'], ['a', '--', '--seed', '7']]) {
+    for (const job of plan(...argv)) assert.deepEqual(plan(...job.repeat.split(' ').slice(4)), [job]);
+  }
 });
 
-test('the other scenarios follow in an order that rotates with the commit', () => {
-  const orders = (changes: string[] | null) =>
-    [0, 1, 2 ** 32 - 2].map((n) => namesOf(plan('--changed --all', changes, n)));
-  assert.deepEqual(orders([]), ['core chart ibc', 'chart ibc core', 'ibc core chart']);
-  assert.deepEqual(orders(null), orders([]));
-  assert.deepEqual(orders(['deploy/a']), ['chart core ibc', 'chart ibc core', 'chart ibc core']);
-});
-
-test('jobs share their preparations, and an earlier release is one', () => {
-  const [chart, ibc] = plan('chart ibc');
-  assert.equal(chart!.preparations[0], ibc!.preparations[0]);
-  const [old] = plan('', [], 0, [{ ...TABLE[0]!, short: { ...SIZES.short, args: [{ commit: 'abc' }] } }]);
-  assert.deepEqual(old!.preparations[0]!.command.slice(1), ['abc', old!.command[0]]);
-});
-
-test('arguments replace those of the size, and get the time limit of the full size', () => {
-  assert.equal(describePlan('chart -- --full --seed 7'), 'chart --full,--seed,7');
-  assert.equal(plan('chart -- --seed 7')[0]!.limitSeconds, plan('--full chart')[0]!.limitSeconds);
-});
-
-test('a wrong command line says what to do', () => {
-  assert.throws(() => plan('chrat'), /no scenario "chrat". Use one of: core, chart, ibc/);
-  assert.throws(() => plan('chart --seed 7'), /--seed.*a second --/);
-  assert.throws(() => plan('chart ibc -- 7'), /exactly one scenario/);
-  assert.throws(() => plan('--budget soon'), /whole number of seconds/);
+test('a wrong command line is refused', () => {
+  for (const argv of [['d'], ['--seed', '1'], ['a', 'b', '--', 'x']]) assert.throws(() => plan(...argv), UsageError);
 });

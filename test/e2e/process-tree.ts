@@ -18,8 +18,6 @@ export const SAMPLE_MS = 1_000;
 const POLL_MS = 50;
 /** A process that survives SIGKILL for this long is stuck in the kernel. */
 const KILL_MS = 5_000;
-/** Linux may share the CPU among sessions first, and then `nice` alone has no effect on other sessions. */
-const LOWER_PRIORITY = '{ echo 19 > /proc/self/autogroup; renice -n 19 -p $$; } &> /dev/null';
 
 interface Member {
   readonly isZombie: boolean;
@@ -61,8 +59,8 @@ export class ProcessTree {
   #ticks = 0;
 
   /** Call `end` when the root has exited. */
-  constructor(command: readonly string[], options: SpawnOptions, hasLowPriority: boolean) {
-    const script = [`ulimit -S -x ${this.#mark}`, ...(hasLowPriority ? [LOWER_PRIORITY] : []), 'exec "$@"'].join('\n');
+  constructor(command: readonly string[], options: SpawnOptions) {
+    const script = `ulimit -S -x ${this.#mark}; exec "$@"`;
     const [program, ...args] = IS_LINUX ? ['bash', '-c', script, 'bash', ...command] : command;
     this.root = spawn(program!, args, { ...options, detached: true });
   }

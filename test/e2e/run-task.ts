@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { withoutExtraCertificates } from '../support/environment.ts';
 import { ROOT } from '../support/pages.ts';
-import type { Task } from './plan.ts';
 import { ProcessTree } from './process-tree.ts';
-import type { Exit } from './schedule.ts';
+import type { Task } from './scenario.ts';
+import type { Result } from './schedule.ts';
 
 /** Time for a scenario to stop its nodes before it is killed. What it leaves behind gets the same time again. */
 const GRACE_MS = 15_000;
@@ -21,20 +21,20 @@ export interface RunOptions {
 }
 
 /** Runs a task, and leaves none of its processes behind. */
-export async function runTask(task: Task, options: RunOptions): Promise<Exit> {
+export async function runTask(task: Task, options: RunOptions): Promise<Result> {
   const { timeoutSeconds, log, interrupt, graceMs = GRACE_MS } = options;
   const startMs = performance.now();
   const output = log === null ? 'inherit' : openSync(log, 'w');
-  const tree = new ProcessTree(
-    [process.execPath, ...task.command],
-    { cwd: ROOT, env: withoutExtraCertificates(), stdio: ['ignore', output, output] },
-    task.isPreparation,
-  );
+  const tree = new ProcessTree([process.execPath, ...task.command], {
+    cwd: ROOT,
+    env: withoutExtraCertificates(),
+    stdio: ['ignore', output, output],
+  });
   if (output !== 'inherit') closeSync(output);
 
-  let stoppedAs: Exit['status'] | undefined;
-  const stop = (status: Exit['status']): void => {
-    stoppedAs ??= status;
+  let stoppedAs: string | undefined;
+  const stop = (reason: string): void => {
+    stoppedAs ??= reason;
     // The sweep reports what it has recorded when it gets SIGINT.
     tree.signalGroup(interrupt.reason === 'SIGINT' ? 'SIGINT' : 'SIGTERM');
     timers.push(setTimeout(() => tree.signalGroup('SIGKILL'), graceMs));
@@ -47,11 +47,11 @@ export async function runTask(task: Task, options: RunOptions): Promise<Exit> {
   for (const timer of timers) clearTimeout(timer);
   await tree.end(graceMs);
 
-  const times = { seconds: (performance.now() - startMs) / 1_000, cpuSeconds: tree.cpuSeconds };
-  if (stoppedAs !== undefined) return { ...times, status: stoppedAs };
-  if (code !== 0) return { ...times, status: 'failed', reason: signal ? `killed by ${signal}` : `exit code ${code}` };
+  const ran = { task, seconds: (performance.now() - startMs) / 1_000, cpuSeconds: tree.cpuSeconds };
+  if (stoppedAs !== undefined) return { ...ran, outcome: 'failed', reason: stoppedAs };
+  if (code !== 0) return { ...ran, outcome: 'failed', reason: signal ? `killed by ${signal}` : `exit code ${code}` };
   const skip = log === null ? null : SKIPPED_TEST.exec(readFileSync(log, 'utf8'));
   return skip
-    ? { ...times, status: 'skipped', reason: `a test was skipped: ${skip[1]}` }
-    : { ...times, status: 'passed' };
+    ? { ...ran, outcome: 'skipped', reason: `a test was skipped: ${skip[1]}` }
+    : { ...ran, outcome: 'passed' };
 }

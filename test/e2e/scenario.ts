@@ -3,62 +3,38 @@ export interface Release {
   readonly commit: string;
 }
 
-export interface Size {
-  /** The usual duration on two idle cores, without the preparations. The time limit follows from it. */
-  readonly seconds: number;
-  /** The CPU time of all its processes, as the summary prints it. The scheduler fills the cores by it. */
-  readonly cpuSeconds: number;
-  readonly args?: readonly (string | Release)[];
-}
+type Arguments = readonly (string | Release)[];
 
 /** Returns what this machine lacks, or null. */
 export type Requirement = () => string | null;
 
-/** A download or a build. It runs once, before the scenarios that name it, and is quick if its result is cached. */
-export interface Preparation {
+/** One process to run. Exit code 0 means that it passed. */
+export interface Task {
   readonly name: string;
   /** The arguments of `node`. */
   readonly command: readonly string[];
 }
 
-/** A preparation that calls a function which a compiled module exports. */
-export function preparation(name: string, module: string, exported: string, ...args: string[]): Preparation {
-  return { name, command: ['dist/test/e2e/call.js', module, exported, ...args] };
+/** A download or a build, by a function that a compiled module exports. It is quick if its result is cached. */
+export function preparation(name: string, module: string, exported: string, ...args: string[]): Task {
+  return { name: `prepare-${name}`, command: ['dist/test/e2e/call.js', module, exported, ...args] };
 }
 
-interface Row {
-  readonly name: string;
+export interface Scenario extends Task {
   readonly summary: string;
-  /** A change can affect it if a changed path starts with one of these. */
-  readonly when: readonly string[];
-  readonly short: Size;
-  /** Omitted if the scenario has nothing to scale. It keeps the cores as busy as the short size does. */
-  readonly full?: Omit<Size, 'cpuSeconds'>;
+  /** Of the short size, as the summary prints it. It orders the lanes and counts against the budget. */
+  readonly cpuSeconds: number;
+  /** The arguments for every commit. */
+  readonly short?: Arguments;
+  /** The arguments with `--full`, if they differ. */
+  readonly full?: Arguments;
+  /** The full size also runs if one of these paths has changed since a commit at which that size passed. */
+  readonly fullIfChanged?: { readonly paths: readonly string[]; readonly since: string };
+  /** It repeats what another scenario checks, and runs only with `--full` or by name. */
+  readonly isFullOnly?: true;
+  /** It fills two cores by itself, so nothing runs beside it. */
+  readonly isAlone?: true;
   readonly needs?: readonly Requirement[];
-  /** They run in this order. A `Release` among the arguments needs no entry. */
-  readonly prepare?: readonly Preparation[];
-  /** The scenario that covers its behaviour. If set, this one runs only with `--full` or by name. */
-  readonly coveredBy?: string;
-}
-
-export interface ProgramScenario extends Row {
-  /** The arguments of `node` that precede those of the size. Exit code 0 means that the scenario passed. */
-  readonly command: readonly string[];
-}
-
-/** Test files that are too slow for `npm test`. Every test file runs in one of the two commands. */
-export interface FileScenario extends Row {
-  /** Prefixes of the paths of `*.test.ts` files. */
-  readonly files: readonly string[];
-  readonly except?: readonly string[];
-}
-
-export type Scenario = ProgramScenario | FileScenario;
-
-export function commandOf(scenario: Scenario): readonly string[] {
-  return 'command' in scenario ? scenario.command : ['scripts/test.mjs', '--scenario', scenario.name];
-}
-
-export function hasPrefix(path: string, prefixes: readonly string[]): boolean {
-  return prefixes.some((prefix) => path.startsWith(prefix));
+  /** They run before it, in this order. A `Release` among the arguments needs no entry. */
+  readonly prepare?: readonly Task[];
 }

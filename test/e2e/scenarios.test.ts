@@ -3,20 +3,19 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ROOT } from '../support/pages.ts';
-import { commandOf, hasPrefix } from './scenario.ts';
-import { SCENARIOS, scenarioOfFile } from './scenarios.ts';
+import { SCENARIOS } from './scenarios.ts';
 
-const programs = SCENARIOS.flatMap(commandOf).filter((word) => /\.m?js$/.test(word));
+/** About 40 minutes on the two slow cores on which the table was measured. */
+const BUDGET_CPU_SECONDS = 4_500;
+
+const programs = SCENARIOS.flatMap(({ command }) => command).filter((word) => /\.m?js$/.test(word));
 
 test('names are unique', () => {
   assert.equal(new Set(SCENARIOS.map(({ name }) => name)).size, SCENARIOS.length);
 });
 
 test('every path in the table exists', () => {
-  const paths = SCENARIOS.flatMap((scenario) => [
-    ...scenario.when,
-    ...('files' in scenario ? [...scenario.files, ...(scenario.except ?? [])] : []),
-  ]);
+  const paths = SCENARIOS.flatMap(({ fullIfChanged }) => fullIfChanged?.paths ?? []);
   const missing = [...paths, ...programs].filter((path) => !existsSync(join(ROOT, path)));
   assert.deepEqual(missing, []);
 });
@@ -25,8 +24,6 @@ test('every preparation calls a function that exists, and has a name of its own'
   const preparations = SCENARIOS.flatMap(({ prepare = [] }) => prepare);
   for (const { name, command } of preparations) {
     assert.deepEqual(preparations.find((other) => other.name === name)!.command, command);
-    assert.ok(!SCENARIOS.some((scenario) => scenario.name === name), name);
-    if (!command[0]!.endsWith('/call.js')) continue;
     assert.equal(typeof (await import(join(ROOT, command[1]!)))[command[2]!], 'function', name);
   }
 });
@@ -40,51 +37,7 @@ test('every main.ts in test/ has a row', () => {
   assert.deepEqual(unlisted, []);
 });
 
-const selectedBy = (path: string): string[] =>
-  SCENARIOS.filter(({ when, coveredBy }) => coveredBy === undefined && hasPrefix(path, when)).map(({ name }) => name);
-
-test('every source file of the product selects a scenario', () => {
-  const sources = [
-    'actors',
-    'bin',
-    'cli',
-    'config',
-    'deploy',
-    'local-network',
-    'runtime',
-    'sdk',
-    'wasm',
-    'web',
-  ].flatMap((directory) => readdirSync(join(ROOT, directory)).map((name) => `${directory}/${name}`));
-  assert.deepEqual(
-    sources.filter((path) => selectedBy(path).length === 0),
-    [],
-  );
-});
-
-test('a change selects the scenarios that depend on it', () => {
-  for (const [path, name] of [
-    ['actors/pocket/utility/core/ledger.ts', 'upgrade'],
-    ['actors/pocket/chain/transactions/fees.ts', 'upgrade'],
-    ['runtime/io/http/server.ts', 'relays'],
-    ['docs/operate/sentries.md', 'sentries'],
-  ] as const) {
-    assert.ok(selectedBy(path).includes(name), `${path} does not select ${name}`);
-  }
-});
-
-test('a scenario that needs --full is covered by one that does not', () => {
-  for (const { name, coveredBy = name } of SCENARIOS) {
-    assert.ok(
-      SCENARIOS.some((other) => other.name === coveredBy && other.coveredBy === undefined),
-      name,
-    );
-  }
-});
-
-test('npm test keeps the unlisted files', () => {
-  assert.equal(scenarioOfFile('runtime/new.test.ts'), undefined);
-  assert.equal(scenarioOfFile('test/cluster/manual.integration.test.ts')?.name, 'manual');
-  assert.equal(scenarioOfFile('test/cluster/new.test.ts')?.name, 'cluster');
-  assert.equal(scenarioOfFile('cli/cli.integration.test.ts')?.name, 'modules');
+test('the scenarios of every commit fit their budget', () => {
+  const total = SCENARIOS.reduce((sum, { cpuSeconds, isFullOnly }) => sum + (isFullOnly ? 0 : cpuSeconds), 0);
+  assert.ok(total <= BUDGET_CPU_SECONDS, `${total} CPU seconds. Add a case to a simulator, or a step to a network.`);
 });

@@ -1,31 +1,282 @@
 /** The table of `npm run test:e2e`. See docs/develop/testing.md. */
-import { type FileScenario, hasPrefix, type Scenario } from './scenario.ts';
-import { BYRON_SCENARIOS } from './scenarios/byron.ts';
-import { FAULT_SCENARIOS } from './scenarios/faults.ts';
-import { FILE_SCENARIOS } from './scenarios/files.ts';
-import { IBC_SCENARIOS } from './scenarios/ibc.ts';
-import { KUBERNETES_SCENARIOS } from './scenarios/kubernetes.ts';
-import { NETWORK_SCENARIOS } from './scenarios/networks.ts';
-import { RELAY_SCENARIOS } from './scenarios/relays.ts';
-import { RELEASE_SCENARIOS } from './scenarios/releases.ts';
+import { randomInt } from 'node:crypto';
+import { byronFixtures, chromium, goFor, linux, mountNamespace, programs, python, valkey } from './requirements.ts';
+import { preparation, type Release, type Scenario } from './scenario.ts';
+
+/** The last release whose local network has relays and protocol version 1. */
+const RELEASE_0_1: Release = { commit: '836d28e9' };
+const RELEASE_0_5: Release = { commit: 'f55cd62b' };
+const RELEASE_0_6: Release = { commit: '10af3116' };
+const RELEASE_0_7: Release = { commit: '5cf04651' };
+const RELEASED_PROGRAMS = ['--peer', RELEASE_0_6, '--client', RELEASE_0_6, '--latest', RELEASE_0_7];
+
+const INTEGRATION_FILES = ['scripts/test.mjs', '--integration'];
+/** Short sizes inject the same faults in every run, so that no commit fails by bad luck. Full sizes draw a seed. */
+const FIXED_SEED = ['--seed', '1'];
+
+/** A range of a simulator's seeds that differs in every run. A failure prints its seed. */
+function newSeeds(count: number): string[] {
+  const first = randomInt(1, 1_000_000);
+  return ['--seeds', `${first}..${first + count - 1}`];
+}
+
+const ETHEREUM_CLIENTS = preparation('ethereum-clients', 'dist/test/relays/clients.js', 'installJavaScriptClients');
+const ibcGo = (program: string) => preparation(program, 'dist/test/ibc/cosmos/programs.js', 'buildProgram', program);
+const byronPeer = (name: string, build: string) => preparation(name, 'dist/test/peers/programs.js', build);
 
 export const SCENARIOS: readonly Scenario[] = [
-  ...FILE_SCENARIOS,
-  ...NETWORK_SCENARIOS,
-  ...RELAY_SCENARIOS,
-  ...FAULT_SCENARIOS,
-  ...IBC_SCENARIOS,
-  ...BYRON_SCENARIOS,
-  ...KUBERNETES_SCENARIOS,
-  ...RELEASE_SCENARIOS,
-];
+  {
+    name: 'modules',
+    summary: 'The integration files of single modules',
+    command: INTEGRATION_FILES,
+    cpuSeconds: 1000,
+    isAlone: true,
+  },
+  {
+    name: 'node',
+    summary: 'One or two real nodes: actor crashes, bad input, failover, a remote signer',
+    command: [...INTEGRATION_FILES, 'test/node/'],
+    cpuSeconds: 300,
+    isAlone: true,
+  },
+  {
+    name: 'cluster',
+    summary: 'Real networks: staking, actor restarts, sync, backups, two nodes with one key',
+    command: [...INTEGRATION_FILES, 'test/cluster/'],
+    cpuSeconds: 250,
+  },
+  {
+    name: 'manual',
+    summary: 'The commands of the README and the manual, on the built product with its defaults',
+    command: ['dist/test/manual/main.js'],
+    cpuSeconds: 200,
+    isAlone: true,
+  },
+  {
+    name: 'generations',
+    summary: 'A network with sentries, full nodes and delay, in which every node is replaced',
+    command: ['dist/test/generations/main.js'],
+    cpuSeconds: 150,
+    short: ['--size', 'short'],
+    full: ['--size', 'full', '--released', RELEASE_0_5],
+  },
+  {
+    name: 'page',
+    summary: 'Every view of the web page in Chromium: themes, sizes, accessibility, restarts, proofs',
+    command: ['--test-reporter=spec', 'dist/test/page/main.js'],
+    cpuSeconds: 150,
+    short: ['--short'],
+    full: [],
+    needs: [chromium],
+  },
+  {
+    name: 'payments',
+    summary: 'A program that is killed pays exactly once, through a balancer whose nodes lag, restart and prune',
+    command: ['dist/test/payments/main.js'],
+    cpuSeconds: 80,
+    short: ['--payments', '120', ...FIXED_SEED],
+    full: ['--payments', '600'],
+  },
 
-/**
- * The scenario that runs a test file. `npm test` runs the files that have none.
- * @param path of the source file, from the root
- */
-export function scenarioOfFile(path: string): FileScenario | undefined {
-  return SCENARIOS.filter((scenario) => 'files' in scenario).find(
-    ({ files, except = [] }) => hasPrefix(path, files) && !hasPrefix(path, except),
-  );
-}
+  {
+    name: 'simulation',
+    summary: 'The consensus core with 4 to 10 validators, under simulated faults',
+    command: ['dist/test/simulation/run.js', '--nodes', '4..10'],
+    cpuSeconds: 30,
+    short: ['--seeds', '1..100'],
+    full: newSeeds(10_000),
+  },
+  {
+    name: 'topologies',
+    summary: 'Up to 100 simulated validators with sentries and full nodes, within bounds on recovery and traffic',
+    command: ['dist/test/simulation/run.js', '--topology'],
+    cpuSeconds: 60,
+    short: ['--seeds', '1..30'],
+    full: newSeeds(1_000),
+  },
+  {
+    name: 'ledger-simulation',
+    summary: 'The ledger and the leader schedule, against a holder of a third of the stake',
+    command: ['dist/test/ledger-simulation/run.js'],
+    cpuSeconds: 60,
+    short: ['--seeds', '1..91', '--jobs', '1'],
+    full: newSeeds(1_000),
+  },
+  {
+    name: 'gateway-simulation',
+    summary: 'Gateways keep their guarantees in front of simulated backends that lag, reorganize and fail',
+    command: ['dist/test/gateway-simulation/run.js'],
+    cpuSeconds: 35,
+    short: ['--seeds', '1..200', '--jobs', '1'],
+    full: newSeeds(2_000),
+  },
+  {
+    name: 'raintree',
+    summary: 'Broadcasts among real hosts, floods, and in the full size up to 10,000 simulated nodes',
+    command: ['--expose-gc', 'dist/test/raintree/main.js'],
+    cpuSeconds: 20,
+    short: ['sockets', 'floods'],
+    full: ['targets', 'sockets', 'floods'],
+  },
+
+  {
+    name: 'storm',
+    summary: 'Nodes and databases are killed, rolled back and pruned under load, on embedded and external servers',
+    command: ['dist/test/storm/main.js'],
+    cpuSeconds: 120,
+    full: ['--blows', '200'],
+  },
+  {
+    name: 'sweep',
+    summary: 'A validator is killed at each step of signing, and never double-signs',
+    command: ['dist/test/killsweep/main.js'],
+    cpuSeconds: 70,
+    short: ['--short'],
+    full: [],
+  },
+  {
+    name: 'sweep-storage',
+    summary: 'A node is killed at each step of storing, and loses no acknowledged transaction',
+    command: ['dist/test/killsweep/main.js', '--storage'],
+    cpuSeconds: 65,
+    short: ['--short'],
+    full: ['--points', '30'],
+  },
+  {
+    name: 'sweep-broken',
+    summary: 'The sweep catches a validator whose disk ignores fsync',
+    command: ['dist/test/killsweep/main.js', '--broken'],
+    cpuSeconds: 30,
+  },
+  {
+    name: 'full-disk',
+    summary: 'A node stops before its disk is full, is pruned on a full one, and resumes',
+    command: ['dist/test/full-disk/main.js'],
+    cpuSeconds: 35,
+    needs: [mountNamespace],
+  },
+
+  {
+    name: 'relays',
+    summary: 'Real clients use a gateway, and servicers are paid: crashes, cheats, mining, a fisherman, Valkey',
+    command: ['dist/test/relays/main.js'],
+    cpuSeconds: 300,
+    short: ['--sessions', '2', '--cheat-sessions', '3', '--mined-sessions', '1', '--blows', '5', ...FIXED_SEED],
+    full: ['--cluster'],
+    needs: [python, valkey],
+    prepare: [ETHEREUM_CLIENTS, preparation('web3-py', 'dist/test/relays/clients.js', 'installPythonClient')],
+  },
+  {
+    name: 'reorganizations',
+    summary: 'viem and ethers get exactly the canonical logs from Ethereum nodes that lag, reorganize and fail',
+    command: ['dist/test/relays/reorganizations.js'],
+    cpuSeconds: 25,
+    full: ['--steps', '300'],
+    prepare: [ETHEREUM_CLIENTS],
+  },
+  {
+    name: 'ibc-transfers',
+    summary: 'Checkpoints and transfers between two networks through crashes, and the restart of one from its state',
+    command: ['dist/test/ibc/transfers/main.js'],
+    cpuSeconds: 300,
+    short: ['--transfers', '50', ...FIXED_SEED],
+    full: [],
+  },
+  {
+    name: 'ibc',
+    summary: 'Tokens travel to and from ibc-go through faulty endpoints, and an expired client is recovered',
+    command: ['dist/test/ibc/cosmos/main.js'],
+    cpuSeconds: 200,
+    needs: [programs('go')],
+    prepare: [ibcGo('ics23check'), ibcGo('chain10')],
+  },
+
+  {
+    name: 'byron-crashes',
+    summary: 'Byron leaders are killed while they make blocks, and take their turns again',
+    command: ['dist/test/storm/byron/main.js', 'blows'],
+    cpuSeconds: 20,
+    short: ['--blows', '5', ...FIXED_SEED],
+    full: [],
+  },
+  {
+    name: 'byron-sync',
+    summary: 'A Byron node is killed while it syncs',
+    command: ['dist/test/storm/byron/main.js', 'sync'],
+    cpuSeconds: 45,
+    short: ['--blows', '5', ...FIXED_SEED],
+    full: [],
+  },
+  {
+    name: 'byron-schedule',
+    summary: 'Byron leaders miss almost none of their slots, while one is down for an epoch',
+    command: ['dist/test/storm/byron/main.js', 'turns'],
+    cpuSeconds: 65,
+    short: ['--slots', '300'],
+    full: ['--nodes', '7'],
+    isFullOnly: true,
+    isAlone: true,
+  },
+  {
+    name: 'peers',
+    summary: 'A Byron node with programs built on gouroboros and pallas',
+    command: ['dist/test/peers/run.js'],
+    cpuSeconds: 5,
+    needs: [goFor('test/peers/gouroboros'), programs('cargo')],
+    prepare: [byronPeer('gouroboros', 'buildGouroboros'), byronPeer('pallas', 'buildPallas')],
+  },
+  {
+    name: 'peers-legacy',
+    summary: 'The Byron proxy with the legacy transport of python-cardano',
+    command: ['dist/test/peers/legacy.js'],
+    cpuSeconds: 30,
+    needs: [python, programs('cc'), byronFixtures],
+    prepare: [byronPeer('python-cardano', 'installPythonCardano')],
+  },
+
+  {
+    name: 'kubernetes',
+    summary: 'The Helm chart and the operator on a real control plane',
+    command: ['dist/test/kubernetes/main.js'],
+    cpuSeconds: 400,
+    full: ['--long', '--released', RELEASE_0_5],
+    fullIfChanged: { paths: ['operator', 'deploy'], since: '5cf04651' },
+    isAlone: true,
+    needs: [linux, programs('etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'helm')],
+  },
+  {
+    name: 'release',
+    summary: 'The archive and both packages are installed, and commit a load. The full size also runs the images',
+    command: ['dist/test/release/main.js'],
+    cpuSeconds: 250,
+    full: ['--images'],
+    isAlone: true,
+    needs: [chromium, programs('shasum')],
+  },
+  {
+    name: 'upgrade',
+    summary: 'A network of an earlier release crosses every later protocol version beside released peers',
+    command: ['dist/test/upgrade/main.js'],
+    cpuSeconds: 220,
+    short: [RELEASE_0_6, ...RELEASED_PROGRAMS],
+    // The client of 0.5.0 cannot read the genesis file that 0.6.0 writes.
+    full: [RELEASE_0_1, ...RELEASED_PROGRAMS, '--client', RELEASE_0_5],
+  },
+  {
+    name: 'relay-compatibility',
+    summary: 'Gateways and servicers work with those of 0.1.0 and 0.5.0',
+    command: ['dist/test/upgrade/older-relays.js'],
+    cpuSeconds: 60,
+    short: [RELEASE_0_1, RELEASE_0_5],
+    isFullOnly: true,
+  },
+  {
+    name: 'raintree-mixed',
+    summary: 'Seven validators make blocks, two of which run 0.1.0',
+    command: ['dist/test/raintree/main.js', 'mixed'],
+    cpuSeconds: 85,
+    short: [RELEASE_0_1],
+    isFullOnly: true,
+    isAlone: true,
+  },
+];

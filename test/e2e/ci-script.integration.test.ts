@@ -9,7 +9,7 @@ import { ROOT } from '../support/pages.ts';
 
 const PROGRAM = '#!/bin/sh\ncall="$(basename "$0") $*"; echo "$call" >&2; [ "$call" != "$FAILING" ]\n';
 
-function runScript(variables: { CI?: string; FAILING?: string }) {
+function runScript(variables: { CI?: string; CI_BASE?: string; FAILING?: string }, ...args: string[]) {
   const root = temporaryDirectory();
   const programs = join(root, '.ci');
   for (const directory of [programs, join(root, 'operator')]) mkdirSync(directory);
@@ -18,16 +18,17 @@ function runScript(variables: { CI?: string; FAILING?: string }) {
     writeFileSync(join(programs, name), PROGRAM, { mode: 0o755 });
   }
   const env = { PATH: [programs, process.env.PATH].join(delimiter), ...variables };
-  const { status, stdout, stderr } = spawnSync('bash', ['.ci/run'], { cwd: root, env, encoding: 'utf8' });
-  const [, budget, strict] = /e2e\/main.js --changed --all --budget (\d+)( --strict)?$/m.exec(stderr) ?? [];
+  const { status, stdout, stderr } = spawnSync('bash', ['.ci/run', ...args], { cwd: root, env, encoding: 'utf8' });
+  const options = /e2e\/main.js ?(.*)$/m.exec(stderr)?.[1];
   const failed = [...stdout.matchAll(/^(\w+) +\d+:\d\d +\d+:\d\d +FAILED/gm)].map(([, phase]) => phase);
-  return { status, failed, minutes: budget && Math.ceil(Number(budget) / 60), isStrict: strict !== undefined };
+  return { status, failed, options };
 }
 
 describe('.ci/run', { skip: process.platform !== 'linux' }, () => {
-  it('is strict and has more time with CI=true', () => {
-    assert.deepEqual(runScript({}), { status: 0, failed: [], minutes: 24, isStrict: false });
-    assert.deepEqual(runScript({ CI: 'true' }), { status: 0, failed: [], minutes: 84, isStrict: true });
+  it('runs every scenario, and passes its options on', () => {
+    assert.deepEqual(runScript({}), { status: 0, failed: [], options: '' });
+    assert.equal(runScript({ CI: 'true' }).options, '--strict --retry');
+    assert.equal(runScript({ CI_BASE: 'main' }, '--full').options, '--full --since main');
   });
 
   it('goes on after a failed phase, also one in the background, and fails at the end', () => {
@@ -35,12 +36,12 @@ describe('.ci/run', { skip: process.platform !== 'linux' }, () => {
       ['install-programs --all', 'programs'],
       ['npm test', 'tests'],
     ]) {
-      assert.deepEqual(runScript({ CI: 'true', FAILING }), { status: 1, failed: [phase], minutes: 84, isStrict: true });
+      assert.deepEqual(runScript({ FAILING }), { status: 1, failed: [phase], options: '' });
     }
   });
 
   it('ends if the build fails', () => {
-    const { status, failed, minutes } = runScript({ FAILING: 'npm run --silent build' });
-    assert.deepEqual({ status, failed, minutes }, { status: 1, failed: ['build'], minutes: undefined });
+    const { status, failed, options } = runScript({ FAILING: 'npm run --silent pretest' });
+    assert.deepEqual({ status, failed, options }, { status: 1, failed: ['build'], options: undefined });
   });
 });

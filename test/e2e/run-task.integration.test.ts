@@ -22,17 +22,17 @@ const ON_LINUX = { skip: process.platform !== 'linux' };
 // Otherwise a script that uses node:test would report to this file's runner.
 delete process.env.NODE_TEST_CONTEXT;
 
-function start(script: string, options: Partial<RunOptions> = {}, isPreparation = false) {
+function start(script: string, options: Partial<RunOptions> = {}) {
   const log = join(temporaryDirectory(), 'log');
   const command = ['--test-reporter=spec', '-e', script];
-  const task = { name: 'a', command, seconds: 1, cpuSeconds: 1, limitSeconds: 60, isPreparation };
+  const task = { name: 'a', command };
   const exit = runTask(task, { timeoutSeconds: 60, log, interrupt: new AbortController().signal, ...options });
   return { exit, output: () => readFileSync(log, 'utf8') };
 }
 
 async function outcomeOf(script: string, options?: Partial<RunOptions>): Promise<string> {
-  const { status, reason } = await start(script, options).exit;
-  return reason === undefined ? status : `${status}: ${reason}`;
+  const { outcome, reason } = await start(script, options).exit;
+  return reason === undefined ? outcome : `${outcome}: ${reason}`;
 }
 
 /** An expression that starts a script as a database is started: in its own session, and without the environment. */
@@ -50,7 +50,7 @@ describe('a task', { concurrency: true }, () => {
   });
 
   it('is stopped at its timeout', async () => {
-    assert.equal(await outcomeOf(HANG, { timeoutSeconds: 0.1 }), 'timed out');
+    assert.equal(await outcomeOf(HANG, { timeoutSeconds: 0.1 }), 'failed: timed out');
   });
 
   it('counts as skipped if a test or a suite lacks a program', async () => {
@@ -69,7 +69,7 @@ describe('a task', { concurrency: true }, () => {
     const { exit, output } = start(parent, { interrupt: interrupt.signal });
     await until('the child', () => output().includes('up'));
     interrupt.abort('SIGINT');
-    assert.equal((await exit).status, 'interrupted');
+    assert.equal((await exit).reason, 'interrupted');
     assert.match(output(), /stopped/);
   });
 
@@ -110,17 +110,11 @@ describe('a task', { concurrency: true }, () => {
     assert.ok(cpuSeconds > 0.9 && cpuSeconds < 1.5, `${cpuSeconds} s`);
     assert.ok((await idle!.exit).cpuSeconds < 0.5);
   });
-
-  it('has a low priority if it is a preparation', ON_LINUX, async () => {
-    const { exit, output } = start('console.log(String(os.getPriority()))', {}, true);
-    await exit;
-    assert.equal(output(), '19\n');
-  });
 });
 
 it('missing programs and commits are named', () => {
-  const short = { seconds: 1, cpuSeconds: 1, args: [{ commit: '0'.repeat(40) }] };
-  const row = { name: 'a', summary: '', when: [], command: [], needs: [programs('sh', 'no-such-program')], short };
-  const [job] = planJobs([row], parseOptions([]), { changes: [], rotation: 0 });
+  const short = [{ commit: '0'.repeat(40) }];
+  const row = { name: 'a', summary: '', cpuSeconds: 1, command: [], needs: [programs('sh', 'no-such-program')], short };
+  const [job] = planJobs([row], parseOptions([]), () => false);
   assert.deepEqual(findMissing(job!), ['no-such-program on PATH', `commit ${'0'.repeat(40)} in the Git history`]);
 });

@@ -1,0 +1,23 @@
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { CACHE, cached } from '../support/cache.ts';
+import { withExtraCertificates } from '../support/environment.ts';
+import { ROOT } from '../support/pages.ts';
+
+const keyOf = (commit: string): string => join('releases', commit);
+
+export const checkoutOf = (commit: string): string => join(CACHE, keyOf(commit));
+
+function run(cwd: string, program: string, ...args: string[]): void {
+  execFileSync(program, args, { cwd, env: withExtraCertificates(), stdio: 'inherit' });
+}
+
+/** Installs and builds an earlier commit in the cache, unless that has been done. */
+export function buildRelease(commit: string): void {
+  cached(keyOf(commit), (directory) => {
+    run(ROOT, 'git', 'archive', '--output', join(directory, 'source.tar'), commit);
+    run(directory, 'tar', '-xf', 'source.tar');
+    // Its `prepare` script builds the product.
+    run(directory, 'npm', 'ci', '--include=dev', '--no-audit', '--no-fund');
+  });
+}
