@@ -1,22 +1,25 @@
 /** The Ethereum node and its clients are a separate package in clients/, because no other test needs them. */
 import assert from 'node:assert/strict';
 import { execFileSync, type StdioOptions } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, existsSync, symlinkSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { callOf } from '../../actors/pocket/gateway/testing/three-servicers.ts';
+import { cached, digestOf } from '../support/cache.ts';
 import { withExtraCertificates } from '../support/environment.ts';
 import { postJson } from '../support/http.ts';
+import { ROOT } from '../support/pages.ts';
 import type { Fixture } from '../support/relays/fixture.ts';
 import { RunningProcess } from '../support/running-command.ts';
 
-const CLIENTS = new URL('../../../test/relays/clients', import.meta.url).pathname;
+const CLIENTS = join(ROOT, 'test', 'relays', 'clients');
+const PYTHON = join('bin', 'python');
 
 /** The path of the binary. Its npm wrapper is a script, and killing that would leave anvil running. */
 export function anvil(): string {
   const { platform, arch } = process;
   const name = `@foundry-rs/anvil-${platform}-${arch === 'x64' ? 'amd64' : arch}`;
-  return createRequire(join(CLIENTS, 'package.json')).resolve(`${name}/bin/anvil`);
+  return createRequire(join(installJavaScriptClients(), 'package.json')).resolve(`${name}/bin/anvil`);
 }
 
 /** Sends one JSON-RPC call that must succeed, and returns its result. */
@@ -26,24 +29,24 @@ export async function callEthereum(url: string, method: string, ...params: unkno
   return result;
 }
 
-export function installJavaScriptClients(): void {
-  installOnce('package-lock.json', () => runInClients('npm', 'install', '--no-audit', '--no-fund', '--loglevel=error'));
-}
-
-export function installPythonClient(): void {
-  installOnce('requirements.txt', () => {
-    runInClients('python3', '-m', 'venv', 'node_modules/.python');
-    runInClients('node_modules/.python/bin/pip', 'install', '--quiet', '--requirement', 'requirements.txt');
+/** Returns the directory of the installed package. */
+export function installJavaScriptClients(): string {
+  return cached(`ethereum-clients-${digestOf(join(CLIENTS, 'package-lock.json'))}`, (directory) => {
+    for (const name of ['package.json', 'package-lock.json']) copyFileSync(join(CLIENTS, name), join(directory, name));
+    runIn(directory, 'npm', 'ci', '--no-audit', '--no-fund', '--loglevel=error');
   });
 }
 
-/** Installs only if the list of packages has changed, because another scenario may be using them. */
-function installOnce(list: string, install: () => void): void {
-  const installed = join(CLIENTS, 'node_modules', `.installed-${list}`);
-  const read = (): string => readFileSync(join(CLIENTS, list), 'utf8');
-  if (existsSync(installed) && readFileSync(installed, 'utf8') === read()) return;
-  install();
-  writeFileSync(installed, read());
+/** Returns the interpreter that has web3.py. */
+export function installPythonClient(): string {
+  const requirements = join(CLIENTS, 'requirements.txt');
+  // A virtual environment works only with the version of Python that created it.
+  const version = /\d+\.\d+/.exec(execFileSync('python3', ['--version'], { encoding: 'utf8' }))![0];
+  const environment = cached(`web3-py${version}-${digestOf(requirements)}`, (directory) => {
+    runIn(directory, 'python3', '-m', 'venv', '.');
+    runIn(directory, join(directory, PYTHON), '-m', 'pip', 'install', '--quiet', '--requirement', requirements);
+  });
+  return join(environment, PYTHON);
 }
 
 /** Starts a program of that package. It runs until its standard input ends. */
@@ -52,13 +55,22 @@ export function startClient(
   command: readonly string[],
   stdio: StdioOptions = ['pipe', 'pipe', 'inherit'],
 ): RunningProcess {
-  const client = new RunningProcess(command, { cwd: CLIENTS, stdio });
+  const client = new RunningProcess(command, { cwd: copyPrograms(fixture), stdio });
   // A client that has failed no longer reads.
   client.child.stdin!.on('error', () => undefined);
   fixture.defer(() => client.end());
   return client;
 }
 
-function runInClients(program: string, ...parameters: string[]): void {
-  execFileSync(program, parameters, { cwd: CLIENTS, env: withExtraCertificates(), stdio: ['ignore', 2, 2] });
+/** Node.js looks for packages beside a program, so the programs run in a copy that links to the cache. */
+function copyPrograms({ directory }: Fixture): string {
+  const copy = join(directory, 'clients');
+  if (existsSync(copy)) return copy;
+  cpSync(CLIENTS, copy, { recursive: true, filter: (path) => basename(path) !== 'node_modules' });
+  symlinkSync(join(installJavaScriptClients(), 'node_modules'), join(copy, 'node_modules'));
+  return copy;
+}
+
+function runIn(cwd: string, program: string, ...parameters: string[]): void {
+  execFileSync(program, parameters, { cwd, env: withExtraCertificates(), stdio: ['ignore', 2, 2] });
 }

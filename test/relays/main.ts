@@ -1,54 +1,105 @@
 /**
- * `npm run test:e2e -- relays -- [PART...] [--sessions 10] [--blows 15] [--seed S] [--rate 40] [--validators 1]`
+ * `npm run test:e2e -- relays -- [STEP...] [OPTION...]`
  *
- * The usual Ethereum clients call an Ethereum node through a gateway and three servicers. The parts share that
- * deployment, and each can run alone. See README.md.
+ * Relays are served, claimed, proved and paid on chains that the test drives. Each step can run alone. See README.md.
  */
+import { randomInt } from 'node:crypto';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Fixture } from '../support/relays/fixture.ts';
 import { chooseParts, runScenario } from '../support/scenario.ts';
 import { step } from '../support/step.ts';
-import { installJavaScriptClients, installPythonClient } from './clients.ts';
-import { checkCrashes } from './crashes.ts';
-import { createDeployment, type Deployment } from './deployment.ts';
-import { checkFilters } from './filters.ts';
-import { checkQuality } from './quality.ts';
-import { checkSubscriptions } from './subscriptions.ts';
+import { checkCheats, startCheatsNetwork } from './cheats/cheats.ts';
+import { checkCommands } from './embedded/commands.ts';
+import { checkManual } from './embedded/manual.ts';
+import { checkMining } from './embedded/mining.ts';
+import { startRelayNode } from './embedded/node.ts';
+import { checkRelayers } from './embedded/relayers.ts';
+import { checkReload } from './embedded/reload.ts';
+import { checkRestart } from './embedded/restart.ts';
+import { checkCrashes } from './standalone/crashes.ts';
+import { createDeployment } from './standalone/deployment.ts';
+import { checkFilters } from './standalone/filters.ts';
+import { checkFisherman } from './standalone/fisherman.ts';
+import { checkQuality } from './standalone/quality.ts';
+import { checkSubscriptions } from './standalone/subscriptions.ts';
 
 const { values: flags, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     sessions: { type: 'string', default: '10' },
+    'cheat-sessions': { type: 'string', default: '100' },
+    'mined-sessions': { type: 'string', default: '60' },
     blows: { type: 'string', default: '15' },
-    seed: { type: 'string', default: String(Math.floor(Math.random() * 1e6)) },
+    seed: { type: 'string', default: String(randomInt(1e6)) },
     /** Requests per second, in addition to those of the clients. */
     rate: { type: 'string', default: '40' },
     validators: { type: 'string', default: '1' },
+    cluster: { type: 'boolean', default: false },
   },
 });
 const size = {
   sessions: Number(flags.sessions),
+  cheatSessions: Number(flags['cheat-sessions']),
+  minedSessions: Number(flags['mined-sessions']),
   blows: Number(flags.blows),
   seed: Number(flags.seed),
   rate: Number(flags.rate),
+  validators: Number(flags.validators),
+  isCluster: flags.cluster,
 };
+type Size = typeof size;
 
-/** They run in this order: the first accounts for every claim so far, and the last leaves two seats in a session. */
-const PARTS: Readonly<Record<string, (fixture: Fixture, deployment: Deployment, given: typeof size) => Promise<void>>> =
-  {
+/** Steps that share a network, which runs only while they do. */
+function defineGroup<Network>(
+  name: string,
+  start: (fixture: Fixture, given: Size) => Promise<Network>,
+  steps: Record<string, (fixture: Fixture, network: Network, given: Size) => Promise<void>>,
+) {
+  const run = async ({ directory, defer }: Fixture, names: readonly string[]): Promise<void> => {
+    const own = Object.entries(steps).filter(([title]) => names.includes(title));
+    if (own.length === 0) return;
+    const cleanUps: (() => unknown)[] = [];
+    const stop = async (): Promise<void> => {
+      while (cleanUps.length > 0) await cleanUps.pop()!();
+    };
+    defer(stop);
+    const fixture: Fixture = { directory: join(directory, name), defer: (cleanUp) => cleanUps.push(cleanUp) };
+    mkdirSync(fixture.directory);
+    const network = await step(`the ${name} network starts`, () => start(fixture, size));
+    for (const [title, check] of own) await step(title, () => check(fixture, network, size));
+    await stop();
+  };
+  return { names: Object.keys(steps), run };
+}
+
+const GROUPS = [
+  // `manual` replaces the fisherman, and `reload` stops the node.
+  defineGroup('embedded', startRelayNode, {
+    restart: checkRestart,
+    commands: checkCommands,
+    mining: checkMining,
+    relayers: checkRelayers,
+    manual: checkManual,
+    reload: checkReload,
+  }),
+  // The first two account for every payment, and the last leaves two seats in a session.
+  defineGroup('standalone', createDeployment, {
     crashes: checkCrashes,
+    fisherman: checkFisherman,
     quality: checkQuality,
     filters: checkFilters,
     subscriptions: checkSubscriptions,
-  };
+  }),
+  defineGroup('cheats', startCheatsNetwork, { cheats: checkCheats }),
+];
 
-const chosen = chooseParts(Object.keys(PARTS), positionals);
+const chosen = chooseParts(
+  GROUPS.flatMap(({ names }) => names),
+  positionals,
+);
 console.log(`seed ${flags.seed}`);
-installJavaScriptClients();
-if (chosen.includes('crashes')) installPythonClient();
 await runScenario('relays', async (fixture) => {
-  const deployment = await step('the deployment serves a relay', () => createDeployment(fixture, flags.validators));
-  for (const [name, check] of Object.entries(PARTS)) {
-    if (chosen.includes(name)) await step(name, () => check(fixture, deployment, size));
-  }
+  for (const { run } of GROUPS) await run(fixture, chosen);
 });

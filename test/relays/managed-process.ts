@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { retryUntil } from '../support/command.ts';
 import type { Fixture } from '../support/relays/fixture.ts';
 import { RunningProcess } from '../support/running-command.ts';
@@ -19,6 +18,12 @@ export class ManagedProcess {
     fixture.defer(() => this.end('SIGTERM'));
   }
 
+  /** True from `start` to `end`. @throws if the process has exited by itself */
+  get isRunning(): boolean {
+    this.#process?.assertRunning();
+    return this.#process !== undefined;
+  }
+
   async start(): Promise<void> {
     const { log, url } = this.#options;
     const started = new RunningProcess(this.#command, { log });
@@ -27,11 +32,10 @@ export class ManagedProcess {
     await retryUntil(`a response of ${url} (see ${log})`, request, START_MS, () => started.assertRunning());
   }
 
-  /** Suspends the process for a while. Its connections stay open. */
-  async suspend(timeMs: number): Promise<void> {
+  /** Suspends the process during some work. Its connections stay open. */
+  async suspendDuring(work: () => Promise<void>): Promise<void> {
     this.#process?.child.kill('SIGSTOP');
-    await sleep(timeMs);
-    this.#process?.child.kill('SIGCONT');
+    await work().finally(() => this.#process?.child.kill('SIGCONT'));
   }
 
   /** Makes it read its configuration again. */
@@ -40,6 +44,10 @@ export class ManagedProcess {
   }
 
   async end(signal: NodeJS.Signals): Promise<void> {
-    await this.#process?.end(signal);
+    const ending = this.#process;
+    this.#process = undefined;
+    // A suspended process cannot shut down.
+    ending?.child.kill('SIGCONT');
+    await ending?.end(signal);
   }
 }

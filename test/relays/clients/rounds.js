@@ -5,6 +5,7 @@ export async function rounds(once) {
     isOver = true;
   });
   process.stdin.resume();
+  console.log('started');
   let count = 0;
   for (; !isOver || count === 0; count++) await once();
   console.log(count);

@@ -15,6 +15,7 @@ value = Web3.to_wei(0.001, "ether")
 over = threading.Event()
 threading.Thread(target=lambda: (sys.stdin.read(), over.set()), daemon=True).start()
 
+print("started", flush=True)
 count = 0
 while count == 0 or not over.is_set():
     before = w3.eth.get_balance(to)

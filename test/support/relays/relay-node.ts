@@ -36,7 +36,7 @@ const PARAMS: ReadonlyMap<string, string> = new Map([
 
 /**
  * The routes that the relay roles and the IBC relayer use, at a height that the test sets. Like a released node, it
- * does not say which blocks it has searched for a transaction. test/node/relays.integration.test.ts uses a real chain.
+ * does not say which blocks it has searched for a transaction. The scenario `relays` uses a real chain.
  */
 export class StandInNode {
   height = 25;

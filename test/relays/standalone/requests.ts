@@ -1,14 +1,16 @@
 import { Agent, request } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
-import { encodeHttpRequest } from '../../actors/pocket/chain/relays/relay.ts';
-import { VIA } from '../../actors/pocket/gateway/core/client-request.ts';
-import { sha256 } from '../../wasm/hash/hash.ts';
+import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { encodeHttpRequest } from '../../../actors/pocket/chain/relays/relay.ts';
+import { VIA } from '../../../actors/pocket/gateway/core/client-request.ts';
+import { sha256 } from '../../../wasm/hash/hash.ts';
+import { until } from '../../support/command.ts';
+import { WAIT_MS } from './deployment.ts';
 
 /** Equal calls would share a relay without `no-cache`. */
 const HEADERS = { 'cache-control': 'no-cache', 'content-type': 'application/json' };
 /** Longer than the gateway's retries. */
-const TIMEOUT_MS = 40_000;
+const TIMEOUT_MS = WAIT_MS + 10_000;
 /** Each round of this many requests has one write and one batch. */
 const ROUND = 10;
 const BATCH = 5;
@@ -31,6 +33,7 @@ export class Requests {
   /** Without a timeout, the server could close an idle connection just as a request is sent. */
   readonly #agent = new Agent({ keepAlive: true, timeout: 4_000 });
   readonly #running: Promise<void>[];
+  readonly #inFlight = new Set<Promise<void>>();
   #isOver = false;
   #id = 0;
 
@@ -38,6 +41,13 @@ export class Requests {
   constructor(url: string, rate: number, clients: number) {
     this.#url = url;
     this.#running = Array.from({ length: clients }, () => this.#runClient((clients * 1_000) / rate));
+  }
+
+  /** Resolves when a round of new requests has ended, and every earlier one. */
+  async round(): Promise<void> {
+    const goal = this.#id + ROUND;
+    await until('more requests', () => this.#id >= goal, TIMEOUT_MS);
+    await Promise.all(this.#inFlight);
   }
 
   async stop(): Promise<void> {
@@ -49,7 +59,10 @@ export class Requests {
   async #runClient(intervalMs: number): Promise<void> {
     while (!this.#isOver) {
       const next = sleep(Math.random() * 2 * intervalMs);
-      await this.#sendNext();
+      const sending = this.#sendNext();
+      this.#inFlight.add(sending);
+      await sending;
+      this.#inFlight.delete(sending);
       await next;
     }
   }

@@ -1,13 +1,13 @@
-/** Checks that clients of a gateway do not notice a bad servicer. See README.md. */
+/** Checks that clients of a gateway do not notice a bad servicer. See ../README.md. */
 import assert from 'node:assert/strict';
 import type { RequestListener } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { until } from '../support/command.ts';
-import { fetchJson, postJson } from '../support/http.ts';
-import { type Fixture, startBackend } from '../support/relays/fixture.ts';
-import { callEthereum } from './clients.ts';
-import { configureService, type Deployment, SERVICE, SESSION_MS } from './deployment.ts';
+import { until } from '../../support/command.ts';
+import { fetchJson, postJson } from '../../support/http.ts';
+import { type Fixture, startBackend } from '../../support/relays/fixture.ts';
+import { callEthereum } from '../clients.ts';
+import { configureService, type Deployment, SERVICE, WAIT_MS } from './deployment.ts';
 
 /** Each fault, and the state that the gateway gives its servicer. */
 const STATES = { refusing: 'failing', behind: 'behind', slow: 'slow' } as const;
@@ -95,7 +95,7 @@ export async function checkQuality(fixture: Fixture, deployment: Deployment): Pr
       await Promise.all(await sendCalls(url, ROUND_CALLS));
       return proxied > 0 && (await readStates(deployment)).every((state) => state === 'healthy');
     };
-    await until('three healthy servicers', isHealthy, SESSION_MS);
+    await until('three healthy servicers', isHealthy, WAIT_MS);
     const minHeight = Number(await callEthereum(backendUrl, 'eth_blockNumber'));
     fault = next;
     await measure(deployment, next, minHeight);
