@@ -34,7 +34,7 @@ const KEPT_BLOCKS = 16;
 /** The program is killed after it has signed up to this many new payments. */
 const MAX_PAYMENTS_PER_RUN = 50;
 /** A node is killed after every so many new payments. */
-const PAYMENTS_PER_NODE_KILL = 18;
+const PAYMENTS_PER_NODE_KILL = 25;
 
 const { values: flags } = parseArgs({
   options: { payments: { type: 'string', default: '200' }, seed: { type: 'string', default: String(randomInt(1e6)) } },

@@ -12,7 +12,7 @@ import type * as Sdk from '../../sdk/client.ts';
 import { codeBlocks, ROOT } from '../support/pages.ts';
 import { amountOf, recipientOf } from './payments.ts';
 
-const CONCURRENT_PAYMENTS = 8;
+const CONCURRENT_PAYMENTS = 16;
 /** Short, so that transactions expire while the program is down. */
 const VALID_BLOCKS = 10;
 const RETRY_MS = 200;
