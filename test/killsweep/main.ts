@@ -1,8 +1,13 @@
-/** `npm run test:e2e -- sweep -- [--points 200] [--seed S] [--json] [--out FILE] [--broken] [--storage]` */
+/** `npm run test:e2e -- sweep -- [--short | --points 200 --seed S] [--json] [--out FILE] [--broken] [--storage]` */
+
 import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { parseArgs } from 'node:util';
+import { planKillPoints } from './plan.ts';
+import type { Point } from './point.ts';
+import { SHORT_SIGNING_PLAN, SHORT_STORAGE_PLAN } from './short-plans.ts';
+import { planStoragePoints } from './storage/plan.ts';
 import { sweepStorage } from './storage/sweep.ts';
 import { brokenSweep, type SweepOptions, type SweepResult, sweep } from './sweep.ts';
 
@@ -14,6 +19,8 @@ const SEEDS = 1_000_000;
 
 const { values: flags } = parseArgs({
   options: {
+    /** Fixed points that reach every target, in place of random ones. */
+    short: { type: 'boolean', default: false },
     points: { type: 'string' },
     seed: { type: 'string' },
     json: { type: 'boolean', default: false },
@@ -31,11 +38,16 @@ const points = flags.points === undefined ? (flags.broken ? BROKEN_POINTS : POIN
 const progress = (text: string): void => {
   process.stderr.write(`${text}\n`);
 };
-progress(`seed ${seed}`);
+if (!flags.short) progress(`seed ${seed}`);
 
 /** On Ctrl-C, the statements so far are checked. The sweep is incomplete, so the exit code is 1. */
 const interrupt = new AbortController();
 process.once('SIGINT', () => interrupt.abort());
+
+function choosePlan(): readonly Point[] {
+  if (flags.short) return flags.storage ? SHORT_STORAGE_PLAN : SHORT_SIGNING_PLAN;
+  return flags.storage ? planStoragePoints(points, seed) : planKillPoints(points, seed);
+}
 
 async function runSweep(options: SweepOptions) {
   if (flags.storage) return sweepStorage(options, flags.broken);
@@ -43,10 +55,10 @@ async function runSweep(options: SweepOptions) {
 }
 
 async function run(): Promise<boolean> {
-  const options = { points, seed, progress, stop: interrupt.signal };
+  const options = { plan: choosePlan(), progress, stop: interrupt.signal };
   const result = await runSweep(options);
   const machine = `${cpus().length} × ${cpus()[0]?.model ?? 'unknown'}, Node ${process.version}`;
-  const report = { date: new Date().toISOString().slice(0, 10), machine, ...result };
+  const report = { date: new Date().toISOString().slice(0, 10), machine, ...(!flags.short && { seed }), ...result };
   if (flags.out !== undefined) writeFileSync(flags.out, `${JSON.stringify(report, null, 2)}\n`);
   process.stdout.write(`${JSON.stringify(report, null, flags.json ? 0 : 2)}\n`);
   if ('faults' in result) return flags.broken ? result.lost > 0 : result.faults.length === 0;

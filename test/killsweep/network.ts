@@ -1,23 +1,18 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { homeLayout } from '../../actors/home-layout.ts';
-import type { NodeConfigInput } from '../../config/schema.ts';
-import { type LocalnetLayout, localnetLayout, type NodeStatus } from '../../local-network/files.ts';
-import { prepareNetwork } from '../../local-network/setup/network.ts';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { NodeStatus } from '../../local-network/files.ts';
 import { type EmbeddedDatabase, startEmbedded } from '../../runtime/io/postgres/embedded/embedded.ts';
 import { createLog } from '../../runtime/logging/logging.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { WITHHELD_PROPOSER } from './recording-p2p.ts';
+import { editGenesis } from '../support/edit-config.ts';
+import { TestNetwork } from '../support/networks/test-network.ts';
+import type { HostNotice, HostRequest } from '../support/one-thread/host.ts';
+import { STATEMENTS_FILE, WITHHELD_PROPOSER } from './record-line.ts';
 
-const OBSERVER = fileURLToPath(new URL('./observer.js', import.meta.url));
-const VALIDATORS = 4;
-
+const OBSERVER = new URL('./observer.js', import.meta.url);
 const RESEND_MS = 200;
-/** A short interval, so that the victim is signing most of the time. */
-const BLOCK_INTERVAL_MS = 50;
 
 export interface SweepNetworkOptions {
   /**
@@ -25,120 +20,96 @@ export interface SweepNetworkOptions {
    * and could contradict itself.
    */
   readonly timeoutMs: number;
-  /**
-   * Gives the victim 40% of the voting power, so no height is decided while it is down. Otherwise each validator has
-   * one vote.
-   */
-  readonly indispensable: boolean;
-  /** The interval of empty blocks, if it should be longer than the usual one. */
-  readonly emptyBlockIntervalMs?: number;
+  /** Entries that replace those of a `TestNetwork`. */
+  readonly genesis?: object;
   /** The victim's proposed blocks are recorded, but the other validators behave as if they were lost. */
   readonly withholdsProposals?: boolean;
 }
 
-/** A network of four validators on one PostgreSQL server, three of them in the observer's process. */
+/**
+ * Four validators on one PostgreSQL server. The first, the victim, is left for the test to start. It has 40% of the
+ * voting power, so no height is decided while it is down. The others run in the observer's process.
+ */
 export class SweepNetwork {
-  readonly directory: string;
+  readonly network: TestNetwork;
   readonly statements: string;
   readonly genesis: string;
   readonly victim: NodeStatus;
-  /** The validators in the observer's process. */
-  readonly others: readonly NodeStatus[];
   readonly #database: EmbeddedDatabase;
   readonly #observer: ChildProcess;
   readonly #ended: Promise<unknown>;
+  #failure: string | undefined;
 
-  private constructor(
-    directory: string,
-    [victim, ...others]: readonly NodeStatus[],
-    database: EmbeddedDatabase,
-    options: SweepNetworkOptions,
-  ) {
-    this.directory = directory;
-    this.victim = victim!;
-    this.others = others;
-    this.statements = join(directory, 'statements.jsonl');
-    this.genesis = readFileSync(homeLayout(this.victim.home).genesis, 'utf8');
+  private constructor(network: TestNetwork, database: EmbeddedDatabase, { withholdsProposals }: SweepNetworkOptions) {
+    this.network = network;
+    this.victim = network.node(1);
+    this.statements = join(network.directory, 'statements.jsonl');
+    this.genesis = readFileSync(network.home(1).genesis, 'utf8');
     this.#database = database;
     writeFileSync(this.statements, '');
-    const log = openSync(join(directory, 'observer.log'), 'a');
-    this.#observer = spawn(process.execPath, [OBSERVER, directory, this.statements], {
-      stdio: ['ignore', log, log, 'ipc'],
-      env: { ...process.env, [WITHHELD_PROPOSER]: options.withholdsProposals ? this.victim.address : '' },
-    });
-    closeSync(log);
-    this.#ended = once(this.#observer, 'exit');
+    const withheld = withholdsProposals ? this.victim.address : '';
+    const env = { ...process.env, [STATEMENTS_FILE]: this.statements, [WITHHELD_PROPOSER]: withheld };
+    this.#observer = fork(OBSERVER, ['host'], { execArgv: [], detached: true, stdio: ['ignore', 2, 2, 'ipc'], env });
+    this.#observer.on('message', ({ failure }: HostNotice) => (this.#failure ??= failure));
+    this.#ended = once(this.#observer, 'exit').then(([code, signal]) => (this.#failure ??= `exit (${signal ?? code})`));
   }
 
   /** Resolves when the observer's validators run. */
   static async open(options: SweepNetworkOptions): Promise<SweepNetwork> {
+    const { timeoutMs, genesis = {} } = options;
     const directory = temporaryDirectory();
     const database = await startEmbedded({ home: directory, log: createLog('sweep', { level: 'silent' }) });
+    let stage: SweepNetwork | undefined;
     try {
-      const layout = localnetLayout(directory);
-      const { nodes } = await prepareNetwork(layout, {
-        validators: VALIDATORS,
+      const config = { consensus: { timeout_ms: timeoutMs, timeout_cap_ms: 2 * timeoutMs, resend_ms: RESEND_MS } };
+      const network = await TestNetwork.create(directory, {
+        validators: 4,
         databaseUrl: database.url,
-        relays: false,
+        genesis,
+        config,
       });
-      for (const { number } of nodes) prepareHome(layout, number, nodes[0]!.address, options);
-      const network = new SweepNetwork(directory, nodes, database, options);
-      await Promise.race([once(network.#observer, 'message'), network.#ended.then(() => network.#failed())]);
-      return network;
+      doubleFirstStake(network);
+      stage = new SweepNetwork(network, database, options);
+      for (const node of network.nodes.slice(1)) await stage.#observe(node);
+      return stage;
     } catch (error) {
-      await database.stop();
+      await (stage?.close() ?? database.stop());
       throw error;
     }
   }
 
-  /** The server of all nodes' databases. postgres.js does not decode the directory of a unix socket in the URL. */
-  get server(): { url: string; host: string } {
-    return { url: this.#database.url, host: this.#database.socketDirectory };
+  /** @throws if the observer or one of its validators has ended */
+  #assertObserving(): void {
+    if (this.#failure !== undefined) throw new Error(`the observer failed: ${this.#failure}`);
   }
 
-  /** Shuts the observer down gracefully, so that it records its missed messages. @throws if it had already exited */
+  /** Shuts the observer down gracefully, so that it records its missed messages. @throws if it had already failed */
   async endObserver(): Promise<void> {
-    if (this.#observer.exitCode !== null || this.#observer.signalCode !== null) this.#failed();
-    this.#observer.send('end', () => undefined);
+    this.#assertObserving();
+    this.#observer.kill('SIGTERM');
     await this.#ended;
   }
 
-  /** Stops the observer and the database server. */
+  /** Stops the nodes, the observer and the database server. */
   async close(): Promise<void> {
     this.#observer.kill('SIGKILL');
-    await this.#ended;
+    await Promise.all([this.#ended, this.network.stop()]);
     await this.#database.stop();
   }
 
-  #failed(): never {
-    throw new Error(`the observer ended: ${readFileSync(join(this.directory, 'observer.log'), 'utf8').slice(-4_000)}`);
+  async #observe({ home, log }: NodeStatus): Promise<void> {
+    mkdirSync(dirname(log), { recursive: true });
+    this.#observer.send({ action: 'start', home, log } satisfies HostRequest);
+    await Promise.race([once(this.#observer, 'message'), this.#ended]);
+    this.#assertObserving();
   }
 }
 
-function prepareHome(layout: LocalnetLayout, number: number, victim: string, options: SweepNetworkOptions): void {
-  const { timeoutMs, indispensable, emptyBlockIntervalMs = BLOCK_INTERVAL_MS } = options;
-  const { genesis, config } = homeLayout(layout.home(number));
-  edit(genesis, (file: { validators: { address: string; staked_amount: string }[] }) => ({
-    ...file,
-    vote_weight: indispensable ? 'stake' : 'validator',
-    // The stake pool is derived from the stakes.
-    pools: [],
-    block_interval_ms: BLOCK_INTERVAL_MS,
-    empty_block_interval_ms: emptyBlockIntervalMs,
-    validators: file.validators.map((one) => {
-      const staked = BigInt(one.staked_amount) * (indispensable && one.address === victim ? 2n : 1n);
-      return { ...one, staked_amount: staked.toString() };
-    }),
-  }));
-  edit(config, (file: NodeConfigInput) => ({
-    ...file,
-    // The port is unused, so any free one will do.
-    rpc: { port: 0 },
-    telemetry: { port: 0 },
-    consensus: { timeout_ms: timeoutMs, timeout_cap_ms: 2 * timeoutMs, resend_ms: RESEND_MS },
-  }));
-}
-
-function edit<T extends object>(file: string, change: (content: T) => object): void {
-  writeFileSync(file, JSON.stringify(change(JSON.parse(readFileSync(file, 'utf8')) as T)));
+function doubleFirstStake(network: TestNetwork): void {
+  const file = readFileSync(network.home(1).genesis, 'utf8');
+  const { validators } = JSON.parse(file) as { validators: { address: string; staked_amount: string }[] };
+  const first = validators.find(({ address }) => address === network.node(1).address)!;
+  first.staked_amount = String(2n * BigInt(first.staked_amount));
+  // The stake pool is derived from the stakes.
+  for (const number of network.numbers) editGenesis(network.home(number), { validators, pools: [] });
 }

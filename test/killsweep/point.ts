@@ -1,21 +1,24 @@
-/** Where a kill point is: in one of the validator's files, or in a thread that forwards signatures. */
-export type Target =
-  | 'record'
-  | 'record.new'
-  | 'record.lock'
-  | 'record.directory'
-  | 'journal'
-  | 'signer'
-  | 'consensus'
-  | 'p2p'
-  | JournalTarget
-  | SqlTarget;
-
+/** The validator's files, and the threads that forward signatures. */
+export const SIGNING_TARGETS = [
+  'record',
+  'record.new',
+  'record.lock',
+  'record.directory',
+  'journal',
+  'signer',
+  'consensus',
+  'p2p',
+] as const;
 /** The mempool journal, the file that replaces it, and their directory. */
-export type JournalTarget = 'mempool' | 'mempool.new' | 'mempool.directory';
-
+const JOURNAL_TARGETS = ['mempool', 'mempool.new', 'mempool.directory'] as const;
 /** The SQL of one kind of work. */
-export type SqlTarget = 'stage' | 'commit' | 'index' | 'checkpoint' | 'prune' | 'import';
+const SQL_TARGETS = ['stage', 'commit', 'index', 'checkpoint', 'prune', 'import'] as const;
+export const STORAGE_TARGETS = [...JOURNAL_TARGETS, ...SQL_TARGETS] as const;
+
+export type JournalTarget = (typeof JOURNAL_TARGETS)[number];
+export type SqlTarget = (typeof SQL_TARGETS)[number];
+/** Where a kill point is. */
+export type Target = (typeof SIGNING_TARGETS)[number] | JournalTarget | SqlTarget;
 
 /** The counted calls: those of node:fs, and writes to threads and sockets. */
 export type Call =

@@ -1,3 +1,8 @@
+/** Environment variable with the path of the observer's file. */
+export const STATEMENTS_FILE = 'POTOROO_STATEMENTS';
+/** Environment variable with the address of a validator whose blocks are recorded, but not passed to consensus. */
+export const WITHHELD_PROPOSER = 'POTOROO_WITHHELD_PROPOSER';
+
 /** A line of the observer's file: one message that one of its validators received. */
 export interface RecordLine {
   /** The sender's hex address, as proven by the stream's certificate. */

@@ -5,18 +5,13 @@ import type { P2pStart } from '../../actors/pocket/p2p/config.ts';
 import p2p from '../../actors/pocket/p2p/index.ts';
 import type { P2pProtocol } from '../../actors/pocket/p2p/protocol.ts';
 import { defineActor } from '../../runtime/actor/actor.ts';
-import type { EndLine, RecordLine } from './record-line.ts';
+import { type EndLine, type RecordLine, STATEMENTS_FILE, WITHHELD_PROPOSER } from './record-line.ts';
 import { PREPARE, PROPOSAL, readMessage } from './statement.ts';
-
-/** Environment variable with the file to append to. */
-export const STATEMENTS_FILE = 'POTOROO_STATEMENTS';
-/** Environment variable with the address of a validator whose blocks are recorded, but not passed to consensus. */
-export const WITHHELD_PROPOSER = 'POTOROO_WITHHELD_PROPOSER';
 
 export default defineActor<P2pProtocol, P2pStart>({
   ...p2p,
   async start(context) {
-    // Three threads share the file. Each line is appended in one call, so lines do not interleave.
+    // Three nodes share the file. Each line is appended in one call, so lines do not interleave.
     const fd = openSync(process.env[STATEMENTS_FILE]!, 'a');
     const behaviour = await p2p.start({
       ...context,

@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Line, RecordLine } from './record-line.ts';
-import { NEWROUND, PREPARE, PROPOSAL } from './statement.ts';
+import { NEWROUND, PREPARE, PROPOSAL, readMessage, type Statement } from './statement.ts';
 
 const POLL_MS = 20;
 
@@ -18,6 +18,8 @@ export class Follower {
   height = 0n;
   /** True once it has proposed a block. */
   hasProposed = false;
+  /** What it has signed in the messages that it sent after `mark`. */
+  released: Statement[] = [];
 
   constructor(file: string, sender: string) {
     this.#fd = openSync(file, 'a+');
@@ -28,10 +30,11 @@ export class Follower {
     closeSync(this.#fd);
   }
 
-  /** Resets `first`. */
+  /** Resets `first` and `released`. */
   mark(): void {
     this.read();
     this.first = null;
+    this.released = [];
   }
 
   read(): void {
@@ -48,6 +51,8 @@ export class Follower {
   #take(line: Line): void {
     if ('end' in line || line.sender !== this.#sender) return;
     this.first ??= line;
+    const { statement, certified } = readMessage(Buffer.from(line.message, 'base64'));
+    this.released.push(...[statement, ...certified].filter(({ address }) => address === this.#sender));
     // A NEWROUND shows that the validator runs, but not that it votes.
     const isVoteOrProposal = line.type !== PROPOSAL || line.step > NEWROUND;
     if (isVoteOrProposal && BigInt(line.height) > this.height) this.height = BigInt(line.height);

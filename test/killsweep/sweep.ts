@@ -1,12 +1,13 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { RecordFile } from '../../actors/pocket/signer/io/record-file.ts';
 import { until } from '../support/command.ts';
 import { findContradictions, kindOf, type Verdict } from './checker.ts';
 import { SweepNetwork, type SweepNetworkOptions } from './network.ts';
-import { planKillPoints } from './plan.ts';
 import { nameOf, type Point } from './point.ts';
 import { forgetHeight, lastSigned, losePower, type Signed } from './power-loss.ts';
 import { Follower } from './statements.ts';
+import { findUnrecorded } from './unrecorded.ts';
 import { Victim } from './victim.ts';
 
 /** A victim restarts in three seconds, or fifteen on a busy machine. */
@@ -20,6 +21,9 @@ const POLL_MS = 1_000;
 /** The time to reach a point, which allows for two lost rounds. */
 const POINT_LIMIT_MS = 120_000;
 
+/** The chain stands still while the victim is down, and runs at full speed until it reaches the next point. */
+const ALWAYS_SIGNING = { empty_block_interval_ms: 50 };
+
 interface Figures {
   reached: number;
   readonly not_reached: string[];
@@ -32,7 +36,6 @@ interface Figures {
 }
 
 export interface SweepResult extends Figures {
-  readonly seed: number;
   readonly points: number;
   readonly starts: number;
   readonly duration_s: number;
@@ -40,19 +43,21 @@ export interface SweepResult extends Figures {
 }
 
 export interface SweepOptions {
-  readonly points: number;
-  readonly seed: number;
+  readonly plan: readonly Point[];
   readonly progress: (text: string) => void;
   /** Ends the sweep after the current point. The statements so far are checked. */
   readonly stop?: AbortSignal;
 }
 
-/** Kills and restarts the victim at each point of the plan. @throws if it does not recover, or dies elsewhere */
-export async function sweep({ points, seed, progress, stop }: SweepOptions): Promise<SweepResult> {
+/**
+ * Kills and restarts the victim at each point of the plan.
+ * @throws if it does not recover, dies elsewhere, or has sent a signature that its record lacks
+ */
+export async function sweep({ plan, progress, stop }: SweepOptions): Promise<SweepResult> {
   return withNetwork({ timeoutMs: TIMEOUT_MS }, async (network, victim, follower) => {
     const beganMs = performance.now();
-    const run = new Run(victim, follower, progress, points);
-    for (const point of planKillPoints(points, seed)) {
+    const run = new Run(victim, follower, progress, plan.length);
+    for (const point of plan) {
       if (stop?.aborted) break;
       await run.kill(point);
     }
@@ -61,7 +66,7 @@ export async function sweep({ points, seed, progress, stop }: SweepOptions): Pro
     await network.endObserver();
     const durationSeconds = Math.round((performance.now() - beganMs) / 1_000);
     const observed = await findContradictions(network.statements, network.genesis, network.victim.address);
-    return { seed, points, ...run.figures, starts: victim.starts, duration_s: durationSeconds, observed };
+    return { points: plan.length, ...run.figures, starts: victim.starts, duration_s: durationSeconds, observed };
   });
 }
 
@@ -91,12 +96,12 @@ export async function brokenSweep(): Promise<{ caught: boolean; observed: Verdic
 }
 
 async function withNetwork<T>(
-  options: Omit<SweepNetworkOptions, 'indispensable'>,
+  options: SweepNetworkOptions,
   play: (network: SweepNetwork, victim: Victim, follower: Follower) => Promise<T>,
 ): Promise<T> {
-  const network = await SweepNetwork.open({ ...options, indispensable: true });
+  const network = await SweepNetwork.open({ ...options, genesis: ALWAYS_SIGNING });
   const { home, log, address } = network.victim;
-  const victim = new Victim(home, log, join(network.directory, 'control'));
+  const victim = new Victim(home, log, join(home, '..', 'control'));
   const follower = new Follower(network.statements, address);
   try {
     return await play(network, victim, follower);
@@ -148,10 +153,11 @@ class Run {
     }
     this.figures.reached++;
     const last = lastSigned(victim.files.record);
+    losePower(victim.files, point);
+    this.#checkRecord(name);
     this.#note(last);
     count(this.figures.by_last_signed, last ? kindOf(last) : 'nothing');
     count(this.figures.by_kind, name);
-    losePower(victim.files, point);
     const tookSeconds = ((performance.now() - begunMs) / 1_000).toFixed(1);
     const where = last ? `height ${last.height}, round ${last.round}, ${kindOf(last)} signed` : 'nothing signed';
     this.#progress(`${point.id}/${this.#points} ${name}, call ${point.nth}: ${where}, ${tookSeconds} s`);
@@ -166,6 +172,15 @@ class Run {
       throw new Error(`the victim does not vote after height ${this.#goal}\n${this.#victim.lastLogLines()}`);
     }
     this.#compare();
+  }
+
+  /** A validator that forgets a signature rarely contradicts it, so the recording alone would seldom show the loss. */
+  #checkRecord(point: string): void {
+    this.#follower.read();
+    const lost = findUnrecorded(this.#follower.released, RecordFile.inspect(this.#victim.files.record)?.stored.state);
+    if (lost === undefined) return;
+    const position = `height ${lost.height}, round ${lost.round}, ${kindOf(lost)}`;
+    throw new Error(`${point}: the safety record lacks a signature that the victim has sent (${position})`);
   }
 
   #note(last: Signed | null): void {

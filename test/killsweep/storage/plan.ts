@@ -2,7 +2,7 @@ import { AFTER, BEFORE, cycle, LOST_AFTER, LOST_BEFORE, LOST_TORN, SCATTERED, ty
 import type { Point } from '../point.ts';
 import { numbersFrom } from '../random.ts';
 
-/** The points go through these groups in turn, so that a short sweep has some of each. */
+/** The points go through these groups in turn. */
 const GROUPS: readonly (readonly Site[])[] = [
   [
     site('voting', 'mempool', 'writeSync', [BEFORE, TORN, AFTER, LOST_TORN, SCATTERED], 8),

@@ -1,20 +1,17 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type HomeLayout, homeLayout } from '../../../actors/home-layout.ts';
+import type { HomeLayout } from '../../../actors/home-layout.ts';
 import { transactionHash } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { connect, testServer } from '../../../actors/pocket/persistence/testing/harness.ts';
 import { readGenesis } from '../../../config/genesis-file.ts';
 import { loadConfig } from '../../../config/load.ts';
-import { localnetLayout } from '../../../local-network/files.ts';
-import { prepareNetwork } from '../../../local-network/setup/network.ts';
 import { temporaryDirectory } from '../../../runtime/testing/temporary-directory.ts';
 import { potoroo, until } from '../../support/command.ts';
-import { editConfig } from '../../support/edit-config.ts';
+import { TestNetwork } from '../../support/networks/test-network.ts';
 import { nameOf, type Point } from '../point.ts';
 import type { SweepOptions } from '../sweep.ts';
 import { Victim } from '../victim.ts';
 import { Clients } from './clients.ts';
-import { planStoragePoints } from './plan.ts';
 import { loseJournalWrites } from './power-loss.ts';
 
 /** Long enough that some acknowledged transfers are always pending. */
@@ -25,7 +22,6 @@ const LIMIT_MS = 120_000;
 const ROUND_TIMEOUT_MS = 1_000;
 
 export interface StorageResult {
-  readonly seed: number;
   readonly points: number;
   /** The points that were reached. */
   readonly killed_at: readonly string[];
@@ -46,35 +42,29 @@ export async function sweepStorage(options: SweepOptions, isBroken: boolean): Pr
   const directory = temporaryDirectory();
   const server = await testServer();
   try {
-    const layout = localnetLayout(directory);
-    const { nodes } = await prepareNetwork(layout, { validators: 1, databaseUrl: server.url, relays: false });
-    const { log, rpc_url } = nodes[0]!;
-    const home = homeLayout(nodes[0]!.home);
-    prepareHome(home);
+    const network = await TestNetwork.create(directory, {
+      databaseUrl: server.url,
+      genesis: { block_interval_ms: BLOCK_INTERVAL_MS, empty_block_interval_ms: BLOCK_INTERVAL_MS },
+      config: {
+        consensus: { timeout_ms: ROUND_TIMEOUT_MS },
+        database: { retention: RETENTION_BLOCKS, proof_heights: 0 },
+      },
+    });
+    const [{ log, rpc_url }, home] = [network.node(1), network.home(1)];
     const victim = new Victim(home.home, log, join(directory, 'control'));
     if (isBroken) victim.lie();
-    const seed = Buffer.from(readFileSync(layout.loadSeed, 'utf8').trim(), 'hex');
+    const seed = Buffer.from(readFileSync(network.layout.loadSeed, 'utf8').trim(), 'hex');
     const clients = new Clients(rpc_url, seed, readGenesis(home.genesis).genesis);
     try {
       return await new StorageRun({ home, log, victim, clients }).run(options);
     } finally {
       clients.close();
       await victim.kill();
+      await network.stop();
     }
   } finally {
     await server.stop();
   }
-}
-
-function prepareHome(home: HomeLayout): void {
-  const genesis = JSON.parse(readFileSync(home.genesis, 'utf8')) as object;
-  const intervals = { block_interval_ms: BLOCK_INTERVAL_MS, empty_block_interval_ms: BLOCK_INTERVAL_MS };
-  writeFileSync(home.genesis, JSON.stringify({ ...genesis, ...intervals }));
-  editConfig(home, (config) => ({
-    ...config,
-    consensus: { timeout_ms: ROUND_TIMEOUT_MS },
-    database: { ...config.database, retention: RETENTION_BLOCKS, proof_heights: 0 },
-  }));
 }
 
 interface RunOptions {
@@ -92,12 +82,13 @@ class StorageRun {
     this.#options = options;
   }
 
-  async run({ points, seed, progress, stop }: SweepOptions): Promise<StorageResult> {
+  async run({ plan, progress, stop }: SweepOptions): Promise<StorageResult> {
     const { clients } = this.#options;
+    const points = plan.length;
     const beganMs = performance.now();
     const killedAt: string[] = [];
     const faults: string[] = [];
-    for (const point of planStoragePoints(points, seed)) {
+    for (const point of plan) {
       const name = `${nameOf(point)}, call ${point.nth}`;
       const isReached = !stop?.aborted && (await this.#kill(point));
       if (isReached) killedAt.push(name);
@@ -107,7 +98,7 @@ class StorageRun {
     const { lost, found } = await this.#check();
     const { height, acknowledged } = clients;
     const duration_s = Math.round((performance.now() - beganMs) / 1_000);
-    return { seed, points, killed_at: killedAt, height, acknowledged, lost, duration_s, faults: [...faults, ...found] };
+    return { points, killed_at: killedAt, height, acknowledged, lost, duration_s, faults: [...faults, ...found] };
   }
 
   /** Starts the victim and leaves it dead. Returns false if it did not reach the point. */
