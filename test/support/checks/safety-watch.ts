@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import { MESSAGE_VOTE } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { decodeRecord, SLOT_BYTES } from '../../../actors/pocket/signer/core/record.ts';
@@ -10,12 +10,14 @@ import { decodeRecord, SLOT_BYTES } from '../../../actors/pocket/signer/core/rec
 export class SafetyWatch {
   /** The positions at which two different messages were signed. */
   readonly contradictions: string[] = [];
-  readonly #file: string;
+  /** It stays valid if the record is moved. */
+  readonly #fd: number;
+  readonly #slot = Buffer.alloc(SLOT_BYTES);
   readonly #signed = new Map<string, string>();
   readonly #timer: NodeJS.Timeout;
 
   constructor(file: string, intervalMs: number) {
-    this.#file = file;
+    this.#fd = openSync(file, 'r');
     this.#timer = setInterval(() => this.#poll(), intervalMs);
   }
 
@@ -26,13 +28,14 @@ export class SafetyWatch {
 
   stop(): void {
     clearInterval(this.#timer);
+    closeSync(this.#fd);
   }
 
   #poll(): void {
-    const bytes = readFileSync(this.#file);
-    for (const slot of [bytes.subarray(0, SLOT_BYTES), bytes.subarray(SLOT_BYTES)]) {
+    for (const position of [0, SLOT_BYTES]) {
+      readSync(this.#fd, this.#slot, 0, SLOT_BYTES, position);
       // A slot that is being written does not decode.
-      const { height, round, signed } = decodeRecord(slot)?.state ?? { height: 0n, round: 0, signed: [] };
+      const { height, round, signed } = decodeRecord(this.#slot)?.state ?? { height: 0n, round: 0, signed: [] };
       for (const { type, step, digest } of signed) {
         const kind = type === MESSAGE_VOTE ? 'vote' : 'proposal';
         this.#note(`height ${height}, round ${round}, step ${step}, ${kind}`, toHex(digest));
