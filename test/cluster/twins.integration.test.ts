@@ -2,55 +2,43 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import postgres from 'postgres';
 import { homeLayout } from '../../actors/home-layout.ts';
 import { getHealth } from '../../actors/pocket/api/routes/node.ts';
 import { loadConfig } from '../../config/load.ts';
 import type { NodeConfigInput } from '../../config/schema.ts';
-import { localnetLayout } from '../../local-network/files.ts';
 import { TransactionSource } from '../../local-network/load/transactions.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { findContradictions } from '../killsweep/checker.ts';
 import { SweepNetwork } from '../killsweep/network.ts';
 import { Follower } from '../killsweep/statements.ts';
-import { Victim } from '../killsweep/victim.ts';
+import { openSql } from '../support/checks/chain-audit.ts';
 import { loadKeysOf } from '../support/checks/load.ts';
 import { potoroo, until } from '../support/command.ts';
+import { createNode, type TestNode } from '../support/networks/test-node.ts';
 
 /** The round timeout, after which three validators continue without the fourth. */
 const TIMEOUT_MS = 5_000;
 const LIMIT_MS = 120_000;
-/**
- * No empty blocks, so that none is decided before both twins are up. A later twin would be refused, because its record
- * would lack votes that the chain holds.
- */
-const EMPTY_BLOCK_INTERVAL_MS = 600_000;
 
 let stage: SweepNetwork;
-/** Two processes with one key. Both start with an empty safety record. */
-let first: Victim;
-let twin: Victim;
+/** A second node with the key of node 1. Both start with an empty safety record. */
+let twin: TestNode;
 let clients: readonly NodeClient[];
 
+// No block is decided before both are up. A later twin would be refused, because its record would lack votes of the chain.
 before(async () => {
-  stage = await SweepNetwork.open({
-    timeoutMs: TIMEOUT_MS,
-    indispensable: true,
-    emptyBlockIntervalMs: EMPTY_BLOCK_INTERVAL_MS,
-  });
-  const { directory, victim } = stage;
-  first = new Victim(victim.home, victim.log, join(directory, 'control'));
+  stage = await SweepNetwork.open({ timeoutMs: TIMEOUT_MS });
+  const { network, victim } = stage;
   const home = twinHome('twin');
-  twin = new Victim(home, join(directory, 'twin.log'), join(directory, 'twin-control'));
-  first.start();
-  twin.start();
+  const status = { ...victim, home, log: join(home, 'node.log') };
+  twin = createNode('shared', { status, note: console.error, changed: () => undefined });
+  await Promise.all([network.control('start', 1), twin.start()]);
   clients = await Promise.all([victim.home, home].map(inRounds));
 });
 
 after(async () => {
   for (const client of clients ?? []) client.close();
-  await first?.kill();
-  await twin?.kill();
+  await twin?.stop();
   await stage?.close();
 });
 
@@ -70,7 +58,7 @@ async function inRounds(home: string): Promise<NodeClient> {
 
 /** Each call submits one transaction to both twins at once. If they lead, each proposes its own block. */
 function transactions(): () => Promise<void> {
-  const source = new TransactionSource(loadKeysOf(localnetLayout(stage.directory)));
+  const source = new TransactionSource(loadKeysOf(stage.network.layout));
   return async () => {
     const { bytes: rawHexBytes } = source.next(0n);
     await Promise.all(
@@ -81,9 +69,9 @@ function transactions(): () => Promise<void> {
 
 /** A second home with the validator's key, its own node key and its own tables, as on another machine. */
 function twinHome(name: string, change: NodeConfigInput = {}): string {
-  const { victim, directory } = stage;
+  const { victim, network } = stage;
   const original = homeLayout(victim.home);
-  const twin = homeLayout(join(directory, name));
+  const twin = homeLayout(join(network.directory, name));
   mkdirSync(twin.keys, { recursive: true, mode: 0o700 });
   mkdirSync(twin.signer, { mode: 0o700 });
   cpSync(original.validatorKey, twin.validatorKey);
@@ -102,11 +90,10 @@ function twinHome(name: string, change: NodeConfigInput = {}): string {
 }
 
 test('twins with separate safety records cannot be refused: double-signing slashes and pauses the validator', async () => {
-  const { statements, genesis, victim } = stage;
-  const [other] = stage.others;
-  const { schema } = loadConfig(other!.home).database;
-  const { url, host } = stage.server;
-  const sql = postgres(url, { host, max: 1, onnotice: () => undefined });
+  const { network, statements, genesis, victim } = stage;
+  const other = network.node(2);
+  const { url, schema } = loadConfig(other.home).database;
+  const sql = openSql(url);
   const asStaked = async () => {
     const [row] = await sql<{ staked: string; paused: string }[]>`
       select staked_amount::text as staked, paused_height::text as paused
@@ -130,12 +117,9 @@ test('twins with separate safety records cannot be refused: double-signing slash
     assert.ok(contradictions.length > 0);
     for (const { address } of contradictions) assert.equal(address, victim.address);
     // The others are a quorum, and continue without it.
-    const follower = new Follower(statements, other!.address);
+    const follower = new Follower(statements, other.address);
     follower.mark();
-    await until('they vote', async () => {
-      await submit();
-      return follower.votesAfter(BigInt(punished.paused) + 2n, 0);
-    });
+    await network.advanceUntil('they vote', () => follower.votesAfter(BigInt(punished.paused) + 2n, 0), { via: 2 });
     follower.close();
   } finally {
     await sql.end();
@@ -143,7 +127,7 @@ test('twins with separate safety records cannot be refused: double-signing slash
 });
 
 test('a second home that shares the safety record is refused', async () => {
-  const home = twinHome('sharing', { signer: { record_file: first.files.record } });
+  const home = twinHome('sharing', { signer: { record_file: loadConfig(stage.victim.home).signer.record_file } });
   const { code, stderr } = await potoroo('start', '--home', home);
   assert.equal(code, 1);
   assert.match(stderr, /SIGNER_RECORD_LOCKED/);

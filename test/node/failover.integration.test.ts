@@ -5,18 +5,21 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { homeLayout } from '../../actors/home-layout.ts';
+import { AdminClient } from '../../actors/nodes/admin.ts';
 import { getHealth } from '../../actors/pocket/api/routes/node.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { latestHeight } from '../../sdk/node/block-hashes.ts';
 import type { NodeClient } from '../../sdk/node/node-client.ts';
 import { potorooJson } from '../support/command.ts';
 import { editConfig } from '../support/edit-config.ts';
-import { InProcessNetwork } from '../support/networks/in-process-network.ts';
+import { WITH_OUTAGES } from '../support/networks/chain-driver.ts';
+import { TestNetwork } from '../support/networks/test-network.ts';
 import { POSTGRES_PROGRAMS, ReplicationRecipe } from '../support/replication-recipe.ts';
 import { documentedQueries } from '../support/sql-page.ts';
 import { step } from '../support/step.ts';
 
-const TRANSACTIONS_PER_S = 40;
+const LOAD = { transfers: 10 };
 const BACKUPS_PAGE = 'docs/operate/backups.md';
 const skip = POSTGRES_PROGRAMS === undefined && 'PostgreSQL is not installed: it is in the Debian package postgresql';
 
@@ -49,7 +52,7 @@ function followChain(client: NodeClient) {
 /** With two validators no block is decided without the first one, which uses the servers of the manual's recipe. */
 test('a node with a primary and a standby', { skip }, async (t) => {
   const servers = await ReplicationRecipe.create();
-  let network: InProcessNetwork;
+  let network: TestNetwork;
   t.after(async () => {
     await network?.stop();
     await servers.stop();
@@ -58,49 +61,48 @@ test('a node with a primary and a standby', { skip }, async (t) => {
   await servers.addStandby();
   // The node's sessions must override this.
   await servers.query('primary', 'alter role potoroo set synchronous_commit = off');
-  const database = servers.config;
-  let firstKey: string | undefined;
-  network = await InProcessNetwork.start(
-    TRANSACTIONS_PER_S,
-    (config) => {
-      firstKey ??= config.signer.key_file;
-      if (config.signer.key_file !== firstKey) return config;
-      return { ...config, database: { ...config.database, ...database } };
-    },
-    { validators: 2, loaded: 1, genesis: { empty_block_interval_ms: 500 } },
-  );
-  const { home } = network.entries[0]!;
-  editConfig(homeLayout(home), (config) => ({ ...config, database }));
+  network = await TestNetwork.start(temporaryDirectory(), {
+    validators: 2,
+    genesis: WITH_OUTAGES,
+    // Its persistence actor must crash when the database has diverged.
+    mode: (number) => (number === 1 ? 'product' : 'shared'),
+    config: (number) => (number === 1 ? { database: servers.config } : {}),
+  });
+  const { home } = network.node(1);
 
-  const lastDeath = () => network.target.status().find(({ name }) => name === 'persistence')?.lastDeath?.code;
+  // The height of node 1 falls when its database loses blocks.
+  const advance = async (blocks: number) => network.reaches(await network.advance(blocks, { via: 2 }));
+  const lastDeath = async () =>
+    (await new AdminClient(home).status()).find(({ name }) => name === 'persistence')?.lastDeath?.code;
   const db = (...parameters: string[]) => potorooJson('db', ...parameters, '--home', home);
 
   await step(
     'loses nothing when the primary is killed under load and its synchronous standby is promoted',
     async () => {
-      const client = network.clients[0]!;
+      const client = network.client(1);
       const follower = followChain(client);
       t.after(follower.stop);
       await network.until(
         'the standby serves',
         async () => (await client.call(getHealth)).standbys?.[0]?.state === 'serving',
       );
-      await network.waitForBlocks(3);
+      await network.advance(3, LOAD);
+      await network.driver.submit(client, LOAD.transfers);
       servers.killPrimary();
       const reported = [...follower.hashes];
-      const acceptedBefore = network.driver.acceptedHashes().length;
-      await servers.run('Fail over');
-      await network.waitForBlocks(3);
-      await network.settle();
+      const acceptedBefore = network.driver.accepted.length;
+      await network.advanceDuring(servers.run('Fail over'), LOAD);
+      await network.advance(3, LOAD);
+      await network.assertAgreement();
       await follower.stop();
 
       assert.deepEqual(follower.faults, []);
-      assert.ok(reported.length > 0 && acceptedBefore > 0 && network.driver.acceptedHashes().length > acceptedBefore);
+      assert.ok(reported.length > 0 && acceptedBefore > 0 && network.driver.accepted.length > acceptedBefore);
       const stored = (await servers.query('standby', 'select height, hash from potoroo.v_blocks')).split('\n');
       for (const block of reported) assert.ok(stored.includes(block.join('|')), `block ${block[0]}`);
-      assert.equal(lastDeath(), undefined, 'no block had to be fetched from the other validator');
+      assert.equal(await lastDeath(), undefined, 'no block had to be fetched from the other validator');
       const { sound, transactions } = await db('check');
-      assert.deepEqual([sound, transactions], [true, network.driver.acceptedHashes().length]);
+      assert.deepEqual([sound, transactions], [true, network.driver.accepted.length]);
     },
   );
 
@@ -112,7 +114,7 @@ test('a node with a primary and a standby', { skip }, async (t) => {
     assert.deepEqual([statSync(password_file).mode & 0o777, url.includes(password)], [0o600, false]);
     // The configuration still reads from the promoted server.
     const standbyUrl = url.replace(/@.*?\//, /@.*?\//.exec(servers.config.read_url)![0]);
-    const hash = network.driver.acceptedHashes()[0]!;
+    const hash = network.driver.accepted[0]!;
     const queries = documentedQueries({ address: '00', servicer: '00', hash, height: 1, time: 'now' });
     const psql = (input: string): string =>
       execFileSync(join(POSTGRES_PROGRAMS!, 'psql'), ['-XAtw', '-v', 'ON_ERROR_STOP=1', standbyUrl], {
@@ -138,13 +140,13 @@ test('a node with a primary and a standby', { skip }, async (t) => {
       'replication stops',
       async () => (await servers.query('primary', 'select pid from pg_stat_replication')) === '',
     );
-    await network.waitForBlocks(3);
+    await advance(3);
     servers.killPrimary();
     await servers.run('Fail over');
     await servers.discardPrimary();
-    await network.waitForBlocks(3);
-    await network.assertAgreement(network.driver.acceptedHashes());
-    assert.equal(lastDeath(), 'DATABASE_DIVERGED');
+    await advance(3);
+    await network.assertAgreement();
+    assert.equal(await lastDeath(), 'DATABASE_DIVERGED');
     const summary = `select count(*) = max(height) + 1,
       (select count(*) from potoroo.v_transactions where message_type like '%Double%') from potoroo.block`;
     assert.equal(await servers.query('primary', summary), 't|0');
@@ -154,21 +156,21 @@ test('a node with a primary and a standby', { skip }, async (t) => {
     'catches up after a restore with pg_restore, and moves to the embedded server through a backup',
     async () => {
       await servers.run('With pg_dump', BACKUPS_PAGE);
-      await network.waitForBlocks(2);
-      await network.stopNode(1);
+      await advance(2);
+      await network.control('stop', 1);
       await servers.query('primary', 'drop schema potoroo, potoroo_reader cascade');
       await servers.run('With pg_restore', BACKUPS_PAGE);
       assert.equal((await db('check')).sound, true);
-      await network.startNode(1);
-      await network.waitForBlocks(2);
-      await network.assertAgreement(network.driver.acceptedHashes());
+      await network.control('start', 1);
+      await advance(2);
+      await network.assertAgreement();
 
-      await network.stopNode(1);
+      await network.control('stop', 1);
       const { height } = await db('backup', '--out', join(home, 'backup'));
       editConfig(homeLayout(home), (config) => ({ ...config, database: {} }));
       await db('restore', join(home, 'backup'));
       const { sound, transactions, height: checked } = await db('check');
-      assert.deepEqual([sound, transactions, checked], [true, network.driver.acceptedHashes().length, height]);
+      assert.deepEqual([sound, transactions, checked], [true, network.driver.accepted.length, height]);
     },
   );
 });

@@ -1,7 +1,7 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import postgres from 'postgres';
 import { blockHash, bodyRoot, decodeHeader } from '../../../actors/pocket/chain/blocks/block.ts';
 import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { until } from '../command.ts';
 
 interface BlockRow {
   readonly height: string;
@@ -36,15 +36,17 @@ export class ChainAudit {
     await this.#sql.end();
   }
 
-  /** Resolves when persistence is writing a block: its transaction is open and has written rows. */
-  async commitBegins(): Promise<void> {
-    for (const end = performance.now() + 60_000; performance.now() < end; await sleep(1)) {
-      const [row] = await this.#sql`
-        select 1 from pg_stat_activity where application_name = 'potoroo persistence' and backend_xid is not null
-          and (state = 'idle in transaction' or query ~ '(insert into "|copy|delete from proposal|commit)')`;
-      if (row) return;
-    }
-    throw new Error('no block was written within a minute');
+  /** Holds up the node's next write to a table with a lock, and lets it go on after `interrupt`. */
+  async interruptWrite(table: string, interrupt: () => Promise<unknown>): Promise<void> {
+    await this.#sql.begin(async (sql) => {
+      await sql`lock table ${sql(table)} in share mode`;
+      await until(`a write to table ${table}`, async () => {
+        const waiting = await sql`
+          select 1 from pg_locks where relation = ${table}::text::regclass and mode = 'RowExclusiveLock' and not granted`;
+        return waiting.length > 0;
+      });
+      await interrupt();
+    });
   }
 
   /** The proposer of the block that has a transaction, in hex. Empty if it is not committed. */

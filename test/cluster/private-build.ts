@@ -1,0 +1,29 @@
+import { cpSync, readdirSync, statSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { BUILT } from '../../runtime/built.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+
+const ROOT = fileURLToPath(new URL('../', BUILT));
+const LINKED = ['package.json', 'node_modules', 'wasm', 'dist/page'];
+
+/** A copy of the built product. V8's code cache lies beside the bundles, so no other test can change this one's. */
+export class PrivateBuild {
+  readonly #root = temporaryDirectory();
+  readonly script = join(this.#root, 'bin', 'potoroo');
+
+  constructor() {
+    const filter = (path: string): boolean => !/(\/compiled|\.map)$/.test(path);
+    for (const name of ['bin', 'dist/threads']) {
+      cpSync(join(ROOT, name), join(this.#root, name), { recursive: true, filter });
+    }
+    for (const name of LINKED) symlinkSync(join(ROOT, name), join(this.#root, name));
+  }
+
+  /** The modification time of each complete file of the code cache. */
+  readCacheTimes(): Map<string, number> {
+    const directory = join(this.#root, 'dist/threads/compiled');
+    const files = readdirSync(directory).filter((file) => file.endsWith(process.arch));
+    return new Map(files.map((file) => [file, statSync(join(directory, file)).mtimeMs]));
+  }
+}
