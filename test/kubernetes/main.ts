@@ -31,7 +31,7 @@ if (names.includes('released') && values.released === undefined) {
 
 await runScenario('k8s', async ({ directory, defer, onFailure }) => {
   const cluster = await step('start the control plane', () => startCluster(directory, values.released));
-  defer(() => cluster.stop());
+  defer(() => step('stop the cluster', () => cluster.stop()));
   onFailure(() => cluster.kubectl(['get', 'pods', '--all-namespaces']));
   const runInTurn = async (some: readonly string[]): Promise<void> => {
     for (const name of some) await step(`scenario ${name}`, () => SCENARIOS[name]!(cluster, values.long === true));

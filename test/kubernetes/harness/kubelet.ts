@@ -8,6 +8,8 @@ import { type List, type Pod, podPath, type Service } from './objects.ts';
 import { PodRunner } from './pod-runner.ts';
 
 const SYNC_MS = 400;
+/** Services change rarely, and each listing costs CPU time. */
+const SYNCS_PER_SERVICE_LIST = 5;
 const MERGE_PATCH = 'application/merge-patch+json';
 const NODE_NAME = 'stand-in';
 
@@ -29,6 +31,8 @@ export class Kubelet {
   /** Random, so that two runs on one machine do not share addresses. */
   readonly #subnet = `127.${randomInt(1, 255)}`;
   readonly #syncing: Promise<void>;
+  #services: readonly Service[] = [];
+  #syncs = 0;
   #records = '';
   #isStopped = false;
 
@@ -94,16 +98,18 @@ export class Kubelet {
 
   async #sync(): Promise<void> {
     const { api } = this.#node;
-    const [{ items: pods }, { items: services }] = await Promise.all([
-      api.request<List<Pod>>('GET', '/api/v1/pods'),
-      api.request<List<Service>>('GET', '/api/v1/services'),
-    ]);
+    const { items: pods } = await api.request<List<Pod>>('GET', '/api/v1/pods');
+    // A new pod may come with a new Service.
+    const hasNewPod = pods.some(({ metadata }) => !this.#runners.has(metadata.uid));
+    if (hasNewPod || ++this.#syncs % SYNCS_PER_SERVICE_LIST === 0) {
+      this.#services = (await api.request<List<Service>>('GET', '/api/v1/services')).items;
+    }
     // A pod that was deleted by force.
     for (const [uid, runner] of this.#runners) {
       if (!pods.some(({ metadata }) => metadata.uid === uid)) void runner.stop(0);
     }
     await Promise.all(pods.map((pod) => this.#syncPod(pod).catch(report)));
-    this.#publishRecords(pods, services);
+    this.#publishRecords(pods, this.#services);
   }
 
   async #syncPod(pod: Pod): Promise<void> {

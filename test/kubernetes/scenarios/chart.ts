@@ -52,11 +52,13 @@ interface Header {
 
 export async function chartScenario(cluster: Cluster, isLong: boolean): Promise<void> {
   const devnet = isLong ? DEFAULT : SMALL;
-  await step('a new installation continues the chain of an uninstalled one, and adds a cloned full node', () =>
-    checkReinstall(cluster),
-  );
-  // Nodes notice a halt after a minute, which passes during the next steps.
-  await cluster.kubectl(['scale', 'statefulset/potoroo-validator-1', '-n', REINSTALLED, '--replicas=0']);
+  if (isLong) {
+    await step('a new installation continues the chain of an uninstalled one, and adds a cloned full node', () =>
+      checkReinstall(cluster),
+    );
+    // Nodes notice a halt after a minute, which passes during the next steps.
+    await cluster.kubectl(['scale', 'statefulset/potoroo-validator-1', '-n', REINSTALLED, '--replicas=0']);
+  }
   await cluster.createNamespace(DEVNET);
   await step('install a DevNet', () => install(cluster, DEVNET, devnet.values));
   await step('the validators make blocks, and the full node follows', () => checkBlocks(cluster, devnet));
@@ -74,9 +76,11 @@ export async function chartScenario(cluster: Cluster, isLong: boolean): Promise<
   await step('an upgrade keeps the keys and the chain', () => checkUpgrade(cluster, devnet));
   await step('a node whose API has no connection left passes its probes', () => checkBusyApi(cluster));
   await step('a second pod of a validator does not start', () => checkSecondPod(cluster));
-  await step('the API stays reachable while the chain is halted', () => checkHalt(cluster));
-  await cluster.deleteNamespace(REINSTALLED);
-  await step('a second release joins with its own key and an external database', () => checkJoin(cluster));
+  if (isLong) {
+    await step('the API stays reachable while the chain is halted', () => checkHalt(cluster));
+    await cluster.deleteNamespace(REINSTALLED);
+  }
+  await step('a second release joins with its own key and an external database', () => checkJoin(cluster, isLong));
   await cluster.deleteNamespace(DEVNET);
 }
 
@@ -166,7 +170,8 @@ async function checkBusyApi({ kubelet }: Cluster): Promise<void> {
   try {
     // The node closes a connection only when it has no room left.
     await Promise.any(sockets.map((socket) => once(socket.resume(), 'close')));
-    for (const path of ['/health', '/health?ready']) await fetchOk(kubelet.url(DEVNET, FULL_NODE, METRICS_PORT) + path);
+    for (const path of ['/health', '/health?ready', '/health?ready=queries'])
+      await fetchOk(kubelet.url(DEVNET, FULL_NODE, METRICS_PORT) + path);
   } finally {
     for (const socket of sockets) socket.destroy();
   }
@@ -224,9 +229,11 @@ async function checkUpgrade(cluster: Cluster, devnet: Devnet): Promise<void> {
   await checkRelay(cluster);
 }
 
-/** A validator with an encrypted key joins from a genesis file and stakes. Then a full node downloads the genesis. */
-async function checkJoin(cluster: Cluster): Promise<void> {
-  const { directory, kubelet } = cluster;
+/**
+ * A validator with an encrypted key downloads the genesis, joins and stakes. In the long size it gets the genesis as a
+ * file, and a full node that is added later downloads it.
+ */
+async function checkJoin(cluster: Cluster, isLong: boolean): Promise<void> {
   const database = await testServer();
   const sql = connect(database.url, 'alice_0');
   try {
@@ -242,36 +249,38 @@ async function checkJoin(cluster: Cluster): Promise<void> {
     }
     const path = `/api/v1/namespaces/${DEVNET}/configmaps/potoroo-genesis`;
     const genesis = (await cluster.api.request<Stored>('GET', path)).data['genesis.json']!;
-    const genesisFile = join(directory, 'genesis.json');
+    const genesisFile = join(cluster.directory, 'genesis.json');
     writeFileSync(genesisFile, genesis);
     const network = { genesisHash: hashGenesisText(genesis), peers: [`potoroo-validator-1.${DEVNET}.svc:42069`] };
     const alice = { secret: 'alice', encrypted: true, announce: `alice.${JOINED}.svc:42069` };
     const values = { devnet: { enabled: false }, validator: { keys: [alice], databaseSecret: 'database' } };
-    await install(
-      cluster,
-      JOINED,
-      { ...values, network, fullNode: { replicas: 0 } },
-      `--set-file=network.genesis=${genesisFile}`,
-    );
+    const downloading = {
+      ...values,
+      network: { ...network, genesisFrom: `http://potoroo-rpc.${DEVNET}.svc:${RPC_PORT}` },
+    };
+    const alone = '--set=fullNode.replicas=0';
+    if (isLong)
+      await install(cluster, JOINED, { ...values, network }, alone, `--set-file=network.genesis=${genesisFile}`);
+    else await install(cluster, JOINED, downloading, alone);
     await stake(cluster, key.publicKey, alice.announce);
     await awaitProposal(cluster, key.address);
     assert.ok(Number((await sql`select max(height) as height from v_blocks`)[0]!.height) > 0);
-
-    const validatorUid = () => kubelet.running(JOINED).find(({ name }) => name === 'alice-0')?.uid;
-    const before = validatorUid();
-    const genesisFrom = `http://potoroo-rpc.${DEVNET}.svc:${RPC_PORT}`;
-    await install(cluster, JOINED, { ...values, network: { ...network, genesisFrom } });
-    const height = await heightOf(cluster, DEVNET, FULL_NODE);
-    const [ours, theirs] = await Promise.all(
-      [JOINED, DEVNET].map((one) => awaitHeader(cluster, one, FULL_NODE, height)),
-    );
-    assert.equal(ours!.block_hash, theirs!.block_hash);
-    assert.equal(validatorUid(), before, 'an upgrade restarted a validator that nobody had paused');
+    if (isLong) await checkAddedFullNode(cluster, downloading);
     await cluster.deleteNamespace(JOINED);
   } finally {
     await sql.end();
     await database.stop();
   }
+}
+
+async function checkAddedFullNode(cluster: Cluster, values: object): Promise<void> {
+  const validatorUid = () => cluster.kubelet.running(JOINED).find(({ name }) => name === 'alice-0')?.uid;
+  const before = validatorUid();
+  await install(cluster, JOINED, values);
+  const height = await heightOf(cluster, DEVNET, FULL_NODE);
+  const [ours, theirs] = await Promise.all([JOINED, DEVNET].map((one) => awaitHeader(cluster, one, FULL_NODE, height)));
+  assert.equal(ours!.block_hash, theirs!.block_hash);
+  assert.equal(validatorUid(), before, 'an upgrade restarted a validator that nobody had paused');
 }
 
 async function checkSecondPod({ kubectl, kubelet }: Cluster): Promise<void> {

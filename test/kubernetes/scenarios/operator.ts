@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parse } from 'yaml';
 import { Client } from '../../../sdk/client.ts';
-import { outputOf, potorooOrThrow, until } from '../../support/command.ts';
+import { outputOf, pauseBetweenPolls, potorooOrThrow, until } from '../../support/command.ts';
 import { withExtraCertificates } from '../../support/environment.ts';
 import { codeBlocks, ROOT, readPage } from '../../support/pages.ts';
 import { step } from '../../support/step.ts';
@@ -20,6 +20,7 @@ const NAME = 'devnet';
 const RESOURCE = `/apis/potoroo.dev/v1alpha1/namespaces/${NAMESPACE}/potoroonetworks/${NAME}`;
 const WAIT_MS = 300_000;
 const WATCH_MS = 100;
+const REASON_POLL_MS = 400;
 /** Far above any round timeout that a running chain reaches, even on a busy machine. */
 const HALT_MS = 30_000;
 
@@ -348,7 +349,9 @@ function currentCondition({ metadata, status }: Network) {
 /** Resolves with the message of the condition. */
 async function awaitReason(cluster: Cluster, reason: string, pattern = /./): Promise<string> {
   let message = '';
+  const pause = pauseBetweenPolls(REASON_POLL_MS);
   const isReached = async (): Promise<boolean> => {
+    await pause();
     const condition = currentCondition(await readNetwork(cluster));
     message = condition?.message ?? '';
     return condition?.reason === reason && pattern.test(message);
