@@ -1,7 +1,7 @@
 /**
  * `npm run release` writes release/: an archive that runs without Node.js or npm, OCI images of the node and the
  * operator, the client package, and their checksums. The archive and the images are for this machine's platform. It
- * needs no container engine and no registry.
+ * needs no container engine and no registry. `--no-images` leaves the images out.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -84,6 +84,12 @@ async function writeOperatorImage() {
   });
 }
 
+async function writeImages(installation) {
+  if (process.platform !== 'linux') return console.error('potoroo: the container images are built only on Linux');
+  await writeNodeImage(installation);
+  await writeOperatorImage();
+}
+
 function writeClientPackage() {
   announce(`potoroo-client-${version}.tgz`);
   execFileSync(process.execPath, [join(root, 'scripts/release/client-package.mjs'), output], { stdio: 'inherit' });
@@ -103,12 +109,7 @@ try {
   mkdirSync(output);
   writeClientPackage();
   const installation = writeArchive();
-  if (process.platform === 'linux') {
-    await writeNodeImage(installation);
-    await writeOperatorImage();
-  } else {
-    console.error('potoroo: the container images are built only on Linux');
-  }
+  if (!process.argv.includes('--no-images')) await writeImages(installation);
   await writeChecksums();
 } finally {
   rmSync(scratch, { recursive: true, force: true });

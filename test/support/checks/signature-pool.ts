@@ -6,6 +6,8 @@ import { fetchJson, fetchText } from '../http.ts';
 
 /** Enough for the pool, which leaves small batches to utility. */
 export const BATCH_TRANSFERS = 32;
+/** Gets 1 uPOKT with each transfer. */
+export const BATCH_RECIPIENT = 'ab'.repeat(20);
 
 interface NodeUrls {
   readonly rpc_url: string;
@@ -24,7 +26,7 @@ export async function commitBatch(
   least = BATCH_TRANSFERS,
 ): Promise<number> {
   const [client, signer] = [new Client(rpc_url), signerFromKey(seed)];
-  const transfer = messages.send({ from: signer.address, to: 'ab'.repeat(20), amount: 1n });
+  const transfer = messages.send({ from: signer.address, to: BATCH_RECIPIENT, amount: 1n });
   const signed = await Promise.all(Array.from({ length: BATCH_TRANSFERS }, () => client.sign(signer, transfer)));
   const raw_hex_bytes = signed.map(({ bytes }) => bytes);
   const answer = JSON.stringify(await fetchJson(`${rpc_url}/v1/client/broadcast_txs_sync`, { raw_hex_bytes }));

@@ -1,0 +1,71 @@
+/** The files of the package `potoroo`, and its actor library. */
+import assert from 'node:assert/strict';
+import { cpSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { FileSet } from '../../scripts/docs/testing/links.ts';
+import { readPage } from '../support/pages.ts';
+import { step } from '../support/step.ts';
+import { COMPILER_OPTIONS, type Project, TSC } from './project.ts';
+
+/** Everything that may be in the package. */
+const PRODUCT = [
+  /^(package\.json|(README|CONTRIBUTING|SECURITY)\.md|LICENSE|bin\/(potoroo|node-version\.js|package\.json))$/,
+  /^dist\/threads\/([\w-]+\.c?js(\.map)?|LICENSES\.txt|commit\.txt)$/,
+  /^dist\/client\/([\w-]+\.js|package\.json|LICENSES\.txt)$/,
+  /^dist\/sbom\.cdx\.json$/,
+  /^dist\/page\/([\w.-]+\.(html|js|css|svg|wasm)(\.gz|\.map)?|LICENSES\.txt)$/,
+  /^dist\/types\/([\w/-]+\.d\.ts|package\.json)$/,
+  /^wasm\/build\/\w+\.(plain|simd|relaxed)\.wasm$/,
+  /^actors\/pocket\/chain\/proto\/[\w/]+\.proto$/,
+  /^examples\/(README\.md|[\w-]+\.mjs)$/,
+  /^docs\/([\w/-]+\.md|reference\/[\w.-]+\.json|images\/[\w-]+\.png)$/,
+  /^bench\/(README\.md|results\/[\w-]+\.(md|svg))$/,
+  /^deploy\/(systemd\/potoroo(-\w+)*\.service|grafana\/\w+\.json|prometheus\/(prometheus|potoroo\.rules)\.yml)$/,
+  /^deploy\/helm\/potoroo\/(Chart\.yaml|values\.(yaml|schema\.json)|(templates|dashboards|rules)\/[\w-]+\.(yaml|tpl|txt|json))$/,
+];
+/** A larger package contains something unintended. */
+const MAX_PACKED_BYTES = 14_000_000;
+
+/** The files of the actor library's manual, each named in its first line. */
+const ACTORS_MANUAL = [...readPage('docs/develop/actors.md').matchAll(/^```ts\n\/\/ (\S+)\n(.*?)^```$/gms)];
+const ACTORS_MISUSE = `
+import { defineActor, type Peer } from 'potoroo/actors';
+import { counter } from './protocol.js';
+
+// @ts-expect-error the amount is a number
+export const add = (peer: Peer<typeof counter>) => peer.ask('add', { amount: '1' });
+// @ts-expect-error the request has no handler
+export default defineActor({ protocol: counter, start: () => ({ tell: { reset() {} } }) });
+`;
+
+export async function checkPackage({ directory, packed, shellEnv, run, write }: Project): Promise<void> {
+  const { checkout, tarball, files } = packed;
+  await step('the package contains the product and nothing else', async () => {
+    const others = files.filter((path) => !PRODUCT.some((pattern) => pattern.test(path)));
+    assert.deepEqual(others, []);
+    for (const file of ['dist/threads/main.js', 'dist/page/index.html']) assert.ok(files.includes(file), file);
+    assert.ok(statSync(tarball).size < MAX_PACKED_BYTES, `${basename(tarball)}: ${statSync(tarball).size} bytes`);
+  });
+
+  await step('it has every file that its pages link to', async () => {
+    assert.deepEqual(new FileSet(checkout, files).findBrokenLinks(), []);
+  });
+
+  await step('it supervises the counter of the example, and then exits', async () => {
+    cpSync(join(directory, 'node_modules/potoroo/examples/counter.mjs'), join(directory, 'example.mjs'));
+    for (const node of [process.execPath, 'node'])
+      assert.equal(await run([node, 'example.mjs'], shellEnv), 'count: 2\ncount: 5\ncount: 1\nrestarts: 1\n');
+  });
+
+  await step("the actor library's manual compiles and runs", async () => {
+    for (const [, file, source] of ACTORS_MANUAL) write(`actors/${file}`, source!);
+    write('actors/misuse.ts', ACTORS_MISUSE);
+    // The manual's program needs these two globals. The library's declarations need none.
+    const globals =
+      'interface ImportMeta { resolve(path: string): string } const console: { log(value: unknown): void };';
+    write('actors/globals.d.ts', `declare global { ${globals} }\nexport {};`);
+    write('actors/tsconfig.json', JSON.stringify({ compilerOptions: COMPILER_OPTIONS }));
+    await run([process.execPath, TSC, '-p', 'actors']);
+    assert.equal(await run([process.execPath, 'actors/main.js']), '{ count: 12 }\n');
+  });
+}
