@@ -68,7 +68,8 @@ export async function checkImages({ directory: scratch }: ScenarioContext): Prom
 /** Returns true, and prints why, if the user is not root or lacks one of these programs. */
 function reportMissing(programs: readonly string[]): boolean {
   const missing = process.getuid?.() === 0 ? programs.filter((one) => findProgram(one) === undefined) : ['root'];
-  if (missing.length > 0) console.log(`SKIPPED: this part needs ${missing.join(', ')}`);
+  // The runner recognizes a skipped test by this format, which is that of the spec reporter.
+  if (missing.length > 0) console.log(`﹣ this part is skipped # needs ${missing.join(', ')}`);
   return missing.length > 0;
 }
 
