@@ -3,7 +3,8 @@
  * nothing from outside that directory.
  *
  * A user's bundler cannot tell that a schema or a codec is free of side effects, so it can only leave out whole files.
- * Each of our modules therefore gets its own file, and package.json declares that none has side effects.
+ * Each of our modules therefore gets its own file, and package.json declares that none has side effects. Vite reads
+ * only the root package.json of an installed package, so its `sideEffects` lists the sources and the other bundles.
  */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
