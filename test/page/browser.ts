@@ -9,7 +9,8 @@ export const skip = executablePath === undefined && process.env.CI !== 'true' ? 
 
 export function launchBrowser(): Promise<Browser> {
   if (executablePath === undefined) throw new Error(MISSING);
-  return chromium.launch({ executablePath, args: ['--no-sandbox'] });
+  // Without a GPU, Chromium would emulate one.
+  return chromium.launch({ executablePath, args: ['--no-sandbox', '--disable-gpu', '--disable-software-rasterizer'] });
 }
 
 /** Returns a list that collects the page's uncaught exceptions and console errors. */

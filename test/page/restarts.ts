@@ -1,0 +1,62 @@
+/** The page while an actor or the node restarts. Afterwards the node is public. */
+
+import assert from 'node:assert/strict';
+import type { TestContext } from 'node:test';
+import { potoroo } from '../support/command.ts';
+import { setConfig } from '../support/edit-config.ts';
+import { findCutContent } from './browser.ts';
+import { PHONE, type Site, waitForHeight } from './site.ts';
+
+export async function testRestarts(suite: TestContext, { network, open }: Site) {
+  await suite.test('a crashed actor turns red, then green again', async (t) => {
+    const page = await open(t, '#/node');
+    const row = page.locator('.actors tbody tr', { hasText: 'utility' });
+    await row.and(page.locator('.up')).waitFor();
+    // The row is red for a moment only, which polling can miss.
+    await row.evaluate((element) => {
+      new MutationObserver(() => {
+        if (element.classList.contains('down')) document.body.dataset.wasRed = '';
+      }).observe(element, { attributeFilter: ['class'] });
+    });
+    const killed = potoroo('actor', 'kill', 'utility', '--by', 'throw', '--home', network.node(1).home);
+    await page.locator('body[data-was-red]').waitFor();
+    await row.and(page.locator('.up')).waitFor();
+    await row.locator('rect.outage').first().waitFor({ state: 'attached' });
+    assert.equal((await killed).code, 0);
+    await row.getByRole('link').click();
+    await page.getByRole('heading', { name: /utility crashed/ }).waitFor();
+  });
+
+  await suite.test('the page waits for a node that restarts', async (t) => {
+    const page = await open(t, '', { tolerated: /ERR_|Failed to load/ });
+    await page.locator('.latest .huge a').waitFor();
+    await network.control('kill', 1);
+    await page.getByText('The node is not responding.').waitFor();
+    await network.control('start', 1);
+    await page.getByText('The node is not responding.').waitFor({ state: 'detached' });
+    await page.locator('.state.up').waitFor();
+  });
+
+  await suite.test(
+    "a node that becomes public serves the explorer and its charts, but not the operator's views",
+    async (t) => {
+      const earlier = await open(t, '#/node', { tolerated: /ERR_|Failed to load/ });
+      await earlier.locator('.actors').waitFor();
+      setConfig(network.home(1), { rpc: { diagnostics: false } });
+      await network.control('kill', 1);
+      await network.control('start', 1);
+      await earlier.getByRole('heading', { name: 'Not available' }).waitFor();
+      await earlier.locator('.state.up').waitFor();
+
+      // A request for diagnostics would be refused, and fail the test.
+      const page = await open(t, '#/relays', { viewport: PHONE });
+      await page.locator('.state.up').waitFor();
+      assert.deepEqual(await page.locator('.bar nav a').allTextContents(), ['Network', 'Relays', 'Explore']);
+      await page.getByRole('link', { name: 'Network' }).click();
+      await page.getByRole('link', { name: '7 d' }).click();
+      await page.getByRole('img', { name: /^Transactions over the last 7 d: .* highest [1-9]/ }).waitFor();
+      assert.deepEqual(await findCutContent(page), []);
+      await waitForHeight(page, await network.advance());
+    },
+  );
+}
