@@ -1,12 +1,11 @@
-/** Follows docs/operate/sentries.md on real nodes. Both validators are needed, so the hidden one must vote. */
+/** The recipes of docs/operate/sentries.md. No quorum is possible without the hidden validator, so it must vote. */
 
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
-import { test } from 'node:test';
+import { dirname } from 'node:path';
+import { listBlocks } from '../../actors/pocket/api/routes/blocks.ts';
 import type { Health } from '../../actors/pocket/api/routes/node.ts';
-import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { editConfig } from '../support/edit-config.ts';
-import { LocalNetwork } from '../support/networks/local-network.ts';
+import { editConfig, setConfig } from '../support/edit-config.ts';
+import type { LocalNetwork } from '../support/networks/local-network.ts';
 import { pasteIntoShell, readPage, shellBlocks } from '../support/pages.ts';
 
 const PAGE = 'docs/operate/sentries.md';
@@ -19,12 +18,25 @@ function blocksOf(language: string): string[] {
   );
 }
 
-test('a running validator is hidden as the manual says, and votes while a sentry is frozen', async (t) => {
-  const directory = temporaryDirectory();
-  const options = ['--validators', '2', '--full-nodes', '2', '--no-relays'];
-  const network = LocalNetwork.quick(join(directory, 'network'), ...options);
-  t.after(() => network.end());
-  await network.allRunning();
+/** A new validator joins behind a new sentry, and is unstaked again. */
+export async function joinBehindSentry(network: LocalNetwork): Promise<void> {
+  const directory = dirname(network.directory);
+  const [start, check, unstake] = shellBlocks(PAGE);
+  // The new validator has over a third of the stake, so a transfer is committed only with its votes.
+  const script = `trap 'kill $(jobs -p); wait' EXIT
+${start}
+potoroo account send "$ACCOUNT" "$VALIDATOR" 1 --dir localnet --wait
+until potoroo status --home hidden > /dev/null; do sleep 0.5; done
+${check}
+${unstake}`;
+  const output = await pasteIntoShell(directory, script);
+  assert.match(output, /^state +voting.*\npeers +1$/m);
+  assert.match(output, /is a sentry of/);
+}
+
+/** A running validator is hidden, and votes while a sentry is frozen. */
+export async function hideValidator(network: LocalNetwork): Promise<void> {
+  const directory = dirname(network.directory);
   const paste = (number: number, commands: string): Promise<string> =>
     pasteIntoShell(directory, commands, { POTOROO_HOME: network.node(number).home });
   const configure = (number: number, text: string): void =>
@@ -34,6 +46,11 @@ test('a running validator is hidden as the manual says, and votes while a sentry
     }));
   const reasons = async () => (await network.query<Health>(HIDDEN, '/v1/health')).reasons.join();
   const makesBlocks = () => network.advances(6, [OPEN, HIDDEN]);
+
+  // These two are paused, and so are full nodes. Without relays, no late claim shows up in the validator's status.
+  setConfig(network.home(SENTRY_A), { gateway: { enabled: false } });
+  await network.control('start', SENTRY_A, SENTRY_B);
+  await network.advances(1);
 
   const [printPeerId, reload, check] = blocksOf('sh');
   const [sentryConfig, validatorConfig] = blocksOf('json');
@@ -53,6 +70,8 @@ test('a running validator is hidden as the manual says, and votes while a sentry
   });
   await network.until('a status without problems', async () => /problem +none/.test(await paste(HIDDEN, check!)));
   await makesBlocks();
+  const { blocks } = await network.client(OPEN).call(listBlocks, { per_page: 1 });
+  assert.deepEqual(new Set(blocks[0]!.signers), new Set([OPEN, HIDDEN].map((number) => network.node(number).address)));
   for (const number of [OPEN, SENTRY_A, SENTRY_B]) {
     const { peers } = await network.query<{ peers: { connected: boolean }[] }>(number, '/v1/p2p/peers');
     // The other validator still dials the address from the time when this one was public.
@@ -65,21 +84,4 @@ test('a running validator is hidden as the manual says, and votes while a sentry
   process.kill(frozen, 'SIGSTOP');
   await makesBlocks().finally(() => process.kill(frozen, 'SIGCONT'));
   await network.until('the sentry is back', async () => (await reasons()) === '');
-});
-
-test('a new validator joins a local network behind a sentry as the manual says', async (t) => {
-  const directory = temporaryDirectory();
-  const network = new LocalNetwork(join(directory, 'localnet'), '--validators', '1', '--no-relays');
-  t.after(() => network.end());
-  await network.allRunning();
-  const [start, check] = shellBlocks(PAGE);
-  // The new validator has most of the stake, so a transfer is committed only with its votes.
-  const script = `trap 'kill $(jobs -p); wait' EXIT
-${start}
-potoroo account send "$ACCOUNT" "$VALIDATOR" 1 --dir localnet --wait
-until potoroo status --home hidden > /dev/null; do sleep 0.5; done
-${check}`;
-  const output = await pasteIntoShell(directory, script);
-  assert.match(output, /^state +voting.*\npeers +1$/m);
-  assert.match(output, /is a sentry of/);
-});
+}
