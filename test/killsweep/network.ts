@@ -9,7 +9,7 @@ import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts
 import { editGenesis } from '../support/edit-config.ts';
 import { TestNetwork } from '../support/networks/test-network.ts';
 import type { HostNotice, HostRequest } from '../support/one-thread/host.ts';
-import { STATEMENTS_FILE, WITHHELD_PROPOSER } from './record-line.ts';
+import { STATEMENTS_FILE, VICTIM_RECORD, WITHHELD_PROPOSER } from './record-line.ts';
 
 const OBSERVER = new URL('./observer.js', import.meta.url);
 const RESEND_MS = 200;
@@ -48,7 +48,12 @@ export class SweepNetwork {
     this.#database = database;
     writeFileSync(this.statements, '');
     const withheld = withholdsProposals ? this.victim.address : '';
-    const env = { ...process.env, [STATEMENTS_FILE]: this.statements, [WITHHELD_PROPOSER]: withheld };
+    const env = {
+      ...process.env,
+      [STATEMENTS_FILE]: this.statements,
+      [VICTIM_RECORD]: join(network.home(1).signer, 'record'),
+      [WITHHELD_PROPOSER]: withheld,
+    };
     this.#observer = fork(OBSERVER, ['host'], { execArgv: [], detached: true, stdio: ['ignore', 2, 2, 'ipc'], env });
     this.#observer.on('message', ({ failure }: HostNotice) => (this.#failure ??= failure));
     this.#ended = once(this.#observer, 'exit').then(([code, signal]) => (this.#failure ??= `exit (${signal ?? code})`));

@@ -2,6 +2,8 @@
 export const STATEMENTS_FILE = 'POTOROO_STATEMENTS';
 /** Environment variable with the address of a validator whose blocks are recorded, but not passed to consensus. */
 export const WITHHELD_PROPOSER = 'POTOROO_WITHHELD_PROPOSER';
+/** Environment variable with the path of the victim's safety record. */
+export const VICTIM_RECORD = 'POTOROO_VICTIM_RECORD';
 
 /** A line of the observer's file: one message that one of its validators received. */
 export interface RecordLine {
@@ -14,6 +16,8 @@ export interface RecordLine {
   readonly step: number;
   /** The whole message in base64. The checker reads only this field. */
   readonly message: string;
+  /** True if the victim signed it, and its safety record lacked it when it arrived. */
+  readonly unrecorded?: boolean;
 }
 
 /** The last line of one of the observer's validators, which counts the messages that it did not record. */

@@ -1,12 +1,14 @@
 /** The p2p actor of the observer's validators. It is the real one, and also records every consensus message. */
+
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { Registry } from 'prom-client';
 import type { P2pStart } from '../../actors/pocket/p2p/config.ts';
 import p2p from '../../actors/pocket/p2p/index.ts';
 import type { P2pProtocol } from '../../actors/pocket/p2p/protocol.ts';
 import { defineActor } from '../../runtime/actor/actor.ts';
-import { type EndLine, type RecordLine, STATEMENTS_FILE, WITHHELD_PROPOSER } from './record-line.ts';
+import { type EndLine, type RecordLine, STATEMENTS_FILE, VICTIM_RECORD, WITHHELD_PROPOSER } from './record-line.ts';
 import { PREPARE, PROPOSAL, readMessage } from './statement.ts';
+import { isMissingFrom } from './unrecorded.ts';
 
 export default defineActor<P2pProtocol, P2pStart>({
   ...p2p,
@@ -39,9 +41,12 @@ export default defineActor<P2pProtocol, P2pStart>({
 });
 
 function lineOf(from: Uint8Array, bytes: Uint8Array): RecordLine {
-  const { type, height, round, step } = readMessage(bytes).statement;
+  const { statement } = readMessage(bytes);
+  const { type, height, round, step } = statement;
+  // No step completes without the victim's vote, so its next write cannot have covered for an omitted one yet.
+  const unrecorded = isMissingFrom(process.env[VICTIM_RECORD]!, statement);
   const [sender, message] = [Buffer.from(from).toString('hex'), Buffer.from(bytes).toString('base64')];
-  return { sender, type, height: height.toString(), round, step, message };
+  return { sender, type, height: height.toString(), round, step, message, unrecorded };
 }
 
 async function droppedBy(metrics: Registry): Promise<number> {

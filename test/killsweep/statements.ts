@@ -20,6 +20,8 @@ export class Follower {
   hasProposed = false;
   /** What it has signed in the messages that it sent after `mark`. */
   released: Statement[] = [];
+  /** The first message that its safety record lacked on arrival. */
+  unrecorded: RecordLine | undefined;
 
   constructor(file: string, sender: string) {
     this.#fd = openSync(file, 'a+');
@@ -51,6 +53,7 @@ export class Follower {
   #take(line: Line): void {
     if ('end' in line || line.sender !== this.#sender) return;
     this.first ??= line;
+    if (line.unrecorded) this.unrecorded ??= line;
     const { statement, certified } = readMessage(Buffer.from(line.message, 'base64'));
     this.released.push(...[statement, ...certified].filter(({ address }) => address === this.#sender));
     // A NEWROUND shows that the validator runs, but not that it votes.

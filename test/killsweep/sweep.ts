@@ -177,7 +177,9 @@ class Run {
   /** A validator that forgets a signature rarely contradicts it, so the recording alone would seldom show the loss. */
   #checkRecord(point: string): void {
     this.#follower.read();
-    const lost = findUnrecorded(this.#follower.released, RecordFile.inspect(this.#victim.files.record)?.stored.state);
+    const lost =
+      this.#follower.unrecorded ??
+      findUnrecorded(this.#follower.released, RecordFile.inspect(this.#victim.files.record)?.stored.state);
     if (lost === undefined) return;
     const position = `height ${lost.height}, round ${lost.round}, ${kindOf(lost)}`;
     throw new Error(`${point}: the safety record lacks a signature that the victim has sent (${position})`);
