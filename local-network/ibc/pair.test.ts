@@ -10,7 +10,7 @@ import type { NetworkOptions } from '../setup/network.ts';
 import { withNetworkPair } from './pair.ts';
 import { writeRelayerConfig } from './relayer.ts';
 
-/** No node is started here. test/node/ibc.integration.test.ts runs them. */
+/** No node is started here. test/ibc/transfers/localnet.ts runs them. */
 
 const scratch = temporaryDirectory();
 

@@ -7,10 +7,10 @@ import { writeConfig } from '../../../config/home.ts';
 import type { LocalnetStatus } from '../../../local-network/files.ts';
 import { collect } from '../../../sdk/client/testing/collect.ts';
 import { Client, type LocalSigner, messages, signerFromKey } from '../../../sdk/client.ts';
-import { potorooOrThrow, retryUntil, until } from '../../support/command.ts';
+import { ONE_THREAD_BIN, potorooOrThrow, retryUntil, until } from '../../support/command.ts';
 import { databaseProcesses } from '../../support/networks/database-processes.ts';
 import { ROOT } from '../../support/pages.ts';
-import { RunningCommand, RunningProcess } from '../../support/running-command.ts';
+import { RunningProcess } from '../../support/running-command.ts';
 import { CHANNEL, type UsersBySide, VOUCHER } from './users.ts';
 
 const EXCHANGE = signerFromKey('e5'.repeat(32));
@@ -21,32 +21,32 @@ const REASONS = ['block_reward', 'fee', 'ibc_receive', 'state_growth', 'transfer
 interface Parties {
   readonly a: Client;
   readonly b: Client;
+  readonly owner: LocalSigner;
   readonly customer: LocalSigner;
-  /** An account on b that holds vouchers of a. */
+  /** An account on a that holds vouchers of b. */
   readonly foreigner: LocalSigner;
   readonly group: string;
 }
 
-/** Runs `examples/exchange-books.mjs` on network a, while its first node is pruned and then killed. */
-export async function keepBooks(
-  directory: string,
-  a: LocalnetStatus,
-  b: LocalnetStatus,
-  users: UsersBySide,
-): Promise<void> {
-  const home = await createFullNode(directory, a);
-  const node = new RunningCommand('start', '--home', directory);
+/** Runs `examples/exchange-books.mjs` on network b, while its first node is pruned and then killed. */
+export async function keepBooks(directory: string, users: UsersBySide): Promise<void> {
+  const { network } = users.b;
+  const home = await createFullNode(directory, network.status);
+  const node = new RunningProcess([process.execPath, ONE_THREAD_BIN, 'start', '--home', directory]);
   const examples: RunningProcess[] = [];
   try {
-    const parties = await prepare(a, b, users);
+    const parties = await prepare(users);
+    const maxStateBytes = (await parties.b.params()).get('max_state_bytes')!;
+    // Growth has a price once the state is more than half full.
+    await limitState(parties, String(Math.floor(1.9 * (await parties.b.health()).stateSize!.bytes)));
     const url = await retryUntil('the full node', async () => {
       node.assertRunning();
       const found = readFileSync(home.rpcAddress, 'utf8').trim();
-      return (await new Client(found).height()) >= (await parties.a.height()) && found;
+      return (await new Client(found).height()) >= (await parties.b.height()) && found;
     });
-    const wallets = [EXCHANGE.address, (await parties.a.actors('validator'))[0]!.outputAddr];
+    const wallets = [EXCHANGE.address, (await parties.b.actors('validator'))[0]!.outputAddr];
     const start = async (file: string): Promise<RunningProcess> => {
-      const parameters = [`${url},${a.nodes[0]!.rpc_url}`, join(directory, file), ...wallets];
+      const parameters = [`${url},${network.node(1).rpc_url}`, join(directory, file), ...wallets];
       const example = new RunningProcess([process.execPath, join(ROOT, 'examples/exchange-books.mjs'), ...parameters]);
       examples.push(example);
       await example.waitForOutput(/The books equal the chain/);
@@ -69,7 +69,8 @@ export async function keepBooks(
     await Promise.all([deposit(parties, 2), kill()]);
     const resumed = await start('late.json');
 
-    const height = await parties.a.height();
+    const height = await parties.b.height();
+    await network.advance();
     for (const [example, file] of [
       [steady, 'steady.json'],
       [resumed, 'late.json'],
@@ -84,14 +85,15 @@ export async function keepBooks(
       assert.deepEqual(Object.entries(books.customers), expected, file);
     }
     for (const reason of REASONS) assert.match(steady.stdout, new RegExp(`after ${reason} of`));
-    for (const wallet of wallets) await compareBalances(parties.a, steady.stdout, wallet, height);
+    for (const wallet of wallets) await compareBalances(parties.b, steady.stdout, wallet, height);
     console.log(`the books equal the chain at ${height} heights`);
+    await limitState(parties, maxStateBytes);
   } finally {
     await Promise.all([node, ...examples].map((one) => one.end()));
   }
 }
 
-/** Its death does not halt the chain, as that of one of two validators would. */
+/** Its death does not halt the chain, as that of the only validator would. */
 async function createFullNode(directory: string, { nodes }: LocalnetStatus): Promise<HomeLayout> {
   const home = homeLayout(directory);
   mkdirSync(directory);
@@ -106,18 +108,19 @@ async function createFullNode(directory: string, { nodes }: LocalnetStatus): Pro
   return home;
 }
 
-async function prepare(ofA: LocalnetStatus, ofB: LocalnetStatus, users: UsersBySide): Promise<Parties> {
-  const [a, b] = [new Client(ofA.nodes[0]!.rpc_url), new Client(ofB.nodes[0]!.rpc_url)];
-  const [customer, foreigner] = [signerFromKey(users.a.accounts[0]!.seed), signerFromKey(users.b.accounts[0]!.seed)];
+async function prepare(users: UsersBySide): Promise<Parties> {
+  const [a, b] = [new Client(users.a.network.node(1).rpc_url), new Client(users.b.network.node(1).rpc_url)];
+  const [customer, foreigner] = [signerFromKey(users.b.accounts[0]!.seed), signerFromKey(users.a.accounts[0]!.seed)];
   const policy = { signer: customer.address, members: [customer.address], threshold: 1, delayBlocks: 0n };
   const group = messages.groupAddress(policy);
-  await a.send(customer, messages.createGroup(policy));
-  await a.send(customer, messages.send({ from: customer.address, to: group, amount: 1_000n }));
-  // Growth has a price once the state is more than half full.
-  const owner = signerFromKey((await loadKey(ofA.governance!.owner)).seed);
-  const value = String(Math.floor(1.9 * (await a.health()).stateSize!.bytes));
-  await a.send(owner, messages.changeParameter({ signer: owner.address, name: 'max_state_bytes', value }));
-  return { a, b, customer, foreigner, group };
+  await b.send(customer, messages.createGroup(policy));
+  await b.send(customer, messages.send({ from: customer.address, to: group, amount: 1_000n }));
+  const owner = signerFromKey((await loadKey(users.b.network.layout.ownerKey)).seed);
+  return { a, b, owner, customer, foreigner, group };
+}
+
+async function limitState({ b, owner }: Parties, value: string): Promise<void> {
+  await b.send(owner, messages.changeParameter({ signer: owner.address, name: 'max_state_bytes', value }));
 }
 
 /** Each customer deposits, and the exchange pays for the growth of the state by a withdrawal to a new account. */
@@ -127,17 +130,17 @@ async function deposit({ a, b, customer, foreigner, group }: Parties, round: num
   const half = pay(DEPOSITS[2] / 2n);
   const packet = { from: foreigner.address, channel: CHANNEL, receiver: to, denom: VOUCHER, amount: DEPOSITS[4] };
   await Promise.all([
-    a.send(customer, pay(DEPOSITS[1]), { memo: '1' }),
-    b.send(foreigner, messages.ibcTransfer({ ...packet, memo: '4' })),
+    b.send(customer, pay(DEPOSITS[1]), { memo: '1' }),
+    a.send(foreigner, messages.ibcTransfer({ ...packet, memo: '4' })),
   ]);
   await Promise.all([
-    a.send(customer, messages.batch({ signer, messages: [half, half] }), { memo: '2' }),
-    a.send(customer, messages.propose({ signer, message: pay(DEPOSITS[3], group) }), { memo: '3' }),
-    a.send(EXCHANGE, messages.send({ from: to, to: `e${round}`.repeat(20), amount: 9n })),
+    b.send(customer, messages.batch({ signer, messages: [half, half] }), { memo: '2' }),
+    b.send(customer, messages.propose({ signer, message: pay(DEPOSITS[3], group) }), { memo: '3' }),
+    b.send(EXCHANGE, messages.send({ from: to, to: `e${round}`.repeat(20), amount: 9n })),
   ]);
   await until(
     'the IBC deposit',
-    async () => (await collect(a.balanceChanges({ address: to, reason: 'ibc_receive' }))).length >= round,
+    async () => (await collect(b.balanceChanges({ address: to, reason: 'ibc_receive' }))).length >= round,
   );
 }
 

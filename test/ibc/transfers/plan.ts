@@ -1,4 +1,5 @@
 import { SIDES, type Side } from '../../../local-network/files.ts';
+import { numbersFrom } from '../../killsweep/random.ts';
 
 /** On each side. */
 export const USERS = 10;
@@ -39,8 +40,28 @@ const TARGETS = [
   ['a1', 'a2'],
   ['b2', 'b3'],
 ];
-/** After this many kills, every entry of TARGETS has had its turn. */
-export const KILLS_PER_ROUND = TARGETS.length;
+/** The kills of a short run. Transfers go both ways, so one network is enough. */
+const FEW_TARGETS = [['relayer 1', 'relayer 2'], ['a1'], ['a1', 'a2']];
+/** A run of this many transfers has a whole round of kills, and every case must occur in it. */
+const THOROUGH_TRANSFERS = 200;
+const TRANSFERS_PER_ROUND = 500;
+
+export interface Plan {
+  readonly isThorough: boolean;
+  /** Those after the grants. */
+  readonly transfers: readonly Transfer[];
+  readonly kills: readonly Kill[];
+}
+
+/** @param count the number of transfers, with the grants */
+export function planRun(count: number, seed: number): Plan {
+  const isThorough = count >= THOROUGH_TRANSFERS;
+  const random = numbersFrom(seed);
+  const rounds = Array.from({ length: Math.ceil(count / TRANSFERS_PER_ROUND) }, () =>
+    planKills(isThorough ? TARGETS : FEW_TARGETS, random),
+  );
+  return { isThorough, transfers: planTransfers(count - planGrants().length, random), kills: rounds.flat() };
+}
 
 export function opposite(side: Side): Side {
   return side === 'a' ? 'b' : 'a';
@@ -59,7 +80,7 @@ export function planGrants(): Transfer[] {
 }
 
 /** Token, receiver and timeout are independent, so that all combinations occur. */
-export function planTransfers(count: number, random: Random): Transfer[] {
+function planTransfers(count: number, random: Random): Transfer[] {
   const below = (limit: number): number => Math.floor(random() * limit);
   const { min, max } = SHORT_TIMEOUT_MS;
   return Array.from({ length: count }, () => ({
@@ -72,11 +93,8 @@ export function planTransfers(count: number, random: Random): Transfer[] {
   }));
 }
 
-/** Endless rounds through all targets among these processes, each in a new order. */
-export function* planKills(processes: readonly string[], random: Random): Generator<Kill, never> {
-  const possible = TARGETS.filter((targets) => targets.every((name) => processes.includes(name)));
-  for (;;) {
-    const round = possible.map((targets) => ({ targets, rank: random() })).sort((a, b) => a.rank - b.rank);
-    for (const { targets } of round) yield { targets, downMs: Math.floor(random() * MAX_DOWN_MS) };
-  }
+/** One round through these targets, in a random order. */
+function planKills(all: readonly string[][], random: Random): Kill[] {
+  const round = all.map((targets) => ({ targets, rank: random() })).sort((a, b) => a.rank - b.rank);
+  return round.map(({ targets }) => ({ targets, downMs: Math.floor(random() * MAX_DOWN_MS) }));
 }

@@ -1,30 +1,39 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadIbcConfig, updateIbcConfig } from '../../../config/ibc.ts';
-import { type IbcLocalnetLayout, ibcLocalnetLayout, type Side } from '../../../local-network/files.ts';
-import type { NetworkPair } from '../../../local-network/ibc/pair.ts';
+import { linkNetworks } from '../../../cli/commands/localnet/ibc/link.ts';
+import { updateIbcConfig } from '../../../config/ibc.ts';
+import { ibcLocalnetLayout, type Side } from '../../../local-network/files.ts';
 import { relayerProcess } from '../../../local-network/ibc/relayer.ts';
 import type { LocalNode } from '../../../local-network/local-node.ts';
-import type { LocalnetHost } from '../../../local-network/localnet.ts';
+import { ONE_THREAD_BIN } from '../../support/command.ts';
+import type { Pair } from './pair.ts';
 
-/** Two relayers of the linked networks, with the default settings. Relayer n talks to node n of each side. */
-export function createRelayers(layout: IbcLocalnetLayout, networks: NetworkPair, host: LocalnetHost): LocalNode[] {
-  const { links } = loadIbcConfig(layout.relayerConfig);
-  return [1, 2].map((number) => {
-    const own = ibcLocalnetLayout(join(layout.directory, `relayer-${number}`));
-    const chain = (side: Side) => ({
+/**
+ * Links the networks, and starts two relayers with the default settings and different keys. Relayer n talks to node n
+ * of each side, or to its only node.
+ * @param note is called if a relayer exits without being killed
+ */
+export async function startRelayers(pair: Pair, note: (text: string) => void): Promise<LocalNode[]> {
+  const layouts = [0, 1].map((index) => {
+    const own = ibcLocalnetLayout(join(pair.directory, `relayer-${index + 1}`));
+    const chain = ({ nodes, layout, accounts }: Pair[Side]) => ({
       type: 'potoroo' as const,
-      url: networks[side].member(number).node.status.rpc_url,
-      key_file: number === 1 ? layout.relayerKey : layout[side].ownerKey,
+      url: nodes[index % nodes.length]!.rpc_url,
+      key_file: join(layout.accounts, `${accounts[index]}.json`),
     });
     mkdirSync(own.directory);
     updateIbcConfig(own.relayerConfig, () => ({
-      chains: { a: chain('a'), b: chain('b') },
-      links,
+      chains: { a: chain(pair.a), b: chain(pair.b) },
       log: { format: 'json' },
     }));
-    return relayerProcess(own, host);
+    return own;
   });
+  const link = await linkNetworks(layouts[0]!, () => undefined);
+  updateIbcConfig(layouts[1]!.relayerConfig, (content) => ({ ...content, links: [link] }));
+  const relayers = layouts.map((layout) => relayerProcess(layout, { script: ONE_THREAD_BIN, note }));
+  for (const relayer of relayers) pair.defer(() => relayer.stop());
+  await Promise.all(relayers.map((relayer) => relayer.start()));
+  return relayers;
 }
 
 /** Reads a relayer's log, because its metrics end with each kill. Failures are counted by error code. */

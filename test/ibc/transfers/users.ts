@@ -1,12 +1,15 @@
-import { randomInt } from 'node:crypto';
+import { randomBytes, randomInt } from 'node:crypto';
+import { addressOf } from '../../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { denomOf, NATIVE_DENOM } from '../../../actors/pocket/chain/ibc/packet.ts';
 import { NS_PER_MS } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
 import { POOL_IBC_ESCROW } from '../../../actors/pocket/chain/state/pools.ts';
-import type { LocalnetLayout, LocalnetStatus, Side } from '../../../local-network/files.ts';
-import { type LoadAccount, loadAccounts } from '../../../local-network/load/accounts.ts';
-import { loadKeysOf } from '../../support/checks/load.ts';
+import { loadKey } from '../../../actors/pocket/keys/keystore.ts';
+import type { Side } from '../../../local-network/files.ts';
+import { Client, messages, signerFromKey } from '../../../sdk/client.ts';
+import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { pauseBetweenPolls, retryUntil } from '../../support/command.ts';
+import type { TestNetwork } from '../../support/networks/test-network.ts';
 import { PotorooNode, type Receipt } from '../support/potoroo-node.ts';
 import { canTimeOut, opposite, type Transfer, USERS } from './plan.ts';
 
@@ -15,21 +18,35 @@ export const CHANNEL = 'channel-0';
 /** The other side's uPOKT. */
 export const VOUCHER = denomOf(`transfer/${CHANNEL}/${NATIVE_DENOM}`);
 
-const POLL_MS = 1_000;
+/** Twice a user's grant. */
+const FUNDS_UPOKT = 2_000_000_000_000n;
+const POLL_MS = 500;
 /** Covers a halt of the chain, and the restart of its nodes on a busy machine. */
 const WAIT_LIMIT_MS = 180_000;
-const MAX_ATTEMPTS = 20;
+const MAX_ATTEMPTS = 10;
 /** The result code of a transfer whose timeout passed before it was committed. */
 const IBC_TIMEOUT = 278;
 
 /** One network, as its users see it. */
 export class Users {
-  readonly accounts: readonly LoadAccount[];
+  readonly network: TestNetwork;
+  /** They are not load accounts, whose balances change when the test advances the chain. */
+  readonly accounts: readonly { readonly seed: Uint8Array; readonly address: Uint8Array }[];
   readonly nodes: readonly PotorooNode[];
 
-  constructor(layout: LocalnetLayout, status: LocalnetStatus) {
-    this.accounts = loadAccounts(loadKeysOf(layout).seed).slice(0, USERS);
-    this.nodes = status.nodes.map((node) => new PotorooNode(node.rpc_url));
+  constructor(network: TestNetwork) {
+    const seeds = Array.from({ length: USERS }, () => Uint8Array.from(randomBytes(32)));
+    this.network = network;
+    this.accounts = seeds.map((seed) => ({ seed, address: addressOf(publicKeyOf(seed)) }));
+    this.nodes = network.nodes.map((node) => new PotorooNode(node.rpc_url));
+  }
+
+  async fund(): Promise<void> {
+    const owner = signerFromKey((await loadKey(this.network.layout.ownerKey)).seed);
+    const client = new Client(this.network.node(1).rpc_url);
+    const pay = (to: string) => client.send(owner, messages.send({ from: owner.address, to, amount: FUNDS_UPOKT }));
+    await Promise.all(this.accounts.map(({ address }) => pay(toHex(address))));
+    await this.network.reaches(await this.network.height(1));
   }
 
   address(user: number): string {
@@ -67,7 +84,8 @@ export interface SentTransfer extends Transfer {
 export async function send(users: UsersBySide, transfer: Transfer): Promise<SentTransfer> {
   let fees = 0n;
   for (let attempts = 1; attempts <= MAX_ATTEMPTS; attempts++) {
-    const receipt = await attempt(users, transfer);
+    // The timeout doubles, so that the transfer is committed in time on a machine of any speed.
+    const receipt = await attempt(users, { ...transfer, timeoutMs: transfer.timeoutMs * 2 ** (attempts - 1) });
     if (receipt === null) continue;
     fees += receipt.fee;
     if (receipt.code === 0)
@@ -93,6 +111,10 @@ async function attempt(users: UsersBySide, transfer: Transfer): Promise<Receipt 
   const signed = await users[from].ask('signing', (node) =>
     node.sign({ ...message, timeoutNs: BigInt(Date.now() + timeoutMs) * NS_PER_MS }, seed),
   );
-  await users[from].ask('a submission', (node) => node.submit(signed).then(() => true));
-  return users[from].ask('a receipt', (node) => node.receipt(signed));
+  return users[from].ask('a receipt', async (node) => {
+    const receipt = await node.receipt(signed);
+    // The node that took it before may have been killed.
+    if (receipt === undefined) await node.submit(signed);
+    return receipt;
+  });
 }
