@@ -9,7 +9,7 @@ import type { ChannelSide } from '../../../actors/pocket/ibc-relayer/packet-job.
 import { sidesOf } from '../../../actors/pocket/ibc-relayer/relayer.ts';
 import { loadIbcConfig, updateIbcConfig } from '../../../config/ibc.ts';
 import { relayerProcess } from '../../../local-network/ibc/relayer.ts';
-import { BIN } from '../../support/command.ts';
+import { ONE_THREAD_BIN } from '../../support/command.ts';
 import { cli } from './cli.ts';
 import type { User } from './users.ts';
 
@@ -96,7 +96,7 @@ export class Link {
   async withRelayer(work: () => Promise<void>): Promise<void> {
     const directory = this.#directory;
     const files = { directory, relayerConfig: this.config, relayerLog: join(directory, 'relayer.log') };
-    const relayer = relayerProcess(files, { script: BIN, note: console.log });
+    const relayer = relayerProcess(files, { script: ONE_THREAD_BIN, note: console.log });
     try {
       await relayer.start();
       await work();

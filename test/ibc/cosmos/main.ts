@@ -1,6 +1,14 @@
-/** `npm run test:e2e -- ibc -- [PART…]`. See ../README.md. */
+/** `npm run test:e2e -- ibc -- [PART…] [--ibc-go-8] [--packets 300] [--seed 1] [--seeds 1]`. See ../README.md. */
+
+import assert from 'node:assert/strict';
+import { parseArgs } from 'node:util';
 import { chooseParts, runScenario } from '../../support/scenario.ts';
 import { step } from '../../support/step.ts';
+import { testBacklog } from '../relayer/backlog.ts';
+import { testChecks } from '../relayer/checks.ts';
+import { testFaults } from '../relayer/faults.ts';
+import { prepareRecoveryManual, testRecoveryManual } from '../relayer/recovery-manual.ts';
+import type { Leg } from './leg.ts';
 import { buildProgram } from './programs.ts';
 import { auditWorld } from './scenarios/audit.ts';
 import { testFalseCheckpoints } from './scenarios/false-checkpoints.ts';
@@ -12,10 +20,28 @@ import { testThirdChain } from './scenarios/third-chain.ts';
 import { testTransfers } from './scenarios/transfers.ts';
 import { testValidatorChange } from './scenarios/validator-change.ts';
 import { testWrongPackets } from './scenarios/wrong-packets.ts';
-import { type World, withWorld } from './world.ts';
+import { startWorld, type World } from './world.ts';
+
+const { positionals, values: flags } = parseArgs({
+  allowPositionals: true,
+  options: {
+    'ibc-go-8': { type: 'boolean', default: false },
+    packets: { type: 'string', default: '300' },
+    seed: { type: 'string', default: '1' },
+    seeds: { type: 'string', default: '1' },
+  },
+});
+assert.match(
+  `${flags.seed} ${flags.seeds}`,
+  /^\d{1,9} [1-9]\d?$/,
+  '--seed must be a whole number, and --seeds 1 to 99',
+);
+const seeds = Array.from({ length: Number(flags.seeds) }, (_, i) => Number(flags.seed) + i);
+/** It is opened before the first part, so that its client expires meanwhile. */
+let shortLived: Leg;
 
 /** They share one set of chains, and run in this order. The last one leaves the links frozen. */
-const SCENARIOS: Record<string, (world: World) => Promise<void>> = {
+const PARTS: Record<string, (world: World) => Promise<void>> = {
   transfers: testTransfers,
   'rate-limits': testRateLimits,
   'wrong-packets': testWrongPackets,
@@ -23,13 +49,20 @@ const SCENARIOS: Record<string, (world: World) => Promise<void>> = {
   recovery: testRecovery,
   'relayer-manual': ({ network }) =>
     step('follow docs/ibc/relayer.md', () => testRelayerManual(network, buildProgram('chain10'))),
+  checks: testChecks,
+  'recovery-manual': (world) => testRecoveryManual(world, shortLived),
+  faults: (world) => testFaults(world, seeds),
+  backlog: (world) => testBacklog(world, Number(flags.packets)),
   'validator-change': testValidatorChange,
   'false-checkpoints': testFalseCheckpoints,
 };
-const chosen = chooseParts(['proofs', ...Object.keys(SCENARIOS)]);
+const chosen = chooseParts(['proofs', ...Object.keys(PARTS)], positionals);
+/** Validator 1 gets most of the stake and later unstakes. It signs false checkpoints with 2. Validator 3 is honest. */
+const validators = chosen.includes('validator-change') || chosen.includes('false-checkpoints') ? 3 : 1;
+const hasIbcGo8 = flags['ibc-go-8'] || chosen.includes('third-chain');
 
 const failed: string[] = [];
-/** A failure does not stop the other scenarios. */
+/** A failure does not stop the other parts. */
 async function attempt(name: string, run: () => Promise<void>): Promise<void> {
   await run().catch((error: unknown) => {
     failed.push(name);
@@ -37,15 +70,16 @@ async function attempt(name: string, run: () => Promise<void>): Promise<void> {
   });
 }
 
-await runScenario('ibc-cosmos', async ({ directory }) => {
+await runScenario('ibc', async (scenario) => {
   const checker = buildProgram('ics23check');
   if (chosen.includes('proofs')) await attempt('proofs', () => testGeneratedProofs(checker));
 
-  const scenarios = Object.entries(SCENARIOS).filter(([name]) => chosen.includes(name));
-  const runAll = async (world: World): Promise<void> => {
-    for (const [name, run] of scenarios) await attempt(name, () => run(world));
+  const parts = Object.entries(PARTS).filter(([name]) => chosen.includes(name));
+  if (parts.length > 0) {
+    const world = await startWorld(scenario, validators, hasIbcGo8 ? [10, 8] : [10]);
+    if (chosen.includes('recovery-manual')) shortLived = await prepareRecoveryManual(world);
+    for (const [name, run] of parts) await attempt(name, () => run(world));
     await attempt('audit', () => auditWorld(world, checker));
-  };
-  if (scenarios.length > 0) await step('start, run and stop the chains', () => withWorld(directory, runAll));
+  }
   if (failed.length > 0) throw new Error(`These parts failed: ${failed.join(', ')}.`);
 });

@@ -16,6 +16,8 @@ export interface User {
   balance(denom: string): Promise<bigint>;
   /** Resolves when the user's chain has committed the transfer. */
   transfer(transfer: CosmosTransfer): Promise<void>;
+  /** Has the user's chain make a block. */
+  advance(): Promise<void>;
 }
 
 export function potorooUser(network: Network, { address, path }: KeyInfo): User {
@@ -25,6 +27,7 @@ export function potorooUser(network: Network, { address, path }: KeyInfo): User 
     chain: 'potoroo',
     address: addressToBech32(address),
     token: NATIVE_DENOM,
+    advance: () => network.advance(),
     async balance(denom) {
       for await (const one of network.client.tokenBalances(address)) {
         if (one.denom === denom) return one.amount + (denom === NATIVE_DENOM ? fees : 0n);
@@ -42,5 +45,5 @@ export function potorooUser(network: Network, { address, path }: KeyInfo): User 
 }
 
 export function cosmosUser({ chain, address, balance, transfer }: CosmosPeer): User {
-  return { kind: 'cosmos', chain: chain.name, address, token: 'uatom', balance, transfer };
+  return { kind: 'cosmos', chain: chain.name, address, token: 'uatom', balance, transfer, advance: () => chain.wake() };
 }

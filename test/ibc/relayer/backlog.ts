@@ -1,38 +1,40 @@
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { QuerySupplyOfRequest, QuerySupplyOfResponse } from 'cosmjs-types/cosmos/bank/v1beta1/query';
 import { QueryValidatorsResponse } from 'cosmjs-types/cosmos/staking/v1beta1/query';
 import { MsgDelegate } from 'cosmjs-types/cosmos/staking/v1beta1/tx';
 import { QueryEscrowAddressRequest, QueryEscrowAddressResponse } from 'cosmjs-types/ibc/applications/transfer/v1/query';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Finding } from '../../../actors/pocket/ibc-relayer/check/finding.ts';
-import { type CosmosPeer, startCosmosPeer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
+import type { CosmosPeer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
 import { listKeys, loadKey } from '../../../actors/pocket/keys/keystore.ts';
 import { updateIbcConfig } from '../../../config/ibc.ts';
 import { until } from '../../support/command.ts';
 import { step } from '../../support/step.ts';
 import { cli, WAIT_LIMIT_MS } from '../cosmos/cli.ts';
 import { type Leg, outbound, send } from '../cosmos/leg.ts';
-import { Link } from '../cosmos/link.ts';
+import type { Network } from '../cosmos/network.ts';
 import { cosmosUser, potorooUser } from '../cosmos/users.ts';
+import type { World } from '../cosmos/world.ts';
 import { PotorooNode } from '../support/potoroo-node.ts';
 import { cosmosDialect } from './proxy/cosmos.ts';
 import { potorooDialect } from './proxy/potoroo.ts';
 import { FaultyProxy } from './proxy/proxy.ts';
-import type { Setup } from './setup.ts';
 import { sendFromPotoroo, transferOn } from './transfers.ts';
 
 /** They fit into a block of the Cosmos chain, and into one account's share of Potoroo's mempool. */
 const TRANSFERS_AT_ONCE = 15;
 const KEPT_BLOCKS = 60;
 const FAULTS = { burst: 100, maxBodyBytes: 100_000, dropEvery: 5, keptBlocks: KEPT_BLOCKS };
-/** The chain asks for twice the relayer's `gas_price`, and a block has too little gas for a full batch. */
-const CHAIN_FLAGS = ['--min-gas-price', '0.05stake', '--max-gas', '2000000'];
+/** The relayer gives up a dropped transaction on Potoroo after 60 blocks. */
+const EXPIRY_BLOCKS = 61;
+/** Between two steps of the Cosmos chain, while the relayer works. */
+const PAUSE_MS = 500;
 
 /** @param packets in each direction. Each moves one token */
-export async function testBacklog(setup: Setup, packets: number): Promise<void> {
+export async function testBacklog({ network, pairs, keyFile, openLink }: World, packets: number): Promise<void> {
   assert.ok(packets > 0 && packets % TRANSFERS_AT_ONCE === 0, `--packets must be a multiple of ${TRANSFERS_AT_ONCE}`);
-  const { network, program, keyFile, relayerAddress, directory } = setup;
-  const peer = await startCosmosPeer(program, 'public-1', [relayerAddress], CHAIN_FLAGS);
+  const { peer } = pairs[0]!;
   const proxies = [
     await FaultyProxy.start(network.url, potorooDialect()),
     await FaultyProxy.start(peer.url, cosmosDialect()),
@@ -43,12 +45,14 @@ export async function testBacklog(setup: Setup, packets: number): Promise<void> 
     user: potorooUser(network, key),
     endpoint: [proxies[0].url, '--key-file', network.layout.ownerKey],
   };
+  // The chain asks for twice this gas price.
   const fees = ['--gas-price', '0.025stake', '--max-gas-price', '0.1stake'];
   const cosmos = { user: cosmosUser(peer), endpoint: [proxies[1].url, '--key-file', keyFile, ...fees] };
-  const link = await step('backlog: open a channel', () => Link.open(directory, potoroo, cosmos));
+  const link = await step('backlog: open a channel', () => openLink(potoroo, cosmos));
   const linkedAt = (await peer.chain.head()).height;
   const legs = [outbound(link.from(potoroo.user)), outbound(link.from(cosmos.user))] as const;
   const direct = { potoroo: node, cosmos: peer };
+  const advance = createDriver(network, peer, proxies[0]);
 
   await step(`backlog: send ${packets} transfers in each direction`, async () => {
     const sender = await loadKey(key.path);
@@ -76,7 +80,7 @@ export async function testBacklog(setup: Setup, packets: number): Promise<void> 
 
   await link.withRelayer(async () => {
     await step('backlog: it clears through endpoints that limit, drop and prune', () =>
-      untilCleared(direct, legs, packets),
+      untilCleared(direct, legs, packets, advance),
     );
     console.log(`       faults: ${JSON.stringify({ potoroo: proxies[0].counts, cosmos: proxies[1].counts })}`);
     assert.deepEqual(Object.keys(proxies[1].counts).sort(), ['dropped', 'limited', 'pruned', 'tooLarge']);
@@ -88,13 +92,13 @@ export async function testBacklog(setup: Setup, packets: number): Promise<void> 
       async () => {
         await untilHidden(peer, await replaceValidator(peer));
         await Promise.all(legs.map((leg) => send(leg, 1n)));
-        await untilCleared(direct, legs, packets);
+        await untilCleared(direct, legs, packets, advance);
         await assertTotals(direct, legs, packets + 1);
       },
     );
   });
   for (const proxy of [...proxies, dead]) proxy.close();
-  await Promise.all([link.close(), node.close(), peer.stop()]);
+  await node.close();
 }
 
 /** Both chains, without the proxies. */
@@ -103,19 +107,38 @@ interface Direct {
   readonly cosmos: CosmosPeer;
 }
 
-/** Waits until the proxy no longer serves this height. */
+/** Returns a function that makes the blocks after which the relayer replaces a dropped transaction. */
+function createDriver(network: Network, { chain }: CosmosPeer, { counts }: FaultyProxy): () => Promise<void> {
+  let expired = 0;
+  return async () => {
+    await Promise.all([chain.wake(), sleep(PAUSE_MS)]);
+    const { dropped = 0 } = counts;
+    if (dropped > expired) await network.advance(EXPIRY_BLOCKS);
+    expired = dropped;
+  };
+}
+
+/** Advances until the proxy no longer serves this height. */
 async function untilHidden({ chain }: CosmosPeer, height: bigint): Promise<void> {
-  const isHidden = async (): Promise<boolean> => (await chain.head()).height > height + BigInt(KEPT_BLOCKS + 2);
-  await until(`height ${height} is hidden`, isHidden, WAIT_LIMIT_MS);
+  while ((await chain.head()).height <= height + BigInt(KEPT_BLOCKS + 2)) await chain.wake();
 }
 
 /** The time limit starts again whenever a packet is settled, so it does not depend on the speed of the machine. */
-async function untilCleared({ potoroo, cosmos }: Direct, [there, back]: readonly [Leg, Leg], packets: number) {
+async function untilCleared(
+  { potoroo, cosmos }: Direct,
+  [there, back]: readonly [Leg, Leg],
+  packets: number,
+  advance: () => Promise<void>,
+) {
   const countOpen = async (): Promise<number> =>
     (await cosmos.chain.commitments(back.from.channel, null, packets)).items.length +
     (await potoroo.entries(`commitments/ports/transfer/channels/${there.from.channel}/`)).size;
   for (let open = await countOpen(); open > 0; open = await countOpen()) {
-    await until(`fewer than ${open} packets are open`, async () => (await countOpen()) < open, WAIT_LIMIT_MS);
+    await until(
+      `fewer than ${open} packets are open`,
+      async () => (await advance().then(countOpen)) < open,
+      WAIT_LIMIT_MS,
+    );
   }
 }
 
@@ -148,6 +171,10 @@ async function replaceValidator({ chain, address }: CosmosPeer): Promise<bigint>
     amount,
   });
   await (await chain.account()).send([{ typeUrl: MsgDelegate.typeUrl, value: delegate.finish() }]);
-  await until('the other validator proposes', async () => (await proposer()) !== before, WAIT_LIMIT_MS);
+  await until(
+    'the other validator proposes',
+    async () => (await chain.wake().then(proposer)) !== before,
+    WAIT_LIMIT_MS,
+  );
   return (await chain.head()).height;
 }

@@ -1,16 +1,15 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { clientStateKey } from '../../../actors/pocket/chain/ibc/paths.ts';
-import { startCosmosPeer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
+import type { CompleteLink } from '../../../actors/pocket/ibc-relayer/config.ts';
 import { loadIbcConfig } from '../../../config/ibc.ts';
 import { relayerProcess } from '../../../local-network/ibc/relayer.ts';
-import { BIN, until } from '../../support/command.ts';
+import { ONE_THREAD_BIN, until } from '../../support/command.ts';
 import { step } from '../../support/step.ts';
 import { cli, WAIT_LIMIT_MS } from '../cosmos/cli.ts';
+import { GAS_PRICE, type World } from '../cosmos/world.ts';
 import { cosmosDialect } from './proxy/cosmos.ts';
 import { FaultyProxy } from './proxy/proxy.ts';
-import type { Setup } from './setup.ts';
 
 type Alter = FaultyProxy['alter'];
 
@@ -37,20 +36,22 @@ const FAULTS: readonly (readonly [Alter, object, RegExp])[] = [
   [answering('ibc.applications.transfer', NO_MODULE), {}, /modules: .*module transfer/],
   [replacing(/PubKeyEd25519/g, 'PubKeySecp256k1'), {}, /validators: .*only chains with Ed25519/],
   [replacing(/"catching_up":false/, '"catching_up":true'), {}, /node: .*still syncing/],
-  [UNCHANGED, { gas_price: '0.001stake' }, /gas price: .*asks for 0\.01stake/],
+  [UNCHANGED, { gas_price: '0.001stake' }, /gas price: .*asks for 0\.05stake/],
   [UNCHANGED, { address_prefix: 'osmo' }, /account: Set address_prefix to "cosmos"/],
   [UNCHANGED, { key_file: 'unfunded.json' }, /balance: cosmos1\w+ has 0 stake/],
 ];
 
 /** A real node behind a proxy that hides one thing at a time. */
-export async function testChecks({ network, program, keyFile, relayerAddress, directory }: Setup): Promise<void> {
-  const peer = await startCosmosPeer(program, 'checked-1', [relayerAddress], ['--min-gas-price', '0.01stake']);
+export async function testChecks(world: World): Promise<void> {
+  const { network, keyFile } = world;
+  const { peer } = world.pairs[0]!;
+  const directory = join(world.directory, 'checks');
   const proxy = await FaultyProxy.start(peer.url, cosmosDialect());
   const file = join(directory, 'ibc.json');
   const ibc = (...parameters: string[]) => cli('ibc', ...parameters, '--config', file);
   const configure = (settings: object): void => {
     const pocket = { type: 'potoroo', url: network.url, key_file: network.layout.ownerKey };
-    const hub = { type: 'cosmos', url: proxy.url, key_file: keyFile, gas_price: '0.025stake', ...settings };
+    const hub = { type: 'cosmos', url: proxy.url, key_file: keyFile, gas_price: GAS_PRICE, ...settings };
     writeFileSync(file, JSON.stringify({ chains: { pocket, hub } }));
   };
   mkdirSync(directory);
@@ -63,22 +64,22 @@ export async function testChecks({ network, program, keyFile, relayerAddress, di
       await assert.rejects(ibc('link', 'pocket', 'hub'), new RegExp(`IBC_CHECK_FAILED.*${fix.source}`, 's'));
       assert.deepEqual(loadIbcConfig(file).links, []);
     }
-    assert.equal(await peer.chain.read(clientStateKey('07-tendermint-0')), null);
+    assert.equal(proxy.transactions.size, 0);
   });
 
-  await step('checks: a chain without a staking module is linked with --unbonding-period', async () => {
+  const link = await step('checks: a chain without a staking module is linked with --unbonding-period', async () => {
     proxy.alter = answering('cosmos.staking', NO_MODULE);
     configure({});
     await assert.rejects(ibc('link', 'pocket', 'hub'), /IBC_UNBONDING_UNKNOWN.*--unbonding-period/s);
-    await ibc('link', 'pocket', 'hub', '--unbonding-period', '20d');
+    return (await ibc('link', 'pocket', 'hub', '--unbonding-period', '20d')) as CompleteLink;
   });
 
   await step('checks: relay refuses a node without an index, and waits for one that is down', async () => {
     proxy.alter = NO_INDEX;
     for (const command of [['check'], ['relay', '--once']]) await assert.rejects(ibc(...command), /IBC_CHECK_FAILED/);
-    await peer.transfer({ channel: 'channel-0', receiver: 'nobody', denom: 'uatom', amount: 1n });
+    await peer.transfer({ channel: link.b.channel, receiver: 'nobody', denom: 'uatom', amount: 1n });
     const files = { directory, relayerConfig: file, relayerLog: join(directory, 'relayer.log') };
-    const relayer = relayerProcess(files, { script: BIN, note: console.log });
+    const relayer = relayerProcess(files, { script: ONE_THREAD_BIN, note: console.log });
     const logs = (text: string) =>
       until(text, () => readFileSync(files.relayerLog, 'utf8').includes(text), WAIT_LIMIT_MS);
     proxy.alter = () => '<html>Bad Gateway</html>';
@@ -96,5 +97,4 @@ export async function testChecks({ network, program, keyFile, relayerAddress, di
     }
   });
   proxy.close();
-  await peer.stop();
 }

@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { create, toBinary } from '@bufbuild/protobuf';
 import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
-import {
-  type CosmosPeer,
-  type CosmosTransfer,
-  startCosmosPeer,
-} from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
+import { MsgSendSchema } from '../../../actors/pocket/chain/gen/cosmos/sdk_pb.ts';
+import type { CosmosPeer, CosmosTransfer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
 import { type LoadedKey, loadKey } from '../../../actors/pocket/keys/keystore.ts';
 import { loadIbcConfig, updateIbcConfig } from '../../../config/ibc.ts';
 import { seededRandom } from '../../../runtime/random.ts';
@@ -16,9 +15,10 @@ import { step } from '../../support/step.ts';
 import { cli, WAIT_LIMIT_MS } from '../cosmos/cli.ts';
 import { type Leg, outbound } from '../cosmos/leg.ts';
 import { Link } from '../cosmos/link.ts';
-import { type Network, withNetwork } from '../cosmos/network.ts';
+import type { Network } from '../cosmos/network.ts';
 import { cosmosUser, potorooUser } from '../cosmos/users.ts';
-import { allEnded } from '../cosmos/world.ts';
+import { GAS_PRICE, type World } from '../cosmos/world.ts';
+import { allEnded } from '../support/all-ended.ts';
 import { PotorooNode } from '../support/potoroo-node.ts';
 import { paidOnCosmos, paidOnPotoroo } from './payments.ts';
 import { cosmosDialect } from './proxy/cosmos.ts';
@@ -26,12 +26,13 @@ import { potorooDialect } from './proxy/potoroo.ts';
 import { FaultyProxy, randomFaults } from './proxy/proxy.ts';
 import { commit, sendFromPotoroo, transferOn } from './transfers.ts';
 
-const GENESIS = { features: ['ibc'], empty_block_interval_ms: 3_600_000 };
 /** A short drift lets a short pause stand for a long one. */
 const DRIFT_SECONDS = 4;
 const IDLE_MS = 1_000 * (DRIFT_SECONDS + 1);
 /** For each relayer that shares the machine. */
 const POLL_INTERVAL_MS = 400;
+/** More than a backend of the proxy is ever behind. */
+const LAG_BLOCKS = 8n;
 const SECRETS = { login: 'relayer:open sesame', key: 'key-of-a-provider' };
 /** In each direction. The last one is refused by its destination. */
 const TRANSFERS: readonly Partial<CosmosTransfer>[] = [{}, {}, { receiver: 'nobody' }];
@@ -64,30 +65,27 @@ interface Run {
 }
 
 /** The seeds share one pair of chains. They take each step together, so that the chains are idle in between. */
-export async function testFaults(program: string, directory: string, seeds: readonly number[]): Promise<void> {
+export async function testFaults(world: World, seeds: readonly number[]): Promise<void> {
+  const { network } = world;
+  const { peer } = world.pairs[0]!;
+  const directory = join(world.directory, 'faults');
   mkdirSync(directory);
   writeFileSync(join(directory, 'words'), `${'abandon '.repeat(11)}about`);
   writeFileSync(join(directory, 'login'), `${SECRETS.login}\n`);
   writeFileSync(join(directory, 'headers'), `X-Api-Key: ${SECRETS.key}\n`);
   const keys = await Promise.all(seeds.map((seed) => createKey(directory, seed)));
-  const funded = keys.map((key) => key.cosmos_address);
-  const peer = await startCosmosPeer(program, 'idle-1', funded, ['--idle']);
-  const use = async (network: Network): Promise<void> => {
-    await step('faults: start a Potoroo network without empty blocks', () => network.localnet.start());
-    const owner = await loadKey(network.layout.ownerKey);
-    const pair = { directory, network, node: new PotorooNode(network.url), owner, peer };
-    await fund(pair, keys);
-    const runs = await step(`faults: link finishes in one run, for the seeds ${seeds.join(', ')}`, () =>
-      allEnded(seeds.map((seed, i) => openRun(pair, seed, keys[i]!))),
-    );
-    await relayAll(pair, runs);
-    await allEnded(
-      runs.map((run) => step(`faults: seed ${run.seed} paid for each message once`, () => audit(pair, run))),
-    );
-    for (const { proxies } of runs) for (const side of SIDES) proxies[side].close();
-    await Promise.all([pair.node.close(), ...runs.map(({ link }) => link.close())]);
-  };
-  await withNetwork(directory, use, 1, GENESIS).finally(peer.stop);
+  const owner = await loadKey(network.layout.ownerKey);
+  const pair = { directory, network, node: new PotorooNode(network.url), owner, peer };
+  await fund(pair, keys);
+  const runs = await step(`faults: link finishes in one run, for the seeds ${seeds.join(', ')}`, () =>
+    allEnded(seeds.map((seed, i) => openRun(pair, seed, keys[i]!))),
+  );
+  await relayAll(pair, runs);
+  await allEnded(
+    runs.map((run) => step(`faults: seed ${run.seed} paid for each message once`, () => audit(pair, run))),
+  );
+  for (const { proxies } of runs) for (const side of SIDES) proxies[side].close();
+  await Promise.all([pair.node.close(), ...runs.map(({ link }) => link.close())]);
 }
 
 function createKey(directory: string, seed: number): Promise<RelayerKey> {
@@ -99,7 +97,14 @@ function createKey(directory: string, seed: number): Promise<RelayerKey> {
 async function fund({ node, owner, peer }: Pair, keys: readonly RelayerKey[]): Promise<void> {
   const send = { type: 'utility.MessageSend' as const, from: fromHex(owner.address), amount: 10n ** 9n };
   await Promise.all(keys.map(({ address }) => commit(node, owner, { ...send, to: fromHex(address) })));
-  while ((await peer.chain.head()).height < 10n) await peer.chain.wake();
+  const account = await peer.chain.account();
+  const amount = [{ denom: 'stake', amount: String(send.amount) }];
+  for (const { cosmos_address: toAddress } of keys) {
+    const value = toBinary(MsgSendSchema, create(MsgSendSchema, { fromAddress: peer.address, toAddress, amount }));
+    await account.send([{ typeUrl: '/cosmos.bank.v1beta1.MsgSend', value }]);
+  }
+  const goal = (await peer.chain.head()).height + LAG_BLOCKS;
+  while ((await peer.chain.head()).height < goal) await peer.chain.wake();
 }
 
 async function openRun({ directory, network, owner, peer }: Pair, seed: number, key: RelayerKey): Promise<Run> {
@@ -114,7 +119,7 @@ async function openRun({ directory, network, owner, peer }: Pair, seed: number, 
   const potoroo = { user: potorooUser(network, owner), endpoint: [proxies.potoroo.url, '--key-file', key.path] };
   const cosmos = {
     user: cosmosUser(peer),
-    endpoint: [proxies.cosmos.url, '--key-file', key.path, '--gas-price', '0.025stake', ...credentials],
+    endpoint: [proxies.cosmos.url, '--key-file', key.path, '--gas-price', GAS_PRICE, ...credentials],
   };
   const [a, b] = seed % 2 === 0 ? [potoroo, cosmos] : [cosmos, potoroo];
   const linkOptions = ['--max-clock-drift', `${DRIFT_SECONDS}s`];
@@ -165,14 +170,17 @@ async function withRelayers(runs: readonly Run[], work: () => Promise<void>): Pr
 }
 
 async function send(pair: Pair, runs: readonly Run[], side: Side, changes: readonly Partial<CosmosTransfer>[]) {
-  const transfers = runs.flatMap(({ legs }) => changes.map((change) => ({ ...transferOn(legs[side]), ...change })));
-  if (side === 'cosmos') await pair.peer.transfer(...transfers);
-  else await Promise.all(transfers.map((transfer) => sendFromPotoroo(pair.node, pair.owner, transfer)));
+  for (const { legs } of runs) {
+    const transfers = changes.map((change) => ({ ...transferOn(legs[side]), ...change }));
+    if (side === 'cosmos') await pair.peer.transfer(...transfers);
+    else await Promise.all(transfers.map((transfer) => sendFromPotoroo(pair.node, pair.owner, transfer)));
+  }
 }
 
 async function untilIdle({ node, peer }: Pair): Promise<void> {
   let last = { heights: '', atMs: 0 };
   const isIdle = async (): Promise<boolean> => {
+    await sleep(POLL_INTERVAL_MS);
     const heights = `${await node.height()} ${(await peer.chain.head()).height}`;
     if (heights !== last.heights) last = { heights, atMs: performance.now() };
     return performance.now() - last.atMs > IDLE_MS;
@@ -189,6 +197,7 @@ async function hasNoPackets({ node, peer }: Pair, run: Run, side: Side): Promise
 
 async function untilCleared(pair: Pair, run: Run, side: Side): Promise<void> {
   const isCleared = async (): Promise<boolean> => {
+    await sleep(POLL_INTERVAL_MS);
     await assertNoAlert(run);
     return hasNoPackets(pair, run, side);
   };

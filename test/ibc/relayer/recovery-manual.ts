@@ -1,81 +1,108 @@
 import assert from 'node:assert/strict';
+import { dirname } from 'node:path';
 import { MsgRecoverClient } from 'cosmjs-types/ibc/core/client/v1/tx';
-import { clientStatus, expiryNs } from '../../../actors/pocket/ibc-relayer/core/client.ts';
+import { NS_PER_SECOND, toNs } from '../../../actors/pocket/chain/ibc/tendermint/time.ts';
+import { expiryNs } from '../../../actors/pocket/ibc-relayer/core/client.ts';
 import { LightClient } from '../../../actors/pocket/ibc-relayer/light-client.ts';
-import { type CosmosPeer, startCosmosPeer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
-import { listKeys } from '../../../actors/pocket/keys/keystore.ts';
+import type { CosmosPeer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
+import { updateIbcConfig } from '../../../config/ibc.ts';
 import { until } from '../../support/command.ts';
 import { codeBlocks, pasteIntoShell } from '../../support/pages.ts';
 import { step } from '../../support/step.ts';
 import { cli, WAIT_LIMIT_MS } from '../cosmos/cli.ts';
-import { deliver, homebound, outbound, send, watchBalances } from '../cosmos/leg.ts';
-import { Link, openSequences } from '../cosmos/link.ts';
-import { cosmosUser, potorooUser } from '../cosmos/users.ts';
-import type { Setup } from './setup.ts';
+import { expireClient, openShortLived } from '../cosmos/expiry.ts';
+import { deliver, homebound, type Leg, send, watchBalances } from '../cosmos/leg.ts';
+import { openSequences, type Party } from '../cosmos/link.ts';
+import { DAY_BLOCKS } from '../cosmos/network.ts';
+import { advancePast } from '../cosmos/time.ts';
+import type { World } from '../cosmos/world.ts';
+import { withShortTrust } from '../support/short-trust.ts';
 
 const PAGE = 'docs/ibc/recovery.md';
-/** On a busy machine, `ibc link` can take 50 s from its start to the first update of the client. */
-const TRUSTING_PERIOD = '90s';
-/** Three weeks, instead of two. */
-const UNSTAKING_BLOCKS = '3628800';
+/** Five days, instead of four. */
+const UNSTAKING_BLOCKS = String(5 * DAY_BLOCKS);
 
-/** Lets the client of Potoroo on a Cosmos chain expire, and follows the manual. */
-export async function testRecoveryManual({ network, program, keyFile, relayerAddress, directory }: Setup) {
-  const peer = await startCosmosPeer(program, 'hub-1', [relayerAddress]);
-  const key = (await listKeys(network.layout.accounts)).keys[1]!;
-  const { ownerKey } = network.layout;
-  const pocket = {
-    user: { ...potorooUser(network, key), chain: 'pocket' },
-    endpoint: [network.url, '--key-file', ownerKey],
-  };
-  const hub = {
-    user: { ...cosmosUser(peer), chain: 'hub' },
-    endpoint: [peer.url, '--key-file', keyFile, '--gas-price', '0.025stake'],
-  };
-  const link = await step('recovery: open a channel', () =>
-    Link.open(directory, hub, pocket, { trustingPeriod: TRUSTING_PERIOD }),
+/** Opens a channel whose client on the Cosmos chain expires soon. The chains have the manual's names. */
+export function prepareRecoveryManual(world: World): Promise<Leg> {
+  const { potoroo, cosmos } = world.pairs[0]!;
+  const named = (chain: string, party: Party): Party => ({ ...party, user: { ...party.user, chain } });
+  return step('recovery-manual: open a channel with a short-lived client', () =>
+    openShortLived(world, named('hub', cosmos), named('pocket', potoroo), 50n),
   );
-  const there = outbound(link.from(pocket.user));
-  const { client } = there.to;
-  const follow = (heading: string) => pasteIntoShell(directory, codeBlocks(PAGE, 'sh').get(heading)!);
+}
 
-  await step('recovery: the unstaking time changes, and the client on ibc-go expires', async () => {
-    await deliver(there, 50n);
+/** Lets the client of Potoroo on the Cosmos chain expire, and follows the manual. */
+export async function testRecoveryManual({ network, pairs }: World, there: Leg): Promise<void> {
+  const { peer } = pairs[0]!;
+  const { link } = there;
+  const { ownerKey } = network.layout;
+  await step('recovery-manual: the unstaking time changes, and the client on ibc-go expires', async () => {
     await network.submit('governance', 'change-parameter', ownerKey, 'validator_unstaking_blocks', UNSTAKING_BLOCKS);
-    await until('the client expires', async () => clientStatus(await client.load()) === 'expired', WAIT_LIMIT_MS);
-    assert.match(await follow('Find the client'), /--like 07-tendermint-0/);
+    await expireClient(there.to);
+    assert.match(await follow(there, 'Find the client'), new RegExp(`--like ${there.to.client.id}\\b`));
   });
-  const assertChanges = await watchBalances(there);
-  await send(there, 7n);
 
   await link.withRelayer(async () => {
-    await step('recovery: the relayer keeps the substitute alive beyond its trusting period', async () => {
-      const id = (await follow('Create a substitute')).trim();
-      const substitute = new LightClient(client.host, client.source, id);
-      const firstExpiryNs = expiryNs(await substitute.load());
-      await until('the vote ends', async () => (await peer.chain.head()).timeNs > firstExpiryNs, WAIT_LIMIT_MS);
-      assert.equal(clientStatus(await substitute.load()), 'active');
-      assert.match(await follow('Keep the substitute active'), /^07-tendermint-1 on hub is at height \d+/);
-    });
-    await step("recovery: ibc-go refuses a substitute with today's unbonding period", async () => {
+    await step('recovery-manual: the relayer keeps a substitute alive beyond its trusting period', () =>
+      withShortTrust((periodSeconds) => outliveSubstitute(there, periodSeconds)),
+    );
+    await step("recovery-manual: ibc-go refuses a substitute with today's unbonding period", async () => {
       const plain = await cli<{ client: string }>('ibc', 'create-client', 'hub', 'pocket', '--config', link.config);
-      await assert.rejects(executeProposal(peer, plain.client), /does not match substitute client state/);
+      await assert.rejects(executeProposal(peer, there, plain.client), /does not match substitute client state/);
     });
-    await step("recovery: the manual's proposal passes, and the waiting transfer arrives", async () => {
+    await step("recovery-manual: the manual's proposal passes, and the waiting transfer arrives", async () => {
+      const assertChanges = await watchBalances(there);
+      await send(there, 7n);
+      // The recovered client takes this period, and must not expire again.
+      const substitute = await follow(there, 'Create a substitute', { options: '--trusting-period 1d' });
+      await network.advance();
+      const updated = await follow(there, 'Keep the substitute active', { substitute });
+      assert.match(updated, new RegExp(`^${substitute} on hub is at height \\d+`));
       await assertChanges(-7n, 0n);
-      await executeProposal(peer);
+      await executeProposal(peer, there, substitute);
       await until('the acknowledgement', async () => (await openSequences(there.from)).length === 0, WAIT_LIMIT_MS);
       await assertChanges(-7n, 7n);
     });
   });
-  await step('recovery: the vouchers go home', () => deliver(homebound(there), 57n));
-  await Promise.all([link.close(), peer.stop()]);
+  await step('recovery-manual: the vouchers go home', () => deliver(homebound(there), 57n));
+}
+
+async function outliveSubstitute(there: Leg, periodSeconds: number): Promise<void> {
+  const { client } = there.to;
+  const periodNs = BigInt(periodSeconds) * NS_PER_SECOND;
+  const isCopied = toNs((await client.load()).state.trustingPeriod) === periodNs;
+  // A new client needs a recent header.
+  await there.from.user.advance();
+  const id = await follow(there, 'Create a substitute', {
+    options: isCopied ? '' : `--trusting-period ${periodSeconds}s`,
+  });
+  const substitute = new LightClient(client.host, client.source, id);
+  const created = await substitute.load();
+  assert.equal(toNs(created.state.trustingPeriod), periodNs);
+  await advancePast(there.to, expiryNs(created));
+  await substitute.loadActive();
+  updateIbcConfig(there.link.config, (content) => ({ ...content, substitutes: [] }));
+}
+
+/** A block of the manual, with the real IDs of both clients. */
+function readBlock({ to }: Leg, language: string, heading: string, substitute: string): string {
+  const block = codeBlocks(PAGE, language).get(heading)!.trim();
+  return block.replaceAll(/07-tendermint-[01]/g, (id) => (id.endsWith('0') ? to.client.id : substitute));
+}
+
+async function follow(there: Leg, heading: string, { substitute = '', options = '' } = {}): Promise<string> {
+  const command = `${readBlock(there, 'sh', heading, substitute)} ${options}`;
+  return (await pasteIntoShell(dirname(there.link.config), command)).trim();
 }
 
 /** The test chain has no governance module. Its user signs as the authority instead. */
-async function executeProposal({ chain, address }: CosmosPeer, otherSubstitute?: string): Promise<void> {
-  const { messages } = JSON.parse(codeBlocks(PAGE, 'json').get('On a Cosmos chain')!);
-  const { '@type': typeUrl, subject_client_id: subjectClientId, substitute_client_id } = messages[0];
-  const message = { subjectClientId, substituteClientId: otherSubstitute ?? substitute_client_id, signer: address };
+async function executeProposal({ chain, address }: CosmosPeer, there: Leg, substitute: string): Promise<void> {
+  const { messages } = JSON.parse(readBlock(there, 'json', 'On a Cosmos chain', substitute));
+  const {
+    '@type': typeUrl,
+    subject_client_id: subjectClientId,
+    substitute_client_id: substituteClientId,
+  } = messages[0];
+  const message = { subjectClientId, substituteClientId, signer: address };
   await (await chain.account()).send([{ typeUrl, value: MsgRecoverClient.encode(message).finish() }]);
 }

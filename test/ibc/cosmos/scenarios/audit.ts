@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { STORE } from '../../../../actors/pocket/chain/ibc/testing/provable-state.ts';
 import { step } from '../../../support/step.ts';
+import { auditNodes } from '../../support/audit-nodes.ts';
 import { PotorooNode } from '../../support/potoroo-node.ts';
-import { cli } from '../cli.ts';
 import { assertVerdicts, type Claim, falsify } from '../ics23.ts';
 import { outbound } from '../leg.ts';
 import { stepWithEach, type World } from '../world.ts';
@@ -12,7 +12,7 @@ const KEYS_PER_REQUEST = 32;
 
 /** Checks the state that the scenarios have left. */
 export async function auditWorld(world: World, checker: string): Promise<void> {
-  const { localnet, url, layout } = world.network;
+  const { chain: network, url } = world.network;
   const node = new PotorooNode(url);
   const [entries, summary] = await Promise.all([node.entries(''), node.summary()]).finally(() => node.close());
 
@@ -40,11 +40,10 @@ export async function auditWorld(world: World, checker: string): Promise<void> {
   });
 
   await step('no packet is open, all nodes agree, none has crashed, and db check passes', async () => {
-    assert.deepEqual(summary.packets, []);
-    const { equal, difference } = await localnet.verify(0, []);
-    assert.ok(equal, String(difference));
-    await localnet.countRestarts();
-    assert.deepEqual([localnet.nodeRestarts, localnet.actorRestarts], [0, 0]);
-    await cli('db', 'check', '--home', layout.home(1));
+    assert.deepEqual(
+      summary.packets.filter(({ channel_id }) => !world.abandoned.has(channel_id)),
+      [],
+    );
+    await auditNodes(network);
   });
 }

@@ -60,6 +60,7 @@ async function expose(network: Network, route: Route, { isTruthFirst, isSlashed 
     const newest = await client.source.latestHeader();
     return newest.header.height > view.latest.height + 1n && newest;
   };
+  await network.advance(2);
   const truth = await until('a new checkpoint', findTruth, WAIT_LIMIT_MS);
   if (isTruthFirst) await client.host.submit(await client.updatesTo(view, truth));
 
@@ -75,8 +76,10 @@ async function expose(network: Network, route: Route, { isTruthFirst, isSlashed 
   await link.withRelayer(async () => {
     await until('the client is frozen', async () => clientStatus(await client.load()) === 'frozen', WAIT_LIMIT_MS);
     const areSlashed = async () => (await readStakes()).every((stake, i) => i >= FORGERS.length || stake < before[i]!);
-    if (isSlashed) await until('the signers are slashed', areSlashed, WAIT_LIMIT_MS);
+    if (isSlashed) await network.chain.advanceDuring(until('the signers are slashed', areSlashed, WAIT_LIMIT_MS));
   });
+  // Evidence that is still in a mempool would slash now.
+  await network.advance();
   const percent = BigInt((await network.client.params()).get('double_sign_burn_percentage')!);
   const expected = before.map((stake, i) =>
     isSlashed && i < FORGERS.length ? stake - (stake * percent) / 100n : stake,

@@ -1,5 +1,7 @@
+import { NS_PER_MS } from '../../../../actors/pocket/chain/ibc/tendermint/time.ts';
 import { addressToHex } from '../../../../sdk/client.ts';
 import { deliver, homebound, type Leg, outbound, SHORT_TIMEOUT_MS, send, watchBalances } from '../leg.ts';
+import { advancePast } from '../time.ts';
 import { type Pair, stepWithEach, type World } from '../world.ts';
 
 /** Go escapes some of these characters in JSON, and JavaScript does not. */
@@ -34,6 +36,8 @@ async function refund(legs: readonly [Leg, Leg]): Promise<void> {
     await send(leg, 30n, { receiver: leg.from.user.address });
     await send(leg, 4n, { timeoutMs: SHORT_TIMEOUT_MS });
   }
+  const timeoutNs = BigInt(Date.now() + SHORT_TIMEOUT_MS) * NS_PER_MS;
+  await Promise.all(legs.map(({ to }) => advancePast(to, timeoutNs)));
   await assertChanges(-34n, -34n);
   await legs[0].link.relay({ received: 2, acknowledged: 2, timed_out: 2 });
   await assertChanges(0n, 0n);

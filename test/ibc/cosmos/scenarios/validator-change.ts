@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
 import type { Chain } from '../../../../actors/pocket/ibc-relayer/core/chain.ts';
-import { until } from '../../../support/command.ts';
 import { step } from '../../../support/step.ts';
-import { WAIT_LIMIT_MS } from '../cli.ts';
 import { deliver, outbound } from '../leg.ts';
 import type { Network } from '../network.ts';
 import { storedHeights, submitUpdate } from '../updates.ts';
@@ -38,7 +36,7 @@ async function unstakeFirst(network: Network, chain: Chain): Promise<bigint> {
     (await chain.validators(height)).validators.some((validator) => toHex(validator.address) === address);
   let height = BigInt((await network.submit('validator', 'unstake', path)).height);
   const hasLeft = async (): Promise<boolean> => !(await isSigner((await chain.latestHeader()).header.height));
-  await until('a checkpoint of the new validators', hasLeft, WAIT_LIMIT_MS);
+  await network.chain.advanceUntil('a checkpoint of the new validators', hasLeft);
   while (await isSigner(height + 1n)) height++;
   return height;
 }

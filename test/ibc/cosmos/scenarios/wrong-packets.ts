@@ -8,6 +8,7 @@ import { until } from '../../../support/command.ts';
 import { WAIT_LIMIT_MS } from '../cli.ts';
 import { type Leg, outbound, SHORT_TIMEOUT_MS, send, watchBalances } from '../leg.ts';
 import { type End, openSequences, type Route } from '../link.ts';
+import { advancePast } from '../time.ts';
 import { stepWithEach, type World } from '../world.ts';
 
 /** How each kind of chain words a refusal. A message that fails for another reason has tested nothing. */
@@ -41,8 +42,7 @@ async function relayByHand(leg: Leg, other: Route): Promise<void> {
   };
   const [packet, late] = await until('both packets are indexed', findPackets, WAIT_LIMIT_MS);
   assert.equal(parseTransferData(packet.data)!.sender, from.user.address);
-  const isLate = async () => (await to.client.host.head()).timeNs > late.timeoutTimestamp;
-  await until('the timeout passes', isLate, WAIT_LIMIT_MS);
+  await advancePast(to, late.timeoutTimestamp);
   const debit = -AMOUNT - LATE_AMOUNT;
 
   const [receiveLate, receive] = await prove(
