@@ -1,9 +1,10 @@
 import { ibcLocalnetLayout, type Side } from '../../../local-network/files.ts';
-import { WITH_OUTAGES } from '../../support/networks/chain-driver.ts';
 import { TestNetwork } from '../../support/networks/test-network.ts';
 import type { Mode } from '../../support/networks/test-node.ts';
 import type { ScenarioContext } from '../../support/scenario.ts';
 
+/** Empty blocks let packets time out, and clients expire. A leader that is down delays a block by this long. */
+const INTERVALS = { empty_block_interval_ms: 4_000 };
 /** The shortest epochs, so that a run crosses many. Neither downtime nor a slash unstakes a validator. */
 const PARAMS = { validator_epoch_blocks: '4', validator_maximum_missed_blocks: '100000', validator_minimum_stake: '1' };
 
@@ -26,13 +27,13 @@ export async function startPair(scenario: ScenarioContext, { validatorsOfB, vict
   const b = await TestNetwork.start(layout.b.directory, {
     validators: validatorsOfB,
     mode: (number) => modeOf('b', number),
-    genesis: { ...WITH_OUTAGES, features: ['ibc'], params: { ...PARAMS, validator_unstaking_blocks: '2419200' } },
+    genesis: { ...INTERVALS, features: ['ibc'], params: { ...PARAMS, validator_unstaking_blocks: '2419200' } },
   });
   scenario.defer(() => b.stop());
   const a = await TestNetwork.start(layout.a.directory, {
     validators: 4,
     mode: 'process',
-    genesis: { ...WITH_OUTAGES, params: PARAMS },
+    genesis: { ...INTERVALS, params: PARAMS },
   });
   scenario.defer(() => a.stop());
   return { ...scenario, a, b, modeOf };

@@ -12,7 +12,6 @@ import { NodeClient } from '../../../sdk/node/node-client.ts';
 import { until } from '../../support/command.ts';
 import { setConfig } from '../../support/edit-config.ts';
 import { fetchText } from '../../support/http.ts';
-import { databaseProcesses } from '../../support/networks/database-processes.ts';
 import { waitForHeight } from '../../support/networks/heights.ts';
 import type { TestNetwork } from '../../support/networks/test-network.ts';
 import { createNode } from '../../support/networks/test-node.ts';
@@ -124,11 +123,7 @@ function sendBothWays(pair: Pair, link: CompleteLink, amount: number, timeout: s
 }
 
 async function loseHalf(network: TestNetwork): Promise<void> {
-  const databases = LOST.map((number) => databaseProcesses(network.node(number).home)[0]!);
-  const killing = network.control('kill', ...LOST);
-  // A node's database server would outlive it.
-  for (const pid of databases) process.kill(pid, 'SIGQUIT');
-  await killing;
+  await network.control('stop', ...LOST);
   await network.until('both have halted at one height', async () => {
     const health = await Promise.all(REMAINING.map((number) => fetchText(`${network.node(number).rpc_url}/v1/health`)));
     if (!health.every((text) => text.includes('NO_QUORUM'))) return false;

@@ -31,8 +31,8 @@ export async function testTransfers(pair: Pair, users: UsersBySide, relayers: re
   const sent = await step('give every user vouchers, in three epochs with different powers', () =>
     grantVouchers(users),
   );
-  const victims = nameProcesses(pair, relayers);
   for (const [index, kill] of kills.entries()) {
+    const victims = nameProcesses(pair, relayers, kills.slice(index + 1));
     const share = plan.transfers.filter((_, i) => i % kills.length === index);
     await step(`kill -9 ${kill.targets.join(' and ')} during ${share.length} transfers`, async () => {
       const sending = share.map((one, i) => sleep(i * TRANSFER_INTERVAL_MS).then(() => send(users, one)));
@@ -60,13 +60,15 @@ export async function testTransfers(pair: Pair, users: UsersBySide, relayers: re
   await step('all nodes agree, and db check passes on each', () => Promise.all([pair.a, pair.b].map(auditNodes)));
 }
 
-function nameProcesses(pair: Pair, relayers: readonly LocalNode[]): Map<string, Victim> {
+/** A node returns as a process only if a later kill needs that. */
+function nameProcesses(pair: Pair, relayers: readonly LocalNode[], later: readonly Kill[]): Map<string, Victim> {
   const victims = new Map<string, Victim>(relayers.map((relayer, i) => [`relayer ${i + 1}`, relayer]));
   for (const side of SIDES) {
     for (const number of pair[side].numbers) {
+      const isKilledAgain = later.some(({ targets }) => targets.includes(side + number));
       victims.set(side + number, {
         kill: () => pair[side].control('kill', number),
-        start: () => pair[side].restartAs(number, 'process'),
+        start: () => pair[side].restartAs(number, isKilledAgain ? 'process' : 'shared'),
       });
     }
   }
