@@ -14,8 +14,6 @@ export function openShortLived(
   amount: bigint,
 ): Promise<Leg> {
   return withShortTrust(async (periodSeconds) => {
-    // A new client needs a recent header.
-    await other.user.advance();
     const link = await openLink(host, other, `${periodSeconds}s`);
     const leg = outbound(link.from((host.user.kind === 'potoroo' ? host : other).user));
     await deliver(leg, amount).catch((error: unknown) => {

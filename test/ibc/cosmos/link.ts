@@ -68,6 +68,8 @@ export class Link {
     for (const { user, endpoint } of [a, b]) await cli('ibc', 'add-chain', user.chain, ...endpoint, '--config', file);
     updateIbcConfig(file, (content) => ({ ...content, poll_interval_ms: POLL_INTERVAL_MS }));
     if (trustingPeriod !== undefined) {
+      // Without a recent header, the command waits before it wakes the chain.
+      await b.user.advance();
       const options = ['--trusting-period', trustingPeriod, '--config', file];
       const { client } = await cli<{ client: string }>('ibc', 'create-client', ...names, ...options);
       const links = [{ a: { chain: names[0], client }, b: { chain: names[1] } }];
