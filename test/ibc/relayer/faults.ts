@@ -205,15 +205,24 @@ async function untilCleared(pair: Pair, run: Run, side: Side): Promise<void> {
 }
 
 /** The conditions of the four alerts, without their delays. A round that takes a client for expired also fails. */
-async function assertNoAlert({ seed, link }: Run): Promise<void> {
+async function assertNoAlert({ seed, link, legs }: Run): Promise<void> {
   const url = readFileSync(loadIbcConfig(link.config).telemetry.address_file, 'utf8').trim();
   const metrics = await fetchText(`${url}/metrics`);
-  const values = (name: string): number[] =>
-    [...metrics.matchAll(new RegExp(`^potoroo_ibc_${name}\\{.*\\} (\\S+)$`, 'gm'))].map(([, value]) => Number(value));
+  const values = (name: string, label = ''): number[] =>
+    [...metrics.matchAll(new RegExp(`^potoroo_ibc_${name}\\{.*${label}.*\\} (\\S+)$`, 'gm'))].map(([, value]) =>
+      Number(value),
+    );
+  const isExpiring = (side: Side): boolean => {
+    const label = `chain="${legs[side].from.user.chain}"`;
+    return (
+      Math.min(...values('client_expiry_seconds', label)) <
+      Math.max(...values('client_trusting_period_seconds', label)) / 2
+    );
+  };
   const alerts = {
     failing: values('relayer_failures_total').length > 0,
     frozen: values('client_frozen').includes(1),
-    expiring: Math.min(...values('client_expiry_seconds')) < Math.max(...values('client_trusting_period_seconds')) / 2,
+    expiring: SIDES.some(isExpiring),
     balanceLow: Math.min(...values('relayer_balance')) < Math.max(...values('relayer_min_balance')),
   };
   assert.ok(!Object.values(alerts).includes(true), `seed ${seed}: ${JSON.stringify(alerts)}`);
