@@ -13,12 +13,9 @@ import { cosmosUser, potorooUser } from './users.ts';
 
 /** The lowest gas price of the chain with ibc-go 10. */
 export const GAS_PRICE = '0.05stake';
-/**
- * By the major version of ibc-go. Like Potoroo, the chain with version 10 makes blocks only for transactions, and one of
- * its blocks has too little gas for a full batch of packets.
- */
+/** By the major version of ibc-go. Like Potoroo, the chain with version 10 makes blocks only for transactions. */
 const CHAIN_FLAGS = {
-  10: ['--idle', '--block', '100ms', '--min-gas-price', GAS_PRICE, '--max-gas', '2000000'],
+  10: ['--idle', '--block', '100ms', '--min-gas-price', GAS_PRICE],
   8: [],
 };
 
@@ -38,8 +35,9 @@ export interface World extends ScenarioContext {
   readonly network: Network;
   /** The first has ibc-go 10. */
   readonly pairs: readonly Pair[];
-  /** The relayer's key on Cosmos chains. */
+  /** The relayer's key on Cosmos chains, and its address. */
   readonly keyFile: string;
+  readonly relayerAddress: string;
   /** The channels on Potoroo whose client expired too early. A packet may be left in them. */
   readonly abandoned: Set<string>;
   /** As Link.open, in a new directory. The link is closed at the end. */
@@ -91,6 +89,7 @@ export async function startWorld(
     network,
     pairs: await allEnded(versions.map(connect)),
     keyFile,
+    relayerAddress: key.cosmos_address,
     abandoned: new Set(),
     openLink,
   };

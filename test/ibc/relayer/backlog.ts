@@ -6,14 +6,16 @@ import { MsgDelegate } from 'cosmjs-types/cosmos/staking/v1beta1/tx';
 import { QueryEscrowAddressRequest, QueryEscrowAddressResponse } from 'cosmjs-types/ibc/applications/transfer/v1/query';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Finding } from '../../../actors/pocket/ibc-relayer/check/finding.ts';
-import type { CosmosPeer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
+import { trustsValidatorsOf } from '../../../actors/pocket/ibc-relayer/core/client.ts';
+import { type CosmosPeer, startCosmosPeer } from '../../../actors/pocket/ibc-relayer/testing/cosmos-peer.ts';
 import { listKeys, loadKey } from '../../../actors/pocket/keys/keystore.ts';
 import { updateIbcConfig } from '../../../config/ibc.ts';
-import { until } from '../../support/command.ts';
+import { retryUntil, until } from '../../support/command.ts';
 import { step } from '../../support/step.ts';
 import { cli, WAIT_LIMIT_MS } from '../cosmos/cli.ts';
 import { type Leg, outbound, send } from '../cosmos/leg.ts';
 import type { Network } from '../cosmos/network.ts';
+import { buildProgram } from '../cosmos/programs.ts';
 import { cosmosUser, potorooUser } from '../cosmos/users.ts';
 import type { World } from '../cosmos/world.ts';
 import { PotorooNode } from '../support/potoroo-node.ts';
@@ -26,15 +28,20 @@ import { sendFromPotoroo, transferOn } from './transfers.ts';
 const TRANSFERS_AT_ONCE = 15;
 const KEPT_BLOCKS = 60;
 const FAULTS = { burst: 100, maxBodyBytes: 100_000, dropEvery: 5, keptBlocks: KEPT_BLOCKS };
+/** The chain asks for twice the relayer's `gas_price`, and a block has too little gas for a full batch. */
+const CHAIN_FLAGS = ['--min-gas-price', '0.05stake', '--max-gas', '2000000'];
 /** The relayer gives up a dropped transaction on Potoroo after 60 blocks. */
 const EXPIRY_BLOCKS = 61;
-/** Between two steps of the Cosmos chain, while the relayer works. */
+/** Between two polls, while the relayer works. */
 const PAUSE_MS = 500;
 
 /** @param packets in each direction. Each moves one token */
-export async function testBacklog({ network, pairs, keyFile, openLink }: World, packets: number): Promise<void> {
+export async function testBacklog(world: World, packets: number): Promise<void> {
   assert.ok(packets > 0 && packets % TRANSFERS_AT_ONCE === 0, `--packets must be a multiple of ${TRANSFERS_AT_ONCE}`);
-  const { peer } = pairs[0]!;
+  const { network, keyFile, relayerAddress, openLink, defer } = world;
+  // The shared chain cannot change its validators, because its staking module would keep it from being idle.
+  const peer = await startCosmosPeer(buildProgram('chain10'), 'public-1', [relayerAddress], CHAIN_FLAGS);
+  defer(peer.stop);
   const proxies = [
     await FaultyProxy.start(network.url, potorooDialect()),
     await FaultyProxy.start(peer.url, cosmosDialect()),
@@ -45,14 +52,13 @@ export async function testBacklog({ network, pairs, keyFile, openLink }: World, 
     user: potorooUser(network, key),
     endpoint: [proxies[0].url, '--key-file', network.layout.ownerKey],
   };
-  // The chain asks for twice this gas price.
   const fees = ['--gas-price', '0.025stake', '--max-gas-price', '0.1stake'];
   const cosmos = { user: cosmosUser(peer), endpoint: [proxies[1].url, '--key-file', keyFile, ...fees] };
   const link = await step('backlog: open a channel', () => openLink(potoroo, cosmos));
   const linkedAt = (await peer.chain.head()).height;
   const legs = [outbound(link.from(potoroo.user)), outbound(link.from(cosmos.user))] as const;
   const direct = { potoroo: node, cosmos: peer };
-  const advance = createDriver(network, peer, proxies[0]);
+  const advance = createDriver(network, proxies[0]);
 
   await step(`backlog: send ${packets} transfers in each direction`, async () => {
     const sender = await loadKey(key.path);
@@ -90,7 +96,14 @@ export async function testBacklog({ network, pairs, keyFile, openLink }: World, 
     await step(
       'backlog: the link survives a change of the Cosmos validators that the endpoint then prunes',
       async () => {
-        await untilHidden(peer, await replaceValidator(peer));
+        // The change is pruned only after the relayer has passed it, which it must do without a packet.
+        proxies[1].faults = { ...FAULTS, keptFrom: Number((await peer.chain.head()).height) };
+        const changedAt = await replaceValidator(peer);
+        const { header } = await peer.chain.latestHeader();
+        const isUpdated = async () => trustsValidatorsOf(await legs[0].from.client.load(), header);
+        await retryUntil('the client trusts the new validators', isUpdated, WAIT_LIMIT_MS, advance);
+        proxies[1].faults = FAULTS;
+        await untilHidden(peer, changedAt);
         await Promise.all(legs.map((leg) => send(leg, 1n)));
         await untilCleared(direct, legs, packets, advance);
         await assertTotals(direct, legs, packets + 1);
@@ -108,19 +121,20 @@ interface Direct {
 }
 
 /** Returns a function that makes the blocks after which the relayer replaces a dropped transaction. */
-function createDriver(network: Network, { chain }: CosmosPeer, { counts }: FaultyProxy): () => Promise<void> {
+function createDriver(network: Network, { counts }: FaultyProxy): () => Promise<void> {
   let expired = 0;
   return async () => {
-    await Promise.all([chain.wake(), sleep(PAUSE_MS)]);
+    await sleep(PAUSE_MS);
     const { dropped = 0 } = counts;
     if (dropped > expired) await network.advance(EXPIRY_BLOCKS);
     expired = dropped;
   };
 }
 
-/** Advances until the proxy no longer serves this height. */
+/** Waits until the proxy no longer serves this height. */
 async function untilHidden({ chain }: CosmosPeer, height: bigint): Promise<void> {
-  while ((await chain.head()).height <= height + BigInt(KEPT_BLOCKS + 2)) await chain.wake();
+  const isHidden = async (): Promise<boolean> => (await chain.head()).height > height + BigInt(KEPT_BLOCKS + 2);
+  await until(`height ${height} is hidden`, isHidden, WAIT_LIMIT_MS);
 }
 
 /** The time limit starts again whenever a packet is settled, so it does not depend on the speed of the machine. */
@@ -171,10 +185,6 @@ async function replaceValidator({ chain, address }: CosmosPeer): Promise<bigint>
     amount,
   });
   await (await chain.account()).send([{ typeUrl: MsgDelegate.typeUrl, value: delegate.finish() }]);
-  await until(
-    'the other validator proposes',
-    async () => (await chain.wake().then(proposer)) !== before,
-    WAIT_LIMIT_MS,
-  );
+  await until('the other validator proposes', async () => (await proposer()) !== before, WAIT_LIMIT_MS);
   return (await chain.head()).height;
 }

@@ -30,13 +30,13 @@ export function cosmosDialect(): Dialect {
     accepted: jsonReply({ result: { code: 0 } }),
     failure: errorReply('no healthy upstream'),
     async answer(exchange) {
-      const { body, lagBlocks, keptBlocks = Infinity, forward } = exchange;
+      const { body, lagBlocks, keptBlocks = Infinity, keptFrom = Infinity, forward } = exchange;
       const { method, params } = JSON.parse(body) as Call;
       const mayBePruned = keptBlocks < Infinity && (method === 'status' || params.height !== undefined);
       if (lagBlocks === 0 && !mayBePruned) return forward();
       const status = await resultOf(exchange, { method: 'status', params: {} });
       const tip = Number(status.sync_info.latest_block_height);
-      const [lowest, height] = [Math.max(1, tip - keptBlocks), Math.max(1, tip - lagBlocks)];
+      const [lowest, height] = [Math.max(1, Math.min(tip - keptBlocks, keptFrom)), Math.max(1, tip - lagBlocks)];
       if (params.tx !== undefined) return refuseSequence(params.tx, tip, height) ?? forward();
       if (method !== 'status') return answerAt(exchange, lowest, height);
       const { header } = (await resultOf(exchange, { method: 'commit', params: { height: String(height) } }))

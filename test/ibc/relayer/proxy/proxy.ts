@@ -27,6 +27,8 @@ export interface Faults {
   readonly dropEvery?: number;
   /** Older blocks of a Cosmos chain are hidden. */
   readonly keptBlocks?: number;
+  /** The blocks from this height on are not hidden, however old. */
+  readonly keptFrom?: number;
 }
 
 export type Fault = 'lagged' | 'failed' | 'delayed' | 'limited' | 'tooLarge' | 'dropped' | 'pruned';
@@ -43,6 +45,7 @@ export interface Exchange {
   /** How far the backend that got this request is behind. */
   readonly lagBlocks: number;
   readonly keptBlocks: number | undefined;
+  readonly keptFrom: number | undefined;
   count(fault: Fault): void;
   forward(body?: string): Promise<Reply>;
 }
@@ -121,7 +124,7 @@ export class FaultyProxy {
   async #respond(request: IncomingMessage, body: string): Promise<Reply> {
     const refusal = this.#refuse(request, body);
     if (refusal !== undefined) return refusal;
-    const { lag, failShare, delayShare, keptBlocks } = this.faults;
+    const { lag, failShare, delayShare, keptBlocks, keptFrom } = this.faults;
     const isFailing = this.#draw('failed', failShare);
     if (isFailing && this.#random.fraction() < 0.5) return this.#fail(request);
     const reply = await this.#answer({
@@ -129,6 +132,7 @@ export class FaultyProxy {
       body,
       lagBlocks: this.#draw('lagged', lag?.share) ? lag!.blocks : 0,
       keptBlocks,
+      keptFrom,
       count: (fault) => this.#count(fault),
       forward: (sent = body) => this.#forward(request, sent),
     });
