@@ -144,7 +144,7 @@ async function checkKey({ key_file: path, password_file }: NodeConfig['signer'])
 }
 
 /** Inputs to the actors' configuration that do not come from config.json. */
-export interface DerivedConfig {
+interface DerivedConfig {
   readonly genesisFile: PinnedGenesis;
   readonly databaseUrl: string;
 }
@@ -153,7 +153,7 @@ export interface DerivedConfig {
  * The supervision tree, in start order. An actor whose state derives from another is that actor's dependent. A failing
  * API or metrics server must not stop a validator, so these have their own groups, which back off and retry.
  */
-export function supervisionGroups(
+function supervisionGroups(
   { config, home, version }: NodeOptions,
   { genesisFile: { source, genesis }, databaseUrl }: DerivedConfig,
 ): GroupSpec[] {

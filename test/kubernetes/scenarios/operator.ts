@@ -55,7 +55,7 @@ export async function operatorScenario(cluster: Cluster, isLong: boolean): Promi
   await cluster.deleteNamespace(NAMESPACE);
 }
 
-/** operator/core/plan.test.ts has the further cases of `runLong`, in virtual time. */
+/** operator/core/plan.integration.test.ts has the further cases of `runLong`, in virtual time. */
 async function runShort(cluster: Cluster): Promise<void> {
   await step('create the network', () => create(cluster));
   await step('no pod is replaced by one that the cluster would refuse', () => checkDryRun(cluster));

@@ -16,12 +16,7 @@ export class LocalNetwork extends NetworkView {
 
   /** A new network with quick blocks. */
   static quick(directory: string, ...options: string[]): LocalNetwork {
-    return LocalNetwork.quickWithParams(directory, {}, ...options);
-  }
-
-  /** A new network with quick blocks, and these chain parameters in place of the local defaults. */
-  static quickWithParams(directory: string, params: Record<string, string>, ...options: string[]): LocalNetwork {
-    return LocalNetwork.withGenesis(directory, { ...QUICK, params }, ...options);
+    return LocalNetwork.withGenesis(directory, QUICK, ...options);
   }
 
   /** A new network with these genesis entries in place of the local defaults. */
