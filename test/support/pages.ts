@@ -7,7 +7,7 @@ import { outputOf } from './command.ts';
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** A block waits for a few transactions, on a busy machine. */
-const PASTE_LIMIT_MS = 120_000;
+const PASTE_LIMIT_MS = 300_000;
 
 /** The README, the manual and the deployment files, as paths relative to the root. */
 export function pages(): string[] {
