@@ -30,6 +30,9 @@ export interface DriveOptions {
   readonly transfers?: number;
 }
 
+/** Many sessions or epochs of a local network. */
+const MAX_STEPS = 200;
+
 /** A chain that stands still is not out of date, and an actor that waits for the CPU has not stalled. */
 const PATIENT: ConfigChanges = {
   servicer: { max_chain_age_ms: 2 * ON_DEMAND.empty_block_interval_ms },
@@ -151,12 +154,11 @@ export class TestNetwork extends NetworkView {
   }
 
   /** Advances until something holds that depends on blocks alone. Use `until` for what takes time. */
-  async advanceUntil<T>(what: string, poll: Poll<T>, options: DriveOptions & { maxSteps?: number } = {}): Promise<T> {
-    const { maxSteps = 200 } = options;
+  async advanceUntil<T>(what: string, poll: Poll<T>, options: DriveOptions = {}): Promise<T> {
     for (let steps = 0; ; steps++) {
       const found = await poll();
       if (found !== undefined && found !== false) return found;
-      if (steps === maxSteps) throw new Error(`not after ${maxSteps} blocks or more: ${what}\n${this.output}`);
+      if (steps === MAX_STEPS) throw new Error(`not after ${MAX_STEPS} blocks or more: ${what}\n${this.output}`);
       await this.advance(1, options);
     }
   }
