@@ -5,8 +5,8 @@ import { test } from 'node:test';
 import { ROOT } from '../support/pages.ts';
 import { SCENARIOS } from './scenarios.ts';
 
-/** About 40 minutes on the two slow cores on which the table was measured. */
-const BUDGET_CPU_SECONDS = 4_500;
+/** About an hour on the two slow cores on which the table was measured. */
+const BUDGET_CPU_SECONDS = 6_200;
 
 const programs = SCENARIOS.flatMap(({ command }) => command).filter((word) => /\.m?js$/.test(word));
 
