@@ -12,6 +12,7 @@ const BENCHMARKS: Readonly<Record<string, readonly [summary: string, run: () => 
   'catch-up': ['time for a wiped node to sync, from blocks or from a snapshot', () => import('./catch-up.ts')],
   state: ['cost of a block with a million accounts; memory and start time of a full state', () => import('./state.ts')],
   sql: ['time of the obvious SQL queries on a long chain, and the cost of their rows', () => import('./sql.ts')],
+  actors: ['CPU time of a call to an actor, compared with piscina and comlink', () => import('./actors.ts')],
   restarts: ['recovery time of each actor after a crash', () => import('./restarts.ts')],
   soak: ['growth of memory, threads, descriptors and files over an hour', () => import('./soak.ts')],
   endurance: ['growth of each actor, table and file in an hour of mixed load', () => import('./endurance.ts')],

@@ -1,0 +1,96 @@
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join, resolve } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { percentile } from '../local-network/report.ts';
+import type { Sample } from './actors/sample.ts';
+import { WORKLOADS } from './actors/workloads.ts';
+import { describeMachine, ROOT, today, writeResult } from './support/measure.ts';
+import { choices, parseOptions } from './support/options.ts';
+import { table } from './support/table.ts';
+
+const SAMPLE = fileURLToPath(import.meta.resolve('./actors/sample.js'));
+const SAMPLE_TIMEOUT_MS = 600_000;
+const START = 'start and first call, ms';
+const COMPLETE = { runs: 5, calls: 10_000, only: Object.keys(WORKLOADS).join() };
+
+const flags = parseOptions({ ...COMPLETE, beside: undefined });
+const workloads = choices('only', flags.only, Object.keys(WORKLOADS));
+
+interface Column {
+  readonly title: string;
+  readonly library: string;
+  /** The URL of `potoroo/actors` in another checkout. */
+  readonly bundle?: string;
+}
+
+function versionIn(directory: string): string {
+  return JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')).version;
+}
+
+function dependency(library: string): Column {
+  return { title: `${library} ${versionIn(join(ROOT, 'node_modules', library))}`, library };
+}
+
+function otherBuild(checkout: string): Column {
+  const path = createRequire(resolve(checkout, 'package.json')).resolve('potoroo/actors');
+  return { title: `Potoroo ${versionIn(checkout)}`, library: 'potoroo', bundle: pathToFileURL(path).href };
+}
+
+function sample({ library, bundle }: Column, workload: string, calls: number): Sample {
+  const env = { ...process.env, ACTORS_BUNDLE: bundle };
+  const options = { env, encoding: 'utf8', timeout: SAMPLE_TIMEOUT_MS } as const;
+  return JSON.parse(execFileSync(process.execPath, [SAMPLE, library, workload, `${calls}`], options));
+}
+
+const own: Column = { title: '`potoroo/actors`', library: 'potoroo' };
+const comlink = dependency('comlink');
+const columns = [
+  own,
+  ...(flags.beside === undefined ? [] : [otherBuild(flags.beside)]),
+  dependency('piscina'),
+  comlink,
+];
+
+// Fills the file and code caches.
+for (const column of columns) sample(column, 'serial', 1);
+const figures: { row: string; column: Column; value: number }[] = [];
+for (let run = 0; run < flags.runs; run += 1) {
+  for (const workload of workloads) {
+    for (const column of run % 2 === 0 ? columns : columns.toReversed()) {
+      const { startMs, callUs } = sample(column, workload, flags.calls);
+      figures.push({ row: WORKLOADS[workload]!.title, column, value: callUs }, { row: START, column, value: startMs });
+    }
+  }
+}
+
+function summarize(row: string, column: Column): { library: string; median: number; min: number; max: number } {
+  const values = figures
+    .filter((figure) => figure.row === row && figure.column === column)
+    .map(({ value }) => Number(value.toPrecision(3)));
+  return { library: column.title, median: percentile(values, 50), min: Math.min(...values), max: Math.max(...values) };
+}
+
+const rows = [...workloads.map((workload) => WORKLOADS[workload]!.title), START].map((row) => ({
+  row,
+  libraries: columns.map((column) => summarize(row, column)),
+  beside_comlink: Number((summarize(row, own).median / summarize(row, comlink).median).toFixed(2)),
+}));
+const text = `# Actor library, ${today()}
+
+\`npm run bench -- actors --runs ${flags.runs} --calls ${flags.calls}\` on ${describeMachine()}.
+
+CPU time of the whole process for an echo on one worker thread: the median, and the range of the samples.
+
+${table(
+  ['', ...columns.map(({ title }) => title), `${own.title} ÷ comlink`],
+  rows.map(({ row, libraries, beside_comlink }) => [
+    row,
+    ...libraries.map(({ median, min, max }) => `${median} (${min} to ${max})`),
+    beside_comlink,
+  ]),
+)}`;
+const isComplete = flags.only === COMPLETE.only && flags.runs >= COMPLETE.runs && flags.calls >= COMPLETE.calls;
+if (isComplete) writeResult(flags.out, 'actors', { rows }, text);
+else process.stdout.write(text);

@@ -1,0 +1,3 @@
+export default function echo(body: object): object {
+  return body;
+}
