@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { setFlagsFromString } from 'node:v8';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { instantiateSync } from '@assemblyscript/loader';
 import { CodedError, isTrap, KERNEL_TRAP } from '../runtime/errors.ts';
+import { withRelaxedSimd } from '../runtime/v8-flags.ts';
 
 /** The kernels, wasm/assembly/NAME.ts. */
 export type KernelName = 'ed25519' | 'hash' | 'trie';
@@ -65,18 +65,13 @@ function fusesMultiplyAdd(): boolean {
 }
 
 /**
- * Node 20 has the relaxed multiply-add behind a process-wide V8 flag. The flag is set only during compilation: with
- * changed flags, Node ignores its code cache and every thread starts a quarter slower.
+ * Node 20 has the relaxed multiply-add behind a V8 flag, which only the main thread sets. Other threads get that build
+ * through `shareKernels`.
  * @throws WebAssembly.CompileError if V8 does not support the instruction at all
  */
 function compile(bytes: Uint8Array<ArrayBuffer>): WebAssembly.Module {
   if (WebAssembly.validate(bytes)) return new WebAssembly.Module(bytes);
-  setFlagsFromString('--experimental-wasm-relaxed-simd');
-  try {
-    return new WebAssembly.Module(bytes);
-  } finally {
-    setFlagsFromString('--no-experimental-wasm-relaxed-simd');
-  }
+  return withRelaxedSimd(() => new WebAssembly.Module(bytes));
 }
 
 /**

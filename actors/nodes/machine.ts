@@ -1,10 +1,8 @@
 import type { Logger } from 'pino';
 import { thisMachine } from '../../runtime/io/process/machine.ts';
+import { givenHeapFlags } from '../../runtime/supervision/worker-process.ts';
 import { requireAddressSpace } from '../../wasm/address-space.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
-
-/** V8 would apply these to every thread, in place of the thread's own limit. */
-const HEAP_OPTION = /--max[-_](?:old[-_]space|heap)[-_]size/;
 
 /**
  * Prepares this process for actors, and logs what their defaults are derived from.
@@ -15,6 +13,6 @@ export function prepareMachine(log: Logger): void {
   requireAddressSpace(machine.address_space_gb);
   const wasm = shareKernels(machine.wasm);
   log.info({ ...machine, wasm, node: process.version }, 'machine');
-  const [option] = HEAP_OPTION.exec(`${process.execArgv} ${process.env.NODE_OPTIONS}`) ?? [];
+  const option = givenHeapFlags()[0]?.split('=')[0];
   if (option !== undefined) log.warn(`${option} does not apply to actors. Their limit is supervision.max_heap_mb`);
 }

@@ -8,6 +8,7 @@ import type { GroupSpec } from '../../runtime/supervision/child-spec.ts';
 import type { MainPart } from '../../runtime/supervision/main-actor.ts';
 import { Supervisor } from '../../runtime/supervision/supervisor.ts';
 import type { TracingOptions } from '../../runtime/tracing/span.ts';
+import { adoptNodeFlags } from '../../runtime/v8-flags.ts';
 import { homeLayout } from '../home-layout.ts';
 
 /** What the node process provides to its actors. */
@@ -36,6 +37,7 @@ export function createSupervisor(
   main?: MainPart,
 ): Supervisor {
   const { crashes, deadLetters } = homeLayout(home);
+  adoptNodeFlags();
   return new Supervisor({
     groups,
     clock: systemClock,

@@ -1,5 +1,6 @@
-import { getHeapStatistics, setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import type { Session } from 'node:inspector/promises';
+import { getHeapStatistics } from 'node:v8';
+import { measureMemory, runInNewContext } from 'node:vm';
 import type { FlightRecorder } from './flight-recorder.ts';
 
 /** A heap that grows slowly is rarely collected, so its live size would be out of date for hours. */
@@ -15,29 +16,62 @@ const SETTLED_MS = 20_000;
  */
 export class Collector {
   readonly #box: FlightRecorder;
+  readonly #maxExternalBytes: number;
   /** Only a full collection finalizes an object. */
   readonly #witnesses = new FinalizationRegistry(() => this.#collected());
-  #forcedMs: number;
+  #refreshedMs: number;
+  #collection: Promise<void> | undefined;
 
-  constructor(box: FlightRecorder, nowMs: number) {
+  constructor(box: FlightRecorder, maxExternalMb: number, nowMs: number) {
     this.#box = box;
-    this.#forcedMs = nowMs;
+    this.#maxExternalBytes = maxExternalMb * 2 ** 20;
+    this.#refreshedMs = nowMs;
     this.#witnesses.register({}, null);
   }
 
-  /** Collects if the heap is above its limit, so that garbage is never taken for a leak. Call it before a heartbeat. */
-  check(nowMs: number): void {
-    const usedBytes = getHeapStatistics().used_heap_size;
-    const isStale = nowMs - this.#forcedMs >= MAX_AGE_MS && usedBytes < QUICK_BYTES;
-    if (!isStale && usedBytes <= this.#box.heapLimitBytes) return;
-    if (!collectGarbage()) return;
-    this.#forcedMs = nowMs;
-    this.#box.recordLiveHeap(getHeapStatistics().used_heap_size);
+  /** Calls `report`, after a collection if the thread is above a limit, so that garbage is never taken for a leak. */
+  check(nowMs: number, report: () => void): void {
+    const { used_heap_size: usedBytes, external_memory: externalBytes } = getHeapStatistics();
+    if (usedBytes > this.#box.heapLimitBytes || this.#exceedsExternalLimit(externalBytes)) {
+      this.#collection ??= this.#collect().then(() => {
+        this.#collection = undefined;
+        this.#recordLiveHeap();
+        report();
+      });
+      return;
+    }
+    if (nowMs - this.#refreshedMs >= MAX_AGE_MS && usedBytes < QUICK_BYTES) this.#refresh(nowMs);
+    report();
+  }
+
+  #exceedsExternalLimit(bytes: number): boolean {
+    return bytes > this.#maxExternalBytes + this.#box.reservedBytes;
+  }
+
+  async #collect(): Promise<void> {
+    const gc = findExposedGc();
+    if (gc === undefined) return collectWithoutFlag();
+    gc();
+    // Buffers are freed in the background, and the next collection waits for that.
+    if (this.#exceedsExternalLimit(getHeapStatistics().external_memory)) gc();
+  }
+
+  /** This only serves a node's statistics, which are not worth the slower kind of collection. */
+  #refresh(nowMs: number): void {
+    this.#refreshedMs = nowMs;
+    const gc = findExposedGc();
+    if (gc === undefined) return;
+    gc();
+    this.#recordLiveHeap();
   }
 
   #collected(): void {
-    this.#box.recordLiveHeap(getHeapStatistics().used_heap_size);
+    this.#recordLiveHeap();
     this.#witnesses.register({}, null);
+  }
+
+  #recordLiveHeap(): void {
+    this.#box.recordLiveHeap(getHeapStatistics().used_heap_size);
   }
 }
 
@@ -46,24 +80,39 @@ export class Collector {
  * shrinks the young generation. This one takes about three times as long, so it runs once.
  */
 export function compactAfterStart(): void {
-  const compact = (): void => {
+  const compact = async (): Promise<void> => {
     if (getHeapStatistics().used_heap_size >= QUICK_BYTES) return;
+    const gc = findExposedGc();
+    if (gc === undefined) return collectWithoutFlag();
     // With options, Node.js 20 collects only the young generation.
-    collectGarbage();
-    collectGarbage({ type: 'major', flavor: 'last-resort' });
+    gc();
+    gc({ type: 'major', flavor: 'last-resort' });
   };
   setTimeout(compact, SETTLED_MS).unref();
 }
 
-let gc: ((...options: object[]) => void) | undefined;
+type Gc = (options?: object) => void;
 
-/** False if another thread reset the flag too early. It is reset because V8 rejects its code cache while it is set. */
-function collectGarbage(...options: object[]): boolean {
-  if (gc === undefined) {
-    setFlagsFromString('--expose-gc');
-    gc = runInNewContext('globalThis.gc');
-    setFlagsFromString('--no-expose-gc');
+let exposedGc: Gc | undefined;
+let session: Session | undefined;
+
+/** A new context has `gc` while `--expose-gc` is set, as it is in a node between starts (v8-flags.ts). */
+function findExposedGc(): Gc | undefined {
+  exposedGc ??= runInNewContext('globalThis.gc');
+  return exposedGc;
+}
+
+/** Collects and compacts in a later task. The inspector's session stays within this thread, and opens no port. */
+async function collectWithoutFlag(): Promise<void> {
+  try {
+    const inspector = await import('node:inspector/promises');
+    if (session === undefined) {
+      session = new inspector.Session();
+      session.connect();
+    }
+    await session.post('HeapProfiler.collectGarbage');
+  } catch {
+    // The permission model forbids the inspector. This collects too, but prints that it is experimental.
+    await measureMemory({ execution: 'eager' });
   }
-  gc?.(...options);
-  return gc !== undefined;
 }

@@ -30,6 +30,8 @@ export interface WorkerStart {
   readonly beatMs: number;
   /** The limit of its live heap. */
   readonly maxHeapMb: number;
+  /** The limit of its live buffers and WebAssembly memory. */
+  readonly maxExternalMb: number;
   /** Absent if tracing is disabled. */
   readonly tracing?: TracingOptions | undefined;
 }

@@ -91,6 +91,10 @@ export class FlightRecorder {
     return heapLimitOf(this.#box);
   }
 
+  get reservedBytes(): number {
+    return this.#box[HEAD.reserved]!;
+  }
+
   /** Records the size of the heap after a full garbage collection. */
   recordLiveHeap(bytes: number): void {
     this.#box[HEAD.liveHeap] = bytes;

@@ -45,7 +45,7 @@ export function serveActor(load: Load, started: () => void = () => undefined): v
     host: undefined,
     isReady: false,
   };
-  const beat = keepBeating(thread, start.beatMs);
+  const beat = keepBeating(thread, start);
   expose({ ...createControl(start, thread), beat } satisfies WorkerControl, nodeEndpoint(parentPort!));
 }
 
@@ -76,14 +76,15 @@ function notify(notice: Notice): void {
 }
 
 /** Starts the heartbeats, and returns a function that adds one. */
-function keepBeating(thread: Thread, beatMs: number): () => void {
-  const collector = new Collector(thread.box, systemClock.monotonicMs());
+function keepBeating(thread: Thread, { beatMs, maxExternalMb }: WorkerStart): () => void {
+  const collector = new Collector(thread.box, maxExternalMb, systemClock.monotonicMs());
   let beats = 0;
   let cpuSeconds = 0;
   let dueMs = Number.POSITIVE_INFINITY;
   const beat = (lateMs = 0): void => {
-    collector.check(systemClock.monotonicMs());
-    thread.box.beat(systemClock.monotonicMs(), cpuSeconds, { lateMs, waiting: thread.host?.waiting ?? 0 });
+    collector.check(systemClock.monotonicMs(), () => {
+      thread.box.beat(systemClock.monotonicMs(), cpuSeconds, { lateMs, waiting: thread.host?.waiting ?? 0 });
+    });
   };
   const tick = (): void => {
     if (beats++ % BEATS_PER_CPU_READING === 0) cpuSeconds = threadCpuSeconds();

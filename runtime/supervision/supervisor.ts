@@ -5,6 +5,7 @@ import { CodedError, toErrorRecord } from '../errors.ts';
 import type { LogLevel, LogOptions } from '../logging/logging.ts';
 import type { Random } from '../random.ts';
 import type { TracingOptions } from '../tracing/span.ts';
+import { whileStarting } from '../v8-flags.ts';
 import { type Child, detach, markRunning, statusOf } from './child.ts';
 import type { ActorStatus, Fault, GroupSpec } from './child-spec.ts';
 import { ConnectionManager } from './connections.ts';
@@ -20,7 +21,6 @@ import { restartSet } from './restart-set.ts';
 import { type ActorThread, type Death, type Threads, workerThreads } from './thread.ts';
 import { unstartedThread } from './unstarted-thread.ts';
 import { Watchdog, watchIntervalMs } from './watchdog.ts';
-import { whileStarting } from './worker-process.ts';
 
 export interface SupervisorOptions {
   /** In start order. Groups are stopped in reverse order. */
@@ -407,6 +407,7 @@ export class Supervisor {
         quarantine: this.#records.quarantine(spec.name),
         beatMs: watchIntervalMs(spec.limits),
         maxHeapMb: spec.limits.maxHeapMb,
+        maxExternalMb: spec.limits.maxExternalMb,
         tracing: this.#options.tracing,
       },
       {
@@ -536,7 +537,8 @@ export class Supervisor {
     try {
       await this.#bringUp([group], members, async (incarnations) => {
         for (const incarnation of incarnations) incarnation.child.phase = 'readying';
-        void this.#getReady(incarnations);
+        // A thread writes its code cache when it is ready.
+        void whileStarting(() => this.#getReady(incarnations));
       });
     } catch (error) {
       if (this.#stopping) return;

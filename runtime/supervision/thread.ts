@@ -1,4 +1,4 @@
-import { Worker } from 'node:worker_threads';
+import { Worker, type WorkerOptions } from 'node:worker_threads';
 import { type Remote, transfer, wrap } from 'comlink';
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
 import {
@@ -16,8 +16,9 @@ import { EXTENSION } from '../built.ts';
 import { afterAwake, type Clock } from '../clock.ts';
 import { CodedError, fromErrorRecord, toErrorRecord } from '../errors.ts';
 import type { LogLevel } from '../logging/logging.ts';
+import { suspendHeapSize } from '../v8-flags.ts';
 import { ControlCalls } from './control-calls.ts';
-import { leaveDeletedDirectory, residentBytes } from './worker-process.ts';
+import { givenHeapFlags, leaveDeletedDirectory, residentBytes } from './worker-process.ts';
 
 /**
  * The young generation size of a thread. With seven threads at maximum load, 24 MB instead of V8's default of 48 saves
@@ -105,6 +106,17 @@ export const workerThreads: Threads = {
   residentBytes,
 };
 
+/** Creates a worker whose `resourceLimits` apply even if the process was given a heap size. */
+function createWorker(entry: URL, options: WorkerOptions): Worker {
+  const restore = suspendHeapSize(givenHeapFlags());
+  try {
+    return new Worker(entry, options).once('online', restore).once('exit', restore);
+  } catch (error) {
+    restore();
+    throw error;
+  }
+}
+
 /** A worker thread with its control calls, each raced against death and a deadline. */
 export class WorkerThread implements ActorThread {
   readonly died: Promise<Death>;
@@ -122,7 +134,7 @@ export class WorkerThread implements ActorThread {
     this.#name = start.name;
     this.#options = options;
     const workerData: WorkerStart = { ...start, box: this.box };
-    this.#worker = new Worker(new URL(options.entry ?? `../worker${EXTENSION}`, import.meta.url), {
+    this.#worker = createWorker(new URL(options.entry ?? `../worker${EXTENSION}`, import.meta.url), {
       name: start.name,
       workerData,
       resourceLimits: {

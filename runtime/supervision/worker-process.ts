@@ -1,28 +1,21 @@
 /** What worker threads need from the process that they run in. */
 import { realpathSync } from 'node:fs';
-import { setFlagsFromString } from 'node:v8';
+import { totalmem } from 'node:os';
 
-/**
- * The percentage by which an old generation grows before it is collected. Actor heaps are small, and V8 also counts the
- * frames and buffers that they hold, so by default it would collect every other second. This value relies on the single
- * malloc arena that the launcher sets, which reuses the memory of the collected buffers.
- */
-const HEAP_GROWTH = 150;
+const HEAP_SIZE = /--max[-_](?:old[-_]space|heap)[-_]size=\d+/g;
+/** Node.js turns this option into `--max-old-space-size`. */
+const HEAP_PERCENTAGE = /.*--max[-_]old[-_]space[-_]size[-_]percentage[= ]([\d.]+)/;
 
-/** The number of thread starts in progress in this process. */
-let starts = 0;
+/** Read at once, because a program may later change NODE_OPTIONS for its child processes. */
+const GIVEN_OPTIONS = [process.env.NODE_OPTIONS, ...process.execArgv].join(' ').replaceAll('"', '');
 
-/**
- * Runs `start` with V8's default flags, and applies HEAP_GROWTH afterwards. With changed flags, V8 rejects its code
- * cache and a start takes 50% longer. A heap size from NODE_OPTIONS would also replace the limit of every thread.
- */
-export async function whileStarting<T>(start: () => Promise<T>): Promise<T> {
-  if (starts++ === 0) setFlagsFromString('--heap-growing-percent=0 --max-old-space-size=0 --max-heap-size=0');
-  try {
-    return await start();
-  } finally {
-    if (--starts === 0) setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH}`);
-  }
+/** The V8 flags with which this process was given a heap size. A later one overrides an earlier one. */
+export function givenHeapFlags(): string[] {
+  const flags = GIVEN_OPTIONS.match(HEAP_SIZE) ?? [];
+  const percentage = HEAP_PERCENTAGE.exec(GIVEN_OPTIONS)?.[1];
+  if (percentage === undefined) return flags;
+  const memoryMb = Math.floor(Math.min(totalmem(), process.constrainedMemory() || Infinity) / 2 ** 20);
+  return [...flags, `--max-old-space-size=${Math.floor((memoryMb * Number(percentage)) / 100)}`];
 }
 
 /**

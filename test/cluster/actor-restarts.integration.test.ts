@@ -25,11 +25,6 @@ import { PrivateBuild } from './private-build.ts';
 const BLOCKS_AFTER = 2;
 /** The other node accepts transfers while the target cannot. */
 const LOAD = { via: 2, transfers: 5, pauseMs: 1_000 };
-/**
- * A thread that starts just while another has set a V8 flag rewrites its code cache. If restarts ignored the cache,
- * the file of every killed actor would change.
- */
-const MAX_RECOMPILED = 2;
 
 const build = new PrivateBuild();
 let network: TestNetwork;
@@ -59,16 +54,14 @@ before(async () => {
   scraper = new Scraper(metrics_url);
   scraper.start(250);
   compiledBefore = build.readCacheTimes();
-  assert.ok(compiledBefore.size > MAX_RECOMPILED);
+  assert.ok(compiledBefore.size > 0);
 });
 
 afterEach(() => {
   assert.deepEqual(network.exits, []);
   assert.deepEqual(scraper.falls, [], 'a counter decreased');
   assert.deepEqual(safety.contradictions, [], 'the signer double-signed');
-  const now = build.readCacheTimes();
-  const recompiled = [...compiledBefore.keys()].filter((file) => now.get(file) !== compiledBefore.get(file));
-  assert.ok(recompiled.length <= MAX_RECOMPILED, `${recompiled.join(', ')} were compiled again`);
+  assert.deepEqual(build.readCacheTimes(), compiledBefore, 'an actor was compiled again');
 });
 
 after(async () => {
@@ -110,6 +103,15 @@ async function crash(actor: string, faults: readonly Fault[]): Promise<void> {
     await advance(1);
   }
 }
+
+test('a restart writes a missing code cache, which all later restarts use', async () => {
+  build.removeCache('signer');
+  assert.equal(build.readCacheTimes().size, compiledBefore.size - 1);
+  await killActors(['signer']);
+  assert.equal(build.readCacheTimes().size, compiledBefore.size);
+  compiledBefore = build.readCacheTimes();
+  await killActors(['signer']);
+});
 
 test('rpc: clients get retryable errors, and accepted transactions are not lost', async () => {
   const clients = new RetryingClients(network.node(1).rpc_url, new TransactionSource(loadKeysOf(network.layout)), 2);

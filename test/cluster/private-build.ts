@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, statSync, symlinkSync } from 'node:fs';
+import { cpSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { BUILT } from '../../runtime/built.ts';
@@ -22,8 +22,17 @@ export class PrivateBuild {
 
   /** The modification time of each complete file of the code cache. */
   readCacheTimes(): Map<string, number> {
-    const directory = join(this.#root, 'dist/threads/compiled');
+    const directory = this.#cacheDirectory;
     const files = readdirSync(directory).filter((file) => file.endsWith(process.arch));
     return new Map(files.map((file) => [file, statSync(join(directory, file)).mtimeMs]));
+  }
+
+  removeCache(actor: string): void {
+    const files = readdirSync(this.#cacheDirectory).filter((file) => file.startsWith(`${actor}-`));
+    for (const file of files) rmSync(join(this.#cacheDirectory, file));
+  }
+
+  get #cacheDirectory(): string {
+    return join(this.#root, 'dist/threads/compiled');
   }
 }

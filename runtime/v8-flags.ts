@@ -1,0 +1,67 @@
+/**
+ * The only module that changes V8's flags. They belong to the whole process, so only the main thread changes them.
+ * V8 stamps a code cache with the flags at the time of writing, and rejects it under any others.
+ */
+import { setFlagsFromString } from 'node:v8';
+import { isMainThread } from 'node:worker_threads';
+
+/**
+ * The flags of a node between starts. An old generation grows by 150% before it is collected: actor heaps are small, and
+ * V8 also counts the frames and buffers that they hold, so by default it would collect every other second. This relies on
+ * the launcher's single malloc arena, which reuses the memory of collected buffers. `gc` is for actor/collector.ts.
+ */
+const NODE_RUNNING = '--heap-growing-percent=150 --expose-gc';
+/** V8's defaults. With any others, Node.js cannot use the code cache of its own modules, and a start takes 50% longer. */
+const NODE_STARTING = '--heap-growing-percent=0 --no-expose-gc';
+/** A heap size for the process would replace the limit of every new thread. */
+const NO_HEAP_SIZE = '--max-old-space-size=0 --max-heap-size=0';
+
+let isNode = false;
+/** The calls of `whileStarting`, and of `suspendHeapSize`, that are in progress. */
+let starts = 0;
+let suspensions = 0;
+
+function setFlags(flags: string): void {
+  if (isMainThread) setFlagsFromString(flags);
+}
+
+/** Declares that this process is a node, before its first actor starts. Any other program keeps its own flags. */
+export function adoptNodeFlags(): void {
+  isNode = true;
+  setFlags(NO_HEAP_SIZE);
+}
+
+/** Keeps a node's flags at their defaults during `start`, which must include reading and writing the code cache. */
+export async function whileStarting<T>(start: () => Promise<T>): Promise<T> {
+  if (!isNode) return start();
+  if (starts++ === 0) setFlags(NODE_STARTING);
+  try {
+    return await start();
+  } finally {
+    if (--starts === 0) setFlags(NODE_RUNNING);
+  }
+}
+
+/**
+ * Lifts a program's heap size while a thread creates its heap. Existing heaps keep their limits.
+ * @param given the flags with which the program has set a size, if any
+ * @returns a function that restores them. Only its first call counts.
+ */
+export function suspendHeapSize(given: readonly string[]): () => void {
+  let isSuspended = !isNode && given.length > 0;
+  if (isSuspended && suspensions++ === 0) setFlags(NO_HEAP_SIZE);
+  return () => {
+    if (isSuspended && --suspensions === 0) setFlags(given.join(' '));
+    isSuspended = false;
+  };
+}
+
+/** Enables relaxed SIMD, which is off in Node.js 20, during `compile`. A node compiles before it starts any thread. */
+export function withRelaxedSimd<T>(compile: () => T): T {
+  setFlags('--experimental-wasm-relaxed-simd');
+  try {
+    return compile();
+  } finally {
+    setFlags('--no-experimental-wasm-relaxed-simd');
+  }
+}
