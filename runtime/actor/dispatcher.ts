@@ -19,12 +19,6 @@ export interface Route {
   readonly handler: Handler;
 }
 
-export interface Arrival {
-  readonly envelope: WireEnvelope;
-  /** The window credit that the sender spent on it. */
-  readonly weight: number;
-}
-
 /**
  * The fingerprint that identifies a message across incarnations. It is 0 for messages that must never be quarantined:
  * those without a body, which cannot be told apart, and the runtime's own metrics requests.
@@ -53,36 +47,36 @@ export class Dispatcher {
   }
 
   /** Drops the message instead if its deadline has passed or it is quarantined. */
-  handle(from: string, link: Link, { envelope: wire, weight }: Arrival, route: Route): Promise<void> | undefined {
+  handle(from: string, link: Link, wire: WireEnvelope, route: Route): Promise<void> | undefined {
     const { clock, metrics, quarantine } = this.#options;
     const nowMs = clock.monotonicMs();
     if (wire.deadlineMs > 0 && nowMs > wire.deadlineMs) {
       metrics.dropped(route.lane, 'asker_gave_up');
-      link.finished(route.lane, weight);
+      link.finished(route.lane, wire);
       return undefined;
     }
     const boxed = { from, op: wire.op, type: wire.type, fingerprint: nameOf(wire) };
     const refusal = quarantine.refusal(boxed, wire.body, nowMs);
     if (refusal) {
       metrics.dropped(route.lane, 'dead_letter');
-      link.finished(route.lane, weight);
+      link.finished(route.lane, wire);
       if (wire.id !== 0) link.refuse(wire.id, toErrorRecord(refusal), wire.trace);
       return undefined;
     }
     const nowUs = Number(clock.monotonicNs() / 1000n);
     metrics.hop(from, Math.max(0, nowUs - wire.sentUs) / 1e6);
     metrics.handled(route.lane);
-    return this.#run(link, { envelope: wire, weight }, route, boxed);
+    return this.#run(link, wire, route, boxed);
   }
 
-  #run(link: Link, { envelope: wire, weight }: Arrival, route: Route, boxed: BoxedMessage): Promise<void> | undefined {
+  #run(link: Link, wire: WireEnvelope, route: Route, boxed: BoxedMessage): Promise<void> | undefined {
     const { clock, fail, recorder, box } = this.#options;
     const entry = box.begin(boxed, clock.now());
     const span = recorder?.begin(wire.trace, route.name, wire.sentUs);
     const answer = (reply: unknown): void => {
       box.ends(entry);
       span?.end('');
-      link.finished(route.lane, weight);
+      link.finished(route.lane, wire);
       if (wire.id !== 0) link.reply(wire.id, (reply ?? {}) as object, wire.trace);
     };
     const refuse = (error: unknown): void => {
@@ -90,7 +84,7 @@ export class Dispatcher {
       if (ends) box.blame(entry);
       box.ends(entry);
       span?.end(toErrorRecord(error).code);
-      link.finished(route.lane, weight);
+      link.finished(route.lane, wire);
       if (wire.id !== 0) link.refuse(wire.id, toErrorRecord(error), wire.trace);
       if (ends) fail(error);
     };

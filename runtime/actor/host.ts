@@ -7,13 +7,13 @@ import { Link } from '../messaging/link.ts';
 import { Mailbox } from '../messaging/mailbox.ts';
 import { numbered } from '../messaging/numbering.ts';
 import type { Protocol } from '../messaging/protocol.ts';
-import { frameCodec, OBSERVE, OP, type Op } from '../messaging/wire.ts';
+import { frameCodec, OBSERVE, OP, type Op, type WireEnvelope } from '../messaging/wire.ts';
 import type { Random } from '../random.ts';
 import type { SpanRecorder } from '../tracing/recorder.ts';
 import type { Recorded, Tracer } from '../tracing/span.ts';
 import type { ActorDefinition, Behaviour, Context, Observation } from './actor.ts';
 import type { Notice, Quarantined } from './control.ts';
-import { type Arrival, Dispatcher, type Handler, type Route } from './dispatcher.ts';
+import { Dispatcher, type Handler, type Route } from './dispatcher.ts';
 import { createRecorderMemory, FlightRecorder } from './flight-recorder.ts';
 import { type HostMetrics, hostMetrics } from './host-metrics.ts';
 import { createPeer } from './peer.ts';
@@ -178,7 +178,7 @@ export class ActorHost {
       clock,
       schedule: (task) => schedule(task),
       events: {
-        receive: (envelope, weight) => this.#receive(binding.peer, link, { envelope, weight }),
+        receive: (envelope) => this.#receive(binding.peer, link, envelope),
         acknowledged,
         closed: (byUs) => this.#closed(binding, link, byUs),
         dropped: (lane, reason) => this.#metrics.dropped(lane, reason),
@@ -262,14 +262,14 @@ export class ActorHost {
     );
   }
 
-  #receive(from: string, link: Link, arrival: Arrival): void {
-    const { op, type } = arrival.envelope;
+  #receive(from: string, link: Link, envelope: WireEnvelope): void {
+    const { op, type } = envelope;
     const route = op === OP.observe ? this.#observeRoute(type) : this.#route(from, op, type);
     if (!route) {
       this.#fail(new CodedError('MESSAGE_UNKNOWN', `${from} sent a message that is not declared`, { op, type }));
       return;
     }
-    this.#mailbox.put({ lane: route.lane, run: () => this.#dispatcher.handle(from, link, arrival, route) });
+    this.#mailbox.put({ lane: route.lane, run: () => this.#dispatcher.handle(from, link, envelope, route) });
   }
 
   #observeRoute(type: number): Route {

@@ -10,7 +10,7 @@ import { frameCodec, OP, type WireEnvelope } from './wire.ts';
 const LANE: Lane = 'bulk';
 
 /** Two ends of a link in one thread. `receive` handles the messages of the second. */
-function pair(receive: (envelope: WireEnvelope, weight: number, finished: (weight: number) => void) => void) {
+function pair(receive: (envelope: WireEnvelope, finished: () => void) => void) {
   const tasks: (() => void)[] = [];
   const schedule = (task: () => void) => tasks.push(task);
   const clock = new VirtualClock();
@@ -38,7 +38,7 @@ function pair(receive: (envelope: WireEnvelope, weight: number, finished: (weigh
     });
   const a = end(0, {});
   const b: Link = end(1, {
-    receive: (envelope, weight) => receive(envelope, weight, (spent) => b.finished(LANE, spent)),
+    receive: (envelope) => receive(envelope, () => b.finished(LANE, envelope)),
   });
   const drain = () => {
     for (let task = tasks.shift(); task; task = tasks.shift()) task();
@@ -50,10 +50,10 @@ const tell = (link: Link, bytes: number) => link.tell(OP.tell, 0, LANE, { text: 
 
 test('credit is returned in full even if the handler modifies the message', () => {
   let received = 0;
-  const { a, drain, dropped } = pair(({ body }, weight, finished) => {
+  const { a, drain, dropped } = pair(({ body }, finished) => {
     received++;
     (body as { data: Uint8Array | null }).data = null;
-    finished(weight);
+    finished();
   });
   const large = WINDOW[LANE].bytes / 4;
   for (let i = 0; i < 40; i++) {
@@ -77,7 +77,7 @@ test('the queue for a slow peer is bounded in bytes, not only in messages', () =
 
 test('everything is delivered when both windows are full and neither end receives until it has finished sending', () => {
   const backlog: (() => void)[] = [];
-  const { a, drain } = pair((_, weight, finished) => backlog.push(() => finished(weight)));
+  const { a, drain } = pair((_, finished) => backlog.push(finished));
   let accepted = 0;
   while (tell(a, 1_000)) accepted++;
   drain();

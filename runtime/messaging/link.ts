@@ -44,13 +44,8 @@ interface PendingAsk {
   reject(error: Error): void;
 }
 
-interface Outgoing {
-  envelope: WireEnvelope;
-  weight: number;
-}
-
 interface SendLane {
-  waiting: Outgoing[];
+  waiting: WireEnvelope[];
   waitingBytes: number;
   messages: number;
   bytes: number;
@@ -63,8 +58,8 @@ interface ReceiveLane {
 
 /** The callbacks of a link's owner. */
 export interface LinkEvents {
-  /** A tell, ask, event or observe arrived; `finished` must be called with its weight once it is handled or refused. */
-  receive(envelope: WireEnvelope, weight: number): void;
+  /** A tell, ask, event or observe arrived; `finished` must be called once it is handled or refused. */
+  receive(envelope: WireEnvelope): void;
   /** A frame from the peer's current incarnation has arrived, which acknowledges the connection. */
   acknowledged(): void;
   /** The link has closed, either from this side or because the port closed. */
@@ -178,7 +173,7 @@ export class Link {
 
   #envelope(op: Op, type: number, id: number, trace: string, deadlineMs: number, body: unknown): WireEnvelope {
     const sentUs = Number(this.#options.clock.monotonicNs() / 1000n);
-    return { op, type, id, trace, sentUs, deadlineMs, body };
+    return { op, type, id, trace, sentUs, deadlineMs, weight: 0, body };
   }
 
   #enqueue(lane: Lane, envelope: WireEnvelope): boolean {
@@ -187,24 +182,24 @@ export class Link {
       return false;
     }
     const send = this.#send[lane];
-    const outgoing = { envelope, weight: estimateSize(envelope.body) };
-    if (send.waiting.length === 0 && hasRoom(lane, send, outgoing.weight)) {
-      this.#dispatch(send, outgoing);
+    envelope.weight = estimateSize(envelope.body);
+    if (send.waiting.length === 0 && hasRoom(lane, send, envelope.weight)) {
+      this.#dispatch(send, envelope);
       return true;
     }
-    if (!mayWait(lane, send, outgoing.weight)) {
+    if (!mayWait(lane, send, envelope.weight)) {
       this.#options.events.dropped(lane, 'waiting_room_full');
       return false;
     }
-    send.waiting.push(outgoing);
-    send.waitingBytes += outgoing.weight;
+    send.waiting.push(envelope);
+    send.waitingBytes += envelope.weight;
     return true;
   }
 
-  #dispatch(send: SendLane, outgoing: Outgoing): void {
+  #dispatch(send: SendLane, envelope: WireEnvelope): void {
     send.messages++;
-    send.bytes += outgoing.weight;
-    this.#push(outgoing.envelope);
+    send.bytes += envelope.weight;
+    this.#push(envelope);
   }
 
   #push(envelope: WireEnvelope): void {
@@ -267,12 +262,11 @@ export class Link {
       else ask.reject(fromErrorRecord(envelope.body as ErrorRecord));
       return;
     }
-    // Weigh the message before its handler can modify it. Any difference from the credit spent would leak permanently.
-    this.#options.events.receive(envelope, estimateSize(envelope.body));
+    this.#options.events.receive(envelope);
   }
 
   /** Returns the credit of a handled message with the next frame, or in a separate frame once enough is due. */
-  finished(lane: Lane, weight: number): void {
+  finished(lane: Lane, { weight }: WireEnvelope): void {
     const receive = this.#receive[lane];
     receive.handled++;
     receive.bytes += weight;

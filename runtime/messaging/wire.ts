@@ -26,6 +26,8 @@ export interface WireEnvelope {
   sentUs: number;
   /** The deadline of the request on the monotonic clock, or 0 for none. */
   deadlineMs: number;
+  /** The window credit that the sender spent on it, which the receiver returns. 0 for replies. */
+  weight: number;
   /** Message, reply, or error record. */
   body: unknown;
 }
@@ -46,7 +48,7 @@ export interface Frame {
   envelopes: WireEnvelope[];
 }
 
-const ENVELOPE_FIELDS = ['op', 'type', 'id', 'trace', 'sentUs', 'deadlineMs', 'body'];
+const ENVELOPE_FIELDS = ['op', 'type', 'id', 'trace', 'sentUs', 'deadlineMs', 'weight', 'body'];
 const FRAME_FIELDS = ['from', 'to', 'hello', 'handled', 'weight', 'envelopes'];
 const ERROR_FIELDS = ['code', 'message', 'data'];
 
@@ -114,18 +116,19 @@ export function errorBody(record: ErrorRecord): ErrorRecord {
   return { code: record.code, message: record.message, data: { ...record.data } };
 }
 
-/** Cost of an envelope besides its binary payload, bytes; an estimate, equal on both ends. */
+/** Cost of an envelope besides its payload, in bytes. */
 const ENVELOPE_WEIGHT = 64;
 
 /**
- * The bytes that a message counts against the window: a flat cost plus its binary payload, searched to a depth of three
- * levels (a list of records with binary fields). Both ends compute it from the same content.
+ * The bytes that a message counts against the window: a flat cost plus its bytes and text, searched to a depth of three
+ * levels (a list of records with binary fields).
  */
 export function estimateSize(body: unknown): number {
   return ENVELOPE_WEIGHT + payload(body, 3);
 }
 
 function payload(value: unknown, depth: number): number {
+  if (typeof value === 'string') return value.length;
   if (typeof value !== 'object' || value === null) return 8;
   if (value instanceof Uint8Array) return value.length;
   if (depth === 0) return 8;
