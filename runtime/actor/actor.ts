@@ -50,6 +50,8 @@ export interface ActorDefinition<P extends Protocol, C> {
   readonly listens: readonly Protocol[];
   /** True if it may collect the metrics of all other threads (`Context.observe`). */
   readonly observes?: boolean;
+  /** True if a sample of a message says nothing about it. The quarantine then reads every message in full. */
+  readonly hasOpaqueBodies?: boolean;
   /** Creates the actor. Peers may be down or not connected yet, so contact them in `ready`. */
   start(context: Context<P, C>): Behaviour<P, C> | Promise<Behaviour<P, C>>;
 }

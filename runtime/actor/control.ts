@@ -6,7 +6,7 @@ import type { TracingOptions } from '../tracing/span.ts';
 import type { ActorDefinition } from './actor.ts';
 import type { ThreadFault } from './fault.ts';
 
-/** A request that crashed earlier incarnations of the actor. This incarnation refuses it. */
+/** A request that crashed earlier incarnations of the actor. This one refuses it, unless it is only a sample. */
 export interface Quarantined {
   readonly fingerprint: number;
   /** When the quarantine expires, on the monotonic clock. */

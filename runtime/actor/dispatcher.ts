@@ -5,7 +5,6 @@ import type { Lane } from '../messaging/protocol.ts';
 import { OP, type WireEnvelope } from '../messaging/wire.ts';
 import type { SpanRecorder } from '../tracing/recorder.ts';
 import type { Envelope } from './actor.ts';
-import { fingerprint } from './fingerprint.ts';
 import type { BoxedMessage, FlightRecorder } from './flight-recorder.ts';
 import type { HostMetrics } from './host-metrics.ts';
 import type { Quarantine } from './quarantine.ts';
@@ -13,19 +12,12 @@ import type { Quarantine } from './quarantine.ts';
 export type Handler = (body: object, envelope: Envelope) => unknown;
 
 export interface Route {
+  /** Tells the kinds of message apart, and is the same in every incarnation. */
+  readonly id: number;
   /** The message name, for traces. */
   readonly name: string;
   readonly lane: Lane;
   readonly handler: Handler;
-}
-
-/**
- * The fingerprint that identifies a message across incarnations. It is 0 for messages that must never be quarantined:
- * those without a body, which cannot be told apart, and the runtime's own metrics requests.
- */
-function nameOf({ op, type, body }: WireEnvelope): number {
-  if (op === OP.observe || Object.keys(body as object).length === 0) return 0;
-  return fingerprint(op, type, body);
 }
 
 interface DispatcherOptions {
@@ -55,7 +47,12 @@ export class Dispatcher {
       link.finished(route.lane, wire);
       return undefined;
     }
-    const boxed = { from, op: wire.op, type: wire.type, fingerprint: nameOf(wire) };
+    const boxed = {
+      from,
+      op: wire.op,
+      type: wire.type,
+      fingerprint: quarantine.identify(route.id, wire.body as object),
+    };
     const refusal = quarantine.refusal(boxed, wire.body, nowMs);
     if (refusal) {
       metrics.dropped(route.lane, 'dead_letter');

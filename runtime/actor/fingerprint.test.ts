@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { fingerprint } from './fingerprint.ts';
+import { fingerprint, isSample } from './fingerprint.ts';
 
 const body = fc.record({
   height: fc.bigInt({ min: 0n, max: 2n ** 90n }),
@@ -17,8 +17,8 @@ test('equal content has the same fingerprint, whatever holds the bytes', () => {
   fc.assert(
     fc.property(body, (one) => {
       const copy = { ...one, hash: Buffer.from(one.hash), list: one.list.map((bytes) => Buffer.from(bytes)) };
-      const name = fingerprint(1, 2, one);
-      assert.equal(fingerprint(1, 2, copy), name);
+      const name = fingerprint(1, one, false);
+      assert.equal(fingerprint(1, copy, false), name);
       assert.ok(Number.isSafeInteger(name) && name >= 0);
     }),
   );
@@ -29,7 +29,7 @@ test('different content has a different fingerprint', () => {
   fc.assert(
     fc.property(body, (one) => {
       const text = JSON.stringify(one, (_key, value) => (typeof value === 'bigint' ? `${value}n` : value));
-      const name = fingerprint(1, 2, one);
+      const name = fingerprint(1, one, false);
       assert.equal(names.get(name) ?? text, text);
       names.set(name, text);
     }),
@@ -37,18 +37,34 @@ test('different content has a different fingerprint', () => {
   );
 });
 
-test('the kind and number of the message are part of the fingerprint', () => {
-  const names = [0, 1, 2].flatMap((op) => [0, 1, 2].map((type) => fingerprint(op, type, { text: 'x' })));
-  assert.equal(new Set(names).size, 9);
+test('a change anywhere changes every fingerprint that is not marked as a sample', () => {
+  const holders = [
+    (b) => b,
+    (b) => Buffer.from(b).toString('hex'),
+    (b) => [...b],
+    (b) => new Map(b.entries()),
+  ] satisfies ((b: Uint8Array) => unknown)[];
+  const bytes = fc.uint8Array({ minLength: 1, maxLength: 80, size: 'max' });
+  fc.assert(
+    fc.property(bytes, fc.nat(), fc.constantFrom(...holders), (one, position, hold) => {
+      const other = one.map((byte, at) => (at === position % one.length ? byte ^ 1 : byte));
+      const [sampled, whole] = [false, true].map((isWhole) => fingerprint(1, { value: hold(one) }, isWhole));
+      assert.ok(isSample(sampled!) || sampled === whole);
+      assert.ok(!isSample(whole!));
+      assert.notEqual(fingerprint(1, { value: hold(other) }, true), whole);
+      assert.notEqual(fingerprint(2, { value: hold(one) }, true), whole);
+    }),
+    { numRuns: 500, seed: 1 },
+  );
 });
 
 test('large content is sampled: both ends count, and the length', () => {
   const block = new Uint8Array(4 << 20);
-  const name = fingerprint(1, 0, { block });
+  const name = fingerprint(1, { block }, false);
   for (const change of [0, 7, block.length - 1]) {
     const other = block.slice();
     other[change] = 1;
-    assert.notEqual(fingerprint(1, 0, { block: other }), name);
+    assert.notEqual(fingerprint(1, { block: other }, false), name);
   }
-  assert.notEqual(fingerprint(1, 0, { block: block.subarray(1) }), name);
+  assert.notEqual(fingerprint(1, { block: block.subarray(1) }, false), name);
 });

@@ -1,88 +1,122 @@
-/**
- * Sampling limits: the number of values, the bytes at each end of a binary field (where headers and
- * signatures are), and the characters at each end of a string. A message takes a few µs at most.
- */
-const MAX_VALUES = 24;
-const SAMPLE_BYTES = 8;
-const SAMPLE_CHARACTERS = 16;
-/** Applies to each list or record inside a message. */
-const MAX_DEPTH = 4;
+import { crc32 } from 'node:zlib';
 
-/** The multipliers of FNV-1a and of MurmurHash's finalizer. Two independent 32-bit hashes yield 52 bits. */
+/** How much of a message is read. */
+interface Extent {
+  readonly values: number;
+  /** At each end of a string. */
+  readonly characters: number;
+  readonly readsAllBytes: boolean;
+}
+
+/** A sample takes a few µs at most. */
+const SAMPLE: Extent = { values: 24, characters: 16, readsAllBytes: false };
+const WHOLE: Extent = { values: Infinity, characters: Infinity, readsAllBytes: true };
+/** The bytes at each end of a binary field, where headers and signatures are. */
+const END_BYTES = 8;
+
+/** The multipliers of FNV-1a and of MurmurHash's finalizer. Two independent 32-bit hashes yield 51 bits. */
 const FNV_PRIME = 0x01000193;
 const FNV_OFFSET = 0x811c9dc5;
 const MIX_PRIME = 0x85ebca6b;
-const HIGH_BITS = 20;
+const HIGH_BITS = 19;
+
+/** Keeps values of different types apart. */
+const TAG = { undefined: 1, null: 2, false: 3, true: 4, number: 5, bigint: 6, string: 7, bytes: 8, object: 9 };
+
+const double = new Float64Array(1);
+const words = new Int32Array(double.buffer);
 
 /**
- * A short hash of a message that is the same in every incarnation of an actor. Large content is only sampled, which is
- * enough to distinguish requests in progress but does not resist an attacker. The result is an integer below 2^52.
+ * A short hash of a message that is the same in every incarnation of an actor: an integer below 2^52. It reads values
+ * and not keys, because a message's shape is fixed. It is not cryptographic.
+ * @param route tells the kinds of message apart
+ * @param isWhole if false, large content is only sampled
  */
-export function fingerprint(op: number, type: number, body: unknown): number {
-  const walk = new Walk();
-  walk.add(op * 256 + type);
-  walk.visit(body, MAX_DEPTH);
+export function fingerprint(route: number, body: unknown, isWhole: boolean): number {
+  const walk = new Walk(isWhole ? WHOLE : SAMPLE);
+  walk.add(route);
+  walk.visit(body);
   return walk.result;
 }
 
+/** True if part of the message was not read. Other messages then have the same fingerprint. */
+export function isSample(hash: number): boolean {
+  return hash % 2 === 1;
+}
+
 class Walk {
-  #low = FNV_OFFSET;
+  readonly #extent: Extent;
+  #low = FNV_OFFSET | 0;
   #high = FNV_OFFSET ^ MIX_PRIME;
-  #left = MAX_VALUES;
+  #visited = 0;
+  #isSample = false;
+
+  constructor(extent: Extent) {
+    this.#extent = extent;
+  }
 
   get result(): number {
-    return (this.#high >>> (32 - HIGH_BITS)) * 2 ** 32 + (this.#low >>> 0);
+    return (this.#high >>> (32 - HIGH_BITS)) * 2 ** 33 + (this.#low >>> 0) * 2 + Number(this.#isSample);
   }
 
   add(value: number): void {
-    this.#low = Math.imul(this.#low ^ value, FNV_PRIME);
-    this.#high = Math.imul(this.#high ^ (value + (this.#low >>> 15)), MIX_PRIME);
+    const low = Math.imul(this.#low ^ value, FNV_PRIME);
+    // Without the shift, the top bits of two values could cancel out.
+    this.#low = low ^ (low >>> 15);
+    this.#high = Math.imul(this.#high ^ (value + this.#low), MIX_PRIME);
   }
 
-  visit(value: unknown, depth: number): void {
-    if (this.#left-- <= 0) return;
-    if (value instanceof Uint8Array) this.#bytes(value);
-    else if (typeof value === 'string') this.#text(value);
+  visit(value: unknown): void {
+    this.#visited++;
+    if (typeof value === 'string') this.#text(value);
     else if (typeof value === 'number') this.#number(value);
     else if (typeof value === 'bigint') this.#bigint(value);
-    else if (typeof value === 'boolean') this.add(value ? 3 : 5);
-    else if (typeof value === 'object' && value !== null) this.#object(value, depth);
-    else this.add(7);
+    else if (typeof value === 'boolean') this.add(value ? TAG.true : TAG.false);
+    else if (value === undefined) this.add(TAG.undefined);
+    else if (value === null) this.add(TAG.null);
+    else if (value instanceof Uint8Array) this.#bytes(value);
+    else if (Array.isArray(value)) this.#list(value);
+    else this.#list(value instanceof Map ? [...value] : Object.values(value));
   }
 
-  #object(value: object, depth: number): void {
-    const items = Array.isArray(value) ? value : Object.values(value);
-    this.add(items.length + 11);
-    if (depth === 0) return;
-    for (const item of items) {
-      if (this.#left <= 0) return;
-      this.visit(item, depth - 1);
-    }
+  #list(items: readonly unknown[]): void {
+    this.add(items.length * 16 + TAG.object);
+    let at = 0;
+    while (at < items.length && this.#visited < this.#extent.values) this.visit(items[at++]);
+    this.#isSample ||= at < items.length;
   }
 
   #number(value: number): void {
-    this.add(value | 0);
-    this.add((value / 2 ** 32) | 0);
-    this.add(((value % 1) * 2 ** 31) | 0);
+    double[0] = value;
+    this.add(TAG.number);
+    this.add(words[0]!);
+    this.add(words[1]!);
   }
 
   #bigint(value: bigint): void {
-    this.add(Number(BigInt.asIntN(32, value)));
-    this.add(Number(BigInt.asIntN(32, value >> 32n)));
-    this.add(Number(BigInt.asIntN(32, value >> 64n)));
+    const rounded = Number(value);
+    this.add(TAG.bigint);
+    if (Number.isSafeInteger(rounded)) this.#number(rounded);
+    else this.#text(value.toString(16));
   }
 
   #text(text: string): void {
-    this.add(text.length + 13);
     const { length } = text;
-    for (let i = 0; i < Math.min(length, SAMPLE_CHARACTERS); i++) this.add(text.charCodeAt(i));
-    for (let i = Math.max(SAMPLE_CHARACTERS, length - SAMPLE_CHARACTERS); i < length; i++) this.add(text.charCodeAt(i));
+    const end = Math.min(length, this.#extent.characters);
+    this.add(length * 16 + TAG.string);
+    for (let i = 0; i < end; i++) this.add(text.charCodeAt(i));
+    for (let i = Math.max(end, length - end); i < length; i++) this.add(text.charCodeAt(i));
+    this.#isSample ||= length > 2 * end;
   }
 
   #bytes(bytes: Uint8Array): void {
     const { length } = bytes;
-    this.add(length + 17);
-    for (let i = 0; i < Math.min(length, SAMPLE_BYTES); i++) this.add(bytes[i]!);
-    for (let i = Math.max(SAMPLE_BYTES, length - SAMPLE_BYTES); i < length; i++) this.add(bytes[i]!);
+    const end = Math.min(length, END_BYTES);
+    this.add(length * 16 + TAG.bytes);
+    for (let i = 0; i < end; i++) this.add(bytes[i]!);
+    for (let i = Math.max(end, length - end); i < length; i++) this.add(bytes[i]!);
+    if (length <= 2 * end) return;
+    if (this.#extent.readsAllBytes) this.add(crc32(bytes));
+    else this.#isSample = true;
   }
 }

@@ -1,23 +1,24 @@
 import type { Logger } from 'pino';
 import { Registry } from 'prom-client';
 import { afterAwake, type Clock } from '../clock.ts';
-import { CodedError } from '../errors.ts';
+import { CodedError, invariant } from '../errors.ts';
 import type { Channel } from '../messaging/channel.ts';
 import { Link } from '../messaging/link.ts';
 import { Mailbox } from '../messaging/mailbox.ts';
 import { numbered } from '../messaging/numbering.ts';
 import type { Protocol } from '../messaging/protocol.ts';
-import { frameCodec, OBSERVE, OP, type Op, type WireEnvelope } from '../messaging/wire.ts';
+import { frameCodec, OBSERVE, OP, type WireEnvelope } from '../messaging/wire.ts';
 import type { Random } from '../random.ts';
 import type { SpanRecorder } from '../tracing/recorder.ts';
 import type { Recorded, Tracer } from '../tracing/span.ts';
 import type { ActorDefinition, Behaviour, Context, Observation } from './actor.ts';
 import type { Notice, Quarantined } from './control.ts';
-import { Dispatcher, type Handler, type Route } from './dispatcher.ts';
+import { Dispatcher } from './dispatcher.ts';
 import { createRecorderMemory, FlightRecorder } from './flight-recorder.ts';
 import { type HostMetrics, hostMetrics } from './host-metrics.ts';
 import { createPeer } from './peer.ts';
 import { Quarantine } from './quarantine.ts';
+import { type Routes, routesFrom } from './routes.ts';
 
 /** The environment of an actor host. It is the only difference between a worker thread and the single-thread host. */
 export interface HostEnvironment {
@@ -94,7 +95,9 @@ export class ActorHost {
       metrics: this.#metrics,
       // Record messages even if nobody reads them, to keep a single code path.
       box: thread?.box ?? new FlightRecorder(createRecorderMemory(), []),
-      quarantine: new Quarantine(thread?.quarantine ?? [], (notice) => thread?.notify(notice)),
+      quarantine: new Quarantine(thread?.quarantine ?? [], definition.hasOpaqueBodies ?? false, (notice) =>
+        thread?.notify(notice),
+      ),
     });
   }
 
@@ -168,6 +171,7 @@ export class ActorHost {
   #link(binding: Binding, acknowledged: () => void): Link {
     const { incarnation, clock, schedule } = this.#environment;
     const protocols = binding.protocolNames.flatMap((spoken) => this.#protocols.get(spoken) ?? []);
+    const routes = this.#routesFrom(binding.peer);
     const link: Link = new Link({
       peer: binding.peer,
       own: incarnation,
@@ -178,7 +182,7 @@ export class ActorHost {
       clock,
       schedule: (task) => schedule(task),
       events: {
-        receive: (envelope) => this.#receive(binding.peer, link, envelope),
+        receive: (envelope) => this.#receive(binding.peer, link, routes, envelope),
         acknowledged,
         closed: (byUs) => this.#closed(binding, link, byUs),
         dropped: (lane, reason) => this.#metrics.dropped(lane, reason),
@@ -262,9 +266,9 @@ export class ActorHost {
     );
   }
 
-  #receive(from: string, link: Link, envelope: WireEnvelope): void {
+  #receive(from: string, link: Link, routes: Routes, envelope: WireEnvelope): void {
     const { op, type } = envelope;
-    const route = op === OP.observe ? this.#observeRoute(type) : this.#route(from, op, type);
+    const route = routes[op]?.[type];
     if (!route) {
       this.#fail(new CodedError('MESSAGE_UNKNOWN', `${from} sent a message that is not declared`, { op, type }));
       return;
@@ -272,24 +276,10 @@ export class ActorHost {
     this.#mailbox.put({ lane: route.lane, run: () => this.#dispatcher.handle(from, link, envelope, route) });
   }
 
-  #observeRoute(type: number): Route {
-    const { recorder } = this.#environment;
-    const spans = () => recorder?.take() ?? { spans: [], dropped: 0 };
+  #routesFrom(peer: string): Routes {
     const metrics = async () => ({ metrics: await this.#registry.getMetricsAsJSON() });
-    return { name: 'observe', lane: 'control', handler: type === OBSERVE.spans ? spans : metrics };
-  }
-
-  #route(from: string, op: Op, type: number): Route | undefined {
-    const behaviour = this.#behaviour;
-    if (!behaviour) return undefined;
-    if (op === OP.event) {
-      const spec = numbered(this.#protocols.get(from)?.emit ?? {}).list[type];
-      const handler = spec && (behaviour.on?.[from] as Record<string, Handler> | undefined)?.[spec.key];
-      return spec && { name: spec.key, lane: spec.lane, handler: handler ?? (() => undefined) };
-    }
-    const { protocol } = this.#definition;
-    const spec = numbered(op === OP.ask ? protocol.ask : protocol.tell).list[type];
-    const handlers = (op === OP.ask ? behaviour.ask : behaviour.tell) as Record<string, Handler>;
-    return spec && { name: spec.key, lane: spec.lane, handler: handlers[spec.key]! };
+    const spans = () => this.#environment.recorder?.take() ?? { spans: [], dropped: 0 };
+    invariant(this.#behaviour, 'an actor is started before it is connected');
+    return routesFrom(this.#protocols.get(peer), this.#definition.protocol, this.#behaviour, [metrics, spans]);
   }
 }

@@ -1,6 +1,7 @@
 import { Packr } from 'msgpackr/pack';
 import { CodedError } from '../errors.ts';
 import type { Notice, Quarantined } from './control.ts';
+import { fingerprint, isSample } from './fingerprint.ts';
 import type { BoxedMessage } from './flight-recorder.ts';
 
 /** Fits a message of 4 MB. A body above this limit is truncated, which its length reveals. */
@@ -18,10 +19,23 @@ export class Quarantine {
   readonly #until = new Map<number, number>();
   readonly #notify: (notice: Notice) => void;
   readonly #reported = new Set<number>();
+  readonly #readsWhole: boolean;
 
-  constructor(held: readonly Quarantined[], notify: (notice: Notice) => void) {
+  /** @param readsWhole true if no message is sampled */
+  constructor(held: readonly Quarantined[], readsWhole: boolean, notify: (notice: Notice) => void) {
+    this.#readsWhole = readsWhole;
     for (const { fingerprint, untilMs } of held) this.#until.set(fingerprint, untilMs);
     this.#notify = notify;
+  }
+
+  /**
+   * The fingerprint that identifies a message across incarnations. One that resembles a message which crashed the actor
+   * is read in full. It is 0 for messages without a body, which cannot be told apart and are never quarantined.
+   */
+  identify(route: number, body: object): number {
+    if (isEmpty(body)) return 0;
+    const hash = fingerprint(route, body, this.#readsWhole);
+    return this.#until.has(hash) && isSample(hash) ? fingerprint(route, body, true) : hash;
   }
 
   /** Returns the error to refuse the request with, or null if it may be handled. */
@@ -37,6 +51,10 @@ export class Quarantine {
       wait_ms: Math.ceil(untilMs - nowMs),
     });
   }
+}
+
+function isEmpty(body: object): boolean {
+  return (Array.isArray(body) || body instanceof Uint8Array ? body : Object.keys(body)).length === 0;
 }
 
 function packed(body: unknown): Uint8Array {

@@ -1,4 +1,5 @@
 import type { Notice, Quarantined } from '../../actor/control.ts';
+import { isSample } from '../../actor/fingerprint.ts';
 import type { Clock } from '../../clock.ts';
 import { fileTime, RetainedFiles } from './retained-files.ts';
 
@@ -63,17 +64,17 @@ export class DeadLetters {
     this.#suspects.set(key, suspect);
     suspect.untilMs = clock.monotonicMs() + MEMORY_MS;
     suspect.deaths.push({ timeMs: nowMs, code: request.code });
-    if (suspect.deaths.length < DEATHS) return null;
+    if (suspect.deaths.length < DEATHS || isSample(request.fingerprint)) return null;
     suspect.letter = letterOf(suspect, nowMs);
     this.#write(suspect.letter);
     return suspect.letter;
   }
 
-  /** The requests that the actor's next incarnation must refuse. */
+  /** The requests that the actor's next incarnation must refuse, and the samples of those that it must read in full. */
   quarantine(actor: string, nowMs: number): Quarantined[] {
     this.#forget(nowMs);
     return [...this.#suspects.values()]
-      .filter(({ request, letter }) => request.actor === actor && letter !== null)
+      .filter(({ request, letter }) => request.actor === actor && (letter !== null || isSample(request.fingerprint)))
       .map(({ request, untilMs }) => ({ fingerprint: request.fingerprint, untilMs }));
   }
 
