@@ -95,6 +95,11 @@ export function toErrorRecord(error: unknown): ErrorRecord {
   return { code: INTERNAL_ERROR, message: String(error), data: {} };
 }
 
+/** True for an error without a code, which has not been reported on another thread. */
+export function isUnexpected(error: unknown): boolean {
+  return !(error instanceof CodedError) && toErrorRecord(error).code === INTERNAL_ERROR;
+}
+
 /** Rebuilds an error from its record on the receiving thread. */
 export function fromErrorRecord(record: ErrorRecord): CodedError {
   return new CodedError(record.code, record.message, { ...record.data });
@@ -122,16 +127,18 @@ export const RUNTIME_ERRORS = {
   ERR_WORKER_OUT_OF_MEMORY: 'An actor was restarted because its heap exceeded supervision.max_heap_mb.',
   FAULT_INJECTED: 'An operator injected a fault to test the restart of an actor.',
   FRAME_MALFORMED: 'A peer sent an empty or malformed frame. Between threads, this is a bug.',
+  HANDLER_STUCK: 'An actor was restarted because one of its handlers did not finish.',
   KERNEL_TRAP: 'A WebAssembly kernel trapped. The actor was restarted because its memory may be corrupt.',
   MACHINE_INVALID: 'POTOROO_MACHINE is not a JSON object with fields of a machine. The message lists them.',
   MESSAGE_UNKNOWN: 'An actor sent a message that its protocol does not declare. This is a bug.',
   INTENSITY_EXCEEDED:
     'An actor crashed too often in a short time, so the node exits. The message names the last cause.',
   SUPERVISOR_FAILED: 'The main thread failed, so the node exits.',
-  SUPERVISOR_STOPPED: 'The node was stopped while its actors were starting.',
+  SUPERVISOR_STOPPED: 'The actors are stopping or have stopped.',
   THREAD_UNAVAILABLE:
     'No thread could be created for an actor. Raise the limit of tasks (`TasksMax=`, `ulimit -u`, the PID limit of a pod) or free memory.',
   THREAD_STUCK: "An actor's thread is blocked in a system call and cannot be terminated, so the process must exit.",
+  VALUE_UNSUPPORTED: 'A value cannot be sent to another actor. Send data that `structuredClone` can copy.',
   PORT_BUSY: 'Another program is listening on the port. Stop it, or change the configuration key named in the message.',
   PORT_FORBIDDEN: 'No permission to listen on the port. Use port 1024 or higher, or grant the permission.',
   HOST_UNKNOWN: 'This machine does not have that address. Change the configuration key named in the message.',

@@ -1,10 +1,12 @@
 import type { Logger } from 'pino';
 import type { MetricObjectWithValues, MetricValue, Registry } from 'prom-client';
 import type { Clock } from '../clock.ts';
+import type { Links } from '../messaging/links.ts';
 import type { MessageOf, Protocol } from '../messaging/protocol.ts';
 import type { Random } from '../random.ts';
 import type { Tracer } from '../tracing/span.ts';
 import type { Behaviour, Peer } from './behaviour.ts';
+import type { HandlerLimit } from './hang-detector.ts';
 
 export * from './behaviour.ts';
 
@@ -25,6 +27,8 @@ export interface Context<P extends Protocol, C> {
   emit<K extends keyof P['emit'] & string>(type: K, body: MessageOf<P['emit'][K]>, trace?: string): void;
   /** Collects the metrics of all running threads. Available only to an actor that declares `observes`. */
   observe(): Promise<Observation[]>;
+  /** Its links, for a layer that has handles of its own. */
+  readonly links?: Links;
   /** Present only if tracing is enabled. */
   readonly tracer?: Tracer | undefined;
   /** Sets how far this actor may exceed the supervisor's memory limits, for data whose size it bounds itself. */
@@ -52,6 +56,7 @@ export interface ActorDefinition<P extends Protocol, C> {
   readonly observes?: boolean;
   /** True if a sample of a message says nothing about it. The quarantine then reads every message in full. */
   readonly hasOpaqueBodies?: boolean;
+  readonly handlerLimit?: HandlerLimit;
   /** Creates the actor. Peers may be down or not connected yet, so contact them in `ready`. */
   start(context: Context<P, C>): Behaviour<P, C> | Promise<Behaviour<P, C>>;
 }

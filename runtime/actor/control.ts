@@ -1,7 +1,9 @@
 import type { MessagePort } from 'node:worker_threads';
-import type { ErrorRecord } from '../errors.ts';
+import { type ErrorRecord, fromErrorRecord } from '../errors.ts';
+import type { Output } from '../logging/console.ts';
 import type { LogLevel, LogOptions } from '../logging/logging.ts';
 import type { Protocol } from '../messaging/protocol.ts';
+import type { TallyMemory } from '../messaging/tally.ts';
 import type { TracingOptions } from '../tracing/span.ts';
 import type { ActorDefinition } from './actor.ts';
 import type { ThreadFault } from './fault.ts';
@@ -82,6 +84,7 @@ export interface PortBinding {
   readonly port: MessagePort;
   readonly protocolNames: readonly string[];
   readonly listener: boolean;
+  readonly tallies?: TallyMemory | undefined;
 }
 
 /** An unsolicited message from a thread to the supervisor. */
@@ -90,6 +93,9 @@ export type Notice =
   | { readonly notice: 'portClosed'; readonly peer: string; readonly incarnation: number }
   /** A log line for the main thread to display. */
   | { readonly notice: 'log'; readonly line: string }
+  | Output
+  /** A quarantined one-way message or event was dropped, which its sender cannot know. */
+  | { readonly notice: 'refused'; readonly from: string }
   /**
    * A quarantined request arrived again and was refused. `body` is msgpack and `text` is human-readable. Both are
    * truncated to a limit.
@@ -107,7 +113,15 @@ export function isNotice(message: unknown): message is Notice {
 }
 
 /** The outcome of a control call. Comlink would strip an error of its code, so errors travel as data. */
-export type Outcome<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: ErrorRecord };
+export type Outcome<T> =
+  | { readonly ok: true; readonly value: T }
+  | { readonly ok: false; readonly error: ErrorRecord; readonly stack: string };
+
+/** @throws the call's error, with the stack trace of the actor's thread */
+export function resultOf<T>(outcome: Outcome<T>): T {
+  if (outcome.ok) return outcome.value;
+  throw Object.assign(fromErrorRecord(outcome.error), { stack: outcome.stack });
+}
 
 /** The commands that the supervisor sends to a thread over comlink, in lifecycle order. */
 export interface WorkerControl {

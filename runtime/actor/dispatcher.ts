@@ -1,11 +1,14 @@
+import type { Logger } from 'pino';
 import type { Clock } from '../clock.ts';
-import { isTrap, toErrorRecord } from '../errors.ts';
+import { hasCode, isTrap, isUnexpected, toErrorRecord } from '../errors.ts';
 import type { Link } from '../messaging/link.ts';
 import type { Lane } from '../messaging/protocol.ts';
 import { OP, type WireEnvelope } from '../messaging/wire.ts';
 import type { SpanRecorder } from '../tracing/recorder.ts';
+import { RateLimiter } from '../util/rate-limiter.ts';
 import type { Envelope } from './actor.ts';
 import type { BoxedMessage, FlightRecorder } from './flight-recorder.ts';
+import type { HangDetector } from './hang-detector.ts';
 import type { HostMetrics } from './host-metrics.ts';
 import type { Quarantine } from './quarantine.ts';
 
@@ -20,7 +23,12 @@ export interface Route {
   readonly handler: Handler;
 }
 
+/** The errors of a request to another actor. A message whose handler fails with one of them is not to blame. */
+const PEER_FAILURES = ['ACTOR_RESTARTED', 'ACTOR_DOWN', 'MAILBOX_FULL', 'DEADLINE_EXCEEDED'];
+
 interface DispatcherOptions {
+  readonly log: Logger;
+  readonly hangs: HangDetector | undefined;
   readonly clock: Clock;
   readonly metrics: HostMetrics;
   readonly box: FlightRecorder;
@@ -33,6 +41,8 @@ interface DispatcherOptions {
 /** Runs the handler of a message that leaves the mailbox, records the outcome, and sends the reply. */
 export class Dispatcher {
   readonly #options: DispatcherOptions;
+  /** A client that has found a bug must not be able to fill the log. */
+  readonly #errorLines = new RateLimiter({ perSecond: 0.1, burst: 5 }, 256);
 
   constructor(options: DispatcherOptions) {
     this.#options = options;
@@ -67,23 +77,24 @@ export class Dispatcher {
   }
 
   #run(link: Link, wire: WireEnvelope, route: Route, boxed: BoxedMessage): Promise<void> | undefined {
-    const { clock, fail, recorder, box } = this.#options;
+    const { clock, recorder, box, hangs } = this.#options;
     const entry = box.begin(boxed, clock.now());
     const span = recorder?.begin(wire.trace, route.name, wire.sentUs);
+    let unwatch: (() => void) | undefined;
     const answer = (reply: unknown): void => {
+      unwatch?.();
       box.ends(entry);
       span?.end('');
       link.finished(route.lane, wire);
       if (wire.id !== 0) link.reply(wire.id, (reply ?? {}) as object, wire.trace);
     };
     const refuse = (error: unknown): void => {
-      const ends = wire.id === 0 || isTrap(error);
-      if (ends) box.blame(entry);
+      unwatch?.();
       box.ends(entry);
       span?.end(toErrorRecord(error).code);
-      link.finished(route.lane, wire);
-      if (wire.id !== 0) link.refuse(wire.id, toErrorRecord(error), wire.trace);
-      if (ends) fail(error);
+      // A one-way message stays unfinished, and so counts as lost.
+      if (wire.id !== 0) this.#reject(link, wire, route, error);
+      if (wire.id === 0 || isTrap(error)) this.#crash(entry, error);
     };
     try {
       const envelope = {
@@ -94,6 +105,7 @@ export class Dispatcher {
       const result = route.handler(wire.body as object, envelope);
       if (result instanceof Promise) {
         box.waits(entry);
+        unwatch = hangs?.watch(route.name, route.lane, envelope.deadlineMs);
         return result.then(answer, refuse);
       }
       answer(result);
@@ -101,5 +113,20 @@ export class Dispatcher {
       refuse(error);
     }
     return undefined;
+  }
+
+  #reject(link: Link, wire: WireEnvelope, { name, lane }: Route, error: unknown): void {
+    const { clock, log } = this.#options;
+    // Only this thread has the stack trace.
+    if (isUnexpected(error) && this.#errorLines.take(name, 1, clock.monotonicMs()))
+      log.error({ err: error, request: name }, 'a request failed unexpectedly');
+    link.finished(lane, wire);
+    link.refuse(wire.id, toErrorRecord(error), wire.trace);
+  }
+
+  #crash(entry: number, error: unknown): void {
+    const { box, fail } = this.#options;
+    if (!PEER_FAILURES.some((code) => hasCode(error, code))) box.blame(entry);
+    fail(error);
   }
 }

@@ -4,9 +4,11 @@ import { afterAwake, type Clock } from '../clock.ts';
 import { CodedError, invariant } from '../errors.ts';
 import type { Channel } from '../messaging/channel.ts';
 import { Link } from '../messaging/link.ts';
+import { Links } from '../messaging/links.ts';
 import { Mailbox } from '../messaging/mailbox.ts';
 import { numbered } from '../messaging/numbering.ts';
 import type { Protocol } from '../messaging/protocol.ts';
+import type { TallyMemory } from '../messaging/tally.ts';
 import { frameCodec, OBSERVE, OP, type WireEnvelope } from '../messaging/wire.ts';
 import type { Random } from '../random.ts';
 import type { SpanRecorder } from '../tracing/recorder.ts';
@@ -15,6 +17,7 @@ import type { ActorDefinition, Behaviour, Context, Observation } from './actor.t
 import type { Notice, Quarantined } from './control.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { createRecorderMemory, FlightRecorder } from './flight-recorder.ts';
+import { DEFAULT_HANDLER_LIMIT, HangDetector, isWaitingForDisk } from './hang-detector.ts';
 import { type HostMetrics, hostMetrics } from './host-metrics.ts';
 import { createPeer } from './peer.ts';
 import { Quarantine } from './quarantine.ts';
@@ -57,6 +60,7 @@ export interface Binding {
   readonly protocolNames: readonly string[];
   /** True if the peer listens to this actor's events. */
   readonly listener: boolean;
+  readonly tallies?: TallyMemory | undefined;
 }
 
 /** How long the other end of a new connection has to send its hello. A port posted to a dying thread never does. */
@@ -72,7 +76,8 @@ export class ActorHost {
   readonly #registry = new Registry();
   readonly #mailbox: Mailbox;
   readonly #metrics: HostMetrics;
-  readonly #links = new Map<string, { link: Link; incarnation: number; listener: boolean }>();
+  readonly #links: Links;
+  readonly #hangs: HangDetector | undefined;
   readonly #protocols: ReadonlyMap<string, Protocol>;
   readonly #dispatcher: Dispatcher;
   #behaviour: Behaviour<Protocol> | undefined;
@@ -87,8 +92,22 @@ export class ActorHost {
     this.#metrics = hostMetrics(this.#registry, (lane) => this.#mailbox.depth(lane));
     const known = [definition.protocol, ...definition.uses, ...definition.listens];
     this.#protocols = new Map(known.map((protocol) => [protocol.name, protocol]));
-    const { clock, recorder, thread } = environment;
+    const { name, clock, log, recorder, thread } = environment;
+    this.#links = new Links(clock);
+    this.#hangs =
+      thread &&
+      new HangDetector({
+        ...(definition.handlerLimit ?? DEFAULT_HANDLER_LIMIT),
+        actor: name,
+        clock,
+        log,
+        mailbox: this.#mailbox,
+        isExcused: () => this.#links.isWaiting || isWaitingForDisk(),
+        fail: (error) => this.#fail(error),
+      });
     this.#dispatcher = new Dispatcher({
+      log,
+      hangs: this.#hangs,
       clock,
       recorder,
       fail: (error) => this.#fail(error),
@@ -117,7 +136,7 @@ export class ActorHost {
 
   /** Connects one peer, closing any previous link to it. Resolves when its current incarnation has responded. */
   bind(binding: Binding): Promise<void> {
-    this.#links.get(binding.peer)?.link.close();
+    this.#links.get(binding.peer)?.link.retire();
     return new Promise((resolve, reject) => {
       const { clock } = this.#environment;
       const cancel = afterAwake(clock, BIND_DEADLINE_MS, () =>
@@ -134,6 +153,7 @@ export class ActorHost {
         else this.#reboundEarly?.add(binding.peer);
       });
       this.#links.set(binding.peer, { link, incarnation: binding.incarnation, listener: binding.listener });
+      this.#links.changed();
     });
   }
 
@@ -154,6 +174,7 @@ export class ActorHost {
   /** Stops the actor; afterwards nothing is delivered. */
   async stop(): Promise<void> {
     this.#mailbox.close();
+    this.#hangs?.stop();
     await this.#behaviour?.stop();
     for (const { link } of this.#links.values()) {
       // A thread ends next, so failing its requests would only make it log that a healthy peer has restarted.
@@ -165,6 +186,7 @@ export class ActorHost {
   /** The thread ends only in a later task. Until then, no further message may see the damaged state. */
   #fail(error: unknown): void {
     this.#mailbox.close();
+    this.#hangs?.stop();
     this.#environment.fail(error);
   }
 
@@ -178,12 +200,14 @@ export class ActorHost {
       theirs: binding.incarnation,
       subscriptions: this.#subscriptionsTo(binding.peer),
       channel: binding.channel,
+      tallies: binding.tallies,
       codec: frameCodec(protocols),
       clock,
       schedule: (task) => schedule(task),
       events: {
         receive: (envelope) => this.#receive(binding.peer, link, routes, envelope),
         acknowledged,
+        drained: () => this.#links.changed(),
         closed: (byUs) => this.#closed(binding, link, byUs),
         dropped: (lane, reason) => this.#metrics.dropped(lane, reason),
       },
@@ -202,6 +226,7 @@ export class ActorHost {
   #closed({ peer, incarnation }: Binding, link: Link, byUs: boolean): void {
     const { log, name, thread } = this.#environment;
     log.debug({ peer, actor: name, byUs }, 'link closed');
+    this.#links.changed();
     if (!byUs && this.#links.get(peer)?.link === link) thread?.notify({ notice: 'portClosed', peer, incarnation });
   }
 
@@ -223,6 +248,7 @@ export class ActorHost {
           if (listener && link.isSubscribed(index)) link.tell(OP.event, index, events.list[index]!.lane, body, trace);
         }
       },
+      links: this.#links,
       observe: () => this.#observe(),
       tracer: this.#tracer(),
       reserveMemory: (bytes) => this.#environment.thread?.box.reserve(bytes),
@@ -267,13 +293,17 @@ export class ActorHost {
   }
 
   #receive(from: string, link: Link, routes: Routes, envelope: WireEnvelope): void {
-    const { op, type } = envelope;
+    const { op, type, deadlineMs } = envelope;
     const route = routes[op]?.[type];
     if (!route) {
       this.#fail(new CodedError('MESSAGE_UNKNOWN', `${from} sent a message that is not declared`, { op, type }));
       return;
     }
-    this.#mailbox.put({ lane: route.lane, run: () => this.#dispatcher.handle(from, link, envelope, route) });
+    this.#mailbox.put({
+      lane: route.lane,
+      deadlineMs,
+      run: () => this.#dispatcher.handle(from, link, envelope, route),
+    });
   }
 
   #routesFrom(peer: string): Routes {

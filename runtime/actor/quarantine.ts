@@ -1,5 +1,6 @@
 import { Packr } from 'msgpackr/pack';
 import { CodedError } from '../errors.ts';
+import { OP } from '../messaging/wire.ts';
 import type { Notice, Quarantined } from './control.ts';
 import { fingerprint, isSample } from './fingerprint.ts';
 import type { BoxedMessage } from './flight-recorder.ts';
@@ -39,7 +40,7 @@ export class Quarantine {
   }
 
   /** Returns the error to refuse the request with, or null if it may be handled. */
-  refusal({ fingerprint }: BoxedMessage, body: unknown, nowMs: number): CodedError | null {
+  refusal({ fingerprint, from, op }: BoxedMessage, body: unknown, nowMs: number): CodedError | null {
     if (this.#until.size === 0) return null;
     const untilMs = this.#until.get(fingerprint);
     if (untilMs === undefined || nowMs >= untilMs) return null;
@@ -47,6 +48,7 @@ export class Quarantine {
       this.#reported.add(fingerprint);
       this.#notify({ notice: 'deadLetter', fingerprint, body: packed(body), text: readable(body) });
     }
+    if (op !== OP.ask) this.#notify({ notice: 'refused', from });
     return new CodedError('DEAD_LETTER', 'This request crashed the actor twice and is temporarily refused.', {
       wait_ms: Math.ceil(untilMs - nowMs),
     });

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Logger } from 'pino';
 import { type Clock, systemClock } from '../clock.ts';
-import { CodedError, toErrorRecord } from '../errors.ts';
+import { CodedError, isUnexpected, toErrorRecord } from '../errors.ts';
 import { reopenLog } from '../logging/logging.ts';
 import { portChannel } from '../messaging/channel.ts';
 import type { Protocol } from '../messaging/protocol.ts';
@@ -38,16 +38,18 @@ export interface Thread {
   isReady: boolean;
 }
 
-async function outcome<T>(work: () => T | Promise<T>): Promise<Outcome<T>> {
+async function outcomeOf<T>(log: Logger, work: () => T | Promise<T>): Promise<Outcome<T>> {
   try {
     return { ok: true, value: await work() };
   } catch (error) {
-    return { ok: false, error: toErrorRecord(error) };
+    if (isUnexpected(error)) log.error({ err: error }, 'the actor failed unexpectedly');
+    return { ok: false, error: toErrorRecord(error), stack: String((error as Error | null)?.stack ?? '') };
   }
 }
 
 export function createControl(start: WorkerStart, thread: Thread): Omit<WorkerControl, 'beat'> {
   const { log, box } = thread;
+  const outcome = <T>(work: () => T | Promise<T>): Promise<Outcome<T>> => outcomeOf(log, work);
   const hosted = (): ActorHost => {
     if (!thread.host) throw new Error(`${start.name}: a control call came before load`);
     return thread.host;

@@ -22,7 +22,7 @@ export interface LogDestination {
  * @param onLoss called with the number of dropped lines, once the destination takes lines again
  */
 export function openLog(file: string | undefined, onLoss: (lines: number) => void): LogDestination {
-  const dest = openNonblocking(file) ?? file ?? standardError();
+  const dest = file === undefined ? standardError() : (openNonblocking(file) ?? file);
   const limits = { maxLength: MAX_WAITING_BYTES, maxWrite: MAX_WRITE_BYTES, retryEAGAIN: () => false };
   const stream = pino.destination({ dest, sync: true, append: true, mkdir: true, ...limits });
   let lost = 0;
@@ -59,7 +59,11 @@ function openNonblocking(file: string | undefined): number | undefined {
   return undefined;
 }
 
+/** All loggers of a thread share this descriptor, which is never closed. */
+let errorDescriptor: number | undefined;
+
 /** Node.js makes a pipe or socket non-blocking when `process.stderr` is first used. */
 function standardError(): number {
-  return isMainThread ? process.stderr.fd : 2;
+  errorDescriptor ??= openNonblocking(undefined) ?? (isMainThread ? process.stderr.fd : 2);
+  return errorDescriptor;
 }

@@ -1,4 +1,4 @@
-import type { MessagePort } from 'node:worker_threads';
+import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 
 /** A transport for frames between two actors. */
 export interface Channel {
@@ -6,6 +6,8 @@ export interface Channel {
   post(frame: Uint8Array<ArrayBuffer>): void;
   /** Sets the receiver. Frames that arrived earlier are delivered first. */
   open(onFrame: (frame: Uint8Array) => void, onClose: () => void): void;
+  /** Takes the next frame that has arrived and has not been delivered yet. */
+  take?(): Uint8Array | undefined;
   close(): void;
 }
 
@@ -19,6 +21,7 @@ export function portChannel(port: MessagePort): Channel {
       port.on('message', onFrame);
       port.on('close', onClose);
     },
+    take: () => receiveMessageOnPort(port)?.message,
     close() {
       port.close();
     },

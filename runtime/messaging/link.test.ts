@@ -29,6 +29,7 @@ function pair(receive: (envelope: WireEnvelope, finished: () => void) => void) {
       events: {
         receive: () => undefined,
         acknowledged: () => undefined,
+        drained: () => undefined,
         closed: () => undefined,
         dropped: () => {
           dropped++;

@@ -3,6 +3,7 @@ import { CodedError, type ErrorRecord, fromErrorRecord } from '../errors.ts';
 import type { Channel } from './channel.ts';
 import { Deadlines } from './deadlines.ts';
 import { LANES, type Lane } from './protocol.ts';
+import { KIND, type Kind, Tally, type TallyMemory } from './tally.ts';
 import { errorBody, estimateSize, type Frame, type FrameCodec, OP, type Op, type WireEnvelope } from './wire.ts';
 
 /**
@@ -37,6 +38,9 @@ const CREDIT_PART = 4;
  */
 const CREDIT_RESIDUE = 64 << 10;
 
+/** A larger reply is sent at once. Replies have no window, so a turn's replies together might not fit in a frame. */
+const LARGE_REPLY_BYTES = 1 << 20;
+
 interface PendingAsk {
   readonly timeoutMs: number;
   readonly deadlineMs: number;
@@ -62,6 +66,8 @@ export interface LinkEvents {
   receive(envelope: WireEnvelope): void;
   /** A frame from the peer's current incarnation has arrived, which acknowledges the connection. */
   acknowledged(): void;
+  /** The last message that waited in a lane has been sent. */
+  drained(): void;
   /** The link has closed, either from this side or because the port closed. */
   closed(byUs: boolean): void;
   /** A message was refused because the queue was full, or a frame from an earlier incarnation was discarded. */
@@ -76,6 +82,8 @@ export interface LinkOptions {
   /** The numbers of the peer's events that this side handles. The peer sends no others. */
   subscriptions: number[];
   channel: Channel;
+  /** Present if the supervisor accounts for the messages. */
+  tallies?: TallyMemory | undefined;
   codec: FrameCodec;
   clock: Clock;
   /** Runs a task later in this event-loop turn. */
@@ -93,6 +101,8 @@ export class Link {
   readonly #send: Record<Lane, SendLane>;
   readonly #receive: Record<Lane, ReceiveLane>;
   readonly #asks: Deadlines<PendingAsk>;
+  readonly #sent: Tally | undefined;
+  readonly #received: Tally | undefined;
   #outbox: WireEnvelope[] = [];
   #nextAsk = 1;
   #flushing = false;
@@ -103,6 +113,8 @@ export class Link {
 
   constructor(options: LinkOptions) {
     this.#options = options;
+    this.#sent = options.tallies && new Tally(options.tallies.sent);
+    this.#received = options.tallies && new Tally(options.tallies.received);
     this.#asks = new Deadlines(options.clock, (ask) => ask.reject(timedOut(options.peer, ask.timeoutMs)));
     const sendLane = (): SendLane => ({ waiting: [], waitingBytes: 0, messages: 0, bytes: 0 });
     const receiveLane = (): ReceiveLane => ({ handled: 0, bytes: 0 });
@@ -115,9 +127,22 @@ export class Link {
     this.#post({ hello: options.subscriptions, envelopes: [] });
   }
 
+  /** False once the peer has ended, or has begun to stop. */
+  get isOpen(): boolean {
+    return !this.#closed && !this.#sent?.isSealed;
+  }
+
   /** False while messages of any lane wait for the window. */
   get ready(): boolean {
-    return !this.#closed && LANES.every((lane) => this.#send[lane].waiting.length === 0);
+    return this.isOpen && !this.hasQueue;
+  }
+
+  get hasQueue(): boolean {
+    return LANES.some((lane) => this.#send[lane].waiting.length > 0);
+  }
+
+  get hasPendingRequests(): boolean {
+    return this.#asks.size > 0;
   }
 
   /** False if the peer has no handler for this event. */
@@ -138,17 +163,37 @@ export class Link {
     const id = this.#nextAsk++;
     const { timeoutMs, trace } = options;
     const deadlineMs = clock.monotonicMs() + timeoutMs;
-    if (!this.#enqueue(lane, this.#envelope(op, type, id, trace, deadlineMs, body))) return Promise.reject(full(peer));
+    if (!this.#enqueue(lane, this.#envelope(op, type, id, trace, deadlineMs, body)))
+      return Promise.reject(this.isOpen ? full(peer) : restarted(peer));
     return new Promise((resolve, reject) => this.#asks.add(id, { timeoutMs, deadlineMs, resolve, reject }));
   }
 
   /** Sends a reply. Replies need no window, because there is one per request and requests are limited. */
   reply(id: number, body: object, trace: string): void {
     if (!this.#closed) this.#push(this.#envelope(OP.reply, 0, id, trace, 0, body));
+    if (body instanceof Uint8Array && body.length > LARGE_REPLY_BYTES) this.flush();
   }
 
   refuse(id: number, error: ErrorRecord, trace: string): void {
     if (!this.#closed) this.#push(this.#envelope(OP.error, 0, id, trace, 0, errorBody(error)));
+  }
+
+  /** Sends this turn's frame now. */
+  flush(): void {
+    if (!this.#flushing || this.#closed) return;
+    this.#flushing = false;
+    const envelopes = this.#outbox;
+    this.#outbox = [];
+    this.#post({ hello: null, envelopes });
+    if (!this.#sent) return;
+    for (const { op } of envelopes) if (op !== OP.reply && op !== OP.error) this.#sent.post(kindOf(op));
+  }
+
+  /** Closes the link for a new one to the same peer, after receiving the frames that have already arrived. */
+  retire(): void {
+    const { channel } = this.#options;
+    for (let frame = channel.take?.(); frame; frame = channel.take?.()) this.#onFrame(frame);
+    this.close();
   }
 
   /** Closes the link. Messages in flight are lost, and every pending request fails with ACTOR_RESTARTED. */
@@ -177,23 +222,23 @@ export class Link {
   }
 
   #enqueue(lane: Lane, envelope: WireEnvelope): boolean {
-    if (this.#closed) {
-      this.#options.events.dropped(lane, 'peer_down');
-      return false;
-    }
+    if (this.#closed) return this.#drop(lane, 'peer_down');
     const send = this.#send[lane];
     envelope.weight = estimateSize(envelope.body);
+    if (!mayWait(lane, send, envelope.weight)) return this.#drop(lane, 'waiting_room_full');
+    if (this.#sent?.accept(kindOf(envelope.op)) === false) return this.#drop(lane, 'peer_down');
     if (send.waiting.length === 0 && hasRoom(lane, send, envelope.weight)) {
       this.#dispatch(send, envelope);
-      return true;
+    } else {
+      send.waiting.push(envelope);
+      send.waitingBytes += envelope.weight;
     }
-    if (!mayWait(lane, send, envelope.weight)) {
-      this.#options.events.dropped(lane, 'waiting_room_full');
-      return false;
-    }
-    send.waiting.push(envelope);
-    send.waitingBytes += envelope.weight;
     return true;
+  }
+
+  #drop(lane: Lane, reason: 'peer_down' | 'waiting_room_full'): false {
+    this.#options.events.dropped(lane, reason);
+    return false;
   }
 
   #dispatch(send: SendLane, envelope: WireEnvelope): void {
@@ -210,10 +255,7 @@ export class Link {
   #flushSoon(): void {
     if (this.#flushing) return;
     this.#flushing = true;
-    this.#options.schedule(() => {
-      this.#flushing = false;
-      if (!this.#closed) this.#post({ hello: null, envelopes: this.#outbox.splice(0) });
-    });
+    this.#options.schedule(() => this.flush());
   }
 
   #post(content: { hello: number[] | null; envelopes: WireEnvelope[] }): void {
@@ -250,6 +292,7 @@ export class Link {
         const next = send.waiting.shift()!;
         send.waitingBytes -= next.weight;
         this.#dispatch(send, next);
+        if (send.waiting.length === 0) this.#options.events.drained();
       }
     });
   }
@@ -266,13 +309,18 @@ export class Link {
   }
 
   /** Returns the credit of a handled message with the next frame, or in a separate frame once enough is due. */
-  finished(lane: Lane, { weight }: WireEnvelope): void {
+  finished(lane: Lane, { op, weight }: WireEnvelope): void {
+    this.#received?.finish(kindOf(op));
     const receive = this.#receive[lane];
     receive.handled++;
     receive.bytes += weight;
     const due = receive.handled * CREDIT_PART >= WINDOW[lane].messages || receive.bytes >= CREDIT_RESIDUE;
     if (!this.#closed && due) this.#flushSoon();
   }
+}
+
+function kindOf(op: Op): Kind {
+  return op === OP.tell || op === OP.event ? KIND.oneWay : KIND.request;
 }
 
 function hasRoom(lane: Lane, send: SendLane, weight: number): boolean {

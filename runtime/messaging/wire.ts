@@ -83,6 +83,9 @@ export interface FrameCodec {
   decode(bytes: Uint8Array): Frame;
 }
 
+/** After a larger frame, the thread's packing buffer is released. It would count against the actor's memory limit. */
+const MAX_KEPT_BYTES = 6 << 20;
+
 /** Builds the codec of a link that uses these protocols. */
 export function frameCodec(protocols: readonly Protocol[]): FrameCodec {
   const structures = linkRecords(protocols);
@@ -99,7 +102,9 @@ export function frameCodec(protocols: readonly Protocol[]): FrameCodec {
   return {
     encode(frame) {
       // Every frame is packed into the same buffer and then copied out, which reduces garbage.
-      return new Uint8Array(packr.pack(frame, RESET_BUFFER_MODE));
+      const bytes = new Uint8Array(packr.pack(frame, RESET_BUFFER_MODE));
+      if (bytes.length > MAX_KEPT_BYTES) packr.useBuffer(Buffer.allocUnsafeSlow(Buffer.poolSize));
+      return bytes;
     },
     decode(bytes) {
       try {

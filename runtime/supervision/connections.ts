@@ -5,6 +5,7 @@ import { BIND_DEADLINE_MS } from '../actor/host.ts';
 import type { Clock } from '../clock.ts';
 import { hasCode } from '../errors.ts';
 import type { Child } from './child.ts';
+import type { Deliveries } from './deliveries.ts';
 import { failureOf, type Incarnation, StartFailure } from './incarnation.ts';
 import type { SupervisorMetrics } from './metrics.ts';
 import type { Death } from './thread.ts';
@@ -31,6 +32,7 @@ interface ConnectionOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: SupervisorMetrics;
+  readonly deliveries: Deliveries | undefined;
   isStopping(): boolean;
   /** An actor did not acknowledge a connection, so it is stuck or dead. It is connected when it has been restarted. */
   onUnresponsive(culprit: Incarnation, death: Death): void;
@@ -105,6 +107,7 @@ export class ConnectionManager {
     this.#connections.set(pairName(a.name, b.name), this.#generation(a.name, b.name) + 1);
     const { port1, port2 } = new MessageChannel();
     const protocolNames = protocolsBetween(a, b);
+    const tallies = this.#options.deliveries?.open(a, b);
     const bind = (own: ConnectionEnd, other: ConnectionEnd, port: MessagePort): Promise<void> =>
       own
         .bind({
@@ -113,6 +116,7 @@ export class ConnectionManager {
           port,
           protocolNames,
           listener: other.peers.listens.includes(own.name),
+          tallies: tallies?.[own === a ? 0 : 1],
         })
         .catch((error: unknown) => {
           // On a timeout, blame the side that did not respond. The main thread is never blamed: it is only busy, and

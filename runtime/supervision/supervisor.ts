@@ -2,6 +2,7 @@ import type { Logger } from 'pino';
 import type { Notice } from '../actor/control.ts';
 import type { Clock } from '../clock.ts';
 import { CodedError, toErrorRecord } from '../errors.ts';
+import { showOutput } from '../logging/console.ts';
 import type { LogLevel, LogOptions } from '../logging/logging.ts';
 import type { Random } from '../random.ts';
 import type { TracingOptions } from '../tracing/span.ts';
@@ -10,6 +11,7 @@ import { type Child, detach, markRunning, statusOf } from './child.ts';
 import type { ActorStatus, Fault, GroupSpec } from './child-spec.ts';
 import { ConnectionManager } from './connections.ts';
 import { type Decision, decide } from './decision.ts';
+import type { Deliveries } from './deliveries.ts';
 import { createGroup, type Group } from './group.ts';
 import { attributeFailure, failureOf, type Incarnation, StartFailure } from './incarnation.ts';
 import { MainActor, type MainPart } from './main-actor.ts';
@@ -37,6 +39,10 @@ export interface SupervisorOptions {
   readonly crashes: string | null;
   readonly deadLetters: string | null;
   readonly main?: MainPart;
+  /** With this, an actor finishes its accepted messages before it stops, and losses are reported. */
+  readonly deliveries?: Deliveries;
+  /** Called for each death that was not part of a graceful stop. */
+  readonly onDeath?: (name: string, death: Death, willRestart: boolean) => void;
   /** Tracing is disabled if this is absent. */
   readonly tracing?: TracingOptions | undefined;
   /** Defaults to worker threads, and tests substitute simulated ones. */
@@ -50,7 +56,7 @@ const TERMINATE_SHUTDOWNS = 4;
 
 /** A requested restart may take this many start timeouts: one to start and one to become ready. */
 const RESTART_STARTS = 2;
-const RESTART_POLL_MS = 50;
+const RESTART_POLL_MS = 10;
 
 /** The timeout of a control command. A healthy thread responds immediately. */
 const COMMAND_TIMEOUT_MS = 5_000;
@@ -103,6 +109,7 @@ export class Supervisor {
       clock,
       log,
       metrics: this.#metrics,
+      deliveries: options.deliveries,
       isStopping: () => this.#stopping,
       onUnresponsive: (culprit, death) => this.#change(culprit.child, () => this.#end(culprit, death)),
     });
@@ -131,7 +138,9 @@ export class Supervisor {
   async stop(): Promise<void> {
     this.#cease(stopped());
     await this.#inAllGroups(() => this.#takeDown(this.#children));
+    await this.#options.deliveries?.drain(mainProtocol.name);
     await this.#main.host.stop();
+    this.#options.deliveries?.close(this.#main.connectionEnd, stopped().code);
   }
 
   /**
@@ -194,11 +203,14 @@ export class Supervisor {
       if (this.#stopping || child.isActive === isActive) return;
       child.isActive = isActive;
       if (isActive) return this.#revive(this.#groupOf(child), [child]);
-      await this.#takeDown([child]);
-      child.phase = 'ended';
-      child.lostMs = null;
-      this.#main.emitChanges([child]);
+      await this.#retire(child);
     });
+  }
+
+  /** Gracefully stops an actor, until `restart` starts it again. @throws ACTOR_UNKNOWN */
+  async stopActor(name: string): Promise<void> {
+    const child = this.#child(name);
+    await this.#groupOf(child).changes.run(() => this.#retire(child));
   }
 
   /** Sets the log level of all threads and makes them reopen the log file. */
@@ -368,7 +380,21 @@ export class Supervisor {
   }
 
   async #takeDown(children: readonly Child[]): Promise<void> {
-    for (const child of [...children].reverse()) await this.#detach(child)?.stop(child.spec.shutdownMs);
+    const { deliveries } = this.#options;
+    for (const child of [...children].reverse()) {
+      if (deliveries) await deliveries.drain(child.spec.name);
+      await this.#detach(child)?.stop(child.spec.shutdownMs);
+    }
+  }
+
+  async #retire(child: Child): Promise<void> {
+    await this.#takeDown([child]);
+    child.phase = 'ended';
+    child.lostMs = null;
+    this.#main.emitChanges([child]);
+    // Others may have been waiting to restart with it.
+    const other = this.#groupOf(child).children.find(({ phase }) => phase === 'down');
+    if (other) this.#change(other, () => this.#replace(other, 'ACTOR_KILLED'));
   }
 
   #detach(child: Child): ActorThread | undefined {
@@ -390,13 +416,17 @@ export class Supervisor {
       thread = unstartedThread(spec.name, error);
     }
     child.thread = thread;
-    void thread.died.then((death) => this.#onDeath(child, thread, death));
+    const { incarnation } = child;
+    void thread.died.then((death) => {
+      this.#options.deliveries?.close({ name: spec.name, incarnation }, death.reason.code);
+      this.#onDeath(child, thread, death);
+    });
     return thread;
   }
 
   #createThread(child: Child): ActorThread {
     const { spec } = child;
-    const thread = this.#threads.create(
+    const thread: ActorThread = this.#threads.create(
       {
         name: spec.name,
         incarnation: child.incarnation,
@@ -419,25 +449,28 @@ export class Supervisor {
           this.#stuck = reason;
           this.#fail(reason);
         },
-        onNotice: (notice) => {
-          // A thread's last log lines can arrive after it was detached.
-          if (notice.notice === 'log') this.#options.onLog?.(notice.line);
-          else if (child.thread === thread) this.#onNotice(child, notice);
-        },
+        onNotice: (notice) => this.#onNotice(child, thread, notice),
       },
     );
     return thread;
   }
 
-  #onNotice(child: Child, notice: Exclude<Notice, { notice: 'log' }>): void {
-    if (notice.notice === 'portClosed') {
+  /** A thread's last notices can arrive after it was detached. */
+  #onNotice(child: Child, thread: ActorThread, notice: Notice): void {
+    const { name } = child.spec;
+    if (notice.notice === 'log') this.#options.onLog?.(notice.line);
+    else if (notice.notice === 'output') showOutput(notice);
+    else if (notice.notice === 'refused') this.#options.deliveries?.refused(notice.from, name);
+    else if (notice.notice === 'deadLetter') this.#records.complete(name, notice);
+    else if (child.thread === thread) {
       const peer = this.#children.find(({ spec }) => spec.name === notice.peer);
       // Ignore the closed port of an earlier incarnation.
-      if (!peer || peer.incarnation === notice.incarnation) this.#connections.repair(child.spec.name, notice.peer);
-    } else this.#records.complete(child.spec.name, notice);
+      if (!peer || peer.incarnation === notice.incarnation) this.#connections.repair(name, notice.peer);
+    }
   }
 
   #onDeath(child: Child, thread: ActorThread, death: Death): void {
+    if (this.#stopping && death.selfInflicted) this.#options.onDeath?.(child.spec.name, death, false);
     // A thread that was stopped deliberately has already been detached from the child.
     if (child.thread !== thread || this.#stopping) return;
     if (child.phase === 'starting') {
@@ -461,6 +494,7 @@ export class Supervisor {
     else log.warn(fields, 'actor was terminated');
     this.#carryOut(child, decision, code);
     this.#main.emitChanges(this.#active());
+    this.#options.onDeath?.(child.spec.name, death, !this.#stopping && child.phase !== 'ended');
   }
 
   #carryOut(child: Child, decision: Decision, code: string): void {

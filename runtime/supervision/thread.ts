@@ -7,6 +7,7 @@ import {
   type Notice,
   type Outcome,
   type PortBinding,
+  resultOf,
   type WorkerControl,
   type WorkerStart,
 } from '../actor/control.ts';
@@ -37,6 +38,8 @@ export interface Death {
   /** True for a crash: an error, an exit, out of memory or a stall. False if termination was requested. */
   readonly selfInflicted: boolean;
   readonly reason: CodedError;
+  /** What it threw, with all its fields. */
+  readonly thrown?: unknown;
   /** The stack trace, if it threw. */
   readonly stack: string;
   /** True if it exited by itself with code 0 and no error. */
@@ -232,6 +235,7 @@ export class WorkerThread implements ActorThread {
     return {
       selfInflicted: !this.#isStopRequested,
       reason,
+      thrown: threw ? error : undefined,
       stack,
       orderly: !threw && !this.#isStopRequested && this.#verdict === undefined && exitCode === 0,
       unforeseen: !threw || reason.code === 'ERR_WORKER_OUT_OF_MEMORY',
@@ -245,8 +249,6 @@ export class WorkerThread implements ActorThread {
   }
 
   async #call<T>(what: string, call: () => Promise<Outcome<T>>, timeoutMs: number): Promise<T> {
-    const outcome = await this.#calls.run(what, call, timeoutMs);
-    if (!outcome.ok) throw fromErrorRecord(outcome.error);
-    return outcome.value;
+    return resultOf(await this.#calls.run(what, call, timeoutMs));
   }
 }

@@ -1,16 +1,16 @@
 import { setImmediate } from 'node:timers/promises';
-import type { Outcome, PortBinding } from '../../../runtime/actor/control.ts';
-import { createRecorderMemory, FlightRecorder } from '../../../runtime/actor/flight-recorder.ts';
-import { LoopDelay } from '../../../runtime/actor/loop-delay.ts';
-import { createControl, type Thread } from '../../../runtime/actor/serve-control.ts';
-import { type Clock, systemClock } from '../../../runtime/clock.ts';
-import { CodedError, fromErrorRecord, toErrorRecord } from '../../../runtime/errors.ts';
-import { createLog, type LogLevel } from '../../../runtime/logging/logging.ts';
-import { ControlCalls } from '../../../runtime/supervision/control-calls.ts';
-import type { ActorThread, Death, ThreadOptions, ThreadStart } from '../../../runtime/supervision/thread.ts';
+import { type DeclaredActor, type Outcome, type PortBinding, resultOf } from '../actor/control.ts';
+import { createRecorderMemory, FlightRecorder } from '../actor/flight-recorder.ts';
+import { LoopDelay } from '../actor/loop-delay.ts';
+import { createControl, type Thread } from '../actor/serve-control.ts';
+import { type Clock, systemClock } from '../clock.ts';
+import { CodedError, fromErrorRecord, toErrorRecord } from '../errors.ts';
+import { createLog, type LogLevel } from '../logging/logging.ts';
+import { ControlCalls } from './control-calls.ts';
+import type { ActorThread, Death, ThreadOptions, ThreadStart } from './thread.ts';
 
 /**
- * Runs a real actor for the real supervisor on the calling thread. Nothing can interrupt it there, so every end is a
+ * Runs an actor on the supervisor's own thread, for tests. Nothing can interrupt it there, so every end is a
  * graceful stop, and an uncaught error ends the whole process.
  */
 export class InlineThread implements ActorThread {
@@ -21,6 +21,8 @@ export class InlineThread implements ActorThread {
   readonly #recorder: FlightRecorder;
   readonly #terminateMs: number;
   readonly #ports: PortBinding['port'][] = [];
+  /** Cancels each pending timer. An actor leaves them to the end of its thread. */
+  readonly #timers = new Set<() => void>();
   #die!: (death: Death) => void;
   #ending: Promise<void> | undefined;
   #hasEnded = false;
@@ -29,11 +31,7 @@ export class InlineThread implements ActorThread {
     // A worker gets a copy too.
     const start = structuredClone({ ...given, box: this.box });
     const log = createLog(start.name, start.log);
-    // An actor leaves its timers to the end of its thread.
-    const clock: Clock = {
-      ...systemClock,
-      after: (delayMs, callback) => systemClock.after(delayMs, () => this.#hasEnded || callback()),
-    };
+    const clock: Clock = { ...systemClock, after: (delayMs, callback) => this.#after(delayMs, callback) };
     this.died = new Promise((resolve) => (this.#die = resolve));
     this.#calls = new ControlCalls(start.name, options.clock, this.died);
     this.#terminateMs = options.terminateMs;
@@ -48,7 +46,7 @@ export class InlineThread implements ActorThread {
       crash: (error) => {
         if (this.#ending !== undefined) return;
         log.fatal({ err: error }, 'actor died');
-        void this.terminate(fromErrorRecord(toErrorRecord(error)));
+        this.#ending = this.#end(this.#terminateMs, fromErrorRecord(toErrorRecord(error)), error);
       },
       host: undefined,
       isReady: false,
@@ -60,60 +58,73 @@ export class InlineThread implements ActorThread {
     beat();
   }
 
-  load(timeoutMs: number) {
+  load(timeoutMs: number): Promise<DeclaredActor> {
     return this.#call('load', () => this.#control.load(), timeoutMs);
   }
 
-  start(timeoutMs: number) {
+  start(timeoutMs: number): Promise<void> {
     return this.#call('start', () => this.#control.start(), timeoutMs);
   }
 
-  bind(binding: PortBinding, timeoutMs: number) {
+  bind(binding: PortBinding, timeoutMs: number): Promise<void> {
     this.#ports.push(binding.port);
     return this.#call('bind', () => this.#control.connect(binding), timeoutMs);
   }
 
-  ready(timeoutMs: number) {
+  ready(timeoutMs: number): Promise<void> {
     return this.#call('ready', () => this.#control.ready(), timeoutMs);
   }
 
-  renewLog(level: LogLevel, timeoutMs: number) {
+  renewLog(level: LogLevel, timeoutMs: number): Promise<void> {
     return this.#call('renewLog', () => this.#control.renewLog(level), timeoutMs);
   }
 
-  reconfigure(config: unknown, timeoutMs: number) {
+  reconfigure(config: unknown, timeoutMs: number): Promise<void> {
     return this.#call('reconfigure', () => this.#control.reconfigure(structuredClone(config)), timeoutMs);
   }
 
   async inject(): Promise<void> {
-    throw new Error("A fault needs a worker thread. Start this node in the mode 'product'.");
+    throw new Error('A fault needs a worker thread.');
   }
 
   probe(): void {
     this.#recorder.beat(systemClock.monotonicMs(), 0);
   }
 
-  stop(): Promise<void> {
-    return this.terminate();
-  }
-
-  terminate(verdict?: CodedError): Promise<void> {
-    this.#ending ??= this.#end(verdict);
+  stop(timeoutMs: number): Promise<void> {
+    this.#ending ??= this.#end(timeoutMs);
     return this.#ending;
   }
 
-  async #end(verdict: CodedError | undefined): Promise<void> {
-    await this.#call('stop', () => this.#control.stop(), this.#terminateMs).catch(() => undefined);
+  terminate(verdict?: CodedError): Promise<void> {
+    this.#ending ??= this.#end(this.#terminateMs, verdict);
+    return this.#ending;
+  }
+
+  async #end(timeoutMs: number, verdict?: CodedError, thrown?: unknown): Promise<void> {
+    await this.#call('stop', () => this.#control.stop(), timeoutMs).catch(() => undefined);
     this.#hasEnded = true;
+    for (const cancel of this.#timers) cancel();
     for (const port of this.#ports) port.close();
     const reason = verdict ?? new CodedError('ACTOR_KILLED', 'the actor was stopped on request');
-    this.#die({ selfInflicted: verdict !== undefined, reason, stack: '', orderly: false, unforeseen: false });
+    this.#die({ selfInflicted: verdict !== undefined, reason, thrown, stack: '', orderly: false, unforeseen: false });
+  }
+
+  #after(delayMs: number, callback: () => void): () => void {
+    if (this.#hasEnded) return () => undefined;
+    const cancel = systemClock.after(delayMs, () => {
+      this.#timers.delete(cancel);
+      callback();
+    });
+    this.#timers.add(cancel);
+    return () => {
+      this.#timers.delete(cancel);
+      cancel();
+    };
   }
 
   async #call<T>(what: string, call: () => Promise<Outcome<T>>, timeoutMs: number): Promise<T> {
     // A worker gets each call in a task of its own.
-    const outcome = await this.#calls.run(what, () => setImmediate().then(call), timeoutMs);
-    if (!outcome.ok) throw fromErrorRecord(outcome.error);
-    return outcome.value;
+    return resultOf(await this.#calls.run(what, () => setImmediate().then(call), timeoutMs));
   }
 }

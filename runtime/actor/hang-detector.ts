@@ -1,0 +1,97 @@
+import type { Logger } from 'pino';
+import type { Clock } from '../clock.ts';
+import { CodedError } from '../errors.ts';
+import type { Mailbox } from '../messaging/mailbox.ts';
+import type { Lane } from '../messaging/protocol.ts';
+
+/** How long a handler may wait. */
+export interface HandlerLimit {
+  readonly limitMs: number;
+  /** With `deadline`, the time counts only while its request, or one behind it, is overdue. */
+  readonly from: 'start' | 'deadline';
+}
+
+/** A node's handlers have timeouts of their own, and may wait long for a database. This is the last resort. */
+export const DEFAULT_HANDLER_LIMIT: HandlerLimit = { limitMs: 3_600_000, from: 'deadline' };
+
+/** The checks within one limit. Checks are counted instead of time, so a thread that had no core loses only one. */
+const CHECKS = 10;
+
+/** The thread may be waiting on behalf of another handler, so an excuse does not last for ever. */
+const MAX_EXCUSED_MS = 600_000;
+
+/** A handler whose promise is pending. */
+interface Pending {
+  readonly name: string;
+  readonly lane: Lane;
+  readonly deadlineMs: number;
+  excusedMs: number;
+  /** The checks at which its time counted, and those at which messages waited behind it. */
+  late: number;
+  blocking: number;
+}
+
+interface HangOptions extends HandlerLimit {
+  readonly actor: string;
+  readonly clock: Clock;
+  readonly log: Pick<Logger, 'warn'>;
+  readonly mailbox: Pick<Mailbox, 'depth' | 'hasOverdue'>;
+  /** True while the thread waits for something whose slowness is not the actor's fault. */
+  isExcused(): boolean;
+  fail(error: CodedError): void;
+}
+
+/** Crashes an actor whose handler never finishes. Its event loop is idle then, so the watchdog sees nothing. */
+export class HangDetector {
+  readonly #options: HangOptions;
+  readonly #pending = new Set<Pending>();
+  #cancel: (() => void) | undefined;
+
+  constructor(options: HangOptions) {
+    this.#options = options;
+  }
+
+  /** Watches a handler until the returned function is called. @param deadlineMs Infinity for a one-way message */
+  watch(name: string, lane: Lane, deadlineMs: number): () => void {
+    const pending = { name, lane, deadlineMs, excusedMs: 0, late: 0, blocking: 0 };
+    this.#pending.add(pending);
+    this.#cancel ??= this.#checkLater();
+    return () => this.#pending.delete(pending);
+  }
+
+  stop(): void {
+    this.#pending.clear();
+    this.#cancel?.();
+  }
+
+  #checkLater(): () => void {
+    const { clock, limitMs, isExcused } = this.#options;
+    return clock.after(Math.ceil(limitMs / CHECKS), () => {
+      this.#cancel = this.#pending.size > 0 ? this.#checkLater() : undefined;
+      const hasExcuse = this.#pending.size > 0 && isExcused();
+      for (const pending of this.#pending) this.#check(pending, hasExcuse);
+    });
+  }
+
+  #check(pending: Pending, hasExcuse: boolean): void {
+    const { actor, clock, log, mailbox, limitMs, from, fail } = this.#options;
+    const { name, lane, deadlineMs } = pending;
+    const nowMs = clock.monotonicMs();
+    const isLate = from === 'start' || deadlineMs < nowMs || mailbox.hasOverdue(lane, nowMs);
+    if (hasExcuse && pending.excusedMs < MAX_EXCUSED_MS) {
+      if (isLate) pending.excusedMs += limitMs / CHECKS;
+    } else if (isLate && ++pending.late > CHECKS) {
+      this.stop();
+      const since = from === 'start' ? 'it began' : 'a request timed out';
+      const message = `the handler ${name} of ${actor} had not finished ${limitMs} ms after ${since}`;
+      fail(new CodedError('HANDLER_STUCK', message, { actor, handler: name, limit_ms: limitMs }));
+    } else if (!isLate && mailbox.depth(lane) > 0 && pending.blocking++ === CHECKS) {
+      log.warn({ handler: name, waiting: mailbox.depth(lane), waited_ms: limitMs }, 'a handler holds up its lane');
+    }
+  }
+}
+
+/** True while this thread has a file operation in progress. */
+export function isWaitingForDisk(): boolean {
+  return process.getActiveResourcesInfo().some((resource) => resource.startsWith('FSReq'));
+}

@@ -1,0 +1,63 @@
+import type { Clock } from '../clock.ts';
+import type { Link } from './link.ts';
+
+/** A condition is also checked this often, because it may depend on shared memory. */
+const RECHECK_MS = 100;
+
+interface Connection {
+  readonly link: Link;
+  /** The peer's incarnation. */
+  readonly incarnation: number;
+  /** True if the peer listens to this actor's events. */
+  readonly listener: boolean;
+}
+
+/** The current links of an actor, by peer. */
+export class Links extends Map<string, Connection> {
+  readonly #clock: Clock;
+  readonly #waiters = new Set<() => void>();
+
+  constructor(clock: Clock) {
+    super();
+    this.#clock = clock;
+  }
+
+  /** True while the actor waits for a peer: for room, or for a reply. */
+  get isWaiting(): boolean {
+    return this.#waiters.size > 0 || [...this.values()].some(({ link }) => link.hasPendingRequests);
+  }
+
+  /** Call this when a link has opened, has closed or has room again. */
+  changed(): void {
+    for (const wake of this.#waiters) wake();
+  }
+
+  /** Waits until the condition holds. Resolves with false if it did not in time. */
+  async until(condition: () => boolean, timeoutMs: number): Promise<boolean> {
+    const endMs = this.#clock.monotonicMs() + timeoutMs;
+    while (!condition()) {
+      const leftMs = endMs - this.#clock.monotonicMs();
+      if (leftMs <= 0) return false;
+      await this.#nextChange(Math.min(leftMs, RECHECK_MS));
+    }
+    return true;
+  }
+
+  /** Sends everything that is queued, as the peers make room for it. */
+  async flush(timeoutMs: number): Promise<void> {
+    await this.until(() => [...this.values()].every(({ link }) => !link.hasQueue), timeoutMs);
+    for (const { link } of this.values()) link.flush();
+  }
+
+  #nextChange(timeoutMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        this.#waiters.delete(wake);
+        cancel();
+        resolve();
+      };
+      const cancel = this.#clock.after(timeoutMs, wake);
+      this.#waiters.add(wake);
+    });
+  }
+}

@@ -1,0 +1,122 @@
+import { type Clock, sleep } from '../clock.ts';
+import { KIND, Tally, type TallyMemory } from '../messaging/tally.ts';
+
+/** The interval at which a stop reads the tallies. */
+const POLL_MS = 2;
+/** A longer pause between two readings means that this thread could not run, which is not the actors' time. */
+const MAX_PAUSE_MS = 50;
+
+/** One incarnation of an actor. */
+interface End {
+  readonly name: string;
+  readonly incarnation: number;
+}
+
+/** One direction of a link. */
+interface Flow {
+  readonly from: End;
+  readonly to: End;
+  readonly tally: Tally;
+}
+
+interface DeliveryOptions {
+  readonly clock: Clock;
+  /** How long this actor has to finish its messages at a stop. */
+  shutdownMsOf(name: string): number;
+  /** Reports accepted one-way messages and events whose handlers will never finish. */
+  onLoss(loss: { from: string; to: string; count: number; code: string }): void;
+}
+
+/**
+ * Accounts for every accepted message, so that a stop can wait for them and a crash can report them. A node does without
+ * it, because its actors recover from their journals.
+ */
+export class Deliveries {
+  readonly #options: DeliveryOptions;
+  #flows: Flow[] = [];
+  /** The last incarnation of each actor that has ended. */
+  readonly #ended = new Map<string, number>();
+  /** The actors that have used up their time in `settle`. */
+  readonly #late = new Set<string>();
+
+  constructor(options: DeliveryOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the tallies of a new link, for each of its ends. */
+  open(a: End, b: End): [TallyMemory, TallyMemory] {
+    const [forth, back] = [this.#addFlow(a, b), this.#addFlow(b, a)];
+    return [
+      { sent: forth, received: back },
+      { sent: back, received: forth },
+    ];
+  }
+
+  /** Waits until no actor has a message left, or those that have one are out of time. */
+  async settle(): Promise<void> {
+    const marked = this.#flows.map((flow) => ({ flow, mark: flow.tally.mark }));
+    await this.#until((elapsedMs) => {
+      const flows = this.#flows.filter(({ to }) => elapsedMs < this.#options.shutdownMsOf(to.name));
+      const marks = flows.map(({ tally }) => tally.mark);
+      // The tallies are read in turn, so a handler may meanwhile have sent on a link that was found idle.
+      return (
+        flows.every(({ tally }) => tally.hasFinished()) && flows.every(({ tally }, at) => tally.mark === marks[at])
+      );
+    });
+    for (const { flow, mark } of marked) {
+      if (!flow.tally.isSealed && !flow.tally.hasFinished(mark)) this.#late.add(flow.to.name);
+    }
+  }
+
+  /** Makes an actor's peers refuse further messages for it, and waits until it has finished the others. */
+  async drain(name: string): Promise<void> {
+    const timeoutMs = this.#late.has(name) ? 0 : this.#options.shutdownMsOf(name);
+    await this.#until((elapsedMs) => {
+      const flows = this.#flows.filter(({ to }) => to.name === name);
+      for (const { tally } of flows) tally.seal();
+      return elapsedMs >= timeoutMs || flows.every(({ tally }) => tally.hasFinished());
+    });
+  }
+
+  /** Reports what an incarnation had not handled, or not sent, when it ended. @param code why it ended */
+  close({ name, incarnation }: End, code: string): void {
+    this.#ended.set(name, incarnation);
+    const isIt = (end: End): boolean => end.name === name && end.incarnation === incarnation;
+    const flows = this.#flows.filter(({ from, to }) => isIt(from) || isIt(to));
+    for (const { tally } of flows) tally.seal();
+    for (const { from, to, tally } of flows) {
+      tally.dropUnposted(KIND.request);
+      const count = isIt(to) ? tally.unfinished(KIND.oneWay) : tally.dropUnposted(KIND.oneWay);
+      if (count > 0) this.#options.onLoss({ from: from.name, to: to.name, count, code });
+    }
+    this.#flows = this.#flows.filter(
+      ({ from, to, tally }) => !isIt(to) && !(this.#hasEnded(from) && tally.hasFinished()),
+    );
+  }
+
+  /** Reports a message that its receiver's quarantine dropped. */
+  refused(from: string, to: string): void {
+    this.#options.onLoss({ from, to, count: 1, code: 'DEAD_LETTER' });
+  }
+
+  #addFlow(from: End, to: End): SharedArrayBuffer {
+    const tally = new Tally();
+    if (this.#hasEnded(to)) tally.seal();
+    else this.#flows.push({ from, to, tally });
+    return tally.memory;
+  }
+
+  #hasEnded({ name, incarnation }: End): boolean {
+    return incarnation <= (this.#ended.get(name) ?? 0);
+  }
+
+  async #until(isDone: (elapsedMs: number) => boolean): Promise<void> {
+    const { clock } = this.#options;
+    let elapsedMs = 0;
+    while (!isDone(elapsedMs)) {
+      const startMs = clock.monotonicMs();
+      await sleep(clock, POLL_MS);
+      elapsedMs += Math.min(MAX_PAUSE_MS, clock.monotonicMs() - startMs);
+    }
+  }
+}
