@@ -82,7 +82,8 @@ export function withCode(error: unknown): unknown {
 
 /** Converts any thrown value to a record that can be sent to another thread. Never throws. */
 export function toErrorRecord(error: unknown): ErrorRecord {
-  if (error instanceof CodedError) return { code: error.code, message: error.message, data: error.data };
+  if (error instanceof CodedError && typeof error.code === 'string')
+    return { code: error.code, message: error.message, data: error.data };
   if (isTrap(error)) return { code: KERNEL_TRAP, message: (error as Error).message, data: {} };
   if (isWasmReservationFailure(error))
     return { code: 'ADDRESS_SPACE_LIMIT', message: ADDRESS_SPACE_EXHAUSTED, data: {} };

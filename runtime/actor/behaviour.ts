@@ -32,7 +32,7 @@ export interface Peer<P extends Protocol> {
 }
 
 type Tells<P extends Protocol> = {
-  [K in keyof P['tell']]: (body: MessageOf<P['tell'][K]>, envelope: Envelope) => void | Promise<void>;
+  [K in keyof P['tell']]: (body: MessageOf<P['tell'][K]>, envelope: Envelope) => unknown;
 };
 type Asks<P extends Protocol> = {
   [K in keyof P['ask']]: (
@@ -41,7 +41,7 @@ type Asks<P extends Protocol> = {
   ) => ReplyOf<P['ask'][K]> | Promise<ReplyOf<P['ask'][K]>>;
 };
 export type Listener<Q extends Protocol> = {
-  [K in keyof Q['emit']]?: (body: MessageOf<Q['emit'][K]>, envelope: Envelope) => void | Promise<void>;
+  [K in keyof Q['emit']]?: (body: MessageOf<Q['emit'][K]>, envelope: Envelope) => unknown;
 };
 
 /**

@@ -3,7 +3,7 @@ import type { Clock } from '../clock.ts';
 import { hasCode, isTrap, isUnexpected, toErrorRecord } from '../errors.ts';
 import type { Link } from '../messaging/link.ts';
 import type { Lane } from '../messaging/protocol.ts';
-import { OP, type WireEnvelope } from '../messaging/wire.ts';
+import type { WireEnvelope } from '../messaging/wire.ts';
 import type { SpanRecorder } from '../tracing/recorder.ts';
 import { RateLimiter } from '../util/rate-limiter.ts';
 import type { Envelope } from './actor.ts';

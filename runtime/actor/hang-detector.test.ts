@@ -22,7 +22,8 @@ const CASES: [string, Partial<typeof DEFAULTS>, number | null, number][] = [
 for (const [name, given, sinceMs, expectedWarnings] of CASES) {
   test(`${name} ${sinceMs === null ? 'does not hang' : 'hangs'}`, () => {
     const { from, deadlineMs, behind, excusedMs, takesMs } = { ...DEFAULTS, ...given };
-    const [clock, mailbox] = [new VirtualClock(), new Mailbox(() => undefined)];
+    const clock = new VirtualClock();
+    const mailbox = new Mailbox(clock, () => undefined);
     for (const dueMs of behind) mailbox.put({ lane: 'normal', deadlineMs: dueMs, run: () => undefined });
     const failures: number[] = [];
     let warnings = 0;

@@ -88,7 +88,7 @@ export class ActorHost {
   constructor(definition: ActorDefinition<Protocol, unknown>, environment: HostEnvironment) {
     this.#definition = definition;
     this.#environment = environment;
-    this.#mailbox = new Mailbox((task, mustYield) => environment.schedule(task, mustYield));
+    this.#mailbox = new Mailbox(environment.clock, (task, mustYield) => environment.schedule(task, mustYield));
     this.#metrics = hostMetrics(this.#registry, (lane) => this.#mailbox.depth(lane));
     const known = [definition.protocol, ...definition.uses, ...definition.listens];
     this.#protocols = new Map(known.map((protocol) => [protocol.name, protocol]));

@@ -1,7 +1,7 @@
 /** The checks and defaults of what a program passes to the library. */
 import * as z from 'zod';
 import { CodedError } from '../errors.ts';
-import { LANES } from '../messaging/protocol.ts';
+import { LANES, type Protocol } from '../messaging/protocol.ts';
 
 /** A timer with a longer delay fires at once, and the supervisor waits for a few multiples of some timeouts. */
 const MAX_DURATION_MS = 86_400_000;
@@ -34,13 +34,18 @@ function handlersOf(names: object) {
   return z.strictObject(Object.fromEntries(Object.keys(names).map((name) => [name, callback])));
 }
 
+/** The handlers of these emitters' events. */
+export function listenersSchema(emitters: readonly Protocol[]): z.ZodType {
+  const listeners = Object.fromEntries(emitters.map(({ name, emit }) => [name, handlersOf(emit).partial()]));
+  return z.strictObject(listeners).partial().optional();
+}
+
 /** What the `start` of this actor must return. */
-export function handlersSchema({ protocol, listens }: z.output<typeof actorSchema>): z.ZodType {
-  const listeners = Object.fromEntries(listens.map(({ name, emit }) => [name, handlersOf(emit).partial()]));
+export function handlersSchema({ protocol, listens }: { protocol: Protocol; listens: readonly Protocol[] }): z.ZodType {
   return z.strictObject({
     tell: handlersOf(protocol.tell).prefault({}),
     ask: handlersOf(protocol.ask).prefault({}),
-    on: z.strictObject(listeners).partial().optional(),
+    on: listenersSchema(listens),
     parallel: z.partialRecord(z.enum(LANES), z.int().min(1)).optional(),
     ready: callback.optional(),
     rebound: callback.optional(),
@@ -52,13 +57,16 @@ const child = z.strictObject({
   protocol,
   module: z.coerce
     .string()
-    .refine((url) => URL.canParse(url), "expected a URL, such as import.meta.resolve('./actor.js')"),
+    .refine((url) => URL.canParse(url), "expected a URL, such as import.meta.resolve('./actor.js')")
+    .optional(),
+  actor: z.unknown().optional(),
   config: z.unknown().refine(isCloneable, 'expected data that structuredClone() can copy').optional(),
   restart: z.enum(['permanent', 'transient', 'temporary']).default('permanent'),
   dependents: z.array(z.string()).default([]),
   startTimeoutMs: duration.default(30_000),
   shutdownMs: duration.default(5_000),
   stallMs: duration.min(1_000).default(5_000),
+  handlerTimeoutMs: duration.optional(),
   maxHeapMb: z.int().min(32).default(1_024),
   maxExternalMb: z.int().min(32).default(1_024),
 });
@@ -68,7 +76,10 @@ export const childrenSchema = z.array(child).min(1);
 export const optionsSchema = z.strictObject({
   maxRestarts: z.int().min(0).default(10),
   restartPeriodMs: duration.default(60_000),
-  logLevel: z.enum(['info', 'warn', 'error', 'silent']).default('warn'),
+  logLevel: z.enum(['debug', 'info', 'warn', 'error', 'silent']).default('warn'),
+  on: z.unknown().optional(),
+  onCrash: callback.optional(),
+  onLoss: callback.optional(),
 });
 
 function isCloneable(value: unknown): boolean {

@@ -1,3 +1,4 @@
+import type { Clock } from '../clock.ts';
 import { LANES, type Lane } from './protocol.ts';
 
 /** A message waiting for its handler. `run` handles it and sends the reply, and never rejects. */
@@ -13,6 +14,8 @@ export interface MailboxEntry {
  * for this many.
  */
 const TURN_MESSAGES = 64;
+/** A turn also ends after this time, because the replies of its handlers are sent only afterwards. */
+const TURN_MS = 20;
 
 /**
  * Schedules the messages of one actor. The highest lane goes first, messages in a lane start in order, and at most
@@ -23,11 +26,13 @@ export class Mailbox {
   readonly #queues: Record<Lane, MailboxEntry[]> = { control: [], high: [], normal: [], bulk: [] };
   readonly #busy: Record<Lane, number> = { control: 0, high: 0, normal: 0, bulk: 0 };
   readonly #schedule: (task: () => void, mustYield: boolean) => void;
+  readonly #clock: Clock;
   #parallel: Partial<Record<Lane, number>> = {};
   #state: 'new' | 'open' | 'closed' = 'new';
   #scheduled = false;
 
-  constructor(schedule: (task: () => void, mustYield: boolean) => void) {
+  constructor(clock: Clock, schedule: (task: () => void, mustYield: boolean) => void) {
+    this.#clock = clock;
     this.#schedule = schedule;
   }
 
@@ -51,7 +56,8 @@ export class Mailbox {
 
   /** Messages waiting in all lanes. */
   get size(): number {
-    return LANES.reduce((sum, lane) => sum + this.depth(lane), 0);
+    const { control, high, normal, bulk } = this.#queues;
+    return control.length + high.length + normal.length + bulk.length;
   }
 
   /** Messages waiting in a lane. */
@@ -74,10 +80,14 @@ export class Mailbox {
   }
 
   #turn(): void {
+    // The usual turn has one message, and reads no clock.
+    const endMs = this.size > 1 ? this.#clock.monotonicMs() + TURN_MS : 0;
     for (let served = 0; served < TURN_MESSAGES; served++) {
       const letter = this.#next();
       if (!letter) return;
       this.#serve(letter);
+      if (this.size === 0) return;
+      if (this.#clock.monotonicMs() >= endMs) break;
     }
     this.#wake(true);
   }

@@ -1,0 +1,75 @@
+import type { Listener } from '../actor/behaviour.ts';
+import type { Handler } from '../actor/dispatcher.ts';
+import { systemClock } from '../clock.ts';
+import type { Protocol } from '../messaging/protocol.ts';
+import type { Death } from '../supervision/thread.ts';
+import { RateLimiter } from '../util/rate-limiter.ts';
+import type { Log } from './define-actor.ts';
+import { adaptHandlers } from './handlers.ts';
+import type { SuperviseOptions } from './supervise.ts';
+import { copyError, unwrapError } from './values/errors.ts';
+
+type Loss = Parameters<NonNullable<SuperviseOptions['onLoss']>>[0];
+
+/** Calls a program's functions on the supervisor's thread. Their errors are logged, and never reach the supervisor. */
+export class Callbacks {
+  readonly #options: SuperviseOptions;
+  readonly #log: Log;
+  /** Dead letters are reported one by one. */
+  readonly #lossLines = new RateLimiter({ perSecond: 1, burst: 20 }, 1_024);
+  #stopCalls = 0;
+
+  constructor(options: SuperviseOptions, log: Log) {
+    this.#options = options;
+    this.#log = log;
+  }
+
+  listeners(emitters: readonly Protocol[]): Record<string, Listener<Protocol>> {
+    const endings = { returned: () => undefined, threw: (error: unknown) => this.#report('an event handler', error) };
+    const listenerOf = ({ name, emit }: Protocol): Listener<Protocol> => {
+      const handlers = Object.entries(adaptHandlers(emit, this.#options.on?.[name], endings));
+      return Object.fromEntries(handlers.map(([type, handler]) => [type, this.#awaitedUnlessStopping(handler)]));
+    };
+    return Object.fromEntries(emitters.map((emitter) => [emitter.name, listenerOf(emitter)]));
+  }
+
+  /** Call this whenever the program calls `system.stop()`. */
+  stopCalled(): void {
+    this.#stopCalls++;
+  }
+
+  lost(loss: Loss): void {
+    if (this.#lossLines.take(`${loss.from} ${loss.to} ${loss.code}`, 1, systemClock.monotonicMs()))
+      this.#log.warn(loss, 'accepted messages were lost');
+    this.#call('onLoss', () => this.#options.onLoss?.(loss));
+  }
+
+  died(name: string, { reason, thrown, orderly }: Death, willRestart: boolean): void {
+    // A transient actor that has done its work has not crashed.
+    if (orderly && !willRestart) return;
+    const error = thrown === undefined ? unwrapError(reason) : copyError(thrown);
+    // A thread logs only the errors that end it, and not those of its start.
+    if (thrown === undefined && error !== reason) this.#log.error({ child: name, err: error }, 'actor could not start');
+    this.#call('onCrash', () => this.#options.onCrash?.({ name, error, willRestart }));
+  }
+
+  /** A stop waits for handlers, so one that awaits the stop would wait for itself. */
+  #awaitedUnlessStopping(handler: Handler): Handler {
+    return (body, envelope) => {
+      const before = this.#stopCalls;
+      const result = handler(body, envelope);
+      return this.#stopCalls === before ? result : undefined;
+    };
+  }
+
+  /** The callback runs once the supervisor has finished its step. */
+  #call(name: string, callback: () => unknown): void {
+    Promise.resolve()
+      .then(callback)
+      .catch((error: unknown) => this.#report(name, error));
+  }
+
+  #report(name: string, error: unknown): void {
+    this.#log.error({ err: copyError(error) }, `${name} failed`);
+  }
+}

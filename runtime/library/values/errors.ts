@@ -1,0 +1,139 @@
+/**
+ * Rule 4 of the contract. The runtime carries only an error's code, message and data, and a clone loses its name and
+ * fields. So a program's error travels packed, in the data of a wrapper.
+ */
+import { inspect, types } from 'node:util';
+import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../errors.ts';
+import { type Packed, packValue, unpackValue } from './values.ts';
+
+/** The limit of all fields together. Those that do not fit are left out. */
+const MAX_BYTES = 8 << 20;
+/** The limit of an error with its causes and the errors in its fields. Further ones are sent as values. */
+const MAX_ERRORS = 256;
+/** The limit of the text that the wrapper shows in a log. */
+const MAX_CHARACTERS = 10_000;
+
+/** The key in a wrapper's data. */
+const WRAPPED = 'potoroo.error';
+
+const CLASSES = [
+  CodedError,
+  AggregateError,
+  EvalError,
+  RangeError,
+  ReferenceError,
+  SyntaxError,
+  TypeError,
+  URIError,
+  Error,
+];
+
+/** A value, the index of an error, or a list that contains errors. */
+type Field = { value: Packed } | { error: number } | { list: Field[] };
+
+interface Description {
+  /** The index in CLASSES. */
+  readonly kind: number;
+  readonly fields: [key: string, isEnumerable: boolean, field: Field][];
+}
+
+/** Wraps anything that a program throws, for another thread. Never throws. */
+export function wrapError(thrown: unknown): CodedError {
+  if (isWrapper(thrown)) return thrown;
+  const error = attempt(() => asError(thrown)) ?? new Error('a value that cannot be read was thrown');
+  const code = attempt(() => toErrorRecord(error).code);
+  const text = (key: 'message' | 'stack'): string => attempt(() => String(error[key]).slice(0, MAX_CHARACTERS)) ?? '';
+  const data = { [WRAPPED]: packValue(new Describer(error).descriptions, 'an error', Infinity) };
+  const wrapper = new CodedError(typeof code === 'string' ? code : INTERNAL_ERROR, text('message'), data);
+  return Object.assign(wrapper, { stack: text('stack') });
+}
+
+/** Returns the program's error from its wrapper. An error of the runtime itself is returned as it is. */
+export function unwrapError(error: CodedError): CodedError {
+  if (!isWrapper(error)) return error;
+  const descriptions = unpackValue(error.data[WRAPPED]) as Description[];
+  const root = new CodedError(error.code, error.message);
+  const errors = descriptions.map(({ kind }, at) =>
+    at === 0 ? root : Object.setPrototypeOf(new Error(), (CLASSES[kind] ?? Error).prototype),
+  );
+  const restore = (field: Field): unknown => {
+    if ('list' in field) return field.list.map(restore);
+    return 'error' in field ? errors[field.error] : unpackValue(field.value);
+  };
+  for (const [at, { fields }] of descriptions.entries()) {
+    for (const [key, enumerable, field] of fields)
+      Object.defineProperty(errors[at], key, { value: restore(field), enumerable, writable: true, configurable: true });
+  }
+  return Object.assign(root, { code: root.code ?? error.code, data: root.data ?? {} });
+}
+
+/** The error as a caller would receive it. */
+export function copyError(thrown: unknown): CodedError {
+  return unwrapError(wrapError(thrown));
+}
+
+/** A wrapper that has ended a thread arrives without its class. */
+function isWrapper(value: unknown): value is CodedError & { data: { [WRAPPED]: Packed } } {
+  return attempt(() => isError(value) && (value as CodedError).data[WRAPPED] !== undefined) ?? false;
+}
+
+function isError(value: unknown): value is Error {
+  return value instanceof Error || types.isNativeError(value);
+}
+
+/** A thrown object lends its fields to the error. */
+function asError(thrown: unknown): Error {
+  if (isError(thrown)) return thrown;
+  const error = new Error(typeof thrown === 'string' ? thrown : inspect(thrown), { cause: thrown });
+  if (Object.prototype.toString.call(thrown) !== '[object Object]') return error;
+  const { cause: _, ...fields } = Object.getOwnPropertyDescriptors(thrown);
+  return Object.defineProperties(error, fields);
+}
+
+/** Describes an error, and after it those that it refers to. */
+class Describer {
+  readonly descriptions: Description[] = [];
+  readonly #errors: Error[];
+  #leftBytes = MAX_BYTES;
+
+  constructor(root: Error) {
+    this.#errors = [root];
+    // The list grows meanwhile.
+    for (const error of this.#errors)
+      this.descriptions.push(attempt(() => this.#describe(error)) ?? { kind: -1, fields: [] });
+  }
+
+  #describe(error: Error): Description {
+    const fields: Description['fields'] = [];
+    for (const key of new Set(['name', 'message', 'stack', ...Object.getOwnPropertyNames(error)])) {
+      const field = attempt(() => this.#fieldOf(Reflect.get(error, key)));
+      if (field) fields.push([key, Object.prototype.propertyIsEnumerable.call(error, key), field]);
+    }
+    return { kind: CLASSES.findIndex((kind) => error instanceof kind), fields };
+  }
+
+  #fieldOf(value: unknown): Field {
+    return Array.isArray(value) && value.some(isError)
+      ? { list: value.map((item) => this.#itemOf(item)) }
+      : this.#itemOf(value);
+  }
+
+  #itemOf(value: unknown): Field {
+    if (isError(value) && this.#errors.length < MAX_ERRORS) {
+      if (!this.#errors.includes(value)) this.#errors.push(value);
+      return { error: this.#errors.indexOf(value) };
+    }
+    const packed = packValue(value, 'an error', this.#leftBytes);
+    this.#leftBytes -= packed.length;
+    return { value: packed };
+  }
+}
+
+/** Reading a program's error may run its getters. */
+function attempt<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,28 @@
+/**
+ * Rules 1 and 2 of the contract. A program's value is packed when it is sent, into a form that every frame can carry. So
+ * it cannot change afterwards, and only its own call can fail.
+ */
+import { CodedError } from '../../errors.ts';
+import { type Compact, fromCompact, toCompact } from './compact.ts';
+import { deserialize, serialize } from './serialized.ts';
+
+export type Packed = Compact | Uint8Array;
+
+/** @param subject names the message in the error @throws VALUE_UNSUPPORTED */
+export function packValue(value: unknown, subject: string, maxBytes: number): Packed {
+  try {
+    const packed = toCompact(value) ?? serialize(value);
+    if (packed.length > maxBytes) throw new Error(`it has ${packed.length} bytes, and its receiver takes ${maxBytes}`);
+    return packed;
+  } catch (cause) {
+    const reason = String((cause as Error | null)?.message)
+      .slice(-200)
+      .replace(/\.$/, '');
+    const message = `A value in ${subject} cannot be sent: ${reason}. Send plain data, in parts if it is large.`;
+    throw new CodedError('VALUE_UNSUPPORTED', message, {}, { cause });
+  }
+}
+
+export function unpackValue(packed: unknown): unknown {
+  return Array.isArray(packed) ? fromCompact(packed) : deserialize(packed as Uint8Array);
+}
