@@ -25,11 +25,23 @@ export function afterAwake(clock: Clock, delayMs: number, callback: () => void):
   return () => cancel();
 }
 
+// A program's tests may later replace these with fakes, which must not stop its actors' messages.
+const { setTimeout, clearTimeout, setImmediate } = globalThis;
+const { hrtime } = process;
+
+/** Runs a task after pending I/O. */
+export function afterIo(task: () => void): void {
+  setImmediate(task);
+}
+
 /** The system clock. */
 export const systemClock: Clock = {
   now: () => Date.now(),
-  monotonicNs: () => process.hrtime.bigint(),
-  monotonicMs: () => Number(process.hrtime.bigint()) / 1e6,
+  monotonicNs: () => hrtime.bigint(),
+  monotonicMs() {
+    const time = hrtime();
+    return time[0] * 1e3 + time[1] / 1e6;
+  },
   after(delayMs, callback) {
     const timer = setTimeout(callback, delayMs);
     return () => clearTimeout(timer);

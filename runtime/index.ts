@@ -1,4 +1,7 @@
 /** The exports of `potoroo/actors`. See docs/develop/actors.md. Every name here has to stay, so add few. */
+// The clock is loaded before a test can install fake timers.
+import './clock.ts';
+
 export { listen, type Peer } from './actor/behaviour.ts';
 export { CodedError } from './errors.ts';
 export { type ActorContext, defineActor } from './library/define-actor.ts';

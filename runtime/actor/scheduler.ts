@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks';
+import { afterIo } from '../clock.ts';
 
 /** Enough to handle a few frames and send their replies. */
 const PROMPT_TASKS = 8;
@@ -19,7 +20,7 @@ export function createScheduler(): (task: () => void, mustYield?: boolean) => vo
     const { idleTime } = nodeTiming;
     if (idleTime !== sleptMs) left = PROMPT_TASKS;
     sleptMs = idleTime;
-    if (mustYield || left === 0) return void setImmediate(task);
+    if (mustYield || left === 0) return afterIo(task);
     left--;
     // A tick that is queued by a microtask runs after all other microtasks.
     void Promise.resolve(task).then(process.nextTick);

@@ -1,9 +1,8 @@
-import { setImmediate } from 'node:timers/promises';
 import { type DeclaredActor, type Outcome, type PortBinding, resultOf } from '../actor/control.ts';
 import { createRecorderMemory, FlightRecorder } from '../actor/flight-recorder.ts';
 import { LoopDelay } from '../actor/loop-delay.ts';
 import { createControl, type Thread } from '../actor/serve-control.ts';
-import { type Clock, systemClock } from '../clock.ts';
+import { afterIo, type Clock, systemClock } from '../clock.ts';
 import { CodedError, fromErrorRecord, toErrorRecord } from '../errors.ts';
 import { createLog, type LogLevel } from '../logging/logging.ts';
 import { ControlCalls } from './control-calls.ts';
@@ -23,6 +22,7 @@ export class InlineThread implements ActorThread {
   readonly #ports: PortBinding['port'][] = [];
   /** Cancels each pending timer. An actor leaves them to the end of its thread. */
   readonly #timers = new Set<() => void>();
+  #started: Promise<unknown> | undefined;
   #die!: (death: Death) => void;
   #ending: Promise<void> | undefined;
   #hasEnded = false;
@@ -63,7 +63,7 @@ export class InlineThread implements ActorThread {
   }
 
   start(timeoutMs: number): Promise<void> {
-    return this.#call('start', () => this.#control.start(), timeoutMs);
+    return this.#call('start', () => (this.#started = this.#control.start()), timeoutMs);
   }
 
   bind(binding: PortBinding, timeoutMs: number): Promise<void> {
@@ -102,7 +102,12 @@ export class InlineThread implements ActorThread {
   }
 
   async #end(timeoutMs: number, verdict?: CodedError, thrown?: unknown): Promise<void> {
-    await this.#call('stop', () => this.#control.stop(), timeoutMs).catch(() => undefined);
+    const stop = async (): Promise<void> => {
+      await new Promise<void>(afterIo);
+      // A start cannot be interrupted, and what it opens must be released.
+      if (await this.#started) await this.#control.stop();
+    };
+    await this.#calls.run('stop', stop, timeoutMs).catch(() => undefined);
     this.#hasEnded = true;
     for (const cancel of this.#timers) cancel();
     for (const port of this.#ports) port.close();
@@ -123,8 +128,13 @@ export class InlineThread implements ActorThread {
     };
   }
 
-  async #call<T>(what: string, call: () => Promise<Outcome<T>>, timeoutMs: number): Promise<T> {
-    // A worker gets each call in a task of its own.
-    return resultOf(await this.#calls.run(what, () => setImmediate().then(call), timeoutMs));
+  #call<T>(what: string, call: () => Promise<Outcome<T>>, timeoutMs: number): Promise<T> {
+    const run = async (): Promise<T> => {
+      // A worker gets each call in a task of its own.
+      await new Promise<void>(afterIo);
+      if (this.#ending) throw (await this.died).reason;
+      return resultOf(await call());
+    };
+    return this.#calls.run(what, run, timeoutMs);
   }
 }

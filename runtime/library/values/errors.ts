@@ -28,7 +28,7 @@ const CLASSES = [
   Error,
 ];
 
-/** A value, the index of an error, or a list that contains errors. */
+/** A value, the index of an error, or a list of errors. */
 type Field = { value: Packed } | { error: number } | { list: Field[] };
 
 interface Description {
@@ -81,6 +81,15 @@ function isError(value: unknown): value is Error {
   return value instanceof Error || types.isNativeError(value);
 }
 
+/** Such as that of an `AggregateError`. */
+function isErrorList(value: unknown): value is Error[] {
+  if (!Array.isArray(value) || value.length > MAX_ERRORS || types.isProxy(value)) return false;
+  const keys = Object.keys(value);
+  return (
+    keys.length === value.length && keys.every((_, at) => isError(Object.getOwnPropertyDescriptor(value, at)?.value))
+  );
+}
+
 /** A thrown object lends its fields to the error. */
 function asError(thrown: unknown): Error {
   if (isError(thrown)) return thrown;
@@ -113,9 +122,7 @@ class Describer {
   }
 
   #fieldOf(value: unknown): Field {
-    return Array.isArray(value) && value.some(isError)
-      ? { list: value.map((item) => this.#itemOf(item)) }
-      : this.#itemOf(value);
+    return isErrorList(value) ? { list: value.map((item) => this.#itemOf(item)) } : this.#itemOf(value);
   }
 
   #itemOf(value: unknown): Field {

@@ -4,6 +4,8 @@ import { Deserializer, Serializer } from 'node:v8';
 
 /** The receiver decodes recursively, and the main thread has a smaller stack than an actor's. */
 const MAX_DEPTH = 1_000;
+/** A longer array is cloned faster than it is searched for getters. */
+const MAX_SEARCHED_LENGTH = 1_024;
 
 /** @throws an error that says why the value cannot be sent */
 export function serialize(value: unknown): Uint8Array {
@@ -53,9 +55,7 @@ class Survey {
 
   /** The tests hold for objects of another realm too, such as a test runner's. */
   #childrenOf(value: object): unknown[] | undefined {
-    if (Array.isArray(value)) return Object.values(value);
-    const prototype = Object.getPrototypeOf(value);
-    if (prototype === null || Object.getPrototypeOf(prototype) === null) return dataOf(value);
+    if (isArrayOrPlain(value)) return this.#isClone ? Object.values(value) : dataOf(value);
     if (ArrayBuffer.isView(value)) {
       this.hasSlice ||= isSlice(value);
       return [];
@@ -70,8 +70,14 @@ class Survey {
   }
 }
 
-/** The values of an object's properties, unless it has a getter. */
+function isArrayOrPlain(value: object): boolean {
+  const prototype = Object.getPrototypeOf(value);
+  return Array.isArray(value) || prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+/** The values of an object's properties, unless it may have a getter. */
 function dataOf(value: object): unknown[] | undefined {
+  if (Array.isArray(value) && value.length > MAX_SEARCHED_LENGTH) return undefined;
   const hasGetter = Object.keys(value).some((key) => Object.getOwnPropertyDescriptor(value, key)!.get);
   return hasGetter ? undefined : Object.values(value);
 }
