@@ -121,7 +121,8 @@ export const RUNTIME_ERRORS = {
     'An actor was restarted because its buffers and WebAssembly memory exceeded supervision.max_external_mb.',
   ACTOR_SPEC_INVALID:
     'An actor, its protocol or its supervision is declared incorrectly. The message says what to change.',
-  ACTOR_STALLED: 'An actor was restarted because its event loop was blocked for supervision.stall_timeout_ms.',
+  ACTOR_STALLED:
+    'An actor was restarted because its event loop was blocked for supervision.stall_timeout_ms, or it waited five minutes longer for a disk or a CPU core.',
   ADDRESS_SPACE_LIMIT: 'The process cannot reserve enough virtual memory. Remove the limit (`ulimit -v`, `LimitAS=`).',
   BIND_TIMEOUT: 'A thread did not acknowledge a new connection from another thread.',
   CONTROL_TIMEOUT: 'An actor did not load, start, connect or become ready in time.',

@@ -42,6 +42,6 @@ for (const NODE_OPTIONS of ['', '--expose-gc --max-old-space-size=48']) {
     const { stdout } = await promisify(execFile)(process.execPath, [file], { env: { NODE_OPTIONS } });
     const { reason, before, after } = JSON.parse(stdout);
     assert.deepEqual(after, before);
-    assert.match(reason, /in its heap, more than the 128 MiB/);
+    assert.match(reason, /in its heap, more than the 128 MiB that maxHeapMb allows/);
   });
 }

@@ -23,8 +23,11 @@ const HEAD = {
   waiting: 9,
   reserved: 10,
   liveHeap: 11,
+  ended: 12,
+  taskId: 13,
+  flushing: 14,
 };
-const HEAD_FIELDS = 12;
+const HEAD_FIELDS = 15;
 
 /** Offsets within a slot. */
 const SLOT = { sequence: 0, atMs: 1, from: 2, op: 3, type: 4, fingerprint: 5, state: 6 };
@@ -100,6 +103,14 @@ export class FlightRecorder {
     this.#box[HEAD.liveHeap] = bytes;
   }
 
+  recordTaskId(id: number): void {
+    this.#box[HEAD.taskId] = id;
+  }
+
+  setFlushing(isFlushing: boolean): void {
+    this.#box[HEAD.flushing] = Number(isFlushing);
+  }
+
   /** See `Context.reserveMemory`. */
   reserve(bytes: number): void {
     this.#box[HEAD.reserved] = bytes;
@@ -132,6 +143,7 @@ export class FlightRecorder {
   ends(sequence: number): void {
     if (this.#running === sequence) this.#running = 0;
     this.#set(sequence, STATE.done);
+    this.#box[HEAD.ended]!++;
   }
 
   /** Blames this message for the crash. */
@@ -168,6 +180,12 @@ export interface RecorderReading {
   readonly beats: number;
   /** The time of the last heartbeat, or 0 before the first. */
   readonly beatMs: number;
+  /** How often a handler has begun or ended. A thread that works through its mailbox is not stalled. */
+  readonly steps: number;
+  /** The thread's ID in Linux, or 0. */
+  readonly taskId: number;
+  /** True during a synchronous flush of a file. */
+  readonly isFlushing: boolean;
   readonly heapBytes: number;
   /** The heap after the last full garbage collection, or 0 before the first. */
   readonly liveHeapBytes: number;
@@ -188,6 +206,9 @@ export function readThreadStats(memory: SharedArrayBuffer): RecorderReading {
   return {
     beats: box[HEAD.beats]!,
     beatMs: box[HEAD.beatMs]!,
+    steps: box[HEAD.begun]! + box[HEAD.ended]!,
+    taskId: box[HEAD.taskId]!,
+    isFlushing: box[HEAD.flushing] === 1,
     heapBytes: box[HEAD.heap]!,
     liveHeapBytes: box[HEAD.liveHeap]!,
     heapLimitBytes: heapLimitOf(box),

@@ -1,10 +1,10 @@
-import { readFileSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
 import type { Registry } from 'prom-client';
 import { LANES, type Lane } from '../messaging/protocol.ts';
 import { metricFactory, plainMetricFactory } from '../metrics/metric-factory.ts';
 import type { FlightRecorder } from './flight-recorder.ts';
 import type { LoopDelay } from './loop-delay.ts';
+import { readTaskStat } from './task-stat.ts';
 
 /** The metrics that the runtime collects for one actor. Telemetry adds the label `actor`. */
 export interface HostMetrics {
@@ -45,19 +45,9 @@ export function hostMetrics(registry: Registry, depth: (lane: Lane) => number): 
 
 const LAG_PERCENTILES = [50, 99, 100];
 
-/** Linux reports CPU time in ticks of 10 ms, regardless of the kernel's tick rate. */
-const TICKS_PER_SECOND = 100;
-
 /** The CPU time of the calling thread in seconds, or 0 if the system does not report it. */
 export function threadCpuSeconds(): number {
-  try {
-    const stat = readFileSync('/proc/thread-self/stat', 'utf8');
-    // The name in parentheses may contain spaces; user and system time are the 12th and 13th field after it.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
-  } catch {
-    return 0;
-  }
+  return (readTaskStat()?.cpuMs ?? 0) / 1_000;
 }
 
 /** Registers the resource metrics of a thread: CPU time, event loop delay and the memory of its isolate. */

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import { Registry } from 'prom-client';
-import { afterAwake, type Clock } from '../clock.ts';
+import type { Clock } from '../clock.ts';
 import { CodedError, invariant } from '../errors.ts';
 import type { Channel } from '../messaging/channel.ts';
 import { Link } from '../messaging/link.ts';
@@ -62,9 +62,6 @@ export interface Binding {
   readonly listener: boolean;
   readonly tallies?: TallyMemory | undefined;
 }
-
-/** How long the other end of a new connection has to send its hello. A port posted to a dying thread never does. */
-export const BIND_DEADLINE_MS = 5_000;
 
 /** Time for a thread to report its metrics, ms; a scrape waits for the slowest. */
 const OBSERVE_DEADLINE_MS = 1_000;
@@ -134,20 +131,11 @@ export class ActorHost {
     this.#behaviour = await this.#definition.start(this.#context());
   }
 
-  /** Connects one peer, closing any previous link to it. Resolves when its current incarnation has responded. */
+  /** Connects one peer, closing any previous link to it. Resolves when it has responded, or the link has closed. */
   bind(binding: Binding): Promise<void> {
     this.#links.get(binding.peer)?.link.retire();
-    return new Promise((resolve, reject) => {
-      const { clock } = this.#environment;
-      const cancel = afterAwake(clock, BIND_DEADLINE_MS, () =>
-        reject(
-          new CodedError('BIND_TIMEOUT', `${binding.peer} did not acknowledge a new connection`, {
-            peer: binding.peer,
-          }),
-        ),
-      );
-      const link = this.#link(binding, () => {
-        cancel();
+    return new Promise((resolve) => {
+      const link = this.#link(binding, resolve, () => {
         resolve();
         if (this.#isReady) this.#behaviour?.rebound?.(binding.peer);
         else this.#reboundEarly?.add(binding.peer);
@@ -190,7 +178,7 @@ export class ActorHost {
     this.#environment.fail(error);
   }
 
-  #link(binding: Binding, acknowledged: () => void): Link {
+  #link(binding: Binding, closed: () => void, acknowledged: () => void): Link {
     const { incarnation, clock, schedule } = this.#environment;
     const protocols = binding.protocolNames.flatMap((spoken) => this.#protocols.get(spoken) ?? []);
     const routes = this.#routesFrom(binding.peer);
@@ -208,7 +196,10 @@ export class ActorHost {
         receive: (envelope) => this.#receive(binding.peer, link, routes, envelope),
         acknowledged,
         drained: () => this.#links.changed(),
-        closed: (byUs) => this.#closed(binding, link, byUs),
+        closed: (byUs) => {
+          closed();
+          this.#closed(binding, link, byUs);
+        },
         dropped: (lane, reason) => this.#metrics.dropped(lane, reason),
       },
     });

@@ -11,9 +11,11 @@ import { createLog, logTo } from '../logging/logging.ts';
 import { Collector, compactAfterStart } from './collector.ts';
 import type { Notice, WorkerControl, WorkerStart } from './control.ts';
 import { FlightRecorder } from './flight-recorder.ts';
+import { recordFlushes } from './flushes.ts';
 import { threadCpuSeconds } from './host-metrics.ts';
 import { LoopDelay } from './loop-delay.ts';
 import { createControl, type Load, type Thread } from './serve-control.ts';
+import { readTaskStat } from './task-stat.ts';
 
 /** CPU time is read from a file, so it is refreshed only once in this many heartbeats. */
 const BEATS_PER_CPU_READING = 2;
@@ -28,6 +30,8 @@ export function serveActor(load: Load, started: () => void = () => undefined): v
   nameThread(start.name);
   const log = logOf(start);
   const box = new FlightRecorder(start.box, start.names, start.maxHeapMb);
+  box.recordTaskId(readTaskStat()?.id ?? 0);
+  recordFlushes(box);
   // The supervisor is notified of the crash, but only this thread has the full stack trace.
   process.on('uncaughtExceptionMonitor', (error, origin) => log.fatal({ err: error, origin }, 'actor died'));
   const thread: Thread = {

@@ -13,8 +13,7 @@ import type { ChildOptions } from './supervise.ts';
 /** By default, a handler hangs once a request has been overdue for this long. */
 const OVERDUE_MS = 30_000;
 
-/** An actor on the calling thread shares its event loop and its memory with the caller. */
-const NO_LIMITS = { stallMs: Infinity, maxHeapMb: Infinity, maxExternalMb: Infinity };
+const LIMIT_NAMES = { heap: 'maxHeapMb', external: 'maxExternalMb', stall: 'stallMs' };
 
 interface Children {
   readonly specs: ChildSpec[];
@@ -47,7 +46,7 @@ export function prepareChildren(given: readonly ChildOptions[]): Children {
       shutdownMs,
       handlerTimeoutMs,
     } = child;
-    const { stallMs, maxHeapMb, maxExternalMb } = actor === undefined ? child : NO_LIMITS;
+    const { stallMs, maxHeapMb, maxExternalMb } = child;
     if (names.indexOf(name) !== index) throw invalidSpec(`Two children are named ${name}. Give each its own protocol.`);
     if ((module === undefined) === (actor === undefined))
       throw invalidSpec(`Give ${name} either a module or an actor.`);
@@ -58,7 +57,7 @@ export function prepareChildren(given: readonly ChildOptions[]): Children {
       from: handlerTimeoutMs ? 'start' : 'deadline',
     } as const;
     const config: ActorSetup = { config: child.config, roster, handlerLimit, shutdownMs };
-    const limits = { stallMs, maxHeapMb, maxExternalMb };
+    const limits = { stallMs, maxHeapMb, maxExternalMb, names: LIMIT_NAMES };
     return {
       name,
       module: module ?? 'its actor',

@@ -19,7 +19,12 @@ export interface ThreadLimits {
   readonly maxExternalMb: number;
   /** The longest time for which the event loop may be blocked. */
   readonly stallMs: number;
+  /** Defaults to a node's keys. */
+  readonly names?: LimitNames;
 }
+
+/** The settings that a message tells the user to change. */
+export type LimitNames = Readonly<Record<'heap' | 'external' | 'stall', string>>;
 
 /** One actor of a node. */
 export interface ChildSpec {

@@ -1,18 +1,14 @@
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { Logger } from 'pino';
 import type { DeclaredPeers, PortBinding } from '../actor/control.ts';
-import { BIND_DEADLINE_MS } from '../actor/host.ts';
 import type { Clock } from '../clock.ts';
-import { hasCode } from '../errors.ts';
+import { watchBinding } from './bind-deadline.ts';
 import type { Child } from './child.ts';
 import type { Deliveries } from './deliveries.ts';
 import { failureOf, type Incarnation, StartFailure } from './incarnation.ts';
 import type { SupervisorMetrics } from './metrics.ts';
 import type { Death } from './thread.ts';
 import { areLinked, type Party, protocolsBetween } from './topology.ts';
-
-/** Longer than the host's own deadline, so that the host's BIND_TIMEOUT is the error that gets reported. */
-const BIND_CALL_MS = BIND_DEADLINE_MS + 1_000;
 
 /** How long a start waits for an actor of a later group to acknowledge a connection. That actor may be blocked. */
 const LATER_GROUP_WAIT_MS = 500;
@@ -108,6 +104,8 @@ export class ConnectionManager {
     const { port1, port2 } = new MessageChannel();
     const protocolNames = protocolsBetween(a, b);
     const tallies = this.#options.deliveries?.open(a, b);
+    const sides = [a, b].flatMap(({ instance }) => instance ?? []);
+    const pending = new Set([a.instance, b.instance]);
     const bind = (own: ConnectionEnd, other: ConnectionEnd, port: MessagePort): Promise<void> =>
       own
         .bind({
@@ -118,13 +116,20 @@ export class ConnectionManager {
           listener: other.peers.listens.includes(own.name),
           tallies: tallies?.[own === a ? 0 : 1],
         })
-        .catch((error: unknown) => {
-          // On a timeout, blame the side that did not respond. The main thread is never blamed: it is only busy, and
-          // the actor retries in its next incarnation.
-          const [first, second] = hasCode(error, 'BIND_TIMEOUT') ? [other, own] : [own, other];
-          throw new StartFailure((first.instance ?? second.instance)!, failureOf(error));
-        });
-    return Promise.all([bind(a, b, port1), bind(b, a, port2)]).then(
+        .then(
+          () => void pending.delete(own.instance),
+          (error: unknown) => {
+            // The main thread cannot be restarted, so the actor retries in its next incarnation.
+            throw new StartFailure((own.instance ?? other.instance)!, failureOf(error));
+          },
+        );
+    const bound = new Promise((resolve, reject) => {
+      const cancel = watchBinding(this.#options.clock, sides, (side) => pending.has(side), reject);
+      void Promise.all([bind(a, b, port1), bind(b, a, port2)])
+        .then(resolve, reject)
+        .finally(cancel);
+    });
+    return bound.then(
       () => null,
       (failure: StartFailure) => {
         this.#options.onUnresponsive(failure.incarnation, failure.death);
@@ -137,7 +142,8 @@ export class ConnectionManager {
 function childEnd(child: Child): ConnectionEnd[] {
   const { spec, incarnation, declared, thread } = child;
   if (!thread || !child.isStarted) return [];
-  const bind = (binding: PortBinding): Promise<void> => thread.bind(binding, BIND_CALL_MS);
+  // The call waits for the other side too, so only the pair has a deadline.
+  const bind = (binding: PortBinding): Promise<void> => thread.bind(binding, Infinity);
   return [{ name: spec.name, instance: { child, thread }, incarnation, peers: declared satisfies DeclaredPeers, bind }];
 }
 

@@ -1,5 +1,6 @@
 import { afterAwake, type Clock } from '../clock.ts';
 import { CodedError } from '../errors.ts';
+import { afterOwnTime, type ThreadUsage } from './own-time.ts';
 
 /** Ends the comlink calls to one thread at its death or their deadline, because a call to a dead thread never settles. */
 export class ControlCalls {
@@ -20,14 +21,16 @@ export class ControlCalls {
 
   /**
    * @param what the name of the call for the error message, such as `start` or `stop`
+   * @param timeoutMs may be infinite
+   * @param usage if given, only the thread's own time counts
    * @throws CONTROL_TIMEOUT, or the reason why the thread died
    */
-  async run<T>(what: string, call: () => Promise<T>, timeoutMs: number): Promise<T> {
+  async run<T>(what: string, call: () => Promise<T>, timeoutMs: number, usage?: () => ThreadUsage): Promise<T> {
     let abort!: (reason: CodedError) => void;
     const aborted = new Promise<never>((_, reject) => {
       abort = reject;
     });
-    const cancel = afterAwake(this.#clock, timeoutMs, () => {
+    const cancel = this.#after(timeoutMs, usage, () => {
       const data = { actor: this.#actor, what, timeout_ms: timeoutMs };
       abort(new CodedError('CONTROL_TIMEOUT', `${this.#actor} did not ${what} within ${timeoutMs} ms`, data));
     });
@@ -41,5 +44,10 @@ export class ControlCalls {
       this.#pending.delete(abort);
       cancel();
     }
+  }
+
+  #after(timeoutMs: number, usage: (() => ThreadUsage) | undefined, expire: () => void): () => void {
+    if (timeoutMs === Infinity) return () => undefined;
+    return usage ? afterOwnTime(this.#clock, timeoutMs, usage, expire) : afterAwake(this.#clock, timeoutMs, expire);
   }
 }

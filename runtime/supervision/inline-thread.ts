@@ -13,6 +13,7 @@ import type { ActorThread, Death, ThreadOptions, ThreadStart } from './thread.ts
  * graceful stop, and an uncaught error ends the whole process.
  */
 export class InlineThread implements ActorThread {
+  readonly isInline = true;
   readonly box = createRecorderMemory();
   readonly died: Promise<Death>;
   readonly #calls: ControlCalls;

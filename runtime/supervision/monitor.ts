@@ -1,10 +1,12 @@
-import { readThreadStats } from '../actor/flight-recorder.ts';
+import type { Logger } from 'pino';
+import { type RecorderReading, readThreadStats } from '../actor/flight-recorder.ts';
 import type { LoopDelay } from '../actor/loop-delay.ts';
 import type { Clock } from '../clock.ts';
 import type { Child } from './child.ts';
+import { WATCH_MS } from './own-time.ts';
 import { RUNAWAY_CHECK_MS, RunawayDetector } from './runaway.ts';
 import type { ActorThread, Threads } from './thread.ts';
-import { WATCH_MS, watchIntervalMs } from './watchdog.ts';
+import { watchIntervalMs } from './watchdog.ts';
 
 /**
  * Periodically checks the threads of all actors, and terminates those that exceed their limits.
@@ -14,47 +16,62 @@ import { WATCH_MS, watchIntervalMs } from './watchdog.ts';
 export function monitorThreads(
   children: readonly Child[],
   threads: Threads,
-  clock: Clock,
+  { clock, log }: { readonly clock: Clock; readonly log: Logger },
   delay: LoopDelay,
 ): () => void {
   const intervalMs = Math.min(WATCH_MS, ...children.map(({ spec }) => watchIntervalMs(spec.limits)));
   const cancelWatchdogs = repeat(clock, intervalMs, (nowMs, lateMs) => {
     delay.record(lateMs);
     threads.keepStartable?.();
-    for (const { phase, thread, watchdog } of children) {
-      if (!thread) continue;
-      const reading = readThreadStats(thread.box);
-      // An actor that is still starting may block, and is covered by its start timeout instead.
-      const verdict = watchdog.checkHeap(reading) ?? (phase === 'running' ? watchdog.check(reading, nowMs) : null);
-      if (verdict) void thread.terminate(verdict);
-    }
+    for (const child of children) checkLimits(child, nowMs, log);
   });
   const { residentBytes } = threads;
-  const detector = new RunawayDetector<ActorThread>();
-  const cancelDetector =
-    residentBytes && repeat(clock, RUNAWAY_CHECK_MS, () => endRunaway(children, detector, residentBytes()));
+  const detectors = new WeakMap<ActorThread, RunawayDetector>();
+  const cancelDetectors =
+    residentBytes && repeat(clock, RUNAWAY_CHECK_MS, () => checkGrowth(children, detectors, residentBytes()));
   return () => {
     cancelWatchdogs();
-    cancelDetector?.();
+    cancelDetectors?.();
   };
 }
 
-function endRunaway(
+function checkLimits(child: Child, nowMs: number, log: Logger): void {
+  const { spec, thread, watchdog } = child;
+  if (!thread || thread.isInline) return;
+  const reading = readThreadStats(thread.box);
+  const wasWaiting = watchdog.awaited !== null;
+  // An actor that is still starting may block, and is covered by its start timeout instead.
+  const verdict =
+    watchdog.checkHeap(reading) ?? (child.phase === 'running' ? watchdog.check(reading, nowMs, thread) : null);
+  if (verdict) void thread.terminate(verdict);
+  else if (watchdog.awaited && !wasWaiting) log.warn({ child: spec.name }, `actor is waiting for ${watchdog.awaited}`);
+}
+
+function checkGrowth(
   children: readonly Child[],
-  detector: RunawayDetector<ActorThread>,
+  detectors: WeakMap<ActorThread, RunawayDetector>,
   residentBytes: number | null,
 ): void {
   if (residentBytes === null) return;
-  const readings = new Map(
-    children.flatMap(({ thread }) => (thread ? [[thread, readThreadStats(thread.box)] as const] : [])),
-  );
-  const { probe, suspect } = detector.check(readings, residentBytes);
-  for (const thread of probe) thread.probe();
-  if (suspect === null) return;
-  const { thread, grownBytes } = suspect;
-  const { phase, watchdog } = children.find((child) => child.thread === thread)!;
-  const verdict = phase === 'running' && watchdog.checkGrowth(readings.get(thread)!, grownBytes);
-  if (verdict) void thread.terminate(verdict);
+  for (const child of children) {
+    const { thread } = child;
+    if (!thread || thread.isInline) continue;
+    if (!detectors.has(thread)) detectors.set(thread, createDetector(child, thread));
+    detectors.get(thread)!.check(residentBytes);
+  }
+}
+
+function createDetector(child: Child, thread: ActorThread): RunawayDetector {
+  const { watchdog } = child;
+  const read = (): RecorderReading => readThreadStats(thread.box);
+  return new RunawayDetector({
+    read,
+    probe: () => thread.probe(),
+    measure: (answer) => void thread.measureMemory?.().then((bytes) => bytes !== null && answer(bytes)),
+    touchedBytes: () => thread.usage?.().totals?.touchedBytes,
+    limitBytes: () => (child.phase === 'running' ? watchdog.growthLimitBytes(read()) : Infinity),
+    end: (grownBytes) => void thread.terminate(watchdog.describeGrowth(read(), grownBytes)),
+  });
 }
 
 /** Returns a function that ends the repetition. */

@@ -1,36 +1,81 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import fc from 'fast-check';
 import { RunawayDetector } from './runaway.ts';
 
 const MB = 2 ** 20;
+const LIMIT_MB = 128;
 
-/**
- * Runs a check for each size of the process, and returns the suspects with their growth. A thread answers a probe
- * before the next check, unless it is blocked by then.
- * @param blockedFrom the first check at which each thread is blocked
- */
-function suspects(sizesMb: number[], blockedFrom: Record<string, number>): (string | null)[] {
-  const detector = new RunawayDetector<{ name: string }>();
-  const threads = new Map(Object.keys(blockedFrom).map((name) => [{ name }, { beats: 1, beatMs: 0 }]));
-  return sizesMb.map((sizeMb, check) => {
-    const { probe, suspect } = detector.check(threads, sizeMb * MB);
-    for (const thread of probe) {
-      if (check < blockedFrom[thread.name]!)
-        threads.set(thread, { beats: threads.get(thread)!.beats + 1, beatMs: check });
-    }
-    return suspect && `${suspect.thread.name} ${suspect.grownBytes / MB}`;
+/** What happens between two checks, in MB. The thread allocates `churn` and frees it again. */
+interface Step {
+  readonly own: number;
+  readonly churn: number;
+  readonly others: number;
+}
+
+/** A `native` thread is blocked, and cannot be measured. */
+type Kind = 'responsive' | 'blocked' | 'native';
+
+/** Returns how much the thread had grown when it was ended, or null, and how often it was disturbed. */
+function simulate(kind: Kind, steps: readonly Step[]): { endedAtMb: number | null; requests: number } {
+  const result = { endedAtMb: null as number | null, requests: 0 };
+  let [ownMb, touchedMb, residentMb] = [0, 0, 100_000];
+  let reading = { beats: 1, heapBytes: 0, externalBytes: 0 };
+  const detector = new RunawayDetector({
+    probe() {
+      result.requests++;
+      if (kind === 'responsive') reading = { ...reading, beats: reading.beats + 1, heapBytes: ownMb * MB };
+    },
+    measure(answer) {
+      result.requests++;
+      if (kind !== 'native') answer(ownMb * MB);
+    },
+    touchedBytes: () => touchedMb * MB,
+    read: () => reading,
+    limitBytes: () => LIMIT_MB * MB,
+    end() {
+      result.endedAtMb ??= ownMb;
+    },
+  });
+  for (const { own, churn, others } of steps) {
+    detector.check(residentMb * MB);
+    ownMb += own;
+    touchedMb += own + churn;
+    residentMb += own + others;
+  }
+  return result;
+}
+
+const between = (min: number, max: number) => fc.integer({ min, max });
+const NONE = fc.constant(0);
+const ANY = between(-500, 2_000);
+const stepsOf = (own: fc.Arbitrary<number>, churn: fc.Arbitrary<number>, others: fc.Arbitrary<number>) =>
+  fc.array(fc.record({ own, churn, others }), { minLength: 40, maxLength: 40 });
+
+for (const [kind, steps] of [
+  ['responsive', stepsOf(between(0, 500), between(0, 500), ANY)],
+  ['blocked', stepsOf(between(0, 3), between(0, 500), ANY)],
+  ['native', stepsOf(between(0, 3), NONE, ANY)],
+] as const) {
+  test(`a ${kind} thread is not ended for the growth of others`, () => {
+    fc.assert(fc.property(steps, (given) => simulate(kind, given).endedAtMb === null));
   });
 }
 
-test('threads that respond are never suspected, however suddenly the process grows', () => {
-  assert.deepEqual(suspects([100, 5_000, 9_000, 20_000], { a: Infinity, b: Infinity }), [null, null, null, null]);
-});
+for (const [kind, mostMb] of [
+  ['blocked', LIMIT_MB + 80],
+  ['native', 2 * LIMIT_MB + 80],
+] as const) {
+  test(`a ${kind} runaway is ended before it has taken ${mostMb} MB, whatever others allocate`, () => {
+    const steps = fc.oneof(
+      ...[NONE, between(0, 500)].map((others) => stepsOf(between(10, 40), between(0, 50), others)),
+    );
+    fc.assert(fc.property(steps, (given) => (simulate(kind, given).endedAtMb ?? Infinity) <= mostMb));
+  });
+}
 
-test('a blocked thread is not suspected while the process keeps its size', () => {
-  assert.deepEqual(suspects([100, 110, 120, 90], { a: 0 }), [null, null, null, null]);
-});
-
-test('growth is put down to the thread that has been blocked longest', () => {
-  const found = suspects([100, 200, 300, 400, 500, 600], { idle: Infinity, late: 3, runaway: 0 });
-  assert.deepEqual(found, [null, null, 'runaway 200', 'runaway 300', 'runaway 400', 'runaway 500']);
+test('a blocked thread is left alone while the process keeps its size', () => {
+  const steady = new Array<Step>(100).fill({ own: 0, churn: 50, others: 0 });
+  assert.equal(simulate('blocked', steady).requests, 0);
+  assert.equal(simulate('blocked', [{ own: 0, churn: 0, others: 900 }, ...steady]).requests, 2);
 });

@@ -1,54 +1,100 @@
 import type { RecorderReading } from '../actor/flight-recorder.ts';
 
-/** The interval of checks. A loop can take a gigabyte in a second. A check reads one small file. */
+/**
+ * The interval of checks, each of which reads one small file. Once a second is too rare: a loop can take a gigabyte in
+ * that time, and V8 aborts the process when one array outgrows that.
+ */
 export const RUNAWAY_CHECK_MS = 100;
 
-/** After this much growth of the process, a thread is asked for a heartbeat, to show that it is not blocked. */
-const PROBE_BYTES = 32 * 2 ** 20;
+/** After the process has changed by this much, a thread is asked for a heartbeat, or measured again. */
+const STEP_BYTES = 32 * 2 ** 20;
+
+/** The checks for which a measurement may be on its way back. */
+const ANSWER_CHECKS = 2;
+
+type Reading = Pick<RecorderReading, 'beats' | 'heapBytes' | 'externalBytes'>;
+
+/** What the detector can do to its thread. */
+export interface RunawaySuspect {
+  /** Asks for a heartbeat. */
+  probe(): void;
+  /** Asks for the size of its heap and buffers. A thread that cannot be interrupted never answers. */
+  measure(answer: (bytes: number) => void): void;
+  /** See `ThreadUsage`. */
+  touchedBytes(): number | undefined;
+  read(): Reading;
+  /** How much it may grow between two heartbeats. */
+  limitBytes(): number;
+  end(grownBytes: number): void;
+}
 
 /** What is known of a thread since its last heartbeat. */
 interface Silence {
   readonly beats: number;
-  /** The size of the process when the heartbeat was seen. */
-  readonly residentBytes: number;
+  /** The smallest size of the process. */
+  residentBytes: number;
   isProbed: boolean;
+  measurement?: Measurement;
 }
 
-export interface RunawayFindings<Thread> {
-  /** The threads to ask for a heartbeat. */
-  readonly probe: Thread[];
-  /** The thread to blame for this growth of the process. */
-  readonly suspect: { readonly thread: Thread; readonly grownBytes: number } | null;
+/** The last request for a thread's size, with the figures of that moment. */
+interface Measurement {
+  readonly residentBytes: number;
+  readonly touchedBytes: number | undefined;
+  checks: number;
+  isAnswered: boolean;
 }
 
 /**
- * Finds a thread that allocates without returning to its event loop, and so never reports its size. It would exhaust the
- * machine or abort the process before it counts as stalled. When the process grows, every thread is asked for a
- * heartbeat, and the growth is put down to the one that has been silent longest.
+ * Ends a thread that allocates without returning to its event loop, and so never reports its size. It would exhaust the
+ * machine or abort the process before it counts as stalled. Growth of the process only raises the suspicion, because
+ * any thread may cause it. The evidence is always the thread's own.
  */
-export class RunawayDetector<Thread extends object> {
-  readonly #silences = new WeakMap<Thread, Silence>();
+export class RunawayDetector {
+  readonly #thread: RunawaySuspect;
+  #silence: Silence | undefined;
 
-  check(
-    threads: ReadonlyMap<Thread, Pick<RecorderReading, 'beats' | 'beatMs'>>,
-    residentBytes: number,
-  ): RunawayFindings<Thread> {
-    const probe: Thread[] = [];
-    let suspect: RunawayFindings<Thread>['suspect'] = null;
-    for (const [thread, { beats }] of [...threads].sort(([, a], [, b]) => a.beatMs - b.beatMs)) {
-      const silence = this.#silences.get(thread);
-      if (silence?.beats !== beats) {
-        this.#silences.set(thread, { beats, residentBytes, isProbed: false });
-        continue;
-      }
-      const grownBytes = residentBytes - silence.residentBytes;
-      if (silence.isProbed) {
-        suspect ??= { thread, grownBytes };
-      } else if (grownBytes > PROBE_BYTES) {
-        silence.isProbed = true;
-        probe.push(thread);
-      }
+  constructor(thread: RunawaySuspect) {
+    this.#thread = thread;
+  }
+
+  check(residentBytes: number): void {
+    const { beats } = this.#thread.read();
+    if (this.#silence?.beats !== beats) this.#silence = { beats, residentBytes, isProbed: false };
+    const silence = this.#silence;
+    silence.residentBytes = Math.min(silence.residentBytes, residentBytes);
+    const grownBytes = residentBytes - silence.residentBytes;
+    if (grownBytes <= STEP_BYTES) return;
+    if (!silence.isProbed) {
+      // A responsive thread collects its garbage, and reports to the watchdog.
+      silence.isProbed = true;
+      this.#thread.probe();
+      return;
     }
-    return { probe, suspect };
+    if (grownBytes <= this.#thread.limitBytes()) return;
+    const last = silence.measurement;
+    if (last?.isAnswered === false) this.#checkUnanswered(last, residentBytes);
+    else if (!last || Math.abs(residentBytes - last.residentBytes) > STEP_BYTES) this.#measure(silence, residentBytes);
+  }
+
+  #measure(silence: Silence, residentBytes: number): void {
+    const measurement = { residentBytes, touchedBytes: this.#thread.touchedBytes(), checks: 0, isAnswered: false };
+    silence.measurement = measurement;
+    this.#thread.measure((bytes) => {
+      measurement.isAnswered = true;
+      const { beats, heapBytes, externalBytes } = this.#thread.read();
+      if (beats === silence.beats) this.#endIfAboveLimit(bytes - heapBytes - externalBytes);
+    });
+  }
+
+  /** Page faults also count memory that was freed again, so they are used only if the thread cannot be measured. */
+  #checkUnanswered(measurement: Measurement, residentBytes: number): void {
+    if (++measurement.checks <= ANSWER_CHECKS || measurement.touchedBytes === undefined) return;
+    const touchedBytes = (this.#thread.touchedBytes() ?? 0) - measurement.touchedBytes;
+    this.#endIfAboveLimit(Math.min(touchedBytes, residentBytes - measurement.residentBytes));
+  }
+
+  #endIfAboveLimit(grownBytes: number): void {
+    if (grownBytes > this.#thread.limitBytes()) this.#thread.end(grownBytes);
   }
 }

@@ -17,11 +17,11 @@ import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { QUIET, virtualChild } from '../testing/virtual-node.ts';
 import { type ChildSpec, FAULTS } from './child-spec.ts';
 import type { MainProtocol } from './main-protocol.ts';
+import { WATCH_MS } from './own-time.ts';
 import type { CrashReport } from './records/crash-report.ts';
 import type { DeadLetter } from './records/dead-letters.ts';
 import { Supervisor, type SupervisorOptions } from './supervisor.ts';
 import { type Threads, WorkerThread } from './thread.ts';
-import { WATCH_MS } from './watchdog.ts';
 
 function child(name: string, options: Partial<ChildSpec> = {}): ChildSpec {
   const module = new URL(`../testing/actors/${name}${EXTENSION}`, import.meta.url).href;
@@ -64,7 +64,7 @@ async function start(
 
 /** Repeats a request until the response is the wanted one. It polls often, because a backoff lasts only a moment. */
 async function until<T>(ask: () => Promise<T>, wanted: (answer: T) => boolean): Promise<T> {
-  for (const end = performance.now() + 30_000; performance.now() < end; await sleep(20)) {
+  for (const end = performance.now() + 120_000; performance.now() < end; await sleep(20)) {
     // The request fails while the actor restarts.
     const answer = await ask().catch(() => undefined);
     if (answer !== undefined && wanted(answer)) return answer;
@@ -192,12 +192,15 @@ test('an actor restarted with another one during its backoff is not restarted ag
 });
 
 test('a peer that does not answer a new connection is restarted, not the actor that waits for it', async () => {
-  const { caller, supervisor } = await start();
+  const { caller, supervisor } = await start(limited('hang'));
   caller.ask('provoke', { how: 'hang' }).catch(() => undefined);
   await blocked(supervisor);
   await supervisor.kill('caller');
-  await sleep(5_000);
   await until(say(caller), ({ code, incarnation }) => code === '' && incarnation === 2);
+  assert.deepEqual(
+    supervisor.status().map(({ lastDeath }) => lastDeath?.code),
+    ['ACTOR_STALLED', 'ACTOR_KILLED'],
+  );
 });
 
 test('a stop does not wait for a start that hangs', async () => {

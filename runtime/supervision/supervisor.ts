@@ -122,7 +122,7 @@ export class Supervisor {
     try {
       await this.#inAllGroups(() => {
         if (this.#stopping) throw stopped();
-        this.#cancelWatch = monitorThreads(this.#children, this.#threads, this.#options.clock, this.#main.delay);
+        this.#cancelWatch = monitorThreads(this.#children, this.#threads, this.#options, this.#main.delay);
         return this.#bringUp(this.#groups, this.#active(), (incarnations) => this.#allReady(incarnations));
       });
     } catch (error) {

@@ -335,6 +335,37 @@ test('a stalled event loop is detected', async () => {
   assert.equal(node.supervisor.status()[1]?.lastDeath?.code, 'ACTOR_STALLED');
 });
 
+test('an actor that computes within its stall timeout outlives the restart of a peer', async () => {
+  const limits = { maxHeapMb: 4_096, maxExternalMb: 4_096, stallMs: 30_000 };
+  await fc.assert(
+    fc.asyncProperty(fc.nat(28_000), fc.nat(10_000), fc.constantFrom('a', 'c'), async (busyMs, afterMs, peer) => {
+      const node = await started(new VirtualNode([virtualGroup(four({ b: { limits } }))], { b: ['a'], c: ['b'] }));
+      node.thread('b')!.compute(busyMs);
+      await node.advance(afterMs);
+      await node.crash(peer, 30_000);
+      assert.deepEqual(phases(node), ALL_RUNNING);
+      assert.deepEqual([node.incarnation('b'), node.incarnation(peer)], [1, 2]);
+      await node.settled(node.supervisor.stop());
+    }),
+    { numRuns: 20 },
+  );
+});
+
+for (const code of ['BIND_TIMEOUT', 'ACTOR_STALLED']) {
+  test(`a new actor that never acknowledges a connection is restarted alone: ${code}`, async () => {
+    const node = await started(new VirtualNode([virtualGroup(four())], { b: ['a'], c: ['b'] }));
+    node.script = scripts({ 'b 2': { bind: { ends: 'never' } } });
+    await node.crash('b', 100);
+    if (code === 'ACTOR_STALLED') node.thread('b')!.hang();
+    await node.advance(10_000);
+    assert.deepEqual(phases(node), ALL_RUNNING);
+    assert.deepEqual(
+      node.supervisor.status().map(({ lastDeath }) => lastDeath?.code),
+      [undefined, code, undefined, undefined],
+    );
+  });
+}
+
 test('an actor that crashes while it is being connected does not leave the others down', async () => {
   const node = new VirtualNode([virtualGroup(four({ a: { dependents: ['b'] } }))], { b: ['d'] });
   node.script = scripts({ 'b 2': { bind: { ends: 'death', afterMs: 300 } }, 'a 2': { endsMs: 400 } });

@@ -14,11 +14,14 @@ import {
 import type { ThreadFault } from '../actor/fault.ts';
 import { createRecorderMemory } from '../actor/flight-recorder.ts';
 import { EXTENSION } from '../built.ts';
-import { afterAwake, type Clock } from '../clock.ts';
+import type { Clock } from '../clock.ts';
 import { CodedError, fromErrorRecord, toErrorRecord } from '../errors.ts';
 import type { LogLevel } from '../logging/logging.ts';
 import { suspendHeapSize } from '../v8-flags.ts';
 import { ControlCalls } from './control-calls.ts';
+import { afterOwnTime, type ThreadUsage } from './own-time.ts';
+import { measureWorker } from './thread-memory.ts';
+import { readUsage, readUsageWithAsyncIo } from './thread-usage.ts';
 import { givenHeapFlags, leaveDeletedDirectory, residentBytes } from './worker-process.ts';
 
 /**
@@ -69,6 +72,8 @@ export interface ActorThread {
   readonly died: Promise<Death>;
   /** Its shared memory, which is readable even if the thread is blocked or dead. */
   readonly box: SharedArrayBuffer;
+  /** True if it shares the supervisor's thread. Its time and memory are then not its own, and have no limits. */
+  readonly isInline?: boolean;
   load(timeoutMs: number): Promise<DeclaredActor>;
   start(timeoutMs: number): Promise<void>;
   bind(binding: PortBinding, timeoutMs: number): Promise<void>;
@@ -77,6 +82,10 @@ export interface ActorThread {
   inject(fault: ThreadFault, timeoutMs: number): Promise<void>;
   /** Asks for a heartbeat now. */
   probe(): void;
+  /** What the thread is doing, as the operating system sees it. */
+  usage?(): ThreadUsage;
+  /** The bytes in its heap and buffers, even while it is blocked. Null if it cannot be measured. */
+  measureMemory?(): Promise<number | null>;
   /** Sets the log level and reopens the log file. */
   renewLog(level: LogLevel, timeoutMs: number): Promise<void>;
   /** Passes a new configuration to the actor. Rejects with the actor's error. */
@@ -129,6 +138,7 @@ export class WorkerThread implements ActorThread {
   readonly #worker: Worker;
   readonly #control: Remote<WorkerControl>;
   readonly #options: ThreadOptions;
+  readonly #callUsage = (): ThreadUsage => readUsageWithAsyncIo(this.box);
   #isStopRequested = false;
   #verdict: CodedError | undefined;
   #ending: Promise<void> | undefined;
@@ -174,6 +184,14 @@ export class WorkerThread implements ActorThread {
     return this.#call('inject', () => this.#control.inject(fault), timeoutMs);
   }
 
+  usage(): ThreadUsage {
+    return readUsage(this.box);
+  }
+
+  measureMemory(): Promise<number | null> {
+    return measureWorker(this.#worker);
+  }
+
   probe(): void {
     void this.#control.beat();
   }
@@ -188,7 +206,8 @@ export class WorkerThread implements ActorThread {
 
   async stop(timeoutMs: number): Promise<void> {
     this.#isStopRequested = true;
-    await this.#call('stop', () => this.#control.stop(), timeoutMs).catch(() => undefined);
+    // Elapsed time counts here, because whoever stops a process allows it only so long.
+    await this.#calls.run<Outcome<void>>('stop', () => this.#control.stop(), timeoutMs).catch(() => undefined);
     await this.terminate();
   }
 
@@ -204,7 +223,7 @@ export class WorkerThread implements ActorThread {
     const { clock, terminateMs, onStuck } = this.#options;
     let cancel = (): void => undefined;
     const late = new Promise<void>((resolve) => {
-      cancel = afterAwake(clock, terminateMs, () => {
+      cancel = afterOwnTime(clock, terminateMs, this.#callUsage, () => {
         onStuck(
           new CodedError('THREAD_STUCK', `the thread of ${this.#name} cannot be terminated: the process must exit`, {
             actor: this.#name,
@@ -249,6 +268,6 @@ export class WorkerThread implements ActorThread {
   }
 
   async #call<T>(what: string, call: () => Promise<Outcome<T>>, timeoutMs: number): Promise<T> {
-    return resultOf(await this.#calls.run(what, call, timeoutMs));
+    return resultOf(await this.#calls.run(what, call, timeoutMs, this.#callUsage));
   }
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { WATCH_MS, Watchdog } from './watchdog.ts';
+import { WATCH_MS } from './own-time.ts';
+import { Watchdog } from './watchdog.ts';
 
 const LIMITS = { maxHeapMb: 64, maxExternalMb: 100, stallMs: 5_000 };
 
@@ -17,6 +18,9 @@ function watch(
     const reading = {
       beats: beatsAt(nowMs),
       beatMs: 0,
+      steps: 0,
+      taskId: 0,
+      isFlushing: false,
       heapBytes: 0,
       liveHeapBytes: 0,
       heapLimitBytes: 0,
@@ -24,7 +28,7 @@ function watch(
       reservedBytes: (options.reservedMb ?? 0) * 2 ** 20,
       ...pressure,
     };
-    const verdict = watchdog.check(reading, nowMs);
+    const verdict = watchdog.check(reading, nowMs, {});
     if (verdict) return [verdict.code, nowMs];
   }
   return null;

@@ -53,6 +53,7 @@ class VirtualThread implements ActorThread {
   #die!: (death: Death) => void;
   #isAlive = true;
   #hangs = false;
+  #busyUntilMs = 0;
   #isStopRequested = false;
 
   constructor(start: ThreadStart, world: VirtualNode, script: Script) {
@@ -128,9 +129,18 @@ class VirtualThread implements ActorThread {
     this.#hangs = true;
   }
 
+  /** Blocks its event loop for a while. */
+  compute(durationMs: number): void {
+    this.#busyUntilMs = this.#world.clock.monotonicMs() + durationMs;
+  }
+
+  get #busyMs(): number {
+    return Math.max(0, this.#busyUntilMs - this.#world.clock.monotonicMs());
+  }
+
   #beat(): void {
     if (!this.#isAlive || this.#hangs) return;
-    this.#writer.beat(this.#world.clock.monotonicMs(), 0);
+    if (this.#busyMs === 0) this.#writer.beat(this.#world.clock.monotonicMs(), 0);
     this.#world.clock.after(this.#start.beatMs, () => this.#beat());
   }
 
@@ -141,7 +151,7 @@ class VirtualThread implements ActorThread {
     const call = (): Promise<void> =>
       new Promise((resolve, reject) => {
         if (this.#hangs || outcome.ends === 'never') return;
-        clock.after(outcome.afterMs ?? 0, () => {
+        clock.after(this.#busyMs + (outcome.afterMs ?? 0), () => {
           if (!this.#isAlive) return;
           this.#note(what);
           if (outcome.ends === 'death') this.crash('TEST_DEATH');
