@@ -1,0 +1,175 @@
+/** Values as JSON recipes, from which each thread builds the same value without the library's help. */
+import { createSecretKey } from 'node:crypto';
+import { runInNewContext } from 'node:vm';
+
+class Point {
+  x = 1;
+  get inherited(): number {
+    return 2;
+  }
+  toJSON(): string {
+    return 'a point';
+  }
+}
+
+/** A real stack would differ between the threads. */
+function withStack(error: Error): Error {
+  return Object.assign(error, { stack: `${error.name}\n    at recipe` });
+}
+
+function nest(levels: number, wrap: (inner: unknown) => unknown): unknown {
+  return Array.from({ length: levels }).reduce(wrap, 0);
+}
+
+function withGetter(target: object, key: string, get: () => unknown): object {
+  return Object.defineProperty(target, key, { get, enumerable: true, configurable: true });
+}
+
+function counting(): () => number {
+  let reads = 0;
+  return () => ++reads;
+}
+
+export const ODD_VALUES: Readonly<Record<string, () => unknown>> = {
+  undefined: () => undefined,
+  negativeZero: () => -0,
+  notFinite: () => [Number.NaN, Infinity, -Infinity],
+  integerEdges: () => [7, 8, 16, 31, 32, 53, 64].flatMap((bits) => [2 ** bits - 1, 2 ** bits, -(2 ** bits) - 1]),
+  bigintEdges: () => [0n, 63n, 64n, 200n].flatMap((bits) => [2n ** bits - 1n, 2n ** bits, -(2n ** bits) - 1n]),
+  byteOrderMark: () => `\ufeff${'a'.repeat(80)}`,
+  loneSurrogate: () => 'ab\ud83d',
+  longText: () => 'é€😀'.repeat(5_000),
+  dates: () => [5, -1, 8.64e15, Number.NaN].map((time) => new Date(time)),
+  regExp: () => Object.assign(/a\/./gsu, { lastIndex: 3 }),
+  boxed: () => [-0, 'text', false, 5n].map(Object),
+  holes: () => Object.assign(new Array(4), { 1: undefined }),
+  holeAndField: () => Object.assign(new Array(2), { 0: 1, field: 2 }),
+  sparse: () => Object.assign([], { 4000000000: 1 }),
+  match: () => /(?<letter>b)/.exec('abc'),
+  hidden: () => Object.defineProperty({ [Symbol.iterator]: () => {} }, 'hidden', { value: () => {} }),
+  hiddenToJson: () => Object.defineProperty({ a: 1 }, 'toJSON', { value: () => 2 }),
+  tagged: () => ({ [Symbol.toStringTag]: 'Map', a: 1 }),
+  inheriting: () => Object.create({ inherited: 1 }),
+  impostors: () => [Map, Date, Array, Error, Uint8Array].map(({ prototype }) => Object.create(prototype)),
+  subclasses: () => [class extends Array {}.of(1), new (class extends Map {})(), new (class extends Uint8Array {})(2)],
+  ignoredFields: () => [new Map(), new Date(1), new Uint8Array(1)].map((one) => Object.assign(one, { field() {} })),
+  foreign: () => runInNewContext('({ list: [1], map: new Map([[1, 2]]), date: new Date(1), bytes: Uint8Array.of(1) })'),
+  changingGetter: () => withGetter({}, 'reads', counting()),
+  changingElement: () => withGetter([], '0', counting()),
+  pooledBuffer: () => Buffer.from('hi'),
+  sharedBytes: () => new Uint8Array(new SharedArrayBuffer(8), 2, 3).fill(9),
+  emptyBytes: () => new Uint8Array(0),
+  manyBytes: () => new Uint8Array(70_000).fill(3),
+  arrayBuffer: () => Uint8Array.of(1, 2).buffer,
+  errors: () => [new TypeError('a'), new AggregateError([1], 'b'), new Error()].map(withStack),
+  manyKeys: () => Object.fromEntries(Array.from({ length: 300 }, (_, index) => [`key${index}`, index])),
+  doubling: () => nest(60, (inner) => [inner, inner]),
+};
+
+/** What rule 2 refuses, or nearly refuses. */
+export const LIMIT_VALUES: Readonly<Record<string, () => unknown>> = {
+  function: () => () => {},
+  symbol: () => Symbol('a'),
+  boxedSymbol: () => Object(Symbol('a')),
+  promise: () => [Promise.resolve()],
+  weakMap: () => new WeakMap(),
+  weakRef: () => new WeakRef({}),
+  iterator: () => [1].values(),
+  proxy: () => new Proxy({ a: 1 }, {}),
+  arrayProxy: () => new Proxy([1], {}),
+  throwingGetter: () => withGetter({}, 'broken', () => JSON.parse('')),
+  sharedBuffer: () => new SharedArrayBuffer(4),
+  sharedView: () => new Int32Array(new SharedArrayBuffer(4)),
+  blob: () => new Blob(['a']),
+  key: () => createSecretKey(Buffer.alloc(16)),
+  wasmModule: () => new WebAssembly.Module(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0)),
+  detached() {
+    const bytes = new Uint8Array(4);
+    structuredClone(bytes, { transfer: [bytes.buffer] });
+    return bytes;
+  },
+  deep: () => nest(980, (inner) => ({ inner })),
+  tooDeep: () => nest(1_001, (inner) => ({ inner })),
+  tooDeepMaps: () => nest(1_001, (inner) => new Map([[1, inner]])),
+  beyondTheStack: () => nest(20_000, (inner) => [inner]),
+};
+
+export const VIEWS: Readonly<Record<string, new (buffer: ArrayBuffer, offset: number, length: number) => object>> = {
+  Int8Array,
+  Uint8Array,
+  Uint8ClampedArray,
+  Int16Array,
+  Uint16Array,
+  Int32Array,
+  Uint32Array,
+  Float32Array,
+  Float64Array,
+  BigInt64Array,
+  BigUint64Array,
+  DataView,
+};
+
+const EMPTY = {
+  object: () => ({}),
+  array: () => [],
+  bare: () => Object.create(null),
+  instance: () => new Point(),
+  getters: () => ({}),
+  map: () => new Map(),
+  set: () => new Set(),
+  error: () => withStack(new RangeError('nested')),
+} satisfies Record<string, () => object>;
+
+type Container = keyof typeof EMPTY;
+export const CONTAINERS = Object.keys(EMPTY) as Container[];
+
+export type Recipe =
+  | { json: unknown }
+  | { named: string }
+  | { view: string; length: number }
+  /** An object that was begun earlier, which makes a cycle or a shared reference. */
+  | { earlier: number }
+  | { container: Container; entries: [string, Recipe][] };
+
+export function put(target: object, key: string, value: unknown): void {
+  Object.defineProperty(target, key, { value, enumerable: true, writable: true, configurable: true });
+}
+
+/** `mutate` changes every object that the recipe names. */
+export function build(root: Recipe): { value: unknown; mutate(): void } {
+  const objects: object[] = [];
+  const bytes = Uint8Array.from({ length: 40 }, (_, index) => index * 7);
+
+  function remember<T>(value: T): T {
+    if (typeof value === 'object' && value !== null) objects.push(value);
+    return value;
+  }
+
+  function make(recipe: Recipe): unknown {
+    if ('json' in recipe) return remember(JSON.parse(JSON.stringify(recipe.json)));
+    if ('named' in recipe) return remember((ODD_VALUES[recipe.named] ?? LIMIT_VALUES[recipe.named]!)());
+    if ('view' in recipe) return remember(new VIEWS[recipe.view]!(bytes.buffer, 8, recipe.length));
+    if ('earlier' in recipe) return objects[recipe.earlier % objects.length];
+    const target: object = remember(EMPTY[recipe.container]());
+    for (const [key, entry] of recipe.entries) {
+      const value = make(entry);
+      if (Array.isArray(target)) target.push(value);
+      else if (target instanceof Map) target.set(target.size === 1 ? value : key, value);
+      else if (target instanceof Set) target.add(value);
+      else if (recipe.container === 'getters') withGetter(target, key, () => value);
+      else put(target, recipe.container === 'error' ? 'cause' : key, value);
+    }
+    return target;
+  }
+
+  function mutate(): void {
+    bytes.fill(1);
+    for (const object of objects) {
+      if (object instanceof Map || object instanceof Set) object.clear();
+      else if (object instanceof Uint8Array && object.length > 0) object.fill(1);
+      else put(object, Array.isArray(object) ? '0' : 'mutated', true);
+    }
+  }
+
+  return { value: make(root), mutate };
+}

@@ -1,0 +1,3 @@
+import { describeContract } from './contract.ts';
+
+describeContract('one thread', { values: 20, poisons: 1, schedules: 4, isThorough: false });

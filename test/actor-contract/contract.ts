@@ -1,0 +1,26 @@
+/** Tests the contract of docs/develop/actors.md through the public exports. */
+import { describe, it } from 'node:test';
+import { checkHanging, checkPoison } from './calls/blame.ts';
+import { checkThrowing } from './calls/throwing.ts';
+import { checkValues } from './calls/values.ts';
+import type { Mode } from './library.ts';
+import { checkSchedules } from './schedules/run.ts';
+
+/** The numbers of arbitrary cases. */
+interface Size {
+  readonly values: number;
+  readonly poisons: number;
+  readonly schedules: number;
+  /** Adds floods and all fixed examples. */
+  readonly isThorough: boolean;
+}
+
+export function describeContract(mode: Mode, { isThorough, ...runs }: Size): void {
+  describe(`the actor contract on ${mode}`, () => {
+    it('delivers a value like structuredClone, or fails that call', () => checkValues(mode, runs.values, isThorough));
+    it('keeps whatever a handler throws', () => checkThrowing(mode, runs.values));
+    it('handles or reports every message of a schedule', () => checkSchedules(mode, runs.schedules, isThorough));
+    it('ends a handler that hangs', () => checkHanging(mode));
+    it('refuses only a message that crashed twice', () => checkPoison(mode, runs.poisons, isThorough));
+  });
+}

@@ -1,0 +1,171 @@
+/** The histories that rules 3 and 5 to 9 allow. It knows nothing of the library. */
+import { holds } from '../rules.ts';
+import { type Entry, type Kind, REJECTIONS } from './journal.ts';
+import { ACTORS, PARTIES, type Party, parallelOf, type Schedule } from './schedule.ts';
+
+/** In the normal lane, for one sender and receiver. */
+const MAX_OUTSTANDING = 1_088;
+
+type Noted = Required<Entry>;
+
+export interface History {
+  readonly schedule: Schedule;
+  readonly entries: readonly Noted[];
+  readonly losses: { from: string; to: string; count: number }[];
+  readonly crashes: { name: string; reason: string }[];
+}
+
+/** A message or a command, with the position of each entry about it. */
+interface Story extends Noted {
+  readonly at: Map<Kind, number>;
+}
+
+function label({ via, id, by, incarnation, to, lane, at }: Story): string {
+  return `${via} ${id} from ${by}#${incarnation} to ${to} in ${lane} (${[...at.keys()].join(', ')})`;
+}
+
+function expectOf(message: Story, rule: number, condition: boolean, otherwise: string): void {
+  if (!condition) holds(rule, false, `${label(message)} ${otherwise}`);
+}
+
+class Model {
+  readonly #history: History;
+  readonly #stories = new Map<number, Story>();
+  readonly #messages: Story[] = [];
+  /** Starts, faults, stops and commands. */
+  readonly #changes: Story[] = [];
+
+  constructor(history: History) {
+    this.#history = history;
+    history.entries.forEach((entry, position) => {
+      if (entry.id === position) {
+        const story = { ...entry, at: new Map() };
+        this.#stories.set(position, story);
+        (entry.kind === 'sending' ? this.#messages : this.#changes).push(story);
+      }
+      const story = this.#stories.get(entry.id)!;
+      expectOf(story, 5, !story.at.has(entry.kind), `was ${entry.kind} twice`);
+      expectOf(story, 7, entry.kind !== 'wrong reply', 'got a wrong reply or an undocumented error');
+      story.at.set(entry.kind, position);
+    });
+  }
+
+  #all(party: Party, ...kinds: Kind[]): Story[] {
+    return this.#changes.filter(({ kind, by, to }) => (to ?? by) === party && kinds.includes(kind));
+  }
+
+  #hasFailed(party: Party): boolean {
+    return this.#all(party, 'fault').length > 0;
+  }
+
+  /** Everything that may stop or start an actor, before the system stops. */
+  #disturbances(party: Party): Story[] {
+    const causes: Party[] = this.#history.schedule.dependents.some((name) => name === party) ? [party, 'a'] : [party];
+    return causes.flatMap((cause) => this.#all(cause, 'fault', 'restartActor', 'stopActor', 'startActor'));
+  }
+
+  /** Whether `stopActor` may have been in effect for the receiver, at some time during the call. */
+  #mayBeStopped({ to, id, at }: Story): boolean {
+    const stop = this.#all(to, 'stopActor').findLast((command) => command.id < (at.get('accepted') ?? id));
+    return (
+      stop !== undefined &&
+      !this.#all(to, 'startActor').some((start) => start.id > stop.id && start.at.get('done')! < id)
+    );
+  }
+
+  checkHandlers(): void {
+    const running = new Map<string, number>();
+    const latest = new Map<string, number>();
+    const live = new Map<Party, number>([['main', 1]]);
+    for (const { kind, by, incarnation, id } of this.#history.entries) {
+      if (kind === 'ready') {
+        holds(6, !live.has(by), `${by}#${incarnation} started, but its predecessor had neither failed nor stopped`);
+        live.set(by, incarnation);
+      }
+      if (kind === 'stop' || kind === 'fault') live.delete(by);
+      if (kind !== 'started' && kind !== 'finished') continue;
+      const message = this.#stories.get(id)!;
+      expectOf(message, 6, live.get(by) === incarnation, `was ${kind} after stop()`);
+      const lane = `${by} ${incarnation} ${message.lane}`;
+      running.set(lane, (running.get(lane) ?? 0) + (kind === 'started' ? 1 : -1));
+      if (kind === 'finished') continue;
+      expectOf(
+        message,
+        3,
+        running.get(lane)! <= parallelOf(this.#history.schedule, by, message.lane),
+        'ran in a busy lane',
+      );
+      const route = `${message.by} ${this.#hasFailed(message.by) && message.incarnation} ${by} ${message.lane}`;
+      expectOf(message, 5, id > (latest.get(route) ?? -1), 'was overtaken');
+      latest.set(route, id);
+    }
+    for (const name of ACTORS) holds(6, !live.has(name), `stop() of ${name} was not called`);
+  }
+
+  checkCalls(from: Party, to: Party): void {
+    const isCrashFree = !this.#hasFailed(from) && !this.#hasFailed(to);
+    const isUndisturbed = this.#disturbances(from).length + this.#disturbances(to).length === 0;
+    const sent = new Map<string, number>();
+    for (const message of this.#between(from, to)) {
+      const { at, via, lane } = message;
+      sent.set(lane, (sent.get(lane) ?? 0) + 1);
+      const isRefused = at.has('refused') || at.has('MAILBOX_FULL');
+      expectOf(message, 8, !(isRefused && at.has('had room')), 'did not fit');
+      // Another listener may have been the reason.
+      if (via === 'broadcast') continue;
+      expectOf(message, 7, !(isRefused && at.has('started')), 'was refused, and handled');
+      const mayBeFull = sent.get(lane)! > (lane === 'normal' ? MAX_OUTSTANDING : 1);
+      if (isUndisturbed) expectOf(message, 6, at.has('finished') || (isRefused && mayBeFull), 'was not finished');
+      if (via !== 'ask') continue;
+      expectOf(message, 3, at.has('finished') || !at.has('replied'), 'has a reply without a result');
+      // An actor may stop before a reply that it does not wait for.
+      if (from !== 'main' && !at.has('had room')) continue;
+      if (isCrashFree) expectOf(message, 6, at.has('replied') || !at.has('started'), 'has no reply');
+      const isSettled = at.has('replied') || REJECTIONS.some((code) => at.has(code));
+      if (!this.#hasFailed(from)) expectOf(message, 7, isSettled, 'never settled');
+    }
+  }
+
+  checkLosses(from: Party, to: Party): void {
+    const lost: Story[] = [];
+    let doubtful = 0;
+    for (const message of this.#between(from, to)) {
+      const { at, via } = message;
+      if (via === 'ask') continue;
+      if (at.has('finished')) doubtful += Number(at.has('unsettled'));
+      else if (at.has('started')) lost.push(message);
+      else if (at.has('refused')) doubtful += Number(via === 'broadcast');
+      else if (via !== 'tell' && this.#mayBeStopped(message)) doubtful += 1;
+      else lost.push(message);
+    }
+    const reports = this.#history.losses.filter((loss) => loss.from === from && loss.to === to);
+    const reported = reports.reduce((sum, { count }) => sum + count, 0);
+    const summary = `${from} lost ${lost.length} messages to ${to}, and ${reported} were reported. ${lost.slice(0, 1).map(label)}`;
+    holds(7, reported >= lost.length && reported <= lost.length + doubtful, summary);
+    holds(6, reported === 0 || this.#hasFailed(from) || this.#hasFailed(to), `without a crash, ${summary}`);
+  }
+
+  checkRestarts(name: Party): void {
+    const reasons = this.#history.crashes.filter((crash) => crash.name === name).map(({ reason }) => reason);
+    const faults = this.#all(name, 'fault').length;
+    holds(9, reasons.length === faults, `${name} had ${faults} faults, and these crashes: [${reasons}]`);
+    const restarts = this.#all(name, 'ready').length - 1;
+    holds(9, restarts <= this.#disturbances(name).length, `${name} has too few reasons for ${restarts} restarts`);
+  }
+
+  #between(from: Party, to: Party): Story[] {
+    return this.#messages.filter((message) => message.by === from && message.to === to);
+  }
+}
+
+export function checkHistory(history: History): void {
+  const model = new Model(history);
+  for (const name of ACTORS) model.checkRestarts(name);
+  for (const from of PARTIES) {
+    for (const to of PARTIES) {
+      model.checkLosses(from, to);
+      model.checkCalls(from, to);
+    }
+  }
+  model.checkHandlers();
+}
