@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { FileSet } from '../../scripts/docs/testing/links.ts';
-import { readPage } from '../support/pages.ts';
+import { codeBlocks, readPage } from '../support/pages.ts';
 import { step } from '../support/step.ts';
 import { COMPILER_OPTIONS, type Project, TSC } from './project.ts';
 
@@ -37,6 +37,22 @@ export const add = (peer: Peer<typeof counter>) => peer.ask('add', { amount: '1'
 // @ts-expect-error the request has no handler
 export default defineActor({ protocol: counter, start: () => ({ tell: { reset() {} } }) });
 `;
+const ACTORS_TEST = `
+import { supervise } from 'potoroo/actors';
+import { expect, test, vi } from 'vitest';
+import { counter } from './protocol.js';
+
+vi.useFakeTimers();
+${codeBlocks('docs/develop/actors.md', 'js').get('Testing on one thread')}
+test('the counter restarts', async () => {
+  const peer = system.peer(counter);
+  expect(await peer.ask('add', { amount: 2 })).toStrictEqual({ count: 12 });
+  await system.restartActor(counter);
+  const reply = peer.ask('add', { amount: 1 });
+  await system.stop();
+  expect(await reply).toStrictEqual({ count: 11 });
+}, 120_000);
+`;
 
 export async function checkPackage({ directory, packed, shellEnv, run, write }: Project): Promise<void> {
   const { checkout, tarball, files } = packed;
@@ -68,4 +84,13 @@ export async function checkPackage({ directory, packed, shellEnv, run, write }: 
     await run([process.execPath, TSC, '-p', 'actors']);
     assert.equal(await run([process.execPath, 'actors/main.js']), '{ count: 12 }\n');
   });
+
+  await step(
+    'its recipe for tests runs under Vitest, uncompiled, in a worker thread and with fake timers',
+    async () => {
+      for (const [, file, source] of ACTORS_MANUAL) write(`actors-test/${file}`, source!);
+      write('actors-test/counter.test.ts', ACTORS_TEST);
+      await run(['vitest', 'run', '--root', 'actors-test', '--pool', 'threads'], shellEnv);
+    },
+  );
 }

@@ -1,4 +1,4 @@
-/** A user's project outside any checkout, which has installed both packages, Vite and the newest Node.js. */
+/** A user's project outside any checkout, which has installed both packages, Vite, Vitest and the newest Node.js. */
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { outputOf } from '../support/command.ts';
@@ -7,6 +7,7 @@ import { ROOT, readPage } from '../support/pages.ts';
 import { CLIENT_TARBALL } from './build.ts';
 
 const VITE = 'vite@8.4.6';
+const VITEST = 'vitest@5.1.2';
 export const TSC = join(ROOT, 'node_modules/typescript-native/bin/tsc');
 /** No types of the DOM, Node.js or other packages, and every declaration file is checked. */
 export const COMPILER_OPTIONS = {
@@ -65,7 +66,7 @@ export async function installProject(scratch: string): Promise<Project> {
   };
   // The package `node` needs its install script. Potoroo must work with or without its own.
   project.write('package.json', JSON.stringify({ private: true, type: 'module', allowScripts: { node: true } }));
-  const packages = [project.packed.tarball, CLIENT_TARBALL, VITE, 'node@latest'];
+  const packages = [project.packed.tarball, CLIENT_TARBALL, VITE, VITEST, 'node@latest'];
   await project.run(
     ['npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', ...packages],
     withExtraCertificates(),
