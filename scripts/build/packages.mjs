@@ -16,7 +16,7 @@ import { PARTS, writtenEntries } from './bundle.mjs';
 const UNBUNDLED = /^(node:|potoroo[/-]|buffer\/$|piscina$|playwright-core$|jsonc-parser$)/;
 
 /** An import of a package, as the compiler emits it. */
-const IMPORT = /^(?:import|export|\}).*? from ["']([^"'.][^"']*)["'];|import\('([^'.$][^']*)'\)/gm;
+const IMPORT = /^(?:import|export|\}).*? from ["']([^"'.$][^"']*)["'];|import\('([^'.$][^']*)'\)/gm;
 
 /** CommonJS packages can export names that are not valid in an import. */
 const IDENTIFIER = /^(?!__esModule$)[\w$]+$/;
