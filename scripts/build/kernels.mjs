@@ -8,6 +8,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
 import { Piscina } from 'piscina';
 import { generateField } from '../../wasm/assembly/ed25519/generate.mjs';
 import { newestMs } from './newest.mjs';
@@ -26,6 +27,8 @@ const KERNELS = {
 const COMPILER = join(root, 'scripts/build/compile-kernel.mjs');
 /** Each thread has to load and warm up its own compiler, so more would gain little. */
 const MAX_THREADS = 2;
+/** The compiler is itself WebAssembly. By default, V8 optimizes far more of it than pays off in one build. */
+const OPTIMIZE_LATER = '--wasm-tiering-budget=100000000';
 
 const files = Object.entries(KERNELS).flatMap(([kernel, builds]) => builds.map((build) => ({ kernel, build })));
 const fileOf = ({ kernel, build }) => `${kernel}.${build}.wasm`;
@@ -43,6 +46,7 @@ export async function buildKernels() {
   const changedMs = Math.max(...sources.map(newestMs));
   const stale = files.filter((file) => newestMs(join(output, fileOf(file))) < changedMs);
   if (stale.length === 0) return;
+  setFlagsFromString(OPTIMIZE_LATER);
   const threads = Math.min(MAX_THREADS, availableParallelism());
   const pool = new Piscina({ filename: COMPILER, minThreads: threads, maxThreads: threads });
   const compile = async (file) => {
