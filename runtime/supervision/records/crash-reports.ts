@@ -72,7 +72,7 @@ export class CrashReports {
 
   /** @param directory where reports are stored, or null to store none */
   constructor(directory: string | null) {
-    this.#files = directory === null ? null : new RetainedFiles(directory, MAX_FILES);
+    this.#files = directory === null ? null : new RetainedFiles(directory, MAX_FILES, actorOfFile);
   }
 
   /** Writes a report. Returns its file name, or null if reports are not stored. @throws file system errors */
@@ -82,6 +82,10 @@ export class CrashReports {
     this.#files.write(name, report);
     return name;
   }
+}
+
+function actorOfFile(name: string): string {
+  return name.slice(name.indexOf('Z-') + 2, name.lastIndexOf('-'));
 }
 
 function messageName({ op, type, from }: RecordedMessage, { vocabulary }: DeclaredActor): string {

@@ -19,3 +19,10 @@ test('the newest files are kept, and only their owner can read them', () => {
   assert.equal(statSync(dir).mode & 0o777, 0o700);
   assert.equal(statSync(join(dir, readdirSync(dir)[0]!)).mode & 0o777, 0o600);
 });
+
+test("a crash loop does not displace another actor's report", () => {
+  const directory = temporaryDirectory();
+  const files = new RetainedFiles(directory, 3, (name) => name.slice(1));
+  for (const name of ['1a', '2b', '3b', '4b', '5b']) files.write(`${name}.json`, {});
+  assert.deepEqual(readdirSync(directory).sort(), ['1a.json', '4b.json', '5b.json']);
+});

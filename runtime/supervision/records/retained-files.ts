@@ -9,8 +9,11 @@ import { writeFileAtomically } from '../../util/atomic-write.ts';
 export class RetainedFiles {
   readonly #directory: string;
   readonly #limit: number;
+  readonly #ownerOf: (name: string) => string;
 
-  constructor(directory: string, limit: number) {
+  /** @param ownerOf of a file's name. The owner with the most files loses its oldest, so none can displace the others. */
+  constructor(directory: string, limit: number, ownerOf: (name: string) => string = () => '') {
+    this.#ownerOf = ownerOf;
     this.#directory = directory;
     this.#limit = limit;
   }
@@ -21,7 +24,12 @@ export class RetainedFiles {
     const text = JSON.stringify(content, (_key, value) => (typeof value === 'bigint' ? value.toString() : value), 2);
     writeFileAtomically(join(this.#directory, name), `${text}\n`, 0o600);
     const names = readdirSync(this.#directory).filter((one) => one.endsWith('.json'));
-    for (const old of names.sort().slice(0, -this.#limit)) rmSync(join(this.#directory, old), { force: true });
+    const owned = new Map<string, string[]>(names.sort().map((one) => [this.#ownerOf(one), []]));
+    for (const one of names) owned.get(this.#ownerOf(one))!.push(one);
+    for (let count = names.length; count > this.#limit; count--) {
+      const most = [...owned.values()].reduce((a, b) => (b.length > a.length ? b : a));
+      rmSync(join(this.#directory, most.shift()!), { force: true });
+    }
   }
 }
 
