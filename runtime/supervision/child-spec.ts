@@ -38,6 +38,11 @@ export interface ChildSpec {
   readonly restart: RestartPolicy;
   /** If true, it has no thread and is not listed until `Supervisor.setActive` starts it. */
   readonly isOnDemand?: boolean;
+  /**
+   * True for someone else's code, on which no other actor relies. Its limits apply during `ready` too, and it stops
+   * first. If its thread cannot be terminated, it stays down until the thread ends, and the others go on.
+   */
+  readonly isGuest?: boolean;
   /** Actors of the same group that hold state derived from this one, and restart with it. */
   readonly dependents: readonly string[];
   /** The timeout of `start`, and separately of `ready`. */

@@ -85,6 +85,11 @@ export function detach(child: Child, nowMs: number): ActorThread | undefined {
   return thread;
 }
 
+/** True if all of its limits apply. Other actors may block while they start. */
+export function isWatched({ phase, spec }: Child): boolean {
+  return phase === 'running' || (phase === 'readying' && spec.isGuest === true);
+}
+
 /** Marks the actor as running. */
 export function markRunning(child: Child, nowMs: number): void {
   child.phase = 'running';

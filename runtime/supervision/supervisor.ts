@@ -83,6 +83,8 @@ export class Supervisor {
   #logOptions: LogOptions;
   /** Set if a thread cannot be terminated. The process must then be killed, whatever else has failed. */
   #stuck: CodedError | undefined;
+  /** Why the threads of guests that have not ended yet could not be terminated. */
+  readonly #stuckGuests = new Set<CodedError>();
   #cancelWatch: () => void = () => undefined;
 
   constructor(options: SupervisorOptions) {
@@ -137,10 +139,18 @@ export class Supervisor {
   /** Stops all actors in reverse order, each within its shutdown time. Aborts a start that is in progress. */
   async stop(): Promise<void> {
     this.#cease(stopped());
+    const guests = this.#children.filter(({ spec }) => spec.isGuest);
+    await Promise.all(guests.map((guest) => this.#groupOf(guest).changes.run(() => this.#takeDown([guest]))));
     await this.#inAllGroups(() => this.#takeDown(this.#children));
     await this.#options.deliveries?.drain(mainProtocol.name);
     await this.#main.host.stop();
     this.#options.deliveries?.close(this.#main.connectionEnd, stopped().code);
+  }
+
+  /** After `stop`, the thread of a guest may still keep the process from exiting. @throws THREAD_STUCK */
+  requireGuestsEnded(): void {
+    const [reason] = this.#stuckGuests;
+    if (reason) throw reason;
   }
 
   /**
@@ -444,8 +454,9 @@ export class Supervisor {
         entry: spec.bundle,
         clock: this.#options.clock,
         youngHeapMb: spec.limits.youngHeapMb,
-        terminateMs: TERMINATE_SHUTDOWNS * spec.shutdownMs,
+        terminateMs: (spec.isGuest ? 1 : TERMINATE_SHUTDOWNS) * spec.shutdownMs,
         onStuck: (reason) => {
+          if (spec.isGuest) return this.#onGuestStuck({ child, thread }, reason);
           this.#stuck = reason;
           this.#fail(reason);
         },
@@ -453,6 +464,15 @@ export class Supervisor {
       },
     );
     return thread;
+  }
+
+  /** The guest counts as dead, but `#bringUp` starts no other incarnation until this thread has ended. */
+  #onGuestStuck({ child, thread }: Incarnation, reason: CodedError): void {
+    this.#stuckGuests.add(reason);
+    void thread.died.then(() => this.#stuckGuests.delete(reason));
+    const message = `${child.spec.name} is blocked in a system call, such as that of execSync, and stays down until the call returns`;
+    this.#options.log.warn({ child: child.spec.name }, message);
+    this.#onDeath(child, thread, failureOf(new CodedError('THREAD_STUCK', message)));
   }
 
   /** A thread's last notices can arrive after it was detached. */
