@@ -36,6 +36,8 @@ export interface HomeLayout {
   readonly relays: string;
   /** What each API key of the gateway has used, in one file for each day. */
   readonly usage: string;
+  /** The cursors and files of a user's actor. */
+  extension(name: string): string;
   readonly relaysAddress: string;
   readonly gatewayAddress: string;
   /** For a servicer, gateway or fisherman that runs as a separate process. */
@@ -71,6 +73,7 @@ export function homeLayout(directory: string): HomeLayout {
     reports: join(home, 'reports'),
     relays: join(home, 'relays'),
     usage: join(home, 'usage'),
+    extension: (name) => join(home, 'extensions', name),
     relaysAddress: join(run, 'relays.url'),
     gatewayAddress: join(run, 'gateway.url'),
     partMetricsAddress: (part) => join(run, `${part}-metrics.url`),

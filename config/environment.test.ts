@@ -38,7 +38,7 @@ describe('configuration from the environment', () => {
     const { properties } = configJsonSchema() as { properties: Record<string, { type: string }> };
     for (const [key, { type }] of Object.entries(properties)) {
       if (type === 'object' || key === 'version') continue;
-      const value = key === 'output_addresses' ? 'ab'.repeat(20) : '60';
+      const value = { output_addresses: 'ab'.repeat(20), extensions: '[{"name":"a","module":"a.mjs"}]' }[key] ?? '60';
       assert.equal(trace({ [`POTOROO_${key.toUpperCase()}`]: value }).overrides.length, 1, key);
     }
   });

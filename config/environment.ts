@@ -15,7 +15,14 @@ const MAX_FILE_BYTES = 1_000_000;
  * The keys outside sections. Other names without a separator belong to other programs, such as the POTOROO_RPC_PORT
  * that Kubernetes sets for a Service named potoroo-rpc.
  */
-const TOP_LEVEL_KEYS = ['GENESIS_FILE', 'RELAYS_FROM_HEIGHT', 'HALT_HEIGHT', 'SKIP_UPGRADES', 'OUTPUT_ADDRESSES'];
+const TOP_LEVEL_KEYS = [
+  'GENESIS_FILE',
+  'RELAYS_FROM_HEIGHT',
+  'HALT_HEIGHT',
+  'SKIP_UPGRADES',
+  'OUTPUT_ADDRESSES',
+  'EXTENSIONS',
+];
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 export type Path = readonly (string | number)[];
@@ -45,7 +52,9 @@ export function applyEnvironment(config: unknown, environment: Environment): Ove
       throw invalid(variable, 'is also set from a file: unset one');
     const { parent, path, schema, isFromFile } = locate(config, root, variable);
     const text = isFromFile ? readSecret(variable, environment[variable]!) : environment[variable]!;
-    parent[path.at(-1)!] = parseValue(text, schema, variable);
+    // A secret for a key without a type, as in an extension's settings, stays text even if it looks like a number.
+    const isText = isFromFile && Object.keys(schema).length === 0;
+    parent[path.at(-1)!] = isText ? text : parseValue(text, schema, variable);
     return { variable, path, isFromFile };
   });
 }

@@ -82,6 +82,7 @@ function absolutePaths(config: NodeConfig, home: string): NodeConfig {
   return {
     ...config,
     genesis_file: at(config.genesis_file),
+    ...(config.extensions && { extensions: config.extensions.map((one) => ({ ...one, module: at(one.module) })) }),
     log: { ...config.log, file: at(config.log.file) },
     signer: {
       ...config.signer,
@@ -111,9 +112,9 @@ function absolutePaths(config: NodeConfig, home: string): NodeConfig {
   };
 }
 
-/** The URL of a backend or a node may have a key anywhere in it. */
+/** The URL of a backend or a node may have a key anywhere in it, and any setting of an extension may be one. */
 const SECRET_KEY =
-  /^servicer\.services(?:\.[^.]+(?:\.(?:url|ws_url|headers.*))?)?$|fallback_url|\.node_url|\.api_keys|^chains(?:\.[^.]+|\..+\.url)?$|^fisherman\.gateways(?!.*application$)/;
+  /^servicer\.services(?:\.[^.]+(?:\.(?:url|ws_url|headers.*))?)?$|fallback_url|\.node_url|\.api_keys|^chains(?:\.[^.]+|\..+\.url)?$|^fisherman\.gateways(?!.*application$)|^extensions\.\d+\.config/;
 
 /** True if the value at this path must never be printed. Other values only lose the password of a URL. */
 export function isSecret(path: readonly PropertyKey[], overrides: readonly Override[]): boolean {

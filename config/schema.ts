@@ -13,6 +13,7 @@ import { signerConfigSchema } from '../actors/pocket/signer/config.ts';
 import { utilityConfigSchema } from '../actors/pocket/utility/config.ts';
 import { telemetryConfigSchema } from '../actors/telemetry/config.ts';
 import { thisMachine } from '../runtime/io/process/machine.ts';
+import { extensionsSchema } from './extensions.ts';
 import { memoryLimits, USUAL_LIMIT_MB } from './machine-defaults.ts';
 
 const file = (standard: string, meaning: string) =>
@@ -122,6 +123,9 @@ export const nodeConfigSchema = z
       .describe(
         'Your output addresses, in hex. If the validator or a servicer key is staked with any other, apart from its own address, `potoroo status` reports a problem. If it is not set, only the log warns',
       ),
+    extensions: extensionsSchema
+      .optional()
+      .describe('Your own actors, which run in the node with all its rights. See docs/develop/extensions.md'),
     log: section(logSchema),
     supervision: section(supervisionSchema),
     database: section(databaseConfigSchema),

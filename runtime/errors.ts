@@ -139,7 +139,8 @@ export const RUNTIME_ERRORS = {
   SUPERVISOR_STOPPED: 'The actors are stopping or have stopped.',
   THREAD_UNAVAILABLE:
     'No thread could be created for an actor. Raise the limit of tasks (`TasksMax=`, `ulimit -u`, the PID limit of a pod) or free memory.',
-  THREAD_STUCK: "An actor's thread is blocked in a system call and cannot be terminated, so the process must exit.",
+  THREAD_STUCK:
+    "An actor's thread is blocked in a system call and cannot be terminated, so the process must exit. An extension only stays down.",
   VALUE_UNSUPPORTED: 'A value cannot be sent to another actor. Send data that `structuredClone` can copy.',
   PORT_BUSY: 'Another program is listening on the port. Stop it, or change the configuration key named in the message.',
   PORT_FORBIDDEN: 'No permission to listen on the port. Use port 1024 or higher, or grant the permission.',

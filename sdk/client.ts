@@ -48,3 +48,4 @@ export {
   toTransactionFile,
 } from './client/transactions/transaction-file.ts';
 export type * from './client/verified/types.ts';
+export type { ExtensionContext } from './extension/types.ts';

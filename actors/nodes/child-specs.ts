@@ -1,6 +1,6 @@
 import type { NodeConfig } from '../../config/schema.ts';
 import { BUILT, EXTENSION } from '../../runtime/built.ts';
-import type { ChildSpec, GroupSpec } from '../../runtime/supervision/child-spec.ts';
+import type { ChildSpec, GroupSpec, ThreadLimits } from '../../runtime/supervision/child-spec.ts';
 
 /** Time for an actor to start and become ready. Persistence may have to wait for its database. */
 const START_TIMEOUT_MS = 120_000;
@@ -29,7 +29,7 @@ const YOUNG_HEAP_MB: Readonly<Record<string, number>> = {
 
 /** @param directory the actor's directory under `actors/` @param dependents those whose state derives from this one */
 export function childSpec(
-  { stall_timeout_ms, max_heap_mb, max_external_mb }: NodeConfig['supervision'],
+  supervision: NodeConfig['supervision'],
   directory: string,
   config: unknown,
   dependents: string[] = [],
@@ -46,13 +46,13 @@ export function childSpec(
     dependents,
     startTimeoutMs: START_TIMEOUT_MS,
     shutdownMs: SHUTDOWN_MS,
-    limits: {
-      maxHeapMb: max_heap_mb,
-      youngHeapMb: YOUNG_HEAP_MB[name],
-      maxExternalMb: max_external_mb,
-      stallMs: stall_timeout_ms,
-    },
+    limits: { ...threadLimits(supervision), youngHeapMb: YOUNG_HEAP_MB[name] },
   };
+}
+
+export function threadLimits(supervision: NodeConfig['supervision']): ThreadLimits {
+  const { stall_timeout_ms, max_heap_mb, max_external_mb } = supervision;
+  return { maxHeapMb: max_heap_mb, maxExternalMb: max_external_mb, stallMs: stall_timeout_ms };
 }
 
 /** A non-critical group. After too many crashes it backs off and retries instead of stopping the node. */

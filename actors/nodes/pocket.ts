@@ -29,6 +29,7 @@ import type { UtilityStart } from '../pocket/utility/config.ts';
 import type { TelemetryConfig } from '../telemetry/config.ts';
 import type { AdminTarget } from './admin.ts';
 import { backoffGroup, childSpec, restartIntensity } from './child-specs.ts';
+import { Extensions } from './extensions/extensions.ts';
 import { HaltWatcher } from './halt-watcher.ts';
 import { prepareMachine } from './machine.ts';
 import { requireMemory, withMemoryNeeds } from './memory-needs.ts';
@@ -52,12 +53,12 @@ export interface RunningNode extends AdminTarget {
   readonly failed: Promise<CodedError>;
   /** The URL of the database, for use with psql. It contains no password. */
   readonly databaseUrl: string;
-  /** The longest time that `stop` waits for the requests of a gateway and a servicer. */
+  /** The longest time that `stop` waits for the requests of a gateway and a servicer, and for extensions. */
   readonly drainMs: number;
   readonly peers: PeerRequests;
-  /** Applies the reloadable settings (log level, peers, gateway and servicer), and reopens the log file. */
+  /** Applies the reloadable settings (log level, peers, gateway, servicer and extensions), and reopens the log file. */
   reload(config: NodeConfig): Promise<void>;
-  /** Stops the actors in reverse order, then the embedded database. */
+  /** Stops the actors in reverse order, then the embedded database. @throws THREAD_STUCK, after both */
   stop(): Promise<void>;
 }
 
@@ -82,14 +83,17 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     supervisor.setActive('checkpointer', isIbcEnabled(params, genesisFile.genesis)),
   );
   const peers = new PeerRequests();
+  const extensions = new Extensions(options);
+  const sharedTip = SharedTip.createMemory();
   const supervisor: Supervisor = createSupervisor(
-    supervisionGroups(options, { genesisFile, databaseUrl }),
+    supervisionGroups(options, { genesisFile, databaseUrl, sharedTip, extensions }),
     config,
     options,
     withReadinessOf(rpcProtocol, peers.attachTo(watcher)),
   );
   try {
     await startUnlessStopped(supervisor, options.stopping);
+    await extensions.start(supervisor, new SharedTip(sharedTip));
   } catch (error) {
     watcher.stop();
     await embedded?.stop();
@@ -98,26 +102,33 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   return {
     failed: Promise.race([supervisor.failed, watcher.halted]),
     databaseUrl: withoutPassword(databaseUrl),
-    drainMs: relayDrainMs(config),
+    drainMs: relayDrainMs(config) + extensions.stopMs,
     peers,
     status: () => supervisor.status(),
     kill: (actor, by) => supervisor.kill(actor, by),
     restart: (actor) => supervisor.restart(actor),
-    reload: reloader(supervisor, options, genesisFile.genesis),
-    stop() {
+    reload: reloader(supervisor, options, genesisFile.genesis, extensions),
+    async stop() {
       watcher.stop();
-      return supervisor.stop().finally(() => embedded?.stop());
+      await supervisor.stop().finally(() => embedded?.stop());
+      supervisor.requireGuestsEnded();
     },
   };
 }
 
 /** Changing the peers restarts the p2p actor. That is fast and uses the same path as crash recovery. */
-function reloader(supervisor: Supervisor, options: NodeOptions, genesis: Genesis): RunningNode['reload'] {
+function reloader(
+  supervisor: Supervisor,
+  options: NodeOptions,
+  genesis: Genesis,
+  extensions: Extensions,
+): RunningNode['reload'] {
   const { config, log } = options;
   const reloadRelays = relayReloader(supervisor, options);
   let { p2p } = config;
   return async (next) => {
     await supervisor.renewLog(next.log.level);
+    extensions.reload(supervisor, next);
     await reloadRelays(next);
     const { peers, sentries, private_peers } = next.p2p;
     const changed = { ...p2p, peers, sentries, private_peers };
@@ -146,6 +157,8 @@ async function checkKey({ key_file: path, password_file }: NodeConfig['signer'])
 /** Inputs to the actors' configuration that do not come from config.json. */
 interface DerivedConfig {
   readonly genesisFile: PinnedGenesis;
+  readonly sharedTip: SharedArrayBuffer;
+  readonly extensions: Extensions;
   readonly databaseUrl: string;
 }
 
@@ -155,7 +168,7 @@ interface DerivedConfig {
  */
 function supervisionGroups(
   { config, home, version }: NodeOptions,
-  { genesisFile: { source, genesis }, databaseUrl }: DerivedConfig,
+  { genesisFile: { source, genesis }, databaseUrl, sharedTip, extensions }: DerivedConfig,
 ): GroupSpec[] {
   const { signer, p2p, consensus, rpc, telemetry, supervision } = config;
   const utility = { ...config.utility, verify_threads: config.utility.verify_threads ?? verifyThreads(thisMachine()) };
@@ -164,7 +177,6 @@ function supervisionGroups(
   const dataDirectory = config.database.url === '' ? findDataDirectory(home) : undefined;
   const child = <Config>(directory: string, start: Config, dependents: string[] = []): ChildSpec =>
     childSpec(supervision, directory, start, dependents);
-  const sharedTip = SharedTip.createMemory();
   const { snapshots, mempoolJournal, crashes } = homeLayout(home);
   const persistence: PersistenceStart = {
     database,
@@ -201,6 +213,7 @@ function supervisionGroups(
       txWindowBlocks,
       skipUpgrades: schedule.skipUpgrades,
       outputAddresses: config.output_addresses,
+      extensionToken: extensions.token,
       crashes,
       home,
     }),
@@ -213,6 +226,7 @@ function supervisionGroups(
     backoffGroup(config, 'api', api),
     ...relayGroups(config, home),
     backoffGroup(config, 'observation', observation),
+    ...extensions.groups(),
   ];
   return withMemoryNeeds(groups, config);
 }

@@ -142,6 +142,11 @@ async function supervise<Config, Node extends RunningNode<Config>>(
     () => true,
     (error: unknown) => {
       if (failure === undefined) throw error;
+      // The process could not exit normally.
+      if (hasCode(error, 'THREAD_STUCK')) {
+        reportError(failure);
+        throw error;
+      }
       return true;
     },
   );

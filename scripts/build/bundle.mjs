@@ -20,6 +20,7 @@ const ENTRIES = {
   'pin-genesis-process': 'config/pin-genesis-process.ts',
   'verify-worker': 'wasm/ed25519/verify-worker.ts',
   'compiled-code': 'runtime/actor/compiled-code.ts',
+  'extension-worker': 'sdk/extension/extension-worker.ts',
   'light-client': 'sdk/light-client.ts',
   actors: 'runtime/index.ts',
   'actors-worker': 'runtime/library/actors-worker.ts',

@@ -10,7 +10,7 @@ import { QueryClient } from '../client/queries/query-client.ts';
  * An idle connection is closed after this time, or one second before the server's keep-alive timeout, because a request
  * sent at that moment would fail. Node honours the server's timeout only if the agent has a timeout.
  */
-const IDLE_MS = 4_000;
+export const IDLE_MS = 4_000;
 
 /**
  * The client library's queries over Node's HTTP client, which loads faster than `fetch`, costs less for each request,
@@ -25,7 +25,7 @@ export class NodeClient extends QueryClient {
     const list = splitUrls(urls);
     const agentOptions = { keepAlive: true, timeout: IDLE_MS, maxSockets: options.connections ?? 4 };
     const agents = new Map(list.map(parseNodeUrl).map((url) => [url.origin, createAgent(url, agentOptions)]));
-    super(list, { ...options, transport: transportOf(agents) });
+    super(list, { ...options, transport: transportOf((origin) => agents.get(origin)) });
     this.#agents = [...agents.values()];
   }
 
@@ -54,13 +54,12 @@ export async function withClient<T>(
   }
 }
 
-/** @param agents by origin */
-function transportOf(agents: ReadonlyMap<string, http.Agent>): Transport {
+export function transportOf(agentOf: (origin: string) => http.Agent | undefined): Transport {
   return ({ url, method, headers, body, signal }) =>
     new Promise((resolve, reject) => {
       const target = new URL(url);
       (target.protocol === 'https:' ? https : http)
-        .request(target, { method, headers, agent: agents.get(target.origin), signal })
+        .request(target, { method, headers, agent: agentOf(target.origin), signal })
         .on('response', (incoming) =>
           resolve({ status: incoming.statusCode ?? 0, headers: incoming.headers, body: incoming }),
         )

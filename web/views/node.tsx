@@ -25,6 +25,7 @@ const GROUP_POLICIES: Readonly<Record<string, string>> = {
   api: 'Backs off after repeated crashes. The validator keeps running.',
   observation: 'Backs off after repeated crashes. The validator keeps running.',
   servicer: 'Backs off after repeated crashes. The node keeps running.',
+  extension: 'Backs off after repeated crashes. The node keeps running.',
   gateway: 'Backs off after repeated crashes. The node keeps running.',
 };
 
@@ -112,7 +113,7 @@ function Actors({ event }: { event: NodeEvent }) {
           <tbody key={group}>
             <tr class="group">
               <th colSpan={8} scope="rowgroup">
-                {group} <span class="soft">{GROUP_POLICIES[group] ?? ''}</span>
+                {group} <span class="soft">{GROUP_POLICIES[group.split(':')[0]!] ?? ''}</span>
               </th>
             </tr>
             {members.map((actor) => (

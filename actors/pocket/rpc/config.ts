@@ -146,6 +146,8 @@ export interface RpcStart {
   readonly skipUpgrades?: readonly number[] | undefined;
   /** `output_addresses` of the configuration. */
   readonly outputAddresses?: readonly string[] | undefined;
+  /** The secret that the node's extensions send. Their subscriptions do not count against `max_subscribers`. */
+  readonly extensionToken?: string;
   /** The directory of crash reports, served at /v1/node/crashes. */
   readonly crashes: string;
   /** The node's home. Its servicer and gateway are reported at /v1/node/relays. */

@@ -30,10 +30,11 @@ function listRoleFiles({ signer, servicer, gateway, fisherman }: NodeConfig): Na
   ];
 }
 
-function listNodeFiles({ signer, database }: NodeConfig): NamedFile[] {
+function listNodeFiles({ signer, database, extensions = [] }: NodeConfig): NamedFile[] {
   const programs = database.url === '' && database.programs !== '' ? ['initdb', 'postgres'] : [];
   return [
     ['signer.key_file', signer.remote === '' ? signer.key_file : ''],
+    ...extensions.map(({ module }, index) => [`extensions.${index}.module`, module] as const),
     ...programs.map((name) => ['database.programs', join(database.programs, name)] as const),
   ];
 }

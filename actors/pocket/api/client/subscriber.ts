@@ -86,8 +86,14 @@ export class Subscriber {
   }
 }
 
+/** An event in the API's form, or in the library's. */
+type Positioned =
+  | { readonly event: 'transaction'; readonly index: number }
+  | { readonly event: 'balance_change'; readonly cursor: string; readonly height: number | bigint }
+  | { readonly event: Exclude<EventName, 'transaction' | 'balance_change'> };
+
 /** The order within a height: its transactions, its balance changes, a change of the validators, and the block. */
-function positionOf(event: Event): number {
+export function positionOf(event: Positioned): number {
   if (event.event === 'transaction') return event.index;
   // Counted from the block before, so that they lie above every index.
   if (event.event === 'balance_change') return Number(fromCursor(event.cursor) - positionAt(BigInt(event.height) - 1n));

@@ -6,6 +6,8 @@ export const NETWORK_HEADER = 'potoroo-network';
 export const HEIGHT_HEADER = 'potoroo-height';
 /** Present while the node knows that it is not in sync. */
 export const SYNCING_HEADER = 'potoroo-syncing';
+/** A request header by which a node recognizes its own extensions. */
+export const EXTENSION_HEADER = 'potoroo-extension';
 
 /** The content type of a `binaryRequest`. */
 export const BINARY_TYPE = 'application/octet-stream';

@@ -91,10 +91,13 @@ export function findRootCauses(reasons: readonly string[]): string[] {
   return problems.filter((reason) => !isConsequence(reason, problems));
 }
 
+/** The parts whose trouble can keep blocks away. That of a gateway or an extension explains no halt. */
+const CHAIN_PART = /^(database|persistence|signer|p2p|utility|consensus|supervisor|route|validators|halt): /;
+
 /** Without peers there is no quorum, and without a quorum there are no blocks. */
 function isConsequence(reason: string, reasons: readonly string[]): boolean {
   if (reason.startsWith('consensus: NO_BLOCK_FOR'))
-    return reasons.some((one) => one !== reason && !/^(validator|protocol|standby|clock|transactions): /.test(one));
+    return reasons.some((one) => one !== reason && CHAIN_PART.test(one));
   // A node that is cut off or cannot vote sees the others fall silent.
   if (reason.startsWith('halt: '))
     return reasons.some((one) => /^(p2p|signer|database|persistence|utility): /.test(one));

@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { DIAGNOSTIC_EVENTS, subscribeEvents } from '../../../api/routes/events.ts';
-import type { ParsedRequestOf } from '../../../api/routes/route.ts';
+import { EXTENSION_HEADER, type ParsedRequestOf } from '../../../api/routes/route.ts';
 import { checkTypeFilter } from '../../../chain/transactions/message-codecs.ts';
 import type { RpcConfig } from '../../config.ts';
 import { Limiter } from '../../core/limiter.ts';
@@ -20,14 +20,17 @@ import { Upgrades } from './upgrades.ts';
 type Query = ParsedRequestOf<typeof subscribeEvents>;
 
 /** The subscription route. */
-export function registerSubscribeRoute(app: FastifyInstance, { config, queries }: ApiContext, hub: Hub): void {
+export function registerSubscribeRoute(app: FastifyInstance, context: ApiContext, hub: Hub): void {
+  const { config, queries, extensionToken } = context;
   const upgrades = new Upgrades(app);
   const gate = new Limiter(config.max_subscribers, 'rpc.max_subscribers');
   app.addHook('preClose', async () => hub.close());
   const subscribe = async (query: Query, reply: FastifyReply): Promise<void> => {
     const { raw } = reply.request;
     const subscription = admit(raw, query, config);
-    reply.raw.once('close', gate.acquire());
+    // Other clients must not lock out an extension, whose own client limits its connections.
+    const isExtension = extensionToken !== undefined && raw.headers[EXTENSION_HEADER] === extensionToken;
+    if (!isExtension) reply.raw.once('close', gate.acquire());
     // Diagnostic events do not need the database.
     const needsChain = hasChainEvents(subscription);
     const next = needsChain ? await firstHeight(raw, query, await hub.knownTip(), queries) : 0n;

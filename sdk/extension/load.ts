@@ -1,0 +1,54 @@
+import { existsSync } from 'node:fs';
+import modules from 'node:module';
+import { pathToFileURL } from 'node:url';
+import { CodedError, toErrorRecord } from '../../runtime/errors.ts';
+import type { ExtensionContext } from './types.ts';
+
+/** What `start` may return. */
+export interface Hooks {
+  ready?(): unknown;
+  stop?(): unknown;
+}
+
+export interface Extension {
+  start(context: ExtensionContext): Hooks | undefined | Promise<Hooks | undefined>;
+}
+
+/** Imports the default export of a user's file. @throws EXTENSION_INVALID */
+export async function loadExtension(path: string): Promise<Extension> {
+  const invalid = (problem: string, cause?: unknown): CodedError =>
+    new CodedError('EXTENSION_INVALID', `${path} ${problem}`, { file: path }, { cause });
+  if (!existsSync(path))
+    throw invalid('does not exist. Correct `module` in config.json, which is relative to the home.');
+  provideOwnPackage();
+  const { default: exported } = await import(pathToFileURL(path).href).catch((error: unknown) => {
+    // The syntax error of an ES module does not carry its position.
+    const advice = error instanceof SyntaxError ? '. `node --check` shows the line of a syntax error.' : '';
+    throw invalid(`cannot be loaded: ${toErrorRecord(error).message}${advice}`, error);
+  });
+  // TypeScript's CommonJS output nests the default export.
+  const extension = exported?.default ?? exported;
+  if (typeof extension?.start !== 'function') throw invalid('must have `export default { start(context) { … } }`.');
+  if (extension.uses?.length > 0 || extension.listens?.length > 0) {
+    throw invalid('declares `uses` or `listens`, but an extension has no peers. Use `client` and `follow`.');
+  }
+  return extension;
+}
+
+/** Makes this thread import `potoroo/…` from the node's own installation, which may be in no node_modules. */
+function provideOwnPackage(): void {
+  const { registerHooks } = modules as { registerHooks?(hooks: object): void };
+  if (registerHooks) {
+    registerHooks({ resolve: createResolveHook(import.meta.url) });
+    return;
+  }
+  // Before Node.js 22.15, hooks run on another thread, and must be a module.
+  const source = `export const resolve = (${createResolveHook})(${JSON.stringify(import.meta.url)});`;
+  modules.register(`data:text/javascript,${encodeURIComponent(source)}`);
+}
+
+/** A package can import itself by name. This function is also used as source text, so it refers to nothing outside. */
+function createResolveHook(parentURL: string) {
+  return (specifier: string, context: object, next: (specifier: string, context: object) => unknown) =>
+    next(specifier, specifier.startsWith('potoroo/') ? { ...context, parentURL } : context);
+}
