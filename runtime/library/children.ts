@@ -5,9 +5,10 @@ import type { ChildSpec } from '../supervision/child-spec.ts';
 import { InlineThread } from '../supervision/inline-thread.ts';
 import { mainProtocol } from '../supervision/main-protocol.ts';
 import { type Threads, workerThreads } from '../supervision/thread.ts';
+import { invalidSpec } from './checks.ts';
 import { type ActorSetup, loadActor } from './load-actor.ts';
 import { createRoster, MAX_VALUE_BYTES, type Roster } from './roster.ts';
-import { childrenSchema, invalidSpec, parseSpec } from './schemas.ts';
+import { checkChildren } from './schemas.ts';
 import type { ChildOptions } from './supervise.ts';
 
 /** By default, a handler hangs once a request has been overdue for this long. */
@@ -24,7 +25,7 @@ interface Children {
 
 /** @throws ACTOR_SPEC_INVALID */
 export function prepareChildren(given: readonly ChildOptions[]): Children {
-  const children = parseSpec('children', childrenSchema, given);
+  const children = checkChildren(given, 'children');
   const names = children.map(({ protocol }) => protocol.name);
   const roster = createRoster([
     { protocol: mainProtocol, maxBytes: MAX_VALUE_BYTES },

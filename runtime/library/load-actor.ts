@@ -3,10 +3,11 @@ import type { ActorDefinition, Behaviour, Context } from '../actor/actor.ts';
 import type { WorkerStart } from '../actor/control.ts';
 import type { HandlerLimit } from '../actor/hang-detector.ts';
 import type { Protocol } from '../messaging/protocol.ts';
+import { invalidSpec } from './checks.ts';
 import type { Actor } from './define-actor.ts';
 import { adaptHandlers } from './handlers.ts';
 import { findMember, type Roster, setListens } from './roster.ts';
-import { actorSchema, handlersSchema, invalidSpec, parseSpec } from './schemas.ts';
+import { checkActor, handlersCheck } from './schemas.ts';
 import { Sender } from './sender.ts';
 import { copyError, wrapError } from './values/errors.ts';
 import { packValue } from './values/values.ts';
@@ -31,7 +32,7 @@ export async function loadActor(
   const { roster, handlerLimit } = config as ActorSetup;
   const actor: AnyActor | undefined = given ?? (await import(module).catch(throwWrapped)).default;
   if (actor === undefined) throw invalidSpec(`${module} has no default export. Export the result of defineActor().`);
-  const declared = parseSpec(name, actorSchema, actor);
+  const declared = checkActor(actor, name);
   const supervised = (peer: Protocol): Protocol => {
     const member = peer.name === name ? undefined : findMember(roster, peer.name);
     if (!member) throw invalidSpec(`${name} needs ${peer.name}, which must be another child of the same supervisor.`);
@@ -78,7 +79,7 @@ async function startActor(
     room: (timeoutMs) => sender.roomForEvents(timeoutMs),
     fail,
   });
-  parseSpec(`${name}.start()`, handlersSchema(declared), handlers);
+  handlersCheck(declared.protocol, declared.listens)(handlers, `${name}.start()`);
   const oneWay = { returned: () => undefined, threw: throwCopy };
   const listeners = declared.listens.map((emitter) => [
     emitter.name,

@@ -1,85 +1,101 @@
 /** The checks and defaults of what a program passes to the library. */
-import * as z from 'zod';
-import { CodedError } from '../errors.ts';
 import { LANES, type Protocol } from '../messaging/protocol.ts';
+import {
+  type Check,
+  expect,
+  integer,
+  listOf,
+  object,
+  oneOf,
+  optional,
+  recordOf,
+  shapeOf,
+  strictObject,
+  withDefault,
+} from './checks.ts';
 
 /** A timer with a longer delay fires at once, and the supervisor waits for a few multiples of some timeouts. */
 const MAX_DURATION_MS = 86_400_000;
-const duration = z.int().min(1).max(MAX_DURATION_MS);
-const callback = z.custom((value) => typeof value === 'function', 'expected a function');
+const duration = integer(1, MAX_DURATION_MS);
+const callback = expect('a function', (value) => typeof value === 'function');
+const strings = listOf(expect<string>('a string', (value) => typeof value === 'string'));
+/** For a value that has a check of its own, later. */
+const anything: Check<unknown> = (value) => value;
 
-const fields = z.array(z.string());
-const message = z.object({ lane: z.enum(LANES), fields }, 'expected the result of message()');
-const request = z.object({ ...message.shape, timeoutMs: duration, reply: fields }, 'expected the result of request()');
-const protocol = z.object(
+const message = object({ lane: oneOf(LANES), fields: strings }, 'the result of message()');
+const request = object(
+  { lane: oneOf(LANES), fields: strings, timeoutMs: duration, reply: strings },
+  'the result of request()',
+);
+const protocol = object(
   {
-    name: z.string().regex(/^(?!main$)[\w-]{1,64}$/, 'expected up to 64 letters, digits, - or _, and not "main"'),
-    tell: z.record(z.string(), message),
-    ask: z.record(z.string(), request),
-    emit: z.record(z.string(), message),
-    records: z.array(fields),
+    name: expect<string>(
+      'up to 64 letters, digits, - or _, and not "main"',
+      (name) => typeof name === 'string' && /^(?!main$)[\w-]{1,64}$/.test(name),
+    ),
+    tell: recordOf(message),
+    ask: recordOf(request),
+    emit: recordOf(message),
+    records: listOf(strings),
   },
-  'expected the result of defineProtocol()',
+  'the result of defineProtocol()',
 );
 
-export const actorSchema = z.strictObject({
+export const checkActor = strictObject({
   protocol,
-  uses: z.array(protocol).default([]),
-  listens: z.array(protocol).default([]),
+  uses: withDefault(listOf(protocol), []),
+  listens: withDefault(listOf(protocol), []),
   start: callback,
 });
 
-/** @param names the declared messages, each of which needs a handler */
-function handlersOf(names: object) {
-  return z.strictObject(Object.fromEntries(Object.keys(names).map((name) => [name, callback])));
-}
-
 /** The handlers of these emitters' events. */
-export function listenersSchema(emitters: readonly Protocol[]): z.ZodType {
-  const listeners = Object.fromEntries(emitters.map(({ name, emit }) => [name, handlersOf(emit).partial()]));
-  return z.strictObject(listeners).partial().optional();
+export function listenersCheck(emitters: readonly Protocol[]): Check<unknown> {
+  const listenerOf = (emit: object): Check<unknown> =>
+    optional(strictObject(shapeOf(Object.keys(emit), optional(callback))));
+  return optional(strictObject(Object.fromEntries(emitters.map(({ name, emit }) => [name, listenerOf(emit)]))));
 }
 
-/** What the `start` of this actor must return. */
-export function handlersSchema({ protocol, listens }: { protocol: Protocol; listens: readonly Protocol[] }): z.ZodType {
-  return z.strictObject({
-    tell: handlersOf(protocol.tell).prefault({}),
-    ask: handlersOf(protocol.ask).prefault({}),
-    on: listenersSchema(listens),
-    parallel: z.partialRecord(z.enum(LANES), z.int().min(1)).optional(),
-    ready: callback.optional(),
-    rebound: callback.optional(),
-    stop: callback.optional(),
+/** What the `start` of an actor must return. */
+export function handlersCheck({ tell, ask }: Protocol, listens: readonly Protocol[]): Check<unknown> {
+  return strictObject({
+    tell: withDefault(strictObject(shapeOf(Object.keys(tell), callback)), {}),
+    ask: withDefault(strictObject(shapeOf(Object.keys(ask), callback)), {}),
+    on: listenersCheck(listens),
+    parallel: optional(strictObject(shapeOf(LANES, optional(integer(1))))),
+    ready: optional(callback),
+    rebound: optional(callback),
+    stop: optional(callback),
   });
 }
 
-const child = z.strictObject({
+const url = expect<string>("a URL, such as import.meta.resolve('./actor.js')", (value) =>
+  URL.canParse(value as string),
+);
+
+const child = strictObject({
   protocol,
-  module: z.coerce
-    .string()
-    .refine((url) => URL.canParse(url), "expected a URL, such as import.meta.resolve('./actor.js')")
-    .optional(),
-  actor: z.unknown().optional(),
-  config: z.unknown().refine(isCloneable, 'expected data that structuredClone() can copy').optional(),
-  restart: z.enum(['permanent', 'transient', 'temporary']).default('permanent'),
-  dependents: z.array(z.string()).default([]),
-  startTimeoutMs: duration.default(30_000),
-  shutdownMs: duration.default(5_000),
-  stallMs: duration.min(1_000).default(5_000),
-  handlerTimeoutMs: duration.optional(),
-  maxHeapMb: z.int().min(32).default(1_024),
-  maxExternalMb: z.int().min(32).default(1_024),
+  module: optional((value, path) => url(String((value as URL | null)?.href ?? value), path)),
+  actor: anything,
+  config: expect('data that structuredClone() can copy', isCloneable),
+  restart: withDefault(oneOf(['permanent', 'transient', 'temporary']), 'permanent'),
+  dependents: withDefault(strings, []),
+  startTimeoutMs: withDefault(duration, 30_000),
+  shutdownMs: withDefault(duration, 5_000),
+  stallMs: withDefault(integer(1_000, MAX_DURATION_MS), 5_000),
+  handlerTimeoutMs: optional(duration),
+  maxHeapMb: withDefault(integer(32), 1_024),
+  maxExternalMb: withDefault(integer(32), 1_024),
 });
 
-export const childrenSchema = z.array(child).min(1);
+export const checkChildren = listOf(child, 1);
 
-export const optionsSchema = z.strictObject({
-  maxRestarts: z.int().min(0).default(10),
-  restartPeriodMs: duration.default(60_000),
-  logLevel: z.enum(['debug', 'info', 'warn', 'error', 'silent']).default('warn'),
-  on: z.unknown().optional(),
-  onCrash: callback.optional(),
-  onLoss: callback.optional(),
+export const checkOptions = strictObject({
+  maxRestarts: withDefault(integer(0), 10),
+  restartPeriodMs: withDefault(duration, 60_000),
+  logLevel: withDefault(oneOf(['debug', 'info', 'warn', 'error', 'silent']), 'warn'),
+  on: anything,
+  onCrash: optional(callback),
+  onLoss: optional(callback),
 });
 
 function isCloneable(value: unknown): boolean {
@@ -89,16 +105,4 @@ function isCloneable(value: unknown): boolean {
   } catch {
     return false;
   }
-}
-
-/** @param subject names the value in the error @throws ACTOR_SPEC_INVALID */
-export function parseSpec<T>(subject: string, schema: z.ZodType<T>, value: unknown): T {
-  const result = schema.safeParse(value);
-  if (result.success) return result.data;
-  const { path, message } = result.error.issues[0]!;
-  throw invalidSpec(`${[subject, ...path].join('.')}: ${message}`);
-}
-
-export function invalidSpec(message: string): CodedError {
-  return new CodedError('ACTOR_SPEC_INVALID', message);
 }

@@ -10,9 +10,10 @@ import { mainProtocol } from '../supervision/main-protocol.ts';
 import { Supervisor } from '../supervision/supervisor.ts';
 import { SerialQueue } from '../util/serial-queue.ts';
 import { Callbacks } from './callbacks.ts';
+import { invalidSpec } from './checks.ts';
 import { prepareChildren } from './children.ts';
 import { findMember, isStopped, type Member, type Roster, setListens, setStopped } from './roster.ts';
-import { invalidSpec, listenersSchema, optionsSchema, parseSpec } from './schemas.ts';
+import { checkOptions, listenersCheck } from './schemas.ts';
 import { Sender } from './sender.ts';
 import type { ActorSystem, ChildOptions, SuperviseOptions } from './supervise.ts';
 import { unwrapError } from './values/errors.ts';
@@ -22,8 +23,8 @@ export async function startSystem(children: readonly ChildOptions[], options: Su
   if (workerData?.box instanceof SharedArrayBuffer)
     throw invalidSpec("Call supervise() on the main thread. In an actor's module, test isMainThread.");
   const { specs, protocols, roster, threads } = prepareChildren(children);
-  const { maxRestarts, restartPeriodMs, logLevel: level } = parseSpec('options', optionsSchema, options);
-  parseSpec('options.on', listenersSchema(protocols), options.on);
+  const { maxRestarts, restartPeriodMs, logLevel: level } = checkOptions(options, 'options');
+  listenersCheck(protocols)(options.on, 'options.on');
   const emitters = Object.keys(options.on ?? {});
   const listens = protocols.filter(({ name }) => emitters.includes(name));
   setListens(roster, mainProtocol.name, emitters);

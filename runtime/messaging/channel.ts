@@ -11,11 +11,14 @@ export interface Channel {
   close(): void;
 }
 
+/** Up to this size, copying a frame is faster than transferring it. */
+const MAX_COPIED_BYTES = 4_096;
+
 /** A channel over a direct MessagePort between two threads. */
 export function portChannel(port: MessagePort): Channel {
   return {
     post(frame) {
-      port.postMessage(frame, [frame.buffer]);
+      port.postMessage(frame, frame.length > MAX_COPIED_BYTES ? [frame.buffer] : undefined);
     },
     open(onFrame, onClose) {
       port.on('message', onFrame);

@@ -22,9 +22,10 @@ const ENTRIES = {
   'compiled-code': 'runtime/actor/compiled-code.ts',
   'extension-worker': 'sdk/extension/extension-worker.ts',
   'light-client': 'sdk/light-client.ts',
-  actors: 'runtime/index.ts',
-  'actors-worker': 'runtime/library/actors-worker.ts',
 };
+
+/** The actor library is bundled alone. Sharing code with the command would split it into twenty files for each thread. */
+const LIBRARY = { actors: 'runtime/index.ts', 'actors-worker': 'runtime/library/actors-worker.ts' };
 
 /** Packages that load files from their own directory at run time. They are installed as `dependencies`. */
 const UNBUNDLED = ['piscina'];
@@ -95,6 +96,7 @@ export async function bundleThreads(dist) {
   rmSync(directory, { recursive: true, force: true });
   return Promise.all([
     bundle({ ...PARTS, outdir: directory, entryPoints: ENTRIES }),
+    bundle({ ...PARTS, outdir: directory, entryPoints: LIBRARY, chunkNames: 'actors-[name]-[hash]' }),
     ...actors().map(([name, path]) => bundleScript(directory, name, entryOf(path))),
   ]);
 }

@@ -10,7 +10,7 @@ export type Compact = unknown[];
 const ARRAY = 0;
 
 /** Above these limits, V8's serializer is as fast. They also keep the weight of a message negligible. */
-const MAX_VALUES = 64;
+const MAX_VALUES = 32;
 const MAX_CHARACTERS = 1_024;
 
 /** UTF-8 cannot carry a lone surrogate, and its decoder drops a byte order mark. */
