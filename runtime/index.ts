@@ -4,6 +4,6 @@ import './clock.ts';
 
 export { listen, type Peer } from './actor/behaviour.ts';
 export { CodedError } from './errors.ts';
-export { type ActorContext, defineActor } from './library/define-actor.ts';
+export { type ActorContext, type ActorHandle, defineActor } from './library/define-actor.ts';
 export { type ActorSystem, supervise } from './library/supervise.ts';
 export { defineProtocol, message, request } from './messaging/protocol.ts';

@@ -47,7 +47,11 @@ export async function loadActor(
   // The runtime refuses a protocol of another name.
   const protocol = declared.protocol.name === name ? findMember(roster, name)!.protocol : declared.protocol;
   requireImplemented(protocol, declared.protocol);
-  const start: Definition['start'] = (context) => startActor(actor, declared, context).catch(throwWrapped);
+  const start: Definition['start'] = (context) => {
+    // A transient actor may send its result and exit in one turn.
+    if (given === undefined) process.once('exit', () => context.links!.flush());
+    return startActor(actor, declared, context).catch(throwWrapped);
+  };
   return { default: { protocol, ...peers, handlerLimit, hasOpaqueBodies: true, start } };
 }
 
@@ -98,11 +102,11 @@ async function startActor(
     rebound: (peer) => void call(() => handlers.rebound?.(peer)).catch(fail),
     async stop() {
       // The last replies must not wait for the hook, which may block.
-      await links!.flush(0);
+      links!.flush();
       await call(() => handlers.stop?.()).catch((error: unknown) =>
         log.error({ err: copyError(error) }, 'stop() failed'),
       );
-      await links!.flush(shutdownMs);
+      await links!.drain(shutdownMs);
     },
   };
 }

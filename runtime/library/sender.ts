@@ -80,6 +80,10 @@ export class Sender {
     return this.#waitForRoom(this.#own, () => listenersOf(this.#roster, this.#own), timeoutMs);
   }
 
+  isOpen(to: Member): boolean {
+    return this.#linkTo(to)?.isOpen ?? false;
+  }
+
   /** Refuses all further messages. */
   close(): void {
     this.#isClosed = true;
@@ -158,7 +162,7 @@ export class Sender {
   #reasonOf(to: Member): keyof typeof REFUSALS {
     if (this.#isClosed) return 'SUPERVISOR_STOPPED';
     if (isStopped(to)) return 'ACTOR_DOWN';
-    return this.#linkTo(to)?.isOpen ? 'MAILBOX_FULL' : 'ACTOR_RESTARTED';
+    return this.isOpen(to) ? 'MAILBOX_FULL' : 'ACTOR_RESTARTED';
   }
 
   #refusal(to: Member): CodedError {

@@ -1,6 +1,6 @@
 /** The supervisor of a program's actors, behind the interface that `supervise` returns. */
 import { workerData } from 'node:worker_threads';
-import { systemClock } from '../clock.ts';
+import { sleep, systemClock } from '../clock.ts';
 import { CodedError } from '../errors.ts';
 import { createLog } from '../logging/logging.ts';
 import type { Protocol } from '../messaging/protocol.ts';
@@ -17,6 +17,8 @@ import { checkOptions, listenersCheck } from './schemas.ts';
 import { Sender } from './sender.ts';
 import type { ActorSystem, ChildOptions, SuperviseOptions } from './supervise.ts';
 import { unwrapError } from './values/errors.ts';
+
+const POLL_MS = 10;
 
 export async function startSystem(children: readonly ChildOptions[], options: SuperviseOptions): Promise<ActorSystem> {
   // A module that supervised itself would otherwise start threads without end.
@@ -86,9 +88,12 @@ function controlsOf({ supervisor, deliveries, sender, callbacks, roster }: Parts
     stopping ??= deliveries.settle().then(() => supervisor.stop());
     return stopping;
   };
-  const command = (work: (member: Member) => Promise<void> | undefined) => (actor: Protocol | string) =>
+  const requireRunning = (): void => {
+    if (stopping) throw new CodedError('SUPERVISOR_STOPPED', 'The actors have been stopped. Call supervise() again.');
+  };
+  const command = (work: (member: Member) => Promise<void>) => (actor: Protocol | string) =>
     commands.run(() => {
-      if (stopping) throw new CodedError('SUPERVISOR_STOPPED', 'The actors have been stopped. Call supervise() again.');
+      requireRunning();
       return work(requireChild(roster, actor));
     });
   const restart = async (member: Member): Promise<void> => {
@@ -97,11 +102,21 @@ function controlsOf({ supervisor, deliveries, sender, callbacks, roster }: Parts
     // It may have ended while it finished its messages.
     setStopped(member, false);
   };
+  const isUp = ({ protocol }: Member): boolean =>
+    supervisor.status().some(({ name, up }) => up && name === protocol.name);
+  const start = async (member: Member): Promise<void> => {
+    // Its link closes before the supervisor has decided whether to restart it.
+    while (!isStopped(member) && !(sender.isOpen(member) && isUp(member))) {
+      await sleep(systemClock, POLL_MS);
+      requireRunning();
+    }
+    if (isStopped(member)) await restart(member);
+  };
   return {
     peer: (protocol) => sender.peer(protocol),
     status: () => supervisor.status().map(({ name, up, restarts }) => ({ name, up, restarts })),
     restartActor: command(restart),
-    startActor: command((member) => (isStopped(member) ? restart(member) : undefined)),
+    startActor: command(start),
     stopActor: command((member) => {
       setStopped(member, true);
       return supervisor.stopActor(member.protocol.name);

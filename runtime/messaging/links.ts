@@ -44,8 +44,13 @@ export class Links extends Map<string, Connection> {
   }
 
   /** Sends everything that is queued, as the peers make room for it. */
-  async flush(timeoutMs: number): Promise<void> {
+  async drain(timeoutMs: number): Promise<void> {
     await this.until(() => [...this.values()].every(({ link }) => !link.hasQueue), timeoutMs);
+    this.flush();
+  }
+
+  /** Sends this turn's frames now. */
+  flush(): void {
     for (const { link } of this.values()) link.flush();
   }
 

@@ -60,9 +60,14 @@ export class Tally {
     return this.#total(ACCEPTED);
   }
 
+  /** The highest mark that has finished. */
+  get finishedMark(): number {
+    return this.#total(FINISHED);
+  }
+
   /** True if as many messages have finished as had been accepted at this mark. */
   hasFinished(mark = this.mark): boolean {
-    return ((mark - this.#total(FINISHED)) | 0) <= 0;
+    return ((mark - this.finishedMark) | 0) <= 0;
   }
 
   /** The accepted messages whose handlers have not finished. */

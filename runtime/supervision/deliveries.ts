@@ -37,7 +37,7 @@ export class Deliveries {
   /** The last incarnation of each actor that has ended. */
   readonly #ended = new Map<string, number>();
   /** The actors that have used up their time in `settle`. */
-  readonly #late = new Set<string>();
+  #late: string[] = [];
 
   constructor(options: DeliveryOptions) {
     this.#options = options;
@@ -52,25 +52,35 @@ export class Deliveries {
     ];
   }
 
-  /** Waits until no actor has a message left, or those that have one are out of time. */
+  /**
+   * Waits for the messages that are unfinished now, then for what their receivers have sent meanwhile, and so on. It does
+   * not wait for silence, which never comes if an actor sends from a timer.
+   */
   async settle(): Promise<void> {
-    const marked = this.#flows.map((flow) => ({ flow, mark: flow.tally.mark }));
+    const marks = new Map(this.#flows.map((flow) => [flow, flow.tally.finishedMark]));
+    const withNews = (flows: Flow[]): Flow[] => {
+      const news = flows.filter((flow) => flow.tally.mark !== (marks.get(flow) ?? 0));
+      for (const flow of news) marks.set(flow, flow.tally.mark);
+      return news;
+    };
+    const isBusy = (flow: Flow): boolean =>
+      this.#flows.includes(flow) && !flow.tally.hasFinished(marks.get(flow)) && !flow.tally.hasFinished();
+    const first = withNews(this.#flows);
+    let wave = first;
     await this.#until((elapsedMs) => {
-      const flows = this.#flows.filter(({ to }) => elapsedMs < this.#options.shutdownMsOf(to.name));
-      const marks = flows.map(({ tally }) => tally.mark);
-      // The tallies are read in turn, so a handler may meanwhile have sent on a link that was found idle.
-      return (
-        flows.every(({ tally }) => tally.hasFinished()) && flows.every(({ tally }, at) => tally.mark === marks[at])
-      );
+      const hasTime = ({ to }: Flow): boolean => elapsedMs < this.#options.shutdownMsOf(to.name);
+      const busy = wave.filter(isBusy);
+      if (busy.some(hasTime)) return false;
+      if (wave === first) this.#late = busy.map(({ to }) => to.name);
+      const receivers = wave.map(({ to }) => to.name);
+      wave = withNews(this.#flows.filter((flow) => receivers.includes(flow.from.name) && hasTime(flow)));
+      return wave.length === 0;
     });
-    for (const { flow, mark } of marked) {
-      if (!flow.tally.isSealed && !flow.tally.hasFinished(mark)) this.#late.add(flow.to.name);
-    }
   }
 
   /** Makes an actor's peers refuse further messages for it, and waits until it has finished the others. */
   async drain(name: string): Promise<void> {
-    const timeoutMs = this.#late.has(name) ? 0 : this.#options.shutdownMsOf(name);
+    const timeoutMs = this.#late.includes(name) ? 0 : this.#options.shutdownMsOf(name);
     await this.#until((elapsedMs) => {
       const flows = this.#flows.filter(({ to }) => to.name === name);
       for (const { tally } of flows) tally.seal();

@@ -614,5 +614,5 @@ function notBack({ spec, phase }: Child): CodedError {
 }
 
 function stopped(): CodedError {
-  return new CodedError('SUPERVISOR_STOPPED', 'the node was stopped while its actors were starting');
+  return new CodedError('SUPERVISOR_STOPPED', 'the actors were stopped while they were starting');
 }
