@@ -36,8 +36,8 @@ export class Deliveries {
   #flows: Flow[] = [];
   /** The last incarnation of each actor that has ended. */
   readonly #ended = new Map<string, number>();
-  /** The actors that have used up their time in `settle`. */
-  #late: string[] = [];
+  /** The last incarnation of each actor that has used up its time. */
+  readonly #late = new Map<string, number>();
 
   constructor(options: DeliveryOptions) {
     this.#options = options;
@@ -71,7 +71,7 @@ export class Deliveries {
       const hasTime = ({ to }: Flow): boolean => elapsedMs < this.#options.shutdownMsOf(to.name);
       const busy = wave.filter(isBusy);
       if (busy.some(hasTime)) return false;
-      if (wave === first) this.#late = busy.map(({ to }) => to.name);
+      if (wave === first) for (const { to } of busy) this.#late.set(to.name, to.incarnation);
       const receivers = wave.map(({ to }) => to.name);
       wave = withNews(this.#flows.filter((flow) => receivers.includes(flow.from.name) && hasTime(flow)));
       return wave.length === 0;
@@ -79,11 +79,12 @@ export class Deliveries {
   }
 
   /** Makes an actor's peers refuse further messages for it, and waits until it has finished the others. */
-  async drain(name: string): Promise<void> {
-    const timeoutMs = this.#late.includes(name) ? 0 : this.#options.shutdownMsOf(name);
+  async drain({ name, incarnation }: End): Promise<void> {
+    const timeoutMs = this.#late.get(name) === incarnation ? 0 : this.#options.shutdownMsOf(name);
     await this.#until((elapsedMs) => {
-      const flows = this.#flows.filter(({ to }) => to.name === name);
+      const flows = this.#flows.filter(({ to }) => to.name === name && to.incarnation === incarnation);
       for (const { tally } of flows) tally.seal();
+      if (elapsedMs >= timeoutMs) this.#late.set(name, incarnation);
       return elapsedMs >= timeoutMs || flows.every(({ tally }) => tally.hasFinished());
     });
   }

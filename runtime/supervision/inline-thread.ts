@@ -20,7 +20,8 @@ export class InlineThread implements ActorThread {
   readonly #control: ReturnType<typeof createControl>;
   readonly #recorder: FlightRecorder;
   readonly #terminateMs: number;
-  readonly #ports: PortBinding['port'][] = [];
+  /** Those that are open. */
+  readonly #ports = new Set<PortBinding['port']>();
   /** Cancels each pending timer. An actor leaves them to the end of its thread. */
   readonly #timers = new Set<() => void>();
   #started: Promise<unknown> | undefined;
@@ -68,7 +69,7 @@ export class InlineThread implements ActorThread {
   }
 
   bind(binding: PortBinding, timeoutMs: number): Promise<void> {
-    this.#ports.push(binding.port);
+    this.#ports.add(binding.port.once('close', () => this.#ports.delete(binding.port)));
     return this.#call('bind', () => this.#control.connect(binding), timeoutMs);
   }
 
@@ -105,6 +106,11 @@ export class InlineThread implements ActorThread {
   async #end(timeoutMs: number, verdict?: CodedError, thrown?: unknown): Promise<void> {
     const stop = async (): Promise<void> => {
       await new Promise<void>(afterIo);
+      // Its peers see a crash at once, as they would with a worker.
+      if (verdict)
+        await Promise.all(
+          [...this.#ports].map((port) => new Promise((resolve) => port.once('close', resolve).close())),
+        );
       // A start cannot be interrupted, and what it opens must be released.
       if (await this.#started) await this.#control.stop();
     };

@@ -142,7 +142,7 @@ export class Supervisor {
     const guests = this.#children.filter(({ spec }) => spec.isGuest);
     await Promise.all(guests.map((guest) => this.#groupOf(guest).changes.run(() => this.#takeDown([guest]))));
     await this.#inAllGroups(() => this.#takeDown(this.#children));
-    await this.#options.deliveries?.drain(mainProtocol.name);
+    await this.#options.deliveries?.drain(this.#main.connectionEnd);
     await this.#main.host.stop();
     this.#options.deliveries?.close(this.#main.connectionEnd, stopped().code);
   }
@@ -179,6 +179,7 @@ export class Supervisor {
     child.config = config ?? child.config;
     const { children, changes } = this.#groupOf(child);
     const affected = restartSet(children, child);
+    await this.#drain(affected);
     await changes.run(() => this.#replace(child, 'ORDERED'));
     const { clock } = this.#options;
     const untilMs = clock.monotonicMs() + RESTART_STARTS * child.spec.startTimeoutMs;
@@ -220,6 +221,7 @@ export class Supervisor {
   /** Gracefully stops an actor, until `restart` starts it again. @throws ACTOR_UNKNOWN */
   async stopActor(name: string): Promise<void> {
     const child = this.#child(name);
+    await this.#drain([child]);
     await this.#groupOf(child).changes.run(() => this.#retire(child));
   }
 
@@ -390,11 +392,16 @@ export class Supervisor {
   }
 
   async #takeDown(children: readonly Child[]): Promise<void> {
-    const { deliveries } = this.#options;
     for (const child of [...children].reverse()) {
-      if (deliveries) await deliveries.drain(child.spec.name);
+      await this.#drain([child]);
       await this.#detach(child)?.stop(child.spec.shutdownMs);
     }
+  }
+
+  /** A command does this before it queues its change, because the handlers may need a peer that has to restart. */
+  async #drain(children: readonly Child[]): Promise<void> {
+    const ends = children.map(({ spec: { name }, incarnation }) => ({ name, incarnation }));
+    for (const end of ends.reverse()) await this.#options.deliveries?.drain(end);
   }
 
   async #retire(child: Child): Promise<void> {

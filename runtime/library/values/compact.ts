@@ -13,8 +13,7 @@ const ARRAY = 0;
 const MAX_VALUES = 32;
 const MAX_CHARACTERS = 1_024;
 
-/** UTF-8 cannot carry a lone surrogate, and its decoder drops a byte order mark. */
-const ALTERED_TEXT = /[\p{Surrogate}\ufeff]/u;
+const BYTE_ORDER_MARK = 0xfeff;
 
 const UNSUITABLE = Symbol();
 
@@ -41,7 +40,10 @@ function isExact(primitive: unknown, progress: Progress): boolean {
   switch (typeof primitive) {
     case 'string':
       progress.characters += primitive.length;
-      return progress.characters <= MAX_CHARACTERS && !ALTERED_TEXT.test(primitive);
+      // UTF-8 cannot carry a lone surrogate, and its decoder drops a leading byte order mark.
+      return (
+        progress.characters <= MAX_CHARACTERS && primitive.isWellFormed() && primitive.charCodeAt(0) !== BYTE_ORDER_MARK
+      );
     case 'number':
       return !Object.is(primitive, -0);
     case 'bigint':
