@@ -1,3 +1,5 @@
+const BRAND = Symbol.for('potoroo.CodedError');
+
 /**
  * The only class of coded errors. The code is stable and documented, `data` holds the values that an operator needs,
  * and the message says what to do. It crosses threads as {code, message, data}, as does any other error with a string
@@ -14,6 +16,14 @@ export class CodedError extends Error {
     this.data = data;
   }
 }
+
+// Each export of the package is a bundle with its own copy of the class, and a program may use several.
+Object.defineProperty(CodedError.prototype, BRAND, { value: true });
+Object.defineProperty(CodedError, Symbol.hasInstance, {
+  value(this: typeof CodedError, error: object): boolean {
+    return this === CodedError ? BRAND in Object(error) : Object.prototype.isPrototypeOf.call(this.prototype, error);
+  },
+});
 
 /** A bug found by `invariant`. It has no code, so it is reported as INTERNAL_ERROR and never blamed on a peer. */
 export class InvariantError extends Error {
