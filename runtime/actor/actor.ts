@@ -56,6 +56,7 @@ export interface ActorDefinition<P extends Protocol, C> {
   readonly observes?: boolean;
   /** True if a sample of a message says nothing about it. The quarantine then reads every message in full. */
   readonly hasOpaqueBodies?: boolean;
+  /** A node's own actors have none, because they wait for as long as their database is unreachable. */
   readonly handlerLimit?: HandlerLimit;
   /** Creates the actor. Peers may be down or not connected yet, so contact them in `ready`. */
   start(context: Context<P, C>): Behaviour<P, C> | Promise<Behaviour<P, C>>;

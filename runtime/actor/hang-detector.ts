@@ -11,9 +11,6 @@ export interface HandlerLimit {
   readonly from: 'start' | 'deadline';
 }
 
-/** A node's handlers have timeouts of their own, and may wait long for a database. This is the last resort. */
-export const DEFAULT_HANDLER_LIMIT: HandlerLimit = { limitMs: 3_600_000, from: 'deadline' };
-
 /** The checks within one limit. Checks are counted instead of time, so a thread that had no core loses only one. */
 const CHECKS = 10;
 

@@ -17,7 +17,7 @@ import type { ActorDefinition, Behaviour, Context, Observation } from './actor.t
 import type { Notice, Quarantined } from './control.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { createRecorderMemory, FlightRecorder } from './flight-recorder.ts';
-import { DEFAULT_HANDLER_LIMIT, HangDetector, isWaitingForDisk } from './hang-detector.ts';
+import { HangDetector, isWaitingForDisk } from './hang-detector.ts';
 import { type HostMetrics, hostMetrics } from './host-metrics.ts';
 import { createPeer } from './peer.ts';
 import { Quarantine } from './quarantine.ts';
@@ -92,9 +92,9 @@ export class ActorHost {
     const { name, clock, log, recorder, thread } = environment;
     this.#links = new Links(clock);
     this.#hangs =
-      thread &&
+      definition.handlerLimit &&
       new HangDetector({
-        ...(definition.handlerLimit ?? DEFAULT_HANDLER_LIMIT),
+        ...definition.handlerLimit,
         actor: name,
         clock,
         log,
