@@ -10,12 +10,11 @@ const TIMEOUT_MS = 2_000;
 const SLOTS_REFRESH_MS = 1_000;
 /** Script flags, which let miners work while memory is full, arrived in this version. Valkey reports 7.2. */
 const MIN_REDIS_VERSION = 7;
-const IN_CLUSTER = /^cluster_enabled:1/m;
 
 export interface Connection {
   readonly client: Redis | Cluster;
   readonly isCluster: boolean;
-  /** True if the server deletes keys when its memory is full. */
+  /** True if the server is known to delete keys when its memory is full. */
   readonly canEvict: boolean;
 }
 
@@ -30,6 +29,8 @@ export async function connect(location: ValkeyLocation, address: ValkeyAddress):
   const options: RedisOptions = {
     username,
     password,
+    // iovalkey would look up only IPv4 addresses.
+    family: 0,
     connectTimeout: TIMEOUT_MS,
     commandTimeout: TIMEOUT_MS,
     disconnectTimeout: 0,
@@ -41,21 +42,19 @@ export async function connect(location: ValkeyLocation, address: ValkeyAddress):
   const direct = { lazyConnect: true, enableOfflineQueue: false };
   const named = isTls && !isIP(address.host) && { tls: { ca, servername: address.host } };
   const single = new Redis({ ...options, ...direct, ...address, ...named, retryStrategy: () => null });
-  const info = await orDisconnect(single, async () => {
+  const { isCluster, canEvict } = await orDisconnect(single, async () => {
     await single.connect();
     if (database !== 0) await single.select(database);
-    const text = await single.info();
-    const version = /^redis_version:(\d+)/m.exec(text)?.[1];
-    if (/^role:slave/m.test(text) && !IN_CLUSTER.test(text))
+    const server = await describeServer(single);
+    if (server.isReplica && !server.isCluster)
       throw new CodedError('VALKEY_UNAVAILABLE', 'The server is a replica. List its primary in the URL.');
-    if (Number(version) >= MIN_REDIS_VERSION) return text;
+    if (server.version >= MIN_REDIS_VERSION) return server;
     throw new CodedError(
       'VALKEY_UNAVAILABLE',
-      `Version ${version} is too old. Use Valkey, or Redis ${MIN_REDIS_VERSION} or later.`,
+      `Version ${server.version} is too old. Use Valkey, or Redis ${MIN_REDIS_VERSION} or later.`,
     );
   });
-  const canEvict = !/^maxmemory:0\s/m.test(info) && !/^maxmemory_policy:noeviction/m.test(info);
-  if (!IN_CLUSTER.test(info)) return { client: single, isCluster: false, canEvict };
+  if (!isCluster) return { client: single, isCluster: false, canEvict };
   single.disconnect();
   const cluster = new Cluster([address], {
     ...direct,
@@ -70,6 +69,35 @@ export async function connect(location: ValkeyLocation, address: ValkeyAddress):
   });
   await orDisconnect(cluster, () => cluster.connect());
   return { client: cluster, isCluster: true, canEvict };
+}
+
+interface ServerDescription extends Omit<Connection, 'client'> {
+  /** The major version. */
+  readonly version: number;
+  readonly isReplica: boolean;
+}
+
+/** The usual ACL rule `-@dangerous` forbids INFO. No rule forbids HELLO, but it omits the eviction policy. */
+async function describeServer(client: Redis): Promise<ServerDescription> {
+  try {
+    const info = await client.info();
+    return {
+      version: Number(/^redis_version:(\d+)/m.exec(info)?.[1]),
+      isReplica: /^role:slave/m.test(info),
+      isCluster: /^cluster_enabled:1/m.test(info),
+      canEvict: !/^maxmemory:0\s/m.test(info) && !/^maxmemory_policy:noeviction/m.test(info),
+    };
+  } catch (error) {
+    if (!/^(NOPERM|ERR unknown command)/.test((error as Error).message)) throw error;
+  }
+  const hello = (await client.call('hello', 2)) as unknown[];
+  const field = (name: string): string => String(hello[hello.indexOf(name) + 1]);
+  return {
+    version: Number.parseInt(field('version'), 10),
+    isReplica: field('role') === 'replica',
+    isCluster: field('mode') === 'cluster',
+    canEvict: false,
+  };
 }
 
 /** iovalkey rejects with "Connection is closed", and emits the real cause as an event. */

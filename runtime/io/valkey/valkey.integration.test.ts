@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import dns from 'node:dns';
+import type { LookupFunction } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { createCertificate } from '../../../test/support/certificate.ts';
 import { until } from '../../../test/support/command.ts';
@@ -75,7 +77,7 @@ test('TLS and a password come from the URL, and a failure is logged with its cau
   for (const [url, reason] of [
     [`valkeys://:p%40ss-word@127.0.0.1:${port}`, /self-signed certificate/],
     [`valkeys://:wrong-word@127.0.0.1:${port}?ca_file=${certFile}`, /WRONGPASS/],
-    [server.url, /NOAUTH/],
+    [`valkey://127.0.0.1:${server.port}`, /NOAUTH/],
   ] as const) {
     const { lines, take } = await open(t, url);
     await assert.rejects(take(1), { code: 'VALKEY_UNAVAILABLE' });
@@ -89,8 +91,25 @@ test('a cluster is found through any listed node that is up, and holds keys on a
 }, async (t) => {
   const servers = await ValkeyServer.startCluster();
   t.after(() => Promise.all(servers.map((server) => server.stop())));
-  const { take } = await open(t, `valkey://127.0.0.1:${await refusingPort()},127.0.0.1:${servers[1]!.port}`);
+  const { take } = await open(t, servers[1]!.url.replace('@', `@127.0.0.1:${await refusingPort()},`));
   const names = Array.from({ length: 20 }, (_, i) => `key-${i}`);
   for (const name of names) assert.deepEqual([await take(5, name), (await take(1, name)) > 0], [0, true]);
   for (const server of servers) assert.ok(Number(await server.command('dbsize')) > 0);
+});
+
+test('a name may have only an IPv6 address, and a user may lack the dangerous commands', {
+  skip: NO_VALKEY,
+}, async (t) => {
+  const server = await ValkeyServer.start(...'--user safe on >word ~* +@all -@dangerous'.split(' '));
+  t.after(() => server.stop());
+  const unreachable = await refusingPort();
+  const lookup: LookupFunction = (_name, { family }, done) => {
+    setImmediate(done, family === 4 ? new Error('ENOTFOUND') : null, [{ address: '::ffff:127.0.0.1', family: 6 }]);
+  };
+  t.mock.method(dns, 'lookup', lookup);
+  const url = `valkey://safe:word@valkey.test:${server.port}`;
+  assert.equal(await (await open(t, url)).take(1), 0);
+  await server.command('replicaof', '127.0.0.1', unreachable);
+  for (const one of [url, url.replace('safe:word@', '')])
+    assert.match(String((await open(t, one)).lines[0]?.reason), /is a replica/);
 });

@@ -5,11 +5,15 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { Redis } from 'iovalkey';
 import { until } from '../../../../test/support/command.ts';
+import { codeBlocks } from '../../../../test/support/pages.ts';
 import { findFreePort } from '../../../testing/free-port.ts';
 
 const PROGRAM = ['valkey-server', 'redis-server']
   .flatMap((name) => (process.env.PATH ?? '').split(delimiter).map((directory) => join(directory, name)))
   .find((path) => existsSync(path));
+
+/** The user of the manual. Tests log in as it, so a command that the manual omits fails them. */
+const USER = `--${codeBlocks('docs/relays/scale.md', 'conf').get('Restrict the user')}`.trim().split(' ');
 
 /** The `skip` option of tests that need a server. */
 export const NO_VALKEY = PROGRAM === undefined && 'neither valkey-server nor redis-server is installed';
@@ -55,14 +59,16 @@ export class ValkeyServer {
   }
 
   get url(): string {
-    return `valkey://127.0.0.1:${this.port}`;
+    return `valkey://potoroo:PASSWORD@127.0.0.1:${this.port}`;
   }
 
   /** Starts the process, and resolves once it accepts connections. */
   async restart(): Promise<void> {
     const options = ['--bind', '127.0.0.1', '--port', String(this.port), '--dir', this.#directory];
     const storage = ['--save', '', '--appendonly', 'yes', '--appendfsync', 'no'];
-    const child = spawn(PROGRAM!, [...options, ...storage, ...this.#options], { stdio: ['ignore', 'pipe', 'inherit'] });
+    const child = spawn(PROGRAM!, [...options, ...storage, ...USER, ...this.#options], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    });
     this.#child = child;
     let output = '';
     await new Promise<void>((resolve, reject) => {
