@@ -79,7 +79,8 @@ describe('potoroo init', () => {
 
     rmSync(join(home, 'config.json'));
     assert.match((await init(home, '--unencrypted')).stderr, /^error KEY_PASSWORD_MISSING: /m);
-    const again = await init(home, '--password-file', password);
+    const again = await init(home, '--password-file', password, '--announce', '2001:db8::7');
+    assert.match(loadConfig(home).p2p.listen[1]!, /^\/ip6\/::\/tcp\/\d+$/);
     assert.equal(again.answer.validator, answer.validator);
   });
 

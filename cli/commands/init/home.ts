@@ -44,14 +44,16 @@ export async function initializeHome(layout: HomeLayout, options: HomeOptions): 
 }
 
 function configOf(ports: NodePorts, { peers, announce, startFrom, protection, heights }: HomeOptions): NodeConfigInput {
-  const listen = `/ip4/${announce === undefined ? '127.0.0.1' : '0.0.0.0'}/tcp/${ports.p2p}`;
+  const address = announce === undefined ? undefined : announced(announce, ports.p2p);
+  const hosts = [address === undefined ? '/ip4/127.0.0.1' : '/ip4/0.0.0.0'];
+  if (address?.startsWith('/ip6/')) hosts.push('/ip6/::');
   return {
     version: 1,
     ...heights,
     ...('passwordFile' in protection ? { signer: { password_file: protection.passwordFile } } : {}),
     p2p: {
-      listen: [listen],
-      ...(announce === undefined ? {} : { announce: [announced(announce, ports.p2p)] }),
+      listen: hosts.map((host) => `${host}/tcp/${ports.p2p}`),
+      ...(address === undefined ? {} : { announce: [address] }),
       peers: [...peers],
     },
     ...(startFrom && { database: { start_from: startFrom } }),
