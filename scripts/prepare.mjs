@@ -7,7 +7,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { requireSupportedNode } from '../bin/node-version.js';
+import './check-platform.mjs';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 
@@ -44,7 +44,6 @@ function install(...flags) {
   return status === 0;
 }
 
-requireSupportedNode();
 if (!isInstalled()) {
   console.error('potoroo: installing packages and building (about a minute)');
   // The lock file has no URLs, so npm would make two requests even for a package that is in its cache.

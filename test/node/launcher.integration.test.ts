@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
@@ -60,6 +60,34 @@ describe('bin/potoroo', () => {
 });
 
 describe('the build', () => {
+  it('is preceded by what to do on an unsupported platform', () => {
+    const root = join(directory, 'platforms');
+    for (const path of ['bin', 'package.json', 'scripts/prepare.mjs', 'scripts/check-platform.mjs']) {
+      cpSync(join(ROOT, path), join(root, path), { recursive: true });
+    }
+    chmodSync(join(root, 'scripts/check-platform.mjs'), 0o777);
+    write('platforms', { 'npm.cjs': '', 'scripts/build/main.mjs': 'console.log("built");' });
+    for (const [platform, arch, release, glibc, event, expected] of [
+      ['win32', 'x64', '10.0', '', 'prestart', /^error PLATFORM_UNSUPPORTED: .*WSL 2.*\n$/],
+      ['win32', 'x64', '10.0', '', 'prepack', /^warning .*WSL 2.*installing.*built/s],
+      ['linux', 'x64', '6.1', '', 'prestart', /^warning .*Alpine.*PROGRAMS.*installing.*built/s],
+      ['linux', 's390x', '6.1', '2.36', 'prestart', /^warning .*linux on s390x/],
+      ['linux', 'x64', '6.1-microsoft', '2.36', 'prestart', /^warning .*Windows drive/],
+      ['darwin', 'arm64', '21.6.0', '', 'prestart', /^warning .*macOS before 13/],
+      ['darwin', 'arm64', '22.1.0', '', 'prestart', /^potoroo: installing/],
+    ] as const) {
+      const preload = `Object.defineProperties(process, { platform: { value: '${platform}' }, arch: { value: '${arch}' } });
+require('node:os').release = () => '${release}';
+process.report.getReport = () => ({ header: { glibcVersionRuntime: '${glibc}' } });`;
+      write('platforms', { 'machine.cjs': preload });
+      const options = { cwd: root, env: { npm_lifecycle_event: event, npm_execpath: 'npm.cjs' } };
+      assert.match(
+        String(spawnSync(process.execPath, ['-r', './machine.cjs', 'scripts/prepare.mjs'], options).stderr),
+        expected,
+      );
+    }
+  });
+
   it('fails without development packages, and the launcher says what is missing', () => {
     const clone = join(directory, 'clone');
     for (const path of ['bin', 'scripts', 'package.json', 'tsconfig.json']) {

@@ -42,6 +42,8 @@ test('a file on a remounted volume becomes private again, also through a symboli
   context.after(() => {
     closeSync(fd);
   });
+  chmodSync(link, 0o777);
+  assert.match(protectSecret(fd, link)!.message, /If the mode stays 777.*WSL/);
   chmodSync(link, 0o660);
   assert.match(protectSecret(fd, link)!.message, /is open to other users: chmod 600/);
   assert.equal(statSync(link).mode & 0o777, 0o660);

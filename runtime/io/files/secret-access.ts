@@ -10,9 +10,14 @@ export type SecretAccess = 'accept' | 'restrict' | 'refuse';
 const ROOT = 0;
 const SETGID = 0o2000;
 const OWNER_WRITE = 0o200;
+const OWNER_EXECUTE = 0o100;
 const GROUP = 0o070;
 const GROUP_READ = 0o040;
 const OTHERS = 0o007;
+
+/** The advice for a file system that gives all files the same mode. */
+export const FIXED_MODES_FIX =
+  'Use a file system that stores permissions: in WSL, a directory below ~ instead of /mnt/c.';
 
 /**
  * Decides whether a key or password file is private enough. Access for all users is always refused. Group access is
@@ -48,7 +53,9 @@ export function protectSecret(fd: number, path: string): { message: string; mode
     file.uid === uid
       ? 'chmod 600 it.'
       : "chown it to the node's user and chmod 600 it. For a Kubernetes Secret, set defaultMode: 0440 and the pod's fsGroup.";
-  return { message: `${path} is open to other users: ${fix}`, mode };
+  // Nobody makes a secret executable, but such a file system does.
+  const otherwise = (file.mode & OWNER_EXECUTE) === 0 ? '' : ` If the mode stays ${mode}, move it. ${FIXED_MODES_FIX}`;
+  return { message: `${path} is open to other users: ${fix}${otherwise}`, mode };
 }
 
 function restrictToOwner(fd: number, mode: number): void {
