@@ -147,6 +147,8 @@ export const RUNTIME_ERRORS = {
     'An actor crashed too often in a short time, so the node exits. The message names the last cause.',
   SUPERVISOR_FAILED: 'The main thread failed, so the node exits.',
   SUPERVISOR_STOPPED: 'The actors are stopping or have stopped.',
+  INSTALLATION_CHANGED:
+    'Potoroo was rebuilt, upgraded or removed under a running process, which then had to start a thread. Restart the process.',
   THREAD_UNAVAILABLE:
     'No thread could be created for an actor. Raise the limit of tasks (`TasksMax=`, `ulimit -u`, the PID limit of a pod) or free memory.',
   THREAD_STUCK:

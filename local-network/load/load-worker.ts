@@ -1,7 +1,10 @@
 import { parentPort, workerData } from 'node:worker_threads';
+import { requireSameBuild } from '../../runtime/build-identity.ts';
 import { toErrorRecord } from '../../runtime/errors.ts';
 import { LoadDriver, type LoadOptions } from './driver.ts';
 import type { LoadCommand, LoadEvent } from './load.ts';
+
+requireSameBuild(import.meta.url);
 
 /** The load thread. Signing would otherwise delay the live table and the control socket. */
 const PROGRESS_MS = 500;

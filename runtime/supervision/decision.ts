@@ -15,6 +15,8 @@ export type Decision = { readonly description: string } & (
 export function decide(child: Child, death: Death): Decision {
   const { spec, group, budget } = child;
   if (!isRestarted(spec.restart, death)) return { action: 'leave', description: `not restarted (${spec.restart})` };
+  if (death.reason.code === 'INSTALLATION_CHANGED')
+    return { action: 'give-up', reason: death.reason, description: 'the node exits: its installation has changed' };
   if (!death.selfInflicted) return { action: 'replace', waitMs: 0, description: 'restarted immediately' };
   const { deaths, exceeded, waitMs } = budget.count(child.ranMs);
   if (!exceeded) {

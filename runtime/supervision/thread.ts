@@ -13,6 +13,7 @@ import {
 } from '../actor/control.ts';
 import type { ThreadFault } from '../actor/fault.ts';
 import { createRecorderMemory } from '../actor/flight-recorder.ts';
+import { requireSameBuild } from '../build-identity.ts';
 import { EXTENSION } from '../built.ts';
 import type { Clock } from '../clock.ts';
 import { CodedError, fromErrorRecord, toErrorRecord } from '../errors.ts';
@@ -111,6 +112,7 @@ export interface Threads {
 
 export const workerThreads: Threads = {
   create(start, options) {
+    requireSameBuild(options.entry);
     leaveDeletedDirectory();
     return new WorkerThread(start, options);
   },
@@ -165,7 +167,9 @@ export class WorkerThread implements ActorThread {
   }
 
   load(timeoutMs: number): Promise<DeclaredActor> {
-    return this.#call('load', () => this.#control.load(), timeoutMs);
+    return this.#call('load', () => this.#control.load(), timeoutMs).finally(() =>
+      requireSameBuild(this.#options.entry),
+    );
   }
 
   start(timeoutMs: number): Promise<void> {

@@ -3,8 +3,10 @@
  * the packages that they import. Loading hundreds of modules would double an actor's restart time, and users get
  * exactly the tested package versions.
  */
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { binaryBytea } from './binary-bytea.mjs';
@@ -66,6 +68,7 @@ const DYNAMIC_IMPORT = /(?<![\w$.#])import\((?![\w,\s]*\)\s*\{).*/;
 /** The name and directory of each actor. An actor is a directory with an index.ts. */
 export function actors() {
   return readdirSync(join(root, 'actors'), { recursive: true })
+    .map((file) => file.replaceAll(sep, '/'))
     .filter((file) => /^([^/]+\/){1,2}index\.ts$/.test(file))
     .map(dirname)
     .map((directory) => [basename(directory), `actors/${directory}`]);
@@ -92,33 +95,59 @@ serveActor(() => import('./${path}/index.ts'), keepCode);`;
  */
 export async function bundleThreads(dist) {
   const directory = join(dist, 'threads');
-  // File names contain content hashes, so old files would accumulate.
-  rmSync(directory, { recursive: true, force: true });
-  return Promise.all([
+  const bundles = await Promise.all([
     bundle({ ...PARTS, outdir: directory, entryPoints: ENTRIES }),
     bundle({ ...PARTS, outdir: directory, entryPoints: LIBRARY, chunkNames: 'actors-[name]-[hash]' }),
-    ...actors().map(([name, path]) => bundleScript(directory, name, entryOf(path))),
+    ...actors().map(([name, path]) => compileScript(directory, name, entryOf(path))),
   ]);
+  const files = stamp(bundles.flatMap(({ outputFiles }) => outputFiles));
+  // Running nodes restart their actors from these files, so an edit that does not change them must leave them alone.
+  if (!files.every(({ path, contents }) => existsSync(path) && readFileSync(path).equals(contents))) {
+    // File names contain content hashes, so old files would accumulate.
+    rmSync(directory, { recursive: true, force: true });
+    writeFiles(directory, files);
+  }
+  return bundles.map(({ metafile }) => metafile);
 }
 
-/** Bundles this source text into a script, and writes the module that runs the script from the code cache. */
+/** Begins each module with a hash of all files, for runtime/build-identity.ts. It adds no line, so source maps stay valid. */
+function stamp(files) {
+  const hash = createHash('sha256');
+  for (const { contents } of files) hash.update(contents);
+  const comment = Buffer.from(`/* build ${hash.digest('hex').slice(0, 16)} */`);
+  return files.map(({ path, contents }) => ({
+    path,
+    contents: path.endsWith('.js') ? Buffer.concat([comment, contents]) : contents,
+  }));
+}
+
+function writeFiles(directory, files) {
+  mkdirSync(directory, { recursive: true });
+  for (const { path, contents } of files) writeFileSync(path, contents);
+}
+
+/** Writes the files of `compileScript`. */
 export async function bundleScript(directory, name, source) {
-  const options = { ...SCRIPT, outdir: directory, entryPoints: { [name]: `written:${name}` } };
-  const made = await bundle(options, [writtenEntries(() => source)]);
-  const script = Object.keys(made.outputs).find((file) => file.endsWith('.cjs'));
-  const [call] = DYNAMIC_IMPORT.exec(readFileSync(join(root, script), 'latin1')) ?? [];
-  if (call !== undefined) throw new Error(`${script} calls import(), which a cached script cannot do: ${call.trim()}`);
-  const module = `import { runCompiled } from './compiled-code.js';
-runCompiled(new URL('./${basename(script)}', import.meta.url));
-`;
-  writeFileSync(join(directory, `${name}.js`), module);
-  return made;
+  writeFiles(directory, (await compileScript(directory, name, source)).outputFiles);
 }
 
-/** Returns esbuild's metafile. */
-async function bundle(options, entryPlugins = []) {
+/** Bundles this source text into a script, and adds the module that runs the script from the code cache. */
+async function compileScript(directory, name, source) {
+  const options = { ...SCRIPT, outdir: directory, entryPoints: { [name]: `written:${name}` } };
+  const { metafile, outputFiles } = await bundle(options, [writtenEntries(() => source)]);
+  const { path: script, text } = outputFiles.find(({ path }) => path.endsWith('.cjs'));
+  const [call] = DYNAMIC_IMPORT.exec(text) ?? [];
+  if (call !== undefined) throw new Error(`${script} calls import(), which a cached script cannot do: ${call.trim()}`);
+  const contents = Buffer.from(`import { runCompiled } from './compiled-code.js';
+runCompiled(new URL('./${basename(script)}', import.meta.url));
+`);
+  return { metafile, outputFiles: [...outputFiles, { path: join(directory, `${name}.js`), contents }] };
+}
+
+/** Returns esbuild's metafile and output files, and writes nothing. */
+function bundle(options, entryPlugins = []) {
   const plugins = [...entryPlugins, leanPackages, binaryBytea];
-  const { metafile } = await build({
+  return build({
     ...options,
     plugins,
     external: UNBUNDLED,
@@ -132,6 +161,6 @@ async function bundle(options, entryPlugins = []) {
     sourcemap: true,
     sourcesContent: false,
     metafile: true,
+    write: false,
   });
-  return metafile;
 }

@@ -1,7 +1,10 @@
+import { requireSameBuild } from '../../runtime/build-identity.ts';
 import { hashSlices, type SliceAlgorithm } from '../hash/hash-slices.ts';
 import type { GappedSlices, Slices } from '../slices.ts';
 import { verifySlices } from './ed25519.ts';
 import type { SignedSlices } from './verify-format.ts';
+
+requireSameBuild(import.meta.url);
 
 /** Signatures to verify, or slices to hash. */
 export type PoolTask = SignedSlices | ((Slices | GappedSlices) & { readonly algorithm: SliceAlgorithm });

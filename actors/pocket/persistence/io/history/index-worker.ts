@@ -1,11 +1,14 @@
 /** The entry point of `IndexThread`. Any error ends the thread. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { pino } from 'pino';
+import { requireSameBuild } from '../../../../../runtime/build-identity.ts';
 import { systemClock as clock } from '../../../../../runtime/clock.ts';
 import { IndexPageBuilder } from '../../core/history/index-pages.ts';
 import { Database } from '../database.ts';
 import type { Runner } from '../sql/statement.ts';
 import { type IndexTask, runIndexTask } from './tasks.ts';
+
+requireSameBuild(import.meta.url);
 
 /** One for each of the indexer's jobs, and the writer, which is never opened. */
 const CONNECTIONS = 3;
