@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gatewayConfigSchema } from '../actors/pocket/gateway/config.ts';
 import { servicerConfigSchema } from '../actors/pocket/servicer/config.ts';
+import { listDirectory } from '../runtime/util/list-directory.ts';
 import { ROOT } from '../test/support/pages.ts';
 
 const UNITS = join(ROOT, 'deploy', 'systemd');
@@ -25,11 +26,11 @@ test('systemd waits longer than a servicer and a gateway drain', () => {
 
 test("every unit has the sandbox of the node's unit", () => {
   const sandboxOf = (name: string): string | undefined => /^NoNewPrivileges.*/ms.exec(readUnit(name))?.[0];
-  for (const name of readdirSync(UNITS)) assert.equal(sandboxOf(name), sandboxOf('potoroo.service') ?? '', name);
+  for (const name of listDirectory(UNITS)) assert.equal(sandboxOf(name), sandboxOf('potoroo.service') ?? '', name);
 });
 
 test('systemd accepts the units', (context) => {
-  const files = readdirSync(UNITS).map((name) => join(UNITS, name));
+  const files = listDirectory(UNITS).map((name) => join(UNITS, name));
   const { error, status, stderr } = spawnSync('systemd-analyze', ['verify', ...files], { encoding: 'utf8' });
   if (error !== undefined) return context.skip('systemd-analyze is not installed: it is in the Debian package systemd');
   // An unknown setting is only a warning.

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import * as z from 'zod';
 import { CodedError } from '../runtime/errors.ts';
+import { shellWord } from '../runtime/formats/shell.ts';
 import { type ControlServer, sendControlRequest, serveControlSocket } from '../runtime/io/control-socket.ts';
 import { type LocalnetLayout, readStatus } from './files.ts';
 
@@ -27,7 +28,7 @@ export async function sendNodeCommand(layout: LocalnetLayout, command: NodeComma
   const absent = (): CodedError =>
     new CodedError(
       'LOCALNET_NOT_RUNNING',
-      `No local network is running in ${layout.directory}. Start it with \`potoroo localnet --dir ${layout.directory}\``,
+      `No local network is running in ${layout.directory}. Start it with \`potoroo localnet --dir ${shellWord(layout.directory)}\``,
       { directory: layout.directory },
     );
   if (control === null) throw absent();

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import * as z from 'zod';
 import { CodedError, hasCode, toErrorRecord } from '../runtime/errors.ts';
+import { shellWord } from '../runtime/formats/shell.ts';
 import { writeFileAtomically } from '../runtime/util/atomic-write.ts';
 
 /** The paths in a local network's directory. */
@@ -133,7 +134,7 @@ export function readStatus(layout: LocalnetLayout): LocalnetStatus {
     if (hasCode(error, 'ENOENT')) {
       const { directory, a, b } = ibcLocalnetLayout(layout.directory);
       const problem = isIbcLocalnet(directory)
-        ? `contains two networks. Select one with --dir ${a.directory} or --dir ${b.directory}`
+        ? `contains two networks. Select one with --dir ${shellWord(a.directory)} or --dir ${shellWord(b.directory)}`
         : 'contains no local network. Create one with `potoroo localnet --dir`.';
       throw new CodedError('LOCALNET_MISSING', `${directory} ${problem}`, { directory });
     }

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { CodedError } from '../../runtime/errors.ts';
+import { shellWord } from '../../runtime/formats/shell.ts';
 import { type ControlServer, sendControlRequest, serveControlSocket } from '../../runtime/io/control-socket.ts';
 import { type ActorStatus, FAULTS, type Fault } from '../../runtime/supervision/child-spec.ts';
 import { homeLayout } from '../home-layout.ts';
@@ -152,7 +153,7 @@ function socketOf(home: string): string {
 function notRunning(home: string): CodedError {
   return new CodedError(
     'NODE_NOT_RUNNING',
-    `no node accepts admin commands in ${home}. Start it with \`potoroo start --home ${home}\`, or check its log`,
+    `no node accepts admin commands in ${home}. Start it with \`potoroo start --home ${shellWord(home)}\`, or check its log`,
     { home },
   );
 }

@@ -15,6 +15,7 @@ import { type KeyInfo, type LoadedKey, listKeys, loadKey } from '../../actors/po
 import { loadConfig } from '../../config/load.ts';
 import { localnetLayout, type NodeStatus, readStatus } from '../../local-network/files.ts';
 import { CodedError, fromErrorRecord } from '../../runtime/errors.ts';
+import { shellWord } from '../../runtime/formats/shell.ts';
 import { httpUrl } from '../../runtime/io/http/listen.ts';
 import { HIDDEN } from '../../runtime/logging/secrets.ts';
 import { splitUrls } from '../../sdk/node/node-client.ts';
@@ -152,7 +153,7 @@ function urlOfHome(layout: HomeLayout): string {
 export function notRunningError({ home }: HomeLayout): CodedError {
   return new CodedError(
     'NODE_NOT_RUNNING',
-    `no node is running in ${home}. Start it with \`potoroo start --home ${home}\``,
+    `no node is running in ${home}. Start it with \`potoroo start --home ${shellWord(home)}\``,
     { home },
   );
 }
@@ -182,7 +183,7 @@ function runningNode(dir: string): NodeStatus {
   if (running !== undefined) return running;
   throw new CodedError(
     'LOCALNET_NOT_RUNNING',
-    `the local network in ${dir} is not running. Start it with \`potoroo localnet --dir ${dir}\``,
+    `the local network in ${dir} is not running. Start it with \`potoroo localnet --dir ${shellWord(dir)}\``,
     { directory: dir },
   );
 }

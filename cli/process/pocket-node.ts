@@ -4,6 +4,7 @@ import type { NodeOptions, RunningNode } from '../../actors/nodes/pocket.ts';
 import { explainFullDisk } from '../../actors/pocket/persistence/io/pruning/disk-reserve.ts';
 import { loadConfig, parseConfigText, readConfigText, valueAt } from '../../config/load.ts';
 import type { NodeConfig } from '../../config/schema.ts';
+import { shellWord } from '../../runtime/formats/shell.ts';
 import { protectSecret } from '../../runtime/io/files/secret-access.ts';
 import { findDataDirectory } from '../../runtime/io/postgres/embedded/location.ts';
 import { withoutPassword } from '../../runtime/logging/secrets.ts';
@@ -65,14 +66,15 @@ function endpointsOf(
   const rpc = readPublishedUrl(rpcAddress);
   const metrics = readPublishedUrl(metricsAddress);
   const psql = psqlUrl(node.databaseUrl, config.database.schema);
+  const command = `psql ${/[!"$\\`]/.test(psql) ? shellWord(psql) : `"${psql}"`}`;
   return {
     file: { rpc_url: rpc, metrics_url: metrics, psql_url: psql },
-    line: `rpc ${rpc ?? 'off'}, metrics ${metrics ?? 'off'}, psql "${psql}"`,
+    line: `rpc ${rpc ?? 'off'}, metrics ${metrics ?? 'off'}, ${command}`,
     text: [
       `HTTP API  ${rpc ?? 'off'}`,
       `metrics   ${metrics === null ? 'off' : `${metrics}/metrics`}`,
-      `database  psql "${psql}"`,
-      `state     ${programName()} status --home ${home}`,
+      `database  ${command}`,
+      `state     ${programName()} status --home ${shellWord(home)}`,
     ],
   };
 }

@@ -3,6 +3,7 @@ import { createInterface } from 'node:readline/promises';
 import { CommanderError } from 'commander';
 import { toJson } from '../../actors/pocket/rpc/core/json.ts';
 import { CodedError, INTERNAL_ERROR, toErrorRecord } from '../../runtime/errors.ts';
+import { shellWord } from '../../runtime/formats/shell.ts';
 import { printable } from '../../runtime/logging/printable.ts';
 import { selectField } from './json-text.ts';
 
@@ -25,7 +26,7 @@ export function programName(): string {
   if (process.env.npm_lifecycle_event === 'npx') return `npx ${basename(script)}`;
   if ((process.env.PATH ?? '').split(delimiter).includes(dirname(script))) return basename(script);
   const here = displayPath(script);
-  return here.includes('/') ? here : `./${here}`;
+  return shellWord(here.includes('/') && !here.startsWith('-') ? here : `./${here}`);
 }
 
 /** A path for display: relative if it is below the user's working directory. */
@@ -36,8 +37,7 @@ export function displayPath(path: string): string {
 
 /** As displayPath, for a command that the user pastes into a shell. */
 export function shellPath(path: string): string {
-  const shown = displayPath(path);
-  return /^[\w./-]+$/.test(shown) ? shown : `'${shown.replaceAll("'", "'\\''")}'`;
+  return shellWord(displayPath(path));
 }
 
 /** The value of `--field`, if it was given. */

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import * as z from 'zod';
 import { CodedError } from '../../runtime/errors.ts';
+import { shellWord } from '../../runtime/formats/shell.ts';
 import { type ControlServer, sendControlRequest, serveControlSocket } from '../../runtime/io/control-socket.ts';
 import type { LocalnetLayout } from '../files.ts';
 import type { ByronLocalnet } from './network.ts';
@@ -38,7 +39,7 @@ export function sendCommand(layout: LocalnetLayout, command: ByronControlCommand
   const absent = (): CodedError =>
     new CodedError(
       'LOCALNET_NOT_RUNNING',
-      `no Byron network is running in ${directory}: start it with \`potoroo byron localnet --dir ${directory}\``,
+      `no Byron network is running in ${directory}: start it with \`potoroo byron localnet --dir ${shellWord(directory)}\``,
       { directory },
     );
   const { control } = readStatus(layout);

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { hashKey } from '../../actors/byron/chain/hashes.ts';
@@ -10,6 +10,7 @@ import { homeLayout } from '../../actors/home-layout.ts';
 import { localnetThreshold } from '../../config/byron/signature-threshold.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { writeFileAtomically } from '../../runtime/util/atomic-write.ts';
+import { listDirectory } from '../../runtime/util/list-directory.ts';
 import { sign } from '../../wasm/ed25519/ed25519.ts';
 import type { LocalnetLayout } from '../files.ts';
 import { chooseAdditionalPorts, reusePort } from '../ports.ts';
@@ -137,7 +138,7 @@ function create(
 
 /** Only what an interrupted `create` leaves behind may be replaced. @throws LOCALNET_MISMATCH */
 function refuseUsedHome(home: string): void {
-  const names = existsSync(home) ? readdirSync(home) : [];
+  const names = existsSync(home) ? listDirectory(home) : [];
   const other = names.find((name) => !['keys', 'genesis.json', 'config.json'].includes(name));
   if (other === undefined) return;
   const message = `${home} already holds ${other}, and there is no localnet.json beside it: use another --dir to create a new network`;

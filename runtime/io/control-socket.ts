@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { chmodSync, lstatSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import * as z from 'zod';
 import { CodedError, fromErrorRecord, hasCode, toErrorRecord } from '../errors.ts';
+import { temporarySocketDirectory } from './files/socket-directory.ts';
 
 /** Unix socket paths have 108 bytes on Linux and 104 on macOS, with the final zero. */
 const MAX_SOCKET_PATH_BYTES = 100;
@@ -101,7 +101,7 @@ function socketLocation(wanted: string): { path: string; remove: () => void } {
 /** A private directory with a deterministic name, so that killed processes do not leave directories piling up. */
 function shortDirectory(wanted: string): string {
   const name = createHash('sha256').update(wanted).digest('hex').slice(0, 16);
-  const directory = join(tmpdir(), `potoroo-${name}`);
+  const directory = temporarySocketDirectory(name);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const found = lstatSync(directory);
   if (found.isDirectory() && found.uid === process.getuid?.() && (found.mode & 0o077) === 0) return directory;

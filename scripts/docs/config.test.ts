@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { configJsonSchema } from '../../config/schema.ts';
+import { listDirectory } from '../../runtime/util/list-directory.ts';
 import { ROOT, readPage } from '../../test/support/pages.ts';
 import { configReference } from './config.ts';
 
@@ -24,7 +24,7 @@ test('the configuration reference lists every key, including those inside maps a
 
 test('every configuration key is named by a test', () => {
   const sources = ['actors', 'cli', 'config', 'test']
-    .flatMap((top) => readdirSync(join(ROOT, top), { recursive: true, encoding: 'utf8' }).map((one) => join(top, one)))
+    .flatMap((top) => listDirectory(join(ROOT, top), { recursive: true }).map((one) => join(top, one)))
     // Scenarios and simulators count. Shared harnesses do not, because they set keys without testing them.
     .filter((file) => /\.test\.ts$|^test\/(?!support\/).*\.ts$/.test(file) && !file.includes('node_modules'))
     .map(readPage)

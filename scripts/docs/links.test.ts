@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, matchesGlob, posix } from 'node:path';
 import { test } from 'node:test';
 import { genesisSchema } from '../../actors/pocket/chain/genesis/genesis-schema.ts';
+import { isDesktopFile } from '../../runtime/util/list-directory.ts';
 import { ROOT } from '../../test/support/pages.ts';
 import { FileSet, findLinks, readProse } from './testing/links.ts';
 
@@ -19,7 +20,7 @@ const INDEX = 'docs/README.md';
 function listFiles(directory: string): string[] {
   return readdirSync(join(ROOT, directory), { withFileTypes: true }).flatMap((entry) => {
     const path = posix.join(directory, entry.name);
-    if (!entry.isDirectory()) return path;
+    if (!entry.isDirectory()) return isDesktopFile(path) ? [] : path;
     return (directory === '' ? SOURCES.includes(entry.name) : !INSTALLED.test(entry.name)) ? listFiles(path) : [];
   });
 }

@@ -1,6 +1,6 @@
-import { readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { listDirectory } from '../../runtime/util/list-directory.ts';
 
 /** A compiled module of the node and what it exports. */
 export interface FoundModule {
@@ -27,7 +27,7 @@ export async function findModules(built: string, name: RegExp): Promise<FoundMod
 
 function filesUnder(directory: string): string[] {
   try {
-    return readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    return listDirectory(directory, { recursive: true })
       .map((file) => join(directory, file).replaceAll('\\', '/'))
       .filter((file) => file.endsWith('.js') && !file.endsWith('.test.js'));
   } catch {

@@ -1,7 +1,8 @@
-import { cpSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { BUILT } from '../../runtime/built.ts';
+import { ODD_NAME } from '../../runtime/testing/odd-paths.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 
 const ROOT = fileURLToPath(new URL('../', BUILT));
@@ -9,7 +10,7 @@ const LINKED = ['package.json', 'node_modules', 'wasm', 'dist/page'];
 
 /** A copy of the built product. V8's code cache lies beside the bundles, so no other test can change this one's. */
 export class PrivateBuild {
-  readonly #root = temporaryDirectory();
+  readonly #root = join(temporaryDirectory(), ODD_NAME);
   readonly script = join(this.#root, 'bin', 'potoroo');
 
   constructor() {
@@ -18,6 +19,12 @@ export class PrivateBuild {
       cpSync(join(ROOT, name), join(this.#root, name), { recursive: true, filter });
     }
     for (const name of LINKED) symlinkSync(join(ROOT, name), join(this.#root, name));
+  }
+
+  /** Replaces one entry point with that of another build, as an upgrade that is under way would. */
+  upgrade(entry: string): void {
+    const file = join(this.#root, 'dist/threads', `${entry}.js`);
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/build \w+/, 'build other'));
   }
 
   /** The modification time of each complete file of the code cache. */

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
+  chmodSync,
   constants,
   existsSync,
   mkdirSync,
@@ -19,12 +20,15 @@ import { encodeKeyFile } from '../../actors/pocket/keys/key-format.ts';
 import { devnetGenesis, newDevnetKey } from '../../config/devnet.ts';
 import { createHome } from '../../config/home.ts';
 import { environmentOf } from '../../runtime/testing/machines.ts';
+import { ODD_PATH } from '../../runtime/testing/odd-paths.ts';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
 import { Client, messages, signerFromKey } from '../../sdk/client.ts';
+import { PrivateBuild } from '../cluster/private-build.ts';
 import { BATCH_TRANSFERS, commitBatch } from '../support/checks/signature-pool.ts';
-import { BIN, potorooJson, retryUntil, until } from '../support/command.ts';
+import { potoroo, potorooJson, retryUntil, until } from '../support/command.ts';
 import { fetchJson } from '../support/http.ts';
 import { ON_DEMAND } from '../support/networks/chain-driver.ts';
+import { pasteIntoShell } from '../support/pages.ts';
 
 /** One validator in an environment that does its worst. It must keep committing blocks in the same process. */
 
@@ -77,7 +81,10 @@ function untilBlocked(step: () => unknown): void {
 
 test('a validator keeps voting in a hostile environment', async (t) => {
   const key = newDevnetKey();
-  const layout = createHome(join(directory, 'home'), {
+  const build = new PrivateBuild();
+  // Under root, the database is in the home only if its user can enter it.
+  chmodSync(directory, 0o755);
+  const layout = createHome(join(directory, ODD_PATH), {
     config: {
       p2p: { listen: ['/ip4/127.0.0.1/tcp/0'] },
       rpc: { port: 0 },
@@ -97,8 +104,9 @@ test('a validator keeps voting in a hostile environment', async (t) => {
   writeFileSync(preload, THREAD_LIMIT);
   // The last option moves the debugger to a free port, in case it does open.
   const NODE_OPTIONS = `--require "${preload}" --max-old-space-size=128 --inspect-port=0`;
-  const env = { ...process.env, ...environmentOf({ cores: 16 }), NODE_OPTIONS };
-  const node = spawn(process.execPath, [BIN, 'start', '--home', '../home'], {
+  const env = { ...process.env, ...environmentOf({ cores: 16 }), NODE_OPTIONS, TMPDIR: directory };
+  const advice = (await potoroo('status', '--home', layout.home)).stderr;
+  const node = spawn(process.execPath, [build.script, 'start', '--home', `../${ODD_PATH}`], {
     cwd,
     env,
     stdio: ['ignore', 'ignore', openSync(log.path, 'w')],
@@ -115,7 +123,14 @@ test('a validator keeps voting in a hostile environment', async (t) => {
   };
   const actors = async () => (await get<{ actors: ActorStats[] }>('/v1/node/actors')).actors;
   const actor = (...words: string[]) => potorooJson('actor', ...words, '--home', layout.home);
-  await until('the node is up', () => existsSync(layout.adminSocket));
+  await until('the node is up', () => existsSync(layout.nodeFile));
+
+  await t.test('a printed command can be pasted, and the files of a desktop are ignored', async () => {
+    const [, option] = /`potoroo start (--home .*)`/.exec(advice)!;
+    writeFileSync(join(layout.home, 'keys', '._validator.json'), '\0');
+    const keys = await pasteIntoShell(directory, `potoroo keys list ${option} 2>&1`);
+    assert.ok(keys.includes(key.address) && !keys.includes('._'), keys);
+  });
 
   await t.test('SIGUSR1 reopens the log, and opens no debugger', async () => {
     node.kill('SIGUSR1');
@@ -158,4 +173,11 @@ test('a validator keeps voting in a hostile environment', async (t) => {
     (await actors()).map(({ name, restarts }) => [name, restarts]),
   );
   assert.deepEqual(restarts, { signer: 0, persistence: 0, p2p: 1, utility: 1, consensus: 0, rpc: 0 });
+
+  await t.test('the node exits instead of restarting an actor from another build', async () => {
+    build.upgrade('telemetry');
+    await potoroo('actor', 'kill', 'telemetry', '--home', layout.home);
+    await log.has(/^error INSTALLATION_CHANGED/m);
+    assert.deepEqual(await exit, [1, null]);
+  });
 });

@@ -1,14 +1,15 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { listDirectory } from '../../runtime/util/list-directory.ts';
 import { type Command, parseScript, rewritten, ScriptError } from './script.ts';
 import { ScriptRunner } from './script-runner.ts';
 
 /** The scripts are read from the sources, because the build does not copy them. */
 const directory = fileURLToPath(new URL('../../../test/simulation/scripts', import.meta.url));
-const files = readdirSync(directory).filter((name) => name.endsWith('.txt'));
+const files = listDirectory(directory).filter((name) => name.endsWith('.txt'));
 /** SCRIPTS=rewrite replaces the expected outputs with the actual ones. */
 const rewrites = process.env.SCRIPTS === 'rewrite';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import { create, type DescField, type DescMessage, ScalarType, toBinary } from '@bufbuild/protobuf';
 import { suiteDatabases } from '../../actors/pocket/persistence/testing/suite.ts';
+import { listDirectory } from '../../runtime/util/list-directory.ts';
 
 const GENERATED = new URL('../../actors/pocket/chain/gen/', import.meta.url);
 /** `test/sql/history.integration.test.ts` covers the fields that hold another message in encoded form. */
@@ -11,7 +11,7 @@ const PACKED = ['google.protobuf.Any', 'utility.ProposedMessage'];
 type Sample = readonly [value: unknown, json: unknown];
 
 async function messageSchemas(): Promise<DescMessage[]> {
-  const files = readdirSync(GENERATED, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('_pb.js'));
+  const files = listDirectory(GENERATED, { recursive: true }).filter((file) => file.endsWith('_pb.js'));
   const modules = await Promise.all(files.map((file) => import(new URL(file, GENERATED).href)));
   const exported = modules.flatMap((module) => Object.values<DescMessage>(module));
   return exported.filter(({ typeName = '' }) => /^(utility\.Message|ibc\.core\..*\.Msg)\w+$/.test(typeName));

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { acquireLock } from '../../runtime/io/files/file-lock.ts';
+import { listDirectory } from '../../runtime/util/list-directory.ts';
 
 /** What tests build or download. All checkouts share it. `.ci/install-programs` uses the same path. */
 export const CACHE = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'potoroo-tests');
@@ -34,7 +35,7 @@ export function digestOf(...paths: string[]): string {
   const hash = createHash('sha256');
   for (const path of paths) {
     if (!statSync(path).isDirectory()) hash.update(readFileSync(path));
-    else for (const name of readdirSync(path).sort()) hash.update(`${name}/${digestOf(join(path, name))}`);
+    else for (const name of listDirectory(path).sort()) hash.update(`${name}/${digestOf(join(path, name))}`);
   }
   return hash.digest('hex').slice(0, 12);
 }

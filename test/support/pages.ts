@@ -1,6 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { listDirectory } from '../../runtime/util/list-directory.ts';
 import { outputOf } from './command.ts';
 
 /** The checkout, from dist/test/support. */
@@ -12,7 +13,7 @@ const PASTE_LIMIT_MS = 300_000;
 /** The README, the manual and the deployment files, as paths relative to the root. */
 export function pages(): string[] {
   const below = (directory: string, ending: RegExp) =>
-    readdirSync(join(ROOT, directory), { recursive: true, encoding: 'utf8' })
+    listDirectory(join(ROOT, directory), { recursive: true })
       .filter((name) => ending.test(name))
       .map((name) => join(directory, name));
   const manual = below('docs', /\.md$/).filter((page) => !page.startsWith(join('docs', 'reference')));

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { create } from '@bufbuild/protobuf';
@@ -13,6 +13,7 @@ import { provenRoot } from '../../actors/pocket/chain/ibc/ics23/verify.ts';
 import { fromNs, NS_PER_MS } from '../../actors/pocket/chain/ibc/tendermint/time.ts';
 import { consensusStateOf, verifyUpdate } from '../../actors/pocket/chain/ibc/tendermint/verify-header.ts';
 import { commitResult, validatorsResult } from '../../actors/pocket/ibc-relayer/core/cosmos/comet-json.ts';
+import { listDirectory } from '../../runtime/util/list-directory.ts';
 
 /** The public vectors are not part of the project. */
 const directory = process.env.IBC_FIXTURES ?? '';
@@ -27,7 +28,7 @@ const EMPTY: Record<string, unknown> = {
 };
 
 function readVectors(path: string) {
-  const names = readdirSync(join(directory, path)).filter((name) => name.endsWith('.json'));
+  const names = listDirectory(join(directory, path)).filter((name) => name.endsWith('.json'));
   return names.map((name) => {
     const text = readFileSync(join(directory, path, name), 'utf8').replaceAll('"part_set_header"', '"parts"');
     return { name, ...JSON.parse(text, (key, value) => value ?? EMPTY[key] ?? null) };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { listDirectory } from '../../../runtime/util/list-directory.ts';
 import { ROOT, readPage } from '../../../test/support/pages.ts';
 
 const PAGE = 'docs/protocol/consensus.md';
@@ -15,7 +15,7 @@ function citationsIn(path: string): string[] {
 
 const rules = [...readPage(PAGE).matchAll(/^(?:- )?\*\*([A-Z]\d+)\.\*\*/gm)].map(([, rule]) => rule!);
 const sources = DIRECTORIES.flatMap((directory) =>
-  readdirSync(join(ROOT, directory), { recursive: true, encoding: 'utf8' })
+  listDirectory(join(ROOT, directory), { recursive: true })
     .filter((name) => name.endsWith('.ts') && !/\.test\.ts$|\btesting\b/.test(name))
     .map((name) => join(directory, name)),
 );

@@ -2,10 +2,12 @@ import { randomBytes } from 'node:crypto';
 import { type FileHandle, mkdir, open, readdir, unlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { CodedError, type ErrorRecord, fromErrorRecord, hasCode, toErrorRecord } from '../../../runtime/errors.ts';
+import { shellWord } from '../../../runtime/formats/shell.ts';
 import { decodeText } from '../../../runtime/formats/text.ts';
 import { readBytes } from '../../../runtime/io/files/file.ts';
 import { protectSecret } from '../../../runtime/io/files/secret-access.ts';
 import { syncDirectory, writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
+import { isDesktopFile } from '../../../runtime/util/list-directory.ts';
 import { publicKeyOf } from '../../../wasm/ed25519/ed25519.ts';
 import { addressOf } from '../chain/encoding/address.ts';
 import { toHex } from '../chain/encoding/hex.ts';
@@ -147,7 +149,8 @@ function infoOf(file: KeyFile, path: string): KeyInfo {
 async function fileNames(directory: string): Promise<string[]> {
   try {
     const entries = await readdir(directory, { withFileTypes: true });
-    return entries.flatMap((entry) => (entry.name.endsWith(ENDING) && !entry.isDirectory() ? [entry.name] : [])).sort();
+    const names = entries.filter((entry) => !entry.isDirectory()).map(({ name }) => name);
+    return names.filter((name) => name.endsWith(ENDING) && !isDesktopFile(name)).sort();
   } catch (error) {
     if (hasCode(error, 'ENOENT')) return [];
     throw error;
@@ -219,7 +222,7 @@ export async function loadKeys(directory: string, passwordFile: string): Promise
   const { keys, broken } = await listKeys(directory);
   if (broken[0] !== undefined) throw fromErrorRecord(broken[0].error);
   if (keys.length === 0) {
-    const fix = `create one with \`potoroo keys create --keys-dir ${directory}\``;
+    const fix = `create one with \`potoroo keys create --keys-dir ${shellWord(directory)}\``;
     throw new CodedError('KEYS_MISSING', `there is no key in ${directory}: ${fix}`, { directory });
   }
   const passwords = passwordFile === '' ? [] : await readPasswords(passwordFile);

@@ -6,6 +6,7 @@ import { type HomeLayout, homeLayout } from '../../../actors/home-layout.ts';
 import { defaultThreshold } from '../../../config/byron/signature-threshold.ts';
 import { requireNoHome } from '../../../config/home.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { shellWord } from '../../../runtime/formats/shell.ts';
 import { writeFileAtomically } from '../../../runtime/util/atomic-write.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 import { Command } from '../../command.ts';
@@ -79,7 +80,7 @@ function init(flags: InitFlags): void {
   note('Compare genesis_hash with a source you trust: the genesis file defines the block producers.');
   if (genesis.deviation) note(`warning: cardano-node cannot join this network. ${genesis.deviation.message}`);
   if (peers.length === 0) note('This node dials no peers in the new network. You can add some to its topology.json.');
-  note(`Next: ${programName()} byron start --home ${flags.home}`);
+  note(`Next: ${programName()} byron start --home ${shellWord(flags.home)}`);
 }
 
 /** config.json is written last, so an interrupted run can be repeated. @throws HOME_EXISTS */

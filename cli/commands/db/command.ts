@@ -1,4 +1,5 @@
 import type { ChainReport } from '../../../actors/pocket/persistence/io/repair/check-chain.ts';
+import { shellWord } from '../../../runtime/formats/shell.ts';
 import { type CommonFlags, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { displayPath, EXIT_FAILED, print, printJson, programName, progressNotes } from '../../terminal/terminal.ts';
@@ -94,6 +95,6 @@ function adviceFor({ height, stateFrom, soundTo, faults }: ChainReport, home: st
   return [
     disk,
     `The chain is intact up to height ${soundTo}. Stop the node and roll back; it will sync the later blocks again:`,
-    `  ${programName()} rollback --home ${home} --blocks ${blocks}`,
+    `  ${programName()} rollback --home ${shellWord(home)} --blocks ${blocks}`,
   ];
 }

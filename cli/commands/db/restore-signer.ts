@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { BackupHeader } from '../../../actors/pocket/persistence/io/backup/backup.ts';
 import { CodedError } from '../../../runtime/errors.ts';
-import { displayPath, programName } from '../../terminal/terminal.ts';
+import { programName, shellPath } from '../../terminal/terminal.ts';
 import { recordOwner, type SignerHome } from '../signer/home.ts';
 import { recordStatus } from '../signer/status.ts';
 
@@ -18,7 +18,7 @@ export async function checkSigner(home: SignerHome, backup: BackupHeader): Promi
   const owner = await recordOwner(home);
   const status = recordStatus(record_file, owner);
   const height = BigInt(backup.height);
-  const accept = `\`${programName()} signer accept --home ${displayPath(home.layout.home)} --sole-signer --height HEIGHT\``;
+  const accept = `\`${programName()} signer accept --home ${shellPath(home.layout.home)} --sole-signer --height HEIGHT\``;
   if (status?.verdict === 'ready' && (status.height > 0n || status.floor >= height)) {
     const last = status.height > status.floor ? status.height : status.floor;
     if (last <= height + 1n) return null;

@@ -3,6 +3,7 @@ import { MAX_VALIDATORS } from '../../../actors/pocket/chain/consensus/validator
 import { normalizeHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { localnetLayout, readStatus } from '../../../local-network/files.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
+import { shellWord } from '../../../runtime/formats/shell.ts';
 import { type CommonFlags, resolveNodeUrl, withNode } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
@@ -73,7 +74,7 @@ async function drawBroadcast({ dir, height, id, json }: BroadcastFlags): Promise
   const { nodes, pid } = readStatus(localnetLayout(dir));
   const notRunning = new CodedError(
     'LOCALNET_NOT_RUNNING',
-    `no node of the local network in ${dir} responds. Start it with \`potoroo localnet --dir ${dir} --tree always\``,
+    `no node of the local network in ${dir} responds. Start it with \`potoroo localnet --dir ${shellWord(dir)} --tree always\``,
   );
   if (pid === null) throw notRunning;
   const answers = await Promise.all(

@@ -4,6 +4,7 @@ import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { requireNoHome } from '../../../config/home.ts';
 import { loadConfig } from '../../../config/load.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { shellWord } from '../../../runtime/formats/shell.ts';
 import { httpUrl } from '../../../runtime/io/http/listen.ts';
 import { defaultHome, resolveNodeUrl, withHome } from '../../client/resolve-node.ts';
 import { Command } from '../../command.ts';
@@ -113,7 +114,7 @@ async function init(flags: InitFlags): Promise<void> {
   const own = genesis.validators.find(({ address }) => toHex(address) === key.address);
   const mismatch = own && explainPortMismatch(own.serviceUrl, p2p.listen[0]!);
   if (mismatch) note(mismatch);
-  note(`Next: ${programName()} start${flags.home === undefined ? '' : ` --home ${flags.home}`}`);
+  note(`Next: ${programName()} start${flags.home === undefined ? '' : ` --home ${shellWord(flags.home)}`}`);
 }
 
 interface Network extends LoadedGenesis {

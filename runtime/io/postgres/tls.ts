@@ -1,6 +1,6 @@
-import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ConnectionOptions, createSecureContext, type SecureVersion } from 'node:tls';
+import { listDirectory } from '../../util/list-directory.ts';
 import { invalidUrl, type Parameters, readParameterFile } from './parameters.ts';
 
 /** How TCP connections are encrypted. */
@@ -97,7 +97,7 @@ function readRevocationLists(parameters: Parameters): string[] | undefined {
 function readDirectory(directory: string): string[] {
   let names: string[];
   try {
-    names = readdirSync(directory);
+    names = listDirectory(directory);
   } catch (error) {
     throw invalidUrl(`sslcrldir=${directory} cannot be read (${(error as NodeJS.ErrnoException).code})`);
   }

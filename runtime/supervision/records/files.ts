@@ -1,7 +1,8 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { CodedError, hasCode, toErrorRecord } from '../../errors.ts';
+import { listDirectory } from '../../util/list-directory.ts';
 import type { CrashReport } from './crash-report.ts';
 import type { DeadLetter } from './dead-letters.ts';
 
@@ -96,7 +97,7 @@ export function readRecord<T>(directory: string, id: string, schema: z.ZodType<T
 
 function namesIn(directory: string): string[] {
   try {
-    return readdirSync(directory).filter((name) => name.endsWith(EXTENSION));
+    return listDirectory(directory).filter((name) => name.endsWith(EXTENSION));
   } catch (error) {
     // The directory does not exist before the first crash.
     if (hasCode(error, 'ENOENT')) return [];

@@ -1,6 +1,7 @@
-import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFileAtomically } from '../../util/atomic-write.ts';
+import { listDirectory } from '../../util/list-directory.ts';
 
 /**
  * A directory that keeps only the newest JSON files. File names start with a timestamp, so they sort by time. Only the
@@ -23,7 +24,7 @@ export class RetainedFiles {
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
     const text = JSON.stringify(content, (_key, value) => (typeof value === 'bigint' ? value.toString() : value), 2);
     writeFileAtomically(join(this.#directory, name), `${text}\n`, 0o600);
-    const names = readdirSync(this.#directory).filter((one) => one.endsWith('.json'));
+    const names = listDirectory(this.#directory).filter((one) => one.endsWith('.json'));
     const owned = new Map<string, string[]>(names.sort().map((one) => [this.#ownerOf(one), []]));
     for (const one of names) owned.get(this.#ownerOf(one))!.push(one);
     for (let count = names.length; count > this.#limit; count--) {

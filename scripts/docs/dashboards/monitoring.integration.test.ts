@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { listDirectory } from '../../../runtime/util/list-directory.ts';
 import { ROOT } from '../../../test/support/pages.ts';
 
 const GRAFANA = join(ROOT, 'deploy', 'grafana');
@@ -37,7 +38,7 @@ function faults(expr: string): string[] {
 
 test('every dashboard panel shows metrics that a node exports', () => {
   // cli/commands/db/reader.integration.test.ts runs the SQL of chain.json.
-  const files = readdirSync(GRAFANA).filter((name) => name.endsWith('.json') && name !== 'chain.json');
+  const files = listDirectory(GRAFANA).filter((name) => name.endsWith('.json') && name !== 'chain.json');
   assert.deepEqual(files, ['database.json', 'network.json', 'node.json', 'relays.json']);
   const exprs = files.flatMap((name) => {
     const { panels } = JSON.parse(readFileSync(join(GRAFANA, name), 'utf8')) as {

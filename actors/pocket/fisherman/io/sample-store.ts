@@ -1,9 +1,10 @@
-import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from 'pino';
 import * as z from 'zod';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { syncDirectory, writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
+import { listDirectory } from '../../../../runtime/util/list-directory.ts';
 import { fromHex, toHex } from '../../chain/encoding/hex.ts';
 import { hexSchema } from '../../chain/encoding/schemas.ts';
 import type { Sample } from '../../chain/transactions/report-proof.ts';
@@ -91,7 +92,7 @@ export class SampleStore {
   constructor(directory: string, log: Logger) {
     this.#directory = directory;
     mkdirSync(directory, { recursive: true, mode: 0o700 });
-    for (const name of readdirSync(directory)) {
+    for (const name of listDirectory(directory)) {
       // A write that a crash interrupted.
       if (name.endsWith('.new')) rmSync(join(directory, name));
       if (!name.endsWith(SUFFIX)) continue;

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import * as z from 'zod';
 import { CodedError } from '../../../../runtime/errors.ts';
@@ -6,6 +6,7 @@ import { parseJson } from '../../../../runtime/formats/text.ts';
 import { inUseError } from '../../../../runtime/io/files/file-lock.ts';
 import { takeLease } from '../../../../runtime/io/files/lease.ts';
 import { syncDirectory, writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
+import { listDirectory } from '../../../../runtime/util/list-directory.ts';
 import type { Attempt } from './plan.ts';
 
 const FORMAT = 'potoroo/payments/1';
@@ -79,7 +80,7 @@ export class Journal {
 
   /** Newest first. */
   recentRuns(): { name: string; time: Date }[] {
-    return readdirSync(this.#directory)
+    return listDirectory(this.#directory)
       .filter((file) => file.endsWith('.json'))
       .map((file) => ({ name: basename(file, '.json'), time: statSync(join(this.#directory, file)).mtime }))
       .sort((a, b) => b.time.getTime() - a.time.getTime())

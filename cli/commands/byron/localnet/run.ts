@@ -8,7 +8,7 @@ import { localnetLayout } from '../../../../local-network/files.ts';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { acquireLock } from '../../../../runtime/io/files/file-lock.ts';
 import { type InterruptSignal, watchInterrupt } from '../../../process/signals.ts';
-import { displayPath, EXIT_FAILED, EXIT_OK, printJson, programName } from '../../../terminal/terminal.ts';
+import { displayPath, EXIT_FAILED, EXIT_OK, printJson, programName, shellPath } from '../../../terminal/terminal.ts';
 import { LiveTable } from '../../localnet/display/table.ts';
 import { ByronScreen } from './screen.ts';
 
@@ -68,7 +68,7 @@ async function run(
   table.print(`potoroo: starting ${network.members.length} nodes in ${directory}`);
   if ((await Promise.race([network.start(), interrupt.interrupted])) === 'interrupted') return EXIT_OK;
   const program = `${programName()} byron localnet`;
-  const there = displayPath(directory) === 'byron-localnet' ? '' : ` --dir ${displayPath(directory)}`;
+  const there = displayPath(directory) === 'byron-localnet' ? '' : ` --dir ${shellPath(directory)}`;
   table.print(
     `The network is running. Press Ctrl-C to stop it. In another terminal, try: ${program} pay 1 2 5000000${there}`,
   );

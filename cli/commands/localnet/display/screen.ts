@@ -7,6 +7,7 @@ import type { Localnet } from '../../../../local-network/localnet.ts';
 import type { LocalnetReport } from '../../../../local-network/report.ts';
 import { exampleCall } from '../../../../local-network/setup/relays.ts';
 import { formatTopology, withRole } from '../../../../local-network/setup/topology.ts';
+import { shellWord } from '../../../../runtime/formats/shell.ts';
 import { formatDuration } from '../../../../runtime/logging/duration.ts';
 import { displayPath, programName } from '../../../terminal/terminal.ts';
 import { formatEarnings, formatSamples } from './relay-lines.ts';
@@ -34,11 +35,12 @@ export class Screen {
     const here = displayPath(layout.directory);
     const program = programName();
     // `localnet` is the default directory, so commands need no --dir for it.
-    const there = here === 'localnet' ? '' : ` --dir ${here}`;
+    const there = here === 'localnet' ? '' : ` --dir ${shellWord(here)}`;
     const [from, to] = readdirSync(layout.accounts)
       .filter((name) => /^[0-9a-f]{40}\.json$/.test(name))
       .map((name) => name.slice(0, -'.json'.length));
-    const example = from && to ? [`${program} account send ${from} \\`, `  ${to} 1000 --wait --dir ${here}`] : [];
+    const example =
+      from && to ? [`${program} account send ${from} \\`, `  ${to} 1000 --wait --dir ${shellWord(here)}`] : [];
     const { nodes } = status;
     // The network tolerates the loss of one sentry, as it does that of the last of four validators.
     const victim = withRole(nodes, 'sentry')[0]?.number ?? nodes.length;

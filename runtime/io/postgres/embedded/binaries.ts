@@ -5,6 +5,7 @@ import {
   cpSync,
   existsSync,
   lstatSync,
+  mkdtempSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -12,10 +13,12 @@ import {
   symlinkSync,
 } from 'node:fs';
 import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import type { Logger } from 'pino';
 import { CodedError } from '../../../errors.ts';
 import { MIN_POSTGRES_VERSION } from '../session.ts';
+import { MAX_DIRECTORY_BYTES } from './data-path.ts';
 import { prepareStateDirectory } from './location.ts';
 import type { Identity } from './program.ts';
 
@@ -31,7 +34,13 @@ export interface Binaries {
   readonly template?: string;
 }
 
-const INSTALL_HINT = 'Set database.url to an external PostgreSQL server, or install the package';
+/** scripts/check-platform.mjs checks the same requirements before a build. */
+const UNAVAILABLE_FIX =
+  'It needs Linux with glibc (not Alpine) or macOS 13 or later, on x64 or arm64. There, run `npm install --include=optional`. ' +
+  "On Windows, use WSL 2. Elsewhere, set database.programs to the directory of your system's initdb and postgres, or database.url to a server.";
+
+/** What a shell interprets between double quotes, and line breaks. */
+const SHELL_SYNTAX = /["$\\`\r\n]/;
 
 /** Finds the package of this platform. @throws EMBEDDED_UNAVAILABLE, EMBEDDED_INCOMPLETE */
 function packagedDirectory(): { directory: string; version: string } {
@@ -42,7 +51,7 @@ function packagedDirectory(): { directory: string; version: string } {
   } catch (cause) {
     throw new CodedError(
       'EMBEDDED_UNAVAILABLE',
-      `no embedded PostgreSQL: package ${name} is not installed. ${INSTALL_HINT} (npm install --include=optional).`,
+      `no embedded PostgreSQL: package ${name} is not installed. ${UNAVAILABLE_FIX}`,
       { package: name },
       { cause },
     );
@@ -123,7 +132,7 @@ export function findBinaries(identity: Identity | undefined, stateDirectory: str
   const { directory, version } = packagedDirectory();
   // Root must not write into the packages, because their owner could not delete the files.
   const template = identity === undefined ? join(directory, 'cluster') : join(stateDirectory, `cluster-${version}`);
-  const packaged = probe(directory, join(directory, 'bin'), identity);
+  const packaged = isTooLong(directory) ? undefined : probe(directory, join(directory, 'bin'), identity);
   if (packaged !== undefined) return { ...packaged, template };
   if (identity === undefined) throw unusable(directory);
   const source = createHash('sha256').update(directory).digest('hex').slice(0, 8);
@@ -140,10 +149,34 @@ export function findBinaries(identity: Identity | undefined, stateDirectory: str
   return { ...copy, template };
 }
 
+/**
+ * Provides an initdb that can create a cluster. initdb starts postgres through a shell, by its real path and without
+ * escaping it. Packaged programs at a path that the shell would misread therefore run from a temporary copy.
+ */
+export async function withInitdb(binaries: Binaries, work: (initdb: string) => Promise<void>): Promise<void> {
+  const { directory, initdb, template } = binaries;
+  if (template === undefined || !SHELL_SYNTAX.test(directory)) return work(initdb);
+  const copy = mkdtempSync(join(SHELL_SYNTAX.test(tmpdir()) ? '/tmp' : tmpdir(), 'potoroo-initdb-'));
+  try {
+    for (const part of ['bin', 'lib', 'share']) {
+      cpSync(join(directory, part), join(copy, part), { recursive: true, verbatimSymlinks: true });
+    }
+    makeReadable(copy);
+    await work(join(copy, 'bin', 'initdb'));
+  } finally {
+    rmSync(copy, { recursive: true, force: true });
+  }
+}
+
+function isTooLong(directory: string): boolean {
+  return Buffer.byteLength(directory) > MAX_DIRECTORY_BYTES;
+}
+
 function unusable(directory: string): CodedError {
+  const fix = isTooLong(directory) ? 'Install Potoroo at a shorter path.' : UNAVAILABLE_FIX;
   return new CodedError(
     'EMBEDDED_UNAVAILABLE',
-    `The PostgreSQL binaries in ${directory} do not run on this system. ${INSTALL_HINT} again (npm install).`,
+    `The embedded PostgreSQL in ${directory} does not run on this system. ${fix}`,
     { folder: directory },
   );
 }

@@ -3,6 +3,8 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CodedError, toErrorRecord } from '../../../errors.ts';
 import { takeFileLock } from '../../files/file-lock.ts';
+import { withInitdb } from './binaries.ts';
+import { prepareDataPath } from './data-path.ts';
 import { ensurePrivateDirectory, prepareStateDirectory } from './location.ts';
 import { runProgram } from './program.ts';
 import type { ServerContext } from './server.ts';
@@ -23,9 +25,10 @@ const POLL_MS = 20;
  * @throws EMBEDDED_INIT
  */
 export async function makeCluster(context: ServerContext): Promise<void> {
-  const { data } = context.location;
-  if (existsSync(data)) return;
-  context.log.info({ data }, 'creating the database (first start only)');
+  const { location, identity } = context;
+  if (existsSync(location.data)) return;
+  context.log.info({ data: location.data }, 'creating the database (first start only)');
+  const data = prepareDataPath(location, identity);
   const own = (): Promise<void> => makeAtomically(data, (partial) => initialise(context, partial));
   const { template } = context.binaries;
   if (template === undefined) return own();
@@ -98,7 +101,7 @@ async function initialise(context: ServerContext, data: string): Promise<void> {
   if (context.binaries.version >= 16) options.push('-c', 'huge_pages=off');
   const create = `create database ${DATABASE_NAME};\n`;
   await withUserName(context, data, async (named) => {
-    await runProgram(named, context.binaries.initdb, options);
+    await withInitdb(context.binaries, (initdb) => runProgram(named, initdb, options));
     await runProgram(named, context.binaries.postgres, ['--single', '-D', data, 'postgres'], create);
   });
 }

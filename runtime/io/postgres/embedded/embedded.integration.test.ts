@@ -25,6 +25,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { connect, silent } from '../../../../actors/pocket/persistence/testing/harness.ts';
 import { until } from '../../../../test/support/command.ts';
+import { ODD_NAME, ODD_PATH } from '../../../testing/odd-paths.ts';
 import { temporaryDirectory } from '../../../testing/temporary-directory.ts';
 import { isRunning } from '../../files/process-identity.ts';
 import { startEmbedded } from './embedded.ts';
@@ -120,6 +121,9 @@ it('serves a home from a directory that only its user can access, and keeps its 
   const uid = statSync(`/proc/${first.pid}`, { throwIfNoEntry: false })?.uid;
   if (isRoot && uid !== undefined) assert.equal(uid, 65_534);
   assert.equal(statSync(first.socketDirectory).mode & 0o777, 0o700);
+  const offline = "select from pg_settings where (name, setting) in (('listen_addresses', ''), ('ssl', 'off'))";
+  assert.equal(await run(first.url, offline), 2);
+  assert.equal(await run(first.url, "select from pg_database where datlocprovider = 'i'"), 0, 'no database uses ICU');
   const record = recordOf(at);
   assert.equal(record.url, first.url);
   assert.equal(record.data.startsWith(isRoot ? at.stateDirectory : at.home), true);
@@ -176,6 +180,22 @@ it('accepts a path of any length', async (t) => {
   t.after(() => rmSync(server.socketDirectory, { recursive: true, force: true }));
   assert.equal(await run(server.url, 'select 1'), 1);
   await server.stop();
+});
+
+it('keeps the data of a home that moves between paths which PostgreSQL would misread', async (t) => {
+  const at = createDirectories();
+  const parent = dirname(at.home);
+  // The data is in the home only if the server's user can enter it.
+  chmodSync(parent, 0o755);
+  let home = join(parent, ODD_PATH);
+  await orphanServer({ ...at, home });
+  for (const name of [ODD_PATH, 'a,b', 'a\nb', '-ë \'"%41#?$:\\@ ']) {
+    renameSync(home, join(parent, name));
+    home = join(parent, name);
+    const server = await startEmbedded({ ...at, home });
+    t.after(() => rmSync(server.socketDirectory, { recursive: true, force: true }));
+    assert.equal(await run(server.url, FIND_KEPT).finally(server.stop), 1, name);
+  }
 });
 
 it('refuses a second process on the same home', async () => {
@@ -312,11 +332,12 @@ it('runs as a user without a name if nss_wrapper is installed, and otherwise ask
   await useAndStop(node);
 });
 
-it('runs as an ordinary user, everything in the home', { skip: !isRoot }, async () => {
+it('runs as an ordinary user from any directory, everything in the home', { skip: !isRoot }, async () => {
   const at = createDirectories();
   for (const directory of [dirname(at.home), at.stateDirectory]) chownSync(directory, NOBODY.uid, NOBODY.gid);
   // A checkout may be in a directory that only root can access.
-  const copy = copyProduct();
+  const copy = join(dirname(at.home), ODD_NAME);
+  renameSync(copyProduct(), copy);
   execFileSync('chown', ['-R', `${NOBODY.uid}:${NOBODY.gid}`, copy]);
   const node = await own(at, { ...NOBODY, cwd: '/' }, ownerIn(copy));
   await useAndStop(node);
@@ -407,6 +428,7 @@ it('reports that the package is missing, or that its links cannot be created', a
   const command = ownerIn(copy);
   const missing = await own(createDirectories(), {}, command);
   assert.equal(missing.report.code, 'EMBEDDED_UNAVAILABLE');
+  assert.match(missing.report.message, /glibc.*database\.programs/);
   const directory = join(copy, 'node_modules', PACKAGE);
   mkdirSync(join(directory, 'native'), { recursive: true });
   mkdirSync(join(directory, 'dist'));

@@ -7,15 +7,16 @@ import {
   fchownSync,
   lstatSync,
   mkdirSync,
-  readdirSync,
   realpathSync,
   statSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import type { Logger } from 'pino';
 import { CodedError, hasCode } from '../../../errors.ts';
 import { writeFileAtomically } from '../../../util/atomic-write.ts';
+import { listDirectory } from '../../../util/list-directory.ts';
+import { FIXED_MODES_FIX } from '../../files/secret-access.ts';
+import { canHoldSockets, temporarySocketDirectory } from '../../files/socket-directory.ts';
 import { countAnchorLinks, createAnchor, isAnchored, ORPHANED_LINK_COUNT } from './anchor.ts';
 import type { Identity } from './program.ts';
 import { readSmallFile, removeDirectories, withHandle } from './untrusted-files.ts';
@@ -31,9 +32,6 @@ export interface ServerLocation {
 
 /** Flags for `withHandle` that accept a directory but not a symbolic link to one. */
 const REAL_DIRECTORY = constants.O_DIRECTORY | constants.O_NOFOLLOW;
-
-/** `sun_path` is 108 bytes on Linux and 104 on macOS, with the final zero and `/.s.PGSQL.5432`. */
-const MAX_SOCKET_DIRECTORY_BYTES = 85;
 
 /**
  * Chooses the data and socket directories, or reads the earlier choice, and creates them.
@@ -136,8 +134,7 @@ function outside(home: string, directory: string): ServerLocation {
 /** @param name makes the socket directory unique if it has to be in the temporary directory */
 function locationIn(directory: string, home: string, name: string): ServerLocation {
   const near = join(directory, 'socket');
-  const fits = Buffer.byteLength(near) <= MAX_SOCKET_DIRECTORY_BYTES;
-  const socket = fits ? near : join(shortTemporary(), `potoroo-${name}`);
+  const socket = canHoldSockets(near) ? near : temporarySocketDirectory(name);
   return { version: 1, home, data: join(directory, 'data'), socket };
 }
 
@@ -147,7 +144,7 @@ function homesIn(stateDirectory: string): string {
 
 function directoriesIn(stateDirectory: string): string[] {
   const homes = homesIn(stateDirectory);
-  return existsSync(homes) ? readdirSync(homes).map((name) => join(homes, name)) : [];
+  return existsSync(homes) ? listDirectory(homes).map((name) => join(homes, name)) : [];
 }
 
 /**
@@ -155,7 +152,7 @@ function directoriesIn(stateDirectory: string): string[] {
  * @throws EMBEDDED_PLACE
  */
 function recordedLocation(location: ServerLocation, home: string): ServerLocation {
-  if (isInside(location)) return location.home === home ? location : inside(home);
+  if (isInside(location)) return location.home === home && canHoldSockets(location.socket) ? location : inside(home);
   if (isElsewhere(location, home)) {
     throw new CodedError(
       'EMBEDDED_PLACE',
@@ -195,11 +192,6 @@ export function prepareStateDirectory(stateDirectory: string): void {
       { cause },
     );
   }
-}
-
-function shortTemporary(): string {
-  const temporary = tmpdir();
-  return Buffer.byteLength(temporary) <= MAX_SOCKET_DIRECTORY_BYTES - 21 ? temporary : '/tmp';
 }
 
 /** True if the user can traverse every directory down to this one. ACLs are ignored, which errs towards false. */
@@ -243,6 +235,11 @@ export function ensurePrivateDirectory(directory: string, identity: Identity | u
     );
   }
   withHandle(directory, REAL_DIRECTORY, (handle) => fchmodSync(handle, 0o700));
+  if ((lstatSync(directory).mode & constants.S_IRWXO) !== 0) {
+    throw new CodedError('EMBEDDED_PLACE', `${directory} stays open to other users after chmod. ${FIXED_MODES_FIX}`, {
+      directory,
+    });
+  }
 }
 
 /** The record, or undefined if there is none that can be read. */

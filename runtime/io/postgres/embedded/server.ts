@@ -6,6 +6,7 @@ import type { Logger } from 'pino';
 import { CodedError, hasCode } from '../../../errors.ts';
 import { thisMachine } from '../../process/machine.ts';
 import type { Binaries } from './binaries.ts';
+import { prepareDataPath } from './data-path.ts';
 import type { ServerLocation } from './location.ts';
 import { type ProgramContext, readLastError, spawnProgram, waitForExit } from './program.ts';
 import { isServerOn, isSocketListening } from './server-process.ts';
@@ -66,7 +67,7 @@ function spawnServer(context: ServerContext): ChildProcess {
   const server = [
     binaries.postgres,
     '-D',
-    location.data,
+    prepareDataPath(location, context.identity),
     ...settings.flatMap(([key, value]) => ['-c', `${key}=${value}`]),
   ];
   const [program, ...options] = [...diesWithParent(), ...server];
@@ -126,13 +127,14 @@ const STOP_STEPS = [
  * Stops a server that outlived its node, and repairs lock files that would block the next start.
  * @throws EMBEDDED_BUSY if a server is running that this process cannot see
  */
-export async function stopOrphanedServer({ data, socket }: ServerLocation, log: Logger): Promise<void> {
+export async function stopOrphanedServer(location: ServerLocation, log: Logger): Promise<void> {
+  const { data, socket } = location;
   const state = readPidFile(data);
-  if (state !== undefined && isServerOn(state.pid, data)) {
+  if (state !== undefined && isServerOn(state.pid, location)) {
     log.info({ server_pid: state.pid }, 'stopping a PostgreSQL server left by a killed node');
     for (const [signal, limitMs] of STOP_STEPS) {
       signalProcess(state.pid, signal);
-      if (await exitsWithin(state.pid, data, limitMs)) return;
+      if (await exitsWithin(state.pid, location, limitMs)) return;
     }
   }
   await waitUntilUnserved(socket);
@@ -186,12 +188,12 @@ function signalProcess(pid: number, signal: NodeJS.Signals): void {
   }
 }
 
-async function exitsWithin(pid: number, data: string, limitMs: number): Promise<boolean> {
+async function exitsWithin(pid: number, location: ServerLocation, limitMs: number): Promise<boolean> {
   for (let waitedMs = 0; waitedMs < limitMs; waitedMs += POLL_MS) {
-    if (!isServerOn(pid, data)) return true;
+    if (!isServerOn(pid, location)) return true;
     await sleep(POLL_MS);
   }
-  return !isServerOn(pid, data);
+  return !isServerOn(pid, location);
 }
 
 /** Process id on the first line, state on the eighth. */

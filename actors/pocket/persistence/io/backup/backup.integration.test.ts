@@ -215,13 +215,17 @@ describe('backups', () => {
       string,
     ];
     mkdirSync(join(mount, 'lost+found'), { recursive: true });
+    writeFileSync(join(mount, '.DS_Store'), '');
     for (const path of [directory, file, mount]) {
       const failing = backUp(path, (table) => {
         if (table === 'journal') throw Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
       });
       await assert.rejects(failing, { code: 'FILE_UNUSABLE', message: /no space left/ });
     }
-    assert.deepEqual([existsSync(directory), existsSync(file), readdirSync(mount)], [false, false, ['lost+found']]);
+    assert.deepEqual(
+      [existsSync(directory), existsSync(file), readdirSync(mount)],
+      [false, false, ['.DS_Store', 'lost+found']],
+    );
   });
 
   it('fail verification wherever a stream is changed or cut, or if a manifest is edited', async () => {

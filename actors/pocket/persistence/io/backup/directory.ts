@@ -7,6 +7,7 @@ import { parseJson } from '../../../../../runtime/formats/text.ts';
 import { type ContentDigest, checkStream } from '../../../../../runtime/io/files/checked-stream.ts';
 import { readText } from '../../../../../runtime/io/files/file.ts';
 import { syncDirectory, writeFileAtomically } from '../../../../../runtime/util/atomic-write.ts';
+import { isDesktopFile } from '../../../../../runtime/util/list-directory.ts';
 import {
   type BackupSource,
   type BackupTable,
@@ -93,7 +94,7 @@ export function directorySource(directory: string): BackupSource {
 /** The root of a new file system has `lost+found`. */
 async function isEmptyDirectory(path: string): Promise<boolean> {
   const names = await readdir(path).catch(() => undefined);
-  return names?.every((name) => name === 'lost+found') ?? false;
+  return names?.every((name) => name === 'lost+found' || isDesktopFile(name)) ?? false;
 }
 
 async function writeTable(path: string, table: BackupTable, copy: CopyTable): Promise<ContentDigest> {
