@@ -98,7 +98,7 @@ export async function bundleThreads(dist) {
   const bundles = await Promise.all([
     bundle({ ...PARTS, outdir: directory, entryPoints: ENTRIES }),
     bundle({ ...PARTS, outdir: directory, entryPoints: LIBRARY, chunkNames: 'actors-[name]-[hash]' }),
-    ...actors().map(([name, path]) => compileScript(directory, name, entryOf(path))),
+    compileScripts(directory, new Map(actors().map(([name, path]) => [name, entryOf(path)]))),
   ]);
   const files = stamp(bundles.flatMap(({ outputFiles }) => outputFiles));
   // Running nodes restart their actors from these files, so an edit that does not change them must leave them alone.
@@ -126,22 +126,28 @@ function writeFiles(directory, files) {
   for (const { path, contents } of files) writeFileSync(path, contents);
 }
 
-/** Writes the files of `compileScript`. */
+/** Writes one script and its module. */
 export async function bundleScript(directory, name, source) {
-  writeFiles(directory, (await compileScript(directory, name, source)).outputFiles);
+  writeFiles(directory, (await compileScripts(directory, new Map([[name, source]]))).outputFiles);
 }
 
-/** Bundles this source text into a script, and adds the module that runs the script from the code cache. */
-async function compileScript(directory, name, source) {
-  const options = { ...SCRIPT, outdir: directory, entryPoints: { [name]: `written:${name}` } };
-  const { metafile, outputFiles } = await bundle(options, [writtenEntries(() => source)]);
-  const { path: script, text } = outputFiles.find(({ path }) => path.endsWith('.cjs'));
+/** Bundles each source text into a script. One call parses their common modules once. @param sources by name */
+async function compileScripts(directory, sources) {
+  const entryPoints = [...sources.keys()].map((name) => ({ in: `written:${name}`, out: name }));
+  const options = { ...SCRIPT, outdir: directory, entryPoints };
+  const { metafile, outputFiles } = await bundle(options, [writtenEntries((name) => sources.get(name))]);
+  const modules = outputFiles.filter(({ path }) => path.endsWith('.cjs')).map(moduleOf);
+  return { metafile, outputFiles: [...outputFiles, ...modules] };
+}
+
+/** The module that runs a script from the code cache. Its name is the script's without the hash. */
+function moduleOf({ path, text }) {
   const [call] = DYNAMIC_IMPORT.exec(text) ?? [];
-  if (call !== undefined) throw new Error(`${script} calls import(), which a cached script cannot do: ${call.trim()}`);
+  if (call !== undefined) throw new Error(`${path} calls import(), which a cached script cannot do: ${call.trim()}`);
   const contents = Buffer.from(`import { runCompiled } from './compiled-code.js';
-runCompiled(new URL('./${basename(script)}', import.meta.url));
+runCompiled(new URL('./${basename(path)}', import.meta.url));
 `);
-  return { metafile, outputFiles: [...outputFiles, { path: join(directory, `${name}.js`), contents }] };
+  return { path: path.replace(/-\w+\.cjs$/, '.js'), contents };
 }
 
 /** Returns esbuild's metafile and output files, and writes nothing. */
