@@ -105,7 +105,7 @@ test('a validator keeps voting in a hostile environment', async (t) => {
   // The last option moves the debugger to a free port, in case it does open.
   const NODE_OPTIONS = `--require "${preload}" --max-old-space-size=128 --inspect-port=0`;
   const env = { ...process.env, ...environmentOf({ cores: 16 }), NODE_OPTIONS, TMPDIR: directory };
-  const advice = (await potoroo('status', '--home', layout.home)).stderr;
+  const advice = (await potoroo('query', 'height', '--home', layout.home)).stderr;
   const node = spawn(process.execPath, [build.script, 'start', '--home', `../${ODD_PATH}`], {
     cwd,
     env,

@@ -1,6 +1,7 @@
 import { connect } from 'node:net';
 import { systemClock } from '../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
+import { withShortSocketPath } from '../../../runtime/io/files/socket-directory.ts';
 import { systemRandom } from '../../../runtime/random.ts';
 import { backoffMs } from '../../../runtime/util/backoff.ts';
 import { headerOf } from '../chain/block.ts';
@@ -46,7 +47,7 @@ export async function* followChain({ socket, magic, k, from }: FollowOptions): A
   let trail = from && new RecentPoints(from);
   let hasBegun = false;
   for (let failures = 0; ; failures++) {
-    const connection = new Connection(connect(socket), systemClock, { moved: () => undefined });
+    const connection = new Connection(withShortSocketPath(socket, connect), systemClock, { moved: () => undefined });
     try {
       await initiateHandshake(connection, 'client', { magic, initiatorOnly: true, peerSharing: false, query: false });
       const channel = connection.open(localChainSync, 'client');

@@ -9,5 +9,5 @@ export const BYRON_NETWORK_ERRORS = {
   TOPOLOGY_INVALID: 'The topology file is in none of the formats of cardano-node. The message gives the cause.',
   SOCKET_BUSY:
     "Another process is listening on the node's Unix socket. Stop it, or choose another path with --socket-path.",
-  SOCKET_UNUSABLE: 'The Unix socket path is too long, or is taken by a file that is not a socket.',
+  SOCKET_UNUSABLE: 'The file name of the Unix socket is too long, or is taken by a file that is not a socket.',
 } as const;

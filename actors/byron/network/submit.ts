@@ -1,6 +1,7 @@
 import { connect } from 'node:net';
 import { systemClock } from '../../../runtime/clock.ts';
 import { CodedError } from '../../../runtime/errors.ts';
+import { withShortSocketPath } from '../../../runtime/io/files/socket-directory.ts';
 import { toHex } from '../../../wasm/bytes.ts';
 import { localSubmission } from './core/protocols/local-submission.ts';
 import { encodeItem } from './core/protocols/transaction-encoding.ts';
@@ -12,7 +13,7 @@ import { initiateHandshake } from './io/mux/handshake.ts';
  * @throws TX_REFUSED with the CBOR reason, PEER_REFUSED, PEER_CLOSED, or a connection error
  */
 export async function submitTransaction(socket: string, magic: number, bytes: Uint8Array): Promise<void> {
-  const connection = new Connection(connect(socket), systemClock, { moved: () => undefined });
+  const connection = new Connection(withShortSocketPath(socket, connect), systemClock, { moved: () => undefined });
   try {
     await initiateHandshake(connection, 'client', { magic, initiatorOnly: true, peerSharing: false, query: false });
     const channel = connection.open(localSubmission, 'client');

@@ -31,6 +31,8 @@ export interface TestNodeOptions {
   /** The blocks that the node starts with. */
   readonly blocks: readonly Uint8Array[];
   readonly traces: readonly TraceName[];
+  /** The path of the socket for local clients. */
+  readonly socket: string;
   /** Makes the node a proxy. */
   readonly legacy: Partial<LegacyConfig>;
 }
@@ -58,7 +60,7 @@ export async function startNode(options: Partial<TestNodeOptions> = {}): Promise
   const topologyFile = join(directory, 'topology.json');
   const accessPoints = peers.map((port) => ({ address: '127.0.0.1', port }));
   writeFileSync(topologyFile, JSON.stringify({ localRoots: [{ accessPoints }] }));
-  const socket = join(directory, 'node.socket');
+  const socket = options.socket ?? join(directory, 'node.socket');
   const config = networkConfigSchema.parse({ port, socket, topology_file: topologyFile, retry_ms: 100 });
 
   const logged: Record<string, unknown>[] = [];

@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
+import { statSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { listenOnFreePort } from '../../../../runtime/testing/free-port.ts';
+import { ODD_PATH } from '../../../../runtime/testing/odd-paths.ts';
+import { temporaryDirectory } from '../../../../runtime/testing/temporary-directory.ts';
 import { until } from '../../../../test/support/command.ts';
 import { toHex } from '../../../../wasm/bytes.ts';
 import { delegateOf, K, MAGIC, proposal, transferItem, voteFor } from '../../chain/testing/fixtures.ts';
@@ -14,6 +18,7 @@ import { encodePoint } from '../core/protocols/point.ts';
 import { stateQuery } from '../core/protocols/state-query.ts';
 import { decodeId } from '../core/protocols/transaction-encoding.ts';
 import { txSubmission } from '../core/protocols/tx-submission.ts';
+import { submitTransaction } from '../submit.ts';
 import { Connection } from './mux/connection.ts';
 import { initiateHandshake, respondToHandshake } from './mux/handshake.ts';
 
@@ -112,4 +117,11 @@ test('only the traces that are switched on are logged', async (t) => {
   await submitTransfer(a);
   await until('the transaction', async () => traced(b).includes('TxSubmission.TxInbound'));
   assert.deepEqual([traced(a), traced(b)], [serving, fetching]);
+});
+
+test('a client reaches a socket at any path', async (t) => {
+  const socket = join(temporaryDirectory(), ODD_PATH, 'node.socket');
+  await startNodeFor(t, { socket, blocks: bytesOf([FIRST]) });
+  assert.ok(statSync(socket).isSocket());
+  await submitTransaction(socket, MAGIC, transferItem(1_000_000n).bytes);
 });

@@ -3,6 +3,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { dirname } from 'node:path';
 import type { Logger } from 'pino';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { MAX_SOCKET_PATH_BYTES, withShortSocketPath } from '../../../../runtime/io/files/socket-directory.ts';
 import { localChainSync } from '../core/protocols/chain-sync.ts';
 import { CLIENT_BIT, type VersionData } from '../core/protocols/handshake.ts';
 import { localSubmission } from '../core/protocols/local-submission.ts';
@@ -20,8 +21,6 @@ import { serveMempool } from './responder/tx-monitor.ts';
 
 /** Enough for the wallets and explorers of one machine. More suggests a client that leaks connections. */
 const MAX_CLIENTS = 128;
-/** Linux allows 107 bytes, macOS 103. */
-const MAX_PATH_BYTES = 103;
 const SETTINGS = '--socket-path, network.socket or SocketPath';
 /** Owner and group. */
 const MODE = 0o660;
@@ -54,17 +53,19 @@ export class LocalServer {
     await new Promise<void>((resolve, reject) => {
       const failed = (error: Error): void => reject(unusable(this.#path, error.message));
       this.#server.once('error', failed);
-      this.#server.listen(this.#path, () => {
+      this.#server.once('listening', () => {
         this.#server.off('error', failed);
         resolve();
       });
+      withShortSocketPath(this.#path, (path) => this.#server.listen(path));
     });
     chmodSync(this.#path, MODE);
     this.#server.on('error', (error) => this.#log.warn({ err: error }, 'could not accept a local client'));
   }
 
   stop(reason: Error): void {
-    // This removes the socket, too.
+    // `close` cannot remove a socket that was bound through a link.
+    if (this.#server.listening) rmSync(this.#path, { force: true });
     this.#server.close();
     for (const connection of this.#open) connection.close(reason);
   }
@@ -101,11 +102,8 @@ export class LocalServer {
 
 /** Removes a stale socket left by a killed node. */
 async function makeRoom(path: string): Promise<void> {
-  if (Buffer.byteLength(path) > MAX_PATH_BYTES) {
-    throw unusable(
-      path,
-      `the path is longer than ${MAX_PATH_BYTES} bytes. Use a shorter one, for example in /run or /tmp`,
-    );
+  if (withShortSocketPath(path, Buffer.byteLength) > MAX_SOCKET_PATH_BYTES) {
+    throw unusable(path, 'the file name is too long for a socket. Use a shorter one');
   }
   mkdirSync(dirname(path), { recursive: true });
   const found = lstatSync(path, { throwIfNoEntry: false });
@@ -121,7 +119,7 @@ async function makeRoom(path: string): Promise<void> {
 
 function isAnswering(path: string): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect(path, () => {
+    const socket = withShortSocketPath(path, connect).once('connect', () => {
       socket.destroy();
       resolve(true);
     });
