@@ -96,7 +96,7 @@ const rules = [
   {
     name: 'wasm-imports-only-errors-and-paths',
     from: { path: '^wasm/' },
-    to: { path: '^runtime/', pathNot: '^runtime/(errors|built|v8-flags)\\.ts$' },
+    to: { path: '^runtime/', pathNot: '^runtime/(errors|built|build-identity|v8-flags)\\.ts$' },
   },
   {
     name: 'core-does-no-io',

@@ -43,7 +43,8 @@ function lacksShell() {
 requireSupportedNode();
 // scripts/prepare.mjs sets the variable after its own check.
 const problem = env.POTOROO_BUILD_LATER ? null : findProblem();
-if (problem !== null) {
-  console.error(`${lacksShell() ? 'error' : 'warning'} PLATFORM_UNSUPPORTED: ${problem} See docs/operate/install.md.`);
-  if (lacksShell()) process.exit(1);
+if (problem !== null && lacksShell()) {
+  console.error(`error PLATFORM_UNSUPPORTED: ${problem} See docs/operate/install.md.`);
+  process.exit(1);
 }
+if (problem !== null) console.error(`warning PLATFORM_UNSUPPORTED: ${problem} See docs/operate/install.md.`);
