@@ -122,6 +122,19 @@ test('a blocked thread can be killed and is restarted', async () => {
   assert.equal(await echoIsUp(caller), 2);
 });
 
+test('a thread is never measured and terminated at once', async () => {
+  const threads: WorkerThread[] = [];
+  const create: Threads['create'] = (begin, options) => {
+    threads.push(new WorkerThread(begin, options));
+    return threads.at(-1)!;
+  };
+  await start(undefined, { threads: { create } });
+  const echo = threads[0]!;
+  const [before, , after] = await Promise.all([echo.measureMemory(), echo.terminate(), echo.measureMemory()]);
+  assert.ok(before! > 0);
+  assert.equal(after, null);
+});
+
 test('a flood is bounded by the window and the queue; the excess is rejected and counted', async () => {
   const { caller, context } = await start();
   const { sent } = await caller.ask('flood', { messages: 5_000, bytes: 1_000 }, { timeoutMs: 20_000 });

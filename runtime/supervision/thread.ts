@@ -144,6 +144,7 @@ export class WorkerThread implements ActorThread {
   #isStopRequested = false;
   #verdict: CodedError | undefined;
   #ending: Promise<void> | undefined;
+  #measurement: Promise<number | null> | undefined;
 
   constructor(start: ThreadStart, options: ThreadOptions) {
     this.#name = start.name;
@@ -193,7 +194,11 @@ export class WorkerThread implements ActorThread {
   }
 
   measureMemory(): Promise<number | null> {
-    return measureWorker(this.#worker);
+    if (this.#ending) return Promise.resolve(null);
+    this.#measurement ??= measureWorker(this.#worker).finally(() => {
+      this.#measurement = undefined;
+    });
+    return this.#measurement;
   }
 
   probe(): void {
@@ -237,8 +242,14 @@ export class WorkerThread implements ActorThread {
         resolve();
       });
     });
-    await Promise.race([this.#worker.terminate(), late]);
+    await Promise.race([this.#terminateWorker(), late]);
     cancel();
+  }
+
+  async #terminateWorker(): Promise<void> {
+    // See `measureWorker`. A thread that does not answer could not be terminated either.
+    if (this.#measurement) await Promise.race([this.#measurement, this.died]);
+    await this.#worker.terminate();
   }
 
   #death(): Promise<Death> {
