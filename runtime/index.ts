@@ -5,5 +5,6 @@ import './clock.ts';
 export { listen, type Peer } from './actor/behaviour.ts';
 export { CodedError } from './errors.ts';
 export { type ActorContext, type ActorHandle, defineActor } from './library/define-actor.ts';
-export { type ActorSystem, supervise } from './library/supervise.ts';
+export { supervise } from './library/supervise.ts';
+export type { ActorSystem } from './library/system-types.ts';
 export { defineProtocol, message, request } from './messaging/protocol.ts';

@@ -6,7 +6,7 @@ import type { Death } from '../supervision/thread.ts';
 import { RateLimiter } from '../util/rate-limiter.ts';
 import type { Log } from './define-actor.ts';
 import { adaptHandlers } from './handlers.ts';
-import type { SuperviseOptions } from './supervise.ts';
+import type { SuperviseOptions } from './system-types.ts';
 import { copyError, unwrapError } from './values/errors.ts';
 
 type Loss = Parameters<NonNullable<SuperviseOptions['onLoss']>>[0];

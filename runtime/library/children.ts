@@ -9,7 +9,7 @@ import { invalidSpec } from './checks.ts';
 import { type ActorSetup, loadActor } from './load-actor.ts';
 import { createRoster, MAX_VALUE_BYTES, type Roster } from './roster.ts';
 import { checkChildren } from './schemas.ts';
-import type { ChildOptions } from './supervise.ts';
+import type { ChildOptions } from './system-types.ts';
 
 /** By default, a handler hangs once a request has been overdue for this long. */
 const OVERDUE_MS = 30_000;

@@ -15,7 +15,7 @@ import { prepareChildren } from './children.ts';
 import { findMember, isStopped, type Member, type Roster, setListens, setStopped } from './roster.ts';
 import { checkOptions, listenersCheck } from './schemas.ts';
 import { Sender } from './sender.ts';
-import type { ActorSystem, ChildOptions, SuperviseOptions } from './supervise.ts';
+import type { ActorSystem, ChildOptions, SuperviseOptions } from './system-types.ts';
 import { unwrapError } from './values/errors.ts';
 
 const POLL_MS = 10;

@@ -1,0 +1,59 @@
+/** What `supervise` takes and returns. These types are public, so they name no package. */
+import type { Listener } from '../actor/behaviour.ts';
+import type { CodedError } from '../errors.ts';
+import type { Protocol } from '../messaging/protocol.ts';
+import type { RestartPolicy } from '../supervision/child-spec.ts';
+import type { ActorHandle } from './define-actor.ts';
+
+/** One actor to run. docs/develop/actors.md lists the defaults. */
+export interface ChildOptions {
+  readonly protocol: Protocol;
+  /** The URL of the module whose default export is the actor. */
+  readonly module?: string | { readonly href: string };
+  /** For tests, in place of `module`: the actor itself, which then runs on the calling thread. */
+  readonly actor?: { readonly protocol: Protocol; start(context: never): unknown };
+  /** Copied to the actor at each start. */
+  readonly config?: unknown;
+  readonly restart?: RestartPolicy;
+  /** The names of the actors that restart with this one. */
+  readonly dependents?: readonly string[];
+  readonly startTimeoutMs?: number;
+  readonly shutdownMs?: number;
+  /** The longest time for which its event loop may be blocked. */
+  readonly stallMs?: number;
+  /** The longest time for which a handler may wait. */
+  readonly handlerTimeoutMs?: number;
+  readonly maxHeapMb?: number;
+  /** The limit of its buffers and WebAssembly memory. */
+  readonly maxExternalMb?: number;
+}
+
+export interface SuperviseOptions {
+  /** The supervisor gives up when an actor crashes more often than this within `restartPeriodMs`. */
+  readonly maxRestarts?: number;
+  readonly restartPeriodMs?: number;
+  readonly logLevel?: 'debug' | 'info' | 'warn' | 'error' | 'silent';
+  /** Handlers of the actors' events on this thread. Create them with `listen`. */
+  readonly on?: Readonly<Record<string, Listener<Protocol>>>;
+  onCrash?(crash: { name: string; error: CodedError; willRestart: boolean }): unknown;
+  /** Called for accepted one-way messages and events whose handlers will never finish. `code` is the reason. */
+  onLoss?(loss: { from: string; to: string; count: number; code: string }): unknown;
+}
+
+/** Running actors. */
+export interface ActorSystem {
+  /** Returns the handle of an actor, which stays valid across restarts. @throws ACTOR_UNKNOWN */
+  peer<P extends Protocol>(protocol: P): ActorHandle<P>;
+  /** In start order. */
+  status(): { name: string; up: boolean; restarts: number }[];
+  /** Restarts an actor and its dependents gracefully. @throws ACTOR_UNKNOWN, ACTOR_DOWN, SUPERVISOR_STOPPED */
+  restartActor(actor: Protocol | string): Promise<void>;
+  /** Stops one actor gracefully. @throws ACTOR_UNKNOWN, SUPERVISOR_STOPPED */
+  stopActor(actor: Protocol | string): Promise<void>;
+  /** Like `restartActor`, but only for an actor that was stopped or has ended. */
+  startActor(actor: Protocol | string): Promise<void>;
+  /** Lets the actors finish their messages, and stops them in reverse order. */
+  stop(): Promise<void>;
+  /** Rejects if the supervisor gives up, once it has stopped all actors. Left unhandled, that ends the process. */
+  readonly failed: Promise<never>;
+}
