@@ -44,7 +44,7 @@ export interface Entry {
   readonly via?: Via;
 }
 
-/** The kind of entry for the code of a failed `ask` or `room`. */
+/** The kind of entry for the code of a failed call. */
 export function rejectionKind(code: unknown): Kind {
   return REJECTIONS.find((known) => known === code) ?? 'wrong reply';
 }

@@ -69,7 +69,21 @@ class Model {
     const stop = this.#all(to, 'stopActor').findLast((command) => command.id < (at.get('accepted') ?? id));
     return (
       stop !== undefined &&
-      !this.#all(to, 'startActor').some((start) => start.id > stop.id && start.at.get('done')! < id)
+      !this.#all(to, 'startActor').some((start) => start.id > stop.id && (start.at.get('done') ?? Infinity) < id)
+    );
+  }
+
+  /** How often a receiver may have gone down. Every other actor listens to a sender's events. */
+  #outages({ by, to, via }: Story): number {
+    const receivers: Party[] = via === 'tell' || via === 'ask' ? [to] : ACTORS.filter((name) => name !== by);
+    return receivers.flatMap((name) => this.#disturbances(name)).length;
+  }
+
+  /** Whether another listener may be the reason why `emit` returned false. */
+  #mayBePartial(message: Story): boolean {
+    return (
+      message.at.has('refused') &&
+      (message.via === 'broadcast' || (message.via === 'emit' && this.#outages(message) > 0))
     );
   }
 
@@ -105,14 +119,18 @@ class Model {
   checkCalls(from: Party, to: Party): void {
     const isCrashFree = !this.#hasFailed(from) && !this.#hasFailed(to);
     const isUndisturbed = this.#disturbances(from).length + this.#disturbances(to).length === 0;
+    const misses = new Map<string, number>();
     const sent = new Map<string, number>();
     for (const message of this.#between(from, to)) {
       const { at, via, lane } = message;
       sent.set(lane, (sent.get(lane) ?? 0) + 1);
       const isRefused = at.has('refused') || at.has('MAILBOX_FULL');
-      expectOf(message, 8, !(isRefused && at.has('had room')), 'did not fit');
-      // Another listener may have been the reason.
-      if (via === 'broadcast') continue;
+      if (isRefused && at.has('had room')) {
+        // A receiver can go down between room() and the message, but the next room() then waits.
+        misses.set(via, (misses.get(via) ?? 0) + 1);
+        expectOf(message, 8, via !== 'ask' && misses.get(via)! <= this.#outages(message), 'did not fit');
+      }
+      if (this.#mayBePartial(message)) continue;
       expectOf(message, 7, !(isRefused && at.has('started')), 'was refused, and handled');
       const mayBeFull = sent.get(lane)! > (lane === 'normal' ? MAX_OUTSTANDING : 1);
       if (isUndisturbed) expectOf(message, 6, at.has('finished') || (isRefused && mayBeFull), 'was not finished');
@@ -134,7 +152,7 @@ class Model {
       if (via === 'ask') continue;
       if (at.has('finished')) doubtful += Number(at.has('unsettled'));
       else if (at.has('started')) lost.push(message);
-      else if (at.has('refused')) doubtful += Number(via === 'broadcast');
+      else if (at.has('refused')) doubtful += Number(this.#mayBePartial(message));
       else if (via !== 'tell' && this.#mayBeStopped(message)) doubtful += 1;
       else lost.push(message);
     }

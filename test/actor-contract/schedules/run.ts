@@ -3,7 +3,7 @@ import { type ActorSystem, LONG_TIMEOUTS, type Mode, QUIET, supervise } from '..
 import { eventually, forAll, outcomeOf } from '../rules.ts';
 import { actorNamed } from './actor.ts';
 import { EXAMPLE_SCHEDULES, schedules } from './arbitraries.ts';
-import { Journal } from './journal.ts';
+import { Journal, rejectionKind } from './journal.ts';
 import { checkHistory, type History } from './model.ts';
 import { Participant, protocolOf } from './participant.ts';
 import { ACTORS, type Name, parallelOf, type Schedule, type Step } from './schedule.ts';
@@ -41,8 +41,8 @@ async function run(mode: Mode, schedule: Schedule): Promise<History> {
   async function perform(step: Step): Promise<void> {
     if ('to' in step) return main.send(step);
     const id = main.note(step.command, { to: step.actor });
-    await outcomeOf(() => system[step.command](step.actor));
-    main.note('done', { id });
+    const code = await outcomeOf(() => system[step.command](step.actor));
+    main.note(code === undefined ? 'done' : rejectionKind(code), { id });
   }
 
   const pending: Promise<void>[] = [];
