@@ -1,11 +1,9 @@
 import { EventEmitter } from 'node:events';
-import { type ActorSystem, LONG_TIMEOUTS, listen, type Mode, QUIET, supervise } from '../library.ts';
+import { type ActorHandle, LONG_TIMEOUTS, listen, type Mode, QUIET, supervise } from '../library.ts';
 import actor, { subject } from './subject.ts';
 
-const peerOf = (system: ActorSystem) => system.peer(subject);
-
 export interface Fixture {
-  readonly peer: ReturnType<typeof peerOf>;
+  readonly peer: ActorHandle<typeof subject>;
   /** Emits `published` with a body, and `crash` with an error. */
   readonly notices: EventEmitter;
 }
@@ -27,6 +25,6 @@ export async function withSubject(
     onCrash: ({ error }) => void notices.emit('crash', error),
     onLoss: ({ count, code }) => void losses.push(...Array(count).fill(code)),
   });
-  await check({ peer: peerOf(system), notices }).finally(() => system.stop());
+  await check({ peer: system.peer(subject), notices }).finally(() => system.stop());
   return losses;
 }

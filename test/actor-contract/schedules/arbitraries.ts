@@ -48,17 +48,15 @@ export function schedules(mode: Mode, hasFloods: boolean): fc.Arbitrary<Schedule
     { weight: 40, arbitrary: fc.constantFrom(1, 1, 2, 3, 8) },
     { weight: hasFloods ? 8 : 0, arbitrary: fc.constantFrom(20, 70, 100, FLOOD) },
   );
+  const actor = fc.constantFrom(...ACTORS);
+  const command = fc.record({
+    command: fc.constantFrom('restartActor', 'stopActor', 'startActor'),
+    actor,
+    waits: fc.boolean(),
+  });
   const faults = fc.constantFrom<Fault>(...FAULTS, ...(mode === 'real threads' ? THREAD_FAULTS : []));
   return fc.noBias(
-    fc.tuple(fc.constantFrom(...PARTIES), fc.nat(2), fc.nat(2)).chain(([waiter, faultWeight, commandWeight]) => {
-      // The stop of an actor that waits for a crashed one takes its whole shutdownMs.
-      const stoppable = ACTORS.filter((name) => name !== waiter);
-      const actor = fc.constantFrom(...stoppable);
-      const command = fc.record({
-        command: fc.constantFrom('restartActor', 'stopActor', 'startActor'),
-        actor,
-        waits: fc.boolean(),
-      });
+    fc.tuple(actor, fc.nat(2), fc.nat(2)).chain(([waiter, faultWeight, commandWeight]) => {
       const fault = fc.oneof({ weight: 6, arbitrary: fc.constant(null) }, { weight: faultWeight, arbitrary: faults });
       const send = sendsOf('main', MAX_HOPS, { waiter, count, fault });
       const step: fc.Arbitrary<Step> = fc.oneof(
@@ -68,7 +66,8 @@ export function schedules(mode: Mode, hasFloods: boolean): fc.Arbitrary<Schedule
       return fc.record({
         steps: fc.array(step, { minLength: 1, maxLength: 8 }),
         parallel: fc.constantFrom(1, 4),
-        dependents: fc.subarray(stoppable.filter((name) => name !== 'a')),
+        // An actor that waits for one that restarts with it takes its whole shutdownMs.
+        dependents: fc.subarray(ACTORS.filter((name) => waiter !== 'a' && name !== 'a' && name !== waiter)),
       });
     }),
   );
