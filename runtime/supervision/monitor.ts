@@ -2,7 +2,7 @@ import type { Logger } from 'pino';
 import { type RecorderReading, readThreadStats } from '../actor/flight-recorder.ts';
 import type { LoopDelay } from '../actor/loop-delay.ts';
 import type { Clock } from '../clock.ts';
-import type { Child } from './child.ts';
+import { type Child, isWatched } from './child.ts';
 import { WATCH_MS } from './own-time.ts';
 import { RUNAWAY_CHECK_MS, RunawayDetector } from './runaway.ts';
 import type { ActorThread, Threads } from './thread.ts';
@@ -39,12 +39,12 @@ function checkLimits(child: Child, nowMs: number, log: Logger): void {
   const { spec, thread, watchdog } = child;
   if (!thread || thread.isInline) return;
   const reading = readThreadStats(thread.box);
-  const wasWaiting = watchdog.awaited !== null;
+  const awaitedBefore = watchdog.awaited;
   // An actor that is still starting may block, and is covered by its start timeout instead.
-  const verdict =
-    watchdog.checkHeap(reading) ?? (child.phase === 'running' ? watchdog.check(reading, nowMs, thread) : null);
+  const verdict = watchdog.checkHeap(reading) ?? (isWatched(child) ? watchdog.check(reading, nowMs, thread) : null);
   if (verdict) void thread.terminate(verdict);
-  else if (watchdog.awaited && !wasWaiting) log.warn({ child: spec.name }, `actor is waiting for ${watchdog.awaited}`);
+  else if (watchdog.awaited && awaitedBefore === null)
+    log.warn({ child: spec.name }, `actor is waiting for ${watchdog.awaited}`);
 }
 
 function checkGrowth(
@@ -69,7 +69,7 @@ function createDetector(child: Child, thread: ActorThread): RunawayDetector {
     probe: () => thread.probe(),
     measure: (answer) => void thread.measureMemory?.().then((bytes) => bytes !== null && answer(bytes)),
     touchedBytes: () => thread.usage?.().totals?.touchedBytes,
-    limitBytes: () => (child.phase === 'running' ? watchdog.growthLimitBytes(read()) : Infinity),
+    limitBytes: () => (isWatched(child) ? watchdog.growthLimitBytes(read()) : Infinity),
     end: (grownBytes) => void thread.terminate(watchdog.describeGrowth(read(), grownBytes)),
   });
 }
