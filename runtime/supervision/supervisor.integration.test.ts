@@ -20,7 +20,8 @@ import type { MainProtocol } from './main-protocol.ts';
 import { WATCH_MS } from './own-time.ts';
 import type { CrashReport } from './records/crash-report.ts';
 import type { DeadLetter } from './records/dead-letters.ts';
-import { Supervisor, type SupervisorOptions } from './supervisor.ts';
+import { Supervisor } from './supervisor.ts';
+import type { SupervisorOptions } from './supervisor-options.ts';
 import { type Threads, WorkerThread } from './thread.ts';
 
 function child(name: string, options: Partial<ChildSpec> = {}): ChildSpec {

@@ -1,58 +1,23 @@
-import type { Logger } from 'pino';
-import type { Notice } from '../actor/control.ts';
-import type { Clock } from '../clock.ts';
 import { CodedError, toErrorRecord } from '../errors.ts';
-import { showOutput } from '../logging/console.ts';
-import type { LogLevel, LogOptions } from '../logging/logging.ts';
-import type { Random } from '../random.ts';
-import type { TracingOptions } from '../tracing/span.ts';
+import type { LogLevel } from '../logging/logging.ts';
 import { whileStarting } from '../v8-flags.ts';
 import { type Child, detach, markRunning, statusOf } from './child.ts';
-import type { ActorStatus, Fault, GroupSpec } from './child-spec.ts';
+import type { ActorStatus, Fault } from './child-spec.ts';
 import { ConnectionManager } from './connections.ts';
 import { type Decision, decide } from './decision.ts';
-import type { Deliveries } from './deliveries.ts';
 import { createGroup, type Group } from './group.ts';
 import { attributeFailure, failureOf, type Incarnation, StartFailure } from './incarnation.ts';
+import { Launcher } from './launcher.ts';
 import { MainActor, type MainPart } from './main-actor.ts';
 import { mainProtocol } from './main-protocol.ts';
 import { type SupervisorMetrics, supervisorMetrics } from './metrics.ts';
 import { monitorThreads } from './monitor.ts';
 import { DeathRecords } from './records/death-records.ts';
 import { restartSet } from './restart-set.ts';
+import type { SupervisorOptions } from './supervisor-options.ts';
 import { type ActorThread, type Death, type Threads, workerThreads } from './thread.ts';
-import { unstartedThread } from './unstarted-thread.ts';
-import { Watchdog, watchIntervalMs } from './watchdog.ts';
-
-export interface SupervisorOptions {
-  /** In start order. Groups are stopped in reverse order. */
-  readonly groups: readonly GroupSpec[];
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-  readonly logOptions: LogOptions;
-  /** Receives the log lines of threads that log through the main thread (`logOptions.forwarder`). */
-  readonly onLog?: (line: string) => void;
-  /** The software version, for crash reports. */
-  readonly software: string;
-  /** The directories for crash reports and dead letters. With null, none are stored. */
-  readonly crashes: string | null;
-  readonly deadLetters: string | null;
-  readonly main?: MainPart;
-  /** With this, an actor finishes its accepted messages before it stops, and losses are reported. */
-  readonly deliveries?: Deliveries;
-  /** Called for each death that was not part of a graceful stop. */
-  readonly onDeath?: (name: string, death: Death, willRestart: boolean) => void;
-  /** Tracing is disabled if this is absent. */
-  readonly tracing?: TracingOptions | undefined;
-  /** Defaults to worker threads, and tests substitute simulated ones. */
-  readonly threads?: Threads;
-}
 
 const NO_MAIN_PART: MainPart = { uses: [], observes: false, started: () => undefined };
-
-/** How long termination may take, as a multiple of the shutdown time. A system call may be waiting for a slow disk. */
-const TERMINATE_SHUTDOWNS = 4;
 
 /** A requested restart may take this many start timeouts: one to start and one to become ready. */
 const RESTART_STARTS = 2;
@@ -73,28 +38,22 @@ export class Supervisor {
   readonly #threads: Threads;
   readonly #groups: readonly Group[];
   readonly #children: readonly Child[];
-  readonly #names: readonly string[];
+  readonly #launcher: Launcher;
   readonly #main: MainActor;
   readonly #connections: ConnectionManager;
   readonly #metrics: SupervisorMetrics;
   readonly #records: DeathRecords;
   #giveUp!: (reason: CodedError) => void;
   #stopping = false;
-  #logOptions: LogOptions;
-  /** Set if a thread cannot be terminated. The process must then be killed, whatever else has failed. */
-  #stuck: CodedError | undefined;
-  /** Why the threads of guests that have not ended yet could not be terminated. */
-  readonly #stuckGuests = new Set<CodedError>();
   #cancelWatch: () => void = () => undefined;
 
   constructor(options: SupervisorOptions) {
     const { clock, random, log, groups, main = NO_MAIN_PART, threads = workerThreads } = options;
     this.#options = options;
-    this.#logOptions = options.logOptions;
     this.#threads = threads;
     this.#groups = groups.map((spec) => createGroup(spec, random));
     this.#children = this.#groups.flatMap(({ children }) => children);
-    this.#names = [mainProtocol.name, ...this.#children.map(({ spec }) => spec.name)];
+    const names = [mainProtocol.name, ...this.#children.map(({ spec }) => spec.name)];
     this.failed = new Promise((resolve) => {
       this.#giveUp = resolve;
     });
@@ -106,7 +65,7 @@ export class Supervisor {
       fail: (error) => this.#fail(new CodedError('SUPERVISOR_FAILED', toErrorRecord(error).message)),
     });
     this.#metrics = supervisorMetrics(this.#main.host.registry);
-    this.#records = new DeathRecords(options, this.#names, this.#metrics);
+    this.#records = new DeathRecords(options, names, this.#metrics);
     this.#connections = new ConnectionManager(this.#main.connectionEnd, this.#children, {
       clock,
       log,
@@ -114,6 +73,15 @@ export class Supervisor {
       deliveries: options.deliveries,
       isStopping: () => this.#stopping,
       onUnresponsive: (culprit, death) => this.#change(culprit.child, () => this.#end(culprit, death)),
+    });
+    this.#launcher = new Launcher(options, {
+      threads,
+      names,
+      children: this.#children,
+      records: this.#records,
+      connections: this.#connections,
+      onDeath: (child, thread, death) => this.#onDeath(child, thread, death),
+      fail: (reason) => this.#fail(reason),
     });
   }
 
@@ -130,9 +98,10 @@ export class Supervisor {
     } catch (error) {
       await this.stop();
       const reason = error instanceof StartFailure ? error.death.reason : error;
-      if (this.#stuck === undefined) throw reason;
+      const { stuck } = this.#launcher;
+      if (stuck === undefined) throw reason;
       const { code, message } = toErrorRecord(reason);
-      throw new CodedError(this.#stuck.code, `${code}: ${message}; and ${this.#stuck.message}`, this.#stuck.data);
+      throw new CodedError(stuck.code, `${code}: ${message}; and ${stuck.message}`, stuck.data);
     }
   }
 
@@ -149,8 +118,7 @@ export class Supervisor {
 
   /** After `stop`, the thread of a guest may still keep the process from exiting. @throws THREAD_STUCK */
   requireGuestsEnded(): void {
-    const [reason] = this.#stuckGuests;
-    if (reason) throw reason;
+    this.#launcher.requireGuestsEnded();
   }
 
   /**
@@ -228,7 +196,7 @@ export class Supervisor {
   /** Sets the log level of all threads and makes them reopen the log file. */
   async renewLog(level: LogLevel): Promise<void> {
     // An actor that restarts in the meantime gets the new level too.
-    this.#logOptions = { ...this.#logOptions, level };
+    this.#launcher.setLogLevel(level);
     await Promise.allSettled(this.#children.map(({ thread }) => thread?.renewLog(level, COMMAND_TIMEOUT_MS)));
   }
 
@@ -320,7 +288,7 @@ export class Supervisor {
 
   /** Uses only the threads that it spawns. If an interruption terminates them, it fails and the failure is ignored. */
   async #startAll(children: readonly Child[]): Promise<Incarnation[]> {
-    const incarnations = children.map((child): Incarnation => ({ child, thread: this.#spawn(child) }));
+    const incarnations = children.map((child): Incarnation => ({ child, thread: this.#launcher.spawn(child) }));
     // Threads are spawned and load their modules in parallel. Only the actors' own startup is ordered.
     await Promise.all(
       incarnations.map((incarnation) =>
@@ -416,84 +384,6 @@ export class Supervisor {
 
   #detach(child: Child): ActorThread | undefined {
     return detach(child, this.#options.clock.monotonicMs());
-  }
-
-  /** A thread that cannot be created counts as one that died at once. */
-  #spawn(child: Child): ActorThread {
-    const { spec } = child;
-    child.incarnation++;
-    child.bornMs = this.#options.clock.monotonicMs();
-    child.watchdog = new Watchdog(spec.name, spec.limits);
-    let thread: ActorThread;
-    try {
-      if (child.failsNextStart) throw new CodedError('FAULT_INJECTED', 'fault injected by an operator');
-      thread = this.#createThread(child);
-    } catch (error) {
-      child.failsNextStart = false;
-      thread = unstartedThread(spec.name, error);
-    }
-    child.thread = thread;
-    const { incarnation } = child;
-    void thread.died.then((death) => {
-      this.#options.deliveries?.close({ name: spec.name, incarnation }, death.reason.code);
-      this.#onDeath(child, thread, death);
-    });
-    return thread;
-  }
-
-  #createThread(child: Child): ActorThread {
-    const { spec } = child;
-    const thread: ActorThread = this.#threads.create(
-      {
-        name: spec.name,
-        incarnation: child.incarnation,
-        module: spec.module,
-        config: child.config,
-        log: this.#logOptions,
-        names: this.#names,
-        quarantine: this.#records.quarantine(spec.name),
-        beatMs: watchIntervalMs(spec.limits),
-        maxHeapMb: spec.limits.maxHeapMb,
-        maxExternalMb: spec.limits.maxExternalMb,
-        tracing: this.#options.tracing,
-      },
-      {
-        entry: spec.bundle,
-        clock: this.#options.clock,
-        youngHeapMb: spec.limits.youngHeapMb,
-        terminateMs: (spec.isGuest ? 1 : TERMINATE_SHUTDOWNS) * spec.shutdownMs,
-        onStuck: (reason) => {
-          if (spec.isGuest) return this.#onGuestStuck({ child, thread }, reason);
-          this.#stuck = reason;
-          this.#fail(reason);
-        },
-        onNotice: (notice) => this.#onNotice(child, thread, notice),
-      },
-    );
-    return thread;
-  }
-
-  /** The guest counts as dead, but `#bringUp` starts no other incarnation until this thread has ended. */
-  #onGuestStuck({ child, thread }: Incarnation, reason: CodedError): void {
-    this.#stuckGuests.add(reason);
-    void thread.died.then(() => this.#stuckGuests.delete(reason));
-    const message = `${child.spec.name} is blocked in a system call, such as that of execSync, and stays down until the call returns`;
-    this.#options.log.warn({ child: child.spec.name }, message);
-    this.#onDeath(child, thread, failureOf(new CodedError('THREAD_STUCK', message)));
-  }
-
-  /** A thread's last notices can arrive after it was detached. */
-  #onNotice(child: Child, thread: ActorThread, notice: Notice): void {
-    const { name } = child.spec;
-    if (notice.notice === 'log') this.#options.onLog?.(notice.line);
-    else if (notice.notice === 'output') showOutput(notice);
-    else if (notice.notice === 'refused') this.#options.deliveries?.refused(notice.from, name);
-    else if (notice.notice === 'deadLetter') this.#records.complete(name, notice);
-    else if (child.thread === thread) {
-      const peer = this.#children.find(({ spec }) => spec.name === notice.peer);
-      // Ignore the closed port of an earlier incarnation.
-      if (!peer || peer.incarnation === notice.incarnation) this.#connections.repair(name, notice.peer);
-    }
   }
 
   #onDeath(child: Child, thread: ActorThread, death: Death): void {
