@@ -5,7 +5,7 @@ import { serveActor } from '../../runtime/actor/serve-actor.ts';
 import { forwardConsole } from '../../runtime/logging/console.ts';
 import { defineProtocol, type Protocol } from '../../runtime/messaging/protocol.ts';
 import { ExtensionHost, toCrashReason } from './host.ts';
-import { loadExtension } from './load.ts';
+import { loadExtension, provideOwnPackage } from './load.ts';
 
 // An error in this listener ends the thread, even if the user's code has a listener that would ignore the crash.
 process.on('uncaughtException', (error) => {
@@ -13,6 +13,8 @@ process.on('uncaughtException', (error) => {
 });
 
 forwardConsole();
+// This may wait for another thread to start, which the watchdog would later take for a stall.
+provideOwnPackage();
 serveActor(async ({ name }) => ({
   default: {
     protocol: defineProtocol(name, {}),

@@ -20,7 +20,6 @@ export async function loadExtension(path: string): Promise<Extension> {
     new CodedError('EXTENSION_INVALID', `${path} ${problem}`, { file: path }, { cause });
   if (!existsSync(path))
     throw invalid('does not exist. Correct `module` in config.json, which is relative to the home.');
-  provideOwnPackage();
   const { default: exported } = await import(pathToFileURL(path).href).catch((error: unknown) => {
     // The syntax error of an ES module does not carry its position.
     const advice = error instanceof SyntaxError ? '. `node --check` shows the line of a syntax error.' : '';
@@ -36,12 +35,14 @@ export async function loadExtension(path: string): Promise<Extension> {
 }
 
 /** Makes this thread import `potoroo/…` from the node's own installation, which may be in no node_modules. */
-function provideOwnPackage(): void {
+export function provideOwnPackage(): void {
   const { registerHooks } = modules as { registerHooks?(hooks: object): void };
   if (registerHooks) {
     registerHooks({ resolve: createResolveHook(import.meta.url) });
     return;
   }
+  // In this one release, a worker that registers hooks hangs.
+  if (process.version === 'v22.2.0') return;
   // Before Node.js 22.15, hooks run on another thread, and must be a module.
   const source = `export const resolve = (${createResolveHook})(${JSON.stringify(import.meta.url)});`;
   modules.register(`data:text/javascript,${encodeURIComponent(source)}`);
