@@ -36,7 +36,10 @@ test('every link in the repository resolves', () => {
 
 test('every link in the package resolves inside the package', () => {
   const patterns: string[] = ['README.md', 'LICENSE', ...JSON.parse(read('package.json')).files];
-  const packaged = files.filter((file) => patterns.some((one) => !one.startsWith('!') && matchesGlob(file, one)));
+  // matchesGlob compiles its pattern at every call, so the literal prefix is compared first. It also skips negations.
+  const packaged = files.filter((file) =>
+    patterns.some((one) => file.startsWith(one.split(/[*?[{]/)[0]!) && matchesGlob(file, one)),
+  );
   assert.deepEqual(
     manual.filter((page) => !packaged.includes(page)),
     [],

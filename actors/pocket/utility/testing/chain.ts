@@ -68,6 +68,7 @@ interface IbcStore {
 /** A chain that runs the pure ledger, without a database or threads. */
 export class TestChain {
   readonly #genesisRules: LedgerRules;
+  #latestRules: LedgerRules | undefined;
   /** The parameters in the state. */
   params: Params;
   height = 0n;
@@ -99,7 +100,8 @@ export class TestChain {
 
   /** The rules of the next block. */
   get rules(): LedgerRules {
-    return rulesAt(this.#genesisRules, this.params, this.height + 1n, this.stateBytes);
+    this.#latestRules = rulesAt(this.#genesisRules, this.params, this.height + 1n, this.stateBytes, this.#latestRules);
+    return this.#latestRules;
   }
 
   /** Counted from scratch after each block. Test chains have no unbound transactions. */
