@@ -17,14 +17,11 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { withoutExtraCertificates } from '../dist/test/support/environment.js';
 import { printFailures, printSlowest } from './test/report.mjs';
-import { isIntegration, isSelected, NETWORKS, networkOf } from './test/select.mjs';
+import { isSelected, NETWORKS, networkOf } from './test/select.mjs';
 import { ownProcess, shareProcesses } from './test/shared-processes.mjs';
 
 const flags = { integration: { type: 'boolean' }, reverse: { type: 'boolean' } };
 const { values, positionals: parts } = parseArgs({ allowPositionals: true, options: flags });
-
-/** Fewer integration files share a process, so that all cores have work until the end. */
-const FILES_PER_PROCESS = { unit: 30, integration: 8 };
 
 /** The slowest process takes five minutes on a busy machine. One that reaches this limit is hanging. */
 const TIMEOUT_MS = 900_000;
@@ -63,10 +60,9 @@ async function run({ processes, concurrency }) {
 /** The groups of processes that run one after another. */
 function planBatches(files) {
   const modules = files.filter((file) => networkOf(file) === undefined);
-  const most = FILES_PER_PROCESS[modules.some(isIntegration) ? 'integration' : 'unit'];
   return [
     {
-      processes: values.reverse ? modules.map(ownProcess) : shareProcesses(modules, scratch, most),
+      processes: values.reverse ? modules.map(ownProcess) : shareProcesses(modules, scratch),
       // Two more than the core count, because many tests wait for a process to start or a peer to time out.
       concurrency: availableParallelism() + 2,
     },

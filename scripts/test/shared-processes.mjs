@@ -1,13 +1,31 @@
-/** Lets the test files of one module share a process. Loading and compiling the module takes longer than most tests. */
+/** Lets related test files share a process. Loading and compiling their modules takes longer than most tests. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { compiledOf } from './select.mjs';
+import { compiledOf, isIntegration } from './select.mjs';
 
 /** A file that changes or measures its whole process gets its own. */
 const PROCESS_STATE =
-  /process\.env\S* = |assign\(process\.env|process\.(on|chdir|memoryUsage)\(|globalThis|syncBuiltinESMExports|queryObjects/;
+  /process\.env\S* = |assign\(process\.env|process\.(on|chdir|memoryUsage)\(|globalThis|syncBuiltinESMExports|queryObjects|shareKernels/;
 const MODULE = /^(actors\/pocket\/[^/]+|(actors|test)\/[^/]+|[^/]+)/;
+
+/** A unit file joins the first group that matches. Apart from `runtime`, the groups take about equally long. */
+const GROUPS = Object.entries({
+  runtime: /^(runtime|test\/actor-contract)\//,
+  ledger: /^actors\/pocket\/(chain|persistence|utility)\//,
+  actors: /^actors\/pocket\/(?!consensus\/)/,
+  consensus: /^(actors\/(byron|pocket)|test)\//,
+  others: /^/,
+});
+
+const UNIT = { groupOf: (file) => GROUPS.find(([, pattern]) => pattern.test(file))[0], most: Infinity };
+/** Fewer integration files share a process, so that all cores have work until the end. */
+const INTEGRATION = { groupOf: (file) => MODULE.exec(file)[0], most: 8 };
+
+/** V8's optimizer takes a fifth of a test's CPU time, and the test ends before inlining pays off. */
+const NO_INLINING = `import { setFlagsFromString } from 'node:v8';
+setFlagsFromString('--no-turbo-inlining');
+`;
 
 /** Each file is a suite, so that its hooks apply only to its own tests. It is loaded when the previous one has ended. */
 function wrapperOf(files) {
@@ -21,20 +39,22 @@ export function ownProcess(file) {
   return { path: compiledOf(file), files: [file] };
 }
 
-/** Returns processes that each run up to `most` files. Their modules are written into `directory`. */
-export function shareProcesses(files, directory, most) {
-  const modules = new Map();
+/** Returns processes that run these files. Their modules are written into `directory`. */
+export function shareProcesses(files, directory) {
+  const { groupOf, most } = files.some(isIntegration) ? INTEGRATION : UNIT;
+  const groups = new Map();
   for (const file of files) {
-    const name = PROCESS_STATE.test(readFileSync(compiledOf(file), 'utf8')) ? file : MODULE.exec(file)[0];
-    modules.set(name, [...(modules.get(name) ?? []), file]);
+    const name = PROCESS_STATE.test(readFileSync(compiledOf(file), 'utf8')) ? file : groupOf(file);
+    groups.set(name, [...(groups.get(name) ?? []), file]);
   }
-  return [...modules].flatMap(([name, all]) => {
+  return [...groups].flatMap(([name, all]) => {
     if (all.length === 1) return all.map(ownProcess);
-    const count = Math.ceil(all.length / most);
+    const count = Math.max(1, Math.ceil(all.length / most));
     return Array.from({ length: count }, (_, part) => {
       const own = all.filter((_file, index) => index % count === part);
       const path = join(directory, `${name.replaceAll('/', '-')}-${part + 1}.shared.mjs`);
-      writeFileSync(path, wrapperOf(own));
+      // The runtime's tests start many threads, which a changed flag slows down.
+      writeFileSync(path, (name === 'runtime' ? '' : NO_INLINING) + wrapperOf(own));
       return { path, files: own };
     });
   });
