@@ -1,9 +1,10 @@
 /**
- * Builds the parts that are out of date. Without arguments it builds both, at the same time.
+ * Builds the parts that are out of date. Without arguments it builds all, at the same time.
  *
  * - `product` is what users install: kernels (wasm/build), bundles (dist/threads), client library (dist/client), web
  *   page (dist/page), type declarations (dist/types), licence notices and the SBOM.
  * - `tests` compiles every source file into dist, for tests, benchmarks and the generated docs.
+ * - `check` checks the types. `npm test` leaves it out, because it takes longer than compiling.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -25,7 +26,7 @@ const dist = join(root, 'dist');
 const types = join(dist, 'types');
 
 /** Marker files that record when each part was last built. */
-const BUILT = { product: join(dist, '.product'), tests: join(dist, '.built') };
+const BUILT = { product: join(dist, '.product'), tests: join(dist, '.built'), check: join(dist, '.checked') };
 
 /** Read by runtime/io/process/build-commit.ts. */
 const COMMIT = join(dist, 'threads', 'commit.txt');
@@ -80,29 +81,40 @@ const BUILD = {
   },
   async tests() {
     // Outputs of deleted sources must not stay: the test runner and Node would still find them.
-    const kept = ['threads', 'client', 'page', 'types', 'sbom.cdx.json', '.product', 'node_modules'];
+    const kept = [
+      'threads',
+      'client',
+      'page',
+      'types',
+      'sbom.cdx.json',
+      '.product',
+      '.checked',
+      '.tsbuildinfo',
+      'node_modules',
+    ];
     for (const name of existsSync(dist) ? readdirSync(dist) : []) {
       if (!kept.includes(name)) rmSync(join(dist, name), { recursive: true });
     }
-    await compile('tsconfig.json');
+    await compile('tsconfig.json', '--noCheck', '--incremental', 'false');
     const { bundlePackages } = await import('./packages.mjs');
     const { bundleOneThread } = await import('./one-thread.mjs');
     await Promise.all([bundlePackages(root, dist), bundleOneThread(dist)]);
   },
+  check: () => compile('tsconfig.json', '--noEmit'),
 };
 
 /**
  * The native compiler is six times faster. The `typescript` package is installed only because dependency-cruiser needs
  * its API.
  */
-async function compile(project) {
+async function compile(project, ...flags) {
   const tsc = join(root, 'node_modules/typescript-native/bin/tsc');
-  const parameters = [tsc, '-p', project, '--checkers', String(CHECKERS)];
+  const parameters = [tsc, '-p', project, '--checkers', String(CHECKERS), ...flags];
   const [code] = await once(spawn(process.execPath, parameters, { cwd: root, stdio: 'inherit' }), 'exit');
   if (code !== 0) throw new Error(`${project} does not compile`);
 }
 
-/** A failure lets the other part finish. */
+/** A failure lets the other parts finish. */
 async function buildPart(part) {
   console.error(`potoroo: building (${part})`);
   // A build that fails halfway must not count as an earlier build.
@@ -133,7 +145,8 @@ function recordedCommit() {
 if (process.env.POTOROO_BUILD_LATER) process.exit(0);
 
 const changedMs = Math.max(...SOURCES.map((source) => newestMs(join(root, source))));
-const parts = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(BUILD);
+const defaultParts = process.env.npm_command === 'test' ? ['product', 'tests'] : Object.keys(BUILD);
+const parts = process.argv.length > 2 ? process.argv.slice(2) : defaultParts;
 const stale = parts.filter((part) => newestMs(BUILT[part]) < changedMs);
 if (stale.length > 0 && !existsSync(join(root, 'node_modules/esbuild'))) {
   const hasEarlierBuild = stale.every((part) => existsSync(BUILT[part]));
