@@ -3,9 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
-import { until } from '../../test/support/command.ts';
+import { bundledProgram, until } from '../../test/support/command.ts';
 import { localnetLayout } from '../files.ts';
 import { Localnet } from '../localnet.ts';
 import { prepareNetwork } from '../setup/network.ts';
@@ -15,7 +14,7 @@ import { ChaosRecorder } from './recorder.ts';
 
 /** Chaos on stand-in nodes: real processes and sockets. test/node runs it on real nodes. */
 
-const SCRIPT = fileURLToPath(new URL('../../test/support/networks/stand-in-node.js', import.meta.url));
+const SCRIPT = bundledProgram('stand-in-node');
 /** On a loaded two-core machine, a second of work can take tens of seconds. */
 const LIMIT_MS = 60_000;
 

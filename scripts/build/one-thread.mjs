@@ -1,10 +1,23 @@
-/** Bundles the tests' build of the command, which runs all actors on one thread: test/support/one-thread/entry.ts. */
+/**
+ * Bundles the programs that tests start. The main one is the command with all actors on one thread:
+ * test/support/one-thread/entry.ts.
+ */
 import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { actors, bundleScript } from './bundle.mjs';
+import { build } from 'esbuild';
+import { binaryBytea } from './binary-bytea.mjs';
+import { actors, bundleScript, PARTS } from './bundle.mjs';
+import { leanPackages } from './lean-packages.mjs';
 
 /** The bundles of the product that the command expects beside itself. */
 const NEIGHBOURS = ['compiled-code', 'index-worker', 'load-worker', 'pin-genesis-process', 'verify-worker'];
+
+/** Tests start these dozens of times. Unbundled, they would spend most of their time loading modules. */
+const PROGRAMS = [
+  'actors/pocket/persistence/testing/restorer.ts',
+  'test/support/networks/run-localnet.ts',
+  'test/support/networks/stand-in-node.ts',
+];
 
 /** Writes dist/one-thread/. */
 export async function bundleOneThread(dist) {
@@ -14,5 +27,13 @@ export async function bundleOneThread(dist) {
 runOnOneThread({ ${loaders} }, keepCode);`;
   rmSync(directory, { recursive: true, force: true });
   await bundleScript(directory, 'main', source);
+  await build({
+    ...PARTS,
+    entryPoints: PROGRAMS,
+    entryNames: '[name]',
+    outdir: directory,
+    external: ['piscina'],
+    plugins: [leanPackages, binaryBytea],
+  });
   for (const name of NEIGHBOURS) symlinkSync(`../threads/${name}.js`, join(directory, `${name}.js`));
 }

@@ -6,7 +6,7 @@ import { exponentialDelayMs } from '../../runtime/util/backoff.ts';
 /** The command that users run. */
 export const BIN = fileURLToPath(new URL('../../../bin/potoroo', import.meta.url));
 /** The same command with all actors on its main thread. It is cheaper, but an actor cannot be killed or blocked alone. */
-export const ONE_THREAD_BIN = fileURLToPath(new URL('../../one-thread/main.js', import.meta.url));
+export const ONE_THREAD_BIN = bundledProgram('main');
 
 const FIRST_POLL_MS = 10;
 const MAX_POLL_MS = 100;
@@ -15,6 +15,11 @@ export const LIMIT_MS = 60_000;
 /** A node waits 25 s for its database before it gives up. */
 const COMMAND_LIMIT_MS = 45_000;
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
+
+/** The path of a program that scripts/build/one-thread.mjs bundles. */
+export function bundledProgram(name: 'main' | 'restorer' | 'run-localnet' | 'stand-in-node'): string {
+  return fileURLToPath(new URL(`../../one-thread/${name}.js`, import.meta.url));
+}
 
 export type Poll<T> = () => T | false | undefined | Promise<T | false | undefined>;
 

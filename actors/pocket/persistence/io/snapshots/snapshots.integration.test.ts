@@ -2,9 +2,8 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, before, describe, it } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { temporaryDirectory } from '../../../../../runtime/testing/temporary-directory.ts';
-import { until } from '../../../../../test/support/command.ts';
+import { bundledProgram, until } from '../../../../../test/support/command.ts';
 import { RunningProcess } from '../../../../../test/support/running-command.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import {
@@ -48,7 +47,7 @@ import { suiteDatabases } from '../../testing/suite.ts';
 import { SnapshotDirectory, verifyState } from './snapshot-directory.ts';
 import { chunkFile } from './snapshot-files.ts';
 
-const RESTORER = fileURLToPath(new URL('../../testing/restorer.js', import.meta.url));
+const RESTORER = bundledProgram('restorer');
 /** Enough that a restore takes long enough for the process to be killed during it. */
 const ACCOUNTS = 1_500;
 const GENESIS = testGenesis({ accounts: ACCOUNTS, window: 4 });
