@@ -29,7 +29,8 @@ const SETUP = {
 /** Writes dist/node_modules/ unless it is up to date. */
 export async function bundlePackages(root, dist) {
   const directory = join(dist, 'node_modules');
-  const modules = importedBy(dist);
+  // A test may hold the text of a program that imports other packages.
+  const modules = importedBy(dist).filter((module) => existsSync(join(root, 'node_modules', packageOf(module))));
   const lock = readFileSync(join(root, 'package-lock.json'));
   const made = createHash('sha256')
     .update(lock)
