@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EXTENSION } from '../built.ts';
-import { defineProtocol, message, request, supervise } from '../index.ts';
+import { defineActor, defineProtocol, message, request, supervise } from '../index.ts';
 
 const LIBRARY = new URL(`../index${EXTENSION}`, import.meta.url).href;
 const QUIET = { logLevel: 'silent' } as const;
@@ -61,6 +61,29 @@ test('an actor may be an instance of a class', async (t) => {
   const system = await supervise([{ protocol: front, module }], QUIET);
   t.after(() => system.stop());
   assert.deepEqual(await system.peer(front).ask('say', {}), { isReady: true });
+});
+
+test('at a restart, a dependent still gets what the backlog of its actor sends', async () => {
+  const pass = { tell: { pass: message() } };
+  const [source, sink] = [defineProtocol('source', pass), defineProtocol('sink', pass)];
+  let count = 0;
+  const forwarder = defineActor({
+    protocol: source,
+    uses: [sink],
+    start: ({ peer }) => ({ tell: { pass: () => peer(sink).tell('pass', {}) } }),
+  });
+  const counter = defineActor({ protocol: sink, start: () => ({ tell: { pass: () => count++ } }) });
+  const system = await supervise(
+    [
+      { protocol: source, actor: forwarder, dependents: ['sink'] },
+      { protocol: sink, actor: counter },
+    ],
+    QUIET,
+  );
+  for (let sent = 0; sent < 200; sent++) system.peer(source).tell('pass', {});
+  await system.restartActor(source);
+  await system.stop();
+  assert.equal(count, 200);
 });
 
 const withSource = (source: string): unknown[] => [{ ...ECHO, module: moduleOf(source) }];

@@ -55,11 +55,14 @@ export class Deliveries {
   /**
    * Waits for the messages that are unfinished now, then for what their receivers have sent meanwhile, and so on. It does
    * not wait for silence, which never comes if an actor sends from a timer.
+   * @param names the receivers to wait for. Defaults to all.
    */
-  async settle(): Promise<void> {
+  async settle(names?: readonly string[]): Promise<void> {
     const marks = new Map(this.#flows.map((flow) => [flow, flow.tally.finishedMark]));
     const withNews = (flows: Flow[]): Flow[] => {
-      const news = flows.filter((flow) => flow.tally.mark !== (marks.get(flow) ?? 0));
+      const news = flows
+        .filter(({ to }) => names?.includes(to.name) ?? true)
+        .filter((flow) => flow.tally.mark !== (marks.get(flow) ?? 0));
       for (const flow of news) marks.set(flow, flow.tally.mark);
       return news;
     };

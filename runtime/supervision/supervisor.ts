@@ -147,6 +147,7 @@ export class Supervisor {
     child.config = config ?? child.config;
     const { children, changes } = this.#groupOf(child);
     const affected = restartSet(children, child);
+    if (affected.length > 1) await this.#options.deliveries?.settle(affected.map(({ spec }) => spec.name));
     await this.#drain(affected);
     await changes.run(() => this.#replace(child, 'ORDERED'));
     const { clock } = this.#options;
