@@ -8,7 +8,7 @@ import { isMainThread } from 'node:worker_threads';
 /**
  * The flags of a node between starts. An old generation grows by 150% before it is collected: actor heaps are small, and
  * V8 also counts the frames and buffers that they hold, so by default it would collect every other second. This relies on
- * the launcher's single malloc arena, which reuses the memory of collected buffers. `gc` is for actor/collector.ts.
+ * the launcher's single malloc arena, which reuses the memory of collected buffers. `gc` is for actor/vitals/collector.ts.
  */
 const NODE_RUNNING = '--heap-growing-percent=150 --expose-gc';
 /** V8's defaults. With any others, Node.js cannot use the code cache of its own modules, and a start takes 50% longer. */

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import { thisMachine } from '../../runtime/io/process/machine.ts';
-import { givenHeapFlags } from '../../runtime/supervision/worker-process.ts';
+import { givenHeapFlags } from '../../runtime/supervision/threads/worker-process.ts';
 import { requireAddressSpace } from '../../wasm/address-space.ts';
 import { shareKernels } from '../../wasm/kernel.ts';
 

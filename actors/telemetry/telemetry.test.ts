@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, test } from 'node:test';
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { Behaviour, Observation, Peer } from '../../runtime/actor/actor.ts';
-import { hostMetrics } from '../../runtime/actor/host-metrics.ts';
+import { hostMetrics } from '../../runtime/actor/vitals/host-metrics.ts';
 import type { CodedError } from '../../runtime/errors.ts';
 import type { MainProtocol } from '../../runtime/supervision/main-protocol.ts';
 import { testContext } from '../../runtime/testing/context.ts';

@@ -3,7 +3,7 @@ import { type HomeLayout, homeLayout } from '../../actors/home-layout.ts';
 import { type AdminTarget, serveAdmin } from '../../actors/nodes/admin.ts';
 import { tellParent } from '../../actors/nodes/parent.ts';
 import type { NodeConfig } from '../../config/schema.ts';
-import { compactAfterStart } from '../../runtime/actor/collector.ts';
+import { compactAfterStart } from '../../runtime/actor/vitals/collector.ts';
 import { type CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import type { ControlServer } from '../../runtime/io/control-socket.ts';
 import type { LogForwarder } from '../../runtime/logging/log-forwarder.ts';

@@ -6,7 +6,7 @@ import type { MessageOf, Protocol } from '../messaging/protocol.ts';
 import type { Random } from '../random.ts';
 import type { Tracer } from '../tracing/span.ts';
 import type { Behaviour, Peer } from './behaviour.ts';
-import type { HandlerLimit } from './hang-detector.ts';
+import type { HandlerLimit } from './dispatch/hang-detector.ts';
 
 export * from './behaviour.ts';
 

@@ -15,13 +15,13 @@ import type { SpanRecorder } from '../tracing/recorder.ts';
 import type { Recorded, Tracer } from '../tracing/span.ts';
 import type { ActorDefinition, Behaviour, Context, Observation } from './actor.ts';
 import type { Notice, Quarantined } from './control.ts';
-import { Dispatcher } from './dispatcher.ts';
-import { createRecorderMemory, FlightRecorder } from './flight-recorder.ts';
-import { HangDetector, isWaitingForDisk } from './hang-detector.ts';
-import { type HostMetrics, hostMetrics } from './host-metrics.ts';
+import { Dispatcher } from './dispatch/dispatcher.ts';
+import { HangDetector, isWaitingForDisk } from './dispatch/hang-detector.ts';
+import { Quarantine } from './dispatch/quarantine.ts';
+import { type Routes, routesFrom } from './dispatch/routes.ts';
 import { createPeer } from './peer.ts';
-import { Quarantine } from './quarantine.ts';
-import { type Routes, routesFrom } from './routes.ts';
+import { createRecorderMemory, FlightRecorder } from './vitals/flight-recorder.ts';
+import { type HostMetrics, hostMetrics } from './vitals/host-metrics.ts';
 
 /** The environment of an actor host. It is the only difference between a worker thread and the single-thread host. */
 export interface HostEnvironment {

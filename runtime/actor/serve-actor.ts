@@ -8,14 +8,14 @@ import { systemClock } from '../clock.ts';
 import { withCode } from '../errors.ts';
 import { forwardedLog } from '../logging/log-forwarder.ts';
 import { createLog, logTo } from '../logging/logging.ts';
-import { Collector, compactAfterStart } from './collector.ts';
 import type { Notice, WorkerControl, WorkerStart } from './control.ts';
-import { FlightRecorder } from './flight-recorder.ts';
-import { recordFlushes } from './flushes.ts';
-import { threadCpuSeconds } from './host-metrics.ts';
-import { LoopDelay } from './loop-delay.ts';
 import { createControl, type Load, type Thread } from './serve-control.ts';
-import { readTaskStat } from './task-stat.ts';
+import { Collector, compactAfterStart } from './vitals/collector.ts';
+import { FlightRecorder } from './vitals/flight-recorder.ts';
+import { recordFlushes } from './vitals/flushes.ts';
+import { threadCpuSeconds } from './vitals/host-metrics.ts';
+import { LoopDelay } from './vitals/loop-delay.ts';
+import { readTaskStat } from './vitals/task-stat.ts';
 
 /** CPU time is read from a file, so it is refreshed only once in this many heartbeats. */
 const BEATS_PER_CPU_READING = 2;

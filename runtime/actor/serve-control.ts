@@ -11,11 +11,11 @@ import type { SpanRecorder } from '../tracing/recorder.ts';
 import type { ActorDefinition } from './actor.ts';
 import { declaredActor, type Notice, type Outcome, type WorkerControl, type WorkerStart } from './control.ts';
 import { injectFault } from './fault.ts';
-import type { FlightRecorder } from './flight-recorder.ts';
 import { ActorHost } from './host.ts';
-import { threadMetrics } from './host-metrics.ts';
-import type { LoopDelay } from './loop-delay.ts';
 import { createScheduler } from './scheduler.ts';
+import type { FlightRecorder } from './vitals/flight-recorder.ts';
+import { threadMetrics } from './vitals/host-metrics.ts';
+import type { LoopDelay } from './vitals/loop-delay.ts';
 
 /** Imports the module with an actor's definition. */
 export type Load = (start: WorkerStart) => Promise<{ default: ActorDefinition<Protocol, unknown> }>;

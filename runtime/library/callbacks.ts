@@ -1,8 +1,8 @@
 import type { Listener } from '../actor/behaviour.ts';
-import type { Handler } from '../actor/dispatcher.ts';
+import type { Handler } from '../actor/dispatch/dispatcher.ts';
 import { systemClock } from '../clock.ts';
 import type { Protocol } from '../messaging/protocol.ts';
-import type { Death } from '../supervision/thread.ts';
+import type { Death } from '../supervision/threads/thread.ts';
 import { RateLimiter } from '../util/rate-limiter.ts';
 import type { Log } from './define-actor.ts';
 import { adaptHandlers } from './handlers.ts';

@@ -2,9 +2,9 @@
 import { EXTENSION } from '../built.ts';
 import type { Protocol } from '../messaging/protocol.ts';
 import type { ChildSpec } from '../supervision/child-spec.ts';
-import { InlineThread } from '../supervision/inline-thread.ts';
 import { mainProtocol } from '../supervision/main-protocol.ts';
-import { type Threads, workerThreads } from '../supervision/thread.ts';
+import { InlineThread } from '../supervision/threads/inline-thread.ts';
+import { type Threads, workerThreads } from '../supervision/threads/thread.ts';
 import { invalidSpec } from './checks.ts';
 import { type ActorSetup, loadActor } from './load-actor.ts';
 import { createRoster, MAX_VALUE_BYTES, type Roster } from './roster.ts';

@@ -1,6 +1,6 @@
 /** Rule 3 of the contract: adapts a program's handlers to those of the runtime, which carry packed values. */
 import type { Envelope } from '../actor/behaviour.ts';
-import type { Handler } from '../actor/dispatcher.ts';
+import type { Handler } from '../actor/dispatch/dispatcher.ts';
 import { unpackValue } from './values/values.ts';
 
 /** What becomes of a handler's result and of its error. */

@@ -1,7 +1,7 @@
 /** Checks a program's actor, and turns it into a definition that the runtime can host. */
 import type { ActorDefinition, Behaviour, Context } from '../actor/actor.ts';
 import type { WorkerStart } from '../actor/control.ts';
-import type { HandlerLimit } from '../actor/hang-detector.ts';
+import type { HandlerLimit } from '../actor/dispatch/hang-detector.ts';
 import type { Protocol } from '../messaging/protocol.ts';
 import { invalidSpec } from './checks.ts';
 import type { Actor } from './define-actor.ts';

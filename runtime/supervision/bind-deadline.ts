@@ -1,8 +1,8 @@
-import { readThreadStats } from '../actor/flight-recorder.ts';
+import { readThreadStats } from '../actor/vitals/flight-recorder.ts';
 import type { Clock } from '../clock.ts';
 import { CodedError } from '../errors.ts';
 import { failureOf, type Incarnation, StartFailure } from './incarnation.ts';
-import { WATCH_MS } from './own-time.ts';
+import { WATCH_MS } from './limits/own-time.ts';
 
 /** The checks, a second apart, at which both sides must have been responsive before a connection counts as failed. */
 const RESPONSIVE_CHECKS = 5;

@@ -1,10 +1,10 @@
 import type { DeclaredActor } from '../actor/control.ts';
-import { readThreadStats } from '../actor/flight-recorder.ts';
+import { readThreadStats } from '../actor/vitals/flight-recorder.ts';
 import type { Random } from '../random.ts';
 import type { ActorPhase, ActorStatus, ChildSpec, GroupSpec, LastDeath } from './child-spec.ts';
+import { Watchdog, watchIntervalMs } from './limits/watchdog.ts';
 import { RestartBudget } from './restart-budget.ts';
-import type { ActorThread } from './thread.ts';
-import { Watchdog, watchIntervalMs } from './watchdog.ts';
+import type { ActorThread } from './threads/thread.ts';
 
 /** One actor of the node, across all its incarnations. */
 export interface Child {

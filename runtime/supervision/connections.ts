@@ -7,7 +7,7 @@ import type { Child } from './child.ts';
 import type { Deliveries } from './deliveries.ts';
 import { failureOf, type Incarnation, StartFailure } from './incarnation.ts';
 import type { SupervisorMetrics } from './metrics.ts';
-import type { Death } from './thread.ts';
+import type { Death } from './threads/thread.ts';
 import { areLinked, type Party, protocolsBetween } from './topology.ts';
 
 /** How long a start waits for an actor of a later group to acknowledge a connection. That actor may be blocked. */

@@ -1,7 +1,7 @@
 import { CodedError } from '../errors.ts';
 import type { Child } from './child.ts';
 import type { RestartPolicy } from './child-spec.ts';
-import type { Death } from './thread.ts';
+import type { Death } from './threads/thread.ts';
 
 /** The response to a death, with a description for logs and reports. */
 export type Decision = { readonly description: string } & (

@@ -1,6 +1,6 @@
 import { fromErrorRecord, toErrorRecord } from '../errors.ts';
 import type { Child } from './child.ts';
-import type { ActorThread, Death } from './thread.ts';
+import type { ActorThread, Death } from './threads/thread.ts';
 
 /** One incarnation of an actor. */
 export interface Incarnation {

@@ -5,11 +5,11 @@ import type { LogLevel, LogOptions } from '../logging/logging.ts';
 import type { Child } from './child.ts';
 import type { ConnectionManager } from './connections.ts';
 import { failureOf, type Incarnation } from './incarnation.ts';
+import { Watchdog, watchIntervalMs } from './limits/watchdog.ts';
 import type { DeathRecords } from './records/death-records.ts';
 import type { SupervisorOptions } from './supervisor-options.ts';
-import type { ActorThread, Death, Threads } from './thread.ts';
-import { unstartedThread } from './unstarted-thread.ts';
-import { Watchdog, watchIntervalMs } from './watchdog.ts';
+import type { ActorThread, Death, Threads } from './threads/thread.ts';
+import { unstartedThread } from './threads/unstarted-thread.ts';
 
 /** How long termination may take, as a multiple of the shutdown time. A system call may be waiting for a slow disk. */
 const TERMINATE_SHUTDOWNS = 4;

@@ -1,12 +1,12 @@
 import type { Logger } from 'pino';
-import { type RecorderReading, readThreadStats } from '../actor/flight-recorder.ts';
-import type { LoopDelay } from '../actor/loop-delay.ts';
+import { type RecorderReading, readThreadStats } from '../actor/vitals/flight-recorder.ts';
+import type { LoopDelay } from '../actor/vitals/loop-delay.ts';
 import type { Clock } from '../clock.ts';
 import { type Child, isWatched } from './child.ts';
-import { WATCH_MS } from './own-time.ts';
-import { RUNAWAY_CHECK_MS, RunawayDetector } from './runaway.ts';
-import type { ActorThread, Threads } from './thread.ts';
-import { watchIntervalMs } from './watchdog.ts';
+import { WATCH_MS } from './limits/own-time.ts';
+import { RUNAWAY_CHECK_MS, RunawayDetector } from './limits/runaway.ts';
+import { watchIntervalMs } from './limits/watchdog.ts';
+import type { ActorThread, Threads } from './threads/thread.ts';
 
 /**
  * Periodically checks the threads of all actors, and terminates those that exceed their limits.

@@ -6,7 +6,7 @@ import type { TracingOptions } from '../tracing/span.ts';
 import type { GroupSpec } from './child-spec.ts';
 import type { Deliveries } from './deliveries.ts';
 import type { MainPart } from './main-actor.ts';
-import type { Death, Threads } from './thread.ts';
+import type { Death, Threads } from './threads/thread.ts';
 
 export interface SupervisorOptions {
   /** In start order. Groups are stopped in reverse order. */

@@ -16,13 +16,13 @@ import { callerProtocol } from '../testing/actors/protocols.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { QUIET, virtualChild } from '../testing/virtual-node.ts';
 import { type ChildSpec, FAULTS } from './child-spec.ts';
+import { WATCH_MS } from './limits/own-time.ts';
 import type { MainProtocol } from './main-protocol.ts';
-import { WATCH_MS } from './own-time.ts';
 import type { CrashReport } from './records/crash-report.ts';
 import type { DeadLetter } from './records/dead-letters.ts';
 import { Supervisor } from './supervisor.ts';
 import type { SupervisorOptions } from './supervisor-options.ts';
-import { type Threads, WorkerThread } from './thread.ts';
+import { type Threads, WorkerThread } from './threads/thread.ts';
 
 function child(name: string, options: Partial<ChildSpec> = {}): ChildSpec {
   const module = new URL(`../testing/actors/${name}${EXTENSION}`, import.meta.url).href;

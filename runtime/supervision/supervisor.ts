@@ -15,7 +15,7 @@ import { monitorThreads } from './monitor.ts';
 import { DeathRecords } from './records/death-records.ts';
 import { restartSet } from './restart-set.ts';
 import type { SupervisorOptions } from './supervisor-options.ts';
-import { type ActorThread, type Death, type Threads, workerThreads } from './thread.ts';
+import { type ActorThread, type Death, type Threads, workerThreads } from './threads/thread.ts';
 
 const NO_MAIN_PART: MainPart = { uses: [], observes: false, started: () => undefined };
 

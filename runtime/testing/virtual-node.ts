@@ -1,13 +1,13 @@
 import { pino } from 'pino';
 import type { Registry } from 'prom-client';
 import type { DeclaredActor, PortBinding } from '../actor/control.ts';
-import { createRecorderMemory, FlightRecorder } from '../actor/flight-recorder.ts';
+import { createRecorderMemory, FlightRecorder } from '../actor/vitals/flight-recorder.ts';
 import { CodedError } from '../errors.ts';
 import { seededRandom } from '../random.ts';
 import type { ChildSpec, GroupSpec } from '../supervision/child-spec.ts';
-import { ControlCalls } from '../supervision/control-calls.ts';
 import { Supervisor } from '../supervision/supervisor.ts';
-import type { ActorThread, Death, ThreadStart } from '../supervision/thread.ts';
+import { ControlCalls } from '../supervision/threads/control-calls.ts';
+import type { ActorThread, Death, ThreadStart } from '../supervision/threads/thread.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
 /** The scripted behaviour of one incarnation. By default, every step succeeds immediately. */

@@ -1,9 +1,9 @@
 import type { DeclaredActor } from '../../actor/control.ts';
-import { type RecordedMessage, readBlamed, readMessages, readThreadStats } from '../../actor/flight-recorder.ts';
+import { type RecordedMessage, readBlamed, readMessages, readThreadStats } from '../../actor/vitals/flight-recorder.ts';
 import type { Clock } from '../../clock.ts';
 import { OP } from '../../messaging/wire.ts';
 import type { Child } from '../child.ts';
-import type { ActorThread, Death } from '../thread.ts';
+import type { ActorThread, Death } from '../threads/thread.ts';
 import type { CrashReport } from './crash-report.ts';
 import type { FatalRequest } from './dead-letters.ts';
 import { fileTime, RetainedFiles } from './retained-files.ts';

@@ -1,5 +1,5 @@
 import type { Notice, Quarantined } from '../../actor/control.ts';
-import { isSample } from '../../actor/fingerprint.ts';
+import { isSample } from '../../actor/dispatch/fingerprint.ts';
 import type { Clock } from '../../clock.ts';
 import { fileTime, RetainedFiles } from './retained-files.ts';
 

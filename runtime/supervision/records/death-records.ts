@@ -4,7 +4,7 @@ import type { Clock } from '../../clock.ts';
 import type { LastDeath } from '../child-spec.ts';
 import type { Incarnation } from '../incarnation.ts';
 import type { SupervisorMetrics } from '../metrics.ts';
-import type { Death } from '../thread.ts';
+import type { Death } from '../threads/thread.ts';
 import { buildCrashReport, CrashReports } from './crash-reports.ts';
 import { DeadLetters, type FatalRequest } from './dead-letters.ts';
 

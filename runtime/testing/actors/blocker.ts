@@ -1,6 +1,6 @@
 import { fsyncSync } from 'node:fs';
 import { setPriority } from 'node:os';
-import { readTaskStat } from '../../actor/task-stat.ts';
+import { readTaskStat } from '../../actor/vitals/task-stat.ts';
 import { type ActorContext, defineActor, defineProtocol, request } from '../../index.ts';
 
 const job = () => request<{ amount: number }, object>('normal', 600_000);

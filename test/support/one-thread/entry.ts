@@ -4,8 +4,8 @@
  */
 import { runCommandLine } from '../../../cli/run.ts';
 import type { Load } from '../../../runtime/actor/serve-control.ts';
-import { InlineThread } from '../../../runtime/supervision/inline-thread.ts';
-import { workerThreads } from '../../../runtime/supervision/thread.ts';
+import { InlineThread } from '../../../runtime/supervision/threads/inline-thread.ts';
+import { workerThreads } from '../../../runtime/supervision/threads/thread.ts';
 
 /** @param keepCode writes V8's code cache, unless there is a valid one */
 export async function runOnOneThread(actors: Readonly<Record<string, Load>>, keepCode: () => void): Promise<void> {

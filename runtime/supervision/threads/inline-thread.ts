@@ -1,10 +1,10 @@
-import { type DeclaredActor, type Outcome, type PortBinding, resultOf } from '../actor/control.ts';
-import { createRecorderMemory, FlightRecorder } from '../actor/flight-recorder.ts';
-import { LoopDelay } from '../actor/loop-delay.ts';
-import { createControl, type Thread } from '../actor/serve-control.ts';
-import { afterIo, type Clock, systemClock } from '../clock.ts';
-import { CodedError, fromErrorRecord, toErrorRecord } from '../errors.ts';
-import { createLog, type LogLevel } from '../logging/logging.ts';
+import { type DeclaredActor, type Outcome, type PortBinding, resultOf } from '../../actor/control.ts';
+import { createControl, type Thread } from '../../actor/serve-control.ts';
+import { createRecorderMemory, FlightRecorder } from '../../actor/vitals/flight-recorder.ts';
+import { LoopDelay } from '../../actor/vitals/loop-delay.ts';
+import { afterIo, type Clock, systemClock } from '../../clock.ts';
+import { CodedError, fromErrorRecord, toErrorRecord } from '../../errors.ts';
+import { createLog, type LogLevel } from '../../logging/logging.ts';
 import { ControlCalls } from './control-calls.ts';
 import type { ActorThread, Death, ThreadOptions, ThreadStart } from './thread.ts';
 

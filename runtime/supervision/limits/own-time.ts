@@ -1,5 +1,5 @@
 /** A thread's own time is that in which it computes or sleeps. Time in which it waits for a core or a disk is not. */
-import type { Clock } from '../clock.ts';
+import type { Clock } from '../../clock.ts';
 
 /** The longest interval of heartbeats and checks. Each one wakes a thread. */
 export const WATCH_MS = 1_000;

@@ -2,7 +2,7 @@
 import type { Session } from 'node:inspector/promises';
 import type { HeapInfo } from 'node:v8';
 import { isMainThread, type Worker } from 'node:worker_threads';
-import { afterIo } from '../clock.ts';
+import { afterIo } from '../../clock.ts';
 
 type Heap = Pick<HeapInfo, 'used_heap_size' | 'external_memory'>;
 

@@ -1,9 +1,9 @@
 /** Asks the operating system what a thread is doing. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
-import { readThreadStats } from '../actor/flight-recorder.ts';
-import { readTaskStat } from '../actor/task-stat.ts';
-import type { ThreadUsage } from './own-time.ts';
+import { readThreadStats } from '../../actor/vitals/flight-recorder.ts';
+import { readTaskStat } from '../../actor/vitals/task-stat.ts';
+import type { ThreadUsage } from '../limits/own-time.ts';
 
 /** The smallest size of a page. */
 const PAGE_BYTES = 4_096;

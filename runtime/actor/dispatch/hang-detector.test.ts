@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Mailbox } from '../messaging/mailbox.ts';
-import { VirtualClock } from '../testing/virtual-clock.ts';
+import { Mailbox } from '../../messaging/mailbox.ts';
+import { VirtualClock } from '../../testing/virtual-clock.ts';
 import { HangDetector } from './hang-detector.ts';
 
 const HOUR_MS = 3_600_000;

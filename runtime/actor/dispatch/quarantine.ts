@@ -1,9 +1,9 @@
 import { Packr } from 'msgpackr/pack';
-import { CodedError } from '../errors.ts';
-import { OP } from '../messaging/wire.ts';
-import type { Notice, Quarantined } from './control.ts';
+import { CodedError } from '../../errors.ts';
+import { OP } from '../../messaging/wire.ts';
+import type { Notice, Quarantined } from '../control.ts';
+import type { BoxedMessage } from '../vitals/flight-recorder.ts';
 import { fingerprint, isSample } from './fingerprint.ts';
-import type { BoxedMessage } from './flight-recorder.ts';
 
 /** Fits a message of 4 MB. A body above this limit is truncated, which its length reveals. */
 const MAX_BODY_BYTES = 8 << 20;

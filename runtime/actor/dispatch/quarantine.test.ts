@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { OP } from '../messaging/wire.ts';
-import { DeadLetters } from '../supervision/records/dead-letters.ts';
-import { VirtualClock } from '../testing/virtual-clock.ts';
+import { OP } from '../../messaging/wire.ts';
+import { DeadLetters } from '../../supervision/records/dead-letters.ts';
+import { VirtualClock } from '../../testing/virtual-clock.ts';
 import { Quarantine } from './quarantine.ts';
 
 test('of messages that look alike, only one that crashed the actor twice is refused, and none crashes it four times', () => {

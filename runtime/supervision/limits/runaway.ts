@@ -1,4 +1,4 @@
-import type { RecorderReading } from '../actor/flight-recorder.ts';
+import type { RecorderReading } from '../../actor/vitals/flight-recorder.ts';
 
 /**
  * The interval of checks, each of which reads one small file. Once a second is too rare: a loop can take a gigabyte in

@@ -1,6 +1,6 @@
-import type { RecorderReading } from '../actor/flight-recorder.ts';
-import { CodedError } from '../errors.ts';
-import type { LimitNames, ThreadLimits } from './child-spec.ts';
+import type { RecorderReading } from '../../actor/vitals/flight-recorder.ts';
+import { CodedError } from '../../errors.ts';
+import type { LimitNames, ThreadLimits } from '../child-spec.ts';
 import { checkIntervalMs, OwnTime, type ThreadUsage, UNKNOWN_USAGE } from './own-time.ts';
 
 /** The interval of heartbeats and checks for a thread with these limits. */

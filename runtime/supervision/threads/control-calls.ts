@@ -1,6 +1,6 @@
-import { afterAwake, type Clock } from '../clock.ts';
-import { CodedError } from '../errors.ts';
-import { afterOwnTime, type ThreadUsage } from './own-time.ts';
+import { afterAwake, type Clock } from '../../clock.ts';
+import { CodedError } from '../../errors.ts';
+import { afterOwnTime, type ThreadUsage } from '../limits/own-time.ts';
 
 /** Ends the comlink calls to one thread at its death or their deadline, because a call to a dead thread never settles. */
 export class ControlCalls {

@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../clock.ts';
-import { CodedError } from '../errors.ts';
-import type { Mailbox } from '../messaging/mailbox.ts';
-import type { Lane } from '../messaging/protocol.ts';
+import type { Clock } from '../../clock.ts';
+import { CodedError } from '../../errors.ts';
+import type { Mailbox } from '../../messaging/mailbox.ts';
+import type { Lane } from '../../messaging/protocol.ts';
 
 /** How long a handler may wait. */
 export interface HandlerLimit {

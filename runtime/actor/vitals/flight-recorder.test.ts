@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { OP } from '../messaging/wire.ts';
+import { OP } from '../../messaging/wire.ts';
 import { createRecorderMemory, FlightRecorder, readBlamed, readMessages, readThreadStats } from './flight-recorder.ts';
 
 const NAMES = ['main', 'rpc', 'p2p'];

@@ -10,17 +10,17 @@ import {
   resultOf,
   type WorkerControl,
   type WorkerStart,
-} from '../actor/control.ts';
-import type { ThreadFault } from '../actor/fault.ts';
-import { createRecorderMemory } from '../actor/flight-recorder.ts';
-import { requireSameBuild } from '../build-identity.ts';
-import { EXTENSION } from '../built.ts';
-import type { Clock } from '../clock.ts';
-import { CodedError, fromErrorRecord, toErrorRecord } from '../errors.ts';
-import type { LogLevel } from '../logging/logging.ts';
-import { suspendHeapSize } from '../v8-flags.ts';
+} from '../../actor/control.ts';
+import type { ThreadFault } from '../../actor/fault.ts';
+import { createRecorderMemory } from '../../actor/vitals/flight-recorder.ts';
+import { requireSameBuild } from '../../build-identity.ts';
+import { EXTENSION } from '../../built.ts';
+import type { Clock } from '../../clock.ts';
+import { CodedError, fromErrorRecord, toErrorRecord } from '../../errors.ts';
+import type { LogLevel } from '../../logging/logging.ts';
+import { suspendHeapSize } from '../../v8-flags.ts';
+import { afterOwnTime, type ThreadUsage } from '../limits/own-time.ts';
 import { ControlCalls } from './control-calls.ts';
-import { afterOwnTime, type ThreadUsage } from './own-time.ts';
 import { measureWorker } from './thread-memory.ts';
 import { readUsage, readUsageWithAsyncIo } from './thread-usage.ts';
 import { givenHeapFlags, leaveDeletedDirectory, residentBytes } from './worker-process.ts';
@@ -150,7 +150,7 @@ export class WorkerThread implements ActorThread {
     this.#name = start.name;
     this.#options = options;
     const workerData: WorkerStart = { ...start, box: this.box };
-    this.#worker = createWorker(new URL(options.entry ?? `../worker${EXTENSION}`, import.meta.url), {
+    this.#worker = createWorker(new URL(options.entry ?? `../../worker${EXTENSION}`, import.meta.url), {
       name: start.name,
       workerData,
       resourceLimits: {

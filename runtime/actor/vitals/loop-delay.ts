@@ -1,5 +1,5 @@
 import { createHistogram } from 'node:perf_hooks';
-import { systemClock } from '../clock.ts';
+import { systemClock } from '../../clock.ts';
 
 /** A timer that is this late shows a thread that is worth watching more closely. */
 const SUSPICIOUS_MS = 100;

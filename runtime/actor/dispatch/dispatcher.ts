@@ -1,15 +1,15 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../clock.ts';
-import { hasCode, isTrap, isUnexpected, toErrorRecord } from '../errors.ts';
-import type { Link } from '../messaging/link.ts';
-import type { Lane } from '../messaging/protocol.ts';
-import type { WireEnvelope } from '../messaging/wire.ts';
-import type { SpanRecorder } from '../tracing/recorder.ts';
-import { RateLimiter } from '../util/rate-limiter.ts';
-import type { Envelope } from './actor.ts';
-import type { BoxedMessage, FlightRecorder } from './flight-recorder.ts';
+import type { Clock } from '../../clock.ts';
+import { hasCode, isTrap, isUnexpected, toErrorRecord } from '../../errors.ts';
+import type { Link } from '../../messaging/link.ts';
+import type { Lane } from '../../messaging/protocol.ts';
+import type { WireEnvelope } from '../../messaging/wire.ts';
+import type { SpanRecorder } from '../../tracing/recorder.ts';
+import { RateLimiter } from '../../util/rate-limiter.ts';
+import type { Envelope } from '../actor.ts';
+import type { BoxedMessage, FlightRecorder } from '../vitals/flight-recorder.ts';
+import type { HostMetrics } from '../vitals/host-metrics.ts';
 import type { HangDetector } from './hang-detector.ts';
-import type { HostMetrics } from './host-metrics.ts';
 import type { Quarantine } from './quarantine.ts';
 
 export type Handler = (body: object, envelope: Envelope) => unknown;

@@ -1,6 +1,6 @@
-import { createRecorderMemory } from '../actor/flight-recorder.ts';
-import { CodedError, toErrorRecord } from '../errors.ts';
-import { failureOf } from './incarnation.ts';
+import { createRecorderMemory } from '../../actor/vitals/flight-recorder.ts';
+import { CodedError, toErrorRecord } from '../../errors.ts';
+import { failureOf } from '../incarnation.ts';
 import type { ActorThread } from './thread.ts';
 
 /** Stands for a thread that could not be created, so that this is handled and reported like any crash of its actor. */

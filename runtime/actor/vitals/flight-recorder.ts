@@ -1,5 +1,5 @@
 import { getHeapStatistics } from 'node:v8';
-import type { Op } from '../messaging/wire.ts';
+import type { Op } from '../../messaging/wire.ts';
 
 /**
  * The data that a thread keeps in shared memory: its heartbeat, its statistics and the last messages that it started to

@@ -1,7 +1,7 @@
 import { getHeapStatistics } from 'node:v8';
 import type { Registry } from 'prom-client';
-import { LANES, type Lane } from '../messaging/protocol.ts';
-import { metricFactory, plainMetricFactory } from '../metrics/metric-factory.ts';
+import { LANES, type Lane } from '../../messaging/protocol.ts';
+import { metricFactory, plainMetricFactory } from '../../metrics/metric-factory.ts';
 import type { FlightRecorder } from './flight-recorder.ts';
 import type { LoopDelay } from './loop-delay.ts';
 import { readTaskStat } from './task-stat.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { createRecorderMemory, readThreadStats } from '../actor/flight-recorder.ts';
-import { VirtualClock } from '../testing/virtual-clock.ts';
+import { createRecorderMemory, readThreadStats } from '../../actor/vitals/flight-recorder.ts';
+import { VirtualClock } from '../../testing/virtual-clock.ts';
 import { afterOwnTime, MAX_WAIT_MS, type ThreadUsage, WATCH_MS } from './own-time.ts';
 import { Watchdog } from './watchdog.ts';
 

@@ -1,7 +1,7 @@
-import { numbered } from '../messaging/numbering.ts';
-import type { Protocol } from '../messaging/protocol.ts';
-import { OP, type Op } from '../messaging/wire.ts';
-import type { Behaviour } from './behaviour.ts';
+import { numbered } from '../../messaging/numbering.ts';
+import type { Protocol } from '../../messaging/protocol.ts';
+import { OP, type Op } from '../../messaging/wire.ts';
+import type { Behaviour } from '../behaviour.ts';
 import type { Handler, Route } from './dispatcher.ts';
 import { fingerprint } from './fingerprint.ts';
 
