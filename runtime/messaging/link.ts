@@ -151,12 +151,18 @@ export class Link {
   }
 
   /** Sends a one-way message or an event. Returns false if it was dropped. */
-  tell(op: Op, type: number, lane: Lane, body: object, trace: string): boolean {
+  tell(op: Op, type: number, lane: Lane, body: object | string, trace: string): boolean {
     return this.#enqueue(lane, this.#envelope(op, type, 0, trace, 0, body));
   }
 
   /** Sends a request. Settles with the reply, the peer's error or a link error. */
-  ask(op: Op, type: number, lane: Lane, body: object, options: { timeoutMs: number; trace: string }): Promise<unknown> {
+  ask(
+    op: Op,
+    type: number,
+    lane: Lane,
+    body: object | string,
+    options: { timeoutMs: number; trace: string },
+  ): Promise<unknown> {
     const { clock, peer } = this.#options;
     if (this.#closed) return Promise.reject(restarted(peer));
     if (this.#asks.size >= MAX_PENDING_ASKS) return Promise.reject(full(peer));
@@ -169,7 +175,7 @@ export class Link {
   }
 
   /** Sends a reply. Replies need no window, because there is one per request and requests are limited. */
-  reply(id: number, body: object, trace: string): void {
+  reply(id: number, body: object | string, trace: string): void {
     if (!this.#closed) this.#push(this.#envelope(OP.reply, 0, id, trace, 0, body));
     if (body instanceof Uint8Array && body.length > LARGE_REPLY_BYTES) this.flush();
   }

@@ -1,17 +1,9 @@
 import { crc32 } from 'node:zlib';
 
-/** How much of a message is read. */
-interface Extent {
-  readonly values: number;
-  /** At each end of a string. */
-  readonly characters: number;
-  readonly readsAllBytes: boolean;
-}
-
-/** A sample takes a few µs at most. */
-const SAMPLE: Extent = { values: 24, characters: 16, readsAllBytes: false };
-const WHOLE: Extent = { values: Infinity, characters: Infinity, readsAllBytes: true };
-/** The bytes at each end of a binary field, where headers and signatures are. */
+/** The values in a sample, which takes a few µs at most. */
+const SAMPLE_VALUES = 24;
+/** How much is read at each end of a string, and of a binary field, where headers and signatures are. */
+const END_CHARACTERS = 16;
 const END_BYTES = 8;
 
 /** The multipliers of FNV-1a and of MurmurHash's finalizer. Two independent 32-bit hashes yield 51 bits. */
@@ -33,7 +25,7 @@ const words = new Int32Array(double.buffer);
  * @param isWhole if false, large content is only sampled
  */
 export function fingerprint(route: number, body: unknown, isWhole: boolean): number {
-  const walk = new Walk(isWhole ? WHOLE : SAMPLE);
+  const walk = new Walk(isWhole);
   walk.add(route);
   walk.visit(body);
   return walk.result;
@@ -45,14 +37,14 @@ export function isSample(hash: number): boolean {
 }
 
 class Walk {
-  readonly #extent: Extent;
+  readonly #isWhole: boolean;
   #low = FNV_OFFSET | 0;
   #high = FNV_OFFSET ^ MIX_PRIME;
   #visited = 0;
   #isSample = false;
 
-  constructor(extent: Extent) {
-    this.#extent = extent;
+  constructor(isWhole: boolean) {
+    this.#isWhole = isWhole;
   }
 
   get result(): number {
@@ -82,7 +74,7 @@ class Walk {
   #list(items: readonly unknown[]): void {
     this.add(items.length * 16 + TAG.object);
     let at = 0;
-    while (at < items.length && this.#visited < this.#extent.values) this.visit(items[at++]);
+    while (at < items.length && (this.#isWhole || this.#visited < SAMPLE_VALUES)) this.visit(items[at++]);
     this.#isSample ||= at < items.length;
   }
 
@@ -102,11 +94,11 @@ class Walk {
 
   #text(text: string): void {
     const { length } = text;
-    const end = Math.min(length, this.#extent.characters);
+    const end = Math.min(length, END_CHARACTERS);
     this.add(length * 16 + TAG.string);
     for (let i = 0; i < end; i++) this.add(text.charCodeAt(i));
     for (let i = Math.max(end, length - end); i < length; i++) this.add(text.charCodeAt(i));
-    this.#isSample ||= length > 2 * end;
+    if (length > 2 * end) this.#middle(text);
   }
 
   #bytes(bytes: Uint8Array): void {
@@ -115,8 +107,11 @@ class Walk {
     this.add(length * 16 + TAG.bytes);
     for (let i = 0; i < end; i++) this.add(bytes[i]!);
     for (let i = Math.max(end, length - end); i < length; i++) this.add(bytes[i]!);
-    if (length <= 2 * end) return;
-    if (this.#extent.readsAllBytes) this.add(crc32(bytes));
+    if (length > 2 * end) this.#middle(bytes);
+  }
+
+  #middle(content: string | Uint8Array): void {
+    if (this.#isWhole) this.add(crc32(content));
     else this.#isSample = true;
   }
 }

@@ -33,7 +33,7 @@ export class Quarantine {
    * The fingerprint that identifies a message across incarnations. One that resembles a message which crashed the actor
    * is read in full. It is 0 for messages without a body, which cannot be told apart and are never quarantined.
    */
-  identify(route: number, body: object): number {
+  identify(route: number, body: object | string): number {
     if (isEmpty(body)) return 0;
     const hash = fingerprint(route, body, this.#readsWhole);
     return this.#until.has(hash) && isSample(hash) ? fingerprint(route, body, true) : hash;
@@ -55,8 +55,8 @@ export class Quarantine {
   }
 }
 
-function isEmpty(body: object): boolean {
-  return (Array.isArray(body) || body instanceof Uint8Array ? body : Object.keys(body)).length === 0;
+function isEmpty(body: object | string): boolean {
+  return (typeof body === 'string' || body instanceof Uint8Array ? body : Object.keys(body)).length === 0;
 }
 
 function packed(body: unknown): Uint8Array {

@@ -1,6 +1,7 @@
-/** The form of any other value: the bytes of V8's serializer, on which `structuredClone` is built. */
+/** The form of a value that is not JSON: the bytes of V8's serializer, on which `structuredClone` is built. */
 import { types } from 'node:util';
 import { Deserializer, Serializer } from 'node:v8';
+import { hasGetter } from './json.ts';
 
 /** The receiver decodes recursively, and the main thread has a smaller stack than an actor's. */
 const MAX_DEPTH = 1_000;
@@ -78,8 +79,7 @@ function isArrayOrPlain(value: object): boolean {
 /** The values of an object's properties, unless it may have a getter. */
 function dataOf(value: object): unknown[] | undefined {
   if (Array.isArray(value) && value.length > MAX_SEARCHED_LENGTH) return undefined;
-  const hasGetter = Object.keys(value).some((key) => Object.getOwnPropertyDescriptor(value, key)!.get);
-  return hasGetter ? undefined : Object.values(value);
+  return Object.keys(value).some((key) => hasGetter(value, key)) ? undefined : Object.values(value);
 }
 
 /** False for a `DOMException`. */

@@ -3,17 +3,18 @@
  * it cannot change afterwards, and only its own call can fail.
  */
 import { CodedError } from '../../errors.ts';
-import { type Compact, fromCompact, toCompact } from './compact.ts';
+import { isExactJson } from './json.ts';
 import { deserialize, serialize } from './serialized.ts';
 
-export type Packed = Compact | Uint8Array;
+/** JSON text, in which `{}` is empty so that the quarantine sees no body, or the bytes of V8's serializer. */
+export type Packed = string | Uint8Array;
 
 /** @param subject names the message in the error @throws VALUE_UNSUPPORTED */
 export function packValue(value: unknown, subject: string, maxBytes: number): Packed {
   try {
-    const packed = toCompact(value) ?? serialize(value);
+    const packed = isExactJson(value) ? JSON.stringify(value) : serialize(value);
     if (packed.length > maxBytes) throw new Error(`it has ${packed.length} bytes, and its receiver takes ${maxBytes}`);
-    return packed;
+    return packed === '{}' ? '' : packed;
   } catch (cause) {
     const reason = String((cause as Error | null)?.message)
       .slice(-200)
@@ -24,5 +25,5 @@ export function packValue(value: unknown, subject: string, maxBytes: number): Pa
 }
 
 export function unpackValue(packed: unknown): unknown {
-  return Array.isArray(packed) ? fromCompact(packed) : deserialize(packed as Uint8Array);
+  return typeof packed === 'string' ? JSON.parse(packed || '{}') : deserialize(packed as Uint8Array);
 }
