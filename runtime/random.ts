@@ -1,4 +1,12 @@
-import { randomBytes, randomInt } from 'node:crypto';
+import { createRequire } from 'node:module';
+
+let loaded: typeof import('node:crypto') | undefined;
+
+/** Loaded on first use, because it takes a twentieth of the start of a program's actor, which never needs it. */
+function crypto(): typeof import('node:crypto') {
+  loaded ??= createRequire(import.meta.url)('node:crypto');
+  return loaded!;
+}
 
 /** An injectable source of randomness. It is cryptographic in a node and seeded in a simulation. */
 export interface Random {
@@ -10,9 +18,9 @@ export interface Random {
 
 /** The system's cryptographic source. */
 export const systemRandom: Random = {
-  bytes: (size) => randomBytes(size),
+  bytes: (size) => crypto().randomBytes(size),
   // 47 bits are all a fraction needs and fit a double exactly. `randomInt` draws from a cache, unlike `randomBytes`.
-  fraction: () => randomInt(2 ** 47) / 2 ** 47,
+  fraction: () => crypto().randomInt(2 ** 47) / 2 ** 47,
 };
 
 /**

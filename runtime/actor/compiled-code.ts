@@ -12,21 +12,22 @@ const SUM_BYTES = 4;
 /**
  * Runs an actor's bundled script, using V8's code cache from an earlier thread or process. Compiling takes a fifth of a
  * node's start-up time. V8 rejects a cache that was made by another version or with other flags.
- * @param url the script: ASCII text without import(). It can use `require`, `moduleUrl` (its own URL) and `keepCode`,
- * which it calls once the actor has started.
+ * @param url the script: ASCII text without import(). It can use `require`, `importModule`, `moduleUrl` (its own URL)
+ * and `keepCode`, which it calls once the actor has started.
  */
 export function runCompiled(url: URL): void {
   const file = fileURLToPath(url);
   const require = createRequire(url);
+  const importModule = (specifier: string): Promise<unknown> => import(specifier);
   if (process.sourceMapsEnabled) {
     // Node applies source maps only to files that its own loaders have read.
-    Object.assign(globalThis, { moduleUrl: url.href, keepCode: () => undefined });
+    Object.assign(globalThis, { importModule, moduleUrl: url.href, keepCode: () => undefined });
     require(file);
     return;
   }
   const kept = join(dirname(file), 'compiled', `${basename(file)}.${process.version}-${process.arch}`);
   const { script, wasCached } = compile(file, kept);
-  script.runInThisContext()(require, url.href, () => {
+  script.runInThisContext()(require, importModule, url.href, () => {
     // When several nodes start together, only the first one writes the cache.
     const isKept = wasCached ? !script.cachedDataRejected : readKept(kept) !== undefined;
     if (!isKept) keep(kept, script);
@@ -36,10 +37,13 @@ export function runCompiled(url: URL): void {
 /** A function of its own, so that no closure keeps the cached code in memory. */
 function compile(file: string, kept: string): { script: Script; wasCached: boolean } {
   const cachedData = readKept(kept);
-  const script = new Script(`(function (require, moduleUrl, keepCode) {${readFileSync(file, 'latin1')}\n})`, {
-    filename: file,
-    ...(cachedData && { cachedData }),
-  });
+  const script = new Script(
+    `(function (require, importModule, moduleUrl, keepCode) {${readFileSync(file, 'latin1')}\n})`,
+    {
+      filename: file,
+      ...(cachedData && { cachedData }),
+    },
+  );
   return { script, wasCached: cachedData !== undefined };
 }
 

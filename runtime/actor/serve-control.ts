@@ -1,5 +1,4 @@
 /** The actor's side of the supervisor's control calls. */
-import { randomBytes } from 'node:crypto';
 import type { Logger } from 'pino';
 import { type Clock, systemClock } from '../clock.ts';
 import { CodedError, isUnexpected, toErrorRecord } from '../errors.ts';
@@ -95,7 +94,7 @@ function requireName({ name, module }: WorkerStart, protocol: Protocol): void {
 async function recorderOf({ name, tracing }: WorkerStart): Promise<SpanRecorder | undefined> {
   if (tracing === undefined) return undefined;
   const { SpanRecorder } = await import('../tracing/recorder.ts');
-  return new SpanRecorder(name, systemClock, randomBytes(4).toString('hex'), tracing);
+  return new SpanRecorder(name, systemClock, Buffer.from(systemRandom.bytes(4)).toString('hex'), tracing);
 }
 
 function createHost(

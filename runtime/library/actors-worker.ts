@@ -1,7 +1,4 @@
-/** The entry point of a thread that `supervise` starts. */
-import { serveActor } from '../actor/serve-actor.ts';
-import { forwardConsole } from '../logging/console.ts';
-import { loadActor } from './load-actor.ts';
+/** The entry point of a thread that `supervise` starts. The bundle has its own (scripts/build/bundle.mjs). */
+import { serveProgram } from './serve-program.ts';
 
-forwardConsole();
-serveActor(loadActor);
+serveProgram((url) => import(url));

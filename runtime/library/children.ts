@@ -3,10 +3,8 @@ import { EXTENSION } from '../built.ts';
 import type { Protocol } from '../messaging/protocol.ts';
 import type { ChildSpec } from '../supervision/child-spec.ts';
 import { mainProtocol } from '../supervision/main-protocol.ts';
-import { InlineThread } from '../supervision/threads/inline-thread.ts';
-import { type Threads, workerThreads } from '../supervision/threads/thread.ts';
 import { invalidSpec } from './checks.ts';
-import { type ActorSetup, loadActor } from './load-actor.ts';
+import type { ActorSetup } from './load-actor.ts';
 import { createRoster, MAX_VALUE_BYTES, type Roster } from './roster.ts';
 import { checkChildren } from './schemas.ts';
 import type { ChildOptions } from './system-types.ts';
@@ -20,7 +18,8 @@ interface Children {
   readonly specs: ChildSpec[];
   readonly protocols: Protocol[];
   readonly roster: Roster;
-  readonly threads: Threads;
+  /** The actors that run on the calling thread, by name. */
+  readonly inline: ReadonlyMap<string, unknown>;
 }
 
 /** @throws ACTOR_SPEC_INVALID */
@@ -71,18 +70,8 @@ export function prepareChildren(given: readonly ChildOptions[]): Children {
       limits,
     };
   });
-  const threads = threadsFor(new Map(children.map(({ protocol, actor }) => [protocol.name, actor])));
-  return { specs, protocols: children.map(({ protocol }) => protocol), roster, threads };
-}
-
-/** @param actors those that run on the calling thread, by name */
-function threadsFor(actors: ReadonlyMap<string, unknown>): Threads {
-  return {
-    ...workerThreads,
-    create(start, options) {
-      const actor = actors.get(start.name);
-      if (actor === undefined) return workerThreads.create(start, options);
-      return new InlineThread(start, options, { load: (own) => loadActor(own, actor), started: () => undefined });
-    },
-  };
+  const inline = new Map(
+    children.flatMap(({ protocol, actor }) => (actor === undefined ? [] : [[protocol.name, actor] as const])),
+  );
+  return { specs, protocols: children.map(({ protocol }) => protocol), roster, inline };
 }

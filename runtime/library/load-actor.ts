@@ -20,17 +20,22 @@ export interface ActorSetup {
   readonly shutdownMs: number;
 }
 
+export interface ActorSource {
+  importModule(url: string): Promise<{ default?: unknown }>;
+  readonly ownsThread: boolean;
+}
+
 type AnyActor = Actor<Protocol, unknown>;
 type Definition = ActorDefinition<Protocol, unknown>;
 type Declared = Pick<Definition, 'protocol' | 'uses' | 'listens'>;
 
-/** @param given the actor, unless it is to be imported @throws ACTOR_SPEC_INVALID, or the module's wrapped error */
+/** @throws ACTOR_SPEC_INVALID, or the module's wrapped error */
 export async function loadActor(
   { name, module, config }: WorkerStart,
-  given?: unknown,
+  { importModule, ownsThread }: ActorSource,
 ): Promise<{ default: Definition }> {
   const { roster, handlerLimit } = config as ActorSetup;
-  const actor: AnyActor | undefined = given ?? (await import(module).catch(throwWrapped)).default;
+  const actor = (await importModule(module).catch(throwWrapped)).default as AnyActor | undefined;
   if (actor === undefined) throw invalidSpec(`${module} has no default export. Export the result of defineActor().`);
   const declared = checkActor(actor, name);
   const supervised = (peer: Protocol): Protocol => {
@@ -49,7 +54,7 @@ export async function loadActor(
   requireImplemented(protocol, declared.protocol);
   const start: Definition['start'] = (context) => {
     // A transient actor may send its result and exit in one turn.
-    if (given === undefined) process.once('exit', () => context.links!.flush());
+    if (ownsThread) process.once('exit', () => context.links!.flush());
     return startActor(actor, declared, context).catch(throwWrapped);
   };
   return { default: { protocol, ...peers, handlerLimit, hasOpaqueBodies: true, start } };

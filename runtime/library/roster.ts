@@ -28,7 +28,7 @@ export function findMember(roster: Roster, name: string): Member | undefined {
 }
 
 export function isStopped({ stopped }: Member): boolean {
-  return Atomics.load(stopped, 0) === 1;
+  return stopped[0] === 1;
 }
 
 export function setStopped({ stopped }: Member, value: boolean): void {
@@ -44,5 +44,5 @@ export function setListens(roster: Roster, listener: string, emitters: readonly 
 
 /** The actors that should get an emitter's events. */
 export function listenersOf(roster: Roster, { listeners }: Member): Member[] {
-  return roster.filter((member, index) => Atomics.load(listeners, index) === 1 && !isStopped(member));
+  return roster.filter((member, index) => listeners[index] === 1 && !isStopped(member));
 }

@@ -93,25 +93,21 @@ export class Sender {
   #handleOf(to: Member): ActorHandle<Protocol> {
     const { protocol, maxBytes } = to;
     const link = (): Link | undefined => this.#linkTo(to);
+    const rethrow = (caught: CodedError): never => {
+      const error = unwrapError(caught);
+      throw error === caught && error.code === 'ACTOR_RESTARTED' && this.#isGone(to) ? this.#refusal(to) : error;
+    };
     return {
       tell: (type, body, trace) => {
         const index = numberOf(protocol, 'tell', type, body);
         const packed = packValue(body, type, maxBytes);
         return link()?.tell(OP.tell, index, protocol.tell[type]!.lane, packed, traceOf(trace)) || this.#warn(to, type);
       },
-      ask: async (type, body, options) => {
-        const index = numberOf(protocol, 'ask', type, body);
-        const { lane, timeoutMs } = protocol.ask[type]!;
-        const settings = { timeoutMs: checkedTimeout(options?.timeoutMs ?? timeoutMs), trace: traceOf(options?.trace) };
-        const packed = packValue(body, type, maxBytes);
-        const reply = link()?.ask(OP.ask, index, lane, packed, settings);
-        if (reply === undefined) throw this.#refusal(to);
+      ask: (type, body, options) => {
         try {
-          return unpackValue(await reply) as never;
-        } catch (caught) {
-          const error = unwrapError(caught as CodedError);
-          const hasEnded = error === caught && error.code === 'ACTOR_RESTARTED' && link() === undefined;
-          throw hasEnded ? this.#refusal(to) : error;
+          return this.#request(to, type, body, options).then(unpackValue, rethrow) as Promise<never>;
+        } catch (error) {
+          return Promise.reject(error);
         }
       },
       room: (timeoutMs) => this.#waitForRoom(to, () => [to], timeoutMs),
@@ -119,6 +115,21 @@ export class Sender {
         return link()?.ready ?? false;
       },
     };
+  }
+
+  #request(
+    to: Member,
+    type: string,
+    body: unknown,
+    options?: { timeoutMs?: number; trace?: string },
+  ): Promise<unknown> {
+    const index = numberOf(to.protocol, 'ask', type, body);
+    const { lane, timeoutMs } = to.protocol.ask[type]!;
+    const settings = { timeoutMs: checkedTimeout(options?.timeoutMs ?? timeoutMs), trace: traceOf(options?.trace) };
+    const packed = packValue(body, type, to.maxBytes);
+    const link = this.#linkTo(to);
+    if (link === undefined) throw this.#refusal(to);
+    return link.ask(OP.ask, index, lane, packed, settings);
   }
 
   #linkTo(to: Member): Link | undefined {

@@ -8,6 +8,7 @@ import { systemRandom } from '../random.ts';
 import { Deliveries } from '../supervision/deliveries.ts';
 import { mainProtocol } from '../supervision/main-protocol.ts';
 import { Supervisor } from '../supervision/supervisor.ts';
+import { workerThreads } from '../supervision/threads/thread.ts';
 import { SerialQueue } from '../util/serial-queue.ts';
 import { Callbacks } from './callbacks.ts';
 import { invalidSpec } from './checks.ts';
@@ -24,7 +25,7 @@ export async function startSystem(children: readonly ChildOptions[], options: Su
   // A module that supervised itself would otherwise start threads without end.
   if (workerData?.box instanceof SharedArrayBuffer)
     throw invalidSpec("Call supervise() on the main thread. In an actor's module, test isMainThread.");
-  const { specs, protocols, roster, threads } = prepareChildren(children);
+  const { specs, protocols, roster, inline } = prepareChildren(children);
   const { maxRestarts, restartPeriodMs, logLevel: level } = checkOptions(options, 'options');
   listenersCheck(protocols)(options.on, 'options.on');
   const emitters = Object.keys(options.on ?? {});
@@ -50,7 +51,8 @@ export async function startSystem(children: readonly ChildOptions[], options: Su
     software: 'potoroo/actors',
     crashes: null,
     deadLetters: null,
-    threads,
+    threads:
+      inline.size === 0 ? workerThreads : (await import('./inline-actors.ts')).withInlineActors(workerThreads, inline),
     deliveries,
     onDeath(name, death, willRestart) {
       if (!willRestart) setStopped(findMember(roster, name)!, true);

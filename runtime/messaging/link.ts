@@ -152,7 +152,8 @@ export class Link {
 
   /** Sends a one-way message or an event. Returns false if it was dropped. */
   tell(op: Op, type: number, lane: Lane, body: object | string, trace: string): boolean {
-    return this.#enqueue(lane, this.#envelope(op, type, 0, trace, 0, body));
+    const sentUs = Math.round(this.#options.clock.monotonicMs() * 1_000);
+    return this.#enqueue(lane, { op, type, id: 0, trace, sentUs, deadlineMs: 0, weight: estimateSize(body), body });
   }
 
   /** Sends a request. Settles with the reply, the peer's error or a link error. */
@@ -168,20 +169,22 @@ export class Link {
     if (this.#asks.size >= MAX_PENDING_ASKS) return Promise.reject(full(peer));
     const id = this.#nextAsk++;
     const { timeoutMs, trace } = options;
-    const deadlineMs = clock.monotonicMs() + timeoutMs;
-    if (!this.#enqueue(lane, this.#envelope(op, type, id, trace, deadlineMs, body)))
+    const nowMs = clock.monotonicMs();
+    const sentUs = Math.round(nowMs * 1_000);
+    const deadlineMs = nowMs + timeoutMs;
+    if (!this.#enqueue(lane, { op, type, id, trace, sentUs, deadlineMs, weight: estimateSize(body), body }))
       return Promise.reject(this.isOpen ? full(peer) : restarted(peer));
     return new Promise((resolve, reject) => this.#asks.add(id, { timeoutMs, deadlineMs, resolve, reject }));
   }
 
   /** Sends a reply. Replies need no window, because there is one per request and requests are limited. */
   reply(id: number, body: object | string, trace: string): void {
-    if (!this.#closed) this.#push(this.#envelope(OP.reply, 0, id, trace, 0, body));
+    if (!this.#closed) this.#push(response(OP.reply, id, trace, body));
     if (body instanceof Uint8Array && body.length > LARGE_REPLY_BYTES) this.flush();
   }
 
   refuse(id: number, error: ErrorRecord, trace: string): void {
-    if (!this.#closed) this.#push(this.#envelope(OP.error, 0, id, trace, 0, errorBody(error)));
+    if (!this.#closed) this.#push(response(OP.error, id, trace, errorBody(error)));
   }
 
   /** Sends this turn's frame now. */
@@ -222,15 +225,9 @@ export class Link {
     this.#options.events.closed(byUs);
   }
 
-  #envelope(op: Op, type: number, id: number, trace: string, deadlineMs: number, body: unknown): WireEnvelope {
-    const sentUs = Number(this.#options.clock.monotonicNs() / 1000n);
-    return { op, type, id, trace, sentUs, deadlineMs, weight: 0, body };
-  }
-
   #enqueue(lane: Lane, envelope: WireEnvelope): boolean {
     if (this.#closed) return this.#drop(lane, 'peer_down');
     const send = this.#send[lane];
-    envelope.weight = estimateSize(envelope.body);
     if (!mayWait(lane, send, envelope.weight)) return this.#drop(lane, 'waiting_room_full');
     if (this.#sent?.accept(kindOf(envelope.op)) === false) return this.#drop(lane, 'peer_down');
     if (send.waiting.length === 0 && hasRoom(lane, send, envelope.weight)) {
@@ -323,6 +320,10 @@ export class Link {
     const due = receive.handled * CREDIT_PART >= WINDOW[lane].messages || receive.bytes >= CREDIT_RESIDUE;
     if (!this.#closed && due) this.#flushSoon();
   }
+}
+
+function response(op: Op, id: number, trace: string, body: unknown): WireEnvelope {
+  return { op, type: 0, id, trace, sentUs: 0, deadlineMs: 0, weight: 0, body };
 }
 
 function kindOf(op: Op): Kind {

@@ -17,17 +17,31 @@ const TURN_MESSAGES = 64;
 /** A turn also ends after this time, because the replies of its handlers are sent only afterwards. */
 const TURN_MS = 20;
 
+interface LaneState {
+  readonly queue: MailboxEntry[];
+  busy: number;
+  parallel: number;
+}
+
+function newLane(): LaneState {
+  return { queue: [], busy: 0, parallel: 1 };
+}
+
 /**
  * Schedules the messages of one actor. The highest lane goes first, messages in a lane start in order, and at most
  * `parallel[lane]` are in progress. The mailbox has no limit of its own, because the senders' windows bound its size
  * (link.ts).
  */
 export class Mailbox {
-  readonly #queues: Record<Lane, MailboxEntry[]> = { control: [], high: [], normal: [], bulk: [] };
-  readonly #busy: Record<Lane, number> = { control: 0, high: 0, normal: 0, bulk: 0 };
+  readonly #lanes: Record<Lane, LaneState> = {
+    control: newLane(),
+    high: newLane(),
+    normal: newLane(),
+    bulk: newLane(),
+  };
+  readonly #byPriority = LANES.map((lane) => this.#lanes[lane]);
   readonly #schedule: (task: () => void, mustYield: boolean) => void;
   readonly #clock: Clock;
-  #parallel: Partial<Record<Lane, number>> = {};
   #state: 'new' | 'open' | 'closed' = 'new';
   #scheduled = false;
 
@@ -38,7 +52,7 @@ export class Mailbox {
 
   /** Starts delivery. Messages are queued until then. */
   open(parallel: Partial<Record<Lane, number>>): void {
-    this.#parallel = parallel;
+    for (const lane of LANES) this.#lanes[lane].parallel = parallel[lane] ?? 1;
     if (this.#state === 'new') this.#state = 'open';
     this.#wake();
   }
@@ -46,28 +60,27 @@ export class Mailbox {
   /** Stops delivery permanently and discards queued messages. */
   close(): void {
     this.#state = 'closed';
-    for (const lane of LANES) this.#queues[lane].length = 0;
+    for (const lane of LANES) this.#lanes[lane].queue.length = 0;
   }
 
   put(letter: MailboxEntry): void {
-    this.#queues[letter.lane].push(letter);
+    this.#lanes[letter.lane].queue.push(letter);
     this.#wake();
   }
 
   /** Messages waiting in all lanes. */
   get size(): number {
-    const { control, high, normal, bulk } = this.#queues;
-    return control.length + high.length + normal.length + bulk.length;
+    return this.#byPriority.reduce((sum, { queue }) => sum + queue.length, 0);
   }
 
   /** Messages waiting in a lane. */
   depth(lane: Lane): number {
-    return this.#queues[lane].length;
+    return this.#lanes[lane].queue.length;
   }
 
   /** True if a request in this lane is past its deadline. */
   hasOverdue(lane: Lane, nowMs: number): boolean {
-    return this.#queues[lane].some(({ deadlineMs }) => deadlineMs > 0 && deadlineMs < nowMs);
+    return this.#lanes[lane].queue.some(({ deadlineMs }) => deadlineMs > 0 && deadlineMs < nowMs);
   }
 
   #wake(mustYield = false): void {
@@ -94,20 +107,15 @@ export class Mailbox {
 
   #next(): MailboxEntry | undefined {
     if (this.#state !== 'open') return undefined;
-    for (const lane of LANES) {
-      if (this.#queues[lane].length > 0 && this.#busy[lane] < (this.#parallel[lane] ?? 1)) {
-        return this.#queues[lane].shift();
-      }
-    }
-    return undefined;
+    return this.#byPriority.find(({ queue, busy, parallel }) => queue.length > 0 && busy < parallel)?.queue.shift();
   }
 
   #serve(letter: MailboxEntry): void {
     const pending = letter.run();
     if (!pending) return;
-    this.#busy[letter.lane]++;
+    this.#lanes[letter.lane].busy++;
     const done = (): void => {
-      this.#busy[letter.lane]--;
+      this.#lanes[letter.lane].busy--;
       if (this.depth(letter.lane) > 0) this.#wake();
     };
     pending.then(done, done);

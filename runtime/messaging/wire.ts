@@ -22,7 +22,7 @@ export interface WireEnvelope {
   /** The request id, or 0 for a one-way message or an event. */
   id: number;
   trace: string;
-  /** Process-wide monotonic clock at sending, µs. */
+  /** Process-wide monotonic clock at sending, µs. 0 for replies. */
   sentUs: number;
   /** The deadline of the request on the monotonic clock, or 0 for none. */
   deadlineMs: number;
@@ -48,8 +48,10 @@ export interface Frame {
   envelopes: WireEnvelope[];
 }
 
-const ENVELOPE_FIELDS = ['op', 'type', 'id', 'trace', 'sentUs', 'deadlineMs', 'weight', 'body'];
-const FRAME_FIELDS = ['from', 'to', 'hello', 'handled', 'weight', 'envelopes'];
+/** The items that a frame's header and each envelope take in its list. */
+const HEADER_ITEMS = 5;
+const ENVELOPE_ITEMS = 8;
+
 const ERROR_FIELDS = ['code', 'message', 'data'];
 
 /** The record shapes of a link: the same list, in the same order, on both ends. */
@@ -62,7 +64,7 @@ export function linkRecords(protocols: readonly Protocol[]): string[][] {
     seen.add(key);
     records.push([...fields]);
   };
-  for (const fields of [FRAME_FIELDS, ENVELOPE_FIELDS, ERROR_FIELDS]) add(fields);
+  add(ERROR_FIELDS);
   for (const protocol of [...protocols].sort((a, b) => (a.name < b.name ? -1 : 1))) {
     for (const spec of Object.values(protocol.tell)) add(spec.fields);
     for (const spec of Object.values(protocol.ask)) {
@@ -102,18 +104,43 @@ export function frameCodec(protocols: readonly Protocol[]): FrameCodec {
   return {
     encode(frame) {
       // Every frame is packed into the same buffer and then copied out, which reduces garbage.
-      const bytes = new Uint8Array(packr.pack(frame, RESET_BUFFER_MODE));
+      const bytes = new Uint8Array(packr.pack(flatten(frame), RESET_BUFFER_MODE));
       if (bytes.length > MAX_KEPT_BYTES) packr.useBuffer(Buffer.allocUnsafeSlow(Buffer.poolSize));
       return bytes;
     },
     decode(bytes) {
       try {
-        return packr.unpack(bytes) as Frame;
+        return unflatten(packr.unpack(bytes));
       } catch (cause) {
         throw new CodedError('FRAME_MALFORMED', 'a frame between threads cannot be decoded', {}, { cause });
       }
     },
   };
+}
+
+/** A frame is one list, because a record for each envelope is slower to write. */
+function flatten({ from, to, hello, handled, weight: credit, envelopes }: Frame): unknown[] {
+  const items: unknown[] = [from, to, hello, handled, credit];
+  for (const { op, type, id, trace, sentUs, deadlineMs, weight, body } of envelopes)
+    items.push(op, type, id, trace, sentUs, deadlineMs, weight, body);
+  return items;
+}
+
+function unflatten(items: never[]): Frame {
+  const envelopes: WireEnvelope[] = [];
+  for (let at = HEADER_ITEMS; at < items.length; at += ENVELOPE_ITEMS) {
+    envelopes.push({
+      op: items[at]!,
+      type: items[at + 1]!,
+      id: items[at + 2]!,
+      trace: items[at + 3]!,
+      sentUs: items[at + 4]!,
+      deadlineMs: items[at + 5]!,
+      weight: items[at + 6]!,
+      body: items[at + 7],
+    });
+  }
+  return { from: items[0]!, to: items[1]!, hello: items[2]!, handled: items[3]!, weight: items[4]!, envelopes };
 }
 
 /** Converts an error for sending between threads, with its keys in record order. */

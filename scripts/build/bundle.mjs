@@ -21,13 +21,14 @@ const ENTRIES = {
   'load-worker': 'local-network/load/load-worker.ts',
   'pin-genesis-process': 'config/pin-genesis-process.ts',
   'verify-worker': 'wasm/ed25519/verify-worker.ts',
-  'compiled-code': 'runtime/actor/compiled-code.ts',
   'extension-worker': 'sdk/extension/extension-worker.ts',
   'light-client': 'sdk/light-client.ts',
 };
 
 /** The actor library is bundled alone. Sharing code with the command would split it into twenty files for each thread. */
-const LIBRARY = { actors: 'runtime/index.ts', 'actors-worker': 'runtime/library/actors-worker.ts' };
+const LIBRARY = { actors: 'runtime/index.ts' };
+const LIBRARY_WORKER = `import { serveProgram } from './runtime/library/serve-program.ts';
+serveProgram(importModule, keepCode);`;
 
 /** Packages that load files from their own directory at run time. They are installed as `dependencies`. */
 const UNBUNDLED = ['piscina'];
@@ -97,8 +98,13 @@ export async function bundleThreads(dist) {
   const directory = join(dist, 'threads');
   const bundles = await Promise.all([
     bundle({ ...PARTS, outdir: directory, entryPoints: ENTRIES }),
+    // Every thread begins with this module, so it is one file.
+    bundle({ ...BUNDLE, format: 'esm', outdir: directory, entryPoints: ['runtime/actor/compiled-code.ts'] }),
     bundle({ ...PARTS, outdir: directory, entryPoints: LIBRARY, chunkNames: 'actors-[name]-[hash]' }),
-    compileScripts(directory, new Map(actors().map(([name, path]) => [name, entryOf(path)]))),
+    compileScripts(
+      directory,
+      new Map([...actors().map(([name, path]) => [name, entryOf(path)]), ['actors-worker', LIBRARY_WORKER]]),
+    ),
   ]);
   const files = stamp(bundles.flatMap(({ outputFiles }) => outputFiles));
   // Running nodes restart their actors from these files, so an edit that does not change them must leave them alone.

@@ -14,6 +14,8 @@ const NEEDED = [
       Registry: './lib/registry.js',
     },
   ],
+  // Pino loads this for transports, which we do not use.
+  [/[\\/]thread-stream[\\/]index\.js$/, {}],
   // Fastify and its plugins load this for test injection, which we do not use.
   [/[\\/]light-my-request[\\/]index\.js$/, {}],
 ];

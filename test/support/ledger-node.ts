@@ -122,7 +122,7 @@ export class LedgerNode {
 }
 
 function overWire<T>(body: T): T {
-  return codec.decode(codec.encode(body as Frame)) as T;
+  return codec.decode(codec.encode({ envelopes: [{ body }] } as Frame)).envelopes[0]!.body as T;
 }
 
 function envelope(): Envelope {

@@ -70,8 +70,7 @@ export class Dispatcher {
       if (wire.id !== 0) link.refuse(wire.id, toErrorRecord(refusal), wire.trace);
       return undefined;
     }
-    const nowUs = Number(clock.monotonicNs() / 1000n);
-    metrics.hop(from, Math.max(0, nowUs - wire.sentUs) / 1e6);
+    metrics.hop(from, Math.max(0, nowMs * 1_000 - wire.sentUs) / 1e6);
     metrics.handled(route.lane);
     return this.#run(link, wire, route, boxed);
   }

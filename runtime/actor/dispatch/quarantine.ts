@@ -56,7 +56,10 @@ export class Quarantine {
 }
 
 function isEmpty(body: object | string): boolean {
-  return (typeof body === 'string' || body instanceof Uint8Array ? body : Object.keys(body)).length === 0;
+  return (
+    (typeof body === 'string' || Array.isArray(body) || body instanceof Uint8Array ? body : Object.keys(body))
+      .length === 0
+  );
 }
 
 function packed(body: unknown): Uint8Array {

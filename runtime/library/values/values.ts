@@ -3,18 +3,19 @@
  * it cannot change afterwards, and only its own call can fail.
  */
 import { CodedError } from '../../errors.ts';
+import { fromFlat, toFlat } from './flat.ts';
 import { isExactJson } from './json.ts';
 import { deserialize, serialize } from './serialized.ts';
 
-/** JSON text, in which `{}` is empty so that the quarantine sees no body, or the bytes of V8's serializer. */
-export type Packed = string | Uint8Array;
+/** The cheapest exact form: a flat list, JSON text, or the bytes of V8's serializer. */
+export type Packed = unknown[] | string | Uint8Array;
 
 /** @param subject names the message in the error @throws VALUE_UNSUPPORTED */
 export function packValue(value: unknown, subject: string, maxBytes: number): Packed {
   try {
-    const packed = isExactJson(value) ? JSON.stringify(value) : serialize(value);
+    const packed = toFlat(value) ?? (isExactJson(value) ? JSON.stringify(value) : serialize(value));
     if (packed.length > maxBytes) throw new Error(`it has ${packed.length} bytes, and its receiver takes ${maxBytes}`);
-    return packed === '{}' ? '' : packed;
+    return packed;
   } catch (cause) {
     const reason = String((cause as Error | null)?.message)
       .slice(-200)
@@ -25,5 +26,6 @@ export function packValue(value: unknown, subject: string, maxBytes: number): Pa
 }
 
 export function unpackValue(packed: unknown): unknown {
-  return typeof packed === 'string' ? JSON.parse(packed || '{}') : deserialize(packed as Uint8Array);
+  if (Array.isArray(packed)) return fromFlat(packed);
+  return typeof packed === 'string' ? JSON.parse(packed) : deserialize(packed as Uint8Array);
 }
