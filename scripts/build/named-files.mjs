@@ -12,7 +12,7 @@ const LITERAL = /^(["'`])(.*)\1$/;
 /** Names that need not be in the package, or that cannot be resolved here. */
 const EXEMPT = [
   // Only an actor without a bundle is loaded from these two.
-  /^\.\.\/worker\.js$/,
+  /^\.\.\/\.\.\/worker\.js$/,
   /^actors\/\$\{\w+\}\/index\.js$/,
   // bundle.mjs writes one for every actor.
   /^threads\/\$\{\w+\}\.js$/,
