@@ -59,7 +59,7 @@ export class ValkeyServer {
   }
 
   get url(): string {
-    return `valkey://potoroo:PASSWORD@127.0.0.1:${this.port}`;
+    return `valkey://relays:PASSWORD@127.0.0.1:${this.port}`;
   }
 
   /** Starts the process, and resolves once it accepts connections. */
