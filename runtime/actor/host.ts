@@ -98,7 +98,10 @@ export class ActorHost {
         actor: name,
         clock,
         log,
-        mailbox: this.#mailbox,
+        mailbox: {
+          depth: (lane) => this.#mailbox.depth(lane),
+          hasOverdue: (lane, nowMs) => this.#mailbox.hasOverdue(lane, nowMs) || this.#links.hasOverdue(lane, nowMs),
+        },
         isExcused: () => this.#links.isWaiting || isWaitingForDisk(),
         fail: (error) => this.#fail(error),
       });

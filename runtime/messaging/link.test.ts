@@ -5,6 +5,7 @@ import { VirtualClock } from '../testing/virtual-clock.ts';
 import { memoryChannels } from './channel.ts';
 import { Link, type LinkEvents, WINDOW } from './link.ts';
 import type { Lane } from './protocol.ts';
+import { Tally } from './tally.ts';
 import { frameCodec, OP, type WireEnvelope } from './wire.ts';
 
 const LANE: Lane = 'bulk';
@@ -15,6 +16,7 @@ function pair(receive: (envelope: WireEnvelope, finished: () => void) => void) {
   const schedule = (task: () => void) => tasks.push(task);
   const clock = new VirtualClock();
   const channels = memoryChannels(schedule);
+  const memory = [new Tally().memory, new Tally().memory];
   let dropped = 0;
   const end = (index: 0 | 1, events: Partial<LinkEvents>): Link =>
     new Link({
@@ -23,6 +25,7 @@ function pair(receive: (envelope: WireEnvelope, finished: () => void) => void) {
       theirs: 1,
       subscriptions: index === 0 ? [] : [1],
       channel: channels[index],
+      tallies: { sent: memory[index]!, received: memory[1 - index]! },
       codec: frameCodec([echoProtocol]),
       clock,
       schedule,
@@ -117,4 +120,19 @@ test('after the handshake, each end knows which of its events the other handles'
   drain();
   assert.deepEqual([a.isSubscribed(0), a.isSubscribed(1)], [false, true]);
   assert.equal(b.isSubscribed(1), false);
+});
+
+test('the receiver can tell that a request is overdue behind a full window, until it arrives', () => {
+  const backlog: (() => void)[] = [];
+  const { a, b, drain } = pair((_, finished) => backlog.push(finished));
+  while (a.ready) tell(a, 1);
+  void a.ask(OP.ask, 0, LANE, { text: '' }, { timeoutMs: 1_000, trace: '' });
+  drain();
+  assert.deepEqual(
+    [b.hasOverdue(LANE, 999), b.hasOverdue(LANE, 1_001), b.hasOverdue('high', 1_001)],
+    [false, true, false],
+  );
+  for (const finished of backlog) finished();
+  drain();
+  assert.equal(b.hasOverdue(LANE, 1_001), false);
 });

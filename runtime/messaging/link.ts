@@ -145,6 +145,11 @@ export class Link {
     return this.#asks.size > 0;
   }
 
+  /** True if a request has passed its deadline in the peer's queue. */
+  hasOverdue(lane: Lane, nowMs: number): boolean {
+    return !this.#closed && this.#received?.hasOverdue(lane, nowMs) === true;
+  }
+
   /** False if the peer has no handler for this event. */
   isSubscribed(event: number): boolean {
     return this.#peerSubscriptions?.has(event) ?? true;
@@ -235,6 +240,7 @@ export class Link {
     } else {
       send.waiting.push(envelope);
       send.waitingBytes += envelope.weight;
+      if (envelope.id !== 0) this.#sent?.setQueue(lane, send.waiting);
     }
     return true;
   }
@@ -291,12 +297,14 @@ export class Link {
       const send = this.#send[lane];
       send.messages -= frame.handled[index] ?? 0;
       send.bytes -= frame.weight[index] ?? 0;
+      if (send.waiting.length === 0) return;
       while (send.waiting.length > 0 && hasRoom(lane, send, send.waiting[0]!.weight)) {
         const next = send.waiting.shift()!;
         send.waitingBytes -= next.weight;
         this.#dispatch(send, next);
-        if (send.waiting.length === 0) this.#options.events.drained();
       }
+      this.#sent?.setQueue(lane, send.waiting);
+      if (send.waiting.length === 0) this.#options.events.drained();
     });
   }
 

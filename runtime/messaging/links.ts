@@ -1,5 +1,6 @@
 import type { Clock } from '../clock.ts';
 import type { Link } from './link.ts';
+import type { Lane } from './protocol.ts';
 
 /** A condition is also checked this often, because it may depend on shared memory. */
 const RECHECK_MS = 100;
@@ -25,6 +26,10 @@ export class Links extends Map<string, Connection> {
   /** True while the actor waits for a peer: for room, or for a reply. */
   get isWaiting(): boolean {
     return this.#waiters.size > 0 || [...this.values()].some(({ link }) => link.hasPendingRequests);
+  }
+
+  hasOverdue(lane: Lane, nowMs: number): boolean {
+    return [...this.values()].some(({ link }) => link.hasOverdue(lane, nowMs));
   }
 
   /** Call this when a link has opened, has closed or has room again. */

@@ -1,8 +1,11 @@
+import { LANES, type Lane } from './protocol.ts';
+
 /** The counters of each kind of message. Each has one writer, apart from the seal. */
 const ACCEPTED = 0;
 const POSTED = 2;
 const FINISHED = 4;
 const COUNTERS = 6;
+const COUNTER_BYTES = COUNTERS * Int32Array.BYTES_PER_ELEMENT;
 
 /** Counters advance by two, and may wrap. The lowest bit of ACCEPTED is the seal, so that one operation decides both. */
 const STEP = 2;
@@ -25,10 +28,13 @@ export interface TallyMemory {
 export class Tally {
   readonly memory: SharedArrayBuffer;
   readonly #counts: Int32Array;
+  /** By lane: the earliest deadline of the requests in the sender's queue. 0 or Infinity if there are none. */
+  readonly #deadlines: Float64Array;
 
-  constructor(memory = new SharedArrayBuffer(COUNTERS * Int32Array.BYTES_PER_ELEMENT)) {
+  constructor(memory = new SharedArrayBuffer(COUNTER_BYTES + LANES.length * Float64Array.BYTES_PER_ELEMENT)) {
     this.memory = memory;
-    this.#counts = new Int32Array(memory);
+    this.#counts = new Int32Array(memory, 0, COUNTERS);
+    this.#deadlines = new Float64Array(memory, COUNTER_BYTES);
   }
 
   /** Counts a new message. Returns false if the receiver takes no more. */
@@ -44,6 +50,17 @@ export class Tally {
 
   finish(kind: Kind): void {
     Atomics.add(this.#counts, FINISHED + kind, STEP);
+  }
+
+  /** Records the deadlines of what waits at the sender, where the receiver's mailbox cannot see it. */
+  setQueue(lane: Lane, queue: readonly { readonly deadlineMs: number }[]): void {
+    let earliestMs = Infinity;
+    for (const { deadlineMs } of queue) if (deadlineMs > 0 && deadlineMs < earliestMs) earliestMs = deadlineMs;
+    this.#deadlines[LANES.indexOf(lane)] = earliestMs;
+  }
+
+  hasOverdue(lane: Lane, nowMs: number): boolean {
+    return (this.#deadlines[LANES.indexOf(lane)] || Infinity) < nowMs;
   }
 
   /** No message is accepted afterwards. */
