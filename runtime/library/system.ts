@@ -91,7 +91,8 @@ function controlsOf({ supervisor, deliveries, sender, callbacks, roster }: Parts
     return stopping;
   };
   const requireRunning = (): void => {
-    if (stopping) throw new CodedError('SUPERVISOR_STOPPED', 'The actors have been stopped. Call supervise() again.');
+    if (stopping !== undefined)
+      throw new CodedError('SUPERVISOR_STOPPED', 'The actors have been stopped. Call supervise() again.');
   };
   const command = (work: (member: Member) => Promise<void>) => (actor: Protocol | string) =>
     commands.run(() => {

@@ -20,6 +20,7 @@ serveActor(async ({ name }) => ({
     protocol: defineProtocol(name, {}),
     uses: [],
     listens: [],
+    // biome-ignore lint/nursery/noMisusedPromises: the host awaits it
     start: (context) => new ExtensionHost(context as Context<Protocol, ExtensionStart>, loadExtension),
   },
 }));

@@ -139,7 +139,7 @@ export class InlineThread implements ActorThread {
     const run = async (): Promise<T> => {
       // A worker gets each call in a task of its own.
       await new Promise<void>(afterIo);
-      if (this.#ending) throw (await this.died).reason;
+      if (this.#ending !== undefined) throw (await this.died).reason;
       return resultOf(await call());
     };
     return this.#calls.run(what, run, timeoutMs);

@@ -194,7 +194,7 @@ export class WorkerThread implements ActorThread {
   }
 
   measureMemory(): Promise<number | null> {
-    if (this.#ending) return Promise.resolve(null);
+    if (this.#ending !== undefined) return Promise.resolve(null);
     this.#measurement ??= measureWorker(this.#worker).finally(() => {
       this.#measurement = undefined;
     });
@@ -248,7 +248,7 @@ export class WorkerThread implements ActorThread {
 
   async #terminateWorker(): Promise<void> {
     // See `measureWorker`. A thread that does not answer could not be terminated either.
-    if (this.#measurement) await Promise.race([this.#measurement, this.died]);
+    if (this.#measurement !== undefined) await Promise.race([this.#measurement, this.died]);
     await this.#worker.terminate();
   }
 
