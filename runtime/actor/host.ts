@@ -198,6 +198,7 @@ export class ActorHost {
       events: {
         receive: (envelope) => this.#receive(binding.peer, link, routes, envelope),
         acknowledged,
+        large: (bytes) => this.#links.onLarge?.(bytes),
         drained: () => this.#links.changed(),
         closed: (byUs) => {
           closed();

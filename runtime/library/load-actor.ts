@@ -3,6 +3,7 @@ import type { ActorDefinition, Behaviour, Context } from '../actor/actor.ts';
 import type { WorkerStart } from '../actor/control.ts';
 import type { HandlerLimit } from '../actor/dispatch/hang-detector.ts';
 import type { Protocol } from '../messaging/protocol.ts';
+import { allowForMessages } from './allowance.ts';
 import { invalidSpec } from './checks.ts';
 import type { Actor } from './define-actor.ts';
 import { adaptHandlers } from './handlers.ts';
@@ -53,6 +54,7 @@ export async function loadActor(
   const protocol = declared.protocol.name === name ? findMember(roster, name)!.protocol : declared.protocol;
   requireImplemented(protocol, declared.protocol);
   const start: Definition['start'] = (context) => {
+    allowForMessages(context);
     // A transient actor may send its result and exit in one turn.
     if (ownsThread) process.once('exit', () => context.links!.flush());
     return startActor(actor, declared, context).catch(throwWrapped);

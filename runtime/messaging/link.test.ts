@@ -32,6 +32,7 @@ function pair(receive: (envelope: WireEnvelope, finished: () => void) => void) {
       events: {
         receive: () => undefined,
         acknowledged: () => undefined,
+        large: () => undefined,
         drained: () => undefined,
         closed: () => undefined,
         dropped: () => {

@@ -41,6 +41,9 @@ const CREDIT_RESIDUE = 64 << 10;
 /** A larger reply is sent at once. Replies have no window, so a turn's replies together might not fit in a frame. */
 const LARGE_REPLY_BYTES = 1 << 20;
 
+/** A full queue of smaller messages takes a few megabytes. */
+const LARGE_BYTES = 4_096;
+
 interface PendingAsk {
   readonly timeoutMs: number;
   readonly deadlineMs: number;
@@ -66,6 +69,8 @@ export interface LinkEvents {
   receive(envelope: WireEnvelope): void;
   /** A frame from the peer's current incarnation has arrived, which acknowledges the connection. */
   acknowledged(): void;
+  /** A frame, message or reply of more than LARGE_BYTES has arrived or is about to be sent. */
+  large(bytes: number): void;
   /** The last message that waited in a lane has been sent. */
   drained(): void;
   /** The link has closed, either from this side or because the port closed. */
@@ -104,6 +109,7 @@ export class Link {
   readonly #sent: Tally | undefined;
   readonly #received: Tally | undefined;
   #outbox: WireEnvelope[] = [];
+  #unfinishedBytes = 0;
   #nextAsk = 1;
   #flushing = false;
   #acknowledged = false;
@@ -139,6 +145,11 @@ export class Link {
 
   get hasQueue(): boolean {
     return LANES.some((lane) => this.#send[lane].waiting.length > 0);
+  }
+
+  /** The weight of the messages that wait to be sent, or to be finished here. */
+  get heldBytes(): number {
+    return LANES.reduce((sum, lane) => sum + (this.#closed ? 0 : this.#send[lane].waitingBytes), this.#unfinishedBytes);
   }
 
   get hasPendingRequests(): boolean {
@@ -185,7 +196,9 @@ export class Link {
   /** Sends a reply. Replies need no window, because there is one per request and requests are limited. */
   reply(id: number, body: object | string, trace: string): void {
     if (!this.#closed) this.#push(response(OP.reply, id, trace, body));
-    if (body instanceof Uint8Array && body.length > LARGE_REPLY_BYTES) this.flush();
+    if (!(body instanceof Uint8Array)) return;
+    this.#noteSize(body.length);
+    if (body.length > LARGE_REPLY_BYTES) this.flush();
   }
 
   refuse(id: number, error: ErrorRecord, trace: string): void {
@@ -242,7 +255,12 @@ export class Link {
       send.waitingBytes += envelope.weight;
       if (envelope.id !== 0) this.#sent?.setQueue(lane, send.waiting);
     }
+    this.#noteSize(envelope.weight);
     return true;
+  }
+
+  #noteSize(bytes: number): void {
+    if (bytes > LARGE_BYTES) this.#options.events.large(bytes);
   }
 
   #drop(lane: Lane, reason: 'peer_down' | 'waiting_room_full'): false {
@@ -273,7 +291,9 @@ export class Link {
     const weight = LANES.map((lane) => this.#receive[lane].bytes);
     for (const lane of LANES) this.#receive[lane] = { handled: 0, bytes: 0 };
     const frame: Frame = { from: own, to: theirs, hello: content.hello, handled, weight, envelopes: content.envelopes };
-    channel.post(codec.encode(frame));
+    const bytes = codec.encode(frame);
+    this.#noteSize(bytes.length);
+    channel.post(bytes);
   }
 
   #onFrame(bytes: Uint8Array): void {
@@ -290,6 +310,7 @@ export class Link {
     if (frame.hello) this.#peerSubscriptions = new Set(frame.hello);
     this.#credit(frame);
     for (const envelope of frame.envelopes) this.#deliver(envelope);
+    this.#noteSize(bytes.length);
   }
 
   #credit(frame: Frame): void {
@@ -316,11 +337,13 @@ export class Link {
       else ask.reject(fromErrorRecord(envelope.body as ErrorRecord));
       return;
     }
+    this.#unfinishedBytes += envelope.weight;
     this.#options.events.receive(envelope);
   }
 
   /** Returns the credit of a handled message with the next frame, or in a separate frame once enough is due. */
   finished(lane: Lane, { op, weight }: WireEnvelope): void {
+    this.#unfinishedBytes -= weight;
     this.#received?.finish(kindOf(op));
     const receive = this.#receive[lane];
     receive.handled++;

@@ -15,6 +15,8 @@ interface Connection {
 
 /** The current links of an actor, by peer. */
 export class Links extends Map<string, Connection> {
+  /** See `LinkEvents.large`. */
+  onLarge: ((bytes: number) => void) | undefined;
   readonly #clock: Clock;
   readonly #waiters = new Set<() => void>();
 
@@ -26,6 +28,10 @@ export class Links extends Map<string, Connection> {
   /** True while the actor waits for a peer: for room, or for a reply. */
   get isWaiting(): boolean {
     return this.#waiters.size > 0 || [...this.values()].some(({ link }) => link.hasPendingRequests);
+  }
+
+  get heldBytes(): number {
+    return [...this.values()].reduce((sum, { link }) => sum + link.heldBytes, 0);
   }
 
   hasOverdue(lane: Lane, nowMs: number): boolean {
