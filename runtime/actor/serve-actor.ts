@@ -56,7 +56,12 @@ export function serveActor(load: Load, started: () => void = () => undefined): v
 /** Throws in a separate task, so that no caller on the stack can catch the error. */
 function crash(error: unknown): void {
   setImmediate(() => {
-    throw withCode(error);
+    const end = (): never => {
+      throw withCode(error);
+    };
+    // A program's listener would keep the thread alive with its mailbox closed. An error in a listener ends it.
+    if (process.listenerCount('uncaughtException') > 0) process.on('uncaughtException', end);
+    end();
   });
 }
 

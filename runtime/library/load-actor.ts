@@ -10,7 +10,7 @@ import { adaptHandlers } from './handlers.ts';
 import { findMember, type Roster, setListens } from './roster.ts';
 import { checkActor, handlersCheck } from './schemas.ts';
 import { Sender } from './sender.ts';
-import { copyError, wrapError } from './values/errors.ts';
+import { copyError, throwCopy, throwWrapped } from './values/errors.ts';
 import { packValue } from './values/values.ts';
 
 /** What `supervise` passes to the runtime as an actor's configuration. */
@@ -121,13 +121,4 @@ async function startActor(
 /** Turns a synchronous error into a rejection. */
 async function call(hook: () => unknown): Promise<void> {
   await hook();
-}
-
-function throwWrapped(error: unknown): never {
-  throw wrapError(error);
-}
-
-/** The copy can be logged and can end a thread, whatever was thrown. */
-function throwCopy(error: unknown): never {
-  throw copyError(error);
 }

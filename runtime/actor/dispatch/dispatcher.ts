@@ -104,7 +104,10 @@ export class Dispatcher {
       const result = route.handler(wire.body as object, envelope);
       if (result instanceof Promise) {
         box.waits(entry);
-        unwatch = hangs?.watch(route.name, route.lane, envelope.deadlineMs);
+        // By then, other messages may have taken its place in the recorder.
+        unwatch = hangs?.watch(route.name, route.lane, envelope.deadlineMs, () =>
+          box.blame(box.begin(boxed, clock.now())),
+        );
         return result.then(answer, refuse);
       }
       answer(result);

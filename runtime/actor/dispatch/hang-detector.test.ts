@@ -37,7 +37,10 @@ for (const [name, given, sinceMs, expectedWarnings] of CASES) {
       isExcused: () => clock.monotonicMs() < excusedMs,
       fail: () => failures.push(clock.monotonicMs() - sinceMs!),
     });
-    clock.after(takesMs, detector.watch('work', 'normal', deadlineMs));
+    clock.after(
+      takesMs,
+      detector.watch('work', 'normal', deadlineMs, () => undefined),
+    );
     while (clock.step());
     assert.deepEqual(
       failures.map((ms) => ms >= 30_000 && ms <= 33_000),

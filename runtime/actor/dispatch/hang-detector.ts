@@ -22,6 +22,7 @@ interface Pending {
   readonly name: string;
   readonly lane: Lane;
   readonly deadlineMs: number;
+  blame(): void;
   excusedMs: number;
   /** The checks at which its time counted, and those at which messages waited behind it. */
   late: number;
@@ -49,8 +50,8 @@ export class HangDetector {
   }
 
   /** Watches a handler until the returned function is called. @param deadlineMs Infinity for a one-way message */
-  watch(name: string, lane: Lane, deadlineMs: number): () => void {
-    const pending = { name, lane, deadlineMs, excusedMs: 0, late: 0, blocking: 0 };
+  watch(name: string, lane: Lane, deadlineMs: number, blame: () => void): () => void {
+    const pending = { name, lane, deadlineMs, blame, excusedMs: 0, late: 0, blocking: 0 };
     this.#pending.add(pending);
     this.#cancel ??= this.#checkLater();
     return () => this.#pending.delete(pending);
@@ -79,6 +80,7 @@ export class HangDetector {
       if (isLate) pending.excusedMs += limitMs / CHECKS;
     } else if (isLate && ++pending.late > CHECKS) {
       this.stop();
+      pending.blame();
       const since = from === 'start' ? 'it began' : 'a request timed out';
       const message = `the handler ${name} of ${actor} had not finished ${limitMs} ms after ${since}`;
       fail(new CodedError('HANDLER_STUCK', message, { actor, handler: name, limit_ms: limitMs }));

@@ -38,7 +38,7 @@ interface Description {
 }
 
 /** Wraps anything that a program throws, for another thread. Never throws. */
-export function wrapError(thrown: unknown): CodedError {
+function wrapError(thrown: unknown): CodedError {
   if (isWrapper(thrown)) return thrown;
   const error = attempt(() => asError(thrown)) ?? new Error('a value that cannot be read was thrown');
   const code = attempt(() => toErrorRecord(error).code);
@@ -70,6 +70,15 @@ export function unwrapError(error: CodedError): CodedError {
 /** The error as a caller would receive it. */
 export function copyError(thrown: unknown): CodedError {
   return unwrapError(wrapError(thrown));
+}
+
+export function throwWrapped(error: unknown): never {
+  throw wrapError(error);
+}
+
+/** The copy can be logged and can end a thread, whatever was thrown. */
+export function throwCopy(error: unknown): never {
+  throw copyError(error);
 }
 
 /** A wrapper that has ended a thread arrives without its class. */
@@ -115,10 +124,20 @@ class Describer {
   #describe(error: Error): Description {
     const fields: Description['fields'] = [];
     for (const key of new Set(['name', 'message', 'stack', ...Object.getOwnPropertyNames(error)])) {
-      const field = attempt(() => this.#fieldOf(Reflect.get(error, key)));
+      const field =
+        attempt(() => this.#fieldOf(Reflect.get(error, key))) ??
+        (key === 'data' ? attempt(() => this.#partOf(error)) : undefined);
       if (field) fields.push([key, Object.prototype.propertyIsEnumerable.call(error, key), field]);
     }
     return { kind: CLASSES.findIndex((kind) => error instanceof kind), fields };
+  }
+
+  /** The fields of a coded error are in its `data`, so each of them is left out by itself. */
+  #partOf(error: Error): Field | undefined {
+    const entries = Object.entries((error as CodedError).data).filter(([, value]) =>
+      attempt(() => packValue(value, 'an error', this.#leftBytes)),
+    );
+    return error instanceof CodedError ? this.#itemOf(Object.fromEntries(entries)) : undefined;
   }
 
   #fieldOf(value: unknown): Field {
