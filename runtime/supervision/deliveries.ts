@@ -70,9 +70,13 @@ export class Deliveries {
       this.#flows.includes(flow) && !flow.tally.hasFinished(marks.get(flow)) && !flow.tally.hasFinished();
     const first = withNews(this.#flows);
     let wave = first;
-    await this.#until((elapsedMs) => {
-      const hasTime = ({ to }: Flow): boolean => elapsedMs < this.#options.shutdownMsOf(to.name);
+    // An actor's time runs only while it has messages.
+    const spentMs = new Map<string, number>();
+    const hasTime = ({ to }: Flow): boolean => (spentMs.get(to.name) ?? 0) < this.#options.shutdownMsOf(to.name);
+    await this.#until((pauseMs) => {
       const busy = wave.filter(isBusy);
+      for (const name of new Set((busy.length > 0 ? busy : wave).map(({ to }) => to.name)))
+        spentMs.set(name, (spentMs.get(name) ?? 0) + pauseMs);
       if (busy.some(hasTime)) return false;
       if (wave === first) for (const { to } of busy) this.#late.set(to.name, to.incarnation);
       const receivers = wave.map(({ to }) => to.name);
@@ -83,12 +87,13 @@ export class Deliveries {
 
   /** Makes an actor's peers refuse further messages for it, and waits until it has finished the others. */
   async drain({ name, incarnation }: End): Promise<void> {
-    const timeoutMs = this.#late.get(name) === incarnation ? 0 : this.#options.shutdownMsOf(name);
-    await this.#until((elapsedMs) => {
+    let leftMs = this.#late.get(name) === incarnation ? 0 : this.#options.shutdownMsOf(name);
+    await this.#until((pauseMs) => {
+      leftMs -= pauseMs;
       const flows = this.#flows.filter(({ to }) => to.name === name && to.incarnation === incarnation);
       for (const { tally } of flows) tally.seal();
-      if (elapsedMs >= timeoutMs) this.#late.set(name, incarnation);
-      return elapsedMs >= timeoutMs || flows.every(({ tally }) => tally.hasFinished());
+      if (leftMs <= 0) this.#late.set(name, incarnation);
+      return leftMs <= 0 || flows.every(({ tally }) => tally.hasFinished());
     });
   }
 
@@ -124,13 +129,13 @@ export class Deliveries {
     return incarnation <= (this.#ended.get(name) ?? 0);
   }
 
-  async #until(isDone: (elapsedMs: number) => boolean): Promise<void> {
+  async #until(isDone: (pauseMs: number) => boolean): Promise<void> {
     const { clock } = this.#options;
-    let elapsedMs = 0;
-    while (!isDone(elapsedMs)) {
+    let pauseMs = 0;
+    while (!isDone(pauseMs)) {
       const startMs = clock.monotonicMs();
       await sleep(clock, POLL_MS);
-      elapsedMs += Math.min(MAX_PAUSE_MS, clock.monotonicMs() - startMs);
+      pauseMs = Math.min(MAX_PAUSE_MS, clock.monotonicMs() - startMs);
     }
   }
 }

@@ -361,9 +361,14 @@ export class Supervisor {
   }
 
   async #takeDown(children: readonly Child[]): Promise<void> {
+    const { clock, log, deliveries } = this.#options;
     for (const child of [...children].reverse()) {
       await this.#drain([child]);
-      await this.#detach(child)?.stop(child.spec.shutdownMs);
+      const { name, shutdownMs } = child.spec;
+      const dueMs = clock.monotonicMs() + shutdownMs;
+      await this.#detach(child)?.stop(shutdownMs);
+      // A node's actors recover from their journals.
+      if (deliveries && clock.monotonicMs() >= dueMs) log.warn({ child: name }, 'actor did not stop within shutdownMs');
     }
   }
 
