@@ -23,7 +23,7 @@ import { afterOwnTime, type ThreadUsage } from '../limits/own-time.ts';
 import { ControlCalls } from './control-calls.ts';
 import { measureWorker } from './thread-memory.ts';
 import { readUsage, readUsageWithAsyncIo } from './thread-usage.ts';
-import { givenHeapFlags, leaveDeletedDirectory, residentBytes } from './worker-process.ts';
+import { entryPointOf, givenHeapFlags, leaveDeletedDirectory, residentBytes } from './worker-process.ts';
 
 /**
  * The young generation size of a thread. With seven threads at maximum load, 24 MB instead of V8's default of 48 saves
@@ -124,7 +124,7 @@ export const workerThreads: Threads = {
 function createWorker(entry: URL, options: WorkerOptions): Worker {
   const restore = suspendHeapSize(givenHeapFlags());
   try {
-    return new Worker(entry, options).once('online', restore).once('exit', restore);
+    return new Worker(entryPointOf(entry), options).once('online', restore).once('exit', restore);
   } catch (error) {
     restore();
     throw error;

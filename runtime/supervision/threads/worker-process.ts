@@ -39,3 +39,9 @@ export function residentBytes(): number | null {
     return null;
   }
 }
+
+/** A worker inherits `--input-type`, with which Node.js refuses a file as its entry point. Importing the file works. */
+export function entryPointOf(file: URL): URL {
+  if (!GIVEN_OPTIONS.includes('--input-type')) return file;
+  return new URL(`data:text/javascript,${encodeURIComponent(`import ${JSON.stringify(file.href)};`)}`);
+}
