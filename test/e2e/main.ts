@@ -18,7 +18,7 @@ const EXIT_INTERRUPTED = 130;
 /** A scenario fails by itself when its progress stops. These limits are for one that hangs in spite of that. */
 const LIMIT_SECONDS = { short: 30 * 60, full: 4 * 60 * 60 };
 
-async function runAll(jobs: readonly Job[], { full, args, strict }: Options): Promise<number> {
+async function runAll(jobs: readonly Job[], { full, args, strict, budgetSeconds }: Options): Promise<number> {
   const interrupt = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interrupt.abort(signal));
   const announce = (name: string, text: string) => console.log(`=== ${formatTime(process.uptime())} ${name}: ${text}`);
@@ -31,6 +31,7 @@ async function runAll(jobs: readonly Job[], { full, args, strict }: Options): Pr
   }
   const machine: Machine = {
     findMissing,
+    hasTime: () => process.uptime() < budgetSeconds,
     async run(task) {
       if (interrupt.signal.aborted) return { ...NOT_RUN, task, outcome: 'failed', reason: 'interrupted' };
       announce(task.name, `started: node ${task.command.join(' ')}`);

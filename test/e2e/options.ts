@@ -7,6 +7,7 @@ export interface Options {
   readonly full: boolean;
   readonly since: string | null;
   readonly strict: boolean;
+  readonly budgetSeconds: number;
   readonly list: boolean;
   readonly help: boolean;
 }
@@ -23,6 +24,7 @@ Options:
   --full             Use the full sizes, and add the repetitions that precede a release. That takes hours
   --since COMMIT     Run the long Kubernetes scenario if operator/ or deploy/ differs from this commit
   --strict           Fail if a scenario or one of its tests is skipped
+  --budget SECONDS   Start no scenario after this time, except those that run test files
   -- ARGUMENT…       Run one scenario with these arguments in place of those of its size
   -h, --help         Print this text
 
@@ -40,13 +42,15 @@ export function parseOptions(argv: readonly string[]): Options {
   const { values, positionals: names } = parse(end < 0 ? argv : argv.slice(0, end));
   const args = end < 0 ? null : argv.slice(end + 1);
   if (args !== null && names.length !== 1) throw new UsageError('Arguments after -- need exactly one scenario.');
-  return { ...values, since: values.since ?? null, names, args };
+  const budgetSeconds = Number(values.budget ?? Infinity);
+  if (!(budgetSeconds >= 0)) throw new UsageError('--budget takes a number of seconds.');
+  return { ...values, budgetSeconds, since: values.since ?? null, names, args };
 }
 
 function parse(args: readonly string[]) {
   const flag = { type: 'boolean', default: false } as const;
   const text = { type: 'string' } as const;
-  const options = { list: flag, full: flag, strict: flag, since: text };
+  const options = { list: flag, full: flag, strict: flag, since: text, budget: text };
   try {
     return parseArgs({
       args: [...args],

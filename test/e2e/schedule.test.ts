@@ -8,13 +8,14 @@ import type { Scenario } from './scenario.ts';
 import { hasPassed, type Machine, NOT_RUN, runJobs } from './schedule.ts';
 
 /** `starts` has the tasks that were running after each start. */
-async function run(rows: Record<string, Partial<Scenario>>, failing: string[] = []) {
+async function run(rows: Record<string, Partial<Scenario>>, failing: string[] = [], maxStarts = Infinity) {
   const table = Object.entries(rows).map(([name, row]) => ({ name, summary: '', command: [], cpuSeconds: 1, ...row }));
   const jobs = planJobs(table, parseOptions([]), () => false);
   const running = new Set<string>();
   const starts: string[] = [];
   const machine: Machine = {
     findMissing: ({ scenario }) => (scenario.needs ?? []).flatMap((need) => need() ?? []),
+    hasTime: () => starts.length < maxStarts,
     async run(task) {
       starts.push([...running.add(task.name)].join('+'));
       await setImmediate();
@@ -46,4 +47,14 @@ test('a preparation runs once before its jobs, which fail with it', async () => 
 test('a job that lacks a program fails only a strict run', async () => {
   const { starts, results } = await run({ a: { needs: [() => 'helm'] } });
   assert.deepEqual([starts, hasPassed(results, false), hasPassed(results, true)], [[], true, false]);
+});
+
+test('after the deadline, only test files run, and the summary names the rest', async () => {
+  const { starts, summary } = await run(
+    { a: {}, b: {}, files: { command: ['scripts/test.mjs'], isAlone: true } },
+    [],
+    1,
+  );
+  assert.deepEqual(starts, ['a', 'files']);
+  assert.match(summary, /LEFT OUT. Repeat it with: npm run test:e2e -- b/);
 });

@@ -3,7 +3,7 @@ import type { Task } from './scenario.ts';
 
 export interface Result {
   readonly task: Task;
-  readonly outcome: 'passed' | 'failed' | 'skipped';
+  readonly outcome: 'passed' | 'failed' | 'skipped' | 'left out';
   readonly seconds: number;
   readonly cpuSeconds: number;
   readonly reason?: string;
@@ -11,6 +11,7 @@ export interface Result {
 
 export interface Machine {
   findMissing(job: Job): string[];
+  hasTime(): boolean;
   run(task: Task): Promise<Result>;
 }
 
@@ -27,6 +28,8 @@ export async function runJobs(jobs: readonly Job[], machine: Machine): Promise<R
     const missing = machine.findMissing(job);
     if (missing.length > 0)
       return { ...NOT_RUN, task: job, outcome: 'skipped', reason: `it needs ${missing.join('; ')}` };
+    if (!machine.hasTime() && !job.command.includes('scripts/test.mjs'))
+      return { ...NOT_RUN, task: job, outcome: 'left out', reason: 'the time is up' };
     for (const task of job.preparations) {
       if (!preparations.has(task.name)) preparations.set(task.name, machine.run(task));
       const { outcome } = await preparations.get(task.name)!;
