@@ -1,4 +1,5 @@
 import { randomInt } from 'node:crypto';
+import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 
@@ -21,9 +22,18 @@ export async function findFreePort(): Promise<number> {
   for (let tries = 0; tries < PORTS; tries++) {
     offset = (offset + STRIDE) % PORTS;
     const port = FIRST_PORT + offset;
-    if (await isFree(port)) return port;
+    if ((await reserve(port)) && (await isFree(port))) return port;
   }
   throw new Error('no free port on 127.0.0.1');
+}
+
+/** Holds the UDP port of this number until the process ends, so that no other test is given it while its server is down. */
+function reserve(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = createSocket('udp4').unref();
+    socket.once('error', () => socket.close(() => resolve(false)));
+    socket.bind(port, '127.0.0.1', () => resolve(true));
+  });
 }
 
 function isFree(port: number): Promise<boolean> {
