@@ -26,7 +26,7 @@ const EXCEPTIONS = 'scripts/check/error-codes/exceptions.mjs';
 
 const files = PRODUCT.flatMap((directory) => ts.sys.readDirectory(directory, undefined, SKIPPED))
   .filter((file) => SOURCE.test(file))
-  .concat('scripts/check-platform.mjs')
+  .concat(['scripts/check-platform.mjs'].filter(ts.sys.fileExists))
   .map((file) => ({ file, text: readFileSync(file, 'utf8') }));
 const variableParts = findVariableParts(files.map(({ text }) => text).join('\n'));
 
