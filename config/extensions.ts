@@ -22,7 +22,8 @@ const extensionSchema = z.strictObject({
     .describe('Name of the actor, and of its directory under `extensions/` in the home'),
   module: z
     .string()
-    .regex(/^(?![a-z]+:\/\/).{1,4096}$/, 'must be the path of a file, not a URL')
+    // The chart's schema would get a pattern, and Helm's regular expressions have no lookahead.
+    .refine((path) => /^(?![a-z]+:\/\/).{1,4096}$/.test(path), 'must be the path of a file, not a URL')
     .describe('JavaScript file whose default export is the extension. Relative to the home'),
   config: z
     .record(z.string(), z.unknown(), 'must be an object')
