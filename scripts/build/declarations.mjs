@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 export function findDeclarations(entries) {
   const needed = new Set(entries);
   for (const file of needed) {
-    for (const [, path] of readFileSync(file, 'utf8').matchAll(/(?: from |import\()['"](\.[^'"]+)\.ts['"]/g)) {
+    for (const [, path] of readFileSync(file, 'utf8').matchAll(/(?: from |import[ (])['"](\.[^'"]+)\.ts['"]/g)) {
       needed.add(join(dirname(file), `${path}.d.ts`));
     }
   }
