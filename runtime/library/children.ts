@@ -36,16 +36,8 @@ export function prepareChildren(given: readonly ChildOptions[]): Children {
   ]);
   const bundle = new URL(`./actors-worker${EXTENSION}`, import.meta.url).href;
   const specs = children.map((child, index): ChildSpec => {
-    const {
-      protocol: { name },
-      module,
-      actor,
-      restart,
-      dependents,
-      startTimeoutMs,
-      shutdownMs,
-      handlerTimeoutMs,
-    } = child;
+    const { name } = child.protocol;
+    const { module, actor, restart, dependents, startTimeoutMs, shutdownMs, handlerTimeoutMs } = child;
     const { stallMs, maxHeapMb, maxExternalMb } = child;
     if (names.indexOf(name) !== index) throw invalidSpec(`Two children are named ${name}. Give each its own protocol.`);
     if ((module === undefined) === (actor === undefined))

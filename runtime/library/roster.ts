@@ -9,7 +9,7 @@ export interface Member {
   readonly protocol: Protocol;
   /** The largest value that it takes. */
   readonly maxBytes: number;
-  /** Shared. 1 while it is stopped on purpose, or has ended for good. */
+  /** Shared. 1 while it is stopped on purpose, or has ended permanently. */
   readonly stopped: Uint8Array;
   /** Shared. 1 at the index of each member that listens to its events. */
   readonly listeners: Uint8Array;

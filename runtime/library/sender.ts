@@ -143,7 +143,8 @@ export class Sender {
   /** Callers are served in turn, and each sends before the next one looks. Otherwise all would take the same room. */
   #waitForRoom(queue: Member, receivers: () => Member[], timeoutMs = ROOM_TIMEOUT_MS): Promise<void> {
     const { clock } = this.#context;
-    const endMs = clock.monotonicMs() + checkedTimeout(timeoutMs);
+    const limitMs = checkedTimeout(timeoutMs);
+    const endMs = clock.monotonicMs() + limitMs;
     const blocker = (): Member | undefined => receivers().find((to) => !this.#linkTo(to)?.ready);
     const isDecided = (to = blocker()): boolean => to === undefined || this.#isGone(to);
     const previous = this.#lastWaiter.get(queue) ?? Promise.resolve();
@@ -154,7 +155,7 @@ export class Sender {
         else reject(this.#refusal(to));
       };
       // An earlier caller may wait for longer.
-      const cancel = clock.after(checkedTimeout(timeoutMs), settle);
+      const cancel = clock.after(limitMs, settle);
       const takeTurn = async (): Promise<void> => {
         if (clock.monotonicMs() >= this.#yieldMs) await this.#yield();
         while (!isDecided() && (await this.#links.until(isDecided, endMs - clock.monotonicMs())));

@@ -383,9 +383,13 @@ export class Supervisor {
     child.phase = 'ended';
     child.lostMs = null;
     this.#main.emitChanges([child]);
-    // Others may have been waiting to restart with it.
-    const other = this.#groupOf(child).children.find(({ phase }) => phase === 'down');
-    if (other) this.#change(other, () => this.#replace(other, 'ACTOR_KILLED'));
+    this.#replaceOthers(this.#groupOf(child).children, 'ACTOR_KILLED');
+  }
+
+  /** Restarts the members that were waiting to restart with an actor which has now ended. */
+  #replaceOthers(members: readonly Child[], code: string): void {
+    const other = members.find(({ phase }) => phase === 'down');
+    if (other) this.#change(other, () => this.#replace(other, code));
   }
 
   #detach(child: Child): ActorThread | undefined {
@@ -502,9 +506,7 @@ export class Supervisor {
       if (!(error instanceof StartFailure)) throw error;
       // The other members are down again. They restart with the failed actor, or without it if it has ended.
       this.#dead(error.incarnation, error.death);
-      const other = members.find(({ phase }) => phase === 'down');
-      if (error.incarnation.child.phase === 'ended' && other)
-        this.#change(other, () => this.#replace(other, error.death.reason.code));
+      if (error.incarnation.child.phase === 'ended') this.#replaceOthers(members, error.death.reason.code);
     }
   }
 }

@@ -134,10 +134,11 @@ class Describer {
 
   /** The fields of a coded error are in its `data`, so each of them is left out by itself. */
   #partOf(error: Error): Field | undefined {
-    const entries = Object.entries((error as CodedError).data).filter(([, value]) =>
+    if (!(error instanceof CodedError)) return undefined;
+    const entries = Object.entries(error.data).filter(([, value]) =>
       attempt(() => packValue(value, 'an error', this.#leftBytes)),
     );
-    return error instanceof CodedError ? this.#itemOf(Object.fromEntries(entries)) : undefined;
+    return this.#itemOf(Object.fromEntries(entries));
   }
 
   #fieldOf(value: unknown): Field {
