@@ -141,13 +141,14 @@ export class BlockExecutor {
     const ledgerTerms = { ...terms, parentSigners: signersFor(terms) };
     const basis = await this.#basisOf(terms.parent, terms.height, trace);
     const { rules } = basis;
+    if (terms.timeoutMs !== undefined) this.#blockSize.setTimeout(terms.timeoutMs);
+    await this.#gossip.admitForProposal(this.#maxTransactions);
     const limits = this.#limits(terms, rules);
-    await this.#gossip.admitForProposal(limits.transactions);
     const { batch, parent, outcome } = await this.#select(ledgerTerms, basis, limits, trace);
     const draft = draftHeader(terms, parent.stateHash, bodyRootOf(batch.transactions), rules);
     // Consensus has the block saved after its broadcast.
     const staged = await this.#stage(encodeHeader(draft), batch, outcome, { basis, skipsSave: true, trace });
-    this.#blockSize.note(batch.countMessages(), 1_000 * stop());
+    this.#noteTime(batch, 1_000 * stop());
     this.#note('proposed', batch, { sinceNs, height: terms.height, trace });
     return { block: joinBlock(staged.header, batch.transactions.bytes), blockHash: staged.blockHash };
   }
@@ -184,7 +185,7 @@ export class BlockExecutor {
       const invalid = hasCode(error, 'STATE_HASH_MISMATCH') || hasCode(error, 'HEADER_INVALID');
       throw invalid ? asBlockInvalid(error) : error;
     });
-    this.#blockSize.note(batch.countMessages(), 1_000 * stop());
+    this.#noteTime(batch, 1_000 * stop());
     this.#note('executed', batch, { sinceNs, height, trace });
     return { blockHash };
   }
@@ -196,6 +197,10 @@ export class BlockExecutor {
     const halt = findHaltReason(params, height, this.#context.config);
     if (halt !== null) throw halt;
     return { params, rules: this.#rules.rulesAt(params, height, 0) };
+  }
+
+  #noteTime(batch: TransactionBatch, tookMs: number): void {
+    this.#blockSize.note(batch.others.length > 0 ? 'mixed' : 'transfers', batch.countMessages(), tookMs);
   }
 
   /** Counts the block, and records a span for each transaction if tracing is enabled. */
@@ -243,7 +248,8 @@ export class BlockExecutor {
   }
 
   get #maxTransactions(): number {
-    return this.#blockSize.transactions(this.#context.config.utility.max_proposed_transactions);
+    const content = this.#mempoolSync.mempool.store.hasOthers ? 'mixed' : 'transfers';
+    return this.#blockSize.messages(content, this.#context.config.utility.max_proposed_transactions);
   }
 
   /** Leaves room for what persistence adds to the header. */

@@ -104,12 +104,24 @@ export const utilityProtocol = defineProtocol('utility', {
         lateVotes?: Uint8Array | undefined;
         /** A lower limit for the bytes of the transactions than the chain's. */
         maxBytes?: number | undefined;
+        /** The current timeout of round 0, of which the block may take a share. */
+        timeoutMs?: number | undefined;
       },
       { block: Uint8Array; blockHash: Uint8Array }
     >(
       'high',
       10_000,
-      ['parent', 'height', 'timestamp_ms', 'proposer', 'quorumCertificate', 'beacon', 'lateVotes', 'maxBytes'],
+      [
+        'parent',
+        'height',
+        'timestamp_ms',
+        'proposer',
+        'quorumCertificate',
+        'beacon',
+        'lateVotes',
+        'maxBytes',
+        'timeoutMs',
+      ],
       ['block', 'blockHash'],
     ),
     /**

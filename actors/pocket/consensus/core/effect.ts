@@ -48,6 +48,8 @@ export type CoreRequest =
       lateVotes?: Uint8Array;
       /** A limit for the transactions, if this validator's uplink is slow. */
       maxBytes?: number;
+      /** That of round 0. A later round is longer so that the same work fits, and gets no larger block. */
+      timeoutMs: number;
       /** The parent's beacon, if the block needs a beacon proof from the signer. */
       previousBeacon?: Uint8Array;
     }

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { Packr } from 'msgpackr/pack';
+import { Packr, RESET_BUFFER_MODE } from 'msgpackr/pack';
 import type { JournaledInput } from '../core/recovery.ts';
 import type { SavedState } from '../core/saved-state.ts';
 
@@ -29,12 +29,12 @@ const inputPackr = new Packr({ moreTypes: true, useBigIntExtension: true });
 
 /** Encodes a journal that has no inputs yet. */
 export function encodeHead(head: Head): Uint8Array {
-  return Buffer.concat([MAGIC, record(0, packr.pack(head))]);
+  return Buffer.concat([MAGIC, record(0, packr.pack(head, RESET_BUFFER_MODE))]);
 }
 
 /** Encodes an input record. The first input has sequence 1. */
 export function encodeInput(sequence: number, taken: JournaledInput): Uint8Array {
-  return record(sequence, inputPackr.pack(taken));
+  return record(sequence, inputPackr.pack(taken, RESET_BUFFER_MODE));
 }
 
 /** The result does not share memory with the file. @throws if the payload was not written by `encodeHead` */
@@ -72,6 +72,7 @@ export function scanRecords(bytes: Uint8Array): { payloads: Uint8Array[]; whole:
   return { payloads, whole: payloads.length > 0 ? whole : 0 };
 }
 
+/** Copies the payload, so a packer can reuse its buffer. It would otherwise abandon megabytes every few blocks. */
 function record(sequence: number, payload: Uint8Array): Uint8Array {
   const bytes = Buffer.allocUnsafe(PREFIX_BYTES + payload.length);
   bytes.writeUInt32BE(payload.length);

@@ -123,14 +123,21 @@ export async function sendRequest(peers: Peers, id: number, ask: CoreRequest, tr
 /** Has the ledger build a block, with the signer's beacon proof if it needs one. */
 async function propose(
   { signer, utility }: Peers,
-  { kind, previousBeacon: previous, lateVotes, maxBytes, ...terms }: Extract<CoreRequest, { kind: 'propose' }>,
+  {
+    kind,
+    previousBeacon: previous,
+    lateVotes,
+    maxBytes,
+    timeoutMs,
+    ...terms
+  }: Extract<CoreRequest, { kind: 'propose' }>,
   trace: string,
 ): Promise<Uint8Array> {
   const beacon = previous && {
     ...(await signer.ask('beacon', { height: terms.height, previous }, { trace })),
     previous,
   };
-  const { block } = await utility.ask(kind, { ...terms, beacon, lateVotes, maxBytes }, { trace });
+  const { block } = await utility.ask(kind, { ...terms, beacon, lateVotes, maxBytes, timeoutMs }, { trace });
   return block;
 }
 

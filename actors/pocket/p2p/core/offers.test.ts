@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { VirtualClock } from '../../../../runtime/testing/virtual-clock.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import { testProposal, testTransactions } from '../testing/proposals.ts';
 import { decodeOffer, encodeOffer, MIN_OFFERED_BYTES, Offers } from './offers.ts';
 
 const blockOf = (fill: number): Uint8Array => new Uint8Array(MIN_OFFERED_BYTES).fill(fill);
@@ -73,4 +74,18 @@ test('a peer gets one copy for each offer, even after a flood of other messages'
   for (let fill = 2; fill < 20; fill++) offers.onMessage(blockOf(fill));
   for (const peer of ['a', 'a', 'b']) offers.onPull(peer, offerOf(blockOf(1)));
   assert.deepEqual(take(), ['offer a', 'send a']);
+});
+
+test('a proposal is released when the block after it is committed', () => {
+  const { offers, take } = setUp();
+  const proposal = testProposal(testTransactions(0, 40));
+  offers.onMessage(proposal);
+  const calls = [1n, 2n].map((height) => {
+    offers.offer(['a'], proposal);
+    offers.onCommitted(height);
+    offers.onPull('a', offerOf(proposal));
+    offers.onOffer('b', offerOf(proposal));
+    return take().join();
+  });
+  assert.deepEqual(calls, ['offer a,send a', 'offer a,pull b']);
 });

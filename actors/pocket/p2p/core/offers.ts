@@ -2,6 +2,8 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { equalBytes, fromHex, toHex } from '../../chain/encoding/hex.ts';
+import { readCanonical } from '../../chain/encoding/wire-reader.ts';
+import { HotstuffMessageSchema } from '../../chain/gen/consensus_pb.ts';
 import { stepMsFor } from './tree/timing.ts';
 
 /** A shorter message is always sent in full: it takes less time than the round trip of a pull. */
@@ -79,8 +81,8 @@ interface Awaited extends Offer {
 export class Offers {
   readonly #host: OfferHost;
   /** Both lists are oldest first. They are separate so that received messages cannot evict offered ones. */
-  readonly #offered: Offered[] = [];
-  readonly #received: Received[] = [];
+  #offered: Offered[] = [];
+  #received: Received[] = [];
   readonly #awaited = new Set<Awaited>();
 
   constructor(host: OfferHost) {
@@ -114,6 +116,14 @@ export class Offers {
     const received = this.#findReceived(offer);
     if (received) this.#deliverAgain(peer, received);
     else this.#await(peer, offer);
+  }
+
+  /** Releases the messages of earlier heights. Those of this one stay, because a late offer would otherwise be pulled. */
+  onCommitted(height: bigint): void {
+    const isRecent = ({ message }: Offered | Received): boolean =>
+      (readCanonical(HotstuffMessageSchema, message)?.height ?? 0n) >= height;
+    this.#offered = this.#offered.filter(isRecent);
+    this.#received = this.#received.filter(isRecent);
   }
 
   stop(): void {

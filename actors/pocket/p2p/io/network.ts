@@ -235,6 +235,7 @@ export class Network {
   /** Reports a committed block. @param validators the new validator set, or null if it is unchanged */
   committed(height: bigint, validators: readonly Validator[] | null): void {
     this.#validators.committed(height, validators);
+    this.#consensus.sender.offers.onCommitted(height);
   }
 
   /** Releases the batches of a committed block, and times gossip by the next one. */

@@ -1,33 +1,49 @@
-/**
- * The target time to build or execute a block. A round pays it twice: once on the leader, once on the replicas. With
- * 500 ms, saturated validators commit no more, and some rounds time out.
- */
-const AIM_MS = 300;
+/** A round may pay for a block twice, on the leader and then on the replicas. Half of it is left for the network. */
+const ROUND_SHARE = 1 / 4;
+/** Below this time, most of a block's cost is fixed, so a smaller one would not be much quicker. */
+const MIN_AIM_MS = 300;
+/** Slow blocks lengthen the timeout. Without this limit, the two could keep raising each other. */
+const MAX_AIM_MS = 1_000;
 /** Smaller blocks are too noisy to measure. This is also the lowest limit that is ever returned. */
-const MIN_TRANSACTIONS = 100;
+const MIN_MESSAGES = 100;
+
+/** What a block or a mempool holds: only plain transfers, or also other messages, which cost several times as much. */
+export type Content = 'transfers' | 'mixed';
 
 /**
- * Limits a proposal to the transactions that this machine has recently processed in the target time. Under load, blocks
+ * Limits a proposal to the messages that this machine has recently processed in a quarter of a round. Under load, blocks
  * get smaller instead of late, so rounds do not time out.
  */
 export class AdaptiveBlockSize {
-  #eachMs = 0;
+  #aimMs = MIN_AIM_MS;
+  /** The time for one message in all blocks, and in those of transfers alone. 0 until such a block was late. */
+  readonly #eachMs: Record<Content, number> = { mixed: 0, transfers: 0 };
+
+  /** Takes the current timeout of round 0. */
+  setTimeout(timeoutMs: number): void {
+    this.#aimMs = Math.min(MAX_AIM_MS, Math.max(MIN_AIM_MS, ROUND_SHARE * timeoutMs));
+  }
 
   /** Records the time that a block took to build or execute. */
-  note(transactions: number, tookMs: number): void {
-    if (transactions < MIN_TRANSACTIONS) return;
-    const eachMs = tookMs / transactions;
-    // A block that was in time never lowers the limit: the smaller it is, the more of its time is a fixed cost.
-    if (tookMs <= AIM_MS && eachMs > this.#eachMs) return;
-    if (this.#eachMs === 0) this.#eachMs = eachMs;
-    else if (eachMs > this.#eachMs) this.#eachMs = (this.#eachMs + eachMs) / 2;
-    // The geometric mean forgets a stall, or the cold code of a start, within a few blocks.
-    else this.#eachMs = Math.sqrt(this.#eachMs * eachMs);
+  note(content: Content, messages: number, tookMs: number): void {
+    if (messages < MIN_MESSAGES) return;
+    const costs = this.#eachMs;
+    costs.mixed = this.#nextCostMs(costs.mixed, messages, tookMs);
+    if (content === 'transfers') costs.transfers = this.#nextCostMs(costs.transfers, messages, tookMs);
   }
 
   /** @param most the configured maximum */
-  transactions(most: number): number {
-    if (this.#eachMs === 0) return most;
-    return Math.min(most, Math.max(MIN_TRANSACTIONS, Math.floor(AIM_MS / this.#eachMs)));
+  messages(content: Content, most: number): number {
+    const eachMs = this.#eachMs[content];
+    return eachMs === 0 ? most : Math.min(most, Math.max(MIN_MESSAGES, Math.floor(this.#aimMs / eachMs)));
+  }
+
+  #nextCostMs(knownMs: number, messages: number, tookMs: number): number {
+    const eachMs = tookMs / messages;
+    // The geometric mean forgets a stall, or the cold code of a start, within a few blocks.
+    if (eachMs <= knownMs) return Math.sqrt(knownMs * eachMs);
+    // A block that was in time never lowers the limit: the smaller it is, the more of its time is a fixed cost.
+    if (tookMs <= this.#aimMs) return knownMs;
+    return knownMs === 0 ? eachMs : (knownMs + eachMs) / 2;
   }
 }

@@ -35,6 +35,8 @@ export interface ProposalTerms {
   readonly beacon?: BeaconProof | undefined;
   /** A lower limit for the bytes of the transactions than the chain's. */
   readonly maxBytes?: number | undefined;
+  /** The current timeout of round 0, of which the block may take a share. */
+  readonly timeoutMs?: number | undefined;
 }
 
 /** Bytes that state hash and tree roots add to a draft header: at most 32 trees of about 110 bytes each. */

@@ -28,6 +28,7 @@ import { candidatesWaitMs } from './election.ts';
 import { buildHeaderCertificates, lateVotesWaitMs } from './late-votes.ts';
 import { currentBudget } from './link-budget.ts';
 import { isLeaderOnlyView } from './new-round.ts';
+import { roundTimeMs } from './pacemaker.ts';
 import { draftMessage, type UnsignedMessage } from './replica.ts';
 import { proposalDueMs } from './schedule.ts';
 
@@ -104,6 +105,7 @@ function proposeWhenDue(s: State, lead: PlannedLead) {
     height: s.height,
     timestamp_ms: presentMs > nextMs ? presentMs : nextMs,
     proposer: settings.self,
+    timeoutMs: roundTimeMs(s, 0),
     ...buildHeaderCertificates(s),
     ...(maxBytes !== null && { maxBytes }),
     ...(hasBeacon ? { previousBeacon: tip.beacon ?? tip.blockHash } : {}),

@@ -198,9 +198,9 @@ function viewTimeoutMs(s: State): number {
   return Math.max(0, proposalTimeMs(s, s.settings.emptyBlockIntervalMs) - s.nowMs) + roundTimeMs(s);
 }
 
-export function roundTimeMs(s: State): number {
+export function roundTimeMs(s: State, round = s.view.round): number {
   const { timeoutMs, timeoutCapMs } = s.settings;
-  const grownMs = Math.max(timeoutMs, s.paceMs) * TIMEOUT_GROWTH ** Math.min(s.view.round, MAX_EXPONENT);
+  const grownMs = Math.max(timeoutMs, s.paceMs) * TIMEOUT_GROWTH ** Math.min(round, MAX_EXPONENT);
   return Math.round(Math.min(grownMs, Math.max(timeoutCapMs, timeoutMs)));
 }
 

@@ -83,6 +83,11 @@ export class EntryStore {
     return this.#others.get(entry) ?? null;
   }
 
+  /** True if any entry is not a plain transfer. */
+  get hasOthers(): boolean {
+    return this.#others.size > 0;
+  }
+
   /** Copies a transaction whose replay key is not in the store. */
   add(batch: TransactionBatch, index: number): Entry {
     const { bytes, starts, ends } = batch.transactions;
