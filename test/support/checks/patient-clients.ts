@@ -4,6 +4,7 @@ import { getHttpStatus } from '../../../actors/pocket/rpc/errors.ts';
 import type { SignedTransaction, TransactionSource } from '../../../local-network/load/transactions.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { NodeClient } from '../../../sdk/node/node-client.ts';
+import { LIMIT_MS } from '../command.ts';
 
 /** The delay before a retry. */
 const PAUSE_MS = 25;
@@ -22,7 +23,8 @@ export class RetryingClients {
   #stopped = false;
 
   constructor(url: string, source: TransactionSource, clients: number) {
-    this.#client = new NodeClient(url, { connections: 2 * clients });
+    // A looping actor holds its connections until it has had its stall timeout in CPU time, however long that takes.
+    this.#client = new NodeClient(url, { connections: 2 * clients, timeoutMs: LIMIT_MS });
     this.#source = source;
     this.#running = Array.from({ length: clients }, () => [this.#submits(), this.#reads()]).flat();
   }
