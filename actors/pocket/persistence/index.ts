@@ -14,6 +14,7 @@ import {
   getSession,
   getValidators,
   listSessions,
+  readBalances,
   readState,
 } from './handlers/state.ts';
 import { fillChangeGap, getValidatorSetChanges } from './handlers/validator-changes.ts';
@@ -49,6 +50,9 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
         session: (body) => getSession(store, body),
         fishermanSessions: (body) => getFishermanSessions(store, body),
         read: (body) => readState(store, body),
+        balances: (body) =>
+          store.sharedTip.height === null ? commits.run(() => readBalances(store, body)) : readBalances(store, body),
+        results: ({ height }) => ({ results: store.chain.results.get(height) }),
         stage: (body, envelope) => stageBlock(store, body, envelope),
         save: (body, envelope) => saveBlock(store, body, envelope),
         commit: (body, envelope) => commits.run(() => commitBranch(store, body, envelope)),

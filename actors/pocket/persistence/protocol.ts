@@ -20,6 +20,9 @@ import type { StakeRecords, StakeRequest } from '../chain/state/stake-records.ts
 import type { HistoryPolicy } from '../chain/sync/snapshot-policy.ts';
 import type { PackedReceipts, ReceiptRow } from '../chain/transactions/receipts.ts';
 import { CHECKPOINT_REQUESTS } from './checkpoint-protocol.ts';
+import { READER_REQUESTS } from './reader-protocol.ts';
+
+export type { BlockResults, TipBalances } from './reader-protocol.ts';
 
 /** The most transactions in the mempool journal, and the most that a rollback returns to it. */
 export const MAX_JOURNAL = 200_000;
@@ -541,6 +544,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
     /** Deletes those transactions, by SHA3-256 of their bytes, once utility has stored them. */
     forget: request<{ hashes: Uint8Array[] }, object>('bulk', 10_000, ['hashes'], []),
     ...CHECKPOINT_REQUESTS,
+    ...READER_REQUESTS,
   },
   emit: {
     /** The new tip and its QC, in canonical bytes. Sent only while the feature `ibc` is on, and may skip heights. */
@@ -564,6 +568,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
       /** From protocol version 2 on. */
       beacon?: Uint8Array | undefined;
       stateBytes: number;
+      /** The lowest height that `results` serves. Absent if it serves none. */
+      resultsFrom?: bigint | undefined;
     }>('high', [
       'height',
       'blockHash',
@@ -576,6 +582,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
       'params',
       'beacon',
       'stateBytes',
+      'resultsFrom',
     ]),
     /** Follows a `committed` that has parameters. It is for listeners that need nothing else from a block. */
     paramsChanged: message<object>('control', []),
@@ -623,6 +630,7 @@ export const persistenceProtocol = defineProtocol('persistence', {
     ['keys', 'found'],
     ['validator', 'tokens', 'shares', 'positions', 'slashes', 'votes'],
     ['validator', 'name', 'website', 'commission', 'pending'],
+    ['height', 'amounts', 'total'],
     ['block', 'commitQc'],
     ['after', 'before'],
     ['header', 'commitQc', 'validators'],

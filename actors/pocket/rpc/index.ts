@@ -15,7 +15,6 @@ import { createApi } from './io/api.ts';
 import { Database } from './io/database.ts';
 import { exportHolderMetrics } from './io/holders/gauges.ts';
 import { createValidatorReader, exportValidatorMetrics } from './io/own-validator.ts';
-import { createQueries } from './io/queries/queries.ts';
 import { close, listen as serve } from './io/server.ts';
 import { exportStandbyMetrics, rpcMetrics } from './metrics.ts';
 import { type RpcProtocol, rpcProtocol } from './protocol.ts';
@@ -63,9 +62,8 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     checkpointer: context.peer(checkpointerProtocol),
     supervisor: context.peer(mainProtocol),
   };
-  const { app, hub, recent, state } = await createApi(options);
+  const { app, hub, memory, queries, recent, state } = await createApi(options);
   const outputs = new OutputMonitor('validator', options.outputAddresses, log);
-  const queries = createQueries(database);
   const readValidator = createValidatorReader(clock, queries, (address, output) => outputs.check(address, output));
   const readAddress = async (): Promise<string> => (await options.p2p.ask('peers', {})).self.address;
   const readOwnValidator = async () => {
@@ -87,6 +85,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     on: {
       ...listen(persistenceProtocol, {
         committed: (block) => {
+          memory.onCommit(block);
           recent.add(block);
           options.position.onCommit(block.height);
           hub.onCommit(block.height);
@@ -103,6 +102,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     // Its next incarnation may have found another chain in the database.
     rebound(peer) {
       if (peer !== persistenceProtocol.name) return;
+      memory.clear();
       recent.clear();
       options.position.clear();
     },

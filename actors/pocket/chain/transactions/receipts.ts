@@ -50,6 +50,15 @@ export function formatCreated(ids: readonly string[]): string {
   return ids.join(' ');
 }
 
+export function parseCreated(text: string): string[] {
+  return text === '' ? [] : text.split(' ');
+}
+
+/** An error as it is stored and served. SQL text cannot hold a zero byte. */
+export function storedError(error: string): string {
+  return error.replaceAll('\0', '\ufffd');
+}
+
 /** The ID in a receipt that names whom a batch, or an executed proposal or referendum, has paid. */
 export function payeeId(address: Uint8Array): string {
   return `payee-${toHex(address)}`;
@@ -89,23 +98,23 @@ export function packReceipts(rows: readonly ReceiptRow[]): PackedReceipts {
   };
 }
 
-/** The byte fields are views into the columns. */
+/** What the columns say of one transaction: all, if it is a successful transfer. The byte fields are views into them. */
+export function transferReceiptAt(packed: PackedReceipts, index: number): ReceiptRow {
+  const at = index * PARTIES_BYTES;
+  return {
+    hash: hashAt(packed.hashes, index),
+    replayKey: hashAt(packed.replayKeys, index),
+    validUntilHeight: viewOf(packed.validUntil).getBigUint64(index * HEIGHT_BYTES),
+    code: 0,
+    error: '',
+    signer: packed.parties.subarray(at, at + ADDRESS_BYTES),
+    recipient: packed.parties.subarray(at + ADDRESS_BYTES, at + PARTIES_BYTES),
+    messageType: TRANSFER,
+  };
+}
+
 export function unpackReceipts(packed: PackedReceipts): ReceiptRow[] {
-  const heights = viewOf(packed.validUntil);
-  const rows: ReceiptRow[] = [];
-  for (let index = 0; index < receiptCount(packed); index++) {
-    const at = index * PARTIES_BYTES;
-    rows.push({
-      hash: hashAt(packed.hashes, index),
-      replayKey: hashAt(packed.replayKeys, index),
-      validUntilHeight: heights.getBigUint64(index * HEIGHT_BYTES),
-      code: 0,
-      error: '',
-      signer: packed.parties.subarray(at, at + ADDRESS_BYTES),
-      recipient: packed.parties.subarray(at + ADDRESS_BYTES, at + PARTIES_BYTES),
-      messageType: TRANSFER,
-    });
-  }
+  const rows = Array.from({ length: receiptCount(packed) }, (_, index) => transferReceiptAt(packed, index));
   for (const { index, ...detail } of packed.details) Object.assign(rows[index]!, detail);
   return rows;
 }

@@ -36,6 +36,10 @@ test('a block changes exactly its own balances, whatever was read before it', ()
       );
       for (const byte of changed) model.set(byte, BigInt(100 * height + byte));
       table.apply(Buffer.concat(changed.map((byte) => rowsOf(model.get(byte)!, byte))), BigInt(height));
+      assert.equal(
+        table.total,
+        [...model.values()].reduce((sum, amount) => sum + amount, 0n),
+      );
     }
   });
   fc.assert(property, { seed: Number(process.env.SEED ?? 1) });

@@ -4,8 +4,15 @@ import { copyBytes, copyWords, viewOf } from '../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../chain/encoding/address.ts';
 import type { HashList } from '../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
-import { AMOUNT_BYTES, type AmountList, BALANCE_BYTES, type BalanceList } from '../../chain/state/balance-list.ts';
+import {
+  AMOUNT_BYTES,
+  type AmountList,
+  amountAt,
+  BALANCE_BYTES,
+  type BalanceList,
+} from '../../chain/state/balance-list.ts';
 import { HEIGHT_BYTES } from '../../chain/transactions/receipts.ts';
+import { AmountSum } from './amount-sum.ts';
 import { DATED_BYTES, type DatedBalances } from './history/balance-pages.ts';
 import { sortRowsInSteps } from './history/sort-rows.ts';
 
@@ -20,6 +27,7 @@ export class BalanceTable {
   /** By entry number. */
   #values: Uint8Array = new Uint8Array();
   #view = viewOf(this.#values);
+  readonly #sum = new AmountSum();
   /**
    * The entries of the largest read since the last block. That is usually the next block's own read, and the block lists
    * its balances in the same order. They are only guesses, which save a lookup if the address matches.
@@ -30,6 +38,11 @@ export class BalanceTable {
     return this.#addresses.size;
   }
 
+  /** The sum of all balances. */
+  get total(): bigint {
+    return this.#sum.total;
+  }
+
   /** Sets the balances that the block at `height` changed. */
   apply(list: BalanceList, height: bigint): void {
     const source = viewOf(list);
@@ -37,6 +50,7 @@ export class BalanceTable {
     const entries = this.#entriesOf(list);
     for (let row = 0, at = 0; row < entries.length; row++, at += BALANCE_BYTES) {
       const position = entries[row]! * VALUE_BYTES;
+      this.#sum.replace(this.#view, position, source, at + ADDRESS_BYTES);
       copyWords(source, at + ADDRESS_BYTES, this.#view, position, AMOUNT_BYTES);
       this.#view.setUint32(position + AMOUNT_BYTES, high);
       this.#view.setUint32(position + AMOUNT_BYTES + 4, low);
@@ -48,6 +62,7 @@ export class BalanceTable {
     const source = viewOf(rows);
     for (let at = 0; at < rows.length; at += DATED_BYTES) {
       const position = this.#add(rows, at) * VALUE_BYTES;
+      this.#sum.replace(this.#view, position, source, at + ADDRESS_BYTES);
       copyWords(source, at + ADDRESS_BYTES, this.#view, position, VALUE_BYTES);
     }
   }
@@ -71,6 +86,16 @@ export class BalanceTable {
       stored[index] = 1;
     }
     if (entries.length >= this.#expected.length) this.#expected = entries;
+  }
+
+  /** The balances of concatenated addresses, 0 without an account. Unlike `read`, it does not expect a block to change them. */
+  amountsOf(addresses: Uint8Array): bigint[] {
+    const amounts: bigint[] = [];
+    for (let at = 0; at < addresses.length; at += ADDRESS_BYTES) {
+      const entry = this.#addresses.find(addresses, at);
+      amounts.push(entry === ABSENT ? 0n : amountAt(this.#view, entry * VALUE_BYTES));
+    }
+    return amounts;
   }
 
   /**

@@ -13,6 +13,7 @@ import { type StakeRecords, type StakeRequest, selectStakeRecords } from '../../
 import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
 import { receiptCount } from '../../chain/transactions/receipts.ts';
 import type { IbcRequest } from '../protocol.ts';
+import type { TipBalances } from '../reader-protocol.ts';
 import { BalanceEntries } from './balance-entries.ts';
 import { openedPositions } from './delegation/position-keys.ts';
 import { accountEntries, actorEntries, ibcEntries, valueEntries } from './entries.ts';
@@ -85,6 +86,12 @@ export class ChainState {
   /** All balances at the tip. Later commits do not change the result. */
   copyBalances(): CommittedBalances {
     return { height: this.#tip.header.height, hash: this.#tip.hash, sorting: this.#index.accounts.sorting() };
+  }
+
+  /** The balances of concatenated addresses at the tip. */
+  tipBalances(addresses: Uint8Array): TipBalances {
+    const { accounts } = this.#index;
+    return { height: this.#tip.header.height, amounts: accounts.amountsOf(addresses), total: accounts.total };
   }
 
   /** Heights that can be proven now. */

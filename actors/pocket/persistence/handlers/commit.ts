@@ -74,6 +74,7 @@ function applyCommitted(
   const { header, hash, receipts, balances } = block;
   const previous = chain.state.tip;
   chain.state.commit(block, commitQc);
+  chain.results.add(block);
   snapshots.committed(header.height);
   const fields = {
     height: header.height,
@@ -103,6 +104,7 @@ function applyCommitted(
     params: block.params === previous.params ? null : [...block.params],
     beacon: header.beacon && beaconOf(header),
     stateBytes: block.stateBytes,
+    resultsFrom: chain.results.lowestHeight,
   };
   context.emit('committed', event, trace);
   if (event.params !== null) context.emit('paramsChanged', {});

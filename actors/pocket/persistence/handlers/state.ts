@@ -65,3 +65,8 @@ export function readState({ chain, metrics }: Store, request: Request<'read'>): 
   const { height, timestamp_ms, stateHash } = view.header;
   return { height, timestamp_ms, stateHash, stateBytes: view.stateBytes, ...found };
 }
+
+/** Memory equals the database only while the shared tip is shown. */
+export function readBalances({ chain, sharedTip }: Store, { accounts }: Request<'balances'>): Reply<'balances'> {
+  return { tip: sharedTip.height === null ? null : chain.state.tipBalances(accounts) };
+}

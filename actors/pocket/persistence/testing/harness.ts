@@ -158,6 +158,9 @@ export async function startActor(
     startFrom?: 'genesis';
     sqlRows?: boolean;
     cores?: number;
+    /** The memory of the SharedTip of an earlier incarnation. */
+    sharedTip?: SharedArrayBuffer;
+    onCommitted?: (event: object) => void;
     relaysFrom?: number | null;
     upgradeV2?: UpgradeV2 | undefined;
     skipUpgrades?: readonly number[] | undefined;
@@ -165,7 +168,7 @@ export async function startActor(
 ): Promise<TestActor> {
   const committed: bigint[] = [];
   let lastEvent = {};
-  const sharedTip = SharedTip.createMemory();
+  const sharedTip = options.sharedTip ?? SharedTip.createMemory();
   const failures: unknown[] = [];
   const ownSnapshots = join(tmpdir(), `potoroo-snapshots-${randomUUID()}`);
   const snapshots = options.snapshots ?? ownSnapshots;
@@ -207,6 +210,7 @@ export async function startActor(
       if (!('height' in body)) return;
       committed.push(body.height);
       lastEvent = body;
+      options.onCommitted?.(body);
     },
     fail: (error) => {
       failures.push(error);

@@ -10,7 +10,8 @@ import { NodeStats } from './live/node-stats.ts';
 import { Recorder } from './live/recorder.ts';
 import { registerSubscribeRoute } from './live/routes.ts';
 import { createNodeState, type NodeState } from './node-state.ts';
-import { createQueries } from './queries/queries.ts';
+import { createQueries, type Queries } from './queries/queries.ts';
+import { TipMemory } from './queries/tip-memory.ts';
 import { RequestGate } from './request-gate.ts';
 import { registerActorRoutes } from './routes/actor-routes.ts';
 import { registerBroadcastRoutes } from './routes/broadcast-routes.ts';
@@ -31,13 +32,20 @@ import { registerServiceRoutes } from './routes/service-routes.ts';
 import { createServer } from './server.ts';
 import { Submitter } from './submitter.ts';
 
-/** Creates the server with all routes, not yet listening, and the parts that receive events. */
-export async function createApi(
-  options: ApiOptions,
-): Promise<{ app: FastifyInstance; hub: Hub; recent: RecentBlocks; state: NodeState }> {
+/** The server with all routes, not yet listening, and the parts that the actor uses. */
+interface Api {
+  readonly app: FastifyInstance;
+  readonly hub: Hub;
+  readonly memory: TipMemory;
+  readonly queries: Queries;
+  readonly recent: RecentBlocks;
+  readonly state: NodeState;
+}
+
+export async function createApi(options: ApiOptions): Promise<Api> {
   const { config, metrics, database, tip } = options;
-  const sql = createQueries(database);
-  const queries = { ...sql, tip: async () => tip.height ?? sql.tip() };
+  const memory = new TipMemory(tip, options.persistence);
+  const queries = createQueries(database, memory);
   const context = { ...options, queries };
   const gate = new RequestGate(config, metrics);
   const app = await createServer(context, gate);
@@ -74,5 +82,5 @@ export async function createApi(
   registerCheckpointRoutes(app, context, proofGate);
   registerIbcStateRoutes(app, context, proofGate);
   FastPath.install(app.server, { ...options, gate, recent, submitter });
-  return { app, hub, recent, state };
+  return { app, hub, memory, queries, recent, state };
 }

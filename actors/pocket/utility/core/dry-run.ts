@@ -6,6 +6,7 @@ import type { BalanceCause } from '../../chain/state/balance-changes.ts';
 import { AMOUNT_BYTES, setAmount } from '../../chain/state/balance-list.ts';
 import { POOL_DAO } from '../../chain/state/pools.ts';
 import { requireKeyProof, stakesNeedingProof } from '../../chain/transactions/key-proof.ts';
+import { parseCreated } from '../../chain/transactions/receipts.ts';
 import { RESULT_OK } from '../../chain/transactions/submission-codes.ts';
 import { decodeSignBytes, encodeWithBlankSignature } from '../../chain/transactions/transaction.ts';
 import type { DryRunReply } from '../protocol.ts';
@@ -73,7 +74,7 @@ export function dryRun(batch: TransactionBatch, next: NextBlock, scratch: Mempoo
     isAccepted: true,
     code,
     error: code === RESULT_OK ? '' : text,
-    created: code === RESULT_OK && text !== '' ? text.split(' ') : [],
+    created: code === RESULT_OK ? parseCreated(text) : [],
     charges: { fee: feeOf(rules, prepared), stateGrowth: paidFor('state_growth'), serviceFee: paidFor('service_fee') },
   };
 }

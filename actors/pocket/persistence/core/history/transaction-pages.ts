@@ -8,6 +8,7 @@ import {
   type PackedReceipts,
   type ReceiptDetail,
   type ReceiptRow,
+  storedError,
 } from '../../../chain/transactions/receipts.ts';
 import { signedPart } from '../../../chain/transactions/transaction.ts';
 
@@ -129,8 +130,7 @@ function detailIfUnusual({ bytes, starts, ends }: Slices, parties: Uint8Array, i
 }
 
 function encodeDetail({ code, error, signer, recipient, messageType }: ReceiptDetail): Uint8Array {
-  // SQL text cannot hold a zero byte.
-  const text = Buffer.from(error.replaceAll('\0', '\ufffd'));
+  const text = Buffer.from(storedError(error));
   const type = Buffer.from(messageType);
   const head = Buffer.allocUnsafe(DETAIL_HEAD_BYTES);
   head.writeInt32BE(code, 0);

@@ -1,4 +1,5 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
+import type { SharedTip } from '../../../persistence/shared-tip.ts';
 import type { LatestBlock } from '../../core/health.ts';
 import type { PaceBlock } from '../../core/live/pace.ts';
 import type { Database } from '../database.ts';
@@ -15,11 +16,11 @@ interface Extent {
 }
 
 /**
- * The SQL for the tip of the chain and the range of stored heights. Every result comes from the database. Consensus
- * reports a block slightly later, so a height cached from it would lag.
+ * The tip of the chain and the range of stored heights. Consensus reports a block slightly later than the database, so
+ * a height cached from it would lag.
  */
-export function heightQueries(database: Database) {
-  const tip = async (): Promise<bigint> => {
+export function heightQueries(database: Database, shared: SharedTip) {
+  const storedTip = async (): Promise<bigint> => {
     const [row] = await database.queryTip(
       'tip',
       (sql) => sql<{ tip: bigint | null }[]>`
@@ -44,12 +45,15 @@ export function heightQueries(database: Database) {
       return at;
     };
   /** Resolves the height of a state query. 0 means the tip. @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
-  const resolve = resolveFrom('state_from');
+  const resolve = async (height: bigint): Promise<bigint> => {
+    const latest = shared.height;
+    return latest !== null && (height === 0n || height === latest) ? latest : resolveFrom('state_from')(height);
+  };
   /** Resolves the height of a block query. 0 means the tip. @throws BLOCK_NOT_FOUND, HEIGHT_PRUNED */
   const resolveBlock = resolveFrom('blocks_from');
 
   return {
-    tip,
+    tip: async (): Promise<bigint> => shared.height ?? storedTip(),
     extent,
     resolve,
     resolveBlock,

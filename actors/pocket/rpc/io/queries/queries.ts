@@ -9,20 +9,21 @@ import { heightQueries } from './heights.ts';
 import { referendumQueries } from './referenda.ts';
 import { serviceQueries } from './services.ts';
 import { stateQueries } from './state.ts';
+import type { TipMemory } from './tip-memory.ts';
 import { transactionQueries } from './transactions.ts';
 import { validatorQueries } from './validators.ts';
 
 /**
  * The SQL queries of this actor, except for those in history.ts. They use only the views and functions that
- * persistence declares stable in its README. The search path is set to its schema.
+ * persistence declares stable in its README. The search path is set to its schema. The common ones try memory first.
  */
-export function createQueries(database: Database) {
-  const heights = heightQueries(database);
+export function createQueries(database: Database, memory: TipMemory) {
+  const heights = heightQueries(database, memory.tip);
   return {
     ...heights,
     ...blockQueries(database, heights),
-    ...transactionQueries(database),
-    ...stateQueries(database, heights),
+    ...transactionQueries(database, memory),
+    ...stateQueries(database, heights, memory),
     ...validatorQueries(database),
     ...balanceChangeQueries(database),
     ...claimQueries(database),

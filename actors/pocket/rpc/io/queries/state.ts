@@ -1,11 +1,15 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import type { StakedActor } from '../../../api/routes/actors.ts';
+import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { fromHex } from '../../../chain/encoding/hex.ts';
 import { actorOptionsJson, parseActorOptionsJson } from '../../../chain/state/actor-options.ts';
+import type { Param } from '../../../chain/state/state-values.ts';
 import type { Serializable } from '../../core/json.ts';
 import type { Fees } from '../../core/render.ts';
 import type { Database, Sql } from '../database.ts';
 import type { HeightQueries } from './heights.ts';
 import type { SortedPage } from './list-rows.ts';
+import type { TipMemory } from './tip-memory.ts';
 
 export interface PoolRecord {
   readonly address: string;
@@ -22,10 +26,31 @@ interface ActorRow extends Omit<Serializable<StakedActor>, 'chains' | 'output_ad
 }
 
 /** The SQL for the state at a height: accounts, staked actors and parameters. */
-export function stateQueries(database: Database, { tip, resolve }: HeightQueries) {
+export function stateQueries(database: Database, { tip, resolve }: HeightQueries, memory: TipMemory) {
+  /** Null unless the height is that of the tip, or 0, and memory can answer. */
+  const readAtTip = async (address: Uint8Array, height: bigint) => {
+    if (height !== 0n && height !== memory.tip.height) return null;
+    const found = await memory.balances.read(address);
+    return height === 0n || found?.height === height ? found : null;
+  };
+
+  /** All parameters at a stored height, by name, each with the height that set it. */
+  const paramsAt = (at: bigint): Promise<readonly Param[]> =>
+    memory.params.params(at, () =>
+      database.query(
+        'params',
+        (sql) => sql<Param[]>`select name, value, height from params_at(${at}) order by name collate "C"`,
+      ),
+    );
+
   return {
+    paramsAt,
+    params: async (): Promise<readonly Param[]> => paramsAt(await tip()),
+
     /** Balance at a height; 0 for an address that never received anything. */
     async balance(address: string, height: bigint): Promise<bigint> {
+      const known = await readAtTip(fromHex(address), height);
+      if (known !== null) return known.amount;
       const at = await resolve(height);
       const [row] = await database.query(
         'balance',
@@ -36,12 +61,15 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
     },
 
     async supply(height: bigint): Promise<{ pools: PoolRecord[]; accounts: bigint }> {
-      const at = await resolve(height);
+      // The total comes with the balance of any address.
+      const known = await readAtTip(new Uint8Array(ADDRESS_BYTES), height);
+      const at = known?.height ?? (await resolve(height));
       const pools = await database.query(
         'pools',
         (sql) => sql<PoolRecord[]>`
         select address, name, amount from pools_at(${at}) order by name`,
       );
+      if (known !== null) return { pools, accounts: known.total };
       const [sum] = await database.query(
         'supply',
         (sql) => sql<{ amount: string }[]>`
@@ -81,23 +109,21 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
     },
 
     /** Message fees in the block of a height, by parameter name. */
-    async fees(height: bigint): Promise<Fees> {
-      const rows = await database.query(
-        'fees',
-        (sql) => sql<{ name: string; value: string }[]>`
-      select name, value from fees_at(${height})`,
-      );
-      return new Map(rows.map(({ name, value }) => [name, BigInt(value)]));
+    fees(height: bigint): Promise<Fees> {
+      return memory.params.fees(height, async () => {
+        const rows = await database.query(
+          'fees',
+          (sql) => sql<{ name: string; value: string }[]>`
+          select name, value from fees_at(${height})`,
+        );
+        return new Map(rows.map(({ name, value }) => [name, BigInt(value)]));
+      });
     },
 
     /** @throws PARAM_NOT_FOUND */
     async param(name: string, height: bigint): Promise<{ value: string; height: bigint }> {
       const at = await resolve(height);
-      const [row] = await database.query(
-        'param',
-        (sql) => sql<{ value: string; height: bigint }[]>`
-        select value, height from params_at(${at}) where name = ${name}`,
-      );
+      const row = (await paramsAt(at)).find((param) => param.name === name);
       if (row !== undefined) return row;
       throw new CodedError('PARAM_NOT_FOUND', `the network has no parameter ${name} at height ${at}`, { name });
     },
@@ -112,15 +138,6 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
         where paused_height < 0 and unstaking_height < 0 order by chain`,
       );
       return rows.map(({ chain }) => chain);
-    },
-
-    async params(): Promise<{ name: string; value: string }[]> {
-      const at = await tip();
-      return database.query(
-        'params',
-        (sql) => sql<{ name: string; value: string }[]>`
-        select name, value from params_at(${at}) order by name`,
-      );
     },
   };
 }

@@ -2,12 +2,14 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import type { listTxHashes } from '../../../api/routes/blocks.ts';
 import type { SearchedHeights } from '../../../api/routes/fields.ts';
 import { fromHex } from '../../../chain/encoding/hex.ts';
+import { parseCreated } from '../../../chain/transactions/receipts.ts';
 import type { Reply } from '../../core/json.ts';
 import type { IndexedTransaction } from '../../core/render.ts';
 import type { Search } from '../../core/submit/encoding.ts';
 import type { Database, Sql } from '../database.ts';
 import { prunedHint, unknownHeight } from './heights.ts';
 import type { SortedPage } from './list-rows.ts';
+import type { TipMemory } from './tip-memory.ts';
 
 /** The limit of hashes in a tx_hashes response, which is about 3.5 MB of JSON. */
 const MAX_HASHES = 50_000n;
@@ -52,7 +54,7 @@ function searchedOf({ blocks_from, latest }: SearchRow): SearchedHeights {
 }
 
 /** The SQL for committed transactions. */
-export function transactionQueries(database: Database) {
+export function transactionQueries(database: Database, memory: TipMemory) {
   return {
     async transactionCount(height: bigint): Promise<number> {
       const [row] = await database.query(
@@ -79,6 +81,8 @@ export function transactionQueries(database: Database) {
 
     /** @throws TX_NOT_FOUND, with the heights that were searched */
     async transaction(hash: string): Promise<IndexedTransaction> {
+      const recent = await memory.transactions.find(fromHex(hash));
+      if (recent !== null) return recent;
       const [row] = await database.query(
         'tx',
         (sql) => sql<(SearchRow & (TransactionRow | { hash: null }))[]>`
@@ -158,7 +162,7 @@ export function toIndexedTransaction(row: TransactionRow): IndexedTransaction {
     bytes: row.bytes,
     code: row.code,
     error: row.error,
-    ...(row.created !== null && { created: row.created.split(' ') }),
+    ...(row.created !== null && { created: parseCreated(row.created) }),
     signer: fromHex(row.signer),
     recipient: fromHex(row.recipient),
     messageType: row.message_type,

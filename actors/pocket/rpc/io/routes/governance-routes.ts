@@ -1,7 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { getGovernance, getParam, listParamChanges, listParams, listSessions } from '../../../api/routes/governance.ts';
-import type { Param } from '../../../chain/state/state-values.ts';
 import { renderGovernance } from '../../core/governance.ts';
 import type { ApiContext } from '../context.ts';
 import { register } from '../register.ts';
@@ -19,10 +18,7 @@ export function registerGovernanceRoutes(app: FastifyInstance, { database, queri
   });
   register(app, getGovernance, async ({ height }) => {
     const at = await queries.resolve(height);
-    const rows = await database.query(
-      'governance',
-      (sql) => sql<Param[]>`select name, value, height from params_at(${at}) order by name collate "C"`,
-    );
+    const rows = await queries.paramsAt(at);
     const [size] = await database.query(
       'state_size',
       (sql) => sql<{ bytes: bigint }[]>`select state_bytes as bytes from v_state_size where height = ${at}`,

@@ -1,0 +1,234 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import fc from 'fast-check';
+import { messages } from '../../../../../sdk/client.ts';
+import { until } from '../../../../../test/support/command.ts';
+import { checkAndRollBack, pruneAll, RealLedger } from '../../../../../test/support/real-ledger.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
+import type { Message } from '../../../chain/transactions/messages.ts';
+import { transactionHash } from '../../../chain/transactions/transaction.ts';
+import { SharedTip } from '../../../persistence/shared-tip.ts';
+import { testDatabases } from '../../../persistence/testing/databases.ts';
+import { connect } from '../../../persistence/testing/harness.ts';
+import { NETWORK, type TestKey } from '../../../utility/testing/fixtures.ts';
+import {
+  A,
+  ALICE,
+  BOB,
+  batchMessageOf,
+  delegateOf,
+  holderGenesis,
+  OWNER,
+  POKT,
+  profileOf,
+  submitOf,
+  undelegateOf,
+  withdrawOf,
+} from '../../../utility/testing/holders.ts';
+import { serviceOf } from '../../../utility/testing/service-network.ts';
+import { signedBy } from '../../testing/ledger-api.ts';
+import { healthyPeers, startNode } from '../../testing/node.ts';
+
+/** Two APIs read one chain. One has the memory of persistence, and the other only SQL. They must not differ. */
+
+/** So many accounts fill half of the state, where growth has a price. */
+const STRANGERS = Array.from({ length: 400 }, (_, n) => (n + 1).toString(16).padStart(40, '7'));
+const GENESIS = holderGenesis({ max_state_bytes: '180000', state_byte_price: '1' });
+const FEE = 'message_send_fee';
+const SNAPSHOT_BLOCKS = 50;
+
+const send = ({ hex: from }: TestKey, to: string, amount = 5n) => messages.send({ from, to, amount });
+const ACTIONS: ((n: number) => [TestKey, Message])[] = [
+  (n) => [ALICE, send(ALICE, BOB.hex, BigInt(n))],
+  (n) => [BOB, send(BOB, n.toString(16).padStart(40, 'e'))],
+  () => [ALICE, batchMessageOf(ALICE, [send(ALICE, BOB.hex), send(ALICE, OWNER.hex)])],
+  () => [BOB, delegateOf(BOB, A, 10n * POKT)],
+  () => [BOB, undelegateOf(BOB, A)],
+  () => [ALICE, withdrawOf(BOB, A, ALICE)],
+  () => [ALICE, submitOf(ALICE)],
+  (n) => [BOB, serviceOf(`s${100 + (n % 5)}`, BOB)],
+  (salt) => [BOB, messages.createGroup({ signer: BOB.hex, members: [BOB.hex], threshold: 1, delayBlocks: 0n, salt })],
+  () => [OWNER, messages.daoSend({ signer: OWNER.hex, to: BOB.hex, amount: 3n })],
+  (n) => [OWNER, messages.changeParameter({ signer: OWNER.hex, name: FEE, value: String(100 + n) })],
+];
+
+const databases = await testDatabases();
+const sharedTip = SharedTip.createMemory();
+const peers = { ...healthyPeers(), sharedTip };
+for (const name of ['balances', 'results'] as const) {
+  Object.assign(peers.persistence, { [name]: (body: never) => ledger.persistence.ask[name](body) });
+}
+const startApi = (own = healthyPeers()) => startNode(own, {}, databases.url, '', NETWORK);
+const oracle = await startApi();
+let node = await startApi(peers);
+let losesEvents = false;
+let ledger = await startLedger();
+let nonce = 0;
+const hashes: string[] = [];
+const blocks: Uint8Array[] = [];
+
+after(async () => {
+  await Promise.all([node.behaviour.stop(), oracle.behaviour.stop(), ledger.stop()]);
+  await databases.stop();
+});
+
+function startLedger(): Promise<RealLedger> {
+  const onCommitted = (event: object) => {
+    const on = node.behaviour.on as unknown as { persistence: { committed(body: object): void } };
+    if (!losesEvents) on.persistence.committed(event);
+  };
+  return RealLedger.start(databases.url, {
+    genesis: GENESIS,
+    sharedTip,
+    onCommitted,
+    retention: 1_000,
+  });
+}
+
+async function restart(meanwhile?: () => Promise<unknown>): Promise<void> {
+  await ledger.stop();
+  await meanwhile?.();
+  ledger = await startLedger();
+  await node.behaviour.rebound?.('persistence');
+}
+
+/** Commits those of the messages that the mempool accepts. */
+async function commit(signed: [TestKey, Message][], on = ledger): Promise<void> {
+  const all = signed.map(([key, message]) => signedBy(key, message, blocks.length + 1, String(++nonce)));
+  const refused = (await on.trySubmit(all)).map(({ index }) => index);
+  hashes.push(...all.filter((_, index) => !refused.includes(index)).map((bytes) => toHex(transactionHash(bytes))));
+  blocks.push(await on.advance());
+}
+
+const act = (actions = ACTIONS) => actions.map((action) => action(++nonce));
+
+/** Compares the answers about the tip, its neighbours and these transactions, and returns their text. */
+async function compare(transactions = hashes.slice(-ACTIONS.length)): Promise<string> {
+  const tip = blocks.length;
+  const requests: [string, object][] = [
+    ...[0, tip - 1, tip, tip + 1].flatMap((height): [string, object][] => [
+      ['balance', { address: BOB.hex, height }],
+      ['param', { param_name: FEE, height }],
+    ]),
+    ['account', { address: ALICE.hex }],
+    ['balance', { address: 'ab'.repeat(20) }],
+    ['supply', {}],
+    ['governance', {}],
+    ...transactions.map((hash): [string, object] => ['tx', { hash }]),
+  ];
+  const texts = await Promise.all(
+    requests.map(async ([route, body]) => {
+      const [actual, expected] = await Promise.all([node, oracle].map((one) => one.post(`/v1/query/${route}`, body)));
+      assert.equal(actual!.text, expected!.text, `${route} ${JSON.stringify(body)} at height ${tip}`);
+      assert.ok(actual!.status < 500 && !/INVALID_REQUEST|ROUTE_NOT_FOUND/.test(actual!.text), actual!.text);
+      return actual!.text;
+    }),
+  );
+  return texts.join();
+}
+
+/** Fails if the common reads of a new block reach the database. */
+async function assertFromMemory(): Promise<void> {
+  const countQueries = async () =>
+    (await node.metrics.metrics()).match(/^\w+_count{query="(balance|supply|tx|fees|params)".*/gm);
+  await commit(act(ACTIONS.slice(0, 1)));
+  await commit(act(ACTIONS.slice(0, 1)));
+  await compare();
+  const before = await countQueries();
+  assert.ok(before);
+  await commit(act(ACTIONS.slice(0, 1)));
+  assert.equal((await node.query('tx', { hash: hashes.at(-1) })).height, blocks.length);
+  assert.ok((await node.query('balance', { address: BOB.hex })).balance > 0);
+  assert.ok((await node.query('supply')).accounts);
+  assert.ok((await node.query('param', { param_name: FEE })).parameter_value);
+  assert.deepEqual(await countQueries(), before);
+}
+
+test('memory has the charges, errors and created IDs of every kind of transaction', async () => {
+  await commit([[A, profileOf(A)], ...STRANGERS.map((to): [TestKey, Message] => [ALICE, send(ALICE, to)])]);
+  await commit(act());
+  const text = await compare();
+  for (const part of [/"state_growth":[^,]*"[1-9]/, /"service_fee":[^,]*"[1-9]/, /"created":/, /"result_code":[1-9]/]) {
+    assert.match(text, part);
+  }
+  await assertFromMemory();
+});
+
+test('random blocks give equal answers across lost events, restarts and a rollback', async () => {
+  const incidents = [
+    async () => {
+      losesEvents = true;
+      await commit(act(ACTIONS.slice(-1)));
+      losesEvents = false;
+    },
+    () => restart(),
+    async () => {
+      await node.behaviour.stop();
+      node = await startApi(peers);
+    },
+    async () => {
+      await commit(act());
+      await compare();
+      await restart(() => checkAndRollBack(databases.url, 'potoroo', GENESIS, 2n));
+      blocks.splice(-2);
+    },
+  ];
+  const draws = fc.sample(fc.shuffledSubarray(ACTIONS), { seed: Number(process.env.SEED ?? 1), numRuns: 8 });
+  for (const incident of incidents) {
+    await incident();
+    await compare();
+    for (const actions of draws.splice(0, 2)) {
+      await commit(act(actions));
+      await compare();
+    }
+    await assertFromMemory();
+  }
+});
+
+test('a read during a commit shows the block only once it is durable', async () => {
+  const read = async (one = node) => (await one.query('balance', { address: BOB.hex })).balance;
+  const before = await read();
+  const sql = connect(databases.url);
+  const pending = await sql.begin(async (locking) => {
+    await locking`lock table block in share mode`;
+    const committed = commit([[ALICE, send(ALICE, BOB.hex, 7n)]]);
+    await until('the commit', () => new SharedTip(sharedTip).height === null);
+    const balance = ledger.persistence.ask.balances({ accounts: BOB.address });
+    assert.equal((await node.query('tx', { hash: hashes.at(-1) })).code, 'TX_NOT_FOUND');
+    assert.equal(await Promise.race([balance, read(oracle)]), before);
+    return { committed, balance };
+  });
+  assert.deepEqual((await pending.balance).tip?.amounts, [BigInt(before + 7)]);
+  await Promise.all([pending.committed, sql.end()]);
+});
+
+test('memory keeps no transaction that pruning has deleted', async () => {
+  await commit(act(ACTIONS.slice(0, 1)));
+  await compare();
+  for (let count = 0; count < 16; count++) await commit([]);
+  await pruneAll(databases.url, 'potoroo', GENESIS);
+  assert.match(await compare(hashes.slice(-1)), /TX_NOT_FOUND/);
+});
+
+test('answers are equal after a snapshot has replaced the chain', async (context) => {
+  await commit(act());
+  await compare();
+  const options = {
+    schema: 'source',
+    genesis: GENESIS,
+    snapshots: join(databases.home, 'source'),
+    interval: SNAPSHOT_BLOCKS,
+  };
+  const source = await RealLedger.start(await databases.clone('source'), options);
+  context.after(() => source.stop());
+  for (const block of blocks) await source.follow(block);
+  await commit([], source);
+  await commit(act(ACTIONS.slice(-2)), source);
+  while (blocks.length < SNAPSHOT_BLOCKS) await commit([], source);
+  // A snapshot is made when its height has a child.
+  await source.advance();
+  await ledger.restoreFrom(source, BigInt(SNAPSHOT_BLOCKS));
+  assert.doesNotMatch(await compare(), /"result_code"/);
+  await assertFromMemory();
+});
