@@ -93,7 +93,7 @@ export class Dispatcher {
       span?.end(toErrorRecord(error).code);
       // A one-way message stays unfinished, and so counts as lost.
       if (wire.id !== 0) this.#reject(link, wire, route, error);
-      if (wire.id === 0 || isTrap(error)) this.#crash(entry, error);
+      if (wire.id === 0 || isTrap(error)) this.#crash(entry, boxed, error);
     };
     try {
       const envelope = {
@@ -104,10 +104,7 @@ export class Dispatcher {
       const result = route.handler(wire.body as object, envelope);
       if (result instanceof Promise) {
         box.waits(entry);
-        // By then, other messages may have taken its place in the recorder.
-        unwatch = hangs?.watch(route.name, route.lane, envelope.deadlineMs, () =>
-          box.blame(box.begin(boxed, clock.now())),
-        );
+        unwatch = hangs?.watch(route.name, route.lane, envelope.deadlineMs, () => box.blame(entry, boxed, clock.now()));
         return result.then(answer, refuse);
       }
       answer(result);
@@ -126,9 +123,9 @@ export class Dispatcher {
     link.refuse(wire.id, toErrorRecord(error), wire.trace);
   }
 
-  #crash(entry: number, error: unknown): void {
-    const { box, fail } = this.#options;
-    if (!PEER_FAILURES.some((code) => hasCode(error, code))) box.blame(entry);
+  #crash(entry: number, boxed: BoxedMessage, error: unknown): void {
+    const { box, clock, fail } = this.#options;
+    if (!PEER_FAILURES.some((code) => hasCode(error, code))) box.blame(entry, boxed, clock.now());
     fail(error);
   }
 }

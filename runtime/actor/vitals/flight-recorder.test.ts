@@ -60,13 +60,15 @@ test('a message that is only waiting is not blamed', () => {
   assert.equal(readBlamed(memory, NAMES, true), null);
 });
 
-test('the message that the thread itself named is blamed', () => {
-  const { memory, box } = boxed();
-  const entry = box.begin(message(1), 0);
-  box.begin(message(2), 0);
-  box.blame(entry);
-  assert.equal(readBlamed(memory, NAMES, false)?.type, 1);
-  assert.equal(readBlamed(memory, NAMES, true)?.type, 1);
+test('the message that the thread itself named is blamed, however many have followed it', () => {
+  for (let later = 0; later < 100; later++) {
+    const { memory, box } = boxed();
+    const entry = box.begin(message(1), 0);
+    for (let count = 0; count < later; count++) box.begin(message(2), 0);
+    box.blame(entry, message(1), 0);
+    assert.equal(readBlamed(memory, NAMES, false)?.type, 1);
+    assert.equal(readBlamed(memory, NAMES, true)?.type, 1);
+  }
 });
 
 test('a requested kill is not attributed to any message', () => {

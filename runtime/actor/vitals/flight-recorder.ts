@@ -146,19 +146,20 @@ export class FlightRecorder {
     this.#box[HEAD.ended]!++;
   }
 
-  /** Blames this message for the crash. */
-  blame(sequence: number): void {
-    this.#box[HEAD.blamed] = sequence;
+  /** Blames this message for the crash. It is recorded again if later messages have taken its slot. */
+  blame(sequence: number, message: BoxedMessage, nowMs: number): void {
+    const isRecorded = this.#box[slotAt(sequence) + SLOT.sequence] === sequence;
+    this.#box[HEAD.blamed] = isRecorded ? sequence : this.begin(message, nowMs);
   }
 
   /** Marks the coming crash as requested, so that no message is blamed for it. */
   absolve(): void {
-    this.blame(NOBODY);
+    this.#box[HEAD.blamed] = NOBODY;
   }
 
   /** Blames the crash on the message whose handler is running, if there is one. */
   blameRunning(): void {
-    if (this.#running !== 0) this.blame(this.#running);
+    if (this.#running !== 0) this.#box[HEAD.blamed] = this.#running;
   }
 
   /** The slot may have been reused for a later message. */
