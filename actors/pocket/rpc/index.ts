@@ -62,7 +62,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     checkpointer: context.peer(checkpointerProtocol),
     supervisor: context.peer(mainProtocol),
   };
-  const { app, hub, memory, queries, recent, state } = await createApi(options);
+  const { app, commits, hub, memory, queries, recent, state } = await createApi(options);
   const outputs = new OutputMonitor('validator', options.outputAddresses, log);
   const readValidator = createValidatorReader(clock, queries, (address, output) => outputs.check(address, output));
   const readAddress = async (): Promise<string> => (await options.p2p.ask('peers', {})).self.address;
@@ -89,6 +89,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
           recent.add(block);
           options.position.onCommit(block.height);
           hub.onCommit(block.height);
+          commits.onCommit(block);
           void checkOutput();
         },
       }),
@@ -105,6 +106,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
       memory.clear();
       recent.clear();
       options.position.clear();
+      commits.reset();
     },
     async stop() {
       await close(app, options);

@@ -29,6 +29,11 @@ export function rpcMetrics(registry: Registry) {
       'Unsent bytes over all subscribers. A shared buffer counts once per subscriber.',
     ),
     submitted: counter('transactions', 'Transactions submitted by clients, by mempool result code.', 'code'),
+    commitWaits: counter(
+      'commit_waits',
+      'Accepted submissions that asked to wait for their block, by outcome: committed, ended (timeout, disconnect or shutdown), dropped, full (rpc.max_commit_waiters), syncing, failed.',
+      'outcome',
+    ),
     query: histogram(
       'query_duration_seconds',
       'SQL query duration including the wait for a connection, by query.',

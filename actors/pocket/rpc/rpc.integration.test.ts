@@ -33,6 +33,7 @@ import {
 const ADDRESS = 'da034209758b78eaea06dd99c07909ab54c99b45';
 const BATCH = '/v1/client/broadcast_txs_sync';
 const SINGLE = '/v1/client/broadcast_tx_sync';
+const COMMIT = '/v1/client/broadcast_tx_commit';
 
 const startTestNode = nodesOfEachTest();
 const start = (peers = healthyPeers(), config: Partial<RpcConfig> = {}) => startTestNode(peers, config);
@@ -532,19 +533,23 @@ test('hundreds of concurrent clients are all served', async () => {
   for (const answer of answers) assert.ok(answer.status === 200 || answer.body.code === 'RPC_BUSY');
 });
 
-test('the fast path for submissions answers and counts exactly as the general one', async () => {
+for (const cors_origins of [[], ['*'], ['https://a.example'], ['https://b.example']])
+test(`the fast path answers and counts exactly as the general one, with the origins [${cors_origins}]`, async () => {
   const peers = healthyPeers();
-  const [fast, general] = [await start(peers), await start(peers)];
+  const config = { cors_origins, max_commit_wait_ms: 0, submit_interval_ms: 0 };
+  const [fast, general] = [await start(peers, config), await start(peers, config)];
   const send = async ({ url }: TestNode, path: string, body: string, type: string) => {
     const { status, headers, text } = await call(`${url}${path}`, {
       method: 'POST',
-      headers: { 'content-type': type },
+      headers: { 'content-type': type, origin: 'https://a.example' },
       body,
     });
     return [status, [...headers].filter(([name]) => name !== 'date').sort(), text];
   };
   const values = [
     '"00ff"',
+    '"00ff","__proto__":{}',
+    '"00ff","wait_ms":-1',
     '["00ff","01"]',
     '["0A"]',
     '[]',
@@ -553,10 +558,10 @@ test('the fast path for submissions answers and counts exactly as the general on
     '[',
     JSON.stringify(Array(1_001).fill('00')),
   ];
-  const bodies = ['', ...values.map((value) => `{"raw_hex_bytes":${value}}`)];
+  const bodies = ['', `{"address":"${ADDRESS}"}`, ...values.map((value) => `{"raw_hex_bytes":${value}}`)];
   for (const isReady of [true, false]) {
     peers.utility.ready = isReady;
-    for (const [path, body] of [SINGLE, BATCH].flatMap((path) => bodies.map((body) => [path, body] as const))) {
+    for (const [path, body] of [SINGLE, BATCH, COMMIT, '/v1/query/address'].flatMap((path) => bodies.map((body) => [path, body] as const))) {
       const expected = await send(general, path, body, 'application/json; charset=utf-8');
       assert.deepEqual(await send(fast, path, body, 'application/json'), expected, `${path} ${body.slice(0, 40)}`);
     }

@@ -75,3 +75,8 @@ function freeSharedMemoryBytes(): number {
     return 0;
   }
 }
+
+/** How many files and sockets this process may have open. Infinity if that is unknown. */
+export function openFileLimit(): number {
+  return Number(/^Max open files +(\d+)/m.exec(readOrEmpty('/proc/self/limits'))?.[1] ?? Infinity);
+}

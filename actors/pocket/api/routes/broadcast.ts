@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { addressField, hex, searchedHeights } from './fields.ts';
 import { defineRoute } from './route.ts';
+import { committedTx } from './transactions.ts';
 
 /** Routes that submit transactions. Repeating a request is safe, because a node recognises the same bytes. */
 
@@ -26,6 +27,8 @@ const hexList = z
     maxItems: MAX_BATCH,
     description: 'Canonical bytes of the transactions, hex, in admission order.',
   });
+
+const hexTransaction = z.string().regex(HEX, NOT_HEX).describe('Canonical bytes of the transaction, hex.');
 
 const submitResult = z
   .object({
@@ -53,9 +56,29 @@ export const broadcastTxSync = defineRoute({
     address: addressField(
       'Address of the sender. Accepted for V1 compatibility and ignored: the signature identifies the sender.',
     ).optional(),
-    raw_hex_bytes: z.string().regex(HEX, NOT_HEX).describe('Canonical bytes of the transaction, hex.'),
+    raw_hex_bytes: hexTransaction,
   }),
   response: submitResult,
+  errors: [400, 413, 415, 503, 504],
+});
+
+export const broadcastTxCommit = defineRoute({
+  method: 'POST',
+  path: '/v1/client/broadcast_tx_commit',
+  summary: 'Submit one transaction and wait for its block. After a 503 or 504, resubmit the same bytes. Extension of V1.',
+  request: z.strictObject({
+    raw_hex_bytes: hexTransaction,
+    wait_ms: z.int().min(0).optional().describe('Longest wait. Its default and limit is `rpc.max_commit_wait_ms`.'),
+  }),
+  response: submitResult
+    .extend({
+      committed: committedTx
+        .optional()
+        .describe(
+          'The transaction in its block, where it may have failed. If it is absent and the code is 0, 35 or 95, the node has accepted the transaction and stopped waiting: look it up, or submit the same bytes again.',
+        ),
+    })
+    .describe('Result of the submission and of the wait. Nodes up to version 0.7.0 respond with 404.'),
   errors: [400, 413, 415, 503, 504],
 });
 

@@ -43,7 +43,7 @@ const transaction = z.object({
 });
 export type DecodedTx = z.infer<typeof transaction>;
 
-const committedTx = z
+export const committedTx = z
   .object({
     height: integer('Height.'),
     index: z.int().describe('Index in the block.'),

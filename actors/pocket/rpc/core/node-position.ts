@@ -23,6 +23,10 @@ export class NodePosition {
     this.#tip = tip;
   }
 
+  get isSyncing(): boolean {
+    return this.#isSyncing;
+  }
+
   /** Call it before the request is served, so that the response reflects at least this height. */
   headers(): Record<string, string> {
     this.#height = this.#tip.height ?? this.#height;

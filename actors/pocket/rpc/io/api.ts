@@ -1,6 +1,8 @@
 import type { FastifyInstance } from 'fastify';
 import { Limiter } from '../core/limiter.ts';
 import { RecentBlocks } from '../core/recent-blocks.ts';
+import { CommitWatch } from '../core/submit/commit-watch.ts';
+import { CommitSubmitter } from './commit-submitter.ts';
 import type { ApiOptions } from './context.ts';
 import { registerExplorerRoutes } from './explorer/routes.ts';
 import { FastPath } from './fast-path.ts';
@@ -35,6 +37,7 @@ import { Submitter } from './submitter.ts';
 /** The server with all routes, not yet listening, and the parts that the actor uses. */
 interface Api {
   readonly app: FastifyInstance;
+  readonly commits: CommitWatch;
   readonly hub: Hub;
   readonly memory: TipMemory;
   readonly queries: Queries;
@@ -49,6 +52,8 @@ export async function createApi(options: ApiOptions): Promise<Api> {
   const context = { ...options, queries };
   const gate = new RequestGate(config, metrics);
   const app = await createServer(context, gate);
+  const recent = new RecentBlocks(tip);
+  FastPath.install(app, { ...context, gate, recent });
   const state = createNodeState(context);
   const stats = new NodeStats(context, state);
   const hub = new Hub(context, state, stats);
@@ -62,10 +67,13 @@ export async function createApi(options: ApiOptions): Promise<Api> {
     registerDiagnosticRoutes(app, context, stats, recorder);
     registerBroadcastRoutes(app, context);
   }
-  const recent = new RecentBlocks(tip);
+  const commits = new CommitWatch(context.clock);
   const submitter = new Submitter(context);
-  app.addHook('preClose', async () => submitter.flush());
-  registerClientRoutes(app, submitter, config.max_body_bytes);
+  app.addHook('preClose', async () => {
+submitter.flush();
+commits.stop();
+});
+  registerClientRoutes(app, submitter, new CommitSubmitter(context, submitter, commits, gate), config.max_body_bytes);
   registerDryRunRoute(app, context);
   registerChainRoutes(app, context, recent);
   registerAccountRoutes(app, context);
@@ -81,6 +89,5 @@ export async function createApi(options: ApiOptions): Promise<Api> {
   registerProofRoutes(app, context, proofGate);
   registerCheckpointRoutes(app, context, proofGate);
   registerIbcStateRoutes(app, context, proofGate);
-  FastPath.install(app.server, { ...options, gate, recent, submitter });
-  return { app, hub, memory, queries, recent, state };
+  return { app, commits, hub, memory, queries, recent, state };
 }

@@ -1,128 +1,134 @@
-import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
+import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
+import type { FastifyInstance } from 'fastify';
+import type * as z from 'zod';
 import { listTxHashes, MAX_HASH_BLOCKS } from '../../api/routes/blocks.ts';
-import { broadcastTxSync, broadcastTxsSync, MAX_BATCH } from '../../api/routes/broadcast.ts';
-import { BINARY_TYPE } from '../../api/routes/route.ts';
-import type { ByteList } from '../../chain/encoding/byte-list.ts';
+import { BINARY_TYPE, type Route } from '../../api/routes/route.ts';
+import { parseRequest } from '../core/parse-request.ts';
 import type { RecentBlocks } from '../core/recent-blocks.ts';
-import { findListError, packHex } from '../core/submit/encoding.ts';
+import { findListError } from '../core/submit/encoding.ts';
 import type { ApiOptions } from './context.ts';
+import { addCorsHeaders } from './cors.ts';
 import { describeError, JSON_TYPE } from './error-responses.ts';
+import type { JsonReply, JsonRoute } from './register.ts';
 import type { RequestGate } from './request-gate.ts';
-import type { Submitter } from './submitter.ts';
 
 /** Bodies that arrive with their headers. For a larger one, the cost of the framework no longer matters. */
 const MAX_BODY_BYTES = 16 * 1024;
 const HASHES_URL = new RegExp(`^${listTxHashes.path}\\?from=(0|[1-9]\\d{0,14})&to=(0|[1-9]\\d{0,14})$`);
-const ONE_BODY = /^\{"raw_hex_bytes":"((?:[0-9a-f]{2})+)"\}$/;
-const BATCH_BODY = /^\{"raw_hex_bytes":\["((?:[0-9a-f]{2})+(?:","(?:[0-9a-f]{2})+)*)"\]\}$/;
+/** Fastify's parser has rules for `__proto__` and `prototype`, also if they are escaped, and for invalid UTF-8. */
+const UNUSUAL_JSON = /proto|[\\\x80-\xff]/;
 
 interface FastPathOptions extends ApiOptions {
   readonly gate: RequestGate;
   readonly recent: RecentBlocks;
-  readonly submitter: Submitter;
 }
 
 /**
- * Serves the most frequent requests, block polls and small submissions, without Fastify, which would nearly double
- * their CPU time. It takes a request only in its plainest valid form. Any other reaches Fastify untouched, so
- * validation and its errors exist once.
+ * Serves block polls and small requests to JSON routes without Fastify, which would nearly double their CPU time. It
+ * takes a request only in its plainest valid form. Any other reaches Fastify untouched, so the errors of validation
+ * exist once.
  */
 export class FastPath {
   readonly #options: FastPathOptions;
   readonly #fastify: RequestListener;
+  /** By path. */
+  readonly #routes = new Map<string, JsonRoute>();
 
   private constructor(options: FastPathOptions, fastify: RequestListener) {
     this.#options = options;
     this.#fastify = fastify;
   }
 
-  static install(server: Server, options: FastPathOptions): void {
-    // The CORS plugin adds headers to every response.
-    if (options.config.cors_origins.length > 0) return;
-    const [fastify] = server.listeners('request') as [RequestListener];
+  /** It serves the routes that are registered afterwards. */
+  static install(app: FastifyInstance, options: FastPathOptions): void {
+    const [fastify] = app.server.listeners('request') as [RequestListener];
     const path = new FastPath(options, fastify);
-    server.off('request', fastify).on('request', (request, response) => path.#route(request, response));
+    app.server.off('request', fastify).on('request', (request, response) => path.#route(request, response));
+    app.addHook('onRoute', ({ url, config }) => {
+      if (config?.fastPath !== undefined) path.#routes.set(url, config.fastPath);
+    });
   }
 
   #route(request: IncomingMessage, response: ServerResponse): void {
-    if (this.#isSmallSubmission(request)) {
+    const found = this.#routes.get(request.url!);
+    if (found === undefined || found.route.method !== request.method) {
+      this.#poll(request, response);
+    } else if (request.method === 'GET' && found.route.request === undefined) {
+      void this.#serve(found.route, response, null, (reply) => found.handler(undefined, reply));
+    } else if (request.method === 'POST' && this.#isSmall(request)) {
       // By then, the parser has read whatever came with the headers, and no `close` event has been missed.
-      setImmediate(() => this.#submit(request, response));
-      return;
+      setImmediate(() => this.#post(found, request, response));
+    } else {
+      this.#fastify(request, response);
     }
-    // Read first, because persistence commits on another thread.
-    const position = this.#options.position.headers();
-    const json = request.method === 'GET' ? this.#poll(request.url!) : null;
-    if (json === null) this.#fastify(request, response);
-    else if (this.#enter(listTxHashes.path, response, null, position)) this.#send(response, 200, json);
   }
 
-  #poll(url: string): string | null {
+  #poll(request: IncomingMessage, response: ServerResponse): void {
+    // Read first, because persistence commits on another thread.
+    const position = this.#options.position.headers();
+    const json = request.method === 'GET' ? this.#hashesJson(request.url!) : null;
+    if (json === null) this.#fastify(request, response);
+    else void this.#serve(listTxHashes, response, null, () => json, position);
+  }
+
+  #hashesJson(url: string): string | null {
     const range = HASHES_URL.exec(url);
     if (range === null) return null;
     const [from, to] = [BigInt(range[1]!), BigInt(range[2]!)];
     return from <= to && to - from < MAX_HASH_BLOCKS ? this.#options.recent.hashesJson(from, to) : null;
   }
 
-  #isSmallSubmission({ method, url, headers }: IncomingMessage): boolean {
-    const type = headers['content-type'];
-    return (
-      method === 'POST' &&
-      (url === broadcastTxsSync.path || url === broadcastTxSync.path) &&
-      (type === 'application/json' || (type === BINARY_TYPE && url === broadcastTxsSync.path)) &&
-      Number(headers['content-length']) <= Math.min(MAX_BODY_BYTES, this.#options.config.max_body_bytes)
-    );
+  #isSmall({ headers }: IncomingMessage): boolean {
+    return Number(headers['content-length']) <= Math.min(MAX_BODY_BYTES, this.#options.config.max_body_bytes);
   }
 
-  #submit(request: IncomingMessage, response: ServerResponse): void {
-    const route = request.url!;
+  #post({ route, handler }: JsonRoute, request: IncomingMessage, response: ServerResponse): void {
     const body: Buffer | null = request.complete && request.readableLength > 0 ? request.read() : null;
-    const list = body === null ? null : parseBody(request, body);
-    if (body === null || list === null) {
+    const parsed = body === null ? null : this.#parse(route, request.headers['content-type'], body);
+    if (body === null || parsed === null) {
       if (body !== null) request.unshift(body);
       this.#fastify(request, response);
       return;
     }
-    if (!this.#enter(route, response, body.length, this.#options.position.headers())) return;
-    const { submitter } = this.#options;
-    (route === broadcastTxSync.path ? submitter.submitOne(list) : submitter.submitBatch(list)).then(
-      (json) => this.#send(response, 200, json),
-      (error: unknown) => this.#fail(route, response, error),
-    );
+    void this.#serve(route, response, body.length, (reply) => handler(parsed, reply));
   }
 
-  /** Returns false if a limit has refused the request. */
-  #enter(route: string, response: ServerResponse, bodyBytes: number | null, position: Record<string, string>): boolean {
-    const { gate } = this.#options;
-    gate.count(route, response);
-    for (const name in position) response.setHeader(name, position[name]!);
+  /** Null unless the body is valid. */
+  #parse({ request, binaryRequest }: Route, type: string | undefined, body: Buffer): unknown {
+    if (type === BINARY_TYPE) return binaryRequest !== undefined && findListError(body) === null ? body : null;
+    const text = body.toString('latin1');
+    if (type !== 'application/json' || request === undefined || UNUSUAL_JSON.test(text)) return null;
     try {
-      gate.admit(response, bodyBytes);
-      return true;
-    } catch (error) {
-      this.#fail(route, response, error);
-      return false;
+      return parseRequest(request as z.ZodType, JSON.parse(text), this.#options.addressPrefix);
+    } catch {
+      return null;
     }
   }
 
-  #fail(route: string, response: ServerResponse, error: unknown): void {
-    const { status, retryAfter, body } = describeError(this.#options, route, error);
-    if (retryAfter !== null) response.setHeader('retry-after', retryAfter);
-    this.#send(response, status, JSON.stringify(body));
+  async #serve(
+    { path }: Route,
+    response: ServerResponse,
+    bodyBytes: number | null,
+    handle: (reply: JsonReply) => string | Promise<string>,
+    headers = this.#options.position.headers(),
+  ): Promise<void> {
+    const { config, gate } = this.#options;
+    let status = 200;
+    let json: string;
+    gate.count(path, response);
+    try {
+      gate.admit(response, bodyBytes);
+      json = await handle({ raw: response, headers: (values) => Object.assign(headers, values) });
+    } catch (error) {
+      const failure = describeError(this.#options, path, error);
+      if (failure.retryAfter !== null) headers['retry-after'] = failure.retryAfter;
+      status = failure.status;
+      json = JSON.stringify(failure.body);
+    }
+    addCorsHeaders(headers, config.cors_origins, response.req.headers.origin);
+    if (gate.isStopping) headers.connection = 'close';
+    headers['content-type'] = JSON_TYPE;
+    headers['content-length'] = String(Buffer.byteLength(json));
+    response.writeHead(status, headers).end(json);
   }
-
-  #send(response: ServerResponse, status: number, json: string): void {
-    if (this.#options.gate.isStopping) response.setHeader('connection', 'close');
-    response.writeHead(status, { 'content-type': JSON_TYPE, 'content-length': Buffer.byteLength(json) });
-    response.end(json);
-  }
-}
-
-/** The transactions of a valid body in its shortest form; otherwise null. */
-function parseBody({ url, headers }: IncomingMessage, body: Buffer): ByteList | null {
-  if (headers['content-type'] === BINARY_TYPE) return findListError(body) === null ? body : null;
-  const match = (url === broadcastTxSync.path ? ONE_BODY : BATCH_BODY).exec(body.toString('latin1'));
-  if (match === null) return null;
-  const texts = match[1]!.split('","');
-  return texts.length <= MAX_BATCH ? packHex(texts) : null;
 }

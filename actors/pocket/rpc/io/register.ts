@@ -1,12 +1,32 @@
+import type { ServerResponse } from 'node:http';
 import type { FastifyInstance, FastifyReply, RouteShorthandOptions } from 'fastify';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { errorResponse } from '../../api/routes/fields.ts';
 import type { ParsedRequestOf, Route } from '../../api/routes/route.ts';
-import type { Reply } from '../core/json.ts';
+import { type Reply, toJson } from '../core/json.ts';
+import { JSON_TYPE } from './error-responses.ts';
 
 const QUERY_ERRORS = [400, 404, 410, 503, 504];
 
-type Handler<R extends Route, Result> = (request: ParsedRequestOf<R>, reply: FastifyReply) => Result | Promise<Result>;
+/** The part of Fastify's reply that the fast path has too. */
+export interface JsonReply {
+  readonly raw: ServerResponse;
+  headers(values: Record<string, string>): unknown;
+}
+
+type Handler<R extends Route, Result, Outgoing = JsonReply> = (request: ParsedRequestOf<R>, reply: Outgoing) => Result | Promise<Result>;
+
+export interface JsonRoute {
+  readonly route: Route;
+  readonly handler: (request: unknown, reply: JsonReply) => string | Promise<string>;
+}
+
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    /** Set if the route can be served without Fastify. */
+    readonly fastPath?: JsonRoute;
+  }
+}
 
 /** Serves a route of the table. The compiler compares the handler's result with the response schema. */
 export function register<R extends Route>(
@@ -15,14 +35,28 @@ export function register<R extends Route>(
   handler: Handler<R, Reply<R>>,
   options?: RouteShorthandOptions,
 ): void {
-  registerRaw(app, route, handler, options);
+  registerJson(app, route, async (request, reply) => toJson(await handler(request, reply)), options);
 }
 
-/** Serves a route whose handler encodes the response itself: prepared JSON, a file or a stream. */
+/** Serves a route whose handler returns JSON text. */
+export function registerJson<R extends Route>(
+  app: FastifyInstance,
+  route: R,
+  handler: Handler<R, string>,
+  options: RouteShorthandOptions = {},
+): void {
+  // The fast path would skip a hook, such as a guard.
+  const isPlain = Object.keys(options).every((name) => name === 'bodyLimit');
+  const fastPath = { route, handler: handler as JsonRoute['handler'] };
+  const all = isPlain ? { ...options, config: { fastPath } } : options;
+  registerRaw(app, route, (request, reply) => handler(request, reply.type(JSON_TYPE)), all);
+}
+
+/** Serves a route whose handler needs Fastify's reply: for a status, a file or a stream. */
 export function registerRaw<R extends Route>(
   app: FastifyInstance,
   route: R,
-  handler: Handler<R, unknown>,
+  handler: Handler<R, unknown, FastifyReply>,
   options?: RouteShorthandOptions,
 ): void {
   const { method, path, tag = path.split('/')[2]!, summary, request, binaryRequest, errors = QUERY_ERRORS } = route;

@@ -1,13 +1,15 @@
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { openFileLimit } from '../../../../runtime/io/process/machine.ts';
+import { broadcastTxCommit } from '../../api/routes/broadcast.ts';
 import type { RpcConfig } from '../config.ts';
 import { Limiter } from '../core/limiter.ts';
 import { RPC_ERRORS } from '../errors.ts';
 import type { RpcMetrics } from '../metrics.ts';
 
 /** Connections beyond rpc.max_connections. Each gets one response: that of a health check, or RPC_BUSY. */
-export const SPARE_CONNECTIONS = 64;
+const SPARE_CONNECTIONS = 64;
 const HEALTH_URL = /^\/v1\/health(?:\/ready)?(?:\?|$)/;
 
 /** The metrics and limits that every request passes. */
@@ -18,13 +20,23 @@ export class RequestGate {
   readonly #maxConnections: number;
   /** The open connections within the limit. */
   readonly #connections = new Set<Socket>();
+  readonly #maxWaiters: number;
+  /** The connections that may wait for commits. They stay here between requests, or each block would fill the others. */
+  readonly #waiters = new Set<Socket>();
   #isStopping = false;
 
   constructor(config: RpcConfig, metrics: RpcMetrics) {
     this.#metrics = metrics;
     this.#maxConnections = config.max_connections;
+    // The journal, the database and the peers need files too.
+    this.#maxWaiters = Math.min(config.max_commit_waiters, Math.floor(openFileLimit() / 2));
     this.#requests = new Limiter(config.max_concurrent_requests, 'rpc.max_concurrent_requests');
     this.#bodies = new Limiter(config.max_buffered_bytes, 'rpc.max_buffered_bytes');
+  }
+
+  /** The connections of all kinds. */
+  get maxSockets(): number {
+    return this.#maxConnections + this.#maxWaiters + SPARE_CONNECTIONS;
   }
 
   get isStopping(): boolean {
@@ -42,6 +54,11 @@ export class RequestGate {
     socket.once('close', () => this.#connections.delete(socket));
   }
 
+  /** A pipelined response has no socket before its turn, so a connection has one wait at a time. */
+  canWait({ socket }: ServerResponse): boolean {
+    return socket !== null && this.#waiters.has(socket);
+  }
+
   /** Counts a request when it ends. A streaming one is not timed. */
   count(route: string, response: ServerResponse, isStreaming = false): void {
     const { requests, duration, inWork } = this.#metrics;
@@ -57,16 +74,20 @@ export class RequestGate {
   }
 
   /**
-   * Reserves a request's share of the limits until it ends. A streaming one has its own. Health checks share one cached
-   * result and need none, so a load balancer does not take a busy node for a dead one.
+   * Reserves a request's share of the limits until it ends. A streaming or waiting one has its own. Health checks share
+   * one cached result and need none, so a load balancer does not take a busy node for a dead one.
    * @throws RPC_STOPPING, RPC_BUSY
    */
   admit(response: ServerResponse, bodyBytes: number | null, isStreaming = false): void {
     if (this.#isStopping) throw new CodedError('RPC_STOPPING', RPC_ERRORS.RPC_STOPPING);
     const { socket, url = '' } = response.req;
-    // Another connection may have closed since this one was opened.
-    if (!socket.destroyed) this.track(socket);
-    const isSpare = !this.#connections.has(socket);
+    const wantsToWait = bodyBytes !== null && url.startsWith(broadcastTxCommit.path);
+    if (!socket.destroyed && !this.#waiters.has(socket)) {
+      if (wantsToWait && this.#waiters.size < this.#maxWaiters) this.#trackWaiter(socket);
+      // Another connection may have closed since this one was opened.
+      else this.track(socket);
+    }
+    const isSpare = !this.#connections.has(socket) && !this.#waiters.has(socket);
     if (isSpare) response.setHeader('connection', 'close');
     if (bodyBytes === null && HEALTH_URL.test(url)) return;
     if (isSpare) {
@@ -77,7 +98,13 @@ export class RequestGate {
       });
     }
     if (isStreaming) return;
-    response.on('close', this.#requests.acquire());
+    if (!(wantsToWait && this.canWait(response))) response.on('close', this.#requests.acquire());
     if (bodyBytes !== null) response.on('close', this.#bodies.acquire(bodyBytes));
+  }
+
+  #trackWaiter(socket: Socket): void {
+    this.#connections.delete(socket);
+    this.#waiters.add(socket);
+    socket.once('close', () => this.#waiters.delete(socket));
   }
 }

@@ -1,18 +1,17 @@
-import cors from '@fastify/cors';
 import Fastify, { type FastifyInstance, type FastifyRequest } from 'fastify';
 import type * as z from 'zod';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { httpUrl, listenError, publishedPort, writeAddressFile } from '../../../../runtime/io/http/listen.ts';
-import { HEIGHT_HEADER, NETWORK_HEADER, SYNCING_HEADER } from '../../api/routes/route.ts';
 import type { RpcConfig } from '../config.ts';
 import { toJson } from '../core/json.ts';
 import type { NodePosition } from '../core/node-position.ts';
 import { parseRequest } from '../core/parse-request.ts';
 import type { ApiOptions } from './context.ts';
+import { registerCors } from './cors.ts';
 import { sendError, sendMalformedHttpError } from './error-responses.ts';
 import { isWebSocketRequest } from './live/upgrades.ts';
 import { registerOpenApi } from './openapi.ts';
-import { type RequestGate, SPARE_CONNECTIONS } from './request-gate.ts';
+import type { RequestGate } from './request-gate.ts';
 
 /** Largest body of any route but the batch. A transaction of the largest size fits as hex. */
 const SMALL_BODY_BYTES = 64 * 1024;
@@ -46,7 +45,7 @@ export async function createServer(options: ApiOptions, gate: RequestGate): Prom
     clientErrorHandler: sendMalformedHttpError,
     frameworkErrors: (error, _request, reply) => sendError(options, reply, error),
   });
-  app.server.maxConnections = config.max_connections + SPARE_CONNECTIONS;
+  app.server.maxConnections = gate.maxSockets;
   app.server.on('connection', (socket) => gate.track(socket));
   app.server.on('drop', () => options.metrics.connections.inc());
   app.removeContentTypeParser('text/plain');
@@ -58,9 +57,7 @@ export async function createServer(options: ApiOptions, gate: RequestGate): Prom
     sendError(options, reply, new CodedError('ROUTE_NOT_FOUND', `no route ${method} ${url}: see /v1/openapi.json`)),
   );
   beginRequests(app, gate, options.position);
-  const { cors_origins: origins } = config;
-  const exposedHeaders = [NETWORK_HEADER, HEIGHT_HEADER, SYNCING_HEADER, 'retry-after'];
-  if (origins.length > 0) await app.register(cors, { origin: origins.includes('*') ? '*' : origins, exposedHeaders });
+  await registerCors(app, config.cors_origins);
   // This must follow CORS, because a cross-origin page can read a rejection only if it has the CORS headers.
   admitRequests(app, gate);
   await registerOpenApi(app, options.version);
@@ -84,7 +81,7 @@ export async function listen(app: FastifyInstance, { config, log }: ApiOptions):
 
 /** If an automatically chosen port is now taken, picks another free one. A configured port is never replaced. */
 async function listenOn(app: FastifyInstance, config: RpcConfig, port: number): Promise<void> {
-  const options = { host: config.host, backlog: config.max_connections };
+  const options = { host: config.host, backlog: app.server.maxConnections };
   try {
     await app.listen({ ...options, port });
   } catch (error) {

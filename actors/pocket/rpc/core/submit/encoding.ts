@@ -2,9 +2,10 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import { MAX_BATCH, NOT_HEX, type SubmitResult } from '../../../api/routes/broadcast.ts';
 import type { SearchedHeights } from '../../../api/routes/fields.ts';
 import { type ByteList, LENGTH_BYTES } from '../../../chain/encoding/byte-list.ts';
+import { hexHashes } from '../../../chain/encoding/hash-list.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
-import { RESULT_COMMITTED, RESULT_EXPIRED } from '../../../chain/transactions/submission-codes.ts';
+import { RESULT_COMMITTED, RESULT_EXPIRED, RESULT_OK } from '../../../chain/transactions/submission-codes.ts';
 import type { SubmitReply } from '../../../utility/protocol.ts';
 
 /** Decodes the items of `raw_hex_bytes` into one buffer. @throws HEX_INVALID */
@@ -61,6 +62,12 @@ function refusalOf({ code, message }: SubmitReply['refusals'][number], hash: str
   if (search.committed.has(hash))
     return { code: RESULT_COMMITTED, hash, message: 'The transaction is already committed.' };
   return { code, hash, message, searched: search.searched };
+}
+
+/** The result of a single transaction. */
+export function resultOf({ hashes, refusals: [refusal] }: SubmitReply, search?: Search): SubmitResult {
+  const hash = hexHashes(hashes)[0]!;
+  return refusal === undefined ? { code: RESULT_OK, hash, message: '' } : refusalOf(refusal, hash, search);
 }
 
 /** The JSON objects of the results, separated by commas. @param search for the expired transactions */

@@ -12,7 +12,7 @@ import { Gatherer } from './gatherer.ts';
 const REPLY_MS = 5;
 
 /** A gatherer before a utility that refuses odd bytes, fails on 0xff, and uses a transaction's byte as its hash. */
-function setUp(limits = { intervalMs: 200, maxWaiting: 8 }) {
+function setUp(limits = { intervalMs: 200, maxRequests: 16 }) {
   const clock = new VirtualClock(0);
   const requests: string[] = [];
   const gatherer = new Gatherer(clock, limits, async (list) => {
@@ -33,7 +33,7 @@ function setUp(limits = { intervalMs: 200, maxWaiting: 8 }) {
     while (clock.step());
     return work;
   };
-  return { clock, requests, submit, at, run };
+  return { gatherer, clock, requests, submit, at, run };
 }
 
 test('a trickle of submissions shares requests, and each client gets its own results', async () => {
@@ -67,14 +67,14 @@ for (const { name, clients, pauseMs, slack } of [
 }
 
 test('a large submission, a full group and an interval of 0 end the wait', async () => {
-  const arrivals = async (limits: { intervalMs: number; maxWaiting: number }, sizes: number[]) => {
+  const arrivals = async (limits: { intervalMs: number; maxRequests: number }, sizes: number[]) => {
     const { requests, submit, at, run } = setUp(limits);
     await run(Promise.all(sizes.map((size, n) => at(30 * n, () => submit(...Array<string>(size).fill('00'))))));
     return requests;
   };
-  assert.deepEqual(await arrivals({ intervalMs: 200, maxWaiting: 8 }, [1, 1, 1_000]), ['0: 1', '60: 1', '60: 1000']);
-  assert.deepEqual(await arrivals({ intervalMs: 200, maxWaiting: 2 }, [1, 1, 1]), ['0: 1', '60: 2']);
-  assert.deepEqual(await arrivals({ intervalMs: 0, maxWaiting: 8 }, [1, 1]), ['0: 1', '30: 1']);
+  assert.deepEqual(await arrivals({ intervalMs: 200, maxRequests: 16 }, [1, 1, 1_000]), ['0: 1', '60: 1', '60: 1000']);
+  assert.deepEqual(await arrivals({ intervalMs: 200, maxRequests: 4 }, [1, 1, 1]), ['0: 1', '60: 2']);
+  assert.deepEqual(await arrivals({ intervalMs: 0, maxRequests: 16 }, [1, 1]), ['0: 1', '30: 1']);
 });
 
 test('after a merged request has failed, its retries go one by one', async () => {
@@ -87,4 +87,19 @@ test('after a merged request has failed, its retries go one by one', async () =>
     outcomes.map(({ status }) => status === 'fulfilled'),
     [true, false, false, false, true],
   );
+});
+
+test('a crowd shares a few requests and is not refused, also after a failure', async () => {
+  const { requests, submit, run } = setUp();
+  const burst = () => run(Promise.all(Array.from({ length: 2_500 }, () => submit('00'))));
+  await burst();
+  assert.deepEqual(requests, [...Array(8).fill('0: 1'), '0: 1000', '0: 1000', '5: 492']);
+  await run(assert.rejects(submit('ff')));
+  await burst();
+});
+
+test('clients that wait for a block share requests even if utility keeps up', async () => {
+  const { gatherer, requests, at, run } = setUp();
+  await run(Promise.all(Array.from({ length: 25 }, (_, n) => at(3 * n, () => gatherer.submit(packHex(['00']), 1, true)))));
+  assert.deepEqual(requests, ['0: 1', '25: 8', '50: 8', '75: 8']);
 });

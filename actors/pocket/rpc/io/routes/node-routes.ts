@@ -27,7 +27,7 @@ export function registerNodeRoutes(app: FastifyInstance, context: ApiContext, st
   });
 
   register(app, getHealth, () => state.health());
-  register(app, getReadiness, async (_request, reply) => {
+  registerRaw(app, getReadiness, async (_request, reply) => {
     const health = await state.health();
     reply.code(health.ready ? 200 : 503);
     return health;

@@ -1,0 +1,89 @@
+import type { Clock } from '../../../../../runtime/clock.ts';
+import { type HashList, hexHashes } from '../../../chain/encoding/hash-list.ts';
+
+/** A block may be announced before the submission of its transaction is answered. */
+const KEPT_BLOCKS = 3;
+/** Most transactions are committed within this many blocks. */
+export const OVERDUE_BLOCKS = 5;
+/** Waiters that are woken in one turn of the event loop, so that other requests are served in between. */
+const WOKEN_AT_ONCE = 256;
+
+/** With `overdue`, the transaction may have been dropped, or be in a block that was not announced. */
+export type WaitEnd = 'committed' | 'overdue' | 'ended';
+
+interface Waiter {
+  readonly hash: string;
+  blocksLeft: number;
+  readonly cancelTimer: () => void;
+  readonly wake: (end: WaitEnd) => void;
+}
+
+/** Matches the hashes of committed blocks with the transactions that clients wait for. */
+export class CommitWatch {
+  readonly #clock: Clock;
+  readonly #waiters = new Set<Waiter>();
+  /** Oldest first. Nothing is indexed unless somebody waits. */
+  #blocks: { readonly height: bigint; readonly hashes: HashList; index?: Set<string> }[] = [];
+  #isStopped = false;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Calls `wake` once. @returns a function that ends the wait */
+  watch(hash: string, timeoutMs: number, wake: Waiter['wake']): () => void {
+    const isCommitted = this.#has(hash);
+    if (isCommitted || this.#isStopped || timeoutMs <= 0) {
+      wake(isCommitted ? 'committed' : 'ended');
+      return () => {};
+    }
+    const end = (): void => {
+      if (this.#remove(waiter)) wake('ended');
+    };
+    const waiter = { hash, blocksLeft: OVERDUE_BLOCKS, cancelTimer: this.#clock.after(timeoutMs, end), wake };
+    this.#waiters.add(waiter);
+    return end;
+  }
+
+  onCommit({ height, hashes }: { height: bigint; hashes: HashList }): void {
+    const previous = this.#blocks.at(-1);
+    if (previous !== undefined && height !== previous.height + 1n) this.reset();
+    if (this.#blocks.push({ height, hashes }) > KEPT_BLOCKS) this.#blocks.shift();
+    this.#wakeIf('committed', ({ hash }) => this.#has(hash));
+    this.#wakeIf('overdue', (waiter) => --waiter.blocksLeft === 0);
+  }
+
+  /** Call it when events may have been lost, or the chain may have been rolled back. */
+  reset(): void {
+    this.#blocks = [];
+    this.#wakeIf('overdue', () => true);
+  }
+
+  /** Ends every wait, also later ones. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#wakeIf('ended', () => true);
+  }
+
+  #has(hash: string): boolean {
+    return this.#blocks.some((block) => {
+      block.index ??= new Set(hexHashes(block.hashes));
+      return block.index.has(hash);
+    });
+  }
+
+  #remove(waiter: Waiter): boolean {
+    waiter.cancelTimer();
+    return this.#waiters.delete(waiter);
+  }
+
+  #wakeIf(end: WaitEnd, isDue: (waiter: Waiter) => boolean): void {
+    const due = [...this.#waiters].filter(isDue);
+    for (const waiter of due) this.#remove(waiter);
+    const wakeSome = (): void => {
+      for (const { wake } of due.splice(0, WOKEN_AT_ONCE)) wake(end);
+      if (due.length > 0) this.#clock.after(0, wakeSome);
+    };
+    wakeSome();
+  }
+}
