@@ -10,8 +10,8 @@ import {
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import type { Signer } from '../../sdk/client/signer.ts';
-import { awaitCommit, checkSucceeded } from '../../sdk/client/transactions/await-commit.ts';
-import { broadcastTransaction } from '../../sdk/client/transactions/broadcast.ts';
+import { checkSucceeded } from '../../sdk/client/transactions/await-commit.ts';
+import { broadcastTransaction, commitTransaction } from '../../sdk/client/transactions/broadcast.ts';
 import { requestDryRun } from '../../sdk/client/transactions/dry-run.ts';
 import { checkAllPayees } from '../../sdk/client/transactions/payees.ts';
 import {
@@ -21,7 +21,7 @@ import {
   prepareTransaction,
   VALID_BLOCKS,
 } from '../../sdk/client/transactions/prepare.ts';
-import { waitUntilReady } from '../../sdk/client/transactions/readiness.ts';
+import { RecentChain } from '../../sdk/client/transactions/recent-chain.ts';
 import { type SignedTransaction, signTransaction } from '../../sdk/client/transactions/sign.ts';
 import { toTransactionFile } from '../../sdk/client/transactions/transaction-file.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
@@ -103,6 +103,9 @@ export interface Sending {
   readonly group: string | null;
 }
 
+/** Enough for a whole round of `account send-many` to wait for its block. */
+const CONNECTIONS = 64;
+
 /** A message, and the fields to print for it. */
 export interface Made {
   readonly message: Message;
@@ -128,10 +131,11 @@ export async function submitMessage(
     if (group !== null && flags.memo && paidRecipientsOf(made.message).length > 0) throw groupMemoError();
     const message = group === null ? made.message : await toProposal(client, group, made.message, sender.address);
     const shown = group === null ? made.shown : { ...made.shown, group };
-    const params = await client.params();
+    const chain = RecentChain.of(client);
+    const params = await chain.params();
     const warning = stakesValidator(made.message) ? slashWarning(made.message.amount, numericParams(params)) : null;
     if (warning !== null) note(warning);
-    const transaction = await prepareTransaction(client, message, prepareOptionsOf(flags));
+    const transaction = await prepareTransaction(client, message, prepareOptionsOf(flags), chain);
     if (flags.dryRun) return printDryRun(await requestDryRun(client, transaction), shown, flags.json);
     const fee = feeOf(transaction, params);
     const { maxFee } = transaction;
@@ -206,10 +210,10 @@ async function withReadyNode(
   { wait }: BroadcastFlags,
   use: (client: NodeClient) => Promise<void>,
 ): Promise<void> {
-  const client = new NodeClient(url);
+  const client = new NodeClient(url, { connections: CONNECTIONS });
   let notedAtMs = Number.NEGATIVE_INFINITY;
   try {
-    await waitUntilReady(client, {
+    await RecentChain.of(client).health({
       startMs: home === null ? 0 : START_MS,
       ...(wait ? { syncingMs: STANDSTILL_MS, followsSync: true } : {}),
       onWait(health, progress) {
@@ -249,13 +253,13 @@ async function broadcast(
   { wait, json }: BroadcastFlags,
 ): Promise<void> {
   try {
-    const pending = await broadcastTransaction(client, transaction, {}, isNew);
     const onMaxFeeExceeded = (reason: string): void =>
-      note([reason, `It may still be committed up to height ${pending.lastHeight}. Waiting …`]);
-    const committed = wait ? await awaitCommit(client, pending, { onMaxFeeExceeded }) : null;
+      note([reason, `It may still be committed up to height ${transaction.validUntilHeight}. Waiting …`]);
+    const committed = wait ? await commitTransaction(client, transaction, { onMaxFeeExceeded }, isNew) : null;
+    const { hash } = committed ?? (await broadcastTransaction(client, transaction, {}, isNew));
     await printReceipt(
       client,
-      { hash: pending.hash, ...shown, fee: committed?.fee ?? fee, node: client.url },
+      { hash, ...shown, fee: committed?.fee ?? fee, node: client.url },
       committed,
       json,
     );

@@ -1,6 +1,5 @@
 import type { ConnectionOptions, RequestOptions } from '../../actors/pocket/api/client/connection.ts';
 import { checkArgument } from '../../actors/pocket/api/client/errors.ts';
-import type { NodeUrls } from '../../actors/pocket/api/client/transport.ts';
 import type { Trust } from '../../actors/pocket/chain/proofs/state-proof.ts';
 import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
@@ -27,25 +26,15 @@ const loadRelays = () => import('./relay.ts');
 
 /** A client for one network. It holds no connection or timer between calls, so it needs no closing. */
 export class Client extends QueryClient {
-  #networkId: string | undefined;
-
-  /** @param urls the RPC URL of a node, or of several. @throws ARGUMENT_INVALID */
-  constructor(urls: NodeUrls, options: ClientOptions = {}) {
-    super(urls, options);
-    this.#networkId = options.networkId;
-  }
-
   /** The network that transactions are signed for. @throws NETWORK_UNKNOWN */
   async networkId(options?: RequestOptions): Promise<string> {
-    this.#networkId ??= await (await loadTransactions()).fetchNetworkId(this, options);
-    return this.#networkId;
+    return (await loadTransactions()).fetchNetworkId(this, options);
   }
 
   /** The current fee of a message in uPOKT, without the price of state growth. `dryRun` gives the full cost. */
   async fee(message: Message, options?: RequestOptions): Promise<bigint> {
     const { feeOf, prepareTransaction } = await loadTransactions();
-    const networkId = await this.networkId(options);
-    return feeOf(await prepareTransaction(this, message, { ...options, networkId }), await this.params(options));
+    return feeOf(await prepareTransaction(this, message, options), await this.params(options));
   }
 
   /**
@@ -62,7 +51,7 @@ export class Client extends QueryClient {
 
   /** Waits until the node is in sync. @throws NODE_SYNCING */
   async waitUntilReady(options?: ReadinessOptions): Promise<void> {
-    return (await loadTransactions()).waitUntilReady(this, options);
+    await (await loadTransactions()).waitUntilReady(this, options);
   }
 
   /**
@@ -72,12 +61,12 @@ export class Client extends QueryClient {
    * `signTransaction`
    */
   async send(signer: Signer, message: Message, options: SendOptions = {}): Promise<CommittedTransaction> {
-    return (await loadTransactions()).sendTransaction(this, await this.prepare(message, options), signer, options);
+    return (await loadTransactions()).sendTransaction(this, message, signer, options);
   }
 
   /** Signs a message and sends nothing. To pay exactly once, store the result before you pass it to `submit`. */
   async sign(signer: Signer, message: Message, options: PrepareOptions = {}): Promise<StoredTransaction> {
-    return (await loadTransactions()).signForStorage(this, await this.prepare(message, options), signer, options);
+    return (await loadTransactions()).signForStorage(this, message, signer, options);
   }
 
   /**
@@ -97,8 +86,7 @@ export class Client extends QueryClient {
     const { checkPrefixes, prepareTransaction } = await loadTransactions();
     await this.waitUntilReady(options);
     await checkPrefixes(message, () => this.addressPrefix(options));
-    const networkId = options.networkId ?? (await this.networkId(options));
-    return prepareTransaction(this, message, { ...options, networkId });
+    return prepareTransaction(this, message, options);
   }
 
   /** Resolves once the node has stored the transaction. It is safe to repeat. @throws TX_REFUSED, TX_NOT_COMMITTED */

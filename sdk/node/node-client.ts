@@ -21,11 +21,12 @@ export class NodeClient extends QueryClient {
   readonly #agents: readonly http.Agent[];
 
   /** @param urls one URL, or several separated by commas */
-  constructor(urls: string, options: ConnectionOptions & { connections?: number } = {}) {
+  constructor(urls: string, options: ConnectionOptions = {}) {
     const list = splitUrls(urls);
-    const agentOptions = { keepAlive: true, timeout: IDLE_MS, maxSockets: options.connections ?? 4 };
+    const { connections = 4 } = options;
+    const agentOptions = { keepAlive: true, timeout: IDLE_MS, maxSockets: connections };
     const agents = new Map(list.map(parseNodeUrl).map((url) => [url.origin, createAgent(url, agentOptions)]));
-    super(list, { ...options, transport: transportOf((origin) => agents.get(origin)) });
+    super(list, { ...options, connections, transport: transportOf((origin) => agents.get(origin)) });
     this.#agents = [...agents.values()];
   }
 

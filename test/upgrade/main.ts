@@ -18,7 +18,7 @@ import { run } from './commands.ts';
 import { haltBeforeUnknownVersion, restartFromExport, skipMistypedFeature, syncFromGenesis } from './halts.ts';
 import { assertBroadcasts, RELEASED_NODE, relayAcrossVersions, startLatestRelease } from './latest-release.ts';
 import { assertPaid, relayDuring, SERVICE, serveBodies } from './relays.ts';
-import { stakeAnotherKey, transferDuring } from './released-clients.ts';
+import { stakeAnotherKey, transferDuring, transferThroughEach } from './released-clients.ts';
 import { ReleasedValidator } from './released-validator.ts';
 import { crossVersions, UPGRADE_HEIGHT } from './versions.ts';
 
@@ -98,6 +98,7 @@ await runScenario('upgrade', async (context) => {
   await step('the latest release validates, broadcasts and relays with the current code', async () => {
     await startLatestRelease(network, locate(values.latest));
     await assertPaid(network, await relayAcrossVersions(network));
+    await transferThroughEach(network);
     await stakeAnotherKey(network, clients[0]!);
     await assertBroadcasts(network);
     await network.restartAs(RELEASED_NODE, 'shared');

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
 import { pinGenesis } from '../../config/genesis-file.ts';
-import type * as Sdk from '../../sdk/client.ts';
+import * as Sdk from '../../sdk/client.ts';
 import type { TestNetwork } from '../support/networks/test-network.ts';
 import { pay } from './commands.ts';
 
@@ -43,6 +43,20 @@ export async function transferDuring(
   console.log(
     `the client of ${checkout} sent ${proven.amount} transfers meanwhile, and verified the recipient's balance`,
   );
+}
+
+/** Pays with the current client through each node alone, whatever its release, and through all of them. */
+export async function transferThroughEach(network: TestNetwork): Promise<void> {
+  const urls = network.nodes.map(({ rpc_url }) => rpc_url);
+  const clients = [...urls, urls, urls.toReversed()].map((some) => new Sdk.Client(some));
+  const [signer, { hex: to }] = [Sdk.signerFromKey(testKey(30).seed), testKey(31)];
+  await pay(network, signer.address, 1_000_000_000);
+  await network.reaches(await network.advance());
+  const message = Sdk.messages.send({ from: signer.address, to, amount: 1n });
+  await Promise.all(clients.map((client) => client.send(signer, message)));
+  await Promise.all(clients.map(async (client) => client.submit(await client.sign(signer, message))));
+  await network.reaches(await network.advance());
+  assert.equal(await clients[0]!.balance(to), BigInt(2 * clients.length));
 }
 
 /** Stakes a fifth validator that never runs. Until it is unstaked, each block needs all four signers. */

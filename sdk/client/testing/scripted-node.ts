@@ -3,6 +3,7 @@ import {
   type Scripted,
   scriptedTransport,
 } from '../../../actors/pocket/api/client/testing/scripted-transport.ts';
+import { broadcastTxCommit } from '../../../actors/pocket/api/routes/broadcast.ts';
 import { Client } from '../client.ts';
 import { signerFromKey } from '../signer.ts';
 import { send } from '../transactions/messages.ts';
@@ -16,9 +17,12 @@ export const signUntil = (validUntilHeight: bigint) =>
 /** JSON, or an error if it has a string `code`. `tip` is the height in the headers. Undefined drops the connection. */
 export type ScriptedJson = object | undefined;
 
-/** A client whose transport gives scripted responses. */
+export const ROUTE_NOT_FOUND = { code: 'ROUTE_NOT_FOUND', message: '' };
+
+/** A client whose transport gives scripted responses, as a node that does not wait for commits. */
 export function scriptedNode(respond: (path: string, body: Record<string, unknown>) => ScriptedJson): Client {
   const transport = scriptedTransport(({ url, body }): Scripted => {
+    if (url.pathname === broadcastTxCommit.path) return { status: 404, json: ROUTE_NOT_FOUND };
     const json = respond(url.pathname, body ?? Object.fromEntries(url.searchParams));
     const { code, status = 404, tip } = Object(json);
     return json && { ...(tip !== undefined && atHeight(tip)), json, status: typeof code === 'string' ? status : 200 };

@@ -2,7 +2,7 @@ import { sleep } from '../../../actors/pocket/api/client/abort.ts';
 import type { CallOptions, Connection } from '../../../actors/pocket/api/client/connection.ts';
 import { checkTimeout, isOutage } from '../../../actors/pocket/api/client/errors.ts';
 import { scanBlocks, searchedIn } from '../../../actors/pocket/api/client/transaction-search.ts';
-import { broadcastTxSync } from '../../../actors/pocket/api/routes/broadcast.ts';
+import { broadcastTxSync, type SubmitResult } from '../../../actors/pocket/api/routes/broadcast.ts';
 import type { SearchedHeights } from '../../../actors/pocket/api/routes/fields.ts';
 import { getTx } from '../../../actors/pocket/api/routes/transactions.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -17,12 +17,15 @@ import { type Hex, hashToHex } from '../arguments.ts';
 import { errorWithFix } from '../errors.ts';
 import { toTransaction } from '../queries/results.ts';
 import type { CommittedTransaction } from '../queries/types.ts';
+import { CommitRoute } from './commit-route.ts';
 import type { CommitOptions, PendingTransaction } from './pending.ts';
 
 const STALL_MS = 60_000;
 const POLL_MS = 200;
 /** Most transactions are committed sooner, and are never submitted again. */
 const RESUBMIT_BLOCKS = 5n;
+/** A node that responds sooner without a commit does not wait at the moment, and is polled. */
+const MIN_WAIT_MS = 1_000;
 
 /** One node's statement that it lacks a transaction. Nodes of earlier releases do not say what they searched. */
 interface Absence {
@@ -50,8 +53,25 @@ export async function awaitCommit(
   let deadline = performance.now() + stallMs;
   let highest = -1n;
   let resubmitHeight = isSubmitted ? null : 0n;
-  let refusal: { code: number; message: string } | null = null;
+  let refusal: SubmitResult | null = null;
+  let shouldWait = true;
+  const record = (result: SubmitResult): void => {
+    isCommitted = result.code === RESULT_COMMITTED;
+    shouldWait = isAccepted(result.code);
+    if (result.code === RESULT_MAX_FEE_EXCEEDED && refusal?.code !== result.code) options.onMaxFeeExceeded?.(result.message);
+    if (!isAccepted(result.code) && result.code !== RESULT_EXPIRED) refusal = result;
+  };
   do {
+    if (shouldWait && bytes instanceof Uint8Array && !isCommitted) {
+      const sinceMs = performance.now();
+      const result = await CommitRoute.of(node).submit(bytes, ofNetwork);
+      if (result?.committed) return toTransaction(result.committed);
+      if (result !== null) {
+        record(result);
+        resubmitHeight = null;
+      }
+      shouldWait &&= result !== null && performance.now() - sinceMs >= MIN_WAIT_MS;
+    }
     try {
       const found = await lookUp(node, hash, ofNetwork, isPruned);
       if (!('searched' in found)) return found;
@@ -67,12 +87,8 @@ export async function awaitCommit(
         if (scan === 'absent') throw expiredError(pending, refusal);
       } else if (bytes instanceof Uint8Array && !isCommitted && height >= resubmitHeight) {
         // The node that accepted it may be gone, or may have dropped it.
-        const result = await node.call(broadcastTxSync, { raw_hex_bytes: toHex(bytes) }, ofNetwork);
+        record(await node.call(broadcastTxSync, { raw_hex_bytes: toHex(bytes) }, ofNetwork));
         resubmitHeight = height + RESUBMIT_BLOCKS;
-        isCommitted = result.code === RESULT_COMMITTED;
-        if (result.code === RESULT_MAX_FEE_EXCEEDED && refusal?.code !== result.code)
-          options.onMaxFeeExceeded?.(result.message);
-        if (!isAccepted(result.code) && result.code !== RESULT_EXPIRED) refusal = result;
       }
     } catch (error) {
       if (!isOutage(error)) throw error;
@@ -135,7 +151,7 @@ async function lookUp(
 
 function expiredError(
   { hash, lastHeight }: PendingTransaction,
-  refusal: { code: number; message: string } | null,
+  refusal: SubmitResult | null,
 ): CodedError {
   const message = `Transaction ${hash} expired at height ${lastHeight} and was not committed. No fee was charged. It is safe to send again.`;
   if (refusal === null) return new CodedError('TX_EXPIRED', message, { hash });

@@ -1,4 +1,4 @@
-import type { Connection, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
+import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import type { NodePosition } from '../../../actors/pocket/api/client/transport.ts';
 import { broadcastTxSync, type SubmitResult } from '../../../actors/pocket/api/routes/broadcast.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
@@ -11,7 +11,12 @@ import {
 } from '../../../actors/pocket/chain/transactions/submission-codes.ts';
 import { CodedError, orNull } from '../../../runtime/errors.ts';
 import { awaitCommit, unknownOutcome } from './await-commit.ts';
-import type { PendingTransaction } from './pending.ts';
+import type { CommitOptions, PendingTransaction } from './pending.ts';
+import { type CommitResult, CommitRoute, isRouteRefused } from './commit-route.ts';
+import { RecentChain } from './recent-chain.ts';
+import type { QueryClient } from '../queries/query-client.ts';
+import { toTransaction } from '../queries/results.ts';
+import type { CommittedTransaction } from '../queries/types.ts';
 import type { SignedTransaction } from './sign.ts';
 
 /** The largest `tx_window_blocks` of a genesis file: the most blocks between a transaction's block and its expiry. */
@@ -26,17 +31,63 @@ const MEMPOOL_LAG_BLOCKS = 8;
  * transaction.
  */
 export async function broadcastTransaction(
-  node: Connection,
-  { bytes, hash, networkId, validUntilHeight: lastHeight }: SignedTransaction,
+  node: QueryClient,
+  signed: SignedTransaction,
   options: RequestOptions = {},
   isNew = false,
 ): Promise<PendingTransaction> {
+  return toPending(node, signed, await submit(node, signed, options, isNew, null), options);
+}
+
+/**
+ * Broadcasts a transaction and waits for its block, in one request if the node can.
+ * @throws the errors of broadcastTransaction and awaitCommit
+ */
+export async function commitTransaction(
+  node: QueryClient,
+  signed: SignedTransaction,
+  options: CommitOptions = {},
+  isNew = false,
+): Promise<CommittedTransaction> {
+  const submission = await submit(node, signed, options, isNew, CommitRoute.of(node));
+  const { committed } = submission.answer;
+  if (committed !== undefined) return toTransaction(committed);
+  return awaitCommit(node, await toPending(node, signed, submission, options), options);
+}
+
+interface Submission {
+  readonly answer: CommitResult;
+  /** The response or error of every request, on either route. */
+  readonly tries: ReadonlyMap<unknown, NodePosition>;
+  /** No earlier block has the transaction. */
+  readonly earliest: number;
+  readonly isNew: boolean;
+}
+
+async function submit(
+  node: QueryClient,
+  { bytes, validUntilHeight }: SignedTransaction,
+  options: CommitOptions,
+  isNew: boolean,
+  route: CommitRoute | null,
+): Promise<Submission> {
   // The height of any node is a lower limit only for a transaction that no node has seen.
-  const earliest = isNew ? Number(await node.height(options)) + 1 : Math.max(1, Number(lastHeight) - MAX_WINDOW_BLOCKS);
-  const pending = { hash, firstHeight: BigInt(earliest), lastHeight, bytes, ...(networkId !== '' && { networkId }) };
+  const known = isNew ? Number(await RecentChain.of(node).height(options)) + 1 : Math.max(1, Number(validUntilHeight) - MAX_WINDOW_BLOCKS);
   const tries = new Map<unknown, NodePosition>();
-  const onTry = (result: unknown, position: NodePosition): void => void tries.set(result, position);
-  const answer = await node.call(broadcastTxSync, { raw_hex_bytes: toHex(bytes) }, { ...options, onTry });
+  const recording = { ...options, onTry: (result: unknown, position: NodePosition) => void tries.set(result, position) };
+  const answer = (await route?.submit(bytes, recording)) ?? (await node.call(broadcastTxSync, { raw_hex_bytes: toHex(bytes) }, recording));
+  // The chain may have been rolled back since that height was read.
+  const earliest = Math.min(known, (tries.get(answer)!.height ?? known) + 1);
+  return { answer, tries, earliest, isNew };
+}
+
+async function toPending(
+  node: QueryClient,
+  { bytes, hash, networkId, validUntilHeight: lastHeight }: SignedTransaction,
+  { answer, tries, earliest, isNew }: Submission,
+  options: RequestOptions,
+): Promise<PendingTransaction> {
+  const pending = { hash, firstHeight: BigInt(earliest), lastHeight, bytes, ...(networkId !== '' && { networkId }) };
   const { code, message } = answer;
   if (code === RESULT_OK || code === RESULT_DUPLICATE) {
     // The same response gives the node's height, and says that none of its blocks has the transaction.
@@ -58,6 +109,6 @@ export async function broadcastTransaction(
 }
 
 function mayBeAccepted(result: unknown): boolean {
-  if (result instanceof CodedError) return !result.data.isRefused && result.code !== 'RPC_BUSY';
+  if (result instanceof CodedError) return !result.data.isRefused && !isRouteRefused(result) && result.code !== 'RPC_BUSY';
   return isAccepted((result as SubmitResult).code);
 }

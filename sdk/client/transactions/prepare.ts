@@ -9,10 +9,10 @@ import {
   encodeWithBlankSignature,
   type UnsignedTransaction,
 } from '../../../actors/pocket/chain/transactions/transaction.ts';
-import { CodedError, orNull } from '../../../runtime/errors.ts';
-import { errorWithFix } from '../errors.ts';
+import { CodedError } from '../../../runtime/errors.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import { estimateGrowth } from './growth-estimate.ts';
+import { RecentChain } from './recent-chain.ts';
 
 /** Default lifetime of a transaction: about a minute, which fits any reasonable `tx_window_blocks`. */
 export const VALID_BLOCKS = 100;
@@ -37,12 +37,14 @@ export interface PrepareOptions extends RequestOptions {
 
 /**
  * Binds a message to a network, a last valid height, a random nonce and a maximum fee.
+ * @param chain the source of the height and the prices
  * @throws NETWORK_UNKNOWN, TX_UNKNOWN_MESSAGE, and the errors of Connection
  */
 export async function prepareTransaction(
   node: QueryClient,
   message: Message,
   options: PrepareOptions = {},
+  chain: Pick<RecentChain, 'height' | 'health' | 'params'> = node,
 ): Promise<UnsignedTransaction> {
   const { validForBlocks = VALID_BLOCKS, memo = '', maxFee } = options;
   checkArgument(Number.isSafeInteger(validForBlocks) && validForBlocks > 0, 'validForBlocks', 'a whole number above 0');
@@ -52,15 +54,19 @@ export async function prepareTransaction(
     'maxFee',
     'a bigint above 0, or null',
   );
+  // First, because its response also names the network and the height.
+  const health = await chain.health(options);
+  // A short lifetime has no blocks to spare.
+  const height = await (validForBlocks < VALID_BLOCKS ? node : chain).height(options);
   const transaction = {
     message,
     nonce: randomNonce(),
     networkId: options.networkId ?? (await fetchNetworkId(node, options)),
-    validUntilHeight: (await node.height(options)) + BigInt(validForBlocks),
+    validUntilHeight: height + BigInt(validForBlocks),
     ...(memo !== '' && { memo }),
   };
-  // Both fields came with the protocol version that has a state size.
-  const { stateSize } = await node.health(options);
+  // Both fields came with the protocol version that has a state size. It may have begun just now.
+  const { stateSize } = health.stateSize === undefined && (memo !== '' || maxFee) ? await node.health(options) : health;
   if (stateSize === undefined) {
     if (memo === '' && !maxFee) return transaction;
     const field = memo === '' ? 'A maximum fee' : 'A memo';
@@ -72,7 +78,7 @@ export async function prepareTransaction(
   if (maxFee === null || signerOf(message) === null) return transaction;
   return {
     ...transaction,
-    maxFee: maxFee ?? defaultMaxFee(transaction, await node.params(options), stateSize.bytePrice),
+    maxFee: maxFee ?? defaultMaxFee(transaction, await chain.params(options), stateSize.bytePrice),
   };
 }
 
@@ -91,12 +97,9 @@ export function randomNonce(): string {
   return toHex(crypto.getRandomValues(new Uint8Array(NONCE_BYTES)));
 }
 
-/** Reads the network ID, which every signature covers, from the latest block. @throws NETWORK_UNKNOWN */
-export async function fetchNetworkId(node: QueryClient, { signal, timeoutMs }: RequestOptions = {}): Promise<string> {
-  const block = await orNull(node.block({ signal, timeoutMs }), 'BLOCK_NOT_FOUND', 'HEIGHT_PRUNED');
-  if (block !== null) return block.networkId;
-  const problem = `${node.url} has no block to read the network ID from yet.`;
-  throw errorWithFix('NETWORK_UNKNOWN', problem, 'Set the option networkId.');
+/** The network ID, which every signature covers. @throws NETWORK_UNKNOWN */
+export function fetchNetworkId(node: QueryClient, options?: RequestOptions): Promise<string> {
+  return RecentChain.of(node).networkId(options);
 }
 
 /** The fee in uPOKT, without the price of state growth. The chain charges by the parameters at the commit. */

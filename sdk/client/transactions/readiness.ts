@@ -26,7 +26,7 @@ export interface ReadinessOptions extends RequestOptions {
  * may already have expired.
  * @throws NODE_SYNCING, and the errors of Connection
  */
-export async function waitUntilReady(node: QueryClient, options: ReadinessOptions = {}): Promise<void> {
+export async function waitUntilReady(node: QueryClient, options: ReadinessOptions = {}): Promise<Health> {
   const { startMs = 0, syncingMs = CATCH_UP_MS, followsSync = false, onWait } = options;
   let deadline = performance.now() + startMs;
   let height: bigint | null = null;
@@ -41,7 +41,7 @@ export async function waitUntilReady(node: QueryClient, options: ReadinessOption
       if (!isAway || performance.now() >= deadline) throw error;
       return null;
     });
-    if (health?.ready) return;
+    if (health?.ready) return health;
     if (health !== null && (height === null || (followsSync && health.height > height))) {
       deadline = performance.now() + syncingMs;
       height = health.height;

@@ -1,4 +1,3 @@
-import type { Connection, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
@@ -7,7 +6,14 @@ import { toJsonHeight } from '../queries/options.ts';
 import type { CommittedTransaction } from '../queries/types.ts';
 import type { Signer } from '../signer.ts';
 import { awaitCommit, checkSucceeded } from './await-commit.ts';
-import { broadcastTransaction } from './broadcast.ts';
+import { commitTransaction } from './broadcast.ts';
+import { checkPrefixes } from './build.ts';
+import { type PrepareOptions, prepareTransaction } from './prepare.ts';
+import { RecentChain } from './recent-chain.ts';
+import type { QueryClient } from '../queries/query-client.ts';
+import { carriedBy } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import { isGovernanceMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import type { CommitOptions, StoredTransaction } from './pending.ts';
 import { decodeTransaction, signTransaction } from './sign.ts';
 
@@ -20,15 +26,16 @@ export { dryRunTransaction } from './dry-run.ts';
 export { feeOf, fetchNetworkId, prepareTransaction } from './prepare.ts';
 export { waitUntilReady } from './readiness.ts';
 
+/** Invariant: it signs once. A node that refuses a transaction has its signature, and could still get it committed. */
 export async function sendTransaction(
-  node: Connection,
-  unsigned: UnsignedTransaction,
+  node: QueryClient,
+  message: Message,
   signer: Signer,
-  options: CommitOptions,
+  options: PrepareOptions & CommitOptions,
 ): Promise<CommittedTransaction> {
-  const signed = await signTransaction(unsigned, signer);
+  const signed = await signTransaction(await prepareFromRecent(node, message, options), signer);
   try {
-    const committed = await awaitCommit(node, await broadcastTransaction(node, signed, options, true), options);
+    const committed = await forgetIfOutdated(node, message, commitTransaction(node, signed, options, true));
     checkSucceeded(committed);
     return committed;
   } catch (error) {
@@ -39,25 +46,49 @@ export async function sendTransaction(
 }
 
 export async function signForStorage(
-  node: Connection,
-  unsigned: UnsignedTransaction,
+  node: QueryClient,
+  message: Message,
   signer: Signer,
-  options: RequestOptions,
+  options: PrepareOptions,
 ): Promise<StoredTransaction> {
+  const unsigned = await prepareFromRecent(node, message, options);
+  const source = node.observed.network === unsigned.networkId ? RecentChain.of(node) : node;
   const ofNetwork = { ...options, requiredNetwork: unsigned.networkId };
-  const firstHeight = Number(await node.height(ofNetwork)) + 1;
+  const firstHeight = Number(await source.height(ofNetwork)) + 1;
   const { hash, bytes } = await signTransaction(unsigned, signer);
   return { hash, bytes: toHex(bytes), firstHeight };
 }
 
 export function submitStored(
-  node: Connection,
+  node: QueryClient,
   stored: StoredTransaction,
   options?: CommitOptions,
 ): Promise<CommittedTransaction> {
   checkArgument(typeof stored?.bytes === 'string', 'the stored transaction', 'a result of client.sign');
-  const { hash, bytes, networkId, validUntilHeight: lastHeight } = decodeTransaction(stored.bytes);
+  const { hash, bytes, message, networkId, validUntilHeight: lastHeight } = decodeTransaction(stored.bytes);
   checkArgument(hash === stored.hash, 'the stored transaction', 'a result of client.sign, without changes');
   const firstHeight = BigInt(toJsonHeight('firstHeight', stored.firstHeight));
-  return awaitCommit(node, { hash, bytes, networkId, firstHeight, lastHeight }, options, false);
+  const pending = { hash, bytes, networkId, firstHeight, lastHeight };
+  return forgetIfOutdated(node, message, awaitCommit(node, pending, options, false));
+}
+
+async function prepareFromRecent(node: QueryClient, message: Message, options: PrepareOptions): Promise<UnsignedTransaction> {
+  await checkPrefixes(message, () => node.addressPrefix(options));
+  return prepareTransaction(node, message, options, RecentChain.of(node));
+}
+
+/** The next transaction reads the chain again if this one fails, or may have changed the parameters. */
+async function forgetIfOutdated<T>(node: QueryClient, message: Message, commit: Promise<T>): Promise<T> {
+  let isOutdated = true;
+  try {
+    const committed = await commit;
+    isOutdated = hasGovernance(message);
+    return committed;
+  } finally {
+    if (isOutdated) RecentChain.of(node).forget();
+  }
+}
+
+function hasGovernance(message: Message): boolean {
+  return isGovernanceMessage(message) || carriedBy(message).some(hasGovernance);
 }

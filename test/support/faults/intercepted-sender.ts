@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { createServer, request as forward } from 'node:http';
 import { buffer } from 'node:stream/consumers';
-import { broadcastTxSync } from '../../../actors/pocket/api/routes/broadcast.ts';
+import { broadcastTxCommit, broadcastTxSync } from '../../../actors/pocket/api/routes/broadcast.ts';
 import { listenLocally } from '../http.ts';
 import { RunningCommand } from '../running-command.ts';
 
@@ -17,7 +17,7 @@ export async function interceptBroadcast(
     const body = await buffer(request).catch(() => null);
     if (body === null || command.child.killed) return;
     const { url, method, headers } = request;
-    if (url === broadcastTxSync.path) {
+    if (url === broadcastTxSync.path || url === broadcastTxCommit.path) {
       intervention ??= Promise.resolve(intervene(command));
       await intervention;
     }

@@ -28,6 +28,16 @@ export function sleep(ms: number, signal: Signal | undefined): Promise<void> {
   });
 }
 
+/** Waits for work that goes on if the signal is aborted. @throws ABORTED */
+export function untilAborted<T>(work: Promise<T>, signal: Signal | undefined): Promise<T> {
+  return new Promise((resolve, reject) => {
+    if (signal?.aborted) throw abortedError(signal);
+    const onAbort = (): void => reject(abortedError(signal!));
+    signal?.addEventListener('abort', onAbort);
+    work.finally(() => signal?.removeEventListener('abort', onAbort)).then(resolve, reject);
+  });
+}
+
 /** Ends one HTTP exchange when its time is up, or when the caller's signal is aborted. */
 export class Deadline {
   readonly #controller = new AbortController();

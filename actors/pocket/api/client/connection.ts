@@ -19,6 +19,7 @@ import {
   headerOf,
   type NodePosition,
   type NodeUrls,
+  type ObservedChain,
   readBody,
   type Transport,
   type TransportResponse,
@@ -28,6 +29,8 @@ import {
 const MAX_ANSWER_BYTES = 64 * 1024 * 1024;
 const DEFAULT_TIMEOUT_MS = 10_000;
 const DEFAULT_RETRIES = 5;
+/** A browser opens six HTTP/1.1 connections to a host. */
+const DEFAULT_CONNECTIONS = 'location' in globalThis ? 6 : Number.POSITIVE_INFINITY;
 /** The time for the request that compares the heights of several URLs. */
 const PROBE_TIMEOUT_MS = 2_000;
 
@@ -53,6 +56,8 @@ export interface ConnectionOptions {
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** Default: `fetch`. */
   readonly transport?: Transport | undefined;
+  /** How many requests the transport sends to a URL at once. Half may wait for commits. Default: 6 in a browser, else any. */
+  readonly connections?: number | undefined;
 }
 
 export interface RequestOptions extends Abortable {
@@ -75,6 +80,8 @@ export interface CallOptions extends RequestOptions {
   readonly isInsufficient?: ((result: unknown) => boolean) | undefined;
   /** True if a response or error says that its node lacks the data. The other URLs are asked once before it stands. */
   readonly isMissing?: ((result: unknown) => boolean) | undefined;
+  /** Tries only the best URL, once. The response of a node that is behind is an error. */
+  readonly isSingleTry?: boolean | undefined;
   /** Called with the response or error of each try, even if another try replaces it. */
   readonly onTry?: ((result: unknown, position: NodePosition) => void) | undefined;
 }
@@ -110,12 +117,15 @@ export class Connection {
   readonly #timeoutMs: number;
   readonly #retries: number;
   readonly #maxBytes: number;
+  readonly #connections: number;
   readonly #transport: Transport;
 
   /** @param urls each may have a path, and a query or a login for a proxy. @throws ARGUMENT_INVALID */
   constructor(urls: NodeUrls, options: ConnectionOptions = {}) {
     const { timeoutMs = DEFAULT_TIMEOUT_MS, maxBytes = MAX_ANSWER_BYTES, transport = fetchTransport } = options;
     checkArgument(maxBytes > 0, 'maxBytes', 'a positive number');
+    this.#connections = options.connections ?? DEFAULT_CONNECTIONS;
+    checkArgument(this.#connections >= 1, 'connections', '1 or more');
     this.#pool = new NodePool(urls, options.networkId);
     this.#headers = { ...options.headers };
     this.#timeoutMs = checkTimeout('timeoutMs', timeoutMs);
@@ -132,6 +142,15 @@ export class Connection {
   /** True once any URL has responded, even with an error. */
   get hasResponded(): boolean {
     return this.#pool.hasResponded;
+  }
+
+  get observed(): ObservedChain {
+    return this.#pool.observed;
+  }
+
+  /** These options, or their defaults. */
+  get limits(): { readonly timeoutMs: number; readonly connections: number } {
+    return { timeoutMs: this.#timeoutMs, connections: this.#connections };
   }
 
   /** Sends a request to a route of the table, and returns the validated response. */
@@ -244,6 +263,7 @@ export class Connection {
         }
         if (error === null || !retries.onFailure(endpoint, error)) return unwrap(outcome);
         endpoint.isAvoided ||= objection !== null || isOutage(error) || error.code === 'NODE_ANSWER';
+        if (exchange.isSingleTry) throw error;
         // A node's own reason says more than another URL's silence.
         if (failure?.data.status === undefined || error.data.status !== undefined) failure = error;
         const isFallback = objection !== null && unfit === null && this.#pool.canAdopt(position);

@@ -1,7 +1,7 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { Endpoint } from './endpoint.ts';
 import { checkArgument } from './errors.ts';
-import type { NodePosition, NodeUrls } from './transport.ts';
+import type { NodePosition, NodeUrls, ObservedChain } from './transport.ts';
 
 const MAX_URLS = 32;
 /** Several URLs are compared before a request, if the last comparison is older than this. */
@@ -19,6 +19,8 @@ export class NodePool {
   #network: string | undefined;
   readonly #isConfigured: boolean;
   #height = 0;
+  #heightSeenMs = Number.NEGATIVE_INFINITY;
+  #resets = 0;
   #survey: Promise<void> | undefined;
   #surveyedMs = Number.NEGATIVE_INFINITY;
   #doubts = { count: 0, sinceMs: Number.NEGATIVE_INFINITY };
@@ -38,6 +40,11 @@ export class NodePool {
   /** The highest height that a node of the network has reported. */
   get height(): number {
     return this.#height;
+  }
+
+  get observed(): ObservedChain {
+    const heightAgeMs = performance.now() - this.#heightSeenMs;
+    return { network: this.#network, height: this.#height, heightAgeMs, resets: this.#resets };
   }
 
   get hasResponded(): boolean {
@@ -60,9 +67,12 @@ export class NodePool {
    * Records a response's position, and returns the reason to prefer another node, if there is one.
    * @param minHeight the pool's height when the request was sent. Later responses must not make this one look old.
    */
-  check(url: string, { network, height }: NodePosition, minHeight: number): CodedError | null {
+  check(url: string, { network, height, isSyncing }: NodePosition, minHeight: number): CodedError | null {
     this.#network ??= network;
-    if ((network ?? this.#network) === this.#network) this.#height = Math.max(this.#height, height ?? 0);
+    if ((network ?? this.#network) === this.#network && height !== undefined && height >= this.#height) {
+      this.#height = height;
+      this.#heightSeenMs = isSyncing ? Number.NEGATIVE_INFINITY : performance.now();
+    }
     return checkPosition(url, { network, height }, this.#network, minHeight);
   }
 
@@ -81,6 +91,8 @@ export class NodePool {
 
   /** Follows a node after no better one was found. The others are down, or the chain was rolled back or replaced. */
   adopt({ network, height = 0 }: NodePosition): void {
+    if (height < this.#height || (network ?? this.#network) !== this.#network) this.#resets++;
+    this.#heightSeenMs = Number.NEGATIVE_INFINITY;
     this.#network = network ?? this.#network;
     this.#height = height;
   }

@@ -72,3 +72,14 @@ export interface NodePosition {
   readonly height?: number | undefined;
   readonly isSyncing?: boolean | undefined;
 }
+
+/** What the responses so far have shown of the chain. */
+export interface ObservedChain {
+  /** The network that was configured, or else the one that the nodes name. */
+  readonly network: string | undefined;
+  readonly height: number;
+  /** The time since a node reported that height. Infinity if none has, or if it was syncing. */
+  readonly heightAgeMs: number;
+  /** How often the client has followed a node to a lower height or another network. */
+  readonly resets: number;
+}

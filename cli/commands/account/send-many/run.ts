@@ -3,10 +3,11 @@ import { MAX_PROPOSALS_PER_MEMBER } from '../../../../actors/pocket/chain/state/
 import type { Message } from '../../../../actors/pocket/chain/transactions/messages.ts';
 import { signedBytes, type UnsignedTransaction } from '../../../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
-import { awaitCommit, checkSucceeded } from '../../../../sdk/client/transactions/await-commit.ts';
-import { broadcastTransaction } from '../../../../sdk/client/transactions/broadcast.ts';
+import { checkSucceeded } from '../../../../sdk/client/transactions/await-commit.ts';
+import { commitTransaction } from '../../../../sdk/client/transactions/broadcast.ts';
 import * as messages from '../../../../sdk/client/transactions/messages.ts';
 import { type PrepareOptions, prepareTransaction } from '../../../../sdk/client/transactions/prepare.ts';
+import { RecentChain } from '../../../../sdk/client/transactions/recent-chain.ts';
 import { decodeTransaction, signTransaction } from '../../../../sdk/client/transactions/sign.ts';
 import type { Sending } from '../../../client/submit.ts';
 import { note, progressNotes } from '../../../terminal/terminal.ts';
@@ -129,7 +130,7 @@ export async function prepareUnsigned(
   options: PrepareOptions,
 ): Promise<UnsignedTransaction> {
   const terms = { ...options, networkId: run.networkId, memo: payments[0]!.memo };
-  const prepared = await prepareTransaction(run.client, messageOf(run, payments), terms);
+  const prepared = await prepareTransaction(run.client, messageOf(run, payments), terms, RecentChain.of(run.client));
   return { ...prepared, nonce: noncePrefix(run.payer, run.name) + prepared.nonce };
 }
 
@@ -147,8 +148,7 @@ export function incomplete(problem: string): CodedError {
 /** A refused transaction stays pending: the node has seen its signature. @returns why it has not paid, or null */
 async function submit({ client }: Run, attempt: Attempt): Promise<string | null> {
   try {
-    const pending = await broadcastTransaction(client, decodeTransaction(attempt.bytes!), {}, true);
-    const committed = await awaitCommit(client, pending);
+    const committed = await commitTransaction(client, decodeTransaction(attempt.bytes!), {}, true);
     recordOutcome(attempt, committed);
     checkSucceeded(committed);
     return null;

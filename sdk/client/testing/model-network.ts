@@ -1,0 +1,116 @@
+import { atHeight, type Scripted, scriptedTransport } from '../../../actors/pocket/api/client/testing/scripted-transport.ts';
+import type { Transport } from '../../../actors/pocket/api/client/transport.ts';
+import * as codes from '../../../actors/pocket/chain/transactions/submission-codes.ts';
+import type { Random } from '../../../runtime/random.ts';
+import { decodeTransaction, type SignedTransaction } from '../transactions/sign.ts';
+import { healthJson, notFoundJson, ROUTE_NOT_FOUND, transactionJson } from './scripted-node.ts';
+
+const WRONG_NETWORK = 201;
+const MEMPOOL_FULL = 212;
+const WINDOW_BLOCKS = 1_000;
+const KEPT_BLOCKS = 4;
+const LAG_BLOCKS = 12;
+
+/** A node, or a current one behind a proxy that refuses or cuts a waiting submission. */
+export const BACKENDS = ['current', 'released', 'lagging', 'pruned', 'full', 'refusing', 'cutting'] as const;
+
+/** A model of a chain and its nodes. A URL such as `http://current.pruned.invalid` is a balancer before those two. */
+export class ModelNetwork {
+  id = 'test';
+  height = 20;
+  fee = 10n;
+  /** The share of requests, responses and pending transactions that are lost. */
+  lossRate = 0;
+  /** The last segment of each request's path. */
+  readonly requests: string[] = [];
+  readonly #pending = new Map<string, SignedTransaction>();
+  readonly #committed = new Map<string, { height: number; memo: string | undefined }>();
+  readonly #random: Random;
+
+  constructor(random: Random) {
+    this.#random = random;
+  }
+
+  readonly transport: Transport = async (request) => {
+    const { hostname, pathname } = new URL(request.url);
+    const backends = hostname.split('.').slice(0, -1);
+    const backend = backends[Math.floor(this.#random.fraction() * backends.length)]!;
+    const route = pathname.split('/').at(-1)!;
+    this.requests.push(route);
+    const response = this.#isLost() ? undefined : await this.#respond(backend, route, JSON.parse(String(request.body)));
+    return scriptedTransport(() => (this.#isLost() ? undefined : response))(request);
+  };
+
+  commitBlock(): void {
+    const height = ++this.height;
+    for (const [hash, transaction] of this.#pending) {
+      if (this.#check(transaction, height - 1) !== codes.RESULT_OK || this.#isLost()) continue;
+      this.#pending.delete(hash);
+      if (!this.#isLost() && !this.#committed.has(hash)) this.#committed.set(hash, { height, memo: transaction.memo });
+    }
+  }
+
+  timesPaid(memo: string): number {
+    return [...this.#committed.values()].filter((one) => one.memo === memo).length;
+  }
+
+  #isLost(): boolean {
+    return this.#random.fraction() < this.lossRate;
+  }
+
+  #blocksOf(backend: string): { from: number; to: number } {
+    const to = this.height - (backend === 'lagging' ? LAG_BLOCKS : 0);
+    return { from: backend === 'pruned' ? to - KEPT_BLOCKS : 1, to };
+  }
+
+  #find(backend: string, hash: string): object | undefined {
+    const { from, to } = this.#blocksOf(backend);
+    const height = this.#committed.get(hash)?.height ?? 0;
+    return height >= from && height <= to ? transactionJson(height) : undefined;
+  }
+
+  #check({ networkId, validUntilHeight, maxFee }: SignedTransaction, tip: number): number {
+    if (networkId !== this.id) return WRONG_NETWORK;
+    if (validUntilHeight <= tip) return codes.RESULT_EXPIRED;
+    if (validUntilHeight > tip + WINDOW_BLOCKS) return codes.RESULT_TOO_FAR;
+    return maxFee! < this.fee ? codes.RESULT_MAX_FEE_EXCEEDED : codes.RESULT_OK;
+  }
+
+  #admit(backend: string, transaction: SignedTransaction): number {
+    const { hash } = transaction;
+    const tip = this.#blocksOf(backend).to;
+    const code = this.#check(transaction, tip);
+    if (code === codes.RESULT_EXPIRED) return this.#find(backend, hash) ? codes.RESULT_COMMITTED : code;
+    if (backend === 'full') return MEMPOOL_FULL;
+    if ((this.#committed.get(hash)?.height ?? Infinity) <= tip) return codes.RESULT_COMMITTED;
+    if (code !== codes.RESULT_OK) return code;
+    if (this.#pending.has(hash)) return codes.RESULT_DUPLICATE;
+    this.#pending.set(hash, transaction);
+    return code;
+  }
+
+  async #respond(backend: string, route: string, body: { hash: string; raw_hex_bytes: string; wait_ms: number }): Promise<Scripted> {
+    const { from, to } = this.#blocksOf(backend);
+    const reply = (json: object, height = to) => ({
+      ...atHeight(height, this.id),
+      json,
+      status: typeof Object(json).code === 'string' ? 404 : 200,
+    });
+    if (route === 'height') return reply({ height: to });
+    if (route === 'health') return reply(healthJson({ state_size: { bytes: 1, max_bytes: 9, byte_price: '0' } }));
+    if (route === 'all_chain_params') return reply([{ parameter_name: 'message_send_fee', parameter_value: `${this.fee}` }]);
+    if (route === 'tx') return reply(this.#find(backend, body.hash) ?? notFoundJson(from, to));
+    const waits = route === 'broadcast_tx_commit';
+    if (waits && backend === 'released') return reply(ROUTE_NOT_FOUND);
+    if (waits && backend === 'refusing') return { status: 403, parts: ['Forbidden'] };
+    const transaction = decodeTransaction(body.raw_hex_bytes);
+    const result = { code: this.#admit(backend, transaction), hash: transaction.hash, message: '' };
+    if (!waits || !codes.isAccepted(result.code)) return reply(result);
+    if (backend === 'cutting') return { status: 504, parts: ['Gateway Timeout'] };
+    const deadlineMs = performance.now() + (result.code === codes.RESULT_COMMITTED ? 0 : body.wait_ms);
+    while (!this.#find(backend, result.hash) && performance.now() < deadlineMs)
+      await new Promise((resolve) => setTimeout(resolve, 250));
+    const committed = this.#find(backend, result.hash);
+    return committed ? reply({ ...result, committed }, this.#blocksOf(backend).to) : reply(result);
+  }
+}

@@ -1,0 +1,154 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { setImmediate as turn } from 'node:timers/promises';
+import { sleep } from '../../../actors/pocket/api/client/abort.ts';
+import { hasCode, toErrorRecord } from '../../../runtime/errors.ts';
+import { seededRandom } from '../../../runtime/random.ts';
+import { Client, type ClientOptions, type SendOptions } from '../client.ts';
+import { BACKENDS, ModelNetwork } from '../testing/model-network.ts';
+import { message, signer } from '../testing/scripted-node.ts';
+import { changeParameter } from './messages.ts';
+import type { StoredTransaction } from './pending.ts';
+// Loaded now, because virtual time would pass while the client loads them.
+import '../queries/api.ts';
+import './send.ts';
+
+const SEEDS = Number(process.env.SEEDS ?? 30);
+const TICK_MS = 100;
+const BLOCK_MS = 500;
+const COMMIT = 'broadcast_tx_commit';
+/** The model verifies no signature. */
+const key = { publicKey: signer.publicKey, sign: () => new Uint8Array(64) };
+
+/** The real client before a model of a network, in virtual time. */
+function setUp({ mock }: TestContext, seed = 0) {
+  const random = seededRandom(BigInt(seed));
+  const network = new ModelNetwork(random);
+  let nowMs = 0;
+  mock.timers.enable({ apis: ['setTimeout'] });
+  mock.method(performance, 'now', () => nowMs);
+  mock.method(Math, 'random', () => random.fraction());
+  const connect = (hosts: string[], options?: ClientOptions) =>
+    new Client(hosts.map((host) => `http://${host}.invalid`), { transport: network.transport, ...options });
+  async function run<T>(work: Promise<T>): Promise<T> {
+    let isDone = false;
+    void Promise.allSettled([work]).then(() => (isDone = true));
+    for (await turn(); !isDone; await turn()) {
+      nowMs += TICK_MS;
+      assert.ok(nowMs < 3_600_000, 'a call never ended');
+      if (nowMs % BLOCK_MS === 0) network.commitBlock();
+      mock.timers.tick(TICK_MS);
+    }
+    return work;
+  }
+  const requestsOf = (...work: Promise<unknown>[]) => run(Promise.all(work)).then(() => network.requests.splice(0));
+  return { random, network, connect, run, requestsOf };
+}
+
+/** The manual's recipe, repeated after every error. */
+async function payOnce(client: Client, options: SendOptions): Promise<void> {
+  for (let stored: StoredTransaction | undefined; ; await sleep(TICK_MS, undefined)) {
+    try {
+      stored ??= await client.sign(key, message, options);
+      return void (await client.submit(stored, options));
+    } catch (error) {
+      if (hasCode(error, 'TX_EXPIRED')) stored = undefined;
+    }
+  }
+}
+
+for (let seed = 1; seed <= SEEDS; seed++) {
+  test(`every payment is made as often as the client reports, seed ${seed}`, async (context) => {
+    const { random, network, connect, run } = setUp(context, seed);
+    const pick = <T>(list: readonly T[]): T => list[Math.floor(random.fraction() * list.length)]!;
+    const balancer = [pick(BACKENDS), pick(BACKENDS), pick(['current', 'released', 'cutting'])].join('.');
+    const client = connect(pick([[balancer], [balancer, pick(['current', 'released', 'lagging'])]]));
+    network.lossRate = pick([0, 0.05, 0.3]);
+    const pay = async (index: number): Promise<string> => {
+      await sleep(8_000 * random.fraction(), undefined);
+      network.fee = pick([10n, 10n, 10n, 50n]);
+      network.height += pick([0, 0, 0, 0, 0, 120]);
+      const options = { memo: String(index), validForBlocks: pick([3, 20, undefined]) };
+      const paying = index % 3 === 0 ? payOnce(client, options) : client.send(key, message, options);
+      return paying.then(() => 'paid', (error: unknown) => toErrorRecord(error).code);
+    };
+    const outcomes = await run(Promise.all(Array.from({ length: 12 }, (_, index) => pay(index))));
+    [network.fee, network.lossRate] = [0n, 0];
+    network.commitBlock();
+    const allowed: Record<string, number[]> = {
+      paid: [1],
+      TX_REFUSED: [0],
+      TX_EXPIRED: [0],
+      TX_NOT_COMMITTED: [0, 1],
+      NODE_UNREACHABLE: [0, 1],
+    };
+    for (const [index, outcome] of outcomes.entries()) {
+      const times = network.timesPaid(String(index));
+      assert.ok(allowed[outcome]?.includes(times), `payment ${index} was made ${times} times, and ended as ${outcome}`);
+    }
+  });
+}
+
+test('concurrent first calls share their reads, and each later payment is one request', async (context) => {
+  const { connect, requestsOf } = setUp(context);
+  const client = connect(['current']);
+  const send = () => client.send(key, message);
+  assert.deepEqual(await requestsOf(send(), send(), send()), ['health', 'all_chain_params', COMMIT, COMMIT, COMMIT]);
+  assert.deepEqual(await requestsOf(send(), payOnce(client, {}), client.networkId()), [COMMIT, COMMIT]);
+  const change = changeParameter({ signer: signer.address, name: 'message_send_fee', value: '1' });
+  for (const outdate of [() => sleep(5_000, undefined), () => client.send(key, change, { maxFee: 99n })]) {
+    await requestsOf(outdate());
+    assert.deepEqual(await requestsOf(send()), ['health', 'all_chain_params', COMMIT]);
+  }
+});
+
+test("one caller's signal does not end a read that another shares", async (context) => {
+  const { network, connect, run } = setUp(context);
+  for (const aborted of [0, 1]) {
+    const transport: ClientOptions['transport'] = (request) => sleep(500, request.signal).then(() => network.transport(request));
+    const client = connect(['current'], { transport });
+    const controllers = [new AbortController(), new AbortController()];
+    const sends = controllers.map(({ signal }) => client.send(key, message, { signal }));
+    setTimeout(() => controllers[aborted]!.abort(), 300);
+    await run(Promise.all([assert.rejects(sends[aborted]!, { code: 'ABORTED' }), sends[1 - aborted]]));
+  }
+});
+
+test('a route that is missing, refused or cut is given up for a while', async (context) => {
+  const { connect, requestsOf } = setUp(context);
+  for (const backend of ['released', 'refusing', 'cutting']) {
+    const client = connect([backend]);
+    const triesRoute = async () => (await requestsOf(client.send(key, message))).includes(COMMIT);
+    assert.deepEqual([await triesRoute(), await triesRoute(), await triesRoute()], [true, backend === 'cutting', false]);
+    await requestsOf(sleep(30_000, undefined));
+    assert.ok(await triesRoute());
+  }
+});
+
+test('waits take at most half of the connections', async (context) => {
+  const { connect, requestsOf } = setUp(context);
+  const client = connect(['current'], { connections: 6 });
+  const requests = await requestsOf(...Array.from({ length: 8 }, () => client.send(key, message)));
+  assert.equal(requests.filter((route) => route === COMMIT).length, 3);
+});
+
+test('a stale value costs at most one refusal, and none after a pause', async (context) => {
+  const { network, connect, run } = setUp(context);
+  const client = connect(['current']);
+  const send = () => run(client.send(key, message));
+  network.height = 9_000;
+  await send();
+  for (const change of [
+    () => (network.fee *= 3n),
+    () => (network.height += 500),
+    () => (network.height -= 2_000),
+    () => (network.id += '2'),
+  ]) {
+    change();
+    await assert.rejects(send(), { code: 'TX_REFUSED' });
+    await send();
+    change();
+    await run(sleep(5_000, undefined));
+    await send();
+  }
+});

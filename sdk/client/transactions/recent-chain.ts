@@ -1,0 +1,78 @@
+import type { RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
+import { getHealth } from '../../../actors/pocket/api/routes/node.ts';
+import { orNull } from '../../../runtime/errors.ts';
+import { errorWithFix } from '../errors.ts';
+import type { QueryClient } from '../queries/query-client.ts';
+import type { Health } from '../queries/types.ts';
+import { type ReadinessOptions, waitUntilReady } from './readiness.ts';
+import { SharedRead } from './shared-read.ts';
+
+/** A few blocks of a transaction's lifetime. Every response renews the height. */
+const HEIGHT_AGE_MS = 2_000;
+/** Of the health and the parameters. The default maximum fee allows the cost to double meanwhile. */
+const TERMS_AGE_MS = 5_000;
+
+const chains = new WeakMap<QueryClient, RecentChain>();
+
+/** What a client has recently read about the chain, so that signing usually needs no request. */
+export class RecentChain {
+  readonly #node: QueryClient;
+  readonly #networkId = new SharedRead<string>();
+  readonly #height = new SharedRead<bigint>();
+  readonly #health = new SharedRead<Health>();
+  readonly #params = new SharedRead<ReadonlyMap<string, string>>();
+  #resets = 0;
+
+  private constructor(node: QueryClient) {
+    this.#node = node;
+  }
+
+  static of(node: QueryClient): RecentChain {
+    if (!chains.has(node)) chains.set(node, new RecentChain(node));
+    return chains.get(node)!;
+  }
+
+  /** @throws NETWORK_UNKNOWN */
+  async networkId(options: RequestOptions = {}): Promise<string> {
+    return this.#node.observed.network ?? this.#networkId.get(Infinity, options, () => this.#readNetworkId(options));
+  }
+
+  async height(options: RequestOptions = {}): Promise<bigint> {
+    const { height, heightAgeMs } = this.#node.observed;
+    return heightAgeMs < HEIGHT_AGE_MS ? BigInt(height) : this.#height.get(0, options, () => this.#node.height(options));
+  }
+
+  /** The health of a node that is ready. @throws NODE_SYNCING */
+  health(options: ReadinessOptions = {}): Promise<Health> {
+    return this.#health.get(this.#maxAgeMs(), options, () => waitUntilReady(this.#node, options));
+  }
+
+  params(options: RequestOptions = {}): Promise<ReadonlyMap<string, string>> {
+    return this.#params.get(this.#maxAgeMs(), options, () => this.#node.params(options));
+  }
+
+  /** Call it when the health or the parameters may be out of date. Reading them again also renews the height. */
+  forget(): void {
+    this.#health.forget();
+    this.#params.forget();
+  }
+
+  /** Nothing is reused unless a recent response has shown that the client is still on the same chain. */
+  #maxAgeMs(): number {
+    const { heightAgeMs, resets } = this.#node.observed;
+    if (resets !== this.#resets) this.forget();
+    this.#resets = resets;
+    return heightAgeMs < HEIGHT_AGE_MS ? TERMS_AGE_MS : 0;
+  }
+
+  async #readNetworkId({ signal, timeoutMs, retries }: RequestOptions): Promise<string> {
+    const [node, options] = [this.#node, { signal, timeoutMs, retries }];
+    const named = (await node.call(getHealth, undefined, options)).network_id ?? node.observed.network;
+    if (named !== undefined) return named;
+    // The earliest releases name their network only in blocks.
+    const block = await orNull(node.block(options), 'BLOCK_NOT_FOUND', 'HEIGHT_PRUNED');
+    if (block !== null) return block.networkId;
+    const problem = `${node.url} has no block to read the network ID from yet.`;
+    throw errorWithFix('NETWORK_UNKNOWN', problem, 'Set the option networkId.');
+  }
+}
