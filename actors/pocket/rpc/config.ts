@@ -53,7 +53,9 @@ export const rpcConfigSchema = z.strictObject({
     .min(1)
     .max(10_000)
     .default(64)
-    .describe('Maximum submissions in flight. Small ones that are validated together count as one. Further submissions get 503.'),
+    .describe(
+      'Maximum submissions in flight. Small ones that are validated together count as one. Further submissions get 503.',
+    ),
   max_commit_waiters: z
     .int()
     .min(0)
@@ -62,7 +64,10 @@ export const rpcConfigSchema = z.strictObject({
     .describe(
       'Maximum connections on which `broadcast_tx_commit` waits, in addition to `max_connections` and `max_concurrent_requests`. On a further one, it responds without waiting. They take at most half of the limit of open files.',
     ),
-  max_commit_wait_ms: timeoutMs(10_000, 'Longest wait of `broadcast_tx_commit` for a block. It never exceeds half of `idle_timeout_ms`.'),
+  max_commit_wait_ms: timeoutMs(
+    10_000,
+    'Longest wait of `broadcast_tx_commit` for a block. It never exceeds half of `idle_timeout_ms`.',
+  ),
   submit_interval_ms: z
     .int()
     .min(0)

@@ -534,39 +534,41 @@ test('hundreds of concurrent clients are all served', async () => {
 });
 
 for (const cors_origins of [[], ['*'], ['https://a.example'], ['https://b.example']])
-test(`the fast path answers and counts exactly as the general one, with the origins [${cors_origins}]`, async () => {
-  const peers = healthyPeers();
-  const config = { cors_origins, max_commit_wait_ms: 0, submit_interval_ms: 0 };
-  const [fast, general] = [await start(peers, config), await start(peers, config)];
-  const send = async ({ url }: TestNode, path: string, body: string, type: string) => {
-    const { status, headers, text } = await call(`${url}${path}`, {
-      method: 'POST',
-      headers: { 'content-type': type, origin: 'https://a.example' },
-      body,
-    });
-    return [status, [...headers].filter(([name]) => name !== 'date').sort(), text];
-  };
-  const values = [
-    '"00ff"',
-    '"00ff","__proto__":{}',
-    '"00ff","wait_ms":-1',
-    '["00ff","01"]',
-    '["0A"]',
-    '[]',
-    '["0"]',
-    '""',
-    '[',
-    JSON.stringify(Array(1_001).fill('00')),
-  ];
-  const bodies = ['', `{"address":"${ADDRESS}"}`, ...values.map((value) => `{"raw_hex_bytes":${value}}`)];
-  for (const isReady of [true, false]) {
-    peers.utility.ready = isReady;
-    for (const [path, body] of [SINGLE, BATCH, COMMIT, '/v1/query/address'].flatMap((path) => bodies.map((body) => [path, body] as const))) {
-      const expected = await send(general, path, body, 'application/json; charset=utf-8');
-      assert.deepEqual(await send(fast, path, body, 'application/json'), expected, `${path} ${body.slice(0, 40)}`);
+  test(`the fast path answers and counts exactly as the general one, with the origins [${cors_origins}]`, async () => {
+    const peers = healthyPeers();
+    const config = { cors_origins, max_commit_wait_ms: 0, submit_interval_ms: 0 };
+    const [fast, general] = [await start(peers, config), await start(peers, config)];
+    const send = async ({ url }: TestNode, path: string, body: string, type: string) => {
+      const { status, headers, text } = await call(`${url}${path}`, {
+        method: 'POST',
+        headers: { 'content-type': type, origin: 'https://a.example' },
+        body,
+      });
+      return [status, [...headers].filter(([name]) => name !== 'date').sort(), text];
+    };
+    const values = [
+      '"00ff"',
+      '"00ff","__proto__":{}',
+      '"00ff","wait_ms":-1',
+      '["00ff","01"]',
+      '["0A"]',
+      '[]',
+      '["0"]',
+      '""',
+      '[',
+      JSON.stringify(Array(1_001).fill('00')),
+    ];
+    const bodies = ['', `{"address":"${ADDRESS}"}`, ...values.map((value) => `{"raw_hex_bytes":${value}}`)];
+    for (const isReady of [true, false]) {
+      peers.utility.ready = isReady;
+      for (const [path, body] of [SINGLE, BATCH, COMMIT, '/v1/query/address'].flatMap((path) =>
+        bodies.map((body) => [path, body] as const),
+      )) {
+        const expected = await send(general, path, body, 'application/json; charset=utf-8');
+        assert.deepEqual(await send(fast, path, body, 'application/json'), expected, `${path} ${body.slice(0, 40)}`);
+      }
     }
-  }
-  const counts = async ({ metrics }: TestNode) =>
-    (await metrics.metrics()).match(/^potoroo_rpc\w+(_total|_count|_in_work)\b.*/gm);
-  assert.deepEqual(await counts(fast), await counts(general));
-});
+    const counts = async ({ metrics }: TestNode) =>
+      (await metrics.metrics()).match(/^potoroo_rpc\w+(_total|_count|_in_work)\b.*/gm);
+    assert.deepEqual(await counts(fast), await counts(general));
+  });

@@ -70,9 +70,9 @@ export async function createApi(options: ApiOptions): Promise<Api> {
   const commits = new CommitWatch(context.clock);
   const submitter = new Submitter(context);
   app.addHook('preClose', async () => {
-submitter.flush();
-commits.stop();
-});
+    submitter.flush();
+    commits.stop();
+  });
   registerClientRoutes(app, submitter, new CommitSubmitter(context, submitter, commits, gate), config.max_body_bytes);
   registerDryRunRoute(app, context);
   registerChainRoutes(app, context, recent);

@@ -14,7 +14,10 @@ export interface JsonReply {
   headers(values: Record<string, string>): unknown;
 }
 
-type Handler<R extends Route, Result, Outgoing = JsonReply> = (request: ParsedRequestOf<R>, reply: Outgoing) => Result | Promise<Result>;
+type Handler<R extends Route, Result, Outgoing = JsonReply> = (
+  request: ParsedRequestOf<R>,
+  reply: Outgoing,
+) => Result | Promise<Result>;
 
 export interface JsonRoute {
   readonly route: Route;

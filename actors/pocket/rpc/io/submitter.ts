@@ -1,8 +1,8 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import type { SubmitResult } from '../../api/routes/broadcast.ts';
 import { type ByteList, countItems } from '../../chain/encoding/byte-list.ts';
 import { transactionTrace } from '../../chain/transactions/trace.ts';
 import { type SubmitReply, submitResults } from '../../utility/protocol.ts';
-import type { SubmitResult } from '../../api/routes/broadcast.ts';
 import { expiredHashes, resultOf, resultsJson, type Search } from '../core/submit/encoding.ts';
 import { Gatherer } from '../core/submit/gatherer.ts';
 import { RPC_ERRORS } from '../errors.ts';
@@ -55,18 +55,18 @@ export class Submitter {
 
   async #submit(list: ByteList, isPatient = false): Promise<SubmitReply> {
     const { clock, metrics, tracer, utility } = this.#context;
-      // A restarting actor is also not ready. The client handles both the same way.
-      if (!utility.ready) throw new CodedError('BACKPRESSURE', RPC_ERRORS.BACKPRESSURE);
-      const sinceNs = clock.monotonicNs();
-      const count = countItems(list);
-      const reply = await this.#gatherer.submit(list, count, isPatient);
-      const accepted = count - reply.refusals.length;
-      if (accepted > 0) metrics.submitted.inc({ code: '0' }, accepted);
-      for (const { code } of reply.refusals) metrics.submitted.inc({ code: String(code) });
-      if (tracer === undefined) return reply;
-      for (const { hash, code } of submitResults(reply)) {
-        tracer.note({ trace: transactionTrace(hash), name: 'submitted', sinceNs, isRoot: true, about: { code } });
-      }
-      return reply;
+    // A restarting actor is also not ready. The client handles both the same way.
+    if (!utility.ready) throw new CodedError('BACKPRESSURE', RPC_ERRORS.BACKPRESSURE);
+    const sinceNs = clock.monotonicNs();
+    const count = countItems(list);
+    const reply = await this.#gatherer.submit(list, count, isPatient);
+    const accepted = count - reply.refusals.length;
+    if (accepted > 0) metrics.submitted.inc({ code: '0' }, accepted);
+    for (const { code } of reply.refusals) metrics.submitted.inc({ code: String(code) });
+    if (tracer === undefined) return reply;
+    for (const { hash, code } of submitResults(reply)) {
+      tracer.note({ trace: transactionTrace(hash), name: 'submitted', sinceNs, isRoot: true, about: { code } });
+    }
+    return reply;
   }
 }

@@ -11,7 +11,7 @@ import type { ProofRequest } from '../../persistence/protocol.ts';
 import { testDatabases } from '../../persistence/testing/databases.ts';
 import { NETWORK, type TestKey, testKey } from '../../utility/testing/fixtures.ts';
 import { submitReply, submitted } from '../../utility/testing/submit.ts';
-import { healthyPeers, startNode } from './node.ts';
+import { announceCommit, healthyPeers, startNode } from './node.ts';
 
 const KEYS = Array.from({ length: 16 }, (_, n) => testKey(n));
 
@@ -43,6 +43,7 @@ export async function startLedgerApi(genesis: string) {
   peers.utility.submit = async (body) => {
     const transactions = submitted(body);
     await ledger.advance(transactions);
+    announceCommit(node, ledger.persistence.lastEvent());
     return submitReply(transactions.map((bytes) => ({ code: 0, hash: toHex(transactionHash(bytes)), message: '' })));
   };
   const node = await startNode(peers, {}, databases.url, '', NETWORK);
@@ -64,6 +65,7 @@ export async function startLedgerApi(genesis: string) {
       await first?.();
       if (rollBackBlocks > 0n) await checkAndRollBack(databases.url, 'potoroo', genesis, rollBackBlocks);
       ledger = await startLedger('potoroo');
+      await node.behaviour.rebound?.('persistence');
     },
     /** The body of a successful response from `/v1/path`. */
     async post(path: string, body: object) {

@@ -183,6 +183,11 @@ export function nodesOfEachTest(): typeof startNode {
   };
 }
 
+/** Delivers persistence's event. */
+export function announceCommit({ behaviour }: TestNode, event: object): void {
+  (behaviour.on as unknown as { persistence: { committed(body: object): void } }).persistence.committed(event);
+}
+
 /** Fails unless the response is this error, with a message. */
 export function refused({ status, body, text }: Answer, expectedStatus: number, code: string): void {
   const { message, searched: _, ...rest } = body;

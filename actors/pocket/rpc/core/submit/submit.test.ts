@@ -100,6 +100,8 @@ test('a crowd shares a few requests and is not refused, also after a failure', a
 
 test('clients that wait for a block share requests even if utility keeps up', async () => {
   const { gatherer, requests, at, run } = setUp();
-  await run(Promise.all(Array.from({ length: 25 }, (_, n) => at(3 * n, () => gatherer.submit(packHex(['00']), 1, true)))));
+  await run(
+    Promise.all(Array.from({ length: 25 }, (_, n) => at(3 * n, () => gatherer.submit(packHex(['00']), 1, true)))),
+  );
   assert.deepEqual(requests, ['0: 1', '25: 8', '50: 8', '75: 8']);
 });

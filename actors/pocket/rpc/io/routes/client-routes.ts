@@ -11,10 +11,20 @@ import type { Submitter } from '../submitter.ts';
 const SUBMIT_BODY_BYTES = 2 * MAX_IBC_TRANSACTION_BYTES + 1_024;
 
 /** Routes that submit transactions. A response with code 0 is sent only after the transaction is durable. */
-export function registerClientRoutes(app: FastifyInstance, submitter: Submitter, waiter: CommitSubmitter, maxBodyBytes: number): void {
+export function registerClientRoutes(
+  app: FastifyInstance,
+  submitter: Submitter,
+  waiter: CommitSubmitter,
+  maxBodyBytes: number,
+): void {
   const single = { bodyLimit: SUBMIT_BODY_BYTES };
   registerJson(app, broadcastTxSync, ({ raw_hex_bytes }) => submitter.submitOne(packHex([raw_hex_bytes])), single);
-  register(app, broadcastTxCommit, ({ raw_hex_bytes, wait_ms }, reply) => waiter.submit(packHex([raw_hex_bytes]), reply, wait_ms), single);
+  register(
+    app,
+    broadcastTxCommit,
+    ({ raw_hex_bytes, wait_ms }, reply) => waiter.submit(packHex([raw_hex_bytes]), reply, wait_ms),
+    single,
+  );
   // In a scope of its own, so that other routes refuse binary bodies.
   app.register((scope, _options, registered) => {
     scope.addContentTypeParser<Buffer>(BINARY_TYPE, { parseAs: 'buffer' }, (_request, body, done) =>
