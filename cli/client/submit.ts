@@ -257,12 +257,7 @@ async function broadcast(
       note([reason, `It may still be committed up to height ${transaction.validUntilHeight}. Waiting …`]);
     const committed = wait ? await commitTransaction(client, transaction, { onMaxFeeExceeded }, isNew) : null;
     const { hash } = committed ?? (await broadcastTransaction(client, transaction, {}, isNew));
-    await printReceipt(
-      client,
-      { hash, ...shown, fee: committed?.fee ?? fee, node: client.url },
-      committed,
-      json,
-    );
+    await printReceipt(client, { hash, ...shown, fee: committed?.fee ?? fee, node: client.url }, committed, json);
     if (committed !== null) checkSucceeded(committed);
   } catch (error) {
     // The other errors are about the connection, and say nothing about the transaction.

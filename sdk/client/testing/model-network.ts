@@ -1,4 +1,8 @@
-import { atHeight, type Scripted, scriptedTransport } from '../../../actors/pocket/api/client/testing/scripted-transport.ts';
+import {
+  atHeight,
+  type Scripted,
+  scriptedTransport,
+} from '../../../actors/pocket/api/client/testing/scripted-transport.ts';
 import type { Transport } from '../../../actors/pocket/api/client/transport.ts';
 import * as codes from '../../../actors/pocket/chain/transactions/submission-codes.ts';
 import type { Random } from '../../../runtime/random.ts';
@@ -89,7 +93,11 @@ export class ModelNetwork {
     return code;
   }
 
-  async #respond(backend: string, route: string, body: { hash: string; raw_hex_bytes: string; wait_ms: number }): Promise<Scripted> {
+  async #respond(
+    backend: string,
+    route: string,
+    body: { hash: string; raw_hex_bytes: string; wait_ms: number },
+  ): Promise<Scripted> {
     const { from, to } = this.#blocksOf(backend);
     const reply = (json: object, height = to) => ({
       ...atHeight(height, this.id),
@@ -98,7 +106,8 @@ export class ModelNetwork {
     });
     if (route === 'height') return reply({ height: to });
     if (route === 'health') return reply(healthJson({ state_size: { bytes: 1, max_bytes: 9, byte_price: '0' } }));
-    if (route === 'all_chain_params') return reply([{ parameter_name: 'message_send_fee', parameter_value: `${this.fee}` }]);
+    if (route === 'all_chain_params')
+      return reply([{ parameter_name: 'message_send_fee', parameter_value: `${this.fee}` }]);
     if (route === 'tx') return reply(this.#find(backend, body.hash) ?? notFoundJson(from, to));
     const waits = route === 'broadcast_tx_commit';
     if (waits && backend === 'released') return reply(ROUTE_NOT_FOUND);

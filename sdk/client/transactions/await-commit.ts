@@ -58,7 +58,8 @@ export async function awaitCommit(
   const record = (result: SubmitResult): void => {
     isCommitted = result.code === RESULT_COMMITTED;
     shouldWait = isAccepted(result.code);
-    if (result.code === RESULT_MAX_FEE_EXCEEDED && refusal?.code !== result.code) options.onMaxFeeExceeded?.(result.message);
+    if (result.code === RESULT_MAX_FEE_EXCEEDED && refusal?.code !== result.code)
+      options.onMaxFeeExceeded?.(result.message);
     if (!isAccepted(result.code) && result.code !== RESULT_EXPIRED) refusal = result;
   };
   do {
@@ -149,10 +150,7 @@ async function lookUp(
   }
 }
 
-function expiredError(
-  { hash, lastHeight }: PendingTransaction,
-  refusal: SubmitResult | null,
-): CodedError {
+function expiredError({ hash, lastHeight }: PendingTransaction, refusal: SubmitResult | null): CodedError {
   const message = `Transaction ${hash} expired at height ${lastHeight} and was not committed. No fee was charged. It is safe to send again.`;
   if (refusal === null) return new CodedError('TX_EXPIRED', message, { hash });
   return new CodedError('TX_EXPIRED', `${message} The node had refused it: ${refusal.message}`, {

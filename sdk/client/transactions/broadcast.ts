@@ -10,13 +10,13 @@ import {
   RESULT_OK,
 } from '../../../actors/pocket/chain/transactions/submission-codes.ts';
 import { CodedError, orNull } from '../../../runtime/errors.ts';
-import { awaitCommit, unknownOutcome } from './await-commit.ts';
-import type { CommitOptions, PendingTransaction } from './pending.ts';
-import { type CommitResult, CommitRoute, isRouteRefused } from './commit-route.ts';
-import { RecentChain } from './recent-chain.ts';
 import type { QueryClient } from '../queries/query-client.ts';
 import { toTransaction } from '../queries/results.ts';
 import type { CommittedTransaction } from '../queries/types.ts';
+import { awaitCommit, unknownOutcome } from './await-commit.ts';
+import { type CommitResult, CommitRoute, isRouteRefused } from './commit-route.ts';
+import type { CommitOptions, PendingTransaction } from './pending.ts';
+import { RecentChain } from './recent-chain.ts';
 import type { SignedTransaction } from './sign.ts';
 
 /** The largest `tx_window_blocks` of a genesis file: the most blocks between a transaction's block and its expiry. */
@@ -72,10 +72,17 @@ async function submit(
   route: CommitRoute | null,
 ): Promise<Submission> {
   // The height of any node is a lower limit only for a transaction that no node has seen.
-  const known = isNew ? Number(await RecentChain.of(node).height(options)) + 1 : Math.max(1, Number(validUntilHeight) - MAX_WINDOW_BLOCKS);
+  const known = isNew
+    ? Number(await RecentChain.of(node).height(options)) + 1
+    : Math.max(1, Number(validUntilHeight) - MAX_WINDOW_BLOCKS);
   const tries = new Map<unknown, NodePosition>();
-  const recording = { ...options, onTry: (result: unknown, position: NodePosition) => void tries.set(result, position) };
-  const answer = (await route?.submit(bytes, recording)) ?? (await node.call(broadcastTxSync, { raw_hex_bytes: toHex(bytes) }, recording));
+  const recording = {
+    ...options,
+    onTry: (result: unknown, position: NodePosition) => void tries.set(result, position),
+  };
+  const answer =
+    (await route?.submit(bytes, recording)) ??
+    (await node.call(broadcastTxSync, { raw_hex_bytes: toHex(bytes) }, recording));
   // The chain may have been rolled back since that height was read.
   const earliest = Math.min(known, (tries.get(answer)!.height ?? known) + 1);
   return { answer, tries, earliest, isNew };
@@ -109,6 +116,7 @@ async function toPending(
 }
 
 function mayBeAccepted(result: unknown): boolean {
-  if (result instanceof CodedError) return !result.data.isRefused && !isRouteRefused(result) && result.code !== 'RPC_BUSY';
+  if (result instanceof CodedError)
+    return !result.data.isRefused && !isRouteRefused(result) && result.code !== 'RPC_BUSY';
   return isAccepted((result as SubmitResult).code);
 }

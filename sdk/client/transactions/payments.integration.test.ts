@@ -29,7 +29,10 @@ function setUp({ mock }: TestContext, seed = 0) {
   mock.method(performance, 'now', () => nowMs);
   mock.method(Math, 'random', () => random.fraction());
   const connect = (hosts: string[], options?: ClientOptions) =>
-    new Client(hosts.map((host) => `http://${host}.invalid`), { transport: network.transport, ...options });
+    new Client(
+      hosts.map((host) => `http://${host}.invalid`),
+      { transport: network.transport, ...options },
+    );
   async function run<T>(work: Promise<T>): Promise<T> {
     let isDone = false;
     void Promise.allSettled([work]).then(() => (isDone = true));
@@ -70,7 +73,10 @@ for (let seed = 1; seed <= SEEDS; seed++) {
       network.height += pick([0, 0, 0, 0, 0, 120]);
       const options = { memo: String(index), validForBlocks: pick([3, 20, undefined]) };
       const paying = index % 3 === 0 ? payOnce(client, options) : client.send(key, message, options);
-      return paying.then(() => 'paid', (error: unknown) => toErrorRecord(error).code);
+      return paying.then(
+        () => 'paid',
+        (error: unknown) => toErrorRecord(error).code,
+      );
     };
     const outcomes = await run(Promise.all(Array.from({ length: 12 }, (_, index) => pay(index))));
     [network.fee, network.lossRate] = [0n, 0];
@@ -105,7 +111,8 @@ test('concurrent first calls share their reads, and each later payment is one re
 test("one caller's signal does not end a read that another shares", async (context) => {
   const { network, connect, run } = setUp(context);
   for (const aborted of [0, 1]) {
-    const transport: ClientOptions['transport'] = (request) => sleep(500, request.signal).then(() => network.transport(request));
+    const transport: ClientOptions['transport'] = (request) =>
+      sleep(500, request.signal).then(() => network.transport(request));
     const client = connect(['current'], { transport });
     const controllers = [new AbortController(), new AbortController()];
     const sends = controllers.map(({ signal }) => client.send(key, message, { signal }));
@@ -119,7 +126,10 @@ test('a route that is missing, refused or cut is given up for a while', async (c
   for (const backend of ['released', 'refusing', 'cutting']) {
     const client = connect([backend]);
     const triesRoute = async () => (await requestsOf(client.send(key, message))).includes(COMMIT);
-    assert.deepEqual([await triesRoute(), await triesRoute(), await triesRoute()], [true, backend === 'cutting', false]);
+    assert.deepEqual(
+      [await triesRoute(), await triesRoute(), await triesRoute()],
+      [true, backend === 'cutting', false],
+    );
     await requestsOf(sleep(30_000, undefined));
     assert.ok(await triesRoute());
   }
@@ -137,13 +147,13 @@ test('a stale value costs at most one refusal, and none after a pause', async (c
   const client = connect(['current']);
   const send = () => run(client.send(key, message));
   network.height = 9_000;
-  await send();
   for (const change of [
     () => (network.fee *= 3n),
     () => (network.height += 500),
     () => (network.height -= 2_000),
     () => (network.id += '2'),
   ]) {
+    await send();
     change();
     await assert.rejects(send(), { code: 'TX_REFUSED' });
     await send();

@@ -39,7 +39,9 @@ export class RecentChain {
 
   async height(options: RequestOptions = {}): Promise<bigint> {
     const { height, heightAgeMs } = this.#node.observed;
-    return heightAgeMs < HEIGHT_AGE_MS ? BigInt(height) : this.#height.get(0, options, () => this.#node.height(options));
+    return heightAgeMs < HEIGHT_AGE_MS
+      ? BigInt(height)
+      : this.#height.get(0, options, () => this.#node.height(options));
   }
 
   /** The health of a node that is ready. @throws NODE_SYNCING */

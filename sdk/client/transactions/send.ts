@@ -1,20 +1,20 @@
 import { checkArgument } from '../../../actors/pocket/api/client/errors.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { carriedBy } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import { isGovernanceMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import type { UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { toJsonHeight } from '../queries/options.ts';
+import type { QueryClient } from '../queries/query-client.ts';
 import type { CommittedTransaction } from '../queries/types.ts';
 import type { Signer } from '../signer.ts';
 import { awaitCommit, checkSucceeded } from './await-commit.ts';
 import { commitTransaction } from './broadcast.ts';
 import { checkPrefixes } from './build.ts';
+import type { CommitOptions, StoredTransaction } from './pending.ts';
 import { type PrepareOptions, prepareTransaction } from './prepare.ts';
 import { RecentChain } from './recent-chain.ts';
-import type { QueryClient } from '../queries/query-client.ts';
-import { carriedBy } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import { isGovernanceMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import type { CommitOptions, StoredTransaction } from './pending.ts';
 import { decodeTransaction, signTransaction } from './sign.ts';
 
 /** The whole way of a transaction. Client loads this file on first use, and finds the single steps here too. */
@@ -72,7 +72,11 @@ export function submitStored(
   return forgetIfOutdated(node, message, awaitCommit(node, pending, options, false));
 }
 
-async function prepareFromRecent(node: QueryClient, message: Message, options: PrepareOptions): Promise<UnsignedTransaction> {
+async function prepareFromRecent(
+  node: QueryClient,
+  message: Message,
+  options: PrepareOptions,
+): Promise<UnsignedTransaction> {
   await checkPrefixes(message, () => node.addressPrefix(options));
   return prepareTransaction(node, message, options, RecentChain.of(node));
 }

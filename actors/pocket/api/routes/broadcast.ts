@@ -65,7 +65,8 @@ export const broadcastTxSync = defineRoute({
 export const broadcastTxCommit = defineRoute({
   method: 'POST',
   path: '/v1/client/broadcast_tx_commit',
-  summary: 'Submit one transaction and wait for its block. After a 503 or 504, resubmit the same bytes. Extension of V1.',
+  summary:
+    'Submit one transaction and wait for its block. After a 503 or 504, resubmit the same bytes. Extension of V1.',
   request: z.strictObject({
     raw_hex_bytes: hexTransaction,
     wait_ms: z.int().min(0).optional().describe('Longest wait. Its default and limit is `rpc.max_commit_wait_ms`.'),
