@@ -25,7 +25,7 @@ import { type Answer, announceCommit, healthyPeers, nodesOfEachTest, type TestNo
 
 /** No wait ends by its timeout, and no idle connection closes, unless a test says so. */
 const PATIENT = { max_commit_wait_ms: 600_000, idle_timeout_ms: 600_000, keep_alive_timeout_ms: 600_000 };
-const GENESIS = holderGenesis();
+const GENESIS = holderGenesis({}, { max_block_bytes: 2_000_000 });
 
 const databases = await testDatabases();
 const startTestNode = nodesOfEachTest();
@@ -162,8 +162,10 @@ test('waiting wallets leave the other limits alone, and free their places when t
   await until('the ends', async () => (await node.metrics.metrics()).includes(`{outcome="ended"} ${wallets}`));
   const meanwhile = async (): Promise<void> => {
     assert.ok((await node.query('balance', { address: BOB.hex })).balance);
-    assertOnlyAccepted(await post(transfer()));
-    await ledger.advance();
+    const last = await post(transfer());
+    assertOnlyAccepted(last);
+    // A slow machine makes small blocks.
+    while ((await node.query('tx', { hash: last.body.hash })).code) await ledger.advance();
   };
   const results = await during(Promise.all(sendAll()), meanwhile, wallets);
   assert.ok(results.every(({ hash, committed }) => committed?.tx.hash === hash));
