@@ -41,3 +41,12 @@ test('p2p actors that restart and forget their batches cost no round', () => {
   assert.ok(requested > 0);
   assert.equal(failed, 0);
 });
+
+test("replicas use honest leaders' drafts and discard a liar's, beside a release without previews", () => {
+  const world = new World(modelKeys(4), 3);
+  world.gossip = new BatchGossip(world, 1, ['delivered']);
+  world.addValidators((index) => ({ liar: index === 1, lacksPreviews: index === 2 })).start();
+  reach(world, 24);
+  const { started, used } = world.gossip.links.ledgers.get(world.nodes[0]!)!.counts;
+  assert.ok(used > 0 && started > used, `${used} of ${started}`);
+});

@@ -51,6 +51,7 @@ export type Invariant =
   | 'status'
   /** A compact proposal is restored to the bytes that were sent, with at most one request. */
   | 'compact'
+  | 'preview'
   /** No `invariant()` of the consensus core or the signer rules fails. */
   | 'assertion'
   /** No input crashes a core. */

@@ -35,6 +35,7 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
         consensusMessage: (from, message) => context.emit('consensusMessage', { from, message }),
         transactions: (transactions, peerId, isForwarded) =>
           context.emit('transactions', { transactions, peerId, isForwarded }),
+        previewed: (height, draft) => context.emit('previewed', { height, draft }),
         announcement: (from, announcement) => context.emit('announcement', { from, announcement }),
         checkpointVote: (id, peerId, vote) => context.emit('checkpointVote', { id, peerId, vote }),
         transactionsWanted: () => utility.ready,
@@ -53,6 +54,7 @@ export default defineActor<typeof p2pProtocol, P2pStart>({
         remind: ({ to, message }) => network.sender.remind(to, message),
         forward: ({ author, from, message }) => network.sender.forward(author, from, message),
         gossip: ({ transactions, isRepeat }) => network.gossip(transactions, isRepeat),
+        preview: ({ height, draft }) => network.preview(height, draft),
         worthless: ({ peerId }) => network.penalize(peerId, 'gossip_worthless'),
         followCheckpoints: ({ isOn }) => network.checkpoints.follow(isOn),
         gossipCheckpointVote: ({ vote }) => network.checkpoints.publish(vote),

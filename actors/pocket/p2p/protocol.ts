@@ -82,7 +82,7 @@ export const p2pProtocol = defineProtocol('p2p', {
     ]),
     /** Reports a verified certificate (canonical bytes) of at least MIN_REFERENCED_BYTES, which peers may refer to. */
     verified: message<{ certificate: Uint8Array }>('high', ['certificate']),
-    /** Reports the current view, and who leads it and the next height. Only their messages travel through trees. */
+    /** Reports the current view, and who leads it and the next height. Only they may use trees and previews. */
     view: message<{ height: bigint; round: number; leaders: readonly Uint8Array[] }>('high', [
       'height',
       'round',
@@ -100,6 +100,8 @@ export const p2pProtocol = defineProtocol('p2p', {
     ]),
     /** Gossips admitted transactions (canonical bytes). A repeat goes to all peers. */
     gossip: message<{ transactions: ByteList; isRepeat: boolean }>('bulk', ['transactions', 'isRepeat']),
+    /** Sends a draft block that this leader is about to execute. Its lane keeps it behind the gossip that it names. */
+    preview: message<{ height: bigint; draft: Uint8Array }>('bulk', ['height', 'draft']),
     /** Penalizes a peer that gossiped transactions which fail the stateless checks. No honest node does. */
     worthless: message<{ peerId: string }>('bulk', ['peerId']),
     /** Joins or leaves the topic of checkpoint votes. A new incarnation of this actor has not joined it. */
@@ -180,6 +182,8 @@ export const p2pProtocol = defineProtocol('p2p', {
       'peerId',
       'isForwarded',
     ]),
+    /** An unverified draft block from the leader of this height. There is at most one for each height. */
+    previewed: message<{ height: bigint; draft: Uint8Array }>('bulk', ['height', 'draft']),
     /** An unverified announcement of the peer with this address. If it is lost, the block is fetched after a poll. */
     announcement: message<{ from: Uint8Array; announcement: Announcement }>('normal', ['from', 'announcement']),
     /** An undecoded checkpoint vote. It is forwarded if `checkpointVerdict` accepts it within ten seconds. */

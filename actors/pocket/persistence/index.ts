@@ -6,7 +6,7 @@ import { commitBranch } from './handlers/commit.ts';
 import { prove } from './handlers/prove.ts';
 import { proveIbc } from './handlers/prove-ibc.ts';
 import { finishRestore, listSnapshots } from './handlers/snapshots.ts';
-import { getBlock, saveBlock, stageBlock } from './handlers/stage.ts';
+import { getBlock, prehash, saveBlock, stageBlock } from './handlers/stage.ts';
 import {
   getFishermanSessions,
   getParams,
@@ -54,6 +54,7 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
           store.sharedTip.height === null ? commits.run(() => readBalances(store, body)) : readBalances(store, body),
         results: ({ height }) => ({ results: store.chain.results.get(height) }),
         stage: (body, envelope) => stageBlock(store, body, envelope),
+        prehash: (body) => prehash(store, body),
         save: (body, envelope) => saveBlock(store, body, envelope),
         commit: (body, envelope) => commits.run(() => commitBranch(store, body, envelope)),
         block: (body, envelope) => getBlock(store, body, envelope),

@@ -402,6 +402,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
       },
       { header: Uint8Array; blockHash: Uint8Array }
     >('high', 10_000, ['header', 'body', 'receipts', 'balances', 'changes', 'skipsSave'], ['header', 'blockHash']),
+    /** Hashes these changes to the tip's accounts in advance. The next `stage` is quicker if it has the same ones. */
+    prehash: request<{ balances: BalanceList }, object>('high', 10_000, ['balances'], []),
     /** Makes a staged block durable. @throws BLOCK_NOT_STAGED (execute it again), SNAPSHOT_RESTORING */
     save: request<{ blockHash: Uint8Array }, object>('high', 10_000, ['blockHash'], []),
     /**

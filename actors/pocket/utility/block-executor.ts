@@ -1,15 +1,23 @@
 import type { Peer } from '../../../runtime/actor/actor.ts';
-import { hasCode } from '../../../runtime/errors.ts';
+import { hasCode, isTrap, toErrorRecord } from '../../../runtime/errors.ts';
 import { ABSENT } from '../../../wasm/key-table.ts';
 import { paramsAfter } from '../chain/activation/activation.ts';
 import { findHaltReason } from '../chain/activation/halt.ts';
-import { bodyRootOf, encodeHeader, HASH_BYTES, locateBlock, requireBodyRoot } from '../chain/blocks/block.ts';
-import { joinBlock } from '../chain/blocks/body.ts';
+import {
+  bodyRootOf,
+  encodeHeader,
+  HASH_BYTES,
+  type LocatedBlock,
+  locateBlock,
+  requireBodyRoot,
+} from '../chain/blocks/block.ts';
+import { type Body, fieldBytes, joinBlock } from '../chain/blocks/body.ts';
 import { hexHashes } from '../chain/encoding/hash-list.ts';
 import type { Params } from '../chain/governance/protocol-state.ts';
 import { sessionRules } from '../chain/relays/session-rules.ts';
 import type { SessionStart } from '../chain/state/session-start.ts';
 import { transactionTrace } from '../chain/transactions/trace.ts';
+import { p2pProtocol } from '../p2p/protocol.ts';
 import type { PersistenceProtocol, RelayRequest } from '../persistence/protocol.ts';
 import { asBlockInvalid, asBlockValidation, BlockChecker } from './block-checker.ts';
 import { AdaptiveBlockSize } from './core/adaptive-block-size.ts';
@@ -33,6 +41,7 @@ import {
 import { IbcReader } from './core/ibc/reads.ts';
 import type { BlockTerms } from './core/ledger.ts';
 import type { Entry } from './core/mempool/entry-store.ts';
+import { encodeDraft, MIN_PREVIEWED_BYTES, Previews } from './core/preview.ts';
 import { dueDepositors } from './core/referenda/end-referenda.ts';
 import { RelayOverlay, type RelayView } from './core/relays/relay-overlay.ts';
 import { relayPayees, relayRequest, relayView } from './core/relays/relay-view.ts';
@@ -59,8 +68,23 @@ interface Basis {
   readonly rules: LedgerRules;
 }
 
+/** Another node's block after the ledger, before it is staged. */
+interface Applied {
+  readonly basis: Basis;
+  readonly batch: TransactionBatch;
+  readonly parent: Parent;
+  readonly rules: LedgerRules;
+  readonly outcome: BlockOutcome;
+}
+
+/** The same for a draft, with the time that it took. */
+type AppliedDraft = Applied & { readonly tookMs: number };
+
 /** Proposes and executes blocks: reads all touched keys, runs the pure ledger, and stages the result. */
 export class BlockExecutor {
+  readonly previews: Previews<Promise<AppliedDraft | null>> = new Previews((draft) =>
+    this.prioritize(this.#applyDraft(draft)),
+  );
   readonly #context: UtilityContext;
   readonly #persistence: Peer<PersistenceProtocol>;
   readonly #rules: RulesCache;
@@ -74,6 +98,8 @@ export class BlockExecutor {
   #sessions: readonly SessionStart[] = [];
   /** The validators at the latest read. They name the proposer's output address, which saves a second read. */
   #validators: StateView['validators'] = new Map();
+  /** True if the ledger took all candidates of the last proposal. If not, a preview would probably be wasted. */
+  #wereAllChosen = true;
   /** Resolves when the latest block in progress is done. */
   #inProgress: Promise<void> | null = null;
 
@@ -164,12 +190,56 @@ export class BlockExecutor {
     const { header } = block;
     checkBlock(block, bytes.length, this.#rules.genesis);
     if (!isBodyVerified) asBlockValidation(() => requireBodyRoot(block));
+    const early = await this.previews.take(block);
+    const { clock } = this.#context;
+    const beganMs = clock.monotonicMs() - (early?.tookMs ?? 0);
+    if (early !== null) {
+      checkSuccession(header, early.parent, early.rules);
+      this.#metrics.previews.inc({ outcome: 'used' });
+    }
+    const { basis, batch, outcome } = early ?? (await this.#apply(block, trace));
+    // Only a vote needs the block on disk. A decided block can be fetched again.
+    const staging = { basis, skipsSave: isDecided, trace };
+    const { blockHash } = await this.#stage(block.headerBytes, batch, outcome, staging).catch((error: unknown) => {
+      const invalid = hasCode(error, 'STATE_HASH_MISMATCH') || hasCode(error, 'HEADER_INVALID');
+      throw invalid ? asBlockInvalid(error) : error;
+    });
+    stop();
+    this.#noteTime(batch, clock.monotonicMs() - beganMs);
+    this.#note('executed', batch, { sinceNs, height: header.height, trace });
+    return { blockHash };
+  }
+
+  /** Resolves to null on any failure. If the block is proposed, its own execution reports the reason. */
+  async #applyDraft(draft: LocatedBlock): Promise<AppliedDraft | null> {
+    const { clock, log } = this.#context;
+    const beganMs = clock.monotonicMs();
+    this.#metrics.previews.inc({ outcome: 'started' });
+    try {
+      checkBlock(draft, fieldBytes(draft.headerBytes.length) + draft.transactions.bytes.length, this.#rules.genesis);
+      const applied = await this.#apply(draft, '');
+      await this.#persistence.ask('prehash', { balances: applied.outcome.balances });
+      return { ...applied, tookMs: clock.monotonicMs() - beganMs };
+    } catch (error) {
+      if (isTrap(error)) this.#context.fail(error);
+      log.debug({ height: draft.header.height, error: toErrorRecord(error) }, "a leader's draft block failed");
+      return null;
+    }
+  }
+
+  /** Validates a block or a draft, and runs the ledger. @throws CodedError BLOCK_INVALID, PARENT_UNKNOWN */
+  async #apply({ header, transactions }: LocatedBlock, trace: string): Promise<Applied> {
     const { parentHash, proposerAddress: proposer, height, timestamp_ms } = header;
     // First, because a block of an unknown version may hold messages that look invalid.
     const basis = await this.#basisOf(parentHash, height, trace);
-    const batch = await this.#checker.check(block.transactions);
+    const batch = await this.#checker.check(transactions);
     const { parent, view, rules } = await this.#read(parentHash, batch, { proposer, height }, basis, trace);
-    checkSuccession(header, parent, rules);
+    // A draft has no hashes. That of its block is compared later.
+    checkSuccession(
+      header.stateHash.length > 0 ? header : { ...header, prevStateHash: parent.stateHash },
+      parent,
+      rules,
+    );
     await this.#verifier.verifyEvidence(batch, batch.others, view.validators, (_, error) => {
       throw asBlockInvalid(error);
     });
@@ -179,15 +249,7 @@ export class BlockExecutor {
     const parentSigners = asBlockValidation(() => signersOf(header));
     const terms = { height, timestamp_ms, proposer, parentSigners };
     const outcome = asBlockValidation(() => new BatchLedger(batch, view, rules, terms).applyAll());
-    // Only a vote needs the block on disk. A decided block can be fetched again.
-    const staging = { basis, skipsSave: isDecided, trace };
-    const { blockHash } = await this.#stage(block.headerBytes, batch, outcome, staging).catch((error: unknown) => {
-      const invalid = hasCode(error, 'STATE_HASH_MISMATCH') || hasCode(error, 'HEADER_INVALID');
-      throw invalid ? asBlockInvalid(error) : error;
-    });
-    this.#noteTime(batch, 1_000 * stop());
-    this.#note('executed', batch, { sinceNs, height, trace });
-    return { blockHash };
+    return { basis, batch, parent, rules, outcome };
   }
 
   /** @throws UPGRADE_NEEDED, HALT_HEIGHT_REACHED */
@@ -232,10 +294,13 @@ export class BlockExecutor {
     let candidates = mempool.candidates(limits);
     for (let blocks = 2; ; blocks *= 2) {
       const batch = mempool.store.toBatch(candidates);
+      const isFirst = blocks === 2;
+      if (isFirst) this.#sendPreview(terms, batch.transactions.bytes, basis.rules);
       const { parent, view, rules } = await this.#read(terms.parent, batch, terms, basis, trace);
       checkProposal(terms, parent, rules);
       const ledger = new BatchLedger(batch, view, rules, terms);
       const { chosen, rejected } = ledger.select(limits);
+      if (isFirst) this.#wereAllChosen = chosen.length === batch.count;
       if (chosen.length === batch.count) return { batch, parent, outcome: asBlockValidation(() => ledger.end()) };
       const entriesOf = (indexes: number[]): Entry[] =>
         indexes.map((index) => mempool.store.findExactly(batch, index)).filter((entry) => entry !== ABSENT);
@@ -245,6 +310,13 @@ export class BlockExecutor {
       const more = looksAhead ? mempool.candidates(scaleLimits(limits, blocks), excluded) : [];
       candidates = more.length > chosen.length ? more : entriesOf(chosen);
     }
+  }
+
+  /** Lets the replicas execute a large block at the same time as this node. */
+  #sendPreview(terms: ProposalTerms, body: Body, rules: LedgerRules): void {
+    if (body.length < MIN_PREVIEWED_BYTES || !this.#wereAllChosen) return;
+    const draft = encodeDraft(draftHeader(terms, new Uint8Array(), new Uint8Array(), rules), body);
+    this.#context.peer(p2pProtocol).tell('preview', { height: terms.height, draft });
   }
 
   get #maxTransactions(): number {

@@ -78,13 +78,16 @@ export default defineActor<typeof utilityProtocol, UtilityStart>({
       on: {
         ...listen(persistenceProtocol, {
           committed: (event) => {
-            if (mempoolSync.committed(event)) intake.reconcile();
+            const mustReconcile = mempoolSync.committed(event);
+            blocks.previews.onCommitted(mempoolSync.nextHeight);
+            if (mustReconcile) intake.reconcile();
             else intake.wake();
             regossip.sendDue();
           },
         }),
         ...listen(p2pProtocol, {
           transactions: (event) => gossip.receive(event),
+          previewed: ({ height, draft }) => blocks.previews.receive(height, draft, mempoolSync.nextHeight),
           connected: ({ addresses }) => regossip.onPeersChanged(addresses),
         }),
       },

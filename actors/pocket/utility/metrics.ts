@@ -73,6 +73,11 @@ export function utilityMetrics(registry: Registry) {
       'Time to build, execute and stage a proposal, including database waits',
       SECONDS,
     ),
+    previews: counter(
+      'utility_previews',
+      "Leaders' draft blocks, by outcome: started (executed before the proposal), and used (the proposal was the same)",
+      'outcome',
+    ),
     blockTransactions: histogram(
       'utility_block_transactions',
       'Transactions per block executed or proposed',

@@ -20,7 +20,7 @@ export const FAULTS = {
   validators: 'validators join and leave',
   upgrade: 'the chain starts at an earlier protocol version, from 2 on, and switches within its first blocks',
   mixed:
-    'some validators broadcast every NEWROUND, vote only to leaders and get whole proposals, as earlier releases do',
+    'some validators broadcast every NEWROUND, vote only to leaders, and get whole proposals or no previews, as earlier releases do',
   lie: 'byzantine: reports and builds on stale certificates, serves wrong ones, claims false heights and invents their blocks',
   equivocate: 'byzantine: proposes two blocks, votes for everything',
   forge: 'byzantine: sends forged certificates',

@@ -59,6 +59,8 @@ export interface NodeOptions {
   readonly broadcastsNewRound?: boolean;
   /** Sends its votes only to leaders, and counts them only as one, as releases before 0.6 do. Gets whole proposals. */
   readonly isOlderRelease?: boolean;
+  /** Neither sends nor gets previews, as releases up to 0.7. */
+  readonly lacksPreviews?: boolean;
   /** Opens its journal. Without one, each restart begins from the signer's record. */
   readonly journal?: () => NodeJournal;
 }
@@ -112,6 +114,9 @@ export interface NodeEnvironment {
   /** Signs with a validator's key. */
   sign(node: SimulatedNode, view: SignedView): Uint8Array;
   transactions(leader: SimulatedNode): Uint8Array[];
+  /** Its ledger has built this block, or is about to execute it. */
+  built(node: SimulatedNode, block: Uint8Array): void;
+  executing(node: SimulatedNode, block: Uint8Array): void;
   fetch(from: SimulatedNode, exchange: SyncExchange): void;
   /** A signature left its signer. */
   released(node: SimulatedNode, request: SignRequest): void;
@@ -401,8 +406,11 @@ export class SimulatedNode {
         return this.#sign(id, ask.request);
       case 'prove':
         return fixed({ kind: 'proved', id, proof: this.#world.keys.prove(this.options.address, drawInput(ask)) });
-      case 'propose':
-        return fixed({ kind: 'proposed', id, block: disk.propose(ask, this.#world.transactions(this)).block });
+      case 'propose': {
+        const { block } = disk.propose(ask, this.#world.transactions(this));
+        this.#world.built(this, block);
+        return fixed({ kind: 'proposed', id, block });
+      }
       case 'save': {
         const block = disk.require(ask.blockHash);
         return this.#transaction(
@@ -411,6 +419,7 @@ export class SimulatedNode {
         );
       }
       case 'execute':
+        this.#world.executing(this, ask.block);
         disk.check(ask.block);
         return this.#transaction(
           () => disk.stage(ask.block, ask.isDecided),

@@ -1,15 +1,20 @@
+import { locateBlock } from '../../../actors/pocket/chain/blocks/block.ts';
 import { type ConsensusMessage, encodeConsensusMessage } from '../../../actors/pocket/chain/consensus/consensus.ts';
 import type { ByteList } from '../../../actors/pocket/chain/encoding/byte-list.ts';
-import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { equalBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { MAX_BLOCK_BYTES } from '../../../actors/pocket/chain/encoding/sizes.ts';
+import { upcomingLeaders } from '../../../actors/pocket/consensus/core/voting/schedule.ts';
 import { CompactProposals } from '../../../actors/pocket/p2p/core/compact/compact-proposals.ts';
 import type { CompactOutcome } from '../../../actors/pocket/p2p/core/compact/host.ts';
-import { decodePacket } from '../../../actors/pocket/p2p/core/compact/packets.ts';
+import { decodePacket, type Preview } from '../../../actors/pocket/p2p/core/compact/packets.ts';
+import { encodeDraft } from '../../../actors/pocket/utility/core/preview.ts';
 import { sha256 } from '../../../wasm/hash/hash.ts';
+import { falseDrafts } from '../byzantine/false-drafts.ts';
 import { Violation } from '../invariants.ts';
 import { memoize } from '../memoize.ts';
 import { encodedSize } from '../node/keys.ts';
 import type { SimulatedNode } from '../node/node.ts';
+import { PreviewLedger } from '../node/preview-ledger.ts';
 import type { Network } from './network.ts';
 import type { RandomSource } from './random-source.ts';
 
@@ -26,12 +31,20 @@ export interface GossipWorld {
   readonly network: Network;
   after(delayMs: number, run: () => void): void;
   areDistant(one: SimulatedNode, other: SimulatedNode): boolean;
-  transmit(from: SimulatedNode, to: SimulatedNode, message: ConsensusMessage, bytes: number, deliver: () => void): void;
+  transmit(
+    from: SimulatedNode,
+    to: SimulatedNode,
+    message: ConsensusMessage | null,
+    bytes: number,
+    deliver: () => void,
+  ): void;
 }
 
-/** Carries proposals through the real core of p2p's compact proposals. Peers are named by their indexes. */
+/** Carries compact proposals and previews through p2p's real core. Peers are named by their indexes. */
 export class CompactLinks {
   readonly outcomes: Record<CompactOutcome, number> = { sent: 0, known: 0, awaited: 0, requested: 0, dropped: 0 };
+  /** Of the nodes whose release has previews. */
+  readonly ledgers = new Map<SimulatedNode, PreviewLedger>();
   readonly #world: GossipWorld;
   readonly #random: RandomSource;
   readonly #cores = new Map<SimulatedNode, CompactProposals>();
@@ -39,6 +52,8 @@ export class CompactLinks {
   readonly #proposals = new Map<string, ConsensusMessage>();
   /** Compact proposals that a node has received from a peer, and not yet made a request for. */
   readonly #mayRequest = new Set<string>();
+  /** The nodes and heights for which a leader's preview has arrived, and is not yet restored. */
+  readonly #mayRestore = new Set<string>();
 
   constructor(world: GossipWorld, random: RandomSource) {
     this.#world = world;
@@ -50,6 +65,7 @@ export class CompactLinks {
     if (node.options.isOlderRelease) return;
     this.#cores.get(node)?.stop();
     this.#cores.set(node, this.#createCore(node));
+    if (!node.options.lacksPreviews && !this.ledgers.has(node)) this.ledgers.set(node, new PreviewLedger(node));
     for (const { receiver } of this.#cores.values()) receiver.onInterrupted(nameOf(node));
   }
 
@@ -59,6 +75,24 @@ export class CompactLinks {
 
   onCommitted(node: SimulatedNode, blockHash: Uint8Array) {
     this.#cores.get(node)?.store.onCommitted(blockHash);
+    this.ledgers.get(node)?.onCommitted();
+  }
+
+  /** Previews a block of any size. */
+  preview(from: SimulatedNode, bytes: Uint8Array) {
+    if (!this.ledgers.has(from)) return;
+    const peers = [...this.ledgers.keys()].filter((to) => to !== from && this.#world.network.areConnected(from, to));
+    const block = locateBlock(bytes);
+    const genuine = { height: block.header.height, draft: encodeDraft(block.header, block.transactions.bytes) };
+    for (const { height, draft } of from.options.liar ? falseDrafts(block, this.#random) : [genuine]) {
+      this.#cores.get(from)!.sender.preview(peers.map(nameOf), height, draft, Number.POSITIVE_INFINITY);
+    }
+  }
+
+  /** A Byzantine node also previews the blocks of other leaders. */
+  onExecute(node: SimulatedNode, block: Uint8Array) {
+    this.ledgers.get(node)?.onExecute(block);
+    if (node.options.liar) this.preview(node, block);
   }
 
   /** Sends a new proposal by reference. @returns the receivers that need the message whole */
@@ -103,14 +137,34 @@ export class CompactLinks {
         if (!message) throw new Violation('compact', `${node.name} restores a proposal that nobody has sent`);
         node.receive(message, world.nodes[Number(peer)]!.options.address);
       },
+      deliverPreview: (height, draft) => {
+        if (!this.#mayRestore.delete(`${node.index} ${height}`)) {
+          throw new Violation('preview', `${node.name} restores a draft that no leader of height ${height} has sent`);
+        }
+        this.ledgers.get(node)!.receive(height, draft);
+      },
       count: (outcome) => this.outcomes[outcome]++,
       evicted: () => undefined,
     });
   }
 
+  #onPreview({ options: { address } }: SimulatedNode, to: SimulatedNode, preview: Preview) {
+    if (!to.state) return;
+    const leaders = upcomingLeaders(to.state);
+    const leader = leaders[Number(preview.height - to.state.height)];
+    if (leader && equalBytes(leader, address)) this.#mayRestore.add(`${to.index} ${preview.height}`);
+    const { previews } = this.#cores.get(to)!;
+    previews.onView(to.state.height, leaders);
+    previews.onPreview(address, preview);
+  }
+
   #carry(from: SimulatedNode, to: SimulatedNode, genuine: Uint8Array) {
     const lies = () => from.options.liar && this.#random.happens(LIE_SHARE);
     const packet = decodePacket(lies() ? withLastByteChanged(genuine) : genuine, MAX_BLOCK_BYTES);
+    if (packet.kind === 'preview') {
+      this.#world.transmit(from, to, null, genuine.length, () => this.#onPreview(from, to, packet));
+      return;
+    }
     const { kind, id } = packet;
     if (kind === 'missing' && !this.#mayRequest.delete(`${from.index} ${to.index} ${id}`)) {
       throw new Violation('compact', `${from.name} makes a second request for a proposal of ${to.name}`);

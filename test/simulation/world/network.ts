@@ -85,8 +85,8 @@ export class Network {
     return this.reaches(from, to) && this.reaches(to, from) && !this.#random.happens(this.conditions.loss);
   }
 
-  carry(from: End, to: End, message: ConsensusMessage, deliver: () => void, bytes: number) {
-    if (!this.filter(from, to, message)) return;
+  carry(from: End, to: End, message: ConsensusMessage | null, deliver: () => void, bytes: number) {
+    if (message && !this.filter(from, to, message)) return;
     if (this.#random.happens(this.conditions.duplication)) {
       this.counts.duplicated++;
       this.#carryOnce(from, to, deliver, bytes);

@@ -43,6 +43,7 @@ export function populate(
   const roles = byzantineRoles(seed, keys, faults);
   const releases = RandomSource.of(seed, 'mixed');
   const olderShare = faults.has('mixed') ? releases.pick([0, 0, 0.3, 0.7]) : 0;
+  const previews = RandomSource.of(seed, 'previews');
   list.forEach(({ address }, index) => {
     // Always drawn, so that removing a fault does not change the other clocks.
     const skewMs = clocks.between(-SKEW_MS, SKEW_MS);
@@ -61,6 +62,7 @@ export function populate(
       drift: drifts ? drift : 0,
       broadcastsNewRound: broadcast || isOlder,
       isOlderRelease: isOlder,
+      lacksPreviews: faults.has('mixed') && previews.happens(0.25),
     };
     if (role === undefined || role === 'twins') {
       const signer = (broken?.signer ?? safeSigner)(honest);

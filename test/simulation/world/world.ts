@@ -183,8 +183,14 @@ export class World implements NodeEnvironment {
     });
   }
 
-  /** Sends this many bytes on behalf of a message, with all the faults of the network. */
-  transmit(from: SimulatedNode, to: SimulatedNode, message: ConsensusMessage, bytes: number, deliver: () => void) {
+  /** Sends this many bytes on behalf of a message, if any, with all the faults of the network. */
+  transmit(
+    from: SimulatedNode,
+    to: SimulatedNode,
+    message: ConsensusMessage | null,
+    bytes: number,
+    deliver: () => void,
+  ) {
     this.sent.messages++;
     this.sent.bytes += bytes;
     this.network.carry(from, to, message, deliver, bytes);
@@ -217,6 +223,14 @@ export class World implements NodeEnvironment {
       () => new Uint8Array(PADDING_TRANSACTION_BYTES),
     );
     return [...this.pool.splice(0), ...own, ...(this.gossip?.takeFor(leader) ?? []), ...padding];
+  }
+
+  built(node: SimulatedNode, block: Uint8Array) {
+    this.gossip?.links.preview(node, block);
+  }
+
+  executing(node: SimulatedNode, block: Uint8Array) {
+    this.gossip?.links.onExecute(node, block);
   }
 
   fetch(from: SimulatedNode, exchange: SyncExchange) {

@@ -62,6 +62,7 @@ export class LyingPeer {
         metrics: new Registry(),
       },
       {
+        previewed: () => undefined,
         consensusMessage: () => undefined,
         transactions: () => undefined,
         announcement: () => undefined,

@@ -3,7 +3,7 @@ import { type ConsensusMessage, encodeConsensusMessage, STEP_NEWROUND } from '..
 import { MIN_REFERENCED_BYTES, type P2pProtocol } from '../../p2p/protocol.ts';
 import type { Effect } from '../core/effect.ts';
 import type { State, View } from '../core/state.ts';
-import { expectedLeader } from '../core/voting/schedule.ts';
+import { upcomingLeaders } from '../core/voting/schedule.ts';
 import type { ConsensusMetrics } from '../metrics.ts';
 
 /** Hands messages to p2p, together with what it needs for broadcast trees and for certificates by reference. */
@@ -43,12 +43,10 @@ export class Outbox {
    * that is sent or received, because a frame of its own would wake that thread once more for every block.
    */
   announceView(state: State): void {
-    const { view, height, settings } = state;
+    const { view, height } = state;
     const { leader, round } = view;
     if (this.#announced?.view === view && this.#announced.leader === leader) return;
-    const next = settings.election === 'round_robin' ? [expectedLeader(state, height + 1n, 0).address] : [];
-    if (this.#p2p.tell('view', { height, round, leaders: [leader.address, ...next] }))
-      this.#announced = { view, leader };
+    if (this.#p2p.tell('view', { height, round, leaders: upcomingLeaders(state) })) this.#announced = { view, leader };
   }
 
   /** p2p may have restarted. */

@@ -89,6 +89,7 @@ export interface NetworkOptions {
 
 export interface NetworkEvents extends Pick<ConsensusStreamsEvents, 'connected' | 'wanted' | 'distant'> {
   consensusMessage(from: Uint8Array, message: Uint8Array): void;
+  previewed(height: bigint, draft: Uint8Array): void;
   /** @param peerId the sender, if the listener must forward what it admits; null if they are already forwarded */
   transactions(transactions: ByteList, peerId: string, isForwarded: boolean): void;
   announcement(from: Uint8Array, announcement: Announcement): void;
@@ -236,6 +237,11 @@ export class Network {
   committed(height: bigint, validators: readonly Validator[] | null): void {
     this.#validators.committed(height, validators);
     this.#consensus.sender.offers.onCommitted(height);
+  }
+
+  /** Shows the other validators the block that this leader is about to execute. */
+  preview(height: bigint, draft: Uint8Array): void {
+    if (this.#isPublicValidator) this.#consensus.sender.compact.preview(height, draft);
   }
 
   /** Releases the batches of a committed block, and times gossip by the next one. */
@@ -424,6 +430,9 @@ export class Network {
         ttlMs: config.certificate_ttl_ms,
         isOwnSentry: (peerId) => this.#isOwnSentry(peerId),
         flushGossip: () => this.#gossip.flush(),
+        deliverPreview: (height, draft) => {
+          if (this.#isPublicValidator) this.#events.previewed(height, draft);
+        },
         listSentries: () => this.#dialer.listPeers(),
       },
       {

@@ -125,6 +125,7 @@ export interface TestNodeOptions {
   /** What its checkpointer serves to peers. */
   checkpointVotes?: Uint8Array[];
   onCheckpointVote?: (id: number, vote: Uint8Array) => void;
+  onPreview?: (height: bigint, draft: Uint8Array) => void;
   onAnnouncement?: (from: Uint8Array, announcement: Announcement) => void;
   clock?: Clock;
   log?: Logger;
@@ -176,6 +177,7 @@ export async function testNode(options: TestNodeOptions) {
       consensusMessage: (from, message) => received.push({ from: toHex(from), message: Uint8Array.from(message) }),
       transactions: (list, peerId, isForwarded) =>
         batches.push({ transactions: toArrays(splitByteList(list)), peerId: isForwarded ? null : peerId }),
+      previewed: (height, draft) => options.onPreview?.(height, draft),
       announcement: (from, announcement) => options.onAnnouncement?.(from, announcement),
       checkpointVote: (id, _peerId, vote) => options.onCheckpointVote?.(id, vote),
       transactionsWanted: () => true,

@@ -26,3 +26,8 @@ export function testProposal(transactions: readonly Uint8Array[]): Uint8Array {
     networkId: 'test',
   });
 }
+
+/** A draft block without a valid header. */
+export function testDraft(transactions: readonly Uint8Array[]): Uint8Array {
+  return joinBlock(new Uint8Array(50), encodeBody(transactions));
+}

@@ -324,3 +324,29 @@ it('stops a caller that stages a block twice or without its parent, or commits o
   assert.throws(() => chain.stage(child), /on the tip or on a staged block/);
   chain.checkInvariants();
 });
+
+it('reaches the same states, and keeps no more memory, whatever was hashed in advance', () => {
+  const rowsOf = (number: number): AccountRow[] => [{ address: new Uint8Array(20).fill(number), amount: 1n }];
+  const memories = [new TrieKernel(), new TrieKernel()];
+  const step = fc.tuple(fc.constantFrom('prehash', 'onTip', 'onStaged', 'commit'), fc.nat(2));
+  const property = fc.property(fc.array(step, { size: 'medium' }), (steps) => {
+    const [plain, prehashing] = [false, true].map((isPrehashing) => {
+      const chain = chainIn(memories[Number(isPrehashing)], 1);
+      const hashes = steps.map(([action, number], at) => {
+        const last = chain.stagedList.at(-1);
+        if (action === 'prehash' && isPrehashing) chain.prehash(packBalances(rowsOf(number)));
+        if (action === 'commit' && last) chain.commit(chain.pathTo(last.hash)[0]!, none);
+        if (action === 'prehash' || action === 'commit') return null;
+        const { header } = action === 'onStaged' && last ? last : chain.tip;
+        return stageOn(chain, header, { added: [transaction(at, 0n)], accounts: rowsOf(number), isActivation: false })
+          .hash;
+      });
+      chain.release();
+      return hashes;
+    });
+    assert.deepEqual(prehashing, plain);
+  });
+  fc.assert(property, { seed: 1, numRuns: 30 });
+  const [plainBytes, prehashingBytes] = memories.map((memory) => StateTries.empty(memory).othersBytes);
+  assert.equal(prehashingBytes, plainBytes);
+});

@@ -9,6 +9,7 @@ import { hasRule } from '../../chain/governance/versions.ts';
 import type { IbcEntry } from '../../chain/ibc/entries.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { ACTOR_VALIDATOR, type Actor, decodeActor, encodeActor } from '../../chain/state/actor.ts';
+import type { BalanceList } from '../../chain/state/balance-list.ts';
 import { type StakeRecords, type StakeRequest, selectStakeRecords } from '../../chain/state/stake-records.ts';
 import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
 import { receiptCount } from '../../chain/transactions/receipts.ts';
@@ -60,6 +61,8 @@ export class ChainState {
   readonly #recent: RecentStates;
   readonly #relays: ChainRelays;
   #tip: TipState;
+  /** The tip's tries after these balances. They are kept until the next block is executed or committed. */
+  #prehashed: { readonly balances: BalanceList; readonly tries: StateTries } | null = null;
 
   constructor(
     tip: TipState,
@@ -191,8 +194,7 @@ export class ChainState {
     const params = paramsAfter(parent.params, changes.values);
     const replay = this.#replayChanges(block, params);
     requireReceipts(block, replay);
-    const tries = this.#update(parent.tries, {
-      account: new BalanceEntries(balances),
+    const tries = this.#triesAfter(parent, balances, {
       pool: accountEntries(changes.pools),
       ...replay.tries,
       ...actorEntries(changes),
@@ -236,6 +238,28 @@ export class ChainState {
       tries.release();
       throw error;
     }
+  }
+
+  /** Hashes the balances of an expected child of the tip. It never changes what `execute` returns. */
+  prehash(balances: BalanceList): void {
+    this.#releasePrehashed();
+    this.#prehashed = { balances, tries: this.#update(this.#tip.tries, { account: new BalanceEntries(balances) }) };
+  }
+
+  #triesAfter(parent: StateView, balances: BalanceList, others: Omit<TreeChanges, 'account'>): StateTries {
+    const known = this.#prehashed;
+    try {
+      if (known && parent === this.#tip && equalBytes(known.balances, balances))
+        return this.#update(known.tries, others);
+    } finally {
+      this.#releasePrehashed();
+    }
+    return this.#update(parent.tries, { account: new BalanceEntries(balances), ...others });
+  }
+
+  #releasePrehashed(): void {
+    this.#prehashed?.tries.release();
+    this.#prehashed = null;
   }
 
   #branchState(hash: Uint8Array): BranchState {
@@ -288,6 +312,7 @@ export class ChainState {
     this.#tip = { header, hash, tries, commitQc, validators, voters, params, stateBytes };
     this.#index.apply(block);
     this.#branch = null;
+    this.#releasePrehashed();
     this.#relays.state.apply(block.relays);
     for (const staged of this.#staging.settle(hash)) if (staged.tries !== tries) staged.tries.release();
     this.#recent.add(before, this.#tip);
@@ -328,6 +353,7 @@ export class ChainState {
   /** Frees all states after another chain has replaced this one. */
   release(): void {
     for (const { tries } of this.#staging.blocks) tries.release();
+    this.#releasePrehashed();
     this.#tip.tries.release();
     this.#recent.release();
   }

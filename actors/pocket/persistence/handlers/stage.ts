@@ -41,6 +41,13 @@ export async function stageBlock(
   return { header: encodeHeader(block.header), blockHash: block.hash };
 }
 
+/** Does most of the hashing for a block whose proposal is expected. */
+export function prehash({ chain }: Store, { balances }: Request<'prehash'>): Reply<'prehash'> {
+  chain.requireNotRestoring();
+  chain.state.prehash(balances);
+  return {};
+}
+
 /** Makes a block durable that was staged only in memory. */
 export async function saveBlock(
   store: Store,

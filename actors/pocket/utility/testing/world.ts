@@ -180,6 +180,7 @@ function persistenceOf(store: Store) {
           actors: store.validators,
           voters: store.validators.map(({ address }) => address),
         }),
+        prehash: () => ({}),
         stage: (request) => store.stage(request),
         commit: ({ blockHash }) => {
           const { height, hash, timestamp_ms, staged } = store.commit(blockHash);
@@ -221,6 +222,9 @@ export class World {
   /** The mempool sizes that were reported to consensus. */
   readonly reportedSizes: number[] = [];
   emitGossip: (transactions: Uint8Array[], peerId?: string) => void = () => undefined;
+  /** The draft blocks handed to the network. */
+  readonly drafts: Uint8Array[] = [];
+  emitPreview: (height: bigint, draft: Uint8Array) => void = () => undefined;
   emitConnected: (...addresses: Uint8Array[]) => void = () => undefined;
   #utility: Peer<UtilityProtocol> | undefined;
   #persistence: Peer<typeof persistenceProtocol> | undefined;
@@ -337,10 +341,12 @@ export class World {
             peerId: peerId ?? 'validator',
             isForwarded: peerId === undefined,
           });
+        this.emitPreview = (height, draft) => context.emit('previewed', { height, draft });
         this.emitConnected = (...addresses) => context.emit('connected', { validators: 0, addresses });
         return {
           tell: {
             ...ignored(p2pProtocol),
+            preview: ({ draft }) => void this.drafts.push(draft),
             worthless: ({ peerId }) => void this.penalized.push(peerId),
             gossip: (request) => {
               this.gossiped.push(...submitted(request).map((bytes) => toHex(transactionHash(bytes))));

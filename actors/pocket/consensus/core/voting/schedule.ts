@@ -33,6 +33,12 @@ export function expectedLeader(s: State, height: bigint, round: number): Validat
   return firstLeader(s, height, round, height === s.height + 1n ? nextTable(s) : tableAfterNext(s));
 }
 
+/** The leader of this view, and that of the next height if it is known in advance. */
+export function upcomingLeaders(s: State): Uint8Array[] {
+  const next = s.settings.election === 'round_robin' ? [expectedLeader(s, s.height + 1n, 0)] : [];
+  return [s.view.leader, ...next].map(({ address }) => address);
+}
+
 /** The header of this height's block shows who will be absent after it, before the block is committed. */
 function nextTable(s: State): LeaderTable {
   const { next, doubtful, afterBlock } = s.leaders;

@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
+import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { joinByteList } from '../../../chain/encoding/byte-list.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
-import { BLOCK_HASH, testProposal, testTransactions } from '../../testing/proposals.ts';
+import { BLOCK_HASH, testDraft, testProposal, testTransactions } from '../../testing/proposals.ts';
 import { MAX_STORE_BYTES } from './batch-store.ts';
 import { CompactProposals } from './compact-proposals.ts';
 import { decodePacket } from './packets.ts';
@@ -26,11 +28,16 @@ function createNode(batches: readonly Uint8Array[] = []) {
     send: (_, packet) => sent.push(packet),
     sendThroughTree: (peers) => trees.push(peers) > 0,
     deliver: (_, proposal) => delivered.push(proposal),
+    deliverPreview: (height) => delivered.push(`preview ${height}`),
     count: () => undefined,
     evicted: () => undefined,
   });
   for (const batch of batches) core.onBatch('source', batch);
-  const take = (peer: string, packet: Uint8Array): void => core.onPacket(peer, decodePacket(packet, MAX_BYTES));
+  const take = (peer: string, bytes: Uint8Array): void => {
+    const packet = decodePacket(bytes, MAX_BYTES);
+    if (packet.kind === 'preview') core.previews.onPreview(Buffer.from(peer), packet);
+    else core.onPacket(peer, packet);
+  };
   return { core, clock, sent, delivered, trees, take };
 }
 
@@ -39,7 +46,7 @@ function proposeWithoutBatch(peers = ['replica']) {
   const [leader, replica] = [createNode([BATCH]), createNode()];
   assert.ok(leader.core.sender.send(peers, PROPOSAL, MAX_BYTES));
   replica.take('leader', leader.sent[0]!);
-  return { leader, replica, id: decodePacket(leader.sent[0]!, MAX_BYTES).id };
+  return { leader, replica, id: toHex(sha256(PROPOSAL)) };
 }
 
 describe('a compact proposal', () => {
@@ -148,5 +155,54 @@ describe('the batch store', () => {
     assert.ok(core.sender.send(['replica'], PROPOSAL, MAX_BYTES));
     await clock.advance(35_000);
     assert.deepEqual([core.store.bytes, clock.next()], [0, undefined]);
+  });
+});
+
+describe('a preview', () => {
+  const previewOf = (height: bigint, batches = [BATCH]): Uint8Array | undefined => {
+    const { core, sent } = createNode(batches);
+    core.sender.preview(['replica'], height, testDraft(TRANSACTIONS), 200);
+    return sent[0];
+  };
+  const names = (...leaders: string[]) => leaders.map((name) => Buffer.from(name));
+
+  it('is taken once for each height, and only from its leader', () => {
+    const { core, take, delivered } = createNode([BATCH]);
+    const flood = (peer: string) => {
+      for (const height of [4n, 5n, 5n, 6n, 6n, 7n]) take(peer, previewOf(height)!);
+      return delivered.splice(0);
+    };
+    core.previews.onView(5n, names('a', 'b'));
+    assert.deepEqual(['c', 'b', 'a'].map(flood), [[], ['preview 6'], ['preview 5']]);
+    core.previews.onView(6n, names('b', 'c'));
+    assert.deepEqual(['a', 'b', 'c'].map(flood), [[], [], ['preview 7']]);
+  });
+
+  it('waits for a batch without requesting it, and never carries one', () => {
+    const { core, take, delivered, sent, clock } = createNode();
+    core.previews.onView(1n, names('a'));
+    take('a', previewOf(1n)!);
+    assert.deepEqual([clock.step(), sent, delivered], [false, [], []]);
+    core.onBatch('source', BATCH);
+    assert.deepEqual(delivered, ['preview 1']);
+    assert.equal(previewOf(1n, []), undefined);
+  });
+
+  it('is malformed if it is cut short or stands for too many bytes', () => {
+    const packet = previewOf(1n)!;
+    for (let end = 0; end < packet.length; end++) {
+      assert.throws(() => decodePacket(packet.subarray(0, end), MAX_BYTES), { code: 'FRAME_MALFORMED' });
+    }
+    assert.throws(() => decodePacket(packet, 1_000), { code: 'FRAME_MALFORMED' });
+  });
+
+  it('leaves the proposal intact, whether or not it has the same body', () => {
+    for (const transactions of [TRANSACTIONS, TRANSACTIONS.toReversed()]) {
+      const [leader, replica] = [createNode([BATCH]), createNode([BATCH])];
+      leader.core.sender.preview([], 1n, testDraft(transactions), MAX_BYTES);
+      leader.core.sender.send(['replica'], PROPOSAL, MAX_BYTES);
+      replica.take('leader', leader.sent[0]!);
+      assert.deepEqual(replica.delivered, [PROPOSAL]);
+    }
   });
 });

@@ -17,6 +17,8 @@ export interface CompactHost {
   sendThroughTree(peers: readonly string[], proposal: Uint8Array): boolean;
   /** Passes a restored proposal to consensus, which verifies it. */
   deliver(peer: string, proposal: Uint8Array): void;
+  /** Passes a leader's restored draft block to utility. */
+  deliverPreview(height: bigint, draft: Uint8Array): void;
   count(outcome: CompactOutcome): void;
   /** The store was full, and has dropped a batch. */
   evicted(): void;

@@ -6,6 +6,8 @@
  *   MISSING  one bit for each run, lowest bit first
  *   FILL     the bytes of the missing runs
  *
+ * Version 1.5 adds PREVIEW. It is like COMPACT, but has a height u64 in place of the hash, and stands for a draft block.
+ *
  * A run is: batch id, first u16, count u16, offset u32, length u32.
  */
 import { CodedError } from '../../../../../runtime/errors.ts';
@@ -15,8 +17,9 @@ import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 
 /** A zero, with which no protobuf message starts, and "REF". */
 const MARK = Uint8Array.of(0, 0x52, 0x45, 0x46);
-const KINDS = ['compact', 'missing', 'fill'] as const;
-const HEAD_BYTES = MARK.length + 1 + HASH_BYTES;
+const KINDS = ['compact', 'missing', 'fill', 'preview'] as const;
+const SUBJECT_AT = MARK.length + 1;
+const HEIGHT_BYTES = 8;
 const COUNT_BYTES = 2;
 /** Half of a SHA-256 is enough, because the restored proposal is checked against its full hash. */
 export const BATCH_ID_BYTES = 16;
@@ -36,16 +39,26 @@ export interface Run {
   readonly length: number;
 }
 
-export interface Compact {
-  readonly kind: 'compact';
-  readonly id: string;
-  /** Bytes of the whole proposal. */
+/** A proposal or a draft block, with runs in place of its transactions. */
+interface Shortened {
+  /** Bytes of the whole. */
   readonly size: number;
   /** By ascending offset, without overlaps. */
   readonly runs: readonly Run[];
   readonly literals: Uint8Array;
 }
 
+export interface Compact extends Shortened {
+  readonly kind: 'compact';
+  readonly id: string;
+}
+
+export interface Preview extends Shortened {
+  readonly kind: 'preview';
+  readonly height: bigint;
+}
+
+/** The packets that carry a proposal. */
 export type Packet = Compact | { readonly kind: 'missing' | 'fill'; readonly id: string; readonly payload: Uint8Array };
 
 export function isPacket(message: Uint8Array): boolean {
@@ -53,6 +66,16 @@ export function isPacket(message: Uint8Array): boolean {
 }
 
 export function encodeCompact(id: string, proposal: Uint8Array, runs: readonly Run[]): Uint8Array {
+  return encodePacket('compact', fromHex(id), shorten(proposal, runs));
+}
+
+export function encodePreview(height: bigint, draft: Uint8Array, runs: readonly Run[]): Uint8Array {
+  const subject = new Uint8Array(HEIGHT_BYTES);
+  viewOf(subject).setBigUint64(0, height);
+  return encodePacket('preview', subject, shorten(draft, runs));
+}
+
+function shorten(whole: Uint8Array, runs: readonly Run[]): Uint8Array[] {
   const table = new Uint8Array(COUNT_BYTES + runs.length * RUN_BYTES);
   const view = viewOf(table);
   view.setUint16(0, runs.length);
@@ -65,14 +88,14 @@ export function encodeCompact(id: string, proposal: Uint8Array, runs: readonly R
     view.setUint16(at + 2, count);
     view.setUint32(at + 4, offset);
     view.setUint32(at + 8, length);
-    literals.push(proposal.subarray(end, offset));
+    literals.push(whole.subarray(end, offset));
     end = offset + length;
   }
-  return encodePacket('compact', id, [table, ...literals, proposal.subarray(end)]);
+  return [table, ...literals, whole.subarray(end)];
 }
 
-/** The inverse of `encodeCompact`. @param parts the bytes of each run */
-export function expandCompact({ runs, literals }: Compact, parts: readonly Uint8Array[]): Uint8Array {
+/** The inverse of `encodeCompact` and `encodePreview`. @param parts the bytes of each run */
+export function expandCompact({ runs, literals }: Shortened, parts: readonly Uint8Array[]): Uint8Array {
   const pieces: Uint8Array[] = [];
   let [end, taken] = [0, 0];
   for (const [index, { offset, length }] of runs.entries()) {
@@ -87,23 +110,30 @@ export function expandCompact({ runs, literals }: Compact, parts: readonly Uint8
 export function encodeMissing(id: string, indexes: readonly number[]): Uint8Array {
   const bits = new Uint8Array((indexes.at(-1)! >> 3) + 1);
   for (const index of indexes) bits[index >> 3]! |= 1 << (index & 7);
-  return encodePacket('missing', id, [bits]);
+  return encodePacket('missing', fromHex(id), [bits]);
 }
 
 /** @param bits the payload of the request */
 export function encodeFill(id: string, proposal: Uint8Array, runs: readonly Run[], bits: Uint8Array): Uint8Array {
   const missing = runs.filter((_, index) => (bits[index >> 3] ?? 0) & (1 << (index & 7)));
   const parts = missing.map(({ offset, length }) => proposal.subarray(offset, offset + length));
-  return encodePacket('fill', id, parts);
+  return encodePacket('fill', fromHex(id), parts);
 }
 
 /** The result has views of `bytes`. @throws FRAME_MALFORMED */
-export function decodePacket(bytes: Uint8Array, maxMessageBytes: number): Packet {
+export function decodePacket(bytes: Uint8Array, maxMessageBytes: number): Packet | Preview {
   const kind = KINDS[bytes[MARK.length] ?? KINDS.length];
-  if (kind === undefined || bytes.length < HEAD_BYTES) throw malformed('an unknown or truncated packet');
-  const id = toHex(bytes.subarray(HEAD_BYTES - HASH_BYTES, HEAD_BYTES));
-  const payload = bytes.subarray(HEAD_BYTES);
-  if (kind !== 'compact') return { kind, id, payload };
+  const payloadAt = SUBJECT_AT + (kind === 'preview' ? HEIGHT_BYTES : HASH_BYTES);
+  if (kind === undefined || bytes.length < payloadAt) throw malformed('an unknown or truncated packet');
+  const payload = bytes.subarray(payloadAt);
+  if (kind === 'preview') {
+    return { kind, height: viewOf(bytes).getBigUint64(SUBJECT_AT), ...readShortened(payload, maxMessageBytes) };
+  }
+  const id = toHex(bytes.subarray(SUBJECT_AT, payloadAt));
+  return kind === 'compact' ? { kind, id, ...readShortened(payload, maxMessageBytes) } : { kind, id, payload };
+}
+
+function readShortened(payload: Uint8Array, maxMessageBytes: number): Shortened {
   const runs = readRuns(payload);
   const literals = payload.subarray(COUNT_BYTES + runs.length * RUN_BYTES);
   const size = runs.reduce((sum, { length }) => sum + length, literals.length);
@@ -111,11 +141,11 @@ export function decodePacket(bytes: Uint8Array, maxMessageBytes: number): Packet
   const fits = ({ offset, length }: Run, index: number): boolean =>
     offset + length <= (runs[index + 1]?.offset ?? size);
   if (!runs.every(fits)) throw malformed('runs that overlap or lie outside their proposal');
-  return { kind, id, size, runs, literals };
+  return { size, runs, literals };
 }
 
-function encodePacket(kind: Packet['kind'], id: string, parts: readonly Uint8Array[]): Uint8Array {
-  return concatBytes([MARK, Uint8Array.of(KINDS.indexOf(kind)), fromHex(id), ...parts]);
+function encodePacket(kind: (typeof KINDS)[number], subject: Uint8Array, parts: readonly Uint8Array[]): Uint8Array {
+  return concatBytes([MARK, Uint8Array.of(KINDS.indexOf(kind)), subject, ...parts]);
 }
 
 function readRuns(payload: Uint8Array): Run[] {

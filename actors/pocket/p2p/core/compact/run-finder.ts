@@ -1,5 +1,6 @@
 import { viewOf } from '../../../../../wasm/slices.ts';
-import { splitBlock, splitBody } from '../../../chain/blocks/body.ts';
+import { type Body, splitBlock, splitBody } from '../../../chain/blocks/body.ts';
+import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import { readCanonical } from '../../../chain/encoding/wire-reader.ts';
 import { HotstuffMessageSchema } from '../../../chain/gen/consensus_pb.ts';
@@ -21,6 +22,8 @@ interface Place {
 export class RunFinder {
   readonly #seed: number;
   readonly #fingerprints = new WeakMap<Transactions, Int32Array>();
+  /** The body of the last draft, until its proposal follows. The offsets are those in the body. */
+  #draft: { readonly body: Body; readonly runs: readonly Run[] } | null = null;
 
   constructor(seed: number) {
     this.#seed = seed;
@@ -28,8 +31,27 @@ export class RunFinder {
 
   /** Empty for a message without a block. @param batches in order of preference */
   find(message: Uint8Array, batches: readonly StoredBatch[]): Run[] {
-    const block = nullIfInvalid(() => locateTransactions(message));
-    if (block === null) return [];
+    const body = nullIfInvalid(() => locateBody(message));
+    if (body === null) return [];
+    const draft = this.#draft;
+    this.#draft = null;
+    const runs = draft && equalBytes(draft.body, body) ? draft.runs : nullIfInvalid(() => this.#findIn(body, batches));
+    return shift(runs ?? [], body.byteOffset - message.byteOffset);
+  }
+
+  /** Like `find`, for a well-formed draft block, which must not change afterwards. */
+  findInDraft(draft: Uint8Array, batches: readonly StoredBatch[]): Run[] {
+    const { body } = splitBlock(draft);
+    const runs = this.#findIn(body, batches);
+    // Otherwise the proposal is searched again, because more of it may have been gossiped by then.
+    const isComplete = runs.reduce((sum, { length }) => sum + length, 0) === body.length;
+    this.#draft = isComplete ? { body, runs } : null;
+    return shift(runs, draft.length - body.length);
+  }
+
+  /** @throws BLOCK_MALFORMED */
+  #findIn(body: Body, batches: readonly StoredBatch[]): Run[] {
+    const block = { body, ends: splitBody(body).ends };
     const wanted = this.#fingerprintsOf(block);
     const places = this.#findPlaces(wanted, batches);
     const runs: Run[] = [];
@@ -41,7 +63,7 @@ export class RunFinder {
       const bytes = bytesOf(block, index, count);
       index += count - 1;
       if (bytes.length <= RUN_BYTES || Buffer.compare(bytes, bytesOf(batch, first, count)) !== 0) continue;
-      runs.push({ batch: batch.id, first, count, offset: bytes.byteOffset - message.byteOffset, length: bytes.length });
+      runs.push({ batch: batch.id, first, count, offset: bytes.byteOffset - body.byteOffset, length: bytes.length });
     }
     return runs;
   }
@@ -66,11 +88,13 @@ export class RunFinder {
 }
 
 /** The body is a view of the message. @throws BLOCK_MALFORMED */
-function locateTransactions(message: Uint8Array): Transactions | null {
+function locateBody(message: Uint8Array): Body | null {
   const block = readCanonical(HotstuffMessageSchema, message)?.block;
-  if (!block?.length) return null;
-  const { body } = splitBlock(block);
-  return { body, ends: splitBody(body).ends };
+  return block?.length ? splitBlock(block).body : null;
+}
+
+function shift(runs: readonly Run[], bytes: number): Run[] {
+  return runs.map((run) => ({ ...run, offset: run.offset + bytes }));
 }
 
 function countEqual(one: Int32Array, other: Int32Array): number {

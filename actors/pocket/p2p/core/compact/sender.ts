@@ -3,7 +3,7 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { TREE_COPIES } from '../tree/timing.ts';
 import type { BatchStore } from './batch-store.ts';
 import type { CompactHost } from './host.ts';
-import { encodeCompact, encodeFill, type Run } from './packets.ts';
+import { encodeCompact, encodeFill, encodePreview, type Run } from './packets.ts';
 import { RunFinder } from './run-finder.ts';
 
 /** Proposals that are kept for requests, and for how long. A request comes within a round trip and a short wait. */
@@ -52,6 +52,15 @@ export class CompactSender {
     for (const peer of peers) this.#host.send(peer, packet);
     this.#host.count('sent');
     return true;
+  }
+
+  /**
+   * Sends a draft block, unless its short form exceeds `maxBytes`. Nothing of it can be requested.
+   * @param draft must not change afterwards
+   */
+  preview(peers: readonly string[], height: bigint, draft: Uint8Array, maxBytes: number): void {
+    const packet = encodePreview(height, draft, this.#finder.findInDraft(draft, this.#store.listShared()));
+    if (packet.length <= maxBytes) for (const peer of peers) this.#host.send(peer, packet);
   }
 
   onMissing(peer: string, id: string, bits: Uint8Array): void {

@@ -29,7 +29,7 @@ import type { Violation } from '../../core/score.ts';
 import { MAX_FRAME_MESSAGES } from '../../core/send-queue.ts';
 import type { Credentials } from '../../core/sentries/roles.ts';
 import { isTreeFrame, type TreeFrame, TreeFrameDecoder } from '../../core/tree/frames.ts';
-import { CONSENSUS_PROTOCOL, OFFER_PROTOCOL, TREE_PROTOCOL } from './outbound-stream.ts';
+import { COMPACT_PROTOCOL, CONSENSUS_PROTOCOL, OFFER_PROTOCOL, TREE_PROTOCOL } from './outbound-stream.ts';
 
 /** The hello must be the first frame of the stream. */
 const HELLO_TIMEOUT_MS = 10_000;
@@ -76,7 +76,7 @@ export class InboundStream {
     this.#clock = clock;
     this.#maxMessageBytes = maxMessageBytes;
     this.#parts = new MessageReassembler(maxMessageBytes);
-    this.#hasOffers = stream.protocol === CONSENSUS_PROTOCOL || stream.protocol === OFFER_PROTOCOL;
+    this.#hasOffers = [CONSENSUS_PROTOCOL, COMPACT_PROTOCOL, OFFER_PROTOCOL].includes(stream.protocol);
     const hasTrees = this.#hasOffers || stream.protocol === TREE_PROTOCOL;
     if (hasTrees) this.#treeFrames = new TreeFrameDecoder(maxMessageBytes);
     this.#cancelExpiry = clock.after(HELLO_TIMEOUT_MS, () => this.#stop('handshake_timeout'));

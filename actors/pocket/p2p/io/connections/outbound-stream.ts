@@ -16,7 +16,9 @@ import type { TreeFrame } from '../../core/tree/frames.ts';
 import type { OnProgress } from '../../core/tree/host.ts';
 import { SLOW_PEER_TIMEOUT_MS } from '../libp2p-host.ts';
 
-export const CONSENSUS_PROTOCOL = '/potoroo/consensus/1.4.0';
+export const CONSENSUS_PROTOCOL = '/potoroo/consensus/1.5.0';
+/** It has no previews. */
+export const COMPACT_PROTOCOL = '/potoroo/consensus/1.4.0';
 /** It has no compact proposals. */
 export const OFFER_PROTOCOL = '/potoroo/consensus/1.3.0';
 /** It has neither offers nor the hello of a sentry. */
@@ -26,6 +28,7 @@ const FIRST_PROTOCOL = '/potoroo/consensus/1.0.0';
 /** In order of preference. Version 1.1 has no tree frames. */
 export const CONSENSUS_PROTOCOLS = [
   CONSENSUS_PROTOCOL,
+  COMPACT_PROTOCOL,
   OFFER_PROTOCOL,
   TREE_PROTOCOL,
   '/potoroo/consensus/1.1.0',
@@ -103,6 +106,10 @@ export class OutboundStream {
   }
 
   get hasCompactProposals(): boolean {
+    return this.hasPreviews || this.#protocol === COMPACT_PROTOCOL;
+  }
+
+  get hasPreviews(): boolean {
     return this.#protocol === CONSENSUS_PROTOCOL;
   }
 

@@ -12,11 +12,14 @@ export const MIN_COMPACTED_BYTES = 16_384;
 const RESTORE_RATE = { perSecond: 32 * 1024 * 1024, burst: 128 * 1024 * 1024 };
 /** A message that waits behind a proposal retains its whole buffer, so one in a larger buffer does not wait. */
 const MAX_HELD_BUFFER_BYTES = 128 * 1024;
+/** The proposal repeats all that a preview has sent, so a preview may take only this share of its block's size. */
+const MAX_PREVIEW_SHARE = 1 / 32;
 
 export interface CompactStreamsOptions extends TreeStreamsOptions {
   readonly maxMessageBytes: number;
   /** Publishes the unfinished gossip batches at once. */
   flushGossip(): void;
+  deliverPreview(height: bigint, draft: Uint8Array): void;
 }
 
 export interface CompactStreamsEvents {
@@ -25,7 +28,7 @@ export interface CompactStreamsEvents {
   sendThroughTree(peers: readonly Session[], message: Uint8Array): boolean;
 }
 
-/** Runs compact proposals on the consensus streams of version 1.4. */
+/** Runs compact proposals on the consensus streams of version 1.4, and previews on those of 1.5. */
 export class CompactStreams {
   readonly proposals: CompactProposals;
   readonly #options: CompactStreamsOptions;
@@ -49,6 +52,7 @@ export class CompactStreams {
         const session = sessions.get(peerId);
         if (session?.isValidator) events.message(session.addressBytes, proposal);
       },
+      deliverPreview: options.deliverPreview,
       count: (outcome) => metrics.compactProposals.inc({ outcome }),
       evicted: () => metrics.dropped.inc({ what: 'stored_batch' }),
     });
@@ -65,10 +69,21 @@ export class CompactStreams {
     return isSent ? peers.filter(({ link }) => !link?.hasCompactProposals) : peers;
   }
 
+  /** Sends a draft block to the public validators. A sentry would have to pass it on whole. */
+  preview(height: bigint, draft: Uint8Array): void {
+    const { sessions, treeMode } = this.#options;
+    const capable = sessions.all.filter(({ proven, isSentry, link }) => proven && !isSentry && link?.hasPreviews);
+    if (capable.length === 0) return;
+    this.#options.flushGossip();
+    const peers = capable.map(({ peerId }) => peerId);
+    const maxBytes = MAX_PREVIEW_SHARE * maxDirectBytes(treeMode, peers.length, draft.length);
+    this.proposals.sender.preview(peers, height, draft, maxBytes);
+  }
+
   /** Takes a validator's consensus message or packet. @throws FRAME_MALFORMED */
   receive({ peerId, addressBytes }: Session, message: Uint8Array): void {
     if (isPacket(message)) {
-      this.#onPacket(peerId, message);
+      this.#onPacket(peerId, addressBytes, message);
       return;
     }
     const { receiver } = this.proposals;
@@ -78,7 +93,7 @@ export class CompactStreams {
     receiver.onMessage(message);
   }
 
-  #onPacket(peerId: string, bytes: Uint8Array): void {
+  #onPacket(peerId: string, address: Uint8Array, bytes: Uint8Array): void {
     const { maxMessageBytes, metrics, offences, clock } = this.#options;
     const packet = decodePacket(bytes, maxMessageBytes);
     if (packet.kind === 'compact' && !this.#rates.take(peerId, packet.size, clock.now())) {
@@ -86,6 +101,7 @@ export class CompactStreams {
       offences.count(peerId, 'consensus_rate');
       return;
     }
-    this.proposals.onPacket(peerId, packet);
+    if (packet.kind === 'preview') this.proposals.previews.onPreview(address, packet);
+    else this.proposals.onPacket(peerId, packet);
   }
 }

@@ -115,6 +115,7 @@ export class MeshSender implements ConsensusSender {
 
   onView(height: bigint, round: number, leaders: readonly Uint8Array[]): void {
     this.tree.onView(height, round, leaders);
+    this.compact.proposals.previews.onView(height, leaders);
   }
 
   onVerified(certificate: Uint8Array): void {
