@@ -5,7 +5,6 @@ import { splitBlock, splitBody } from '../chain/blocks/body.ts';
 import { hashAt } from '../chain/encoding/hash-list.ts';
 import { toHex } from '../chain/encoding/hex.ts';
 import { isInvalidData } from '../chain/encoding/invalid-data.ts';
-import { RecentHashes } from './core/batch/recent-hashes.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
 import type { Mempool } from './core/mempool/mempool.ts';
 import type { UtilityMetrics } from './metrics.ts';
@@ -16,8 +15,6 @@ export class BlockChecker {
   readonly #mempool: Mempool;
   readonly #verifier: Verifier;
   readonly #metrics: UtilityMetrics;
-  /** Later rounds often propose the same transactions. The hash covers the signature, so results stay valid. */
-  readonly #verified = new RecentHashes();
 
   constructor(mempool: Mempool, verifier: Verifier, metrics: UtilityMetrics) {
     this.#mempool = mempool;
@@ -38,7 +35,6 @@ export class BlockChecker {
       const message = `transaction ${toHex(hashAt(batch.hashes, forged))} has an invalid signature`;
       throw asBlockInvalid(new CodedError('TX_SIGNATURE_INVALID', message));
     }
-    for (const index of unknown) this.#verified.add(batch.hashes, index);
     return batch;
   }
 
@@ -58,7 +54,7 @@ export class BlockChecker {
     for (let index = 0; index < batch.count; index++) {
       const entry = store.findExactly(batch, index);
       if (entry !== ABSENT && !batch.isPlain(index)) batch.adopt(index, store.other(entry)!);
-      if (entry === ABSENT && !this.#verified.has(batch.hashes, index)) unknown.push(index);
+      if (entry === ABSENT) unknown.push(index);
     }
     return unknown;
   }

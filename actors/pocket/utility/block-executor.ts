@@ -249,6 +249,7 @@ export class BlockExecutor {
     const parentSigners = asBlockValidation(() => signersOf(header));
     const terms = { height, timestamp_ms, proposer, parentSigners };
     const outcome = asBlockValidation(() => new BatchLedger(batch, view, rules, terms).applyAll());
+    this.#gossip.onExecuted(height);
     return { basis, batch, parent, rules, outcome };
   }
 

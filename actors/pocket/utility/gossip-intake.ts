@@ -23,8 +23,10 @@ export class GossipIntake {
   readonly #metrics: UtilityMetrics;
   readonly #onDue: () => void;
   #cancelCheck: (() => void) | null = null;
-  /** The early admission in progress. */
-  #early: Promise<unknown> | null = null;
+  /** The admission of deferred transfers that is in progress. */
+  #admitting: Promise<unknown> | null = null;
+  /** The height of the last block or draft of another node that was executed. */
+  #executedHeight = 0n;
 
   /** @param onDue is called when `hasDue` or `canAdmitEarly` may have become true */
   constructor(
@@ -42,7 +44,7 @@ export class GossipIntake {
   }
 
   get hasDue(): boolean {
-    return this.#mempoolSync.gossip.hasDue(this.#context.clock.monotonicMs());
+    return this.#mempoolSync.gossip.hasDue(this.#dueUntilMs);
   }
 
   /** Deferring saves CPU time, but leaves the work to the block. Spare cores do it beforehand. */
@@ -59,22 +61,28 @@ export class GossipIntake {
     this.#check();
   }
 
+  onExecuted(height: bigint): void {
+    this.#executedHeight = height;
+  }
+
   async admitDue(limit: number): Promise<void> {
-    await this.#admit(this.#mempoolSync.gossip.takeDue(limit, this.#context.clock.monotonicMs()));
+    const { gossip } = this.#mempoolSync;
+    const { deferred } = gossip;
+    const taken = gossip.takeDue(limit, this.#dueUntilMs);
+    const wereAllDeferred = deferred - gossip.deferred === countItems(taken.transactions);
+    await (wereAllDeferred ? this.#admitDeferred(taken) : this.#admit(taken));
   }
 
   /** Admits a step of deferred gossip before it is due. */
   async admitEarly(): Promise<void> {
-    this.#early = this.#admit(this.#mempoolSync.gossip.takeDeferred(PROPOSAL_STEP, this.#context.clock.monotonicMs()));
-    await this.#early;
-    this.#early = null;
+    await this.#admitDeferred(this.#mempoolSync.gossip.takeDeferred(PROPOSAL_STEP, this.#context.clock.monotonicMs()));
   }
 
   /** Admits deferred gossip until the mempool can fill a proposal of this many transactions. */
   async admitForProposal(transactions: number): Promise<void> {
     const { mempool, gossip, journal } = this.#mempoolSync;
     // Those transfers have left the queue, and are not in the mempool yet.
-    if (this.#early !== null && mempool.countProposable(transactions) < transactions) await this.#early;
+    if (this.#admitting !== null && mempool.countProposable(transactions) < transactions) await this.#admitting;
     // Twice as many may be read, because some are refused.
     for (let left = 2 * transactions; left > 0 && !journal.hasDue; ) {
       const wanted = transactions - mempool.countProposable(transactions);
@@ -88,6 +96,19 @@ export class GossipIntake {
 
   stop(): void {
     this.#cancelCheck?.();
+  }
+
+  /** While a block awaits its commit, transfers are deferred for twice as long: it probably has the oldest of them. */
+  get #dueUntilMs(): number {
+    const graceMs = this.#executedHeight >= this.#mempoolSync.nextHeight ? DEFER_MS : 0;
+    return Math.max(0, this.#context.clock.monotonicMs() - graceMs);
+  }
+
+  /** A proposal with room waits for these transfers, because it would otherwise have taken them itself. */
+  async #admitDeferred(taken: TakenGossip): Promise<void> {
+    this.#admitting = this.#admit(taken);
+    await this.#admitting;
+    this.#admitting = null;
   }
 
   /** One timer serves all deferred batches, so that they are admitted together. */

@@ -369,6 +369,17 @@ test("a validator's forged copy changes neither a client's answer nor a proposal
   assert.deepEqual(w.penalized, [], 'a validator may only have forwarded it');
 });
 
+test('deferred transfers wait longer for the commit of an executed block, but not for ever', async () => {
+  const w = await world();
+  const tx = send(alice, carol.address, 1n, 'a');
+  const block = await otherBlock(tx);
+  w.emitGossip([tx]);
+  await w.execute(block);
+  await w.host.advance(1_000);
+  assert.deepEqual(await w.pendingHashes(), [], 'after 3 s');
+  assert.deepEqual(await w.pendingHashes(), [hashOf(tx)], 'after 5 s');
+});
+
 test('with worker threads, a burst of gossip is admitted when it arrives, and a proposal waits for it', async () => {
   const w = await world({ verify_threads: 1 }, genesisText([leader], [[alice, 10n ** 9n]]));
   const transfers = Array.from({ length: 400 }, (_, n) => send(alice, carol.address, 1n, `${n}`));

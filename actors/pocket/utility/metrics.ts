@@ -37,7 +37,7 @@ export function utilityMetrics(registry: Registry) {
     gossipIn: counter('utility_gossip_in_transactions', 'Transactions received from other nodes'),
     gossipDeferred: gauge(
       'utility_gossip_deferred_transactions',
-      "Transfers from validators' gossip that are not verified yet. They wait up to 2 s to turn up in a block",
+      "Transfers from validators' gossip that are not verified yet. They wait 2 to 4 s to turn up in a block",
     ),
     gossipOut: counter('utility_gossip_out_transactions', 'Transactions sent to p2p for gossip'),
     regossiped: counter(

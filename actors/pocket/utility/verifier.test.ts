@@ -39,5 +39,8 @@ for (const threads of [0, 2]) {
     );
     assert.equal(inPlace!.value, threads === 0 ? 1 : 0);
     assert.equal((await metrics.pooledSignatures.get()).values[0]!.value, threads === 0 ? 0 : transfers.length);
+    assert.deepEqual(await verifier.findForged(batch, [...transfers.keys()]), FORGED);
+    const valid = (await metrics.signatures.get()).values.find(({ labels }) => labels.result === 'valid');
+    assert.equal(valid!.value, transfers.length - FORGED.length, 'a valid signature is verified once');
   });
 }

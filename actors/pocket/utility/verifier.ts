@@ -13,6 +13,7 @@ import { verifyEvidence } from '../chain/transactions/evidence.ts';
 import { requireKeyProof, stakesNeedingProof } from '../chain/transactions/key-proof.ts';
 import { isEvidence } from '../chain/transactions/message-kinds.ts';
 import { offenceOf } from '../chain/transactions/messages.ts';
+import { RecentHashes } from './core/batch/recent-hashes.ts';
 import type { RecentTransfers } from './core/batch/recent-transfers.ts';
 import { TransactionBatch } from './core/batch/transaction-batch.ts';
 import type { RelayOverlay } from './core/relays/relay-overlay.ts';
@@ -42,6 +43,8 @@ export class Verifier {
   readonly #networkId: string;
   /** Undefined if there are no spare cores. */
   readonly #pool: VerifyPool | undefined;
+  /** Gossip, a draft and the blocks of several rounds can bring the same transaction. Its hash covers the signature. */
+  readonly #verified = new RecentHashes();
 
   constructor(
     { clock, log }: { clock: Clock; log: Logger },
@@ -88,14 +91,20 @@ export class Verifier {
 
   /** Returns those of these decoded transactions whose signature is invalid. Evidence has none. */
   async findForged(batch: TransactionBatch, indexes: readonly number[]): Promise<number[]> {
-    const signed = indexes.filter((index) => batch.other(index)?.payer !== null);
+    const unknown = indexes.filter((index) => !this.#verified.has(batch.hashes, index));
+    if (unknown.length < indexes.length)
+      this.#metrics.signatures.inc({ result: 'known' }, indexes.length - unknown.length);
+    const signed = unknown.filter((index) => batch.other(index)?.payer !== null);
     const forged: number[] = [];
     for (let from = 0; from < signed.length; ) {
       if (from > 0) await this.#pause();
       const isPooled = this.hasPool && signed.length - from >= MIN_POOLED_SIGNATURES;
       const part = signed.slice(from, from + (isPooled ? IN_POOL : evenShare(signed.length - from, IN_PLACE)));
       const verdicts = await this.#verify(batch.signedSlices(part), isPooled);
-      for (let at = verdicts.indexOf(0); at !== -1; at = verdicts.indexOf(0, at + 1)) forged.push(part[at]!);
+      for (let at = 0; at < part.length; at++) {
+        if (verdicts[at] === 0) forged.push(part[at]!);
+        else this.#verified.add(batch.hashes, part[at]!);
+      }
       from += part.length;
     }
     this.#count(signed.length, forged.length);
