@@ -42,3 +42,14 @@ test('a slow block of other messages does not shrink the blocks of transfers', (
   room.note('mixed', 1_000, 1_875);
   assert.deepEqual([room.messages('transfers', 10_000), room.messages('mixed', 10_000)], [2_400, 300]);
 });
+
+test('after a start, blocks grow in steps, so that cold code does not miss its round', () => {
+  const room = new AdaptiveBlockSize();
+  room.setTimeout(2_000);
+  const sizes = Array.from({ length: 4 }, () => {
+    const size = room.messages('transfers', 10_000);
+    room.note('transfers', size, 1);
+    return size;
+  });
+  assert.deepEqual(sizes, [1_000, 3_000, 9_000, 10_000]);
+});

@@ -6,6 +6,8 @@ const MIN_AIM_MS = 300;
 const MAX_AIM_MS = 1_000;
 /** Smaller blocks are too noisy to measure. This is also the lowest limit that is ever returned. */
 const MIN_MESSAGES = 100;
+/** Cold code is many times slower. A block may have this many messages, plus twice as many as all blocks before it. */
+const FIRST_MESSAGES = 1_000;
 
 /** What a block or a mempool holds: only plain transfers, or also other messages, which cost several times as much. */
 export type Content = 'transfers' | 'mixed';
@@ -15,17 +17,20 @@ export type Content = 'transfers' | 'mixed';
  * get smaller instead of late, so rounds do not time out.
  */
 export class AdaptiveBlockSize {
-  #aimMs = MIN_AIM_MS;
+  /** Null until a proposal has had a round to fit in. */
+  #timeoutMs: number | null = null;
+  #processed = 0;
   /** The time for one message in all blocks, and in those of transfers alone. 0 until such a block was late. */
   readonly #eachMs: Record<Content, number> = { mixed: 0, transfers: 0 };
 
   /** Takes the current timeout of round 0. */
   setTimeout(timeoutMs: number): void {
-    this.#aimMs = Math.min(MAX_AIM_MS, Math.max(MIN_AIM_MS, ROUND_SHARE * timeoutMs));
+    this.#timeoutMs = timeoutMs;
   }
 
   /** Records the time that a block took to build or execute. */
   note(content: Content, messages: number, tookMs: number): void {
+    this.#processed += messages;
     if (messages < MIN_MESSAGES) return;
     const costs = this.#eachMs;
     costs.mixed = this.#nextCostMs(costs.mixed, messages, tookMs);
@@ -35,7 +40,13 @@ export class AdaptiveBlockSize {
   /** @param most the configured maximum */
   messages(content: Content, most: number): number {
     const eachMs = this.#eachMs[content];
-    return eachMs === 0 ? most : Math.min(most, Math.max(MIN_MESSAGES, Math.floor(this.#aimMs / eachMs)));
+    const measured = eachMs === 0 ? most : Math.max(MIN_MESSAGES, Math.floor(this.#aimMs / eachMs));
+    const warmed = this.#timeoutMs === null ? most : FIRST_MESSAGES + 2 * this.#processed;
+    return Math.min(most, measured, warmed);
+  }
+
+  get #aimMs(): number {
+    return Math.min(MAX_AIM_MS, Math.max(MIN_AIM_MS, ROUND_SHARE * (this.#timeoutMs ?? 0)));
   }
 
   #nextCostMs(knownMs: number, messages: number, tookMs: number): number {
