@@ -1,6 +1,5 @@
 import { MAX_PEERS_OF_ADDRESS } from '../core/connection-limit.ts';
 import '../../../../runtime/util/promise-with-resolvers.ts';
-import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { type GossipSub, gossipsub, StrictNoSign } from '@libp2p/gossipsub';
 import { type Identify, identify } from '@libp2p/identify';
@@ -13,6 +12,7 @@ import { createMuxer } from '../../../../runtime/io/libp2p/muxer.ts';
 import { MAX_VALIDATORS } from '../../chain/consensus/validators.ts';
 import type { P2pConfig } from '../config.ts';
 import { connectionLimit } from '../core/connection-limit.ts';
+import { gossipDigest } from '../core/gossip/digest.ts';
 import { dialableFrom } from '../core/reach.ts';
 import { MAX_PENDING } from './connections/gater.ts';
 
@@ -131,7 +131,7 @@ function createHost({ config, key, gate, topics }: HostOptions): Promise<Host> {
       identify: identify({ runOnConnectionOpen: false, timeout: SLOW_PEER_TIMEOUT_MS }),
       pubsub: gossipsub({
         globalSignaturePolicy: StrictNoSign,
-        msgIdFn: ({ data }) => createHash('sha256').update(data).digest(),
+        msgIdFn: ({ data }) => gossipDigest(data),
         allowPublishToZeroTopicPeers: true,
         ignoreDuplicatePublishError: true,
         fallbackToFloodsub: false,

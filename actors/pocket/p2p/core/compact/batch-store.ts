@@ -1,5 +1,4 @@
 import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
-import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { copyBytes } from '../../../../../wasm/slices.ts';
 import { type Body, fieldBytes, writeTransactionHead } from '../../../chain/blocks/body.ts';
 import { type ByteList, splitByteList } from '../../../chain/encoding/byte-list.ts';
@@ -7,6 +6,7 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { readCanonical } from '../../../chain/encoding/wire-reader.ts';
 import { HotstuffMessageSchema } from '../../../chain/gen/consensus_pb.ts';
+import { gossipDigest } from '../gossip/digest.ts';
 import type { CompactHost } from './host.ts';
 import { BATCH_ID_BYTES, type Run } from './packets.ts';
 
@@ -75,7 +75,7 @@ export class BatchStore {
 
   /** Stores a copy of a well-formed batch. @param name the peer that delivered it @returns its id */
   add(name: string, batch: ByteList): string {
-    const id = toHex(sha256(batch).subarray(0, BATCH_ID_BYTES));
+    const id = toHex(gossipDigest(batch).subarray(0, BATCH_ID_BYTES));
     if (this.#entries.has(id)) return id;
     const { body, ends } = encodeAsInBlock(batch);
     const source = this.#sources.get(name) ?? { name, entries: new Set<Entry>(), weight: 0 };
