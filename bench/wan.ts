@@ -132,7 +132,7 @@ function formatTable(rows: readonly Row[]): string {
 
 async function compare(systems: ReturnType<typeof chooseSystems>): Promise<void> {
   const { isComplete, runCount } = planRuns(flags, systems, wanted.length === EVERYTHING.length);
-  const workload = new Workload(accounts);
+  const workload = new Workload(accounts, flags['protocol-version']);
   const runs: Row[] = [];
   for (const measurement of wanted.flatMap((name) => Array<string>(runCount).fill(name))) {
     const { load, ...links } = WORKLOADS[measurement]!;

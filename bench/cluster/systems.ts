@@ -33,7 +33,7 @@ export function chooseSystems(flags: {
     const system = Object.assign(potoroo(builds), { protocolVersion: flags['protocol-version'] });
     systems.set(`Potoroo on Node.js ${[...versions].join(' and ')}`, system);
   }
-  const program = wanted.includes('cometbft') ? goProgram('cometbft', BASELINE) : null;
+  const program = wanted.includes('cometbft') ? goProgram('cometbft', BASELINE, 'pebbledb') : null;
   if (program !== null) systems.set(BASELINE, cometBft(program));
   return systems;
 }

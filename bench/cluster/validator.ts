@@ -69,7 +69,7 @@ export function potoroo(builds: readonly Build[]): System {
       url: `http://${rpc}`,
       start: () => startTethered(command, log, { PATH: `${dirname(node)}${delimiter}${process.env.PATH}` }),
       wipe: () => wipeHome(home),
-      diskBytes: () => diskBytes(findDataDirectory(home)!, 'pg_wal'),
+      diskBytes: () => diskBytes(findDataDirectory(home)!, /^pg_wal$/),
       async unindexed() {
         const [sample] = await scrape(`http://${metrics}`, 'potoroo_persistence_unindexed_transactions');
         return sample?.value ?? 0;
@@ -90,8 +90,8 @@ export function cometBft(program: string): System {
       url: `http://${rpc}`,
       start: (isHurried) => startTethered(isHurried ? [...command, '-hurry'] : command, log),
       wipe: () => rmSync(own, { recursive: true }),
-      diskBytes: () => diskBytes(join(own, 'data'), 'cs.wal'),
-      // Its indexer is at most one block behind, because it blocks the event bus.
+      diskBytes: () => diskBytes(join(own, 'data'), /^cs\.wal$|\.log$/),
+      // Its indexer is at most two full blocks behind, because it then blocks the event bus.
       unindexed: async () => 0,
     };
   };

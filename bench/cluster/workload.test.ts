@@ -3,8 +3,9 @@ import { test } from 'node:test';
 import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { decodeTransaction, signedBytes, transactionHash } from '../../actors/pocket/chain/transactions/transaction.ts';
+import { PlainTransferReader } from '../../actors/pocket/utility/core/batch/plain-transfer.ts';
 import { verify } from '../../wasm/ed25519/ed25519.ts';
-import { VALID_BLOCKS, Workload } from './workload.ts';
+import { NETWORK_ID, VALID_BLOCKS, Workload } from './workload.ts';
 
 test('the accounts sign distinct, valid transfers in turn, which expire after the given height', () => {
   const workload = new Workload(7);
@@ -22,6 +23,8 @@ test('the accounts sign distinct, valid transfers in turn, which expire after th
     assert.equal(transfer.validUntilHeight, height + VALID_BLOCKS);
     assert.equal(toHex(transfer.message.from), toHex(addressOf(transfer.publicKey)));
     assert.equal(toHex(transfer.message.from), toHex(workload.address(index % 7)));
+    assert.equal(transfer.maxFee, 20_000n);
+    assert.ok(new PlainTransferReader(bytes, NETWORK_ID).read(0, bytes.length));
     nonces.add(transfer.nonce);
     recipients.add(toHex(transfer.message.to));
   }

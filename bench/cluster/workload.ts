@@ -1,12 +1,15 @@
 import { hash } from 'node:crypto';
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { addressOf } from '../../actors/pocket/chain/encoding/address.ts';
+import { hasRule, LATEST_VERSION } from '../../actors/pocket/chain/governance/versions.ts';
 import { encodeTransaction, signedPart } from '../../actors/pocket/chain/transactions/transaction.ts';
 import type { SignedTransaction } from '../../local-network/load/transactions.ts';
 
 export const NETWORK_ID = 'localnet-00000000';
 /** A little less than the default replay window, because nodes differ by a few blocks. */
 export const VALID_BLOCKS = 950n;
+/** Twice the default fee, as the client sets it. */
+const MAX_FEE = 20_000n;
 const ADDRESS_BYTES = 20;
 const POINT_BYTES = 32;
 /** As long as the nonces of `potoroo localnet --load`. */
@@ -38,8 +41,10 @@ export class Workload {
   /** Point n is n + 1 times the base point. Each account has two: its public key and the R of its signatures. */
   readonly #points: Buffer;
   readonly #addresses: Buffer;
+  readonly #hasMaxFee: boolean;
 
-  constructor(accounts: number) {
+  constructor(accounts: number, protocolVersion: number = LATEST_VERSION) {
+    this.#hasMaxFee = hasRule(protocolVersion, 'memoAndMaxFee');
     this.accounts = accounts;
     this.#points = multiplesOfBase(2 * accounts);
     this.#addresses = Buffer.concat(Array.from({ length: accounts }, (_, at) => addressOf(this.#point(2 * at))));
@@ -52,10 +57,10 @@ export class Workload {
   /** The transfers in order, from the given index. Every new chain gets the same senders and recipients. */
   supply(first = 0): { next(height: bigint): SignedTransaction } {
     let index = first;
-    let template = templateAt(0n);
+    let template = templateAt(0n, this.#hasMaxFee);
     return {
       next: (height) => {
-        if (template.height !== height) template = templateAt(height);
+        if (template.height !== height) template = templateAt(height, this.#hasMaxFee);
         return this.#sign(index++, template);
       },
     };
@@ -94,12 +99,16 @@ interface Template {
   readonly at: Readonly<Record<'from' | 'to' | 'nonce' | 'publicKey' | 'signature', number>>;
 }
 
-function templateAt(height: bigint): Template {
+function templateAt(height: bigint, hasMaxFee: boolean): Template {
   const [from, to] = [Buffer.alloc(ADDRESS_BYTES, 'F'), Buffer.alloc(ADDRESS_BYTES, 'T')];
   const [publicKey, signature] = [Buffer.alloc(POINT_BYTES, 'K'), Buffer.alloc(2 * POINT_BYTES, 'S')];
   const nonce = 'N'.repeat(NONCE_DIGITS);
   const message = { type: 'utility.MessageSend', from, to, amount: 1n } as const;
-  const binding = { networkId: NETWORK_ID, validUntilHeight: height + VALID_BLOCKS };
+  const binding = {
+    networkId: NETWORK_ID,
+    validUntilHeight: height + VALID_BLOCKS,
+    ...(hasMaxFee && { maxFee: MAX_FEE }),
+  };
   const bytes = Buffer.from(encodeTransaction({ message, nonce, ...binding, publicKey, signature }));
   const at = {
     from: bytes.indexOf(from),

@@ -14,6 +14,11 @@ func (n *tree) isLeaf() bool { return n.below == [2]*tree{} }
 
 func side(key hash, depth int) byte { return key[depth/8] >> (7 - depth%8) & 1 }
 
+func (n *tree) set(name, value []byte) *tree {
+	key := sha256.Sum256(name)
+	return n.with(key, &tree{key: key, value: sha256.Sum256(value)}, 0)
+}
+
 // with returns the tree with this leaf at the key. A nil leaf deletes the key.
 func (n *tree) with(key hash, leaf *tree, depth int) *tree {
 	if n == nil || n.isLeaf() && n.key == key {
