@@ -1,18 +1,21 @@
 import { table } from '../support/table.ts';
+import type { ReadFigures } from './readers.ts';
 import { BASELINE } from './systems.ts';
 import type { LoadMetrics, ValidatorUsage } from './under-load.ts';
 
 /** The result of one workload on one system. Figures that the workload does not measure are absent. */
-export interface Row extends Partial<LoadMetrics> {
+export interface Row extends Partial<LoadMetrics & ReadFigures> {
   readonly measurement: string;
   readonly system: string;
 }
 
 const COLUMNS: Readonly<Record<string, (row: Row) => string | undefined>> = {
   'transfers/s': (row) => row.payments_per_s?.toFixed(0),
-  'blocks/s': (row) => row.blocks_per_s?.toFixed(1),
+  'blocks/s': (row) => row.blocks_per_s?.toFixed(2),
   'last height': (row) => row.height?.toFixed(0),
   'cores busy': (row) => row.cores?.toFixed(2),
+  'load generator, cores': (row) => row.generator_cores?.toFixed(2),
+  'CPU per block, ms': (row) => row.cpu_ms_per_block?.toFixed(0),
   'CPU per transfer, µs': (row) => row.cpu_us_per_payment?.toFixed(0),
   'latency p50, ms': (row) => row.latency_ms?.p50.toFixed(0),
   'latency p99, ms': (row) => row.latency_ms?.p99.toFixed(0),
@@ -21,10 +24,22 @@ const COLUMNS: Readonly<Record<string, (row: Row) => string | undefined>> = {
   'disk per transfer, B': (row) => row.disk_bytes_per_payment?.toFixed(0),
 };
 
-export function formatTable(rows: readonly Row[]): string {
-  const titles = ['', ...Object.keys(COLUMNS)];
+const READ_COLUMNS: typeof COLUMNS = {
+  'reads/s': (row) => row.reads_per_s?.toFixed(0),
+  'read p50, ms': (row) => row.read_latency_ms?.p50.toFixed(1),
+  'read p99, ms': (row) => row.read_latency_ms?.p99.toFixed(1),
+};
+
+/** Empty if no row has reads. */
+export function formatReads(rows: readonly Row[]): string {
+  const withReads = rows.filter(({ reads_per_s }) => reads_per_s !== undefined);
+  return withReads.length === 0 ? '' : formatTable(withReads, READ_COLUMNS);
+}
+
+export function formatTable(rows: readonly Row[], columns = COLUMNS): string {
+  const titles = ['', ...Object.keys(columns)];
   const body = rows.map((row) => {
-    const cells = Object.values(COLUMNS).map((text) => text(row)?.replace('Infinity', '–') ?? '');
+    const cells = Object.values(columns).map((text) => text(row)?.replace('Infinity', '–') ?? '');
     return [`${row.measurement}, ${row.system}`, ...cells];
   });
   return table(titles, body);

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LoadDriver } from '../../local-network/load/driver.ts';
+import { LoadDriver, type LoadStats } from '../../local-network/load/driver.ts';
 import { latestHeight } from '../../sdk/node/block-hashes.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { pssMb } from '../soak/resource-usage.ts';
@@ -26,6 +26,11 @@ export interface Load {
   readonly others: number;
 }
 
+/** A load whose windows can be measured. Its height is 0 if it was not started. */
+export interface Driver extends Pick<LoadDriver, 'height' | 'included' | 'forgetLatencies'> {
+  figures(): Pick<LoadStats, 'latency_ms' | 'refused'>;
+}
+
 /** The metrics of one window. CPU and memory include the databases but not the load generator. */
 export interface LoadMetrics extends Partial<LoadFigures> {
   readonly blocks_per_s: number;
@@ -33,6 +38,9 @@ export interface LoadMetrics extends Partial<LoadFigures> {
   readonly height: number;
   /** Total of all validators. */
   readonly cores: number;
+  readonly cpu_ms_per_block: number;
+  /** Of the load generator. */
+  readonly generator_cores: number;
   readonly largest_node_mb: number;
   /** Cores by node thread and by database process. */
   readonly threads: Readonly<Record<string, number>>;
@@ -56,7 +64,7 @@ interface LoadFigures {
   readonly latency_ms: { readonly p50: number; readonly p99: number };
   /** The longest time without a new block. */
   readonly pause_s: number;
-  /** The growth of one validator's chain data since the load started. */
+  /** The growth of one validator's chain data since an unthrottled load started. */
   readonly disk_bytes_per_payment: number;
 }
 
@@ -71,7 +79,7 @@ interface Run {
   readonly windows: readonly { readonly from: number; readonly to: number }[];
 }
 
-/** Applies the load from the first block on, and measures each window. */
+/** Applies the load, and measures each window. */
 export async function measureUnderLoad(
   network: Network,
   { rate, others }: Load,
@@ -89,9 +97,9 @@ export async function measureUnderLoad(
     const measured: LoadMetrics[] = [];
     for (const { from, to } of windows) {
       await sleep(Math.max(0, startMs + from * 1_000 - performance.now()));
-      const metrics = await measure(network, driver, to - from, sentBytes);
+      const metrics = await measureWindow(network, driver, to - from, sentBytes);
       const disk = (validators[0]!.diskBytes() - diskBefore) / driver.figures().committed;
-      measured.push({ ...metrics, ...(rate !== 0 && { disk_bytes_per_payment: disk }) });
+      measured.push({ ...metrics, ...(rate === 'max' && { disk_bytes_per_payment: disk }) });
     }
     return measured;
   } finally {
@@ -106,20 +114,21 @@ function endlessLoop() {
   return spawn(process.execPath, ['-e', script], { stdio: 'ignore', detached: true });
 }
 
-async function measure(
+export async function measureWindow(
   { validators, processes }: Network,
-  driver: LoadDriver,
+  driver: Driver,
   seconds: number,
-  sentBytes: Run['sentBytes'],
+  sentBytes?: Run['sentBytes'],
 ): Promise<LoadMetrics> {
   const pids = processes.map(({ pid }) => pid);
   const client = new NodeClient(validators[0]!.url);
   const read = async () => ({
-    payments: await committedBeforeNextBlock(driver),
+    payments: await includedAtNextBlock(driver),
     atMs: performance.now(),
     // A driver that was not started follows no blocks.
     height: Number(driver.height) || (await latestHeight(client)),
     cpu: readCpuTimes(pids),
+    generator: process.cpuUsage(),
     sent: sentBytes?.() ?? 0,
     unindexed: Math.max(...(await Promise.all(validators.map((validator) => validator.unindexed())))),
   });
@@ -128,8 +137,8 @@ async function measure(
   const { pauseMs, samplesMb } = await watch(driver, pids, before.atMs + seconds * 1_000);
   const after = await read();
   client.close();
-  const { latency_ms, refused, submitted } = driver.figures();
-  if (Object.keys(refused).length > 0) process.stderr.write(`refused: ${JSON.stringify(refused)}\n`);
+  const { latency_ms, refused } = driver.figures();
+  reportRefusals('transfers', refused);
   const windowSeconds = (after.atMs - before.atMs) / 1_000;
   const usage = validators.map(({ name }, index): ValidatorUsage => {
     const [first, last] = [before.cpu[index]!, after.cpu[index]!];
@@ -143,6 +152,7 @@ async function measure(
     };
   });
   const cores = usage.reduce((sum, one) => sum + one.cores, 0);
+  const generatorUs = after.generator.user + after.generator.system - before.generator.user - before.generator.system;
   // Indexing is part of the cost, so transfers by which it fell behind do not count.
   const payments =
     after.payments - before.payments - Math.max(0, after.unindexed - Math.max(before.unindexed, INDEX_BATCH));
@@ -150,11 +160,13 @@ async function measure(
     blocks_per_s: (after.height - before.height) / windowSeconds,
     height: after.height,
     cores,
+    cpu_ms_per_block: (cores * windowSeconds * 1_000) / (after.height - before.height),
+    generator_cores: generatorUs / 1e6 / windowSeconds,
     largest_node_mb: Math.max(...usage.map(({ peak_mb }) => peak_mb)),
     threads: sumByName(usage.flatMap(({ threads }) => Object.entries(threads))),
     validators: usage,
     ...(sentBytes && { sent_bytes_per_s: (after.sent - before.sent) / windowSeconds }),
-    ...(submitted > 0 && {
+    ...(driver.height > 0n && {
       payments_per_s: payments / windowSeconds,
       cpu_us_per_payment: (cores * windowSeconds * 1e6) / payments,
       latency_ms,
@@ -163,23 +175,25 @@ async function measure(
   };
 }
 
+export function reportRefusals(what: string, refused: LoadStats['refused']): void {
+  if (Object.keys(refused).length > 0) process.stderr.write(`refused ${what}: ${JSON.stringify(refused)}\n`);
+}
+
 /**
  * Waits for a new block, if there is a load, so that a window holds whole blocks: one full block can be a tenth of a
- * window. The count is from just before that block, when all validators usually have the previous one.
+ * window.
  */
-async function committedBeforeNextBlock(driver: LoadDriver): Promise<number> {
+async function includedAtNextBlock(driver: Driver): Promise<number> {
   const [height, endMs] = [driver.height, performance.now() + EDGE_LIMIT_MS];
-  let committed = 0;
   while (height > 0n && driver.height === height) {
     if (performance.now() > endMs) throw new Error(`no block after height ${height} within ${EDGE_LIMIT_MS} ms`);
-    committed = driver.figures().committed;
     await sleep(EDGE_TICK_MS);
   }
-  return committed;
+  return driver.included;
 }
 
 /** Tracks the longest pause between blocks that the load generator sees, and samples the memory of each node. */
-async function watch(driver: LoadDriver, pids: readonly number[], endMs: number) {
+async function watch(driver: Driver, pids: readonly number[], endMs: number) {
   const samplesMb: number[][] = [];
   let [pauseMs, height] = [0, driver.height];
   let [changedMs, measuredMs] = [performance.now(), -Infinity];

@@ -84,6 +84,7 @@ export class LoadDriver {
   /** Unanswered, or refused by a full node. These are resent byte for byte. */
   #again: SignedTransaction[] = [];
   #height = 0n;
+  #included = 0;
   #skipped = 0;
   /** The number of transactions that are due at this rate but not yet sent. */
   #due = 0;
@@ -127,6 +128,11 @@ export class LoadDriver {
     return this.#height;
   }
 
+  /** The transactions in the blocks from the start up to `height`. */
+  get included(): number {
+    return this.#included;
+  }
+
   figures(): LoadStats {
     return { ...this.#tracker.figures(), skipped: this.#skipped };
   }
@@ -151,7 +157,10 @@ export class LoadDriver {
 
   #onBlock(node: number, height: number, hashes: readonly string[]): void {
     const now = systemClock.monotonicMs();
-    if (BigInt(height) > this.#height) this.#height = BigInt(height);
+    if (BigInt(height) > this.#height) {
+      this.#height = BigInt(height);
+      this.#included += hashes.length;
+    }
     for (const hash of hashes) this.#tracker.seen(hash, node, now);
   }
 

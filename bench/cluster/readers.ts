@@ -1,0 +1,55 @@
+import { Connection } from './connection.ts';
+import { Tally } from './tally.ts';
+import { reportRefusals } from './under-load.ts';
+
+const READERS_PER_NODE = 8;
+
+export interface Query {
+  readonly path: string;
+  nextBody(node: number): string;
+}
+
+export interface ReadFigures {
+  /** Successful ones, of all nodes. */
+  readonly reads_per_s: number;
+  readonly read_latency_ms: { readonly p50: number; readonly p99: number };
+}
+
+/** Clients that each send a query as soon as their last one is answered. They start at once. */
+export class Readers {
+  readonly #connections: Connection[] = [];
+  readonly #tally = new Tally();
+  #isClosed = false;
+
+  constructor(urls: readonly string[], query: Query) {
+    for (const [node, url] of urls.entries()) {
+      for (let reader = 0; reader < READERS_PER_NODE; reader++) void this.#run(url, node, query);
+    }
+  }
+
+  /** Adds the figures of the reads to those of a simultaneous measurement. */
+  async measureDuring<T>(measurement: Promise<T>): Promise<T & ReadFigures> {
+    const startMs = performance.now();
+    this.#tally.reset();
+    const figures = await measurement;
+    const { count, latency_ms, refused } = this.#tally.figures();
+    reportRefusals('reads', refused);
+    return { ...figures, reads_per_s: (1_000 * count) / (performance.now() - startMs), read_latency_ms: latency_ms };
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const connection of this.#connections) connection.close();
+  }
+
+  async #run(url: string, node: number, query: Query): Promise<void> {
+    const connection = new Connection(url);
+    this.#connections.push(connection);
+    while (!this.#isClosed) {
+      const sentMs = performance.now();
+      const { status } = await connection.post(query.path, query.nextBody(node));
+      if (status === 200) this.#tally.succeed(sentMs);
+      else this.#tally.refuse(`HTTP ${status}`);
+    }
+  }
+}

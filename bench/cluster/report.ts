@@ -1,0 +1,85 @@
+import { describeMachine, today } from '../support/measure.ts';
+import { READ_LOAD } from './measurements.ts';
+import { formatSerialTimes, type SerialTime } from './serial.ts';
+import { BASELINE } from './systems.ts';
+import {
+  computeCpuShares,
+  formatRatios,
+  formatReads,
+  formatTable,
+  formatValidators,
+  type Headline,
+  type Row,
+} from './table.ts';
+
+const HEADLINES: readonly Headline<Row>[] = [
+  ['saturated, transfers/s', 'saturated', (row) => row.payments_per_s],
+  ['saturated, CPU time per transfer', 'saturated', (row) => row.cpu_us_per_payment],
+  ['saturated, memory', 'saturated', (row) => row.largest_node_mb],
+  ['first minute, transfers/s', 'first minute', (row) => row.payments_per_s],
+  ['wallets, transfers/s', 'wallets', (row) => row.payments_per_s],
+  ['wallets, CPU time per transfer', 'wallets', (row) => row.cpu_us_per_payment],
+  ['balance reads/s', 'balance reads', (row) => row.reads_per_s],
+  ['transaction reads/s', 'transaction reads', (row) => row.reads_per_s],
+  ['busy, transfers/s', 'busy', (row) => row.payments_per_s],
+  ['minutes 15 to 20, transfers/s', 'minutes 15 to 20', (row) => row.payments_per_s],
+  ['minutes 15 to 20, memory', 'minutes 15 to 20', (row) => row.largest_node_mb],
+  ['light, blocks/s', 'light', (row) => row.blocks_per_s],
+  ['light, CPU time', 'light', (row) => row.cores],
+  ['light, CPU time per block', 'light', (row) => row.cpu_ms_per_block],
+  ['light, median latency', 'light', (row) => row.latency_ms?.p50],
+  ['idle, blocks/s', 'idle', (row) => row.blocks_per_s],
+  ['idle, CPU time per block', 'idle', (row) => row.cpu_ms_per_block],
+  ['idle, memory', 'idle', (row) => row.largest_node_mb],
+];
+
+interface Result {
+  /** The medians of `runs`. */
+  readonly rows: readonly Row[];
+  readonly runs: readonly Row[];
+  readonly serial: readonly SerialTime[];
+}
+
+interface Setup {
+  readonly accounts: number;
+  readonly builds: string | undefined;
+  /** Sentences about the windows. */
+  readonly method: string;
+}
+
+/** The Markdown page of `cluster`. */
+export function formatReport({ rows, runs, serial }: Result, { accounts, builds, method }: Setup): string {
+  const profiled = rows.filter(({ system }) => system !== BASELINE);
+  const sections = [
+    `# Cluster
+
+Four validators and ${accounts.toLocaleString('en')} accounts on one machine: ${describeMachine()}; ${today()}. ${method}
+
+${formatTable(rows)}${formatRatios(rows, HEADLINES)}`,
+  ];
+  const add = (introduction: string, table: string) => sections.push(`${introduction}\n\n${table}`);
+  if (formatReads(rows) !== '') {
+    add(
+      `Reads during ${READ_LOAD.rate} transfers per second. The first table shows their effect on blocks.`,
+      formatReads(rows),
+    );
+  }
+  if (serial.length > 0) {
+    add(
+      'The serial time per transfer is the part of a height that more cores cannot shorten:',
+      formatSerialTimes(serial),
+    );
+  }
+  if (builds !== undefined) {
+    for (const { measurement, validators = [] } of profiled) add(`## ${measurement}`, formatValidators(validators));
+  } else if (profiled.length > 0) {
+    add(
+      'The CPU time of Potoroo by thread, in percent. The helpers compile code and collect garbage for all actors.',
+      computeCpuShares(profiled),
+    );
+  }
+  if (runs.length > rows.length) {
+    add('Each figure above is the median of these runs:', `${formatTable(runs)}\n${formatReads(runs)}`);
+  }
+  return sections.join('\n');
+}
