@@ -4,8 +4,8 @@ import type { LoopDelay } from '../actor/vitals/loop-delay.ts';
 import type { Clock } from '../clock.ts';
 import { type Child, isWatched } from './child.ts';
 import { WATCH_MS } from './limits/own-time.ts';
-import { RUNAWAY_CHECK_MS, RunawayDetector } from './limits/runaway.ts';
-import { watchIntervalMs } from './limits/watchdog.ts';
+import { calmCheckMs, RUNAWAY_CHECK_MS, RunawayDetector } from './limits/runaway.ts';
+import { growthLimitMb, watchIntervalMs } from './limits/watchdog.ts';
 import type { ActorThread, Threads } from './threads/thread.ts';
 
 /**
@@ -25,10 +25,7 @@ export function monitorThreads(
     threads.keepStartable?.();
     for (const child of children) checkLimits(child, nowMs, log);
   });
-  const { residentBytes } = threads;
-  const detectors = new WeakMap<ActorThread, RunawayDetector>();
-  const cancelDetectors =
-    residentBytes && repeat(clock, RUNAWAY_CHECK_MS, () => checkGrowth(children, detectors, residentBytes()));
+  const cancelDetectors = threads.residentBytes && watchGrowth(children, threads.residentBytes, clock);
   return () => {
     cancelWatchdogs();
     cancelDetectors?.();
@@ -47,18 +44,27 @@ function checkLimits(child: Child, nowMs: number, log: Logger): void {
     log.warn({ child: spec.name }, `actor is waiting for ${watchdog.awaited}`);
 }
 
-function checkGrowth(
-  children: readonly Child[],
-  detectors: WeakMap<ActorThread, RunawayDetector>,
-  residentBytes: number | null,
-): void {
-  if (residentBytes === null) return;
-  for (const child of children) {
-    const { thread } = child;
-    if (!thread || thread.isInline) continue;
-    if (!detectors.has(thread)) detectors.set(thread, createDetector(child, thread));
-    detectors.get(thread)!.check(residentBytes);
-  }
+/** Returns a function that ends the checks. */
+function watchGrowth(children: readonly Child[], residentBytes: () => number | null, clock: Clock): () => void {
+  const calmMs = calmCheckMs(Math.min(...children.map(({ spec }) => growthLimitMb(spec.limits))));
+  const detectors = new WeakMap<ActorThread, RunawayDetector>();
+  const check = (): void => {
+    const bytes = residentBytes();
+    let isCalm = true;
+    for (const child of children) {
+      const { thread } = child;
+      if (bytes === null || !thread || thread.isInline) continue;
+      if (!detectors.has(thread)) detectors.set(thread, createDetector(child, thread));
+      const detector = detectors.get(thread)!;
+      detector.check(bytes, lastBytes);
+      if (detector.isSuspicious) isCalm = false;
+    }
+    lastBytes = bytes ?? lastBytes;
+    cancel = clock.after(isCalm ? calmMs : RUNAWAY_CHECK_MS, check);
+  };
+  let lastBytes = residentBytes() ?? Infinity;
+  let cancel = clock.after(calmMs, check);
+  return () => cancel();
 }
 
 function createDetector(child: Child, thread: ActorThread): RunawayDetector {

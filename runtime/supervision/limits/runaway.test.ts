@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { RunawayDetector } from './runaway.ts';
+import { calmCheckMs, RUNAWAY_CHECK_MS, RunawayDetector } from './runaway.ts';
 
 const MB = 2 ** 20;
 const LIMIT_MB = 128;
@@ -37,8 +37,10 @@ function simulate(kind: Kind, steps: readonly Step[]): { endedAtMb: number | nul
       result.endedAtMb ??= ownMb;
     },
   });
+  let lastMb = residentMb;
   for (const { own, churn, others } of steps) {
-    detector.check(residentMb * MB);
+    detector.check(residentMb * MB, lastMb * MB);
+    lastMb = residentMb;
     ownMb += own;
     touchedMb += own + churn;
     residentMb += own + others;
@@ -78,4 +80,33 @@ test('a blocked thread is left alone while the process keeps its size', () => {
   const steady = new Array<Step>(100).fill({ own: 0, churn: 50, others: 0 });
   assert.equal(simulate('blocked', steady).requests, 0);
   assert.equal(simulate('blocked', [{ own: 0, churn: 0, others: 900 }, ...steady]).requests, 2);
+});
+
+test('rare checks end a runaway as early as frequent ones, whenever it begins', () => {
+  const property = fc.property(
+    between(400, 4_096),
+    between(100, 1_700),
+    between(0, 2_000),
+    (limitMb, mbPerS, fromMs) => {
+      let [nowMs, lastBytes, isEnded] = [0, 0, false];
+      const grownBytes = (): number => (Math.max(0, nowMs - fromMs) / 1_000) * mbPerS * MB;
+      const detector = new RunawayDetector({
+        probe: () => undefined,
+        measure: (answer) => answer(grownBytes()),
+        touchedBytes: grownBytes,
+        read: () => ({ beats: Math.min(nowMs, fromMs), heapBytes: 0, externalBytes: 0 }),
+        limitBytes: () => limitMb * MB,
+        end() {
+          isEnded = true;
+        },
+      });
+      while (!isEnded) {
+        nowMs += detector.isSuspicious ? RUNAWAY_CHECK_MS : calmCheckMs(limitMb);
+        assert.ok(nowMs <= Math.ceil(fromMs + (1_000 * limitMb) / mbPerS) + RUNAWAY_CHECK_MS);
+        detector.check(grownBytes(), lastBytes);
+        lastBytes = grownBytes();
+      }
+    },
+  );
+  fc.assert(property);
 });

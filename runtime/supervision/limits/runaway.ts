@@ -1,10 +1,22 @@
 import type { RecorderReading } from '../../actor/vitals/flight-recorder.ts';
 
-/**
- * The interval of checks, each of which reads one small file. Once a second is too rare: a loop can take a gigabyte in
- * that time, and V8 aborts the process when one array outgrows that.
- */
+/** The interval of checks while a thread is suspected. Each one wakes the supervisor, and reads one small file. */
 export const RUNAWAY_CHECK_MS = 100;
+
+/** About the most that one thread can take: Linux must clear each new page. */
+const FASTEST_GROWTH_MB_PER_MS = 1.7;
+
+/** Once a second is too rare at any limit, because V8 aborts the process when one array outgrows about a gigabyte. */
+const MAX_CALM_CHECK_MS = 500;
+
+/**
+ * The interval of checks while no thread is suspected. A runaway is ended only above its limit, so it is enough to
+ * notice it one check before it can get there.
+ */
+export function calmCheckMs(limitMb: number): number {
+  const leadMs = Math.floor(limitMb / FASTEST_GROWTH_MB_PER_MS) - RUNAWAY_CHECK_MS;
+  return Math.min(MAX_CALM_CHECK_MS, Math.max(RUNAWAY_CHECK_MS, leadMs));
+}
 
 /** After the process has changed by this much, a thread is asked for a heartbeat, or measured again. */
 const STEP_BYTES = 32 * 2 ** 20;
@@ -58,9 +70,16 @@ export class RunawayDetector {
     this.#thread = thread;
   }
 
-  check(residentBytes: number): void {
+  /** True if the process has grown since the thread's last heartbeat. */
+  get isSuspicious(): boolean {
+    return this.#silence?.isProbed === true;
+  }
+
+  /** @param lastBytes the size of the process at the previous check */
+  check(residentBytes: number, lastBytes: number): void {
     const { beats } = this.#thread.read();
-    if (this.#silence?.beats !== beats) this.#silence = { beats, residentBytes, isProbed: false };
+    // The heartbeat may have come just after the last check, and all the growth after that.
+    if (this.#silence?.beats !== beats) this.#silence = { beats, residentBytes: lastBytes, isProbed: false };
     const silence = this.#silence;
     silence.residentBytes = Math.min(silence.residentBytes, residentBytes);
     const grownBytes = residentBytes - silence.residentBytes;

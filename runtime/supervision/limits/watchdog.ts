@@ -8,6 +8,11 @@ export function watchIntervalMs({ stallMs }: ThreadLimits): number {
   return checkIntervalMs(stallMs);
 }
 
+/** How much a blocked thread may grow, besides what it has reserved. */
+export function growthLimitMb({ maxHeapMb, maxExternalMb }: ThreadLimits): number {
+  return Math.max(maxHeapMb, maxExternalMb);
+}
+
 /** Consecutive heartbeats that must exceed the limit of buffers, because a burst of messages may hold them briefly. */
 const OVER_LIMIT_CHECKS = 2;
 
@@ -72,7 +77,7 @@ export class Watchdog {
 
   /** How much the thread may grow while it is blocked, in heap and buffers together. */
   growthLimitBytes({ reservedBytes }: RecorderReading): number {
-    return Math.max(this.#limits.maxHeapMb, this.#limits.maxExternalMb) * 2 ** 20 + reservedBytes;
+    return growthLimitMb(this.#limits) * 2 ** 20 + reservedBytes;
   }
 
   describeGrowth(reading: RecorderReading, grownBytes: number): CodedError {
