@@ -17,7 +17,7 @@ import { threadCpuSeconds } from './vitals/host-metrics.ts';
 import { LoopDelay } from './vitals/loop-delay.ts';
 import { readTaskStat } from './vitals/task-stat.ts';
 
-/** CPU time is read from a file, so it is refreshed only once in this many heartbeats. */
+/** CPU time may be read from a file, so it is refreshed only once in this many heartbeats. */
 const BEATS_PER_CPU_READING = 2;
 
 /**

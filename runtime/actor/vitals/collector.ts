@@ -3,10 +3,17 @@ import { getHeapStatistics } from 'node:v8';
 import { measureMemory, runInNewContext } from 'node:vm';
 import type { FlightRecorder } from './flight-recorder.ts';
 
-/** A heap that grows slowly is rarely collected, so its live size would be out of date for hours. */
-const MAX_AGE_MS = 120_000;
+/**
+ * V8 lets a heap grow to a multiple of its live size, which can take hours. A collection is forced after this much growth,
+ * which is more than the young generation of a node's actor. So a quiet thread is left alone, and a leak still shows.
+ */
+const REFRESH_GROWTH_BYTES = 8 * 2 ** 20;
+/** A thread that was collected more recently is busy, and needs no help. */
+const MIN_AGE_MS = 120_000;
 /** Collecting this much blocks the thread for some tens of milliseconds. A larger heap waits for V8's own collections. */
 const QUICK_BYTES = 64 * 2 ** 20;
+/** Up to this size, a heap may be mostly the garbage of its start, such as a parsed genesis file. */
+const MAX_STARTED_BYTES = 4 * QUICK_BYTES;
 /** By then, a thread that has started or restarted has caught up with its work. */
 const SETTLED_MS = 20_000;
 
@@ -19,18 +26,22 @@ export class Collector {
   readonly #maxExternalBytes: number;
   /** Only a full collection finalizes an object. */
   readonly #witnesses = new FinalizationRegistry(() => this.#collected());
+  #checkedMs: number;
   #refreshedMs: number;
+  #liveBytes = 0;
   #collection: Promise<void> | undefined;
 
   constructor(box: FlightRecorder, maxExternalMb: number, nowMs: number) {
     this.#box = box;
     this.#maxExternalBytes = maxExternalMb * 2 ** 20;
+    this.#checkedMs = nowMs;
     this.#refreshedMs = nowMs;
     this.#witnesses.register({}, null);
   }
 
   /** Calls `report`, after a collection if the thread is above a limit, so that garbage is never taken for a leak. */
   check(nowMs: number, report: () => void): void {
+    this.#checkedMs = nowMs;
     const { used_heap_size: usedBytes, external_memory: externalBytes } = getHeapStatistics();
     if (usedBytes > this.#box.heapLimitBytes || this.#exceedsExternalLimit(externalBytes)) {
       this.#collection ??= this.#collect().then(() => {
@@ -40,7 +51,8 @@ export class Collector {
       });
       return;
     }
-    if (nowMs - this.#refreshedMs >= MAX_AGE_MS && usedBytes < QUICK_BYTES) this.#refresh(nowMs);
+    const hasGrown = usedBytes - this.#liveBytes >= REFRESH_GROWTH_BYTES;
+    if (hasGrown && nowMs - this.#refreshedMs >= MIN_AGE_MS && usedBytes < QUICK_BYTES) this.#refresh(nowMs);
     report();
   }
 
@@ -71,7 +83,9 @@ export class Collector {
   }
 
   #recordLiveHeap(): void {
-    this.#box.recordLiveHeap(getHeapStatistics().used_heap_size);
+    this.#refreshedMs = this.#checkedMs;
+    this.#liveBytes = getHeapStatistics().used_heap_size;
+    this.#box.recordLiveHeap(this.#liveBytes);
   }
 }
 
@@ -81,12 +95,13 @@ export class Collector {
  */
 export function compactAfterStart(): void {
   const compact = async (): Promise<void> => {
-    if (getHeapStatistics().used_heap_size >= QUICK_BYTES) return;
+    const isBelow = (bytes: number): boolean => getHeapStatistics().used_heap_size < bytes;
+    if (!isBelow(MAX_STARTED_BYTES)) return;
     const gc = findExposedGc();
-    if (gc === undefined) return collectWithoutFlag();
+    if (gc === undefined) return isBelow(QUICK_BYTES) ? collectWithoutFlag() : undefined;
     // With options, Node.js 20 collects only the young generation.
-    gc();
-    gc({ type: 'major', flavor: 'last-resort' });
+    if (!isBelow(QUICK_BYTES) || process.version.startsWith('v20.')) gc();
+    if (isBelow(QUICK_BYTES)) gc({ type: 'major', flavor: 'last-resort' });
   };
   setTimeout(compact, SETTLED_MS).unref();
 }

@@ -47,7 +47,9 @@ const LAG_PERCENTILES = [50, 99, 100];
 
 /** The CPU time of the calling thread in seconds, or 0 if the system does not report it. */
 export function threadCpuSeconds(): number {
-  return (readTaskStat()?.cpuMs ?? 0) / 1_000;
+  // Node.js has this from 22.19 on. It is much cheaper than reading a file.
+  const usage = (process as { threadCpuUsage?(): NodeJS.CpuUsage }).threadCpuUsage?.();
+  return (usage ? Math.round((usage.user + usage.system) / 1_000) : (readTaskStat()?.cpuMs ?? 0)) / 1_000;
 }
 
 /** Registers the resource metrics of a thread: CPU time, event loop delay and the memory of its isolate. */

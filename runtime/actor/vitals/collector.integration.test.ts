@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { test } from 'node:test';
+
+/** Runs statements in a process with a heap of its own, and returns what they print. */
+function run(statements: string): unknown {
+  const program = `import { getHeapStatistics } from 'node:v8';
+import { Collector, compactAfterStart } from ${JSON.stringify(import.meta.resolve('./collector.js'))};
+import { createRecorderMemory, FlightRecorder, readThreadStats } from ${JSON.stringify(import.meta.resolve('./flight-recorder.js'))};
+const hold = (mb) => { globalThis.held = Array.from({ length: mb }, () => new Array(2 ** 17).fill(0)); };
+${statements}`;
+  return JSON.parse(String(execFileSync(process.execPath, ['--expose-gc', '--input-type=module', '-e', program])));
+}
+
+test('the garbage of a large start is collected', () => {
+  const isSmall = run(`hold(100);
+gc();
+hold(0);
+globalThis.setTimeout = (task) => (task(), { unref() {} });
+compactAfterStart();
+console.log(getHeapStatistics().used_heap_size < 32e6);`);
+  assert.equal(isSmall, true);
+});
+
+test('far below its limit, a heap is collected only after it has grown, and at most every two minutes', () => {
+  const collections = run(`const memory = createRecorderMemory();
+const box = new FlightRecorder(memory, [], 1024);
+const collector = new Collector(box, 1024, 0);
+console.log(JSON.stringify([[2, 10], [4, null], [60, null], [61, 20], [62, 30], [63, null]].map(([minute, mb]) => {
+  if (mb !== null) hold(mb);
+  box.recordLiveHeap(0);
+  collector.check(minute * 60_000, () => undefined);
+  return readThreadStats(memory).liveHeapBytes > 0;
+})));`);
+  assert.deepEqual(collections, [true, false, false, true, false, true]);
+});
