@@ -73,17 +73,20 @@ export async function openStore(context: Store['context']): Promise<Store> {
   // Only rpc uses it, but a mistake must stop the node and not just its API.
   if (settings.read_url !== '') parseReadUrl(settings.read_url);
   const database = connect(settings.pool_size);
+  // A session never frees its caches and plans, and those of migrating and loading take megabytes.
+  const opening = connect(BACKGROUND_CONNECTIONS);
   try {
-    await migrate(database, { schema, hasDurableStorage, deadlineMs: clock.monotonicMs() + CONNECT_TIMEOUT_MS, log });
+    await migrate(opening, { schema, hasDurableStorage, deadlineMs: clock.monotonicMs() + CONNECT_TIMEOUT_MS, log });
     const startedMs = clock.monotonicMs();
     const deadlineMs = startedMs + CONNECT_TIMEOUT_MS;
     const relays = relayRulesOf(genesis, config.relaysFrom);
     const proofs = { heights: settings.proof_heights, memoryBytes: settings.proof_memory_mb * 2 ** 20 };
     const chain = new LiveChain(
-      await openChain(database, { genesis, genesisSource, relays, schedule: config, proofs, deadlineMs, log }),
+      await openChain(opening, { genesis, genesisSource, relays, schedule: config, proofs, deadlineMs, log }),
       genesis,
       config,
     );
+    await opening.close();
     const { height } = chain.tip;
     const fields = { height, staged: chain.state.stagedBlocks };
     log.info({ database: database.address, ...fields, took_ms: clock.monotonicMs() - startedMs }, 'chain opened');
@@ -155,7 +158,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
     updateGauges(store);
     return store;
   } catch (error) {
-    await database.close();
+    await Promise.all([opening.close(), database.close()]);
     throw error;
   }
 }
