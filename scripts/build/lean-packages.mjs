@@ -28,6 +28,10 @@ export const leanPackages = {
       importer.includes('@fastify') ? { path, namespace: 'empty' } : undefined,
     );
     onLoad({ filter: /./, namespace: 'empty' }, () => ({ contents: '' }));
+    // Fastify loads its default compilers, with Ajv, although rpc sets its own.
+    onLoad({ filter: /[\\/]@fastify[\\/](ajv|fast-json-stringify)-compiler[\\/]index\.js$/ }, () => ({
+      contents: "module.exports = () => () => { throw new Error('the default schema compilers are not bundled'); };",
+    }));
     // Importing node:http into an ES module reads all its exports. Its WebSocket loads Node's fetch, TLS and HTTP/2.
     onResolve({ filter: /^node:http$/ }, ({ path, kind }) =>
       kind === 'import-statement' ? { path, namespace: 'required' } : undefined,
