@@ -13,7 +13,7 @@ const seen: string[] = [];
 (globalThis as { seen?: string[] }).seen = seen;
 
 /** Runs the script as another thread would. V8 caches by text within a thread, but files are matched by length. */
-function start(): void {
+function start(use?: string): void {
   writeFileSync(
     script,
     `const { basename } = require('node:path'); // ${seen.length}
@@ -21,7 +21,7 @@ seen.push(basename(moduleUrl));
 keepCode();
 `,
   );
-  runCompiled(script);
+  runCompiled(script, use);
 }
 
 function kept(): string {
@@ -42,6 +42,11 @@ describe('the script of an actor', () => {
     start();
     assert.equal(statSync(kept()).ino, ino, 'it is not written again');
     assert.deepEqual(seen, ['actor.cjs', 'actor.cjs']);
+  });
+
+  it('has one code cache for each use', () => {
+    for (const use of ['query', 'status', 'query']) start(use);
+    assert.equal(readdirSync(compiled).length, 2);
   });
 
   it('runs when the code cache is corrupt, and rewrites it', () => {

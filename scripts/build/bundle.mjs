@@ -10,13 +10,14 @@ import { basename, dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { binaryBytea } from './binary-bytea.mjs';
+import { COMMAND_SOURCE, commandPlugins, mainModule } from './command-script.mjs';
 import { leanPackages } from './lean-packages.mjs';
 
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 
 /** Entry points other than actors, by bundle name. */
 const ENTRIES = {
-  main: 'cli/main.ts',
+  commands: 'cli/main.ts',
   'index-worker': 'actors/pocket/persistence/io/history/index-worker.ts',
   'load-worker': 'local-network/load/load-worker.ts',
   'pin-genesis-process': 'config/pin-genesis-process.ts',
@@ -105,6 +106,7 @@ export async function bundleThreads(dist) {
       directory,
       new Map([...actors().map(([name, path]) => [name, entryOf(path)]), ['actors-worker', LIBRARY_WORKER]]),
     ),
+    compileCommands(directory),
   ]);
   const files = stamp(bundles.flatMap(({ outputFiles }) => outputFiles));
   // Running nodes restart their actors from these files, so an edit that does not change them must leave them alone.
@@ -137,23 +139,34 @@ export async function bundleScript(directory, name, source) {
   writeFiles(directory, (await compileScripts(directory, new Map([[name, source]]))).outputFiles);
 }
 
-/** Bundles each source text into a script. One call parses their common modules once. @param sources by name */
-async function compileScripts(directory, sources) {
+function compileCommands(directory) {
+  return compileScripts(directory, new Map([['main', COMMAND_SOURCE]]), commandPlugins(root), mainModule);
+}
+
+/**
+ * Bundles each source text into a script. One call parses their common modules once.
+ * @param sources by name
+ * @param moduleText returns the text of the module that runs a script, given the script's file name
+ */
+async function compileScripts(directory, sources, plugins = [], moduleText = threadModule) {
   const entryPoints = [...sources.keys()].map((name) => ({ in: `written:${name}`, out: name }));
   const options = { ...SCRIPT, outdir: directory, entryPoints };
-  const { metafile, outputFiles } = await bundle(options, [writtenEntries((name) => sources.get(name))]);
-  const modules = outputFiles.filter(({ path }) => path.endsWith('.cjs')).map(moduleOf);
+  const { metafile, outputFiles } = await bundle(options, [writtenEntries((name) => sources.get(name)), ...plugins]);
+  const modules = outputFiles.filter(({ path }) => path.endsWith('.cjs')).map((file) => moduleOf(file, moduleText));
   return { metafile, outputFiles: [...outputFiles, ...modules] };
 }
 
 /** The module that runs a script from the code cache. Its name is the script's without the hash. */
-function moduleOf({ path, text }) {
+function moduleOf({ path, text }, moduleText) {
   const [call] = DYNAMIC_IMPORT.exec(text) ?? [];
   if (call !== undefined) throw new Error(`${path} calls import(), which a cached script cannot do: ${call.trim()}`);
-  const contents = Buffer.from(`import { runCompiled } from './compiled-code.js';
-runCompiled(new URL('./${basename(path)}', import.meta.url));
-`);
-  return { path: path.replace(/-\w+\.cjs$/, '.js'), contents };
+  return { path: path.replace(/-\w+\.cjs$/, '.js'), contents: Buffer.from(moduleText(basename(path))) };
+}
+
+function threadModule(script) {
+  return `import { runCompiled } from './compiled-code.js';
+runCompiled(new URL('./${script}', import.meta.url));
+`;
 }
 
 /** Returns esbuild's metafile and output files, and writes nothing. */

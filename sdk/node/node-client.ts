@@ -1,5 +1,5 @@
 import * as http from 'node:http';
-import * as https from 'node:https';
+import { request as requestHttps } from 'node:https';
 import type { ConnectionOptions } from '../../actors/pocket/api/client/connection.ts';
 import { parseNodeUrl } from '../../actors/pocket/api/client/endpoint.ts';
 import type { Transport } from '../../actors/pocket/api/client/transport.ts';
@@ -59,8 +59,8 @@ export function transportOf(agentOf: (origin: string) => http.Agent | undefined)
   return ({ url, method, headers, body, signal }) =>
     new Promise((resolve, reject) => {
       const target = new URL(url);
-      (target.protocol === 'https:' ? https : http)
-        .request(target, { method, headers, agent: agentOf(target.origin), signal })
+      const request = target.protocol === 'https:' ? requestHttps : http.request;
+      request(target, { method, headers, agent: agentOf(target.origin), signal })
         .on('response', (incoming) =>
           resolve({ status: incoming.statusCode ?? 0, headers: incoming.headers, body: incoming }),
         )

@@ -32,9 +32,10 @@ interface Query<R extends Route> {
   };
   readonly atHeight?: boolean;
   readonly example: string;
-  readonly route: R;
+  /** A function, so that only the query that runs builds its schemas. */
+  readonly route: () => R;
   /** The route to use instead with `--json`. */
-  readonly jsonRoute?: Route;
+  readonly jsonRoute?: () => Route;
   request(argument: string, height: number): RequestOf<R>;
   show(response: ResponseOf<R>): Rows;
 }
@@ -46,7 +47,7 @@ const queryCommands = (): Command[] => [
     name: 'height',
     description: 'Show the latest committed height',
     example: 'height',
-    route: getHeight,
+    route: () => getHeight,
     request: () => undefined,
     show: ({ height }) => [['height', String(height)]],
   }),
@@ -60,7 +61,7 @@ const queryCommands = (): Command[] => [
       read: (text) => String(parseHeightArgument(text)),
     },
     example: 'block 12',
-    route: getBlock,
+    route: () => getBlock,
     request: (argument) => ({ height: parseHeightArgument(argument || undefined) }),
     show: showBlock,
   }),
@@ -69,7 +70,7 @@ const queryCommands = (): Command[] => [
     description: 'Show a committed transaction',
     argument: { name: 'hash', description: '64 hex digits', read: parseHashArgument },
     example: 'tx 6f1d0c8a5a8f4c6f0d5e8f0b7d1c2a3948576a6b5c4d3e2f10a9b8c7d6e5f401',
-    route: getTx,
+    route: () => getTx,
     request: (hash) => ({ hash }),
     show: showTransaction,
   }),
@@ -79,7 +80,7 @@ const queryCommands = (): Command[] => [
     argument: address,
     atHeight: true,
     example: 'account 0554f492a74730076d738a63bf7a4a8e581dbc15 --height 12',
-    route: getAccount,
+    route: () => getAccount,
     request: (text, height) => ({ address: text, height }),
     show: ({ address, coins }) => [
       ['address', address],
@@ -93,8 +94,8 @@ const queryCommands = (): Command[] => [
     atHeight: true,
     example: 'balance 0554f492a74730076d738a63bf7a4a8e581dbc15',
     // A balance can exceed the precision of JSON.parse, so the text output uses the account route's string.
-    route: getAccount,
-    jsonRoute: getBalance,
+    route: () => getAccount,
+    jsonRoute: () => getBalance,
     request: (text, height) => ({ address: text, height }),
     show: ({ coins }) => [['balance', coins[0]?.amount ?? '0']],
   }),
@@ -103,7 +104,7 @@ const queryCommands = (): Command[] => [
     description: 'Show the pool balances and the total of all accounts',
     atHeight: true,
     example: 'supply',
-    route: getSupply,
+    route: () => getSupply,
     request: (_argument, height) => ({ height }),
     show: showSupply,
   }),
@@ -112,7 +113,7 @@ const queryCommands = (): Command[] => [
     description: 'Show the protocol version, the pending upgrade, the features, and the parameters with their owners',
     atHeight: true,
     example: 'params',
-    route: getGovernance,
+    route: () => getGovernance,
     request: (_argument, height) => ({ height }),
     show: formatGovernance,
   }),
@@ -122,7 +123,7 @@ const queryCommands = (): Command[] => [
     argument: { name: 'name', description: 'name of the parameter', read: (text) => text },
     atHeight: true,
     example: 'param message_send_fee --height 12',
-    route: getParam,
+    route: () => getParam,
     request: (name, height) => ({ param_name: name, height }),
     show: ({ parameter_value, height }) => [
       ['value', parameter_value],
@@ -165,13 +166,13 @@ function run<R extends Route>(query: Query<R>, argument: string, flags: QueryFla
   return queryNode(flags, async (client, height) => {
     const request = query.request(argument, height);
     if (flags.json) {
-      const { method, path } = query.jsonRoute ?? query.route;
+      const { method, path } = (query.jsonRoute ?? query.route)();
       const text = await (method === 'GET' ? client.get(path) : client.post(path, request));
       parseAnswer(client.url, text);
       // Print the original text, because parsing would round large numbers.
       return printJsonText(text);
     }
-    const rows = query.show((await client.call(query.route as Route, request as never)) as ResponseOf<R>);
+    const rows = query.show((await client.call(query.route() as Route, request as never)) as ResponseOf<R>);
     const width = Math.max(14, ...rows.map(([name]) => name.length));
     print(rows.map(([name, value]) => `${name.padEnd(width)}  ${value}`));
   });

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import * as http from 'node:http';
-import * as https from 'node:https';
+import { Agent as HttpsAgent, request as requestHttps } from 'node:https';
 import { isIP, type Socket } from 'node:net';
 import * as querystring from 'node:querystring';
 import { connect as connectTls } from 'node:tls';
@@ -39,7 +39,7 @@ export async function openTunnel(proxy: URL, target: URL, { address, ca }: Tunne
 
 /** An agent for `node:http` and `ws` that connects to `target` through its proxy, if any. @throws PROXY_INVALID */
 export function createAgent(target: URL, options: http.AgentOptions & Pick<TunnelOptions, 'ca'> = {}): http.Agent {
-  const agent = new (isSecure(target) ? https : http).Agent(options);
+  const agent = new (isSecure(target) ? HttpsAgent : http.Agent)(options);
   const proxy = proxyFor(target);
   if (proxy === null) return agent;
   return Object.assign(agent, {
@@ -52,7 +52,7 @@ export function createAgent(target: URL, options: http.AgentOptions & Pick<Tunne
 async function requestTunnel(proxy: URL, host: string, port: number, signal: AbortSignal): Promise<Socket> {
   const authority = `${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
   const login = Buffer.from(querystring.unescape(`${proxy.username}:${proxy.password}`)).toString('base64');
-  const request = (isSecure(proxy) ? https : http).request({
+  const request = (isSecure(proxy) ? requestHttps : http.request)({
     method: 'CONNECT',
     host: hostOf(proxy),
     port: portOf(proxy),
