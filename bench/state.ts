@@ -2,19 +2,22 @@
 
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { joinByteList } from '../actors/pocket/chain/encoding/byte-list.ts';
 import { PARAM_SPECS } from '../actors/pocket/chain/governance/parameters.ts';
 import { testServer } from '../actors/pocket/persistence/testing/harness.ts';
 import { keptText } from '../runtime/io/files/testing/kept-text.ts';
 import { measureFullState, stepTable } from './state/full.ts';
+import { ledgerTable, measureLedger } from './state/ledger.ts';
 import { measureMessages, messageTable } from './state/messages.ts';
 import type { NodeReport, NodeTask } from './state/node.ts';
 import { Workload } from './state/workload.ts';
-import { describeMachine, today, writeResult } from './support/measure.ts';
+import { describeMachine, ROOT, today, writeResult } from './support/measure.ts';
 import { choices, parseOptions } from './support/options.ts';
 import { table, whole } from './support/table.ts';
 
-const PARTS = ['messages', 'blocks', 'full'];
+const PARTS = ['messages', 'ledger', 'blocks', 'full'];
 const TRANSFERS = 5_000;
 const WARM_UP_BLOCKS = 6;
 
@@ -25,6 +28,10 @@ const flags = parseOptions({
   blocks: 12,
   /** The size of the full state. */
   bytes: Number(PARAM_SPECS.get('max_state_bytes')!.defaultValue),
+  /** Another built checkout, which `ledger` compares this one with. */
+  against: ROOT,
+  /** The number of measured runs of `ledger`. */
+  runs: 5,
   only: PARTS.join(),
 });
 
@@ -90,7 +97,7 @@ function blockTable(rows: readonly Row[]): string {
   ]);
 }
 
-/** What the three results have in common. */
+/** What the results have in common. */
 function heading(title: string, command: string): string {
   return `# ${title}, ${today()}\n\n\`${command}\` on ${describeMachine()}. See [the method](../README.md#state).`;
 }
@@ -105,6 +112,13 @@ if (parts.includes('messages')) {
     { command, rows },
     `${heading('Message costs', command)}\n\n${messageTable(rows)}`,
   );
+}
+if (parts.includes('ledger')) {
+  const command = `npm run bench -- state --only ledger --against CHECKOUT --runs ${flags.runs}`;
+  const rows = await measureLedger(flags.against, flags.runs);
+  const { version } = JSON.parse(readFileSync(join(flags.against, 'package.json'), 'utf8'));
+  const text = `${heading('The general ledger', command)} The other build is ${version}.\n\n${ledgerTable(rows)}`;
+  writeResult(flags.out, 'state-ledger', { command, against: version, rows }, text);
 }
 if (parts.includes('blocks')) {
   const rows: Row[] = [];
