@@ -12,14 +12,15 @@ const HEIGHTS = [1n, 7n, 14n, 21n, 28n, 31n, 32n, 35n].flatMap((bits) => [2n ** 
 
 const rarely = <T>(value: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>
   fc.oneof({ arbitrary: fc.constant(undefined), weight: 4 }, value);
+const often = <T>(value: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> => fc.oneof(fc.constant(undefined), value);
 const words = (maxLength: number) => fc.integer({ min: 1, max: maxLength }).map((length) => 'a'.repeat(length));
 const transfer = fc.record({
   amount: fc.nat(38).map((digits) => 10n ** BigInt(digits)),
   nonce: words(64),
   networkId: words(32),
   validUntilHeight: fc.constantFrom(0n, ...HEIGHTS),
-  memo: rarely(fc.oneof(words(3), words(200))),
-  maxFee: rarely(fc.constantFrom(1n, 20_000n)),
+  memo: often(fc.oneof(words(3), words(256), fc.constantFrom('8', 'é\\€', 'a'.repeat(127), 'a'.repeat(128)))),
+  maxFee: often(fc.oneof(fc.constantFrom(...HEIGHTS, 2n ** 63n - 1n, 2n ** 63n), fc.bigInt(1n, 2n ** 64n - 1n))),
   error: rarely(fc.constant('insufficient amount')),
 });
 

@@ -1,4 +1,5 @@
 import { SEND, timeAt } from '../schema/fragments.ts';
+import { text } from '../schema/messages.ts';
 import { COLUMNS_WITH_PAYEE, LOADED, unpacked } from '../schema/transaction-pages.ts';
 
 /** The columns of `tx_row`, from those of `block_transaction`. */
@@ -25,25 +26,51 @@ const afterNonce = (offset: number): string => `${afterMessage(offset)} + ${NONC
 const HEIGHT_LENGTH = `case ${[1, 2, 3, 4].map((bytes) => `when until < ${128 ** bytes} then ${bytes}`).join(' ')} else 5 end`;
 
 /**
- * True for a plain transfer that pays no fee for its size and ends with its nonce (tag 18), signature, network ID
- * (tag 34) and last valid height, so that it has no memo or maximum fee. `size` includes the flag of detailed content.
- * Each case makes the offsets of the next safe to read.
+ * Where the memo and the maximum fee would start in a plain transfer that pays no fee for its size: after its nonce (tag
+ * 18), signature, network ID (tag 34) and last valid height. Null for any other transaction. `size` includes the flag of
+ * detailed content. Each case makes the offsets of the next safe to read.
  */
-const IS_USUAL = `case
-    when size > 1024 or ${MESSAGE_LENGTH} > 127 or coalesce(until, 0) = 0 then false
-    when ${byteAt(afterMessage(NONCE_TAG))} <> 18 or ${NONCE_LENGTH} > 127 then false
-    else ${byteAt(afterNonce(NETWORK_TAG))} = 34
-      and start + size = ${afterNonce(NETWORK_TAG + 3 + URL_BYTES)} + ${byteAt(afterNonce(NETWORK_TAG + 1))} + ${HEIGHT_LENGTH} end`;
+const MEMO_START = `case
+    when size > 1024 or ${MESSAGE_LENGTH} > 127 or coalesce(until, 0) = 0 then null
+    when ${byteAt(afterMessage(NONCE_TAG))} <> 18 or ${NONCE_LENGTH} > 127 then null
+    when ${byteAt(afterNonce(NETWORK_TAG))} = 34
+      then ${afterNonce(NETWORK_TAG + 3)} + ${byteAt(afterNonce(NETWORK_TAG + 1))} + ${HEIGHT_LENGTH} end`;
+
+/** Where the memo (tag 50) ends. Null if its length takes two bytes. */
+const FEE_START = `case when memo_start = stop then stop when ${byteAt('memo_start')} <> 50 then memo_start
+    when ${byteAt('memo_start + 1')} < 128 then memo_start + 2 + ${byteAt('memo_start + 1')} end`;
+
+/** A varint of this length fits a bigint. */
+const MAX_FEE_BYTES = 9;
+
+/** True if at most a maximum fee (tag 56) is left. */
+const IS_USUAL = `case when fee_start = stop then true
+    when stop - fee_start <= ${1 + MAX_FEE_BYTES} then ${byteAt('fee_start')} = 56 else false end`;
+
+/** The varint of the maximum fee, from its nth byte on. */
+function maxFeeFrom(n: number): string {
+  const byte = byteAt(`fee_start + ${n}`);
+  if (n === MAX_FEE_BYTES) return `${byte}::bigint`;
+  return `(${byte} & 127) + case when fee_start + ${n + 1} < stop then 128 * (${maxFeeFrom(n + 1)}) else 0 end`;
+}
 
 const RECORDS = `(
     select at, ${recordField(40, 41, 42, 43)} as start, ${recordField(44, 45)} as size,
       case when substr(d.data, at + 33, 5) < '\\x0000000080' then ${recordField(36, 37, 38, 39)} end as until
     from (select generate_series(0, p.items * 46 - 1, 46) as at) r offset 0) r`;
 
+const SLOTS = `
+    select r.*, ${IS_USUAL} as is_usual from (
+      select r.*, ${FEE_START} as fee_start from (
+        select r.*, start + size - ${URL_BYTES} as stop, ${MEMO_START} as memo_start from ${RECORDS} offset 0) r offset 0) r`;
+
 const USUAL_ROWS = `
     select p.height, b.time, until::bigint, p.page * 128 + at / 46, 0, substr(d.data, at + 1, 32),
-      encode(substr(d.data, start + 9, 20), 'hex'), encode(substr(d.data, start + 31, 20), 'hex'), null::bytea, null::text, '', '',
-      null::numeric, encode(substr(d.data, start + 53, ${byteAt('start + 51')}), 'escape')::numeric, b.send_fee
+      encode(substr(d.data, start + 9, 20), 'hex'), encode(substr(d.data, start + 31, 20), 'hex'), null::bytea, null::text, '',
+      case when fee_start = memo_start then ''
+        else ${text('substr(d.data, memo_start + 3, fee_start - memo_start - 2)')} end collate "default",
+      case when fee_start < stop then (${maxFeeFrom(1)})::numeric end,
+      encode(substr(d.data, start + 53, ${byteAt('start + 51')}), 'escape')::numeric, b.send_fee
     from slot where is_usual`;
 
 const OTHER_ROWS = `
@@ -61,5 +88,5 @@ export function transactionRows(blocks: string): string {
       from block where ${blocks} and transactions > 0 offset 0) b
     cross join lateral (select * from block_page where height = b.height and block = b.hash and kind = 0 offset 0) p
     cross join lateral ${LOADED}
-    cross join lateral (with slot as (select r.*, ${IS_USUAL} as is_usual from ${RECORDS}) ${USUAL_ROWS} union all ${OTHER_ROWS}) t`;
+    cross join lateral (with slot as (${SLOTS}) ${USUAL_ROWS} union all ${OTHER_ROWS}) t`;
 }
