@@ -127,6 +127,12 @@ export class BlockLedger {
     this.#state.pools.add(FEES, amount);
   }
 
+  /** Charges the sender of the plain transfer at this index for its recipient's account. */
+  chargeGrowth(index: number, payer: Uint8Array, price: bigint): void {
+    this.#state.accounts.attributeTo(index);
+    payIntoPool(this.#state, FEES, payer, price, { reason: 'state_growth' });
+  }
+
   /**
    * Checks that a transaction is valid at this point of the block. An error makes a block that contains it invalid.
    * @param isReplay its replay key is in the window, or was used earlier in the block

@@ -1,12 +1,14 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import { ABSENT, KeyTable } from '../../../../../wasm/key-table.ts';
 import { viewOf } from '../../../../../wasm/slices.ts';
+import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import type { BalanceList } from '../../../chain/state/balance-list.ts';
 import { ENTRY_BYTES } from '../../../chain/state/state-size.ts';
 import {
   detailOf,
   HEIGHT_BYTES,
+  PARTIES_BYTES,
   type PackedReceipts,
   type ReceiptDetail,
 } from '../../../chain/transactions/receipts.ts';
@@ -110,7 +112,7 @@ export class BatchLedger {
     return { receipts, balances: this.#accounts.changes(), changes: { ...changes, history } };
   }
 
-  /** Applies a valid, funded plain transfer that pays for no new account. Otherwise only returns false. */
+  /** Applies a valid, funded plain transfer. Otherwise only returns false. */
   #tryTransfer(index: number): boolean {
     if (!this.#transferRules.allows(this.#batch, index)) return false;
     if (!this.#batch.allowsFee(index, this.#transferRules.fee)) return false;
@@ -120,15 +122,31 @@ export class BatchLedger {
     const left = accounts.at(sender) - amount - this.#transferRules.fee;
     const recipient = accounts.recipients[index]!;
     const isNew = !accounts.existsAt(recipient);
-    if (left < 0n || (isNew && !this.#general.budget.isFree(ENTRY_BYTES)) || !this.#useKey(index)) return false;
+    if (left < 0n || (isNew && !this.#canCreateAccount(index, left)) || !this.#useKey(index)) return false;
+    accounts.set(sender, left);
     if (isNew) {
-      this.#general.budget.take(ENTRY_BYTES);
+      this.#payForAccount(index);
       accounts.setExistsAt(recipient, true);
     }
-    accounts.set(sender, left);
     accounts.set(recipient, accounts.at(recipient) + amount);
     this.#fastTransfers++;
     return true;
+  }
+
+  /** @param left the sender's balance after the transfer and its fee */
+  #canCreateAccount(index: number, left: bigint): boolean {
+    const { budget } = this.#general;
+    if (!budget.fits(ENTRY_BYTES)) return false;
+    const price = budget.quote(ENTRY_BYTES);
+    return left >= price && this.#batch.allowsFee(index, this.#transferRules.fee + price);
+  }
+
+  #payForAccount(index: number): void {
+    const price = this.#general.budget.quote(ENTRY_BYTES);
+    this.#general.budget.take(ENTRY_BYTES);
+    if (price === 0n) return;
+    const at = index * PARTIES_BYTES;
+    this.#general.chargeGrowth(index, this.#batch.parties.subarray(at, at + ADDRESS_BYTES), price);
   }
 
   /** Applies a transaction if it is valid at this point of the block and its sender can pay for it in full. */

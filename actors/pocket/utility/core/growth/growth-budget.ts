@@ -7,23 +7,20 @@ import type { StateSpace } from '../../../chain/state/state-size.ts';
  */
 export class GrowthBudget {
   readonly #bytePrice: bigint;
-  readonly #isFree: boolean;
   #freeBytes: number;
 
   constructor(space: StateSpace | null) {
     this.#bytePrice = space?.bytePrice ?? 0n;
-    this.#isFree = this.#bytePrice === 0n;
     this.#freeBytes = space?.freeBytes ?? Number.POSITIVE_INFINITY;
   }
 
-  /** True if these bytes fit and cost nothing. */
-  isFree(bytes: number): boolean {
-    return this.#isFree && bytes <= this.#freeBytes;
+  fits(bytes: number): boolean {
+    return bytes <= this.#freeBytes;
   }
 
   /** The price of these bytes in uPOKT. @throws STATE_FULL */
   quote(bytes: number): bigint {
-    if (bytes <= this.#freeBytes) return this.#bytePrice * BigInt(bytes);
+    if (this.fits(bytes)) return this.#bytePrice * BigInt(bytes);
     throw new CodedError(
       'STATE_FULL',
       `The transaction would add ${bytes} bytes to the state, but only ${this.#freeBytes} are left below max_state_bytes. Retry after governance has raised it.`,
