@@ -3,8 +3,10 @@ import { test } from 'node:test';
 import { toArrays } from '../../../../../wasm/slices.ts';
 import { joinByteList, splitByteList } from '../../../chain/encoding/byte-list.ts';
 import { joinHashes } from '../../../chain/encoding/hash-list.ts';
+import type { Message } from '../../../chain/transactions/messages.ts';
 import { transactionHash } from '../../../chain/transactions/transaction.ts';
-import { NETWORK, send, testKey } from '../../testing/fixtures.ts';
+import { editOf } from '../../testing/chain.ts';
+import { NETWORK, send, sendOf, signMessage, testKey } from '../../testing/fixtures.ts';
 import { RecentTransfers } from '../batch/recent-transfers.ts';
 import { DEFER_MS, GossipQueue, MAX_PEER_BYTES, type TakenGossip } from './gossip-queue.ts';
 
@@ -44,6 +46,39 @@ test('other messages, other peers and suspects are not deferred, and a proposal 
   assert.deepEqual(contentOf(queue.takeDue(9, 1)), [a, JUNK, b, c]);
   queue.add(from('suspect', a), 60_000);
   assert.equal(queue.deferred, 1);
+});
+
+test('self-funded messages overtake deferred transfers, and any other message releases them first', () => {
+  const signer = alice.address;
+  const signed = (message: Message) => Uint8Array.from(signMessage(message, alice));
+  const batchWith = (last: Message) =>
+    signed({ type: 'utility.MessageBatch', signer, messages: [sendOf(alice, signer), last] } as Message);
+  const delegation = signed({ type: 'utility.MessageStakeDelegate', validator: signer, amount: 1n, signer });
+  const batch = batchWith(sendOf(alice, signer));
+  const filled = (): GossipQueue => {
+    const queue = new GossipQueue(NETWORK, new RecentTransfers());
+    for (const list of [[a], [b, delegation, c], [], [batch]]) queue.add(from('one', ...list), 0);
+    queue.checkInvariants();
+    return queue;
+  };
+
+  const replica = filled();
+  assert.deepEqual(contentOf(replica.takeDue(9, 0)), [delegation, batch]);
+  assert.equal(replica.deferred, 3);
+  replica.add(from('one', delegation), DEFER_MS);
+  assert.deepEqual(contentOf(replica.takeDue(9, DEFER_MS)), [a, b, c, delegation], 'due transfers keep their turn');
+
+  const leader = filled();
+  assert.deepEqual(contentOf(leader.takeDeferred(9, 0)), [a, b, c]);
+  assert.deepEqual(contentOf(leader.takeDue(9, 0)), [delegation, batch]);
+
+  for (const dependent of [signed(editOf(alice, 1n)), batchWith(editOf(alice, 1n))]) {
+    const queue = filled();
+    queue.add(from('one', d, dependent), 0);
+    queue.add(from('one', batch), 0);
+    assert.deepEqual(contentOf(queue.takeDue(9, 0)), [delegation, batch, a, b, c, d, dependent, batch]);
+    assert.ok(queue.isEmpty);
+  }
 });
 
 test('a flood displaces only its own transactions, and other peers keep their turn', () => {

@@ -1,12 +1,13 @@
 import { invariant } from '../../../../../runtime/errors.ts';
 import { ABSENT, fitted, KeyTable } from '../../../../../wasm/key-table.ts';
-import { concatBytes, type Slices } from '../../../../../wasm/slices.ts';
-import { type ByteList, LENGTH_BYTES, splitByteList } from '../../../chain/encoding/byte-list.ts';
+import { concatBytes, type Slices, sliceAt } from '../../../../../wasm/slices.ts';
+import { type ByteList, joinByteList, LENGTH_BYTES, splitByteList } from '../../../chain/encoding/byte-list.ts';
 import type { HashList } from '../../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { RecentHashes } from '../batch/recent-hashes.ts';
 import type { RecentTransfers } from '../batch/recent-transfers.ts';
 import { TransactionBatch } from '../batch/transaction-batch.ts';
+import { canOvertakeTransfers } from './overtaking.ts';
 
 /** How long a validator's transfers wait to turn up in a block: four block intervals. */
 export const DEFER_MS = 2_000;
@@ -37,12 +38,14 @@ interface Received extends Omit<Gossip, 'transactions'> {
   readonly transactions: Slices;
   /** Null unless it is deferred. */
   readonly hashes: HashList | null;
+  /** True if it was put before deferred batches. */
+  readonly hasOvertaken: boolean;
   readonly weight: number;
   dueMs: number;
 }
 
 interface PeerQueue {
-  /** Oldest first. */
+  /** Oldest first, apart from those that have overtaken. */
   readonly batches: Received[];
   weight: number;
 }
@@ -50,8 +53,8 @@ interface PeerQueue {
 /**
  * Gossip that is not yet validated. Most transfers from validators turn up in a block, where they are verified in any
  * case, so they are deferred: they leave the queue when they are committed, when this node proposes, or after DEFER_MS.
- * Everything else is due at once. Peers are served in turn, and a peer that sends too much loses only its own oldest
- * batches.
+ * Everything else is due at once. It overtakes them if it can, and otherwise makes them due too. Peers are served in
+ * turn, and a peer that sends too much loses only its own oldest batches.
  */
 export class GossipQueue {
   readonly #networkId: string;
@@ -85,17 +88,25 @@ export class GossipQueue {
   /** Queues a copy of a batch. Returns the number of transactions that were dropped to make room. */
   add({ transactions: list, peerId, isForwarded }: Gossip, nowMs: number): number {
     const transactions = splitByteList(new Uint8Array(list));
+    if (transactions.starts.length === 0) return 0;
     const queue = this.#peers.get(peerId) ?? { batches: [], weight: 0 };
     this.#peers.set(peerId, queue);
     const isTrusted = isForwarded && (this.#suspects.get(peerId) ?? 0) <= nowMs;
-    const hashes = isTrusted && queue.weight < MAX_PEER_BYTES / 2 ? this.#defer(transactions) : null;
-    const isDeferred = hashes !== null;
-    // A transaction may depend on the transfers before it.
-    if (!isDeferred) makeDue(queue);
-    const weight = BATCH_OVERHEAD_BYTES + Math.max(list.length, transactions.starts.length * MIN_TRANSACTION_BYTES);
-    queue.batches.push({ peerId, isForwarded, transactions, hashes, weight, dueMs: isDeferred ? nowMs + DEFER_MS : 0 });
-    queue.weight += weight;
-    this.#weight += weight;
+    const batch = isTrusted && queue.weight < MAX_PEER_BYTES / 2 ? this.#readDeferrable(transactions) : null;
+    const due = { peerId, isForwarded, transactions, hashes: null, hasOvertaken: false, dueMs: 0 };
+    if (batch === null) {
+      // A transaction may depend on the transfers before it.
+      makeDue(queue);
+      this.#insert(queue, due);
+    } else {
+      if (batch.others.length > 0) {
+        const others = splitByteList(joinByteList(batch.others.map((index) => sliceAt(transactions, index))));
+        const at = queue.batches.findLastIndex(({ dueMs }) => dueMs <= nowMs) + 1;
+        this.#insert(queue, { ...due, transactions: others, hasOvertaken: true }, at);
+      }
+      if (batch.others.length < batch.count)
+        this.#insert(queue, { ...due, hashes: this.#defer(batch), dueMs: nowMs + DEFER_MS });
+    }
     let dropped = 0;
     while (queue.weight > MAX_PEER_BYTES) dropped += this.#dropOldest(queue);
     while (this.#weight > MAX_BYTES) dropped += this.#dropOldest(this.#longest());
@@ -124,12 +135,15 @@ export class GossipQueue {
 
   /** Takes whole batches that are due, until they hold `limit` transactions. */
   takeDue(limit: number, nowMs: number): TakenGossip {
-    return this.#take(limit, ({ dueMs }) => dueMs <= nowMs);
+    return this.#take(limit, ([first]) => (first!.dueMs <= nowMs ? first : undefined));
   }
 
   /** Like `takeDue`, for a proposal: takes deferred batches of any age, and none that could delay it more. */
   takeDeferred(limit: number, nowMs: number): TakenGossip {
-    return this.#take(limit, ({ hashes, peerId }) => hashes !== null && (this.#suspects.get(peerId) ?? 0) <= nowMs);
+    return this.#take(limit, (batches) => {
+      const next = batches.find(({ hasOvertaken }) => !hasOvertaken);
+      return next?.hashes && (this.#suspects.get(next.peerId) ?? 0) <= nowMs ? next : undefined;
+    });
   }
 
   /** For tests, because it visits every batch. */
@@ -144,15 +158,25 @@ export class GossipQueue {
     invariant(!this.isEmpty || this.deferred === 0, 'an empty queue defers nothing');
   }
 
-  #take(limit: number, isWanted: (batch: Received) => boolean): TakenGossip {
+  #insert(queue: PeerQueue, batch: Omit<Received, 'weight'>, at = queue.batches.length): void {
+    const { bytes, starts } = batch.transactions;
+    const weight = BATCH_OVERHEAD_BYTES + Math.max(bytes.length, starts.length * MIN_TRANSACTION_BYTES);
+    queue.batches.splice(at, 0, { ...batch, weight });
+    queue.weight += weight;
+    this.#weight += weight;
+  }
+
+  /** @param pick returns the next of a peer's batches to take, if any */
+  #take(limit: number, pick: (batches: readonly Received[]) => Received | undefined): TakenGossip {
     const lists: ByteList[] = [];
     const sources: TakenGossip['sources'] = [];
     let taken = 0;
     // A peer that is served moves to the end of the map, so the loop comes to it again.
     for (const [peerId, queue] of this.#peers) {
       if (taken >= limit) break;
-      if (!isWanted(queue.batches[0]!)) continue;
-      const batch = this.#shift(queue);
+      const batch = pick(queue.batches);
+      if (batch === undefined) continue;
+      this.#remove(queue, batch);
       if (this.#peers.delete(peerId)) this.#peers.set(peerId, queue);
       const count = this.#takeLive(batch, lists);
       sources.push({ peerId, isForwarded: batch.isForwarded, count });
@@ -162,8 +186,8 @@ export class GossipQueue {
   }
 
   /**
-   * Appends a batch to `lists`, without the deferred transfers that were committed or taken from another batch. Returns
-   * the number of transactions that it appended.
+   * Appends a batch to `lists`. Of a deferred one, those are only the transfers that were neither committed nor taken
+   * from another batch. Returns the number of transactions that it appended.
    */
   #takeLive({ transactions: { bytes, starts, ends }, hashes }: Received, lists: ByteList[]): number {
     let count = starts.length;
@@ -179,15 +203,19 @@ export class GossipQueue {
     return count;
   }
 
-  /** Returns the hashes. Defers nothing and returns null unless all are plain transfers. */
-  #defer(transactions: Slices): HashList | null {
+  /** Null unless each is a plain transfer or can overtake one. */
+  #readDeferrable(transactions: Slices): TransactionBatch | null {
     if (transactions.bytes.length < transactions.starts.length * MIN_TRANSACTION_BYTES) return null;
     const batch = new TransactionBatch(transactions, this.#networkId, this.#recent);
-    if (batch.others.length > 0) return null;
+    return batch.others.every((index) => canOvertakeTransfers(sliceAt(transactions, index))) ? batch : null;
+  }
+
+  /** Defers the plain transfers, and returns the hashes of all transactions. */
+  #defer(batch: TransactionBatch): HashList {
     const { hashes } = batch.hash();
     batch.keepIn(this.#recent);
-    for (let index = 0; index < transactions.starts.length; index++) {
-      if (this.#committed.has(hashes, index)) continue;
+    for (let index = 0; index < batch.count; index++) {
+      if (!batch.isPlain(index) || this.#committed.has(hashes, index)) continue;
       const known = this.#deferred.size;
       const entry = this.#deferred.add(hashes, index * HASH_BYTES);
       if (entry >= this.#copies.length) this.#copies = fitted(this.#copies, this.#deferred.capacity);
@@ -202,7 +230,7 @@ export class GossipQueue {
 
   /** A transfer that another peer has also delivered stays. */
   #dropOldest(queue: PeerQueue): number {
-    const { transactions, hashes } = this.#shift(queue);
+    const { transactions, hashes } = this.#remove(queue, queue.batches[0]!);
     for (let at = 0; hashes !== null && at < hashes.length; at += HASH_BYTES) {
       const entry = this.#deferred.find(hashes, at);
       if (entry !== ABSENT && --this.#copies[entry]! === 0) this.#deferred.deleteEntry(entry);
@@ -210,8 +238,8 @@ export class GossipQueue {
     return transactions.starts.length;
   }
 
-  #shift(queue: PeerQueue): Received {
-    const batch = queue.batches.shift()!;
+  #remove(queue: PeerQueue, batch: Received): Received {
+    queue.batches.splice(queue.batches.indexOf(batch), 1);
     queue.weight -= batch.weight;
     this.#weight -= batch.weight;
     if (queue.batches.length === 0) this.#peers.delete(batch.peerId);
