@@ -1,7 +1,7 @@
 import { create, type DescField, type DescMessage, ScalarType } from '@bufbuild/protobuf';
 
-/** The field encodings that the fast path supports: those used by transfers and blocks. */
-type WireKind = 'uint32' | 'int32' | 'uint64' | 'int64' | 'string' | 'bytes' | 'message';
+/** The field encodings that the fast path supports: those used by transactions, blocks and the state. */
+type WireKind = 'bool' | 'uint32' | 'int32' | 'uint64' | 'int64' | 'string' | 'bytes' | 'message';
 
 export interface WireField {
   /** The tag byte: field number and wire type. */
@@ -29,6 +29,7 @@ export interface WireLayout {
 }
 
 const KINDS: { readonly [type in ScalarType]?: WireKind } = {
+  [ScalarType.BOOL]: 'bool',
   [ScalarType.UINT32]: 'uint32',
   [ScalarType.INT32]: 'int32',
   [ScalarType.UINT64]: 'uint64',
@@ -74,7 +75,7 @@ function fieldOf(field: DescField): WireField | null {
       layout && { tag: (field.number << 3) | 2, name: field.localName, kind: 'message', isList, layout, lastText: '' }
     );
   }
-  const kind = field.fieldKind === 'scalar' || isList ? KINDS[field.scalar ?? ScalarType.BOOL] : undefined;
+  const kind = (field.fieldKind === 'scalar' || isList) && field.scalar && KINDS[field.scalar];
   if (!kind) return null;
   const isDelimited = kind === 'string' || kind === 'bytes';
   // Numbers of a list are packed.

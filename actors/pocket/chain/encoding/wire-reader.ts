@@ -82,6 +82,9 @@ class Reader {
   /** A default value is left out, so it must not be written. */
   #single(field: WireField, end: number): unknown {
     switch (field.kind) {
+      case 'bool':
+        if (this.#varint() !== 1) throw GIVE_UP;
+        return true;
       case 'uint32':
       case 'int32': {
         const value = Number(this.#varint());

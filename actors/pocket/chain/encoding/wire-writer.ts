@@ -11,6 +11,8 @@ const room = new Uint8Array(ROOM_BYTES);
 
 /** The largest integer that a number holds exactly. */
 const MAX_EXACT = BigInt(Number.MAX_SAFE_INTEGER);
+/** The only negative number in use: a height that an actor does not have. */
+const MINUS_ONE = Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1);
 
 /**
  * Writes the canonical encoding many times faster than the general encoder. Returns null for what that encoder must
@@ -56,7 +58,8 @@ function writeMessage(layout: WireLayout, message: Readonly<Record<string, unkno
 }
 
 function isDefault(value: unknown): boolean {
-  return value === 0 || value === 0n || value === '' || (value instanceof Uint8Array && value.length === 0);
+  if (typeof value === 'object') return value instanceof Uint8Array && value.length === 0;
+  return value === 0 || value === 0n || value === '' || value === false;
 }
 
 function writeField(field: WireField, value: unknown, end: number): number {
@@ -68,12 +71,16 @@ function writeField(field: WireField, value: unknown, end: number): number {
 
 function writeValue({ kind, layout }: WireField, value: unknown, end: number): number {
   switch (kind) {
+    case 'bool':
+      if (value !== true) throw GIVE_UP;
+      return writeNumber(1, 1, end);
     case 'uint32':
     case 'int32':
       if (typeof value !== 'number' || !Number.isInteger(value)) throw GIVE_UP;
       return writeNumber(value, kind === 'int32' ? 0x7fff_ffff : 0xffff_ffff, end);
     case 'uint64':
     case 'int64':
+      if (kind === 'int64' && value === -1n) return writeBytes(MINUS_ONE, end);
       if (typeof value !== 'bigint' || value > MAX_EXACT) throw GIVE_UP;
       return writeNumber(Number(value), Number.MAX_SAFE_INTEGER, end);
     case 'message':
@@ -82,14 +89,17 @@ function writeValue({ kind, layout }: WireField, value: unknown, end: number): n
     case 'string':
       if (typeof value !== 'string') throw GIVE_UP;
       return writeLength(writeText(value, end), end);
-    case 'bytes': {
+    case 'bytes':
       if (!(value instanceof Uint8Array)) throw GIVE_UP;
-      const at = end - value.length;
-      if (at < 0) throw GIVE_UP;
-      room.set(value, at);
-      return writeLength(at, end);
-    }
+      return writeLength(writeBytes(value, end), end);
   }
+}
+
+function writeBytes(bytes: Uint8Array, end: number): number {
+  const at = end - bytes.length;
+  if (at < 0) throw GIVE_UP;
+  room.set(bytes, at);
+  return at;
 }
 
 function writeText(text: string, end: number): number {

@@ -11,7 +11,7 @@ import {
   TimeoutCertificateSchema,
 } from '../gen/consensus_pb.ts';
 import { MessageDoubleSignSchema, MessageSendSchema, MessageStakeSchema } from '../gen/message_pb.ts';
-import { AccountSchema, ActorSchema, ValidatorSetSchema } from '../gen/state_pb.ts';
+import { AccountSchema, ActorSchema, ClaimSchema, ValidatorSetSchema } from '../gen/state_pb.ts';
 import { TransactionSchema } from '../gen/transaction_pb.ts';
 import { readCanonical } from './wire-reader.ts';
 import { writeCanonical } from './wire-writer.ts';
@@ -32,6 +32,7 @@ const SCHEMAS: readonly DescMessage[] = [
   AccountSchema,
   ActorSchema,
   ValidatorSetSchema,
+  ClaimSchema,
 ];
 
 const ascii = fc.string({ maxLength: 70 });
@@ -39,6 +40,7 @@ const bytes = fc.uint8Array({ maxLength: 150 });
 /** Values at which the encoded length of a number changes, plus random numbers. */
 const edges = [0n, 1n, 127n, 128n, 16_383n, 2n ** 32n - 1n, 2n ** 49n - 1n, 2n ** 49n, 2n ** 53n, 2n ** 63n - 1n];
 const SCALARS: { readonly [type in ScalarType]?: fc.Arbitrary<unknown> } = {
+  [ScalarType.BOOL]: fc.boolean(),
   [ScalarType.UINT32]: fc.oneof(fc.nat(300), fc.integer({ min: 0, max: 0xffff_ffff })),
   [ScalarType.INT32]: fc.oneof(fc.nat(300), fc.integer()),
   [ScalarType.UINT64]: fc.oneof(fc.constantFrom(...edges, 2n ** 64n - 1n), fc.bigInt({ min: 0n, max: 2n ** 64n - 1n })),
