@@ -204,7 +204,7 @@ export class ChainState {
     try {
       const relays = buildRelayLayer(changes);
       const { rules } = this.#relays;
-      const values = [...(rules === null ? [] : valueRows(changes.values, rules)), ...replay.rows];
+      const values = [...(rules === null ? [] : valueRows(changes.values, relays, rules)), ...replay.rows];
       const validators = parent.validators.after(changes, params);
       const header = completeHeader(block.header, {
         height,
@@ -230,8 +230,8 @@ export class ChainState {
         relays,
         values,
         replayGroups: replay.groups,
-        openedPositions: [...relays.records.delegator.values()].flatMap((one) =>
-          one === null ? [] : openedPositions(one, before.record('delegator', one.address)),
+        openedPositions: [...relays.records.delegator].flatMap(([key, one]) =>
+          one === null ? [] : openedPositions(one, before.record('delegator', key)),
         ),
       };
     } catch (error) {
@@ -272,7 +272,7 @@ export class ChainState {
     const { ibc } = this.#branchIndex(hash) ?? this.#index;
     return {
       actor: (key) => (key.type === ACTOR_VALIDATOR ? validators.get(key.address) : branch.actor(key)),
-      record: (tree, key) => branch.record(tree, key),
+      record: (tree, key) => branch.recordByHex(tree, key),
       ibcBytes: (key) => ibc.bytesOf(key, tries),
     };
   }

@@ -1,4 +1,3 @@
-import { fromHex } from '../../chain/encoding/hex.ts';
 import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 import type { GenesisLists } from '../../chain/genesis/genesis.ts';
 import type { IbcChange } from '../../chain/ibc/entries.ts';
@@ -17,7 +16,7 @@ import type { KeyGroup } from './replay-window.ts';
 /** The entries in a block's parent. */
 export interface ParentEntries {
   actor(key: ActorKey): Actor | undefined;
-  record<T extends RecordTree>(tree: T, key: Uint8Array): RecordTypes[T] | undefined;
+  record<T extends RecordTree>(tree: T, hexKey: string): RecordTypes[T] | undefined;
   ibcBytes(change: IbcChange): number;
 }
 
@@ -62,9 +61,7 @@ export function growthOf(
   const added = sizeOfActors(actors) + sizeOfRecords(records) + sizeOfIbc(ibc) + sizeOfReplayKeys(replayGroups);
   const replaced =
     sum([...actors, ...removedActors], (key) => actorBytes(before.actor(key))) +
-    sum(RECORD_TREES, (tree) =>
-      sum(records[tree].keys(), (key) => recordBytes(tree, before.record(tree, fromHex(key)))),
-    ) +
+    sum(RECORD_TREES, (tree) => sum(records[tree].keys(), (key) => recordBytes(tree, before.record(tree, key)))) +
     sum(ibc, (change) => before.ibcBytes(change));
   return added - replaced;
 }

@@ -14,8 +14,8 @@ import { Statement } from './sql/statement.ts';
 import { requireStoredChain } from './stored-tip.ts';
 import { removeActor, tablesOf } from './write-block.ts';
 
-/** A larger commit is split into several statements. */
-const STATEMENT = { bodyBytes: 16_000_000, rows: 2_000 };
+/** A larger commit is split into several statements. Above `blockRows` for each block, COPY saves more than they cost. */
+const STATEMENT = { bodyBytes: 16_000_000, rows: 2_000, blockRows: 400 };
 /** A concurrent commit of that height, or a session that lost its tables or statements. The transaction tells which. */
 const UNEXPECTED_DATABASE = ['23505', '42P01', '26000', '42P05'];
 
@@ -41,11 +41,11 @@ export async function commitBlocks(
   const rows = countRows(tables);
   const bytes = decided.reduce((sum, { block, isSaved }) => sum + (isSaved ? 0 : block.body.length), 0);
   const isSimple =
-    rows <= STATEMENT.rows &&
+    rows <= Math.min(STATEMENT.rows, STATEMENT.blockRows * decided.length) &&
     bytes <= STATEMENT.bodyBytes &&
     decided.every(({ block }) => block.changes.removedActors.length === 0);
   const isDone = isSimple && (await database.write(deadlineMs, (sql) => commitAtOnce(sql, decided, tables)));
-  const written = isDone ? rows : await database.transaction(deadlineMs, (tx) => commitInSteps(tx, decided));
+  const written = isDone ? rows : await database.transaction(deadlineMs, (tx) => commitInSteps(tx, decided, tables));
   return { rows: written, hasAddresses: queuesAddresses(tables) };
 }
 
@@ -74,7 +74,11 @@ async function commitAtOnce(
   }
 }
 
-async function commitInSteps(tx: Transaction, decided: readonly DecidedBlock[]): Promise<number> {
+async function commitInSteps(
+  tx: Transaction,
+  decided: readonly DecidedBlock[],
+  allTables: readonly TableRows[],
+): Promise<number> {
   const { height, parentHash } = decided[0]!.block.header;
   const last = decided.at(-1)!.block.header.height;
   // Waits for a commit of an earlier incarnation still in progress. A lock on `block` would also wait for pruning.
@@ -83,12 +87,14 @@ async function commitInSteps(tx: Transaction, decided: readonly DecidedBlock[]):
   const fresh: DecidedBlock[] = [];
   for (const one of decided) if (fresh.length > 0 || !(await isStored(tx, one.block))) fresh.push(one);
   if (fresh.length === 0) return 0;
-  for (const { block } of fresh) {
+  for (const { block, isSaved } of fresh) {
+    // A proposal and its pages are written and deleted together.
+    if (isSaved && (await tx()`select from proposal where hash = ${block.hash}`).length > 0) continue;
     const statement = new Statement();
     addBlockPages(statement, [contentOf(block)]);
     await statement.run(tx());
   }
-  const tables = tablesOf(fresh);
+  const tables = fresh.length === decided.length ? allTables : tablesOf(fresh);
   await insertRows(tx, tables);
   const removed = fresh.flatMap(({ block }) => block.changes.removedActors.map((key) => ({ key, block })));
   for (const { key, block } of removed) await removeActor(tx, block.header.height, key);

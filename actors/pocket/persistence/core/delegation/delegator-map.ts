@@ -38,5 +38,5 @@ export class DelegatorMap {
 }
 
 function unpack(packed: string): Delegator {
-  return decodeDelegator(new Uint8Array(Buffer.from(packed, 'latin1')));
+  return decodeDelegator(Buffer.from(packed, 'latin1'));
 }

@@ -169,18 +169,13 @@ export class RelayView {
 
 /** The number of servicers in the claim's session, or 0 if the claimant is not one of them. */
 function countSeats(seating: Seating | undefined, id: ClaimId): number {
-  const servicers = seatedFor(seating, ACTOR_SERVICER, id);
+  const servicers = seating?.seatedFor(ACTOR_SERVICER, id) ?? [];
   return servicers.some((one) => equalBytes(one, id.servicer)) ? servicers.length : 0;
 }
 
 function canReport(seating: Seating | undefined, id: ReportId): boolean {
-  const fishermen = seatedFor(seating, ACTOR_FISHERMAN, id);
+  const fishermen = seating?.seatedFor(ACTOR_FISHERMAN, id) ?? [];
   return fishermen.some((one) => equalBytes(one, id.fisherman)) && countSeats(seating, id) > 0;
-}
-
-function seatedFor(seating: Seating | undefined, type: number, { application, service }: ClaimId): Uint8Array[] {
-  const actor = seating?.application(application, service);
-  return actor === undefined ? [] : seating!.seated(type, actor, service);
 }
 
 /** The values that exist, each once. The state holds one object per key. */

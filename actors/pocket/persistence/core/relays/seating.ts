@@ -4,6 +4,7 @@ import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
 import { applicationSessionId, assignSeats, rankServicers } from '../../../chain/relays/session.ts';
 import { sessionRules } from '../../../chain/relays/session-rules.ts';
 import { ACTOR_APP, ACTOR_FISHERMAN, type Actor, termAt } from '../../../chain/state/actor.ts';
+import type { ClaimId } from '../../../chain/state/claim.ts';
 import { listsAddress } from '../../../chain/state/param-value.ts';
 import type { SessionStart } from '../../../chain/state/session-start.ts';
 import type { BranchState } from './branch-state.ts';
@@ -16,6 +17,8 @@ export class Seating {
   readonly #rules: RelayRules;
   /** By actor type. */
   readonly #known = new Map<number, Lines>();
+  /** The results of `seatedFor`. All servicers of a session claim at about the same height. */
+  readonly #seats = new Map<string, readonly Uint8Array[]>();
 
   /** @param network the network's rules at any height */
   constructor(state: BranchState, start: SessionStart, network: RelayRules) {
@@ -39,6 +42,17 @@ export class Seating {
     const near = geoZone === undefined ? undefined : lines.get(lineName(service, geoZone));
     const seats = type === ACTOR_FISHERMAN ? this.#rules.fishermenPerSession : this.#rules.servicersPerSession;
     return assignSeats(line, applicationSessionId(this.#start, service, application), seats, near);
+  }
+
+  /** Like `seated`, by the application's address. Empty if it was not staked for the service. */
+  seatedFor(type: number, { application, service }: ClaimId): readonly Uint8Array[] {
+    const name = `${type}/${toHex(application)}/${service}`;
+    const known = this.#seats.get(name);
+    if (known !== undefined) return known;
+    const actor = this.application(application, service);
+    const seats = actor === undefined ? [] : this.seated(type, actor, service);
+    this.#seats.set(name, seats);
+    return seats;
   }
 
   /** What each fisherman samples. It reads all applications, once per session, so no block may depend on it. */

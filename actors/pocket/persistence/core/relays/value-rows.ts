@@ -1,3 +1,4 @@
+import { toHex } from '../../../chain/encoding/hex.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
 import { sessionRules } from '../../../chain/relays/session-rules.ts';
 import { sessionWindows } from '../../../chain/relays/windows.ts';
@@ -5,6 +6,7 @@ import { isRecordTree, locateRecord, RECORD_KINDS, type RecordTree } from '../..
 import { decodeReplayGroup, replayGroupKey } from '../../../chain/state/replay-group.ts';
 import { decodeSessionStart, sessionKey } from '../../../chain/state/session-start.ts';
 import type { ValueChange } from '../../protocol.ts';
+import type { RelayLayer } from './layer.ts';
 
 /** The expiry height of a value that stays until a block replaces or removes it: the maximum of a bigint column. */
 const NEVER = 2n ** 63n - 1n;
@@ -51,7 +53,20 @@ export function removalRows(values: readonly ValueChange[], height: bigint): Val
   );
 }
 
-/** The rows that a block inserts. */
-export function valueRows(values: readonly ValueChange[], rules: RelayRules): ValueRow[] {
-  return values.flatMap(({ tree, value }) => (tree === 'params' || value === null ? [] : valueRow(tree, value, rules)));
+/** The rows that a block inserts. @param layer has the same values, decoded */
+export function valueRows(values: readonly ValueChange[], layer: RelayLayer, rules: RelayRules): ValueRow[] {
+  const rows: ValueRow[] = [];
+  for (const { tree, key, value } of values) {
+    if (tree === 'params' || value === null) continue;
+    rows.push(
+      isRecordTree(tree)
+        ? { tree, key, value, goneHeight: goneHeightIn(layer, tree, key) }
+        : valueRow(tree, value, rules),
+    );
+  }
+  return rows;
+}
+
+function goneHeightIn<T extends RecordTree>({ records }: RelayLayer, tree: T, key: Uint8Array): bigint {
+  return RECORD_KINDS[tree].goneHeight?.(records[tree].get(toHex(key))!) ?? NEVER;
 }

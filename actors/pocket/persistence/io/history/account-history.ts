@@ -58,7 +58,11 @@ function addressesToQueue({ receipts, balances, changes: { history } }: Executed
   const slashed = history.balanceChanges.filter(({ burned }) => burned > 0n).map(({ address }) => fromHex(address));
   return [
     history.newAddresses,
-    ...receipts.details.flatMap((one) => [one.recipient, ...thirdPartiesOf(one)]),
+    ...receipts.details.map(({ recipient }) => recipient).filter(({ length }) => length > 0),
+    // The ledger has read the accounts of a batch's payees, so the new ones are listed above.
+    ...receipts.details
+      .filter(({ error, messageType }) => error !== '' && messageType !== 'utility.MessageBatch')
+      .flatMap(thirdPartiesOf),
     ...slashed,
   ];
 }

@@ -1,3 +1,4 @@
+import { viewOf } from '../../../../../wasm/slices.ts';
 import type { Transaction } from '../database.ts';
 import { copyIn } from './copy-stream.ts';
 
@@ -24,6 +25,7 @@ let spare: Buffer | null = null;
 /** Rows in the binary COPY format. */
 class RowWriter {
   #buffer: Buffer = spare ?? Buffer.allocUnsafe(FIRST_BYTES);
+  #view = viewOf(this.#buffer);
   #length = 0;
 
   constructor() {
@@ -59,11 +61,13 @@ class RowWriter {
 
   #value(type: ColumnType, value: ColumnValue): void {
     // The length precedes the content. -1 means null.
-    this.#int32(-1);
+    this.#reserve(4);
+    this.#view.setInt32(this.#length, -1);
+    this.#length += 4;
     if (value === null) return;
     const start = this.#length;
     this.#content(type, value);
-    this.#buffer.writeInt32BE(this.#length - start, start - 4);
+    this.#view.setInt32(start - 4, this.#length - start);
   }
 
   #content(type: ColumnType, value: NonNullable<ColumnValue>): void {
@@ -78,6 +82,7 @@ class RowWriter {
   }
 
   #text(value: string): void {
+    if (value === '') return;
     // A UTF-16 code unit takes at most three bytes in UTF-8.
     this.#reserve(3 * value.length);
     this.#length += this.#buffer.write(value, this.#length);
@@ -118,7 +123,9 @@ class RowWriter {
 
   #int64(value: bigint): void {
     this.#reserve(8);
-    this.#length = this.#buffer.writeBigInt64BE(value, this.#length);
+    if (BigInt.asIntN(64, value) !== value) throw new RangeError(`${value} does not fit a bigint column`);
+    this.#view.setBigInt64(this.#length, value);
+    this.#length += 8;
   }
 
   #reserve(bytes: number): void {
@@ -126,6 +133,7 @@ class RowWriter {
     const larger = Buffer.allocUnsafe(Math.max(this.#buffer.length * 2, this.#length + bytes));
     this.#buffer.copy(larger, 0, 0, this.#length);
     this.#buffer = larger;
+    this.#view = viewOf(larger);
   }
 }
 
