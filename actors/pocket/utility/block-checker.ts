@@ -25,6 +25,7 @@ export class BlockChecker {
   /** @throws CodedError BLOCK_INVALID */
   async check(transactions: Slices): Promise<TransactionBatch> {
     const batch = await this.#verifier.hash(transactions, this.#mempool.store.recent);
+    this.#mempool.store.shareDecodings(batch);
     await this.#verifier.decode(batch, (_, error) => {
       throw asBlockInvalid(error);
     });
@@ -47,14 +48,11 @@ export class BlockChecker {
     }
   }
 
-  /** Also takes over the mempool's decodings, which have the results of evidence and relay proofs. */
   #findUnverified(batch: TransactionBatch): number[] {
     const { store } = this.#mempool;
     const unknown: number[] = [];
     for (let index = 0; index < batch.count; index++) {
-      const entry = store.findExactly(batch, index);
-      if (entry !== ABSENT && !batch.isPlain(index)) batch.adopt(index, store.other(entry)!);
-      if (entry === ABSENT) unknown.push(index);
+      if (store.findExactly(batch, index) === ABSENT) unknown.push(index);
     }
     return unknown;
   }

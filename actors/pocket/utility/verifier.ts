@@ -16,8 +16,8 @@ import { offenceOf } from '../chain/transactions/messages.ts';
 import { RecentHashes } from './core/batch/recent-hashes.ts';
 import type { RecentTransfers } from './core/batch/recent-transfers.ts';
 import { TransactionBatch } from './core/batch/transaction-batch.ts';
+import { RecordBatch } from './core/relays/proof-records.ts';
 import type { RelayOverlay } from './core/relays/relay-overlay.ts';
-import { preverifyRecord } from './core/relays/submissions.ts';
 import type { LedgerRules } from './core/rules.ts';
 import type { UtilityMetrics } from './metrics.ts';
 
@@ -27,6 +27,8 @@ const SLICE = 40;
 const DECODING_COST = 1 / 6;
 /** Signatures per batch on this thread: the kernel's limit, about 70 ms. Each costs 30 % less than in one of 256. */
 const IN_PLACE = 4_096;
+/** Relay records per batch. Their two signatures each take about 10 ms in all. */
+const BATCHED_RECORDS = 256;
 /** Signatures that are handed to the pool at once: the largest block. */
 const IN_POOL = 10_000;
 /** Smaller batches are done on this thread in about the time that a worker needs to wake up. */
@@ -80,6 +82,7 @@ export class Verifier {
   /** Decodes the transactions that are not plain transfers. */
   decode(batch: TransactionBatch, refuse: Refuse): Promise<void> {
     return this.#forEachSliced(batch.others, (index) => {
+      if (batch.isDecoded(index)) return 0;
       try {
         batch.decode(index);
       } catch (error) {
@@ -157,8 +160,14 @@ export class Verifier {
   }
 
   /** Verifies the relay records in proofs, and caches the results for the ledger. */
-  verifyRecords(batch: TransactionBatch, indexes: readonly number[], relays: RelayOverlay): Promise<void> {
-    return this.#forEachSliced(indexes, (index) => (preverifyRecord(relays, batch.decode(index)) ? 2 : 0));
+  async verifyRecords(batch: TransactionBatch, indexes: readonly number[], relays: RelayOverlay): Promise<void> {
+    const records = new RecordBatch(relays);
+    await this.#forEachSliced(indexes, (index) => {
+      if (!records.add(batch.decode(index))) return 0;
+      if (records.size === BATCHED_RECORDS) records.verify();
+      return 1;
+    });
+    records.verify();
   }
 
   /** If the pool is full or its threads are failing, this thread does the work. The same holds for `#verify`. */

@@ -10,3 +10,12 @@ export function max(a: bigint, b: bigint): bigint {
 export function divideUp(dividend: bigint, divisor: bigint): bigint {
   return (dividend + divisor - 1n) / divisor;
 }
+
+/** A big-endian integer. A DataView would first move a digest's memory off the heap, which costs as much as a hash. */
+export function uint64At(bytes: Uint8Array, at: number): bigint {
+  return (BigInt(uint32At(bytes, at)) << 32n) | BigInt(uint32At(bytes, at + 4));
+}
+
+function uint32At(bytes: Uint8Array, at: number): number {
+  return ((bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!) >>> 0;
+}

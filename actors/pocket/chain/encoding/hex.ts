@@ -1,8 +1,33 @@
 import { CodedError } from '../../../../runtime/errors.ts';
+import { toHex as convertToHex } from '../../../../wasm/bytes.ts';
+import { equalRanges } from '../../../../wasm/slices.ts';
 
-export { compareBytes, equalBytes, toHex } from '../../../../wasm/bytes.ts';
+export { compareBytes, equalBytes } from '../../../../wasm/bytes.ts';
 
 const HEX = /^(?:[0-9a-f]{2})*$/;
+/** For an address or a hash, a Buffer costs more than the conversion. */
+const SHORT_DIGITS = 64;
+
+const RECENT_BYTES = 20;
+const RECENT_SLOTS = 1_024;
+/** Recent addresses and their hex, in slots that their last bytes choose. */
+const recentBytes = /* @__PURE__ */ new Uint8Array(RECENT_SLOTS * RECENT_BYTES);
+const recentHex = /* @__PURE__ */ new Array<string | undefined>(RECENT_SLOTS);
+
+/**
+ * Lowercase hex without a prefix. The ledger looks up a message's addresses dozens of times, so their strings are
+ * reused. That also saves a Map from hashing them again.
+ */
+export function toHex(bytes: Uint8Array): string {
+  if (bytes.length !== RECENT_BYTES) return convertToHex(bytes);
+  const slot = ((bytes[18]! << 8) | bytes[19]!) % RECENT_SLOTS;
+  const known = recentHex[slot];
+  if (known !== undefined && equalRanges(bytes, 0, recentBytes, slot * RECENT_BYTES, RECENT_BYTES)) return known;
+  const hex = convertToHex(bytes);
+  recentBytes.set(bytes, slot * RECENT_BYTES);
+  recentHex[slot] = hex;
+  return hex;
+}
 
 /** @throws HEX_INVALID: upper case is refused too, so that one value has one text. */
 export function fromHex(text: string): Uint8Array {
@@ -12,7 +37,15 @@ export function fromHex(text: string): Uint8Array {
       length: text.length,
     });
   }
-  return new Uint8Array(Buffer.from(text, 'hex'));
+  if (text.length > SHORT_DIGITS) return new Uint8Array(Buffer.from(text, 'hex'));
+  const bytes = new Uint8Array(text.length / 2);
+  for (let i = 0; i < bytes.length; i++) bytes[i] = 16 * digitAt(text, 2 * i) + digitAt(text, 2 * i + 1);
+  return bytes;
+}
+
+function digitAt(text: string, index: number): number {
+  const code = text.charCodeAt(index);
+  return (code & 15) + 9 * (code >> 6);
 }
 
 /** Normalizes hex to lower case without 0x. Other text is returned unchanged. */

@@ -77,3 +77,14 @@ test('a hash list returns its hashes at any offset in a frame', () => {
     }),
   );
 });
+
+test('hex equals that of Node.js at every length, also for bytes that change in place', () => {
+  for (let length = 0; length <= 70; length++) {
+    const bytes = new Uint8Array(length);
+    for (let step = 0; step < 3 * length; step++) {
+      const hex = Buffer.from(bytes).toString('hex');
+      assert.deepEqual([toHex(bytes), toHex(bytes), fromHex(hex)], [hex, hex, bytes]);
+      bytes[step % length] = 37 * step + 1;
+    }
+  }
+});

@@ -62,9 +62,15 @@ export function leafSignature({ tree, signature }: SignedBatch, index: number): 
 }
 
 /** True if the key has signed a batch with this leaf. */
-export function verifyLeaf(side: BatchSide, key: Uint8Array, leaf: Uint8Array, proof: BatchSignature): boolean {
+export function verifyLeaf(
+  side: BatchSide,
+  key: Uint8Array,
+  leaf: Uint8Array,
+  proof: BatchSignature,
+  isValid = verify,
+): boolean {
   const root = rootOfPath(leaf, proof);
-  return root !== null && verify(key, signBytes(side, root), proof.signature);
+  return root !== null && isValid(key, signBytes(side, root), proof.signature);
 }
 
 function signBytes(side: BatchSide, root: Uint8Array): Uint8Array {

@@ -1,4 +1,6 @@
 import { sha256 } from '../../../../wasm/hash/hash.ts';
+import { uint64At } from '../encoding/bigint.ts';
+import { sharedBytes } from '../encoding/shared-bytes.ts';
 import { claimedBytes } from '../state/claim.ts';
 import type { RelayRules } from './relay-rules.ts';
 
@@ -13,7 +15,7 @@ export function computeDraw(claim: Claimed, proofSeed: Uint8Array): Uint8Array {
 
 /** The random value for the submitted fields of a claim or a report. */
 export function drawOf(submitted: Uint8Array, proofSeed: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(64);
+  const bytes = sharedBytes(64);
   bytes.set(proofSeed);
   bytes.set(sha256(submitted), 32);
   return sha256(bytes);
@@ -26,12 +28,11 @@ export function needsProof(
   { proofThreshold, proofProbabilityPpm }: Pick<RelayRules, 'proofThreshold' | 'proofProbabilityPpm'>,
 ): boolean {
   if (amount >= proofThreshold) return true;
-  const drawn = new DataView(draw.buffer, draw.byteOffset).getBigUint64(0);
+  const drawn = uint64At(draw, 0);
   return drawn < (proofProbabilityPpm << 64n) / MILLION;
 }
 
 /** The compute unit whose relay must be proved. The chance of selecting a relay is proportional to its units. */
 export function drawnPosition(draw: Uint8Array, units: bigint): bigint {
-  const view = new DataView(draw.buffer, draw.byteOffset);
-  return ((view.getBigUint64(16) << 64n) | view.getBigUint64(24)) % units;
+  return ((uint64At(draw, 16) << 64n) | uint64At(draw, 24)) % units;
 }

@@ -1,5 +1,6 @@
 import type { MessageShape } from '@bufbuild/protobuf';
 import { CodedError } from '../../../../runtime/errors.ts';
+import type { verify } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { addressOf } from '../encoding/address.ts';
 import { decodeCanonical, defineFormat, encodeCanonical, ensure } from '../encoding/canonical.ts';
@@ -66,9 +67,10 @@ export function relayDigest(secret: Uint8Array, requestHash: Uint8Array): Uint8A
 
 /**
  * Verifies a record in isolation. The caller checks that it is the selected leaf of the claim.
+ * @param isValid verifies a signature. A caller may collect them instead, and use the result once they are verified
  * @throws RELAY_RECORD_INVALID, RELAY_MALFORMED, RELAY_NOT_CANONICAL, RELAY_TOO_LARGE
  */
-export function verifyRecord(bytes: Uint8Array, terms: RecordTerms): VerifiedRecord {
+export function verifyRecord(bytes: Uint8Array, terms: RecordTerms, isValid?: typeof verify): VerifiedRecord {
   const record = decodeCountedRelay(bytes);
   const meta = decodeRelayMeta(record.meta);
   const result = decodeRelayResult(record.result);
@@ -82,9 +84,12 @@ export function verifyRecord(bytes: Uint8Array, terms: RecordTerms): VerifiedRec
     'the relay does not count: its digest is not below the target',
   );
   // The expensive checks come last.
-  requireThat(verifyLeaf('request', meta.signer, record.meta, record.request), 'the signature of the relay is invalid');
   requireThat(
-    verifyLeaf('response', terms.servicer, record.result, record.response),
+    verifyLeaf('request', meta.signer, record.meta, record.request, isValid),
+    'the signature of the relay is invalid',
+  );
+  requireThat(
+    verifyLeaf('response', terms.servicer, record.result, record.response, isValid),
     'the signature of the response is invalid',
   );
   return { digest, computeUnits: meta.computeUnits };

@@ -1,6 +1,7 @@
 import { sha256 } from '../../../../wasm/hash/hash.ts';
 import { digestOf, encodeInner, encodeLeaf } from '../../../../wasm/trie/encoding.ts';
 import { bitAt, resolveSpec } from '../../../../wasm/trie/spec.ts';
+import { uint64At } from '../encoding/bigint.ts';
 import { compareBytes, equalBytes } from '../encoding/hex.ts';
 
 /** The trie of a claim: the digests of its relays as keys, their records as values, their compute units as weights. */
@@ -61,5 +62,5 @@ export function relayAt<T extends ClaimedRelay>(relays: readonly T[], position: 
 
 /** The sum in a digest, or in a root. */
 export function readUnitSum(digest: Uint8Array): bigint {
-  return new DataView(digest.buffer, digest.byteOffset).getBigUint64(32);
+  return uint64At(digest, 32);
 }

@@ -48,8 +48,17 @@ export function encodeClaim(claim: Claim): Uint8Array {
 /** Reads what encodeClaim wrote. @throws STATE_*, AMOUNT_INVALID */
 export function decodeClaim(bytes: Uint8Array): Claim {
   const wire = decodeCanonical(CLAIM, bytes);
-  const { root, proved, settleHeight } = wire;
-  const claim = { ...claimIdOf(wire), root, amount: parseAmount(wire.amount), proved, settleHeight };
+  const { servicer, application, service, sessionHeight, root, proved, settleHeight } = wire;
+  const claim = {
+    servicer,
+    application,
+    service,
+    sessionHeight,
+    root,
+    amount: parseAmount(wire.amount),
+    proved,
+    settleHeight,
+  };
   check(claim);
   return claim;
 }

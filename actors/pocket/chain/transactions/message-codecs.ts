@@ -59,9 +59,9 @@ export function feeParam(message: Message): string | null {
   return rowOf(message).fee(message);
 }
 
-/** One part of the state that must be loaded for a message, and for a proposed one that it may execute. */
-export function readsOf<K extends keyof Reads>(message: Message, part: K): Reads[K][number][] {
-  return rowOf(message).reads(message)[part] ?? [];
+/** The state that must be loaded for a message, and for a proposed one that it may execute. */
+export function readsOf(message: Message): Partial<Reads> {
+  return rowOf(message).reads(message);
 }
 
 /** The addresses that a message pays, now or later. */

@@ -1,6 +1,6 @@
 import { publicKeyOf, sign } from '../../../../wasm/ed25519/ed25519.ts';
 import { sha3_256, sha256 } from '../../../../wasm/hash/hash.ts';
-import { check, decodeCanonical, encodeCanonical, type Format, isUint64, NETWORK_ID } from '../encoding/canonical.ts';
+import { check, decodeCanonical, defineFormat, encodeCanonical, isUint64, NETWORK_ID } from '../encoding/canonical.ts';
 import { toHex } from '../encoding/hex.ts';
 import { isValidMemo, MAX_MEMO_BYTES } from '../encoding/memo.ts';
 import { maxTransactionBytes } from '../encoding/size-limit.ts';
@@ -42,11 +42,7 @@ export interface Transaction extends UnsignedTransaction {
   signature: Uint8Array;
 }
 
-const TRANSACTION: Omit<Format<typeof TransactionSchema>, 'maxBytes'> = {
-  schema: TransactionSchema,
-  name: 'transaction',
-  prefix: 'TX',
-};
+const TRANSACTION = defineFormat(TransactionSchema, 'transaction', 'TX', MAX_TRANSACTION_BYTES);
 
 /**
  * Decodes a transaction and runs the stateless checks. It does not verify the signature.
@@ -68,8 +64,8 @@ export function decodeSignBytes(bytes: Uint8Array): UnsignedTransaction {
 
 function decodeFields(bytes: Uint8Array, inPlace: boolean): Transaction {
   const maxBytes = maxTransactionBytes(bytes);
-  const mustBeSparse = maxBytes > MAX_TRANSACTION_BYTES;
-  const wire = decodeCanonical({ ...TRANSACTION, maxBytes, mustBeSparse }, bytes, inPlace);
+  const format = maxBytes > MAX_TRANSACTION_BYTES ? { ...TRANSACTION, maxBytes, mustBeSparse: true } : TRANSACTION;
+  const wire = decodeCanonical(format, bytes, inPlace);
   const typeUrl = wire.msg?.typeUrl ?? '';
   const type = typeUrl.startsWith(TYPE_URL_PREFIX) ? typeUrl.slice(TYPE_URL_PREFIX.length) : '';
   const message = decodeMessage(type, wire.msg?.value ?? new Uint8Array());

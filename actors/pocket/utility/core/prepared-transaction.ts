@@ -10,7 +10,7 @@ import { claimKey } from '../../chain/state/claim.ts';
 import { isGroupAddress } from '../../chain/state/groups/group.ts';
 import { reportKey } from '../../chain/state/report.ts';
 import type { Evidence } from '../../chain/transactions/evidence.ts';
-import { carriedBy, payeesOf, requirementsOf, signerOf } from '../../chain/transactions/message-codecs.ts';
+import { carriedBy, payeesOf, readsOf, requirementsOf, signerOf } from '../../chain/transactions/message-codecs.ts';
 import {
   effectiveMessage,
   isEvidence,
@@ -28,7 +28,7 @@ import {
   type Offence,
   offenceOf,
 } from '../../chain/transactions/messages.ts';
-import type { Requirement } from '../../chain/transactions/rows/row.ts';
+import type { Reads, Requirement } from '../../chain/transactions/rows/row.ts';
 import {
   decodeTransaction,
   signedPart,
@@ -52,6 +52,7 @@ export interface PreparedTransaction {
   readonly sender: string;
   /** Hex key of the claim or report that it makes or proves. */
   readonly claim: string | null;
+  readonly reads: Partial<Reads>;
   /** True once the signatures in its evidence are verified. */
   isProven: boolean;
 }
@@ -71,8 +72,22 @@ export function prepareTransaction(bytes: Uint8Array, hash = transactionHash(byt
     isPayersKey: payer === null || equalBytes(addressOf(transaction.publicKey), payer),
     sender: senderOf(transaction.message),
     claim: submissionKeyOf(transaction.message),
+    reads: readsOf(transaction.message),
     isProven: false,
   };
+}
+
+/** One part of the state that must be loaded for these transactions. */
+export function readsOfAll<K extends keyof Reads>(
+  transactions: readonly PreparedTransaction[],
+  part: K,
+): Reads[K][number][] {
+  const keys: Reads[K][number][] = [];
+  for (const { reads } of transactions) {
+    const own = reads[part];
+    if (own !== undefined) keys.push(...own);
+  }
+  return keys;
 }
 
 /** The offence that a transaction is evidence of, or null for other message types. */
@@ -126,15 +141,16 @@ export function checkStatelessRules(prepared: PreparedTransaction, rules: Ledger
   if (hasRule(rules.version, 'strictUrls')) requirePrintableUrl(prepared);
   if (hasRule(rules.version, 'boundClaims')) requireBoundClaim(prepared);
   for (const message of liveMessages(transaction.message))
-    checkMessageTerms({ ...transaction, message }, rules, height);
+    checkMessageTerms(message, transaction.validUntilHeight, rules, height);
   if (transaction.message.type === 'utility.MessageGroupRevoke') requireKnownFormat(transaction.message, rules);
 }
 
 /** The message and those inside it that may run, now or after a vote. */
 export function liveMessages(message: Message): Message[] {
-  return message.type === 'utility.MessageGroupRevoke'
-    ? [message]
-    : [message, ...carriedBy(message).flatMap(liveMessages)];
+  const live = [message];
+  if (message.type === 'utility.MessageGroupRevoke') return live;
+  for (const inner of carriedBy(message)) live.push(...liveMessages(inner));
+  return live;
 }
 
 /**
@@ -161,7 +177,7 @@ export function requireBoundClaim({ transaction, claim }: PreparedTransaction): 
   throw new CodedError('TX_UNBOUND', 'A claim or proof must set network_id and a valid_until_height in its window.');
 }
 
-function checkMessageTerms({ message, validUntilHeight }: Transaction, rules: LedgerRules, height: bigint): void {
+function checkMessageTerms(message: Message, validUntilHeight: bigint, rules: LedgerRules, height: bigint): void {
   for (const requirement of requirementsOf(message)) checkRequirement(requirement, message, rules, height);
   for (const address of payeesOf(message)) requireNoPool(address, rules, height);
   if (isStakeOrEdit(message)) checkStakeTerms(message, rules, height);

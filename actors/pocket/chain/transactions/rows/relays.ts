@@ -40,7 +40,14 @@ const claim = row('utility.MessageClaim', MessageClaimSchema, {
   fee: () => 'message_claim_fee',
   json: (message) => ({ ...claimIdJson(message), root: toHex(message.root), signer: toHex(message.signer) }),
   wire: ({ type: _, ...fields }) => fields,
-  read: (wire) => ({ ...claimIdOf(wire), root: wire.root, signer: wire.signer }),
+  read: ({ servicer, application, service, sessionHeight, root, signer }) => ({
+    servicer,
+    application,
+    service,
+    sessionHeight,
+    root,
+    signer,
+  }),
   check(message) {
     checkOnClaim(message);
     const { length } = message.root;

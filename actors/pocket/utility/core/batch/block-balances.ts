@@ -10,7 +10,6 @@ import {
   type BalanceList,
   setAmount,
 } from '../../../chain/state/balance-list.ts';
-import { readsOf } from '../../../chain/transactions/message-codecs.ts';
 import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
 import type { Accounts } from '../balances.ts';
 import { missedRead } from '../overlays/overlay.ts';
@@ -34,6 +33,8 @@ export class BlockBalances implements Accounts {
   /** By entry, 1 if the account exists. */
   #exists: Uint8Array = new Uint8Array();
   #loaded = 0;
+  /** The entries that the general ledger has used. */
+  readonly #byHex = new Map<string, number>();
   /** The entries that have no account in the parent's state. */
   readonly #absent: number[] = [];
 
@@ -48,9 +49,9 @@ export class BlockBalances implements Accounts {
       this.senders[index] = this.#accounts.add(batch.parties, index * PARTIES_BYTES);
       this.recipients[index] = this.#accounts.add(batch.parties, index * PARTIES_BYTES + ADDRESS_BYTES);
     }
-    for (const { payer, transaction } of batch.decodeOthers()) {
+    for (const { payer, reads } of batch.decodeOthers()) {
       if (payer !== null) this.touch(payer);
-      for (const address of readsOf(transaction.message, 'accounts')) this.touch(address);
+      for (const address of reads.accounts ?? []) this.touch(address);
     }
   }
 
@@ -135,8 +136,11 @@ export class BlockBalances implements Accounts {
 
   /** @throws INTERNAL_ERROR if the account was not read */
   #entryOf(address: string): number {
+    const known = this.#byHex.get(address);
+    if (known !== undefined) return known;
     const entry = this.#accounts.find(fromHex(address));
     if (entry === ABSENT || entry >= this.#loaded) throw missedRead(`the balance of ${address}`);
+    this.#byHex.set(address, entry);
     return entry;
   }
 

@@ -106,6 +106,10 @@ export class TransactionBatch {
     return prepared;
   }
 
+  isDecoded(index: number): boolean {
+    return this.#decoded.has(index);
+  }
+
   /** Uses an earlier decoding of the same bytes, with the verification results that it has cached. */
   adopt(index: number, prepared: PreparedTransaction): void {
     const { message, validUntilHeight } = prepared.transaction;

@@ -3,13 +3,12 @@ import { hasRule } from '../../../chain/governance/versions.ts';
 import { type Bond, emptyBond } from '../../../chain/state/bond.ts';
 import type { Delegator } from '../../../chain/state/delegation/delegator.ts';
 import type { StakeRecords, StakeRequest } from '../../../chain/state/stake-records.ts';
-import { readsOf } from '../../../chain/transactions/message-codecs.ts';
 import type { ValueChange } from '../../../persistence/protocol.ts';
 import { ALL_KEYS } from '../overlays/overlay.ts';
 import { RecordOverlay } from '../overlays/record-overlay.ts';
 import { ReferendumOverlay } from '../overlays/referendum-overlay.ts';
 import type { WriteJournal } from '../overlays/write-journal.ts';
-import type { PreparedTransaction } from '../prepared-transaction.ts';
+import { type PreparedTransaction, readsOfAll } from '../prepared-transaction.ts';
 import type { LedgerRules } from '../rules.ts';
 
 /** What to read for these transactions. Undefined before protocol version 5. @param block null for the mempool */
@@ -20,7 +19,7 @@ export function stakeRequest(
 ): StakeRequest | undefined {
   if (!hasRule(rules.version, 'delegation')) return undefined;
   const named = (part: 'bonds' | 'delegators' | 'referenda', ...more: Uint8Array[]): string[] => {
-    const keys = transactions.flatMap(({ transaction }) => readsOf(transaction.message, part));
+    const keys = readsOfAll(transactions, part);
     return [...new Set([...keys, ...more].map(toHex))];
   };
   return {

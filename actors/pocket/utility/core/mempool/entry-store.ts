@@ -3,7 +3,8 @@ import { ABSENT, fitted, KeyTable } from '../../../../../wasm/key-table.ts';
 import { copyBytes, equalRanges, viewOf } from '../../../../../wasm/slices.ts';
 import { fieldBytes, splitBody, writeTransactionHead } from '../../../chain/blocks/body.ts';
 import { type ByteList, LENGTH_BYTES } from '../../../chain/encoding/byte-list.ts';
-import type { HashList } from '../../../chain/encoding/hash-list.ts';
+import { type HashList, hashAt } from '../../../chain/encoding/hash-list.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { RecentTransfers } from '../batch/recent-transfers.ts';
 import { TransactionBatch } from '../batch/transaction-batch.ts';
@@ -22,6 +23,8 @@ export class EntryStore {
   readonly #keys = KeyTable.ofDigests();
   /** The decoded form of all that are not plain transfers. */
   readonly #others = new Map<Entry, PreparedTransaction>();
+  /** The same by hex hash. */
+  readonly #othersByHash = new Map<string, PreparedTransaction>();
   #hashes = new Uint8Array();
   #starts = new Uint32Array();
   #lengths = new Uint32Array();
@@ -88,6 +91,14 @@ export class EntryStore {
     return this.#others.size > 0;
   }
 
+  /** Gives a hashed batch the decodings of those that are pending, with the results of their evidence and relay proofs. */
+  shareDecodings(batch: TransactionBatch): void {
+    for (const index of batch.others) {
+      const other = this.#othersByHash.get(toHex(hashAt(batch.hashes, index)));
+      if (other !== undefined) batch.adopt(index, other);
+    }
+  }
+
   /** Copies a transaction whose replay key is not in the store. */
   add(batch: TransactionBatch, index: number): Entry {
     const { bytes, starts, ends } = batch.transactions;
@@ -102,7 +113,11 @@ export class EntryStore {
     this.#lengths[entry] = length;
     this.#arenaEnd = copyBytes(bytes, starts[index]!, ends[index]!, this.#arena, this.#arenaEnd);
     this.#bytes += length;
-    if (!batch.isPlain(index)) this.#others.set(entry, batch.decode(index));
+    const other = batch.other(index);
+    if (other !== null) {
+      this.#others.set(entry, other);
+      this.#othersByHash.set(other.hashHex, other);
+    }
     this.#link(this.#newest, entry);
     this.#link(entry, ABSENT);
     return entry;
@@ -113,6 +128,8 @@ export class EntryStore {
     this.#keys.deleteEntry(entry);
     invariant(this.size < size, 'only a pending entry is removed');
     this.#link(this.#older[entry]!, this.#newer[entry]!);
+    const other = this.other(entry);
+    if (other !== null) this.#othersByHash.delete(other.hashHex);
     this.#others.delete(entry);
     this.#bytes -= this.#lengths[entry]!;
   }

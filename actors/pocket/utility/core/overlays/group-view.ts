@@ -3,10 +3,9 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { type Group, isMember } from '../../../chain/state/groups/group.ts';
 import type { MemberMessage } from '../../../chain/transactions/group-messages.ts';
-import { readsOf } from '../../../chain/transactions/message-codecs.ts';
 import { groupOf } from '../../../chain/transactions/message-kinds.ts';
 import type { GroupRequest, GroupView } from '../../../persistence/protocol.ts';
-import type { PreparedTransaction } from '../prepared-transaction.ts';
+import { type PreparedTransaction, readsOfAll } from '../prepared-transaction.ts';
 import type { LedgerRules } from '../rules.ts';
 import { RecordOverlay } from './record-overlay.ts';
 import type { WriteJournal } from './write-journal.ts';
@@ -42,8 +41,8 @@ export function groupRequest(
 ): GroupRequest | null {
   if (!hasRule(version, 'groups')) return null;
   const request: GroupRequest = {
-    groups: transactions.flatMap(({ transaction }) => readsOf(transaction.message, 'groups')),
-    proposals: transactions.flatMap(({ transaction }) => readsOf(transaction.message, 'proposals')),
+    groups: readsOfAll(transactions, 'groups'),
+    proposals: readsOfAll(transactions, 'proposals'),
   };
   return request.groups.length === 0 ? null : request;
 }

@@ -18,8 +18,8 @@ export class RecordOverlay<T extends RecordTree> extends Overlay<RecordTypes[T]>
   }
 
   /** The key need not have been read, because a new proposal's ID is known only when the message runs. */
-  put(record: RecordTypes[T]): void {
-    this.write(this.#keyOf(record), record, (one) => recordBytes(this.#tree, one));
+  put(record: RecordTypes[T], key = this.#keyOf(record)): void {
+    this.write(key, record, (one) => recordBytes(this.#tree, one));
   }
 
   remove(record: RecordTypes[T]): void {

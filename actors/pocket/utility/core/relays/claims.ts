@@ -2,20 +2,27 @@ import { CodedError } from '../../../../../runtime/errors.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { SparseMerkleTrie } from '../../../../../wasm/trie/trie.ts';
 import { min } from '../../../chain/encoding/bigint.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
+import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { BASE_TARGET, decodeTarget } from '../../../chain/pricing/relay-mining.ts';
 import { computeDraw, drawnPosition, needsProof } from '../../../chain/relays/claim-draw.ts';
+import type { VerifiedRecord } from '../../../chain/relays/counted-relay.ts';
 import { claimCap, priceOfUnits } from '../../../chain/relays/payment.ts';
 import { CLAIM_TRIE, readUnitSum, verifyRelayPath } from '../../../chain/relays/relay-path.ts';
 import { settlementHeight } from '../../../chain/relays/windows.ts';
 import { ACTOR_APP, ACTOR_SERVICER, termAt } from '../../../chain/state/actor.ts';
-import { type Claim, claimIdOf } from '../../../chain/state/claim.ts';
+import type { Claim } from '../../../chain/state/claim.ts';
 import type { MessageClaim, MessageProof } from '../../../chain/transactions/messages.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import { requireAuthorizedActor } from '../staking.ts';
 import { requireOpenWindow } from './open-window.ts';
 import { checkProof, verifyProofRecord } from './proof-records.ts';
 import type { RelayOverlay } from './relay-overlay.ts';
+
+/**
+ * The draw for which a proof's path was verified, by that transaction's own record object. A draw covers the claim's
+ * root, and gives the position.
+ */
+const provedDraws = new WeakMap<VerifiedRecord, Uint8Array>();
 
 /**
  * Validates a claim and returns its state value.
@@ -46,7 +53,10 @@ export function validateClaim(
   const { target } = relays.settingsOf(service, session);
   const value = priceOfUnits(units, relays.rulesOf(session), target === null ? BASE_TARGET : decodeTarget(target));
   return {
-    ...claimIdOf(message),
+    servicer,
+    application,
+    service,
+    sessionHeight,
     root,
     amount: min(value, claimCap(stake, chains.length, seats)),
     proved: false,
@@ -78,13 +88,17 @@ export function validateProof(
   }
   checkProof(key, () => {
     const shown = verifyProofRecord(relays, prepared, message, session);
+    const provedDraw = provedDraws.get(shown);
+    if (provedDraw !== undefined && equalBytes(provedDraw, draw)) return;
     const { sideNodes } = SparseMerkleTrie.expand(
       { ...message.path, nonMembershipLeafData: null, siblingData: null },
       CLAIM_TRIE,
     );
     const position = drawnPosition(draw, readUnitSum(claim.root));
-    if (verifyRelayPath(claim.root, shown, sha256(message.record), sideNodes, position)) return;
-    throw new CodedError('RELAY_RECORD_INVALID', 'the record is not the selected relay of the claim');
+    if (!verifyRelayPath(claim.root, shown, sha256(message.record), sideNodes, position)) {
+      throw new CodedError('RELAY_RECORD_INVALID', 'the record is not the selected relay of the claim');
+    }
+    provedDraws.set(shown, draw);
   });
   return { ...claim, proved: true };
 }

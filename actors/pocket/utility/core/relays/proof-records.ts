@@ -1,10 +1,11 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
+import { type verify, verifyBatch } from '../../../../../wasm/ed25519/ed25519.ts';
+import type { SignedMessage } from '../../../../../wasm/ed25519/verify-format.ts';
+import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { isInvalidData } from '../../../chain/encoding/invalid-data.ts';
 import { lowestPrice } from '../../../chain/pricing/price.ts';
 import { type RecordTerms, type VerifiedRecord, verifyRecord } from '../../../chain/relays/counted-relay.ts';
 import { verifyRelaySecret } from '../../../chain/relays/relay-secret.ts';
-import { applicationSessionId } from '../../../chain/relays/session.ts';
 import { ACTOR_APP, ACTOR_SERVICER, termAt } from '../../../chain/state/actor.ts';
 import type { ServiceSettings } from '../../../chain/state/service.ts';
 import type { SessionStart } from '../../../chain/state/session-start.ts';
@@ -15,8 +16,13 @@ import type { RelayOverlay } from './relay-overlay.ts';
 
 const NO_SECRET = new Uint8Array();
 
+interface SessionRecord {
+  readonly sessionId: Uint8Array;
+  readonly shown: VerifiedRecord;
+}
+
 /** Caches verified records with their session. Each costs two signature checks, and often a VRF check. */
-const verified = new WeakMap<PreparedTransaction, { readonly session: string; readonly shown: VerifiedRecord }>();
+const verified = new WeakMap<PreparedTransaction, SessionRecord>();
 
 /**
  * Verifies the relay record in a proof, once per session. It reads the parent's state, because this block's writes do
@@ -29,10 +35,68 @@ export function verifyProofRecord(
   message: MessageProof | MessageReportProof,
   session: SessionStart,
 ): VerifiedRecord {
+  const record = checkRecord(relays, prepared, message, session);
+  verified.set(prepared, record);
+  return record.shown;
+}
+
+/** Verifies the records of many proofs ahead of validation, with their signatures in one batch. */
+export class RecordBatch {
+  readonly #relays: RelayOverlay;
+  readonly #waiting: { prepared: PreparedTransaction; record: SessionRecord; signed: SignedMessage[] }[] = [];
+
+  constructor(relays: RelayOverlay) {
+    this.#relays = relays;
+  }
+
+  get size(): number {
+    return this.#waiting.length;
+  }
+
+  /** Runs all checks but those of the signatures. Validation reports any error. Returns false if there was nothing to check. */
+  add(prepared: PreparedTransaction): boolean {
+    const relays = this.#relays;
+    const { message } = prepared.transaction;
+    if (message.type !== 'utility.MessageProof' && message.type !== 'utility.MessageReportProof') return false;
+    const session = relays.session(message.sessionHeight);
+    const servicer = relays.actors.get(ACTOR_SERVICER)!.before(toHex(message.servicer));
+    const application = relays.actors.get(ACTOR_APP)!.before(toHex(message.application));
+    if (session === undefined || servicer === undefined || application === undefined) return false;
+    const signed: SignedMessage[] = [];
+    try {
+      const record = checkRecord(relays, prepared, message, session, (publicKey, bytes, signature) => {
+        signed.push({ publicKey, message: bytes, signature });
+        return true;
+      });
+      if (record === verified.get(prepared)) return false;
+      this.#waiting.push({ prepared, record, signed });
+    } catch (error) {
+      if (!(error instanceof CodedError)) throw error;
+    }
+    return true;
+  }
+
+  /** Caches the records whose signatures are all valid, and empties the batch. */
+  verify(): void {
+    const verdicts = verifyBatch(this.#waiting.flatMap(({ signed }) => signed));
+    for (const { prepared, record, signed } of this.#waiting.splice(0)) {
+      if (!verdicts.splice(0, signed.length).includes(false)) verified.set(prepared, record);
+    }
+  }
+}
+
+/** Returns the cached record if it is of this session. @throws RELAY_* */
+function checkRecord(
+  relays: RelayOverlay,
+  prepared: PreparedTransaction,
+  message: MessageProof | MessageReportProof,
+  session: SessionStart,
+  isValid?: typeof verify,
+): SessionRecord {
   const application = relays.actors.get(ACTOR_APP)!.before(toHex(message.application))!;
-  const sessionId = applicationSessionId(session, message.service, application);
+  const sessionId = relays.sessionIdOf(session, message.service, application);
   const known = verified.get(prepared);
-  if (known?.session === toHex(sessionId)) return known.shown;
+  if (known !== undefined && equalBytes(known.sessionId, sessionId)) return known;
   const servicer = relays.actors.get(ACTOR_SERVICER)!.before(toHex(message.servicer))!.publicKey;
   const parties = {
     sessionId,
@@ -43,9 +107,7 @@ export function verifyProofRecord(
     message.type === 'utility.MessageProof'
       ? claimTerms(parties, message, relays.settingsOf(message.service, session))
       : sampleTerms(parties, message);
-  const shown = verifyRecord(message.record, terms);
-  verified.set(prepared, { session: toHex(sessionId), shown });
-  return shown;
+  return { sessionId, shown: verifyRecord(message.record, terms, isValid) };
 }
 
 /** Runs the checks of a proof, and reports invalid data as PROOF_INVALID. */

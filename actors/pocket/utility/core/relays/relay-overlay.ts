@@ -3,7 +3,7 @@ import { PROTOCOL_VERSION } from '../../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { type RelayPrice, relayPrice } from '../../../chain/relays/difficulty.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
-import { sessionStartedAt } from '../../../chain/relays/session.ts';
+import { applicationSessionId, sessionStartedAt } from '../../../chain/relays/session.ts';
 import { sessionParams, sessionRules } from '../../../chain/relays/session-rules.ts';
 import { type SessionWindows, sessionWindows } from '../../../chain/relays/windows.ts';
 import { type Actor, currentTerm, type Term } from '../../../chain/state/actor.ts';
@@ -74,6 +74,8 @@ export class RelayOverlay {
   readonly #writtenSessions = new Set<bigint>();
   /** The number of claims, reports and proofs in this block, by quota. */
   readonly #taken = new Map<bigint, Taken>();
+  readonly #sessionIds = new Map<string, Uint8Array>();
+  readonly #serviceKeys = new Map<string, string>();
 
   /** Begins the block. It may start a session, and the parent's beacon may become another session's proof seed. */
   constructor(view: RelayView, rules: RelayRules, height: bigint, journal?: WriteJournal) {
@@ -137,6 +139,14 @@ export class RelayOverlay {
     return this.#sessions.get(height);
   }
 
+  /** The ID of a session that has begun. All its servicers' proofs need it. @param application in the parent's state */
+  sessionIdOf(session: SessionStart, service: string, application: Actor): Uint8Array {
+    const name = `${session.height}/${service}/${toHex(application.address)}`;
+    const id = this.#sessionIds.get(name) ?? applicationSessionId(session, service, application);
+    this.#sessionIds.set(name, id);
+    return id;
+  }
+
   windowsOf(session: SessionStart): SessionWindows {
     return sessionWindows(session, this.rulesOf(session).offsets);
   }
@@ -151,14 +161,21 @@ export class RelayOverlay {
     return this.#view.reportSeats.has(reportKey);
   }
 
+  /** The hex key of a service. It is a hash, which every claim needs several times. */
+  serviceKey(id: string): string {
+    const key = this.#serviceKeys.get(id) ?? toHex(serviceKey(id));
+    this.#serviceKeys.set(id, key);
+    return key;
+  }
+
   /** A service at this point of the block. An ID that is not in the state has the defaults. */
   service(id: string): Service {
-    return this.services.get(toHex(serviceKey(id))) ?? defaultService(id);
+    return this.services.get(this.serviceKey(id)) ?? defaultService(id);
   }
 
   /** The prices and target of a session that has begun. This block's writes do not affect them. */
   settingsOf(id: string, session: SessionStart): ServiceSettings {
-    return settingsAt(this.services.before(toHex(serviceKey(id))) ?? defaultService(id), session.height);
+    return settingsAt(this.services.before(this.serviceKey(id)) ?? defaultService(id), session.height);
   }
 
   /** What a relay of the service is worth in a session that has begun. */

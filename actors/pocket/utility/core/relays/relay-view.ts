@@ -4,9 +4,8 @@ import { claimKey } from '../../../chain/state/claim.ts';
 import { reportKey } from '../../../chain/state/report.ts';
 import { datedCardsKey } from '../../../chain/state/report-cards.ts';
 import { serviceKey } from '../../../chain/state/service.ts';
-import { readsOf } from '../../../chain/transactions/message-codecs.ts';
 import type { ActorKey, RelayRequest, RelayStateReply } from '../../../persistence/protocol.ts';
-import type { PreparedTransaction } from '../prepared-transaction.ts';
+import { type PreparedTransaction, readsOfAll } from '../prepared-transaction.ts';
 import type { LedgerRules } from '../rules.ts';
 import { dueActors } from '../staking.ts';
 import type { RelayView } from './relay-overlay.ts';
@@ -17,7 +16,6 @@ export function relayRequest(
   { staking }: LedgerRules,
   height: bigint,
 ): RelayRequest {
-  const messages = transactions.map(({ transaction }) => transaction.message);
   const pausedSince = relayTypes(staking).map((type) => ({
     type,
     height: height - staking.get(type)!.maxPauseBlocks - 1n,
@@ -25,22 +23,28 @@ export function relayRequest(
   return {
     height,
     pausedSince: pausedSince.filter((one) => one.height >= 0n),
-    actors: messages.flatMap((message) => readsOf(message, 'actors')),
-    claims: messages.flatMap((message) => readsOf(message, 'claims')),
-    reports: messages.flatMap((message) => readsOf(message, 'reports')),
-    services: messages.flatMap((message) => readsOf(message, 'services')),
+    actors: distinctActors(readsOfAll(transactions, 'actors')),
+    claims: readsOfAll(transactions, 'claims'),
+    reports: readsOfAll(transactions, 'reports'),
+    services: readsOfAll(transactions, 'services'),
   };
 }
 
+/** The claims of a block name the same few actors many times. */
+function distinctActors(actors: readonly ActorKey[]): ActorKey[] {
+  return [...new Map(actors.map((key) => [`${key.type}/${toHex(key.address)}`, key])).values()];
+}
+
 export function relayView(request: RelayRequest, answer: RelayStateReply, { staking }: LedgerRules): RelayView {
-  const { claims: asked, reports } = request;
+  const { reports } = request;
+  const seats = new Map(request.claims.map((id, i) => [toHex(claimKey(id)), answer.seats[i]!]));
   const byType = (type: number): [number, ReadonlyMap<string, Actor>] => {
     const actors = answer.actors.filter((actor) => actor.type === type);
     return [type, new Map(actors.map((actor) => [toHex(actor.address), actor]))];
   };
   return {
     actors: new Map(relayTypes(staking).map(byType)),
-    read: readKeys(request, answer, relayTypes(staking)),
+    read: { ...readKeys(request, answer, relayTypes(staking)), claims: seats },
     staked: new Map(answer.staked.map(({ type, count }) => [type, count])),
     sessions: answer.sessions,
     claims: answer.claims,
@@ -50,20 +54,23 @@ export function relayView(request: RelayRequest, answer: RelayStateReply, { stak
     serviceCount: answer.serviceCount,
     served: new Set(answer.served),
     reportSeats: new Set(reports.filter((_, i) => answer.reportSeats[i]).map((id) => toHex(reportKey(id)))),
-    seats: new Map(asked.map((claimId, i) => [toHex(claimKey(claimId)), answer.seats[i]!])),
+    seats,
     beacon: answer.beacon,
   };
 }
 
 /** Beside what is requested, persistence looks up the service of each claim and the cards of each servicer. */
-function readKeys(request: RelayRequest, answer: RelayStateReply, types: readonly number[]): RelayView['read'] {
+function readKeys(
+  request: RelayRequest,
+  answer: RelayStateReply,
+  types: readonly number[],
+): Omit<RelayView['read'], 'claims'> {
   const keys = (list: readonly Uint8Array[]): Set<string> => new Set(list.map(toHex));
   const addresses = (actors: readonly ActorKey[], type: number): Uint8Array[] =>
     actors.filter((actor) => actor.type === type).map(({ address }) => address);
   const claimed = [...request.claims, ...answer.claims].map(({ service }) => service);
   return {
     actors: new Map(types.map((type) => [type, keys(addresses(request.actors, type))])),
-    claims: keys(request.claims.map(claimKey)),
     reports: keys(request.reports.map(reportKey)),
     services: keys([...new Set([...request.services, ...claimed])].map(serviceKey)),
     cards: keys(addresses(answer.actors, ACTOR_SERVICER).flatMap((address) => [address, datedCardsKey(address)])),

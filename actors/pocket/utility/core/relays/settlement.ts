@@ -107,7 +107,8 @@ function payClaim(state: BlockState, relays: RelayOverlay, claim: Claim, service
     state.accounts.add(toHex(address), amount, { reason: 'relay_pay', ...source });
   }
   if (hasRule(state.rules.version, 'relayMining')) {
-    relays.services.put({ ...service, paid: min(service.paid + countedAmount(state, relays, claim), MAX_AMOUNT) });
+    const paid = min(service.paid + countedAmount(state, relays, claim), MAX_AMOUNT);
+    relays.services.put({ ...service, paid }, relays.serviceKey(service.id));
   }
 }
 

@@ -1,6 +1,4 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
-import { toHex } from '../../../chain/encoding/hex.ts';
-import { ACTOR_APP, ACTOR_SERVICER } from '../../../chain/state/actor.ts';
 import type { Claim } from '../../../chain/state/claim.ts';
 import type { Report } from '../../../chain/state/report.ts';
 import type { Submission } from '../../../chain/transactions/messages.ts';
@@ -8,7 +6,6 @@ import { quotaOf } from '../block-space.ts';
 import type { BlockState } from '../block-state.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import { validateClaim, validateProof } from './claims.ts';
-import { verifyProofRecord } from './proof-records.ts';
 import type { RelayOverlay } from './relay-overlay.ts';
 import { validateReport, validateReportProof } from './reports.ts';
 import { reserve } from './settlement.ts';
@@ -56,24 +53,5 @@ export function applySubmission(state: BlockState, prepared: PreparedTransaction
     return;
   }
   if (!result.proved) reserve(state, result);
-  relays.claims.put(result);
-}
-
-/**
- * Verifies and caches a proof's record ahead of validation, which reports any error. Returns false if there was nothing
- * to verify.
- */
-export function preverifyRecord(relays: RelayOverlay, prepared: PreparedTransaction): boolean {
-  const { message } = prepared.transaction;
-  if (message.type !== 'utility.MessageProof' && message.type !== 'utility.MessageReportProof') return false;
-  const session = relays.session(message.sessionHeight);
-  const servicer = relays.actors.get(ACTOR_SERVICER)!.before(toHex(message.servicer));
-  const application = relays.actors.get(ACTOR_APP)!.before(toHex(message.application));
-  if (session === undefined || servicer === undefined || application === undefined) return false;
-  try {
-    verifyProofRecord(relays, prepared, message, session);
-  } catch (error) {
-    if (!(error instanceof CodedError)) throw error;
-  }
-  return true;
+  relays.claims.put(result, prepared.claim!);
 }
