@@ -101,7 +101,7 @@ export class GossipQueue {
     } else {
       if (batch.others.length > 0) {
         const others = splitByteList(joinByteList(batch.others.map((index) => sliceAt(transactions, index))));
-        const at = queue.batches.findLastIndex(({ dueMs }) => dueMs <= nowMs) + 1;
+        const at = queue.batches.findLastIndex(({ dueMs }) => dueMs === 0) + 1;
         this.#insert(queue, { ...due, transactions: others, hasOvertaken: true }, at);
       }
       if (batch.others.length < batch.count)
