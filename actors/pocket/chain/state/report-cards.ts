@@ -57,7 +57,9 @@ const CARDS = defineFormat(ReportCardsSchema, 'list of report cards', 'STATE', M
 
 /** The key of a servicer's dated cards. */
 export function datedCardsKey(servicer: Uint8Array): Uint8Array {
-  return Uint8Array.of(...servicer, 1);
+  const key = new Uint8Array(servicer.length + 1).fill(1);
+  key.set(servicer);
+  return key;
 }
 
 export function isDated({ cards }: ReportCards): boolean {

@@ -205,9 +205,9 @@ function valueRows(height: bigint, rows: readonly ValueRow[]): ColumnValue[][] {
 }
 
 /** What the SQL views show of a value. They list a servicer's published cards, so its dated ones have no facts. */
-function factsOf({ tree, value }: ValueRow): object | null {
+function factsOf({ tree, value, decoded: known }: ValueRow): object | null {
   if (value.length === 0 || tree === 'replay') return null;
-  const decoded = decodeStateValue(tree, value);
+  const decoded = known ?? decodeStateValue(tree, value);
   return decoded.tree === 'card' && isDated(decoded.cards) ? null : stateValueJson(decoded);
 }
 

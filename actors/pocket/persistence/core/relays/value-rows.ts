@@ -5,6 +5,7 @@ import { sessionWindows } from '../../../chain/relays/windows.ts';
 import { isRecordTree, locateRecord, RECORD_KINDS, type RecordTree } from '../../../chain/state/records.ts';
 import { decodeReplayGroup, replayGroupKey } from '../../../chain/state/replay-group.ts';
 import { decodeSessionStart, sessionKey } from '../../../chain/state/session-start.ts';
+import type { StateValue } from '../../../chain/state/state-values.ts';
 import type { ValueChange } from '../../protocol.ts';
 import type { RelayLayer } from './layer.ts';
 
@@ -21,6 +22,8 @@ export interface ValueRow {
   readonly value: Uint8Array;
   /** The height of the block that removes it from the state. */
   readonly goneHeight: bigint;
+  /** Saves decoding the value again, for the kinds of which a block has many. */
+  readonly decoded?: StateValue;
 }
 
 /** @throws STATE_*, AMOUNT_INVALID */
@@ -53,20 +56,18 @@ export function removalRows(values: readonly ValueChange[], height: bigint): Val
   );
 }
 
-/** The rows that a block inserts. @param layer has the same values, decoded */
-export function valueRows(values: readonly ValueChange[], layer: RelayLayer, rules: RelayRules): ValueRow[] {
+/** The rows that a block inserts. Its layer has the same values, decoded */
+export function valueRows(values: readonly ValueChange[], { records }: RelayLayer, rules: RelayRules): ValueRow[] {
   const rows: ValueRow[] = [];
   for (const { tree, key, value } of values) {
     if (tree === 'params' || value === null) continue;
-    rows.push(
-      isRecordTree(tree)
-        ? { tree, key, value, goneHeight: goneHeightIn(layer, tree, key) }
-        : valueRow(tree, value, rules),
-    );
+    if (tree === 'claim') {
+      const claim = records.claim.get(toHex(key))!;
+      rows.push({ tree, key, value, goneHeight: claim.settleHeight, decoded: { tree, claim } });
+    } else if (tree === 'delegator') {
+      const delegator = records.delegator.get(toHex(key))!;
+      rows.push({ tree, key, value, goneHeight: NEVER, decoded: { tree, delegator } });
+    } else rows.push(valueRow(tree, value, rules));
   }
   return rows;
-}
-
-function goneHeightIn<T extends RecordTree>({ records }: RelayLayer, tree: T, key: Uint8Array): bigint {
-  return RECORD_KINDS[tree].goneHeight?.(records[tree].get(toHex(key))!) ?? NEVER;
 }
