@@ -22,7 +22,13 @@ const NEEDED = [
 
 export const leanPackages = {
   name: 'lean-packages',
-  setup({ onResolve, onLoad }) {
+  setup({ onResolve, onLoad, resolve }) {
+    // OpenTelemetry gives Node.js its CommonJS files. Unused code can be dropped only from the ES modules beside them.
+    onResolve({ filter: /^@opentelemetry\// }, async ({ path, kind, resolveDir, pluginData }) => {
+      if (pluginData === 'usual') return undefined;
+      const usual = await resolve(path, { kind, resolveDir, pluginData: 'usual' });
+      return { ...usual, path: usual.path.replace(/(@opentelemetry.[\w-]+.build.)src/, '$1esm') };
+    });
     // Fastify's Swagger plugin loads this for YAML output, which we do not use. Our own imports get the real package.
     onResolve({ filter: /^yaml$/ }, ({ path, importer }) =>
       importer.includes('@fastify') ? { path, namespace: 'empty' } : undefined,
