@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { broadcastTxCommit } from '../../actors/pocket/api/routes/broadcast.ts';
 import { BlockFollower } from '../../local-network/load/block-follower.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { Connection } from './connection.ts';
@@ -84,7 +85,7 @@ export class Wallets implements Driver {
 
   /** Returns false if the same bytes must be sent again. */
   async #commit(wallet: number, json: string, sentMs: number): Promise<boolean> {
-    const { status, body } = await this.#connections[wallet]!.post('/v1/client/broadcast_tx_commit', json);
+    const { status, body } = await this.#connections[wallet]!.post(broadcastTxCommit.path, json);
     // Parsing the JSON would cost more for the system with the longer response.
     if (!/"result_code":0\b/.test(body)) {
       this.#tally.refuse(`HTTP ${status}, code ${/"code":"?(\w+)/.exec(body)?.[1] ?? 'none'}`);
