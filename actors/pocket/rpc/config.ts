@@ -62,7 +62,7 @@ export const rpcConfigSchema = z.strictObject({
     .max(100_000)
     .default(10_000)
     .describe(
-      'Maximum connections on which `broadcast_tx_commit` waits, in addition to `max_connections` and `max_concurrent_requests`. On a further one, it responds without waiting. They take at most half of the limit of open files.',
+      'Maximum connections on which `broadcast_tx_commit` waits, in addition to `max_connections` and `max_concurrent_requests`. On a further one, it responds without waiting. Each takes about 10 kB, and together they take at most half of the limit of open files.',
     ),
   max_commit_wait_ms: timeoutMs(
     10_000,

@@ -12,6 +12,8 @@ test('JSON output matches JSON.stringify for values without a bigint', () => {
   fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       assert.equal(toJson(value), JSON.stringify(value));
+      for (const large of [2n ** 53n - 1n, 2n ** 53n + 1n])
+        assert.equal(toJson([value, large]), `[${JSON.stringify(value)},${large}]`);
     }),
   );
   assert.equal(toJson({ a: undefined, b: [undefined], c: Number.NaN }), '{"b":[null],"c":null}');

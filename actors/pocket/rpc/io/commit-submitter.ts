@@ -1,16 +1,14 @@
 import type { ServerResponse } from 'node:http';
-import type { broadcastTxCommit } from '../../api/routes/broadcast.ts';
+import type { broadcastTxCommit, SubmitResult } from '../../api/routes/broadcast.ts';
 import type { ByteList } from '../../chain/encoding/byte-list.ts';
 import { isAccepted, RESULT_COMMITTED } from '../../chain/transactions/submission-codes.ts';
-import type { Reply } from '../core/json.ts';
-import { renderIndexed } from '../core/render.ts';
+import { type Reply, toJson } from '../core/json.ts';
+import { type Fees, type IndexedTransaction, renderIndexed } from '../core/render.ts';
 import type { CommitWatch, WaitEnd } from '../core/submit/commit-watch.ts';
 import type { ApiContext } from './context.ts';
 import type { JsonReply } from './register.ts';
 import type { RequestGate } from './request-gate.ts';
 import type { Submitter } from './submitter.ts';
-
-type CommitResult = Reply<typeof broadcastTxCommit>;
 
 /**
  * Submits a transaction and waits for its block.
@@ -33,25 +31,25 @@ export class CommitSubmitter {
     this.#maxWaitMs = Math.min(context.config.max_commit_wait_ms, context.config.idle_timeout_ms / 2);
   }
 
-  /** @param list one transaction */
-  async submit(list: ByteList, reply: JsonReply, waitMs = this.#maxWaitMs): Promise<CommitResult> {
+  /** @param list one transaction @returns the JSON of the response */
+  async submit(list: ByteList, reply: JsonReply, waitMs = this.#maxWaitMs): Promise<string> {
     const { clock, metrics, position, queries } = this.#context;
     const deadlineMs = clock.monotonicMs() + Math.min(waitMs, this.#maxWaitMs);
     const result = await this.#submitter.submitPatiently(list);
-    const { code, hash, message } = result;
-    if (!isAccepted(code)) return result;
+    const { code, hash } = result;
+    if (!isAccepted(code)) return toJson(result);
     try {
       const outcome = code === RESULT_COMMITTED ? 'committed' : await this.#wait(list, hash, deadlineMs, reply.raw);
       const row = outcome === 'committed' ? await queries.transaction(hash) : null;
-      const committed = row && renderIndexed(row, await queries.fees(row.height));
+      const json = row && committedJson(result, row, await queries.fees(row.height));
       metrics.commitWaits.inc({ outcome });
-      if (committed === null) return result;
+      if (json === null) return toJson(result);
       // Without a commit, the height remains that of the arrival: clients infer that no earlier block has the transaction.
       reply.headers(position.headers());
-      return { code, hash, message, committed };
+      return json;
     } catch {
       metrics.commitWaits.inc({ outcome: 'failed' });
-      return result;
+      return toJson(result);
     }
   }
 
@@ -79,4 +77,9 @@ export class CommitSubmitter {
     response.off('close', hangUp);
     return end;
   }
+}
+
+/** The promises of a long wait are in the old generation, where they would keep these objects alive. */
+function committedJson({ code, hash, message }: SubmitResult, row: IndexedTransaction, fees: Fees): string {
+  return toJson({ code, hash, message, committed: renderIndexed(row, fees) } satisfies Reply<typeof broadcastTxCommit>);
 }

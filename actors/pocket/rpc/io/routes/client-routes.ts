@@ -4,7 +4,7 @@ import { BINARY_TYPE } from '../../../api/routes/route.ts';
 import { MAX_IBC_TRANSACTION_BYTES } from '../../../chain/encoding/sizes.ts';
 import { findListError, packHex } from '../../core/submit/encoding.ts';
 import type { CommitSubmitter } from '../commit-submitter.ts';
-import { register, registerJson } from '../register.ts';
+import { registerJson } from '../register.ts';
 import type { Submitter } from '../submitter.ts';
 
 /** The largest transaction in hex, and the JSON around it. */
@@ -19,7 +19,7 @@ export function registerClientRoutes(
 ): void {
   const single = { bodyLimit: SUBMIT_BODY_BYTES };
   registerJson(app, broadcastTxSync, ({ raw_hex_bytes }) => submitter.submitOne(packHex([raw_hex_bytes])), single);
-  register(
+  registerJson(
     app,
     broadcastTxCommit,
     ({ raw_hex_bytes, wait_ms }, reply) => waiter.submit(packHex([raw_hex_bytes]), reply, wait_ms),
