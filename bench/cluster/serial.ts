@@ -3,6 +3,7 @@ import { LoadDriver } from '../../local-network/load/driver.ts';
 import { until } from '../../test/support/command.ts';
 import { scrape } from '../support/exposition.ts';
 import { table } from '../support/table.ts';
+import { HeightTimes } from './height-times.ts';
 import { type Network, withNetwork } from './network.ts';
 import type { System } from './validator.ts';
 import type { Workload } from './workload.ts';
@@ -21,6 +22,8 @@ export interface SerialTime {
   readonly transfers_per_block: number;
   /** Per transfer, in the order of the stages. */
   readonly stages_us: readonly number[];
+  /** Per transfer, from the start of a proposal to the next height. It includes sending and voting. */
+  readonly elapsed_us: number;
 }
 
 /**
@@ -34,13 +37,14 @@ export function measureSerialTime(name: string, system: System, workload: Worklo
     const urls = network.validators.map(({ url }) => url);
     const options = { ...network.signer, urls, rate: 'max', remember: false } as const;
     const driver = new LoadDriver(options, { source: workload.supply(), open: BLOCK_TRANSFERS });
+    const times = new HeightTimes(urls);
     const readAfter = async (blocks: number) => {
       const height = driver.height + BigInt(blocks);
       await until(`height ${height}`, () => driver.height >= height, LIMIT_MS);
       // Read in the pause, when both validators have the block.
       await sleep(INTERVAL_MS / 4);
       const transfers = driver.figures().committed;
-      return { transfers, seconds: await totals(network, 'sum'), requests: await totals(network, 'count') };
+      return { height, transfers, seconds: await totals(network, 'sum'), requests: await totals(network, 'count') };
     };
     try {
       await driver.start();
@@ -50,8 +54,10 @@ export function measureSerialTime(name: string, system: System, workload: Worklo
       const meanSeconds = (at: number): number =>
         (after.seconds[at]! - before.seconds[at]!) / (after.requests[at]! - before.requests[at]!);
       const stages_us = STAGES.map((_, at) => (1e6 * meanSeconds(at)) / transfers);
-      return { system: name, transfers_per_block: transfers, stages_us };
+      const elapsed_us = await times.finish(Number(before.height) + 1, Number(after.height));
+      return { system: name, transfers_per_block: transfers, stages_us, elapsed_us };
     } finally {
+      times.close();
       driver.close();
     }
   });
@@ -67,9 +73,12 @@ async function totals({ sites }: Network, part: 'sum' | 'count'): Promise<number
 }
 
 export function formatSerialTimes(times: readonly SerialTime[]): string {
-  const body = times.map(({ system, transfers_per_block, stages_us }) => {
-    const figures = [transfers_per_block, ...stages_us, stages_us.reduce((sum, one) => sum + one)];
+  const body = times.map(({ system, transfers_per_block, stages_us, elapsed_us }) => {
+    const figures = [transfers_per_block, ...stages_us, stages_us.reduce((sum, one) => sum + one), elapsed_us];
     return [system, ...figures.map((figure) => figure.toFixed(0))];
   });
-  return table(['', 'transfers per block', 'leader, µs', 'replica, µs', 'commit, µs', 'serial time, µs'], body);
+  return table(
+    ['', 'transfers per block', 'leader, µs', 'replica, µs', 'commit, µs', 'sum of the stages, µs', 'elapsed, µs'],
+    body,
+  );
 }

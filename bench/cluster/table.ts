@@ -104,7 +104,7 @@ export function computeCpuShares(rows: readonly Row[]): string {
 }
 
 /** Helper threads form one group, whether or not the runtime names them, and PostgreSQL processes another. */
-function partOf(thread: string): string {
+export function partOf(thread: string): string {
   return /^(node-)?(V8Worker|libuv-worker|DelayedTask|SignalInspect)/.test(thread) ? 'helper' : thread.split(' ')[0]!;
 }
 

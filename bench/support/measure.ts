@@ -49,10 +49,15 @@ export function resultJson(result: object): string {
   return `${JSON.stringify({ date: today(), machine: MACHINE, ...result }, null, 2)}\n`;
 }
 
-/** Writes `<directory>/<name>.json` and `.md`, and prints the text. */
-export function writeResult(directory: string, name: string, result: object, text: string): void {
+/** Writes `<directory>/<name>.json` and `.md`. */
+export function saveResult(directory: string, name: string, result: object, text: string): void {
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, `${name}.json`), resultJson(result));
   writeFileSync(join(directory, `${name}.md`), text);
+}
+
+/** Saves a result, and prints its text. */
+export function writeResult(directory: string, name: string, result: object, text: string): void {
+  saveResult(directory, name, result, text);
   process.stdout.write(text);
 }

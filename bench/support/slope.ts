@@ -1,3 +1,5 @@
+import { mean, sum } from './sums.ts';
+
 export interface Point {
   readonly x: number;
   readonly y: number;
@@ -45,12 +47,4 @@ function widening(residuals: readonly number[], square: number): number {
   const products = residuals.slice(1).map((one, index) => one * residuals[index]!);
   const correlation = Math.min(MAX_CORRELATION, Math.max(0, sum(products) / square));
   return Math.sqrt((1 + correlation) / (1 - correlation));
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
-}
-
-function mean(values: readonly number[]): number {
-  return sum(values) / values.length;
 }

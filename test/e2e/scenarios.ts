@@ -7,8 +7,9 @@ import { preparation, type Release, type Scenario } from './scenario.ts';
 const RELEASE_0_1: Release = { commit: '836d28e9' };
 const RELEASE_0_5: Release = { commit: 'f55cd62b' };
 const RELEASE_0_6: Release = { commit: '10af3116' };
-const RELEASE_0_7: Release = { commit: '5cf04651' };
-const RELEASED_PROGRAMS = ['--peer', RELEASE_0_6, '--client', RELEASE_0_6, '--latest', RELEASE_0_7];
+/** Benchmarks compare with it too. */
+export const LATEST_RELEASE: Release = { commit: '5cf04651' };
+const RELEASED_PROGRAMS = ['--peer', RELEASE_0_6, '--client', RELEASE_0_6, '--latest', LATEST_RELEASE];
 
 const INTEGRATION_FILES = ['scripts/test.mjs', '--integration'];
 /** Short sizes inject the same faults in every run, so that no commit fails by bad luck. Full sizes draw a seed. */
