@@ -18,8 +18,8 @@ const CHAINS = [
   ['idle', 'light'],
   ['saturated', 'wallets', 'reads'],
 ];
-/** The part of `--warm-up` that a workload gets if it follows another. */
-const WARM_UP_SHARES: Readonly<Record<string, number>> = { light: 1 / 2, wallets: 1 / 4, reads: 1 / 4 };
+/** The part of `--warm-up` that a workload gets if all workloads of its chain run. */
+const WARM_UP_SHARES: Readonly<Record<string, number>> = { idle: 1 / 2, light: 2 / 3, wallets: 1 / 3, reads: 1 / 3 };
 const USUAL = CHAINS.flat();
 /** Each runs once, on a chain of its own. */
 const SINGLE = ['busy', 'sustained'];
@@ -58,7 +58,7 @@ async function measure(workloads: readonly string[], order: Iterable<[string, Sy
     await withNetwork({ system, workload, config: { rpc: RPC_LIMITS } }, async (network) => {
       for (const name of names) {
         process.stderr.write(`${name}, ${title}\n`);
-        const warmUp = flags['warm-up'] * (name === names[0] ? 1 : WARM_UP_SHARES[name]!);
+        const warmUp = flags['warm-up'] * (names.length < workloads.length ? 1 : (WARM_UP_SHARES[name] ?? 1));
         const measured = await MEASUREMENTS[name]!(network, { ...flags, workload, warmUp });
         const rows = measured.map((row) => ({ ...row, system: title }));
         runs.push(...rows);

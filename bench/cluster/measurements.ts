@@ -35,6 +35,8 @@ const SUSTAINED_WINDOWS = [0, 5, 10, 15].map((minute) => ({
 }));
 /** The transfers that go on during the reads. */
 export const READ_LOAD = { wallets: 1_000, rate: 500 };
+/** For the transfers that the readers have delayed. */
+const DRAIN_MS = 2_000;
 const FIRST_COMMIT_MS = 60_000;
 
 /** The workloads of `cluster` that both systems run. */
@@ -70,9 +72,9 @@ function measureWallets(network: Network, settings: Settings): Promise<Rows> {
   });
 }
 
-/** Three rows share the warm-up. The one without readers shows what they do to blocks. */
+/** The two queries share the warm-up. The row without readers shows what they do to blocks. */
 function measureReads(network: Network, { workload, warmUp, seconds }: Settings): Promise<Rows> {
-  const [warmUpMs, windowSeconds] = [(1_000 * warmUp) / 3, seconds / 2];
+  const [warmUpMs, windowSeconds] = [(1_000 * warmUp) / 2, seconds / 2];
   return withWallets(network, { workload, ...READ_LOAD }, async (wallets) => {
     const rows: Rows = [];
     for (const [measurement, query] of Object.entries(queriesOf(workload, wallets))) {
@@ -84,7 +86,7 @@ function measureReads(network: Network, { workload, warmUp, seconds }: Settings)
         readers.close();
       }
     }
-    await sleep(warmUpMs);
+    await sleep(DRAIN_MS);
     return [...rows, { measurement: 'no reads', ...(await measureWindow(network, wallets, windowSeconds)) }];
   });
 }
