@@ -20,6 +20,8 @@ export const SERVICE = '0001';
 /** Each of 20 applications has 24 servicers. That is nearly `claims_per_block`. */
 export const BLOCK_MESSAGES = 480;
 export const BATCH_SENDS = 48;
+/** Their messages are cheaper than claims, so one block would be too short to measure. */
+const HOLDERS_PER_ROUND = 2 * BLOCK_MESSAGES;
 const RELAYS_PER_CLAIM = 8;
 const WINDOW_BLOCKS = 1_000;
 
@@ -32,7 +34,7 @@ export class LedgerWorkload {
   #nonce = 0;
 
   constructor(rounds: number) {
-    this.#holders = keysFrom(100, rounds * BLOCK_MESSAGES);
+    this.#holders = keysFrom(100, rounds * HOLDERS_PER_ROUND);
   }
 
   genesis(): string {
@@ -62,7 +64,7 @@ export class LedgerWorkload {
   }
 
   holdersOf(round: number): TestKey[] {
-    return this.#holders.slice(round * BLOCK_MESSAGES, (round + 1) * BLOCK_MESSAGES);
+    return this.#holders.slice(round * HOLDERS_PER_ROUND, (round + 1) * HOLDERS_PER_ROUND);
   }
 
   delegation(key: TestKey): Uint8Array {

@@ -12,6 +12,8 @@ const WARM_UP_RUNS = 2;
 /** More would outlast the workload's transactions. */
 const MAX_RUNS = 12;
 const BATCHES = 20;
+/** One in this many messages of the mix is a delegation. It divides a block. */
+const MIX_PERIOD = 96;
 
 /** By message, the costs of this build and of the other. */
 type Round = Record<string, LedgerCpu[]>;
@@ -25,10 +27,13 @@ export interface LedgerCost {
 
 /** Uses the session of the next block. See SHORT_SESSIONS for its heights. */
 async function runRound(pair: LedgerPair, workload: LedgerWorkload, round: number): Promise<Round> {
-  const commit = (transactions: Uint8Array[], messages = transactions.length, due = transactions.length) =>
-    pair.measure(messages, () => pair.commit(transactions, due));
+  const commit = (transactions: Uint8Array[], messages = transactions.length, due?: number) =>
+    pair.measure(messages, async () => {
+      for (let first = 0; first < transactions.length; first += BLOCK_MESSAGES)
+        await pair.commit(transactions.slice(first, first + BLOCK_MESSAGES), due);
+    });
   const holders = workload.holdersOf(round);
-  const mixed = holders.map((key, n) => (n % 100 === 50 ? workload.delegation(key) : workload.transfer(key)));
+  const mixed = holders.map((key, n) => (n % MIX_PERIOD === 0 ? workload.delegation(key) : workload.transfer(key)));
   const costs: Round = {
     delegation: await commit(holders.map((key) => workload.delegation(key))),
     vote: await commit(holders.map((key) => workload.vote(key))),
@@ -36,7 +41,7 @@ async function runRound(pair: LedgerPair, workload: LedgerWorkload, round: numbe
       holders.slice(0, BATCHES).map((key) => workload.batch(key)),
       BATCHES * BATCH_SENDS,
     ),
-    'transfers with 1% delegations': await commit(mixed, mixed.length, Math.round(mixed.length / 100)),
+    'transfers with 1% delegations': await commit(mixed, mixed.length, BLOCK_MESSAGES / MIX_PERIOD),
   };
   const served = [];
   for (const key of workload.applications) {
