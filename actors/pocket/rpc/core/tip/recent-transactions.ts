@@ -19,7 +19,7 @@ type RowReader = (index: number) => IndexedTransaction;
 interface RecentBlock extends Committed {
   /** Positions by hash. */
   table?: KeyTable;
-  rows?: Promise<RowReader | null>;
+  rows?: Promise<RowReader | null> | undefined;
 }
 
 /**
@@ -51,13 +51,21 @@ export class RecentTransactions {
       block.table ??= tableOf(block.hashes);
       const index = block.table.find(hash);
       if (index === ABSENT) continue;
-      block.rows ??= this.#fetch(block.height).then(
-        (results) => results && rowReader(block, results),
-        () => null,
-      );
+      block.rows ??= this.#fetchRows(block);
       return (await block.rows)?.(index) ?? null;
     }
     return null;
+  }
+
+  /** A failure is not kept, or every client that waits for this block would go on to use SQL. */
+  #fetchRows(block: RecentBlock): Promise<RowReader | null> {
+    return this.#fetch(block.height).then(
+      (results) => results && rowReader(block, results),
+      () => {
+        block.rows = undefined;
+        return null;
+      },
+    );
   }
 }
 

@@ -186,6 +186,16 @@ test('random blocks give equal answers across lost events, restarts and a rollba
   }
 });
 
+test('a block that persistence failed to send is read from SQL, and requested again', async (context) => {
+  await commit(act(ACTIONS.slice(0, 1)));
+  const { mock } = context.mock.method(ledger.persistence.ask, 'results');
+  mock.mockImplementationOnce(() => Promise.reject(new Error('too late')));
+  for (const requests of [1, 2, 2]) {
+    await compare(hashes.slice(-1));
+    assert.equal(mock.callCount(), requests);
+  }
+});
+
 test('a read during a commit shows the block only once it is durable', async () => {
   const read = async (one = node) => (await one.query('balance', { address: BOB.hex })).balance;
   const before = await read();
