@@ -147,12 +147,7 @@ test('a stale value costs at most one refusal, and none after a pause', async (c
   const client = connect(['current']);
   const send = () => run(client.send(key, message));
   network.height = 9_000;
-  for (const change of [
-    () => (network.fee *= 3n),
-    () => (network.height += 500),
-    () => (network.height -= 2_000),
-    () => (network.id += '2'),
-  ]) {
+  for (const change of [() => (network.fee *= 3n), () => (network.height += 500), () => (network.height -= 2_000)]) {
     await send();
     change();
     await assert.rejects(send(), { code: 'TX_REFUSED' });
@@ -161,4 +156,16 @@ test('a stale value costs at most one refusal, and none after a pause', async (c
     await run(sleep(5_000, undefined));
     await send();
   }
+});
+
+test('a client never signs for a network that has replaced its first one', async (context) => {
+  const { network, connect, run } = setUp(context);
+  const [client, first] = [connect(['current']), network.id];
+  await run(client.send(key, message));
+  network.id += '2';
+  for (const pauseMs of [0, 0, 5_000]) {
+    await run(sleep(pauseMs, undefined));
+    await assert.rejects(run(client.send(key, message)), { code: 'TX_REFUSED' });
+  }
+  assert.equal(await client.networkId(), first);
 });

@@ -21,6 +21,7 @@ export class RecentChain {
   readonly #height = new SharedRead<bigint>();
   readonly #health = new SharedRead<Health>();
   readonly #params = new SharedRead<ReadonlyMap<string, string>>();
+  #signedNetwork: string | undefined;
   #resets = 0;
 
   private constructor(node: QueryClient) {
@@ -32,9 +33,11 @@ export class RecentChain {
     return chains.get(node)!;
   }
 
-  /** @throws NETWORK_UNKNOWN */
+  /** The first result stands: a URL that is moved to another network must get no valid payments. @throws NETWORK_UNKNOWN */
   async networkId(options: RequestOptions = {}): Promise<string> {
-    return this.#node.observed.network ?? this.#networkId.get(Infinity, options, () => this.#readNetworkId(options));
+    this.#signedNetwork ??=
+      this.#node.observed.network ?? (await this.#networkId.get(Infinity, options, () => this.#readNetworkId(options)));
+    return this.#signedNetwork;
   }
 
   async height(options: RequestOptions = {}): Promise<bigint> {
