@@ -52,7 +52,7 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
         read: (body) => readState(store, body),
         balances: (body) =>
           store.sharedTip.height === null ? commits.run(() => readBalances(store, body)) : readBalances(store, body),
-        results: ({ height }) => ({ results: store.chain.results.get(height) }),
+        results: ({ height }) => ({ results: store.results.get(height) }),
         stage: (body, envelope) => stageBlock(store, body, envelope),
         prehash: (body) => prehash(store, body),
         save: (body, envelope) => saveBlock(store, body, envelope),

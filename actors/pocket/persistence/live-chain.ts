@@ -7,7 +7,6 @@ import { hasRule } from '../chain/governance/versions.ts';
 import { type IbcNetwork, isIbcEnabled } from '../chain/ibc/ibc-feature.ts';
 import type { Epoch } from '../chain/state/epoch.ts';
 import type { ChainState } from './core/chain-state.ts';
-import { RecentResults } from './core/history/recent-results.ts';
 import type { EpochLeaders, Tip } from './protocol.ts';
 
 /** The chain in memory. Restoring a snapshot replaces it. */
@@ -15,7 +14,6 @@ export class LiveChain {
   readonly #network: IbcNetwork;
   readonly #schedule: Schedule;
   #state: ChainState;
-  #results = new RecentResults();
   #isRestoring = false;
 
   constructor(state: ChainState, network: IbcNetwork, schedule: Schedule) {
@@ -26,10 +24,6 @@ export class LiveChain {
 
   get state(): ChainState {
     return this.#state;
-  }
-
-  get results(): RecentResults {
-    return this.#results;
   }
 
   get isRestoring(): boolean {
@@ -65,7 +59,6 @@ export class LiveChain {
       const restored = await restore();
       this.#state.release();
       this.#state = restored;
-      this.#results = new RecentResults();
     } finally {
       this.#isRestoring = false;
     }

@@ -66,7 +66,7 @@ async function write(store: Store, decided: readonly DecidedBlock[], { deadlineM
 
 /** Applies a stored block to memory and announces it. */
 function applyCommitted(
-  { chain, context, snapshots }: Store,
+  { chain, context, results, snapshots }: Store,
   { block, commitQc }: DecidedBlock,
   sinceNs: bigint,
   trace: string,
@@ -74,7 +74,7 @@ function applyCommitted(
   const { header, hash, receipts, balances } = block;
   const previous = chain.state.tip;
   chain.state.commit(block, commitQc);
-  chain.results.add(block);
+  results.add(block);
   snapshots.committed(header.height);
   const fields = {
     height: header.height,
@@ -104,7 +104,7 @@ function applyCommitted(
     params: block.params === previous.params ? null : [...block.params],
     beacon: header.beacon && beaconOf(header),
     stateBytes: block.stateBytes,
-    resultsFrom: chain.results.lowestHeight,
+    resultsFrom: results.lowestHeight,
   };
   context.emit('committed', event, trace);
   if (event.params !== null) context.emit('paramsChanged', {});

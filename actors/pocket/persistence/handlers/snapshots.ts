@@ -28,6 +28,7 @@ export async function finishRestore(store: Store, { deadlineMs, trace }: Envelop
     () => chain.replace(restore),
     () => chain.state.tip.stateBytes,
   );
+  store.results.clear();
   const { params, stateBytes } = chain.state.tip;
   const { voters, commitQc, ...block } = chain.tip;
   const transactions = { hashes: new Uint8Array(), replayKeys: new Uint8Array(), balances: new Uint8Array() };

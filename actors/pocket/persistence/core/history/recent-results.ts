@@ -1,4 +1,5 @@
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { max, min } from '../../../chain/encoding/bigint.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import type { BalanceChange } from '../../../chain/state/balance-changes.ts';
 import { PARTIES_BYTES, type PackedReceipts } from '../../../chain/transactions/receipts.ts';
@@ -8,12 +9,20 @@ import type { ExecutedBlock } from '../staging.ts';
 
 /** Of bodies: about 20,000 transfers. The newest block is kept whatever its size. */
 const MAX_BYTES = 6_000_000;
+/** A lookup probes each block. */
+const MAX_BLOCKS = 100n;
 
 /** The transactions of the latest committed blocks. It holds no block that pruning may have deleted. */
 export class RecentResults {
   /** By ascending height. */
   readonly #blocks = new Map<bigint, BlockResults>();
+  readonly #keptBlocks: bigint;
   #bytes = 0;
+
+  /** @param proofHeights `database.proof_heights`, for which a running node is not pruned */
+  constructor(proofHeights: number) {
+    this.#keptBlocks = min(max(BigInt(proofHeights) - 1n, MIN_KEEP_BLOCKS), MAX_BLOCKS);
+  }
 
   get lowestHeight(): bigint | undefined {
     return this.#blocks.keys().next().value;
@@ -23,6 +32,11 @@ export class RecentResults {
     return this.#blocks.get(height) ?? null;
   }
 
+  clear(): void {
+    this.#blocks.clear();
+    this.#bytes = 0;
+  }
+
   add({ header, body, receipts, changes: { history } }: ExecutedBlock): void {
     // A proposal that an earlier release stored has no history, so its charges are unknown.
     if (body.length > 0 && history !== undefined) {
@@ -30,7 +44,7 @@ export class RecentResults {
       this.#bytes += body.length;
     }
     for (const [height, block] of this.#blocks) {
-      const isRecent = height > header.height - MIN_KEEP_BLOCKS;
+      const isRecent = height > header.height - this.#keptBlocks;
       if (isRecent && (this.#bytes <= MAX_BYTES || height === header.height)) break;
       this.#blocks.delete(height);
       this.#bytes -= block.body.length;

@@ -82,6 +82,7 @@ function startLedger(): Promise<RealLedger> {
     genesis: GENESIS,
     sharedTip,
     onCommitted,
+    proofHeights: 17,
     retention: 1_000,
   });
 }
