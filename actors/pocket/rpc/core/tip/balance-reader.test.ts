@@ -10,6 +10,7 @@ function start() {
   const asked: { count: number; answer(height: bigint): void; fail(): void }[] = [];
   const reader = new BalanceReader(
     tip,
+    queueMicrotask,
     (accounts) =>
       new Promise((resolve, fail) => {
         const amounts = Array.from(
@@ -24,7 +25,9 @@ function start() {
 
 test('any number of readers give persistence one bounded request at a time, made after they came', async () => {
   const { asked, read } = start();
-  const reads = Array.from({ length: 2_000 }, (_, n) => read(n));
+  const reads = [read(0)];
+  await turn();
+  for (let n = 1; n < 2_000; n++) reads.push(read(n));
   for (const [index, count] of [1, 1_024, 975].entries()) {
     assert.deepEqual([asked.length, asked[index]!.count], [index + 1, count]);
     asked[index]!.answer(BigInt(index));
@@ -38,7 +41,9 @@ test('any number of readers give persistence one bounded request at a time, made
 
 test('after a failure, readers go to SQL at once until persistence answers again', async () => {
   const { tip, asked, read } = start();
-  const reads = [read(1), read(2)];
+  const reads = [read(1)];
+  await turn();
+  reads.push(read(2));
   asked[0]!.fail();
   assert.deepEqual(await Promise.all(reads), [null, null]);
   await turn();
@@ -46,6 +51,7 @@ test('after a failure, readers go to SQL at once until persistence answers again
   tip.show(5n);
   const probe = read(4);
   assert.equal(await read(5), null);
+  await turn();
   asked[1]!.answer(5n);
   assert.equal((await probe)?.amount, 4n);
 });

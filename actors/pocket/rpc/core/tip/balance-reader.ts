@@ -23,12 +23,19 @@ interface Read {
 export class BalanceReader {
   readonly #tip: SharedTip;
   readonly #ask: (accounts: Uint8Array) => Promise<TipBalances | null>;
+  readonly #defer: (task: () => void) => void;
   readonly #waiting: Read[] = [];
   #isAsking = false;
   #hasFailed = false;
 
-  constructor(tip: SharedTip, ask: (accounts: Uint8Array) => Promise<TipBalances | null>) {
+  /** @param defer runs a task after the HTTP requests that have already arrived */
+  constructor(
+    tip: SharedTip,
+    defer: (task: () => void) => void,
+    ask: (accounts: Uint8Array) => Promise<TipBalances | null>,
+  ) {
     this.#tip = tip;
+    this.#defer = defer;
     this.#ask = ask;
   }
 
@@ -44,7 +51,10 @@ export class BalanceReader {
 
   async #drain(): Promise<void> {
     this.#isAsking = true;
-    while (this.#waiting.length > 0) await this.#answer(this.#waiting.splice(0, MAX_BATCH));
+    while (this.#waiting.length > 0) {
+      await new Promise<void>(this.#defer);
+      await this.#answer(this.#waiting.splice(0, MAX_BATCH));
+    }
     this.#isAsking = false;
   }
 

@@ -1,4 +1,5 @@
 import type { Peer } from '../../../../../runtime/actor/actor.ts';
+import { afterIo } from '../../../../../runtime/clock.ts';
 import type { MessageOf } from '../../../../../runtime/messaging/protocol.ts';
 import type { PersistenceProtocol } from '../../../persistence/protocol.ts';
 import type { SharedTip } from '../../../persistence/shared-tip.ts';
@@ -15,7 +16,7 @@ export class TipMemory {
 
   constructor(tip: SharedTip, persistence: Peer<PersistenceProtocol>) {
     this.tip = tip;
-    this.balances = new BalanceReader(tip, async (accounts) =>
+    this.balances = new BalanceReader(tip, afterIo, async (accounts) =>
       persistence.ready ? (await persistence.ask('balances', { accounts })).tip : null,
     );
     this.params = new ParamCache(tip);
