@@ -55,7 +55,8 @@ export class GossipIntake {
 
   receive(gossip: Gossip): void {
     this.#metrics.gossipIn.inc(countItems(gossip.transactions));
-    const dropped = this.#mempoolSync.gossip.add(gossip, this.#context.clock.monotonicMs());
+    const isGrowthFree = !this.#mempoolSync.rules.space?.isScarce;
+    const dropped = this.#mempoolSync.gossip.add(gossip, this.#context.clock.monotonicMs(), isGrowthFree);
     if (dropped > 0) this.#metrics.gossipDropped.inc({ reason: 'in_full' }, dropped);
     this.#mempoolSync.announce();
     this.#check();
@@ -70,7 +71,9 @@ export class GossipIntake {
     const { deferred } = gossip;
     const taken = gossip.takeDue(limit, this.#dueUntilMs);
     const wereAllDeferred = deferred - gossip.deferred === countItems(taken.transactions);
-    await (wereAllDeferred ? this.#admitDeferred(taken) : this.#admit(taken));
+    const nowMs = this.#context.clock.monotonicMs();
+    const isTrusted = taken.sources.every(({ peerId }) => !gossip.isSuspect(peerId, nowMs));
+    await (wereAllDeferred && isTrusted ? this.#admitDeferred(taken) : this.#admit(taken));
   }
 
   /** Admits a step of deferred gossip before it is due. */

@@ -68,6 +68,10 @@ test('self-funded messages overtake deferred transfers, and any other message re
   replica.add(from('one', delegation), DEFER_MS);
   assert.deepEqual(contentOf(replica.takeDue(9, DEFER_MS)), [delegation, a, b, c]);
 
+  const priced = new GossipQueue(NETWORK, new RecentTransfers());
+  for (const list of [[a], [b, batch], [c]]) priced.add(from('one', ...list), 0, false);
+  assert.deepEqual(contentOf(priced.takeDue(9, 0)), [a, b, batch]);
+
   const leader = filled();
   assert.deepEqual(contentOf(leader.takeDeferred(9, 0)), [a, b, c]);
   assert.deepEqual(contentOf(leader.takeDue(9, 0)), [delegation, batch]);

@@ -85,16 +85,19 @@ export class GossipQueue {
     return this.#deferred.size;
   }
 
-  /** Queues a copy of a batch. Returns the number of transactions that were dropped to make room. */
-  add({ transactions: list, peerId, isForwarded }: Gossip, nowMs: number): number {
+  /**
+   * Queues a copy of a batch. Returns the number of transactions that were dropped to make room.
+   * @param isGrowthFree if not, a message may cost more than admission has reserved, so none overtakes a transfer
+   */
+  add({ transactions: list, peerId, isForwarded }: Gossip, nowMs: number, isGrowthFree = true): number {
     const transactions = splitByteList(new Uint8Array(list));
     if (transactions.starts.length === 0) return 0;
     const queue = this.#peers.get(peerId) ?? { batches: [], weight: 0 };
     this.#peers.set(peerId, queue);
-    const isTrusted = isForwarded && (this.#suspects.get(peerId) ?? 0) <= nowMs;
+    const isTrusted = isForwarded && !this.isSuspect(peerId, nowMs);
     const batch = isTrusted && queue.weight < MAX_PEER_BYTES / 2 ? this.#readDeferrable(transactions) : null;
     const due = { peerId, isForwarded, transactions, hashes: null, hasOvertaken: false, dueMs: 0 };
-    if (batch === null) {
+    if (batch === null || (batch.others.length > 0 && !isGrowthFree)) {
       // A transaction may depend on the transfers before it.
       makeDue(queue);
       this.#insert(queue, due);
@@ -128,6 +131,10 @@ export class GossipQueue {
     if (queue !== undefined) makeDue(queue);
   }
 
+  isSuspect(peerId: string, nowMs: number): boolean {
+    return (this.#suspects.get(peerId) ?? 0) > nowMs;
+  }
+
   hasDue(nowMs: number): boolean {
     for (const { batches } of this.#peers.values()) if (batches[0]!.dueMs <= nowMs) return true;
     return false;
@@ -142,7 +149,7 @@ export class GossipQueue {
   takeDeferred(limit: number, nowMs: number): TakenGossip {
     return this.#take(limit, (batches) => {
       const next = batches.find(({ hasOvertaken }) => !hasOvertaken);
-      return next?.hashes && (this.#suspects.get(next.peerId) ?? 0) <= nowMs ? next : undefined;
+      return next?.hashes && !this.isSuspect(next.peerId, nowMs) ? next : undefined;
     });
   }
 
