@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { Agent } from 'node:http';
+import { connect } from 'node:net';
 import { after, beforeEach, test } from 'node:test';
 import { CodedError } from '../../../runtime/errors.ts';
 import { messages } from '../../../sdk/client.ts';
@@ -170,4 +171,35 @@ test('waiting wallets leave the other limits alone, and free their places when t
   const results = await during(Promise.all(sendAll()), meanwhile, wallets);
   assert.ok(results.every(({ hash, committed }) => committed?.tx.hash === hash));
   assert.equal((await node.get('/v1/version')).status, 200);
+});
+
+const inFlight = (count: number) =>
+  until(`${count} requests`, async () => (await node.metrics.metrics()).includes(`requests_in_work ${count}\n`));
+
+test('requests that are pipelined behind a wait free their places when the client hangs up', async () => {
+  await start({ max_concurrent_requests: 20 });
+  const body = JSON.stringify(transfer());
+  const socket = connect(Number(new URL(node.url).port), '127.0.0.1');
+  const headers = `host: node\r\ncontent-type: application/json\r\ncontent-length: ${body.length}`;
+  socket.write(`POST ${broadcastTxCommit.path} HTTP/1.1\r\n${headers}\r\n\r\n${body}`);
+  for (const query of ['', '?general'])
+    socket.write(`GET /v1/version${query} HTTP/1.1\r\nhost: node\r\n\r\n`.repeat(10));
+  await inFlight(21);
+  socket.destroy();
+  await inFlight(0);
+  assert.equal((await node.get('/v1/version')).status, 200);
+});
+
+test('submissions to a slow mempool leave room for reads', async () => {
+  await start({ max_concurrent_requests: 16, max_concurrent_submits: 14 });
+  let release = () => {};
+  const released = new Promise<void>((resolve) => (release = resolve));
+  peers.utility.submit = (body) => released.then(() => admit(body));
+  const submit = () => node.post('/v1/client/broadcast_tx_sync', transfer());
+  const held = Array.from({ length: 14 }, submit);
+  await inFlight(14);
+  assert.match((await submit()).body.message, /share of rpc.max_concurrent_requests/);
+  assert.equal((await node.get('/v1/version')).status, 200);
+  release();
+  for (const answer of await Promise.all(held)) assertOnlyAccepted(answer);
 });

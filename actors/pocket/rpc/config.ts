@@ -47,7 +47,9 @@ export const rpcConfigSchema = z.strictObject({
     .min(1)
     .max(100_000)
     .default(256)
-    .describe('Maximum requests in flight. Further requests get 503.'),
+    .describe(
+      'Maximum requests in flight. Further requests get 503. Submissions beyond `max_concurrent_submits` leave an eighth for reads.',
+    ),
   max_concurrent_submits: z
     .int()
     .min(1)
@@ -62,7 +64,7 @@ export const rpcConfigSchema = z.strictObject({
     .max(100_000)
     .default(10_000)
     .describe(
-      'Maximum connections on which `broadcast_tx_commit` waits, in addition to `max_connections` and `max_concurrent_requests`. On a further one, it responds without waiting. Each takes about 10 kB, and together they take at most half of the limit of open files.',
+      'Maximum connections on which `broadcast_tx_commit` waits, in addition to `max_connections` and `max_concurrent_requests`. On a further one, it responds without waiting. Each takes about 10 kB, and together they take at most half of the open files that `max_connections` leaves.',
     ),
   max_commit_wait_ms: timeoutMs(
     10_000,

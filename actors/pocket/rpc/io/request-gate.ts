@@ -7,15 +7,20 @@ import type { RpcConfig } from '../config.ts';
 import { Limiter } from '../core/limiter.ts';
 import { RPC_ERRORS } from '../errors.ts';
 import type { RpcMetrics } from '../metrics.ts';
+import { closeWithConnection } from './pipelining.ts';
 
 /** Connections beyond rpc.max_connections. Each gets one response: that of a health check, or RPC_BUSY. */
 const SPARE_CONNECTIONS = 64;
+/** Submissions pile up while utility is slow. The rest of rpc.max_concurrent_requests is kept for reads. */
+const SUBMISSION_SHARE = 7 / 8;
+const SUBMISSION_PREFIX = '/v1/client/broadcast_';
 const HEALTH_URL = /^\/v1\/health(?:\/ready)?(?:\?|$)/;
 
 /** The metrics and limits that every request passes. */
 export class RequestGate {
   readonly #metrics: RpcMetrics;
   readonly #requests: Limiter;
+  readonly #submissions: Limiter;
   readonly #bodies: Limiter;
   readonly #maxConnections: number;
   /** The open connections within the limit. */
@@ -29,8 +34,14 @@ export class RequestGate {
     this.#metrics = metrics;
     this.#maxConnections = config.max_connections;
     // The journal, the database and the peers need files too.
-    this.#maxWaiters = Math.min(config.max_commit_waiters, Math.floor(openFileLimit() / 2));
+    const freeFiles = Math.max(0, openFileLimit() - config.max_connections - SPARE_CONNECTIONS);
+    this.#maxWaiters = Math.min(config.max_commit_waiters, Math.floor(freeFiles / 2));
     this.#requests = new Limiter(config.max_concurrent_requests, 'rpc.max_concurrent_requests');
+    const submissions = Math.ceil(SUBMISSION_SHARE * config.max_concurrent_requests);
+    this.#submissions = new Limiter(
+      Math.max(submissions, config.max_concurrent_submits),
+      "the submissions' share of rpc.max_concurrent_requests",
+    );
     this.#bodies = new Limiter(config.max_buffered_bytes, 'rpc.max_buffered_bytes');
   }
 
@@ -64,8 +75,9 @@ export class RequestGate {
     const { requests, duration, inWork } = this.#metrics;
     const done = isStreaming ? null : duration.startTimer({ route });
     if (done !== null) inWork.inc();
+    closeWithConnection(response);
     // `close` is emitted for both completed and aborted requests.
-    response.on('close', () => {
+    response.once('close', () => {
       requests.inc({ route, status: String(response.statusCode) });
       if (done === null) return;
       inWork.dec();
@@ -98,7 +110,10 @@ export class RequestGate {
       });
     }
     if (isStreaming) return;
-    if (!(wantsToWait && this.canWait(response))) response.on('close', this.#requests.acquire());
+    if (!(wantsToWait && this.canWait(response))) {
+      if (url.startsWith(SUBMISSION_PREFIX)) response.on('close', this.#submissions.acquire());
+      response.on('close', this.#requests.acquire());
+    }
     if (bodyBytes !== null) response.on('close', this.#bodies.acquire(bodyBytes));
   }
 
