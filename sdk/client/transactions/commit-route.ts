@@ -6,7 +6,7 @@ import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import type { CommitOptions } from './pending.ts';
 
-/** Below the timeouts of usual proxies. A node that has lost its peers holds a client up for this long. */
+/** Below the timeouts of usual proxies. A node that has lost its peers holds a client up for twice this long. */
 const WAIT_MS = 5_000;
 /** The route is not used for PAUSE_MS once it was refused, or has failed this often in a row. */
 const MAX_FAILURES = 3;
@@ -40,8 +40,9 @@ export class CommitRoute {
    */
   async submit(bytes: Uint8Array, options: CommitOptions & CallOptions): Promise<CommitResult | null> {
     const { timeoutMs, connections } = this.#node.limits;
-    const stallMs = checkTimeout('stallMs', options.stallMs ?? WAIT_MS);
-    const waitMs = Math.floor(Math.min(WAIT_MS, stallMs, (options.timeoutMs ?? timeoutMs) / 2));
+    // A stall is noticed only between waits.
+    const checkMs = options.stallMs === undefined ? WAIT_MS : checkTimeout('stallMs', options.stallMs) / 4;
+    const waitMs = Math.floor(Math.min(WAIT_MS, checkMs, (options.timeoutMs ?? timeoutMs) / 2));
     const isPaused = this.#failures >= MAX_FAILURES && performance.now() - this.#failedMs < PAUSE_MS;
     // Other requests must not queue behind waits.
     if (isPaused || this.#waiting + 1 > connections / 2) return null;
