@@ -49,7 +49,7 @@ export async function transferDuring(
 export async function transferThroughEach(network: TestNetwork): Promise<void> {
   const urls = network.nodes.map(({ rpc_url }) => rpc_url);
   const clients = [...urls, urls, urls.toReversed()].map((some) => new Sdk.Client(some));
-  const [signer, { hex: to }] = [Sdk.signerFromKey(testKey(30).seed), testKey(31)];
+  const [signer, { hex: to }] = [Sdk.signerFromKey(testKey(50).seed), testKey(51)];
   await pay(network, signer.address, 1_000_000_000);
   await network.reaches(await network.advance());
   const message = Sdk.messages.send({ from: signer.address, to, amount: 1n });
