@@ -62,7 +62,7 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     checkpointer: context.peer(checkpointerProtocol),
     supervisor: context.peer(mainProtocol),
   };
-  const { app, commits, hub, memory, queries, recent, state } = await createApi(options);
+  const { app, commits, hub, memory, queries, state } = await createApi(options);
   const outputs = new OutputMonitor('validator', options.outputAddresses, log);
   const readValidator = createValidatorReader(clock, queries, (address, output) => outputs.check(address, output));
   const readAddress = async (): Promise<string> => (await options.p2p.ask('peers', {})).self.address;
@@ -86,7 +86,6 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
       ...listen(persistenceProtocol, {
         committed: (block) => {
           memory.onCommit(block);
-          recent.add(block);
           options.position.onCommit(block.height);
           hub.onCommit(block.height);
           commits.onCommit(block);
@@ -104,7 +103,6 @@ async function start(context: Context<RpcProtocol, RpcStart>): Promise<Behaviour
     rebound(peer) {
       if (peer !== persistenceProtocol.name) return;
       memory.clear();
-      recent.clear();
       options.position.clear();
       commits.reset();
     },

@@ -1,6 +1,5 @@
 import type { FastifyInstance } from 'fastify';
 import { Limiter } from '../core/limiter.ts';
-import { RecentBlocks } from '../core/recent-blocks.ts';
 import { CommitWatch } from '../core/submit/commit-watch.ts';
 import { CommitSubmitter } from './commit-submitter.ts';
 import type { ApiOptions } from './context.ts';
@@ -41,7 +40,6 @@ interface Api {
   readonly hub: Hub;
   readonly memory: TipMemory;
   readonly queries: Queries;
-  readonly recent: RecentBlocks;
   readonly state: NodeState;
 }
 
@@ -52,8 +50,7 @@ export async function createApi(options: ApiOptions): Promise<Api> {
   const context = { ...options, queries };
   const gate = new RequestGate(config, metrics);
   const app = await createServer(context, gate);
-  const recent = new RecentBlocks(tip);
-  FastPath.install(app, { ...context, gate, recent });
+  FastPath.install(app, { ...context, gate, recent: memory.blocks });
   const state = createNodeState(context);
   const stats = new NodeStats(context, state);
   const hub = new Hub(context, state, stats);
@@ -75,7 +72,7 @@ export async function createApi(options: ApiOptions): Promise<Api> {
   });
   registerClientRoutes(app, submitter, new CommitSubmitter(context, submitter, commits, gate), config.max_body_bytes);
   registerDryRunRoute(app, context);
-  registerChainRoutes(app, context, recent);
+  registerChainRoutes(app, context, memory.blocks);
   registerAccountRoutes(app, context);
   registerHistoryRoutes(app, context);
   registerActorRoutes(app, queries);
@@ -89,5 +86,5 @@ export async function createApi(options: ApiOptions): Promise<Api> {
   registerProofRoutes(app, context, proofGate);
   registerCheckpointRoutes(app, context, proofGate);
   registerIbcStateRoutes(app, context, proofGate);
-  return { app, commits, hub, memory, queries, recent, state };
+  return { app, commits, hub, memory, queries, state };
 }

@@ -1,4 +1,4 @@
-import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { concatBytes } from '../../../../../wasm/slices.ts';
 import type { TipBalances } from '../../../persistence/protocol.ts';
 import type { SharedTip } from '../../../persistence/shared-tip.ts';
 
@@ -59,8 +59,7 @@ export class BalanceReader {
   }
 
   async #answer(batch: readonly Read[]): Promise<void> {
-    const accounts = new Uint8Array(batch.length * ADDRESS_BYTES);
-    for (const [index, { address }] of batch.entries()) accounts.set(address, index * ADDRESS_BYTES);
+    const accounts = concatBytes(batch.map(({ address }) => address));
     const tip = await this.#ask(accounts).catch(() => null);
     this.#hasFailed = tip === null;
     if (tip === null) {

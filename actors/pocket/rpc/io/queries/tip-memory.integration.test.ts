@@ -33,7 +33,7 @@ import { healthyPeers, startNode } from '../../testing/node.ts';
 /** Two APIs read one chain. One has the memory of persistence, and the other only SQL. They must not differ. */
 
 /** So many accounts fill half of the state, where growth has a price. */
-const STRANGERS = Array.from({ length: 400 }, (_, n) => (n + 1).toString(16).padStart(40, '7'));
+const RECIPIENTS = Array.from({ length: 400 }, (_, n) => (n + 1).toString(16).padStart(40, '7'));
 const GENESIS = holderGenesis({ max_state_bytes: '180000', state_byte_price: '1' });
 const FEE = 'message_send_fee';
 const SNAPSHOT_BLOCKS = 50;
@@ -147,7 +147,7 @@ async function assertFromMemory(): Promise<void> {
 }
 
 test('memory has the charges, errors and created IDs of every kind of transaction', async () => {
-  await commit([[A, profileOf(A)], ...STRANGERS.map((to): [TestKey, Message] => [ALICE, send(ALICE, to)])]);
+  await commit([[A, profileOf(A)], ...RECIPIENTS.map((to): [TestKey, Message] => [ALICE, send(ALICE, to)])]);
   await commit(act());
   const text = await compare();
   for (const part of [/"state_growth":[^,]*"[1-9]/, /"service_fee":[^,]*"[1-9]/, /"created":/, /"result_code":[1-9]/]) {
