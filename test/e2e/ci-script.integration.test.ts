@@ -27,8 +27,8 @@ function runScript(variables: { CI?: string; CI_BASE?: string; FAILING?: string 
 describe('.ci/run', { skip: process.platform !== 'linux' }, () => {
   it('runs every scenario, and passes its options on', () => {
     assert.deepEqual(runScript({}), { status: 0, failed: [], options: '' });
-    assert.match(runScript({ CI: 'true' }).options!, /^--budget 4\d{3} --strict --retry$/);
-    assert.equal(runScript({ CI: 'true' }, '--full').options, '--full --strict --retry');
+    assert.match(runScript({ CI: 'true' }).options!, /^--budget 4\d{3} --strict$/);
+    assert.equal(runScript({ CI: 'true' }, '--full').options, '--full --strict');
     assert.equal(runScript({ CI_BASE: 'main' }, '--full').options, '--full --since main');
   });
 

@@ -10,7 +10,7 @@ import { formatList, formatSummary, formatTime } from './report.ts';
 import { findMissing } from './requirements.ts';
 import { runTask } from './run-task.ts';
 import { SCENARIOS } from './scenarios.ts';
-import { hasPassed, type Machine, NOT_RUN, retryFailures, runJobs } from './schedule.ts';
+import { hasPassed, type Machine, NOT_RUN, runJobs } from './schedule.ts';
 
 const LOGS = join(CACHE, 'logs');
 const EXIT_USAGE = 2;
@@ -18,7 +18,7 @@ const EXIT_INTERRUPTED = 130;
 /** A scenario fails by itself when its progress stops. These limits are for one that hangs in spite of that. */
 const LIMIT_SECONDS = { short: 30 * 60, full: 4 * 60 * 60 };
 
-async function runAll(jobs: readonly Job[], { full, args, strict, retry, budgetSeconds }: Options): Promise<number> {
+async function runAll(jobs: readonly Job[], { full, args, strict, budgetSeconds }: Options): Promise<number> {
   const interrupt = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interrupt.abort(signal));
   const announce = (name: string, text: string) => console.log(`=== ${formatTime(process.uptime())} ${name}: ${text}`);
@@ -45,8 +45,7 @@ async function runAll(jobs: readonly Job[], { full, args, strict, retry, budgetS
       return result;
     },
   };
-  const first = await runJobs(jobs, machine);
-  const results = retry ? await retryFailures(first, machine) : first;
+  const results = await runJobs(jobs, machine);
 
   const summary = formatSummary(jobs, results, process.uptime());
   if (hasLogs) writeFileSync(join(LOGS, 'summary.txt'), `${summary}\n`);

@@ -7,7 +7,6 @@ export interface Options {
   readonly full: boolean;
   readonly since: string | null;
   readonly strict: boolean;
-  readonly retry: boolean;
   readonly budgetSeconds: number;
   readonly list: boolean;
   readonly help: boolean;
@@ -25,7 +24,6 @@ Options:
   --full             Use the full sizes, and add the repetitions that precede a release. That takes hours
   --since COMMIT     Run the long Kubernetes scenario if operator/ or deploy/ differs from this commit
   --strict           Fail if a scenario or one of its tests is skipped
-  --retry            Repeat a failed scenario once, alone, and report it as flaky if it then passes
   --budget SECONDS   Start no scenario after this time, except those that run test files
   -- ARGUMENT…       Run one scenario with these arguments in place of those of its size
   -h, --help         Print this text
@@ -52,7 +50,7 @@ export function parseOptions(argv: readonly string[]): Options {
 function parse(args: readonly string[]) {
   const flag = { type: 'boolean', default: false } as const;
   const text = { type: 'string' } as const;
-  const options = { list: flag, full: flag, strict: flag, retry: flag, since: text, budget: text };
+  const options = { list: flag, full: flag, strict: flag, since: text, budget: text };
   try {
     return parseArgs({
       args: [...args],

@@ -30,8 +30,7 @@ export function formatSummary(jobs: readonly Job[], results: readonly Result[], 
     return [task.name, outcome, seconds.toFixed(0), cpuSeconds.toFixed(0), listed, reason];
   });
   const scenarios = results.filter(jobOf);
-  const count = (...outcomes: Result['outcome'][]) =>
-    scenarios.filter(({ outcome }) => outcomes.includes(outcome)).length;
+  const count = (wanted: Result['outcome']) => scenarios.filter(({ outcome }) => outcome === wanted).length;
   const cpuSeconds = results.reduce((sum, result) => sum + result.cpuSeconds, 0);
   return [
     formatTable([['SCENARIO', 'OUTCOME', 'SECONDS', 'CPU SECONDS', 'LISTED'], ...rows]),
@@ -40,6 +39,6 @@ export function formatSummary(jobs: readonly Job[], results: readonly Result[], 
     ...scenarios
       .filter(({ outcome }) => outcome !== 'passed')
       .map((result) => `${result.outcome.toUpperCase()}. Repeat it with: ${jobOf(result)!.repeat}`),
-    `${count('passed', 'flaky')} passed, ${count('failed')} failed, ${count('skipped')} skipped`,
+    `${count('passed')} passed, ${count('failed')} failed, ${count('skipped')} skipped`,
   ].join('\n');
 }

@@ -37,7 +37,7 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'node',
     summary: 'One or two real nodes: actor crashes, bad input, failover, a remote signer',
     command: [...INTEGRATION_FILES, 'test/node/'],
-    cpuSeconds: 540,
+    cpuSeconds: 450,
     isAlone: true,
   },
   {

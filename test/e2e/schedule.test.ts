@@ -5,7 +5,7 @@ import { parseOptions } from './options.ts';
 import { planJobs } from './plan.ts';
 import { formatSummary } from './report.ts';
 import type { Scenario } from './scenario.ts';
-import { hasPassed, type Machine, NOT_RUN, retryFailures, runJobs } from './schedule.ts';
+import { hasPassed, type Machine, NOT_RUN, runJobs } from './schedule.ts';
 
 /** `starts` has the tasks that were running after each start. */
 async function run(rows: Record<string, Partial<Scenario>>, failing: string[] = [], maxStarts = Infinity) {
@@ -24,7 +24,7 @@ async function run(rows: Record<string, Partial<Scenario>>, failing: string[] = 
     },
   };
   const results = await runJobs(jobs, machine);
-  return { machine, results, starts, summary: formatSummary(jobs, results, 0) };
+  return { results, starts, summary: formatSummary(jobs, results, 0) };
 }
 
 test('every job runs once, in two lanes or alone, also after a failure', async () => {
@@ -47,14 +47,6 @@ test('a preparation runs once before its jobs, which fail with it', async () => 
 test('a job that lacks a program fails only a strict run', async () => {
   const { starts, results } = await run({ a: { needs: [() => 'helm'] } });
   assert.deepEqual([starts, hasPassed(results, false), hasPassed(results, true)], [[], true, false]);
-});
-
-test('a retry tells a flaky job from a broken one', async () => {
-  const { results, machine } = await run({ a: {}, b: {}, c: {} }, ['a', 'b', 'b.retry']);
-  assert.deepEqual(
-    (await retryFailures(results, machine)).map(({ outcome }) => outcome),
-    ['flaky', 'failed', 'passed'],
-  );
 });
 
 test('after the deadline, only test files run, and the summary names the rest', async () => {

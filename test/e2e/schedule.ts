@@ -3,7 +3,7 @@ import type { Task } from './scenario.ts';
 
 export interface Result {
   readonly task: Task;
-  readonly outcome: 'passed' | 'flaky' | 'failed' | 'skipped' | 'left out';
+  readonly outcome: 'passed' | 'failed' | 'skipped' | 'left out';
   readonly seconds: number;
   readonly cpuSeconds: number;
   readonly reason?: string;
@@ -46,17 +46,6 @@ export async function runJobs(jobs: readonly Job[], machine: Machine): Promise<R
   await Promise.all(Array.from({ length: LANES }, () => runLane(paired)));
   await runLane(jobs.filter(({ scenario }) => scenario.isAlone));
   return [...(await Promise.all(preparations.values())), ...results];
-}
-
-/** Runs each failed task once more, alone. It is flaky if it then passes. */
-export async function retryFailures(results: readonly Result[], machine: Machine): Promise<Result[]> {
-  const final: Result[] = [];
-  for (const result of results) {
-    const { task, outcome } = result;
-    const second = outcome === 'failed' ? await machine.run({ ...task, name: `${task.name}.retry` }) : null;
-    final.push(second?.outcome === 'passed' ? { ...result, outcome: 'flaky' } : result);
-  }
-  return final;
 }
 
 export function hasPassed(results: readonly Result[], isStrict: boolean): boolean {
