@@ -62,6 +62,19 @@ export function selectStakeRecords(source: StakeSource, request: StakeRequest): 
   };
 }
 
+/** Adds the delegators of the later pages, with their bonds, to the first. All are of one state. */
+export function mergeStakeRecords(pages: readonly StakeRecords[]): StakeRecords {
+  const bonds = new Map(pages.flatMap((page) => page.bonds.found).map((bond) => [toHex(bond.validator), bond]));
+  return {
+    ...pages[0]!,
+    bonds: { keys: [...new Set(pages.flatMap((page) => page.bonds.keys))], found: [...bonds.values()] },
+    delegators: {
+      keys: pages.flatMap((page) => page.delegators.keys),
+      found: pages.flatMap((page) => page.delegators.found),
+    },
+  };
+}
+
 /** A block may pay out a validator or slash it for downtime. A tally and the end of an epoch need every bond. */
 function ownReads(
   source: StakeSource,

@@ -1,4 +1,5 @@
 import { CodedError, hasCode, invariant } from '../../../../runtime/errors.ts';
+import { finishSteps, type Steps } from '../../../../runtime/util/steps.ts';
 import { paramsAfter } from '../../chain/activation/activation.ts';
 import { blockHash } from '../../chain/blocks/block.ts';
 import { splitBody } from '../../chain/blocks/body.ts';
@@ -16,7 +17,7 @@ import { receiptCount } from '../../chain/transactions/receipts.ts';
 import type { IbcRequest } from '../protocol.ts';
 import type { TipBalances } from '../reader-protocol.ts';
 import { BalanceEntries } from './balance-entries.ts';
-import { openedPositions } from './delegation/position-keys.ts';
+import { type DelegatorWrites, readDelegatorWrites } from './delegation/delegator-writes.ts';
 import { accountEntries, actorEntries, ibcEntries, valueEntries } from './entries.ts';
 import { completeHeader, findDifferingTrees, requireBeacon } from './header.ts';
 import type { CommittedBalances } from './history/balance-pages.ts';
@@ -179,12 +180,19 @@ export class ChainState {
     throw new CodedError('RELAYS_NOT_BEGUN', message);
   }
 
+  /** The part of `execute` that can take seconds. @throws PARENT_UNKNOWN, also if a commit leaves the parent behind */
+  delegatorWrites({ header, changes }: ExecutedBlock): Steps<DelegatorWrites> {
+    return readDelegatorWrites(changes.values, (key) =>
+      this.#branchState(this.view(header.parentHash).hash).recordByHex('delegator', key),
+    );
+  }
+
   /**
    * Computes the state after a block, without staging it.
    * @throws PARENT_UNKNOWN, STAGING_FULL, HEADER_INVALID, STATE_HASH_MISMATCH
    */
   execute(block: ExecutedBlock): StagedBlock {
-    const { body, receipts, balances } = block;
+    const { body, receipts, balances, delegators = finishSteps(this.delegatorWrites(block)) } = block;
     const changes = { ...block.changes, actors: block.changes.actors.map(ownActor) };
     const parent = this.view(block.header.parentHash);
     const height = parent.header.height + 1n;
@@ -204,7 +212,7 @@ export class ChainState {
     try {
       const relays = buildRelayLayer(changes);
       const { rules } = this.#relays;
-      const values = [...(rules === null ? [] : valueRows(changes.values, relays, rules)), ...replay.rows];
+      const values = [...(rules === null ? [] : valueRows(changes.values, relays, delegators, rules)), ...replay.rows];
       const validators = parent.validators.after(changes, params);
       const header = completeHeader(block.header, {
         height,
@@ -219,7 +227,8 @@ export class ChainState {
       const executed = { header, hash: blockHash(header), body, receipts, balances, changes };
       const accountBytes = ENTRY_BYTES * (tries.size('account') - parent.tries.size('account'));
       const before = this.#entriesOf(parent);
-      const stateBytes = parent.stateBytes + accountBytes + growthOf(changes, relays, replay.groups, before);
+      const stateBytes =
+        parent.stateBytes + accountBytes + delegators.growth + growthOf(changes, relays, replay.groups, before);
       return {
         ...executed,
         tries,
@@ -230,9 +239,7 @@ export class ChainState {
         relays,
         values,
         replayGroups: replay.groups,
-        openedPositions: [...relays.records.delegator].flatMap(([key, one]) =>
-          one === null ? [] : openedPositions(one, before.record('delegator', key)),
-        ),
+        openedPositions: delegators.openedPositions,
       };
     } catch (error) {
       tries.release();

@@ -7,6 +7,7 @@ import type { Params } from '../../chain/governance/protocol-state.ts';
 import type { BalanceList } from '../../chain/state/balance-list.ts';
 import type { PackedReceipts } from '../../chain/transactions/receipts.ts';
 import type { ChangeSet } from '../protocol.ts';
+import type { DelegatorWrites } from './delegation/delegator-writes.ts';
 import type { PositionKey } from './delegation/position-keys.ts';
 import type { RelayLayer } from './relays/layer.ts';
 import type { ValueRow } from './relays/value-rows.ts';
@@ -27,6 +28,8 @@ export interface ExecutedBlock {
   readonly receipts: PackedReceipts;
   readonly balances: BalanceList;
   readonly changes: Omit<ChangeSet, 'accounts'>;
+  /** Present if they were derived from `changes` beforehand. */
+  readonly delegators?: DelegatorWrites;
 }
 
 /** An executed block with a complete header. Its state hash may still be unverified. */

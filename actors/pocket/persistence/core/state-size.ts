@@ -2,6 +2,7 @@ import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 import type { GenesisLists } from '../../chain/genesis/genesis.ts';
 import type { IbcChange } from '../../chain/ibc/entries.ts';
 import type { Actor } from '../../chain/state/actor.ts';
+import { decodeDelegator } from '../../chain/state/delegation/delegator.ts';
 import { RECORD_TREES, type RecordTree, type RecordTypes } from '../../chain/state/records.ts';
 import { actorBytes, ENTRY_BYTES, ibcEntryBytes, recordBytes } from '../../chain/state/state-size.ts';
 import type { ActorKey, ChangeSet } from '../protocol.ts';
@@ -30,6 +31,12 @@ export function sizeOfRecords(records: RecordStores<null>): number {
   );
 }
 
+/** Of its records and delegators. @throws STATE_*, AMOUNT_INVALID */
+export function sizeOfLayer({ records, delegators }: RelayLayer): number {
+  const sizeOf = (bytes: Uint8Array | null): number => recordBytes('delegator', bytes && decodeDelegator(bytes));
+  return sizeOfRecords(records) + sum(delegators.values(), sizeOf);
+}
+
 export function sizeOfIbc(entries: readonly IbcChange[]): number {
   return sum(entries, ({ key, value }) => ibcEntryBytes(key, value));
 }
@@ -51,7 +58,7 @@ export function sizeOfReplayKeys(groups: readonly KeyGroup[]): number {
   return sum(groups, ({ lastHeight, keys }) => (lastHeight === 0n ? (ENTRY_BYTES * keys.length) / HASH_BYTES : 0));
 }
 
-/** The bytes that a block adds, apart from accounts. Negative if it removes more. */
+/** The bytes that a block adds, apart from accounts and delegators. Negative if it removes more. */
 export function growthOf(
   { actors, removedActors, ibc = [] }: Omit<ChangeSet, 'accounts'>,
   { records }: RelayLayer,

@@ -3,7 +3,9 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { blockHash, decodeHeader, encodeHeader } from '../../chain/blocks/block.ts';
 import { joinBlock } from '../../chain/blocks/body.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
+import { DELEGATORS_PER_STEP } from '../../chain/state/delegation/delegator.ts';
 import type { ExecutedBlock, StagedBlock } from '../core/staging.ts';
+import { inSteps } from '../io/history/in-steps.ts';
 import { deleteProposals, insertProposal } from '../io/proposals.ts';
 import { readBlock, readHashAt } from '../io/read-chain.ts';
 import type { Reply, Request, Store } from '../store.ts';
@@ -31,7 +33,11 @@ export async function stageBlock(
   // A node does not propose a block that it has no room to store.
   if (hash === null || !request.skipsSave) store.diskGuard.requireSpace();
   const { state } = chain;
-  const executed = { ...request, header };
+  let executed: ExecutedBlock = { ...request, header };
+  if (request.changes.values.filter(({ tree }) => tree === 'delegator').length > DELEGATORS_PER_STEP) {
+    // In a run, the reads for its child overtake such a block, and are repeated.
+    executed = { ...executed, delegators: await inSteps(state.delegatorWrites(executed)) };
+  }
   const block = request.skipsSave ? hashState(store, executed) : await hashAndSave(store, executed, hash, deadlineMs);
   // Other blocks may have been staged or committed while it was being saved.
   if (state.canStage(block)) await deleteEvicted(store, state.stage(block), deadlineMs);

@@ -19,7 +19,7 @@ import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';
 import { groupOfRow, packWindowEntries, transactionChanges } from '../core/replay-changes.ts';
 import { StateIndex } from '../core/state-index.ts';
-import { sizeOfActors, sizeOfIbc, sizeOfRecords } from '../core/state-size.ts';
+import { sizeOfActors, sizeOfIbc, sizeOfLayer } from '../core/state-size.ts';
 import { StateTries } from '../core/tries.ts';
 import { type ValidatorRules, Validators, validatorRules } from '../core/validators.ts';
 import type { AccountRow, ValueChange } from '../protocol.ts';
@@ -130,7 +130,7 @@ async function buildRelayState(
   for await (const slice of slicesOf(values)) {
     const layer = buildRelayLayer({ actors: [], removedActors: [], values: slice });
     relays.apply(layer);
-    recordBytes += sizeOfRecords(layer.records);
+    recordBytes += sizeOfLayer(layer);
   }
   return { relays, recordBytes };
 }

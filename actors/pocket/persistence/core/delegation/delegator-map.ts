@@ -21,7 +21,11 @@ export class DelegatorMap {
   }
 
   set(key: string, delegator: Delegator): void {
-    this.#packed.set(key, Buffer.from(encodeDelegator(delegator)).toString('latin1'));
+    this.setEncoded(key, encodeDelegator(delegator));
+  }
+
+  setEncoded(key: string, bytes: Uint8Array): void {
+    this.#packed.set(key, Buffer.from(bytes).toString('latin1'));
   }
 
   delete(key: string): void {

@@ -1,6 +1,6 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { ACTOR_SERVICER, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
-import type { RecordTree, RecordTypes } from '../../../chain/state/records.ts';
+import { RECORD_KINDS, type RecordTree, type RecordTypes } from '../../../chain/state/records.ts';
 import { needsRetarget, type Service } from '../../../chain/state/service.ts';
 import type { SessionStart } from '../../../chain/state/session-start.ts';
 import type { ActorKey } from '../../protocol.ts';
@@ -118,7 +118,9 @@ export class BranchState {
   }
 
   recordByHex<T extends RecordTree>(tree: T, key: string): RecordTypes[T] | undefined {
-    for (const { records } of this.#layers) {
+    for (const { records, delegators } of this.#layers) {
+      const bytes = tree === 'delegator' ? delegators.get(key) : undefined;
+      if (bytes !== undefined) return bytes === null ? undefined : RECORD_KINDS[tree].decode(bytes);
       const record = records[tree].get(key);
       if (record !== undefined) return record ?? undefined;
     }

@@ -42,7 +42,10 @@ export interface RelayLayer {
   readonly actors: ReadonlyMap<string, Actor | null>;
   /** By first height. */
   readonly sessions: ReadonlyMap<bigint, SessionStart | null>;
+  /** Without the delegators. */
   readonly records: RecordMaps<null>;
+  /** They stay encoded, as in the committed state. */
+  readonly delegators: ReadonlyMap<string, Uint8Array | null>;
 }
 
 export function actorMapKey({ type, address }: ActorKey): string {
@@ -60,13 +63,15 @@ export function buildRelayLayer({
   for (const key of removedActors) if (key.type !== ACTOR_VALIDATOR) written.set(actorMapKey(key), null);
   const sessions = new Map<bigint, SessionStart | null>();
   const records = emptyRecordMaps<null>();
+  const delegators = new Map<string, Uint8Array | null>();
   for (const { tree, key, value } of values) {
-    if (isRecordTree(tree)) addRecord(records, tree, key, value);
+    if (tree === 'delegator') delegators.set(toHex(key), value);
+    else if (isRecordTree(tree)) addRecord(records, tree, key, value);
     if (tree !== 'session') continue;
     const height = new DataView(key.buffer, key.byteOffset).getBigUint64(0);
     sessions.set(height, value === null ? null : decodeSessionStart(value));
   }
-  return { actors: written, sessions, records };
+  return { actors: written, sessions, records, delegators };
 }
 
 function addRecord<T extends RecordTree>(

@@ -10,7 +10,7 @@ import { emptyRecordMaps, type RecordStore, type RecordStores, type RelayLayer }
 const REMEMBERED_LINES = 32;
 
 /** The records that are looked up only by key. */
-const UNINDEXED_TREES = ['bond', 'card', 'delegator', 'epoch', 'group', 'profile', 'proposal', 'referendum'] as const;
+const UNINDEXED_TREES = ['bond', 'card', 'epoch', 'group', 'profile', 'proposal', 'referendum'] as const;
 
 /** Addresses by service, and by service and zone (see `lineName`). Each list is in ascending order of rank. */
 export type Lines = ReadonlyMap<string, readonly Uint8Array[]>;
@@ -25,7 +25,8 @@ export type Assignments = ReadonlyMap<string, readonly { application: Uint8Array
 export class RelayState {
   readonly actors = new Map<string, Actor>();
   readonly sessions = new Map<bigint, SessionStart>();
-  readonly records: RecordStores = { ...emptyRecordMaps<never>(), delegator: new DelegatorMap() };
+  readonly #delegators = new DelegatorMap();
+  readonly records: RecordStores = { ...emptyRecordMaps<never>(), delegator: this.#delegators };
   /** Unstaking actors, by the height at which their stake is paid out. */
   readonly leaving = new HeightIndex();
   /** Paused actors that are not unstaking, by the height at which they were paused. */
@@ -42,7 +43,7 @@ export class RelayState {
   readonly assignments = new LruMap<bigint, Assignments>(REMEMBERED_LINES / 2);
 
   /** Applies the changes of a committed block, or the state loaded from the database. */
-  apply({ actors, sessions, records }: RelayLayer): void {
+  apply({ actors, sessions, records, delegators }: RelayLayer): void {
     for (const [name, actor] of actors) {
       this.#index(this.actors.get(name), name, 'remove');
       this.#index(actor ?? undefined, name, 'add');
@@ -53,6 +54,10 @@ export class RelayState {
     applySettling(this.records.report, records.report, this.settling.report);
     for (const tree of UNINDEXED_TREES) {
       for (const [key, record] of records[tree]) put<string, unknown>(this.records[tree], key, record);
+    }
+    for (const [key, bytes] of delegators) {
+      if (bytes === null) this.#delegators.delete(key);
+      else this.#delegators.setEncoded(key, bytes);
     }
     for (const [key, service] of records.service) {
       if (service !== null && needsRetarget(service)) this.retargeting.add(key);
