@@ -1,5 +1,9 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
+import { hasCode, isTrap } from '../../../../../runtime/errors.ts';
+import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
+import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import type { ByteList } from '../../../chain/encoding/byte-list.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
 import type { SubmitReply } from '../../../utility/protocol.ts';
 import { Limiter } from '../limiter.ts';
 import { sliceReply } from './encoding.ts';
@@ -19,6 +23,9 @@ const PATIENT_MS = 25;
 const REACTION_MS = 10;
 /** The most submissions that skip gathering after it has failed. */
 const MAX_BACKOFF = 64;
+/** The submissions that are remembered after a crash of utility, for as long as the supervisor remembers the crash. */
+const MAX_SUSPECTS = 16_384;
+const SUSPECT_MS = 600_000;
 
 export interface GatherLimits {
   /** The time between requests to utility during a trickle. */
@@ -58,6 +65,9 @@ export class Gatherer {
   readonly #limits: GatherLimits;
   readonly #requests: Limiter;
   readonly #send: (list: ByteList) => Promise<SubmitReply>;
+  /** The hashes of submissions that were in flight during a crash. */
+  readonly #suspects = new BoundedMap<string, true>(MAX_SUSPECTS);
+  #crashedMs = Number.NEGATIVE_INFINITY;
   #group: Group | null = null;
   /** Submissions that utility has not answered. */
   #inFlight = 0;
@@ -82,7 +92,7 @@ export class Gatherer {
    */
   submit(list: ByteList, count: number, isPatient = false): Promise<SubmitReply> {
     // A large submission goes alone, so that a merged request never exceeds utility's limit.
-    const isAlone = this.#takeSkip() || count >= LARGE_COUNT || list.length >= LARGE_BYTES;
+    const isAlone = this.#takeSkip() || count >= LARGE_COUNT || list.length >= LARGE_BYTES || this.#isSuspect(list);
     if (isAlone) this.flush();
     return new Promise((resolve, reject) => {
       this.#group ??= { members: [], transactions: 0, bytes: 0, isPatient, release: this.#requests.acquire() };
@@ -102,6 +112,18 @@ export class Gatherer {
     this.#timer = null;
     this.#group = null;
     if (group !== null) void this.#request(group);
+  }
+
+  /** The quarantine recognizes only equal requests, so the retry of a suspect goes alone, even in a crowd. */
+  #isSuspect(list: ByteList): boolean {
+    if (this.#suspects.size === 0) return false;
+    if (this.#clock.monotonicMs() - this.#crashedMs >= SUSPECT_MS) this.#suspects.clear();
+    return this.#suspects.has(toHex(sha256(list)));
+  }
+
+  #suspect(group: readonly Waiting[]): void {
+    this.#crashedMs = this.#clock.monotonicMs();
+    for (const { list } of group) this.#suspects.setNewest(toHex(sha256(list)), true);
   }
 
   /** Skipping leaves half of the requests free, or a burst would be refused. */
@@ -154,8 +176,9 @@ export class Gatherer {
         start += count;
       }
     } catch (error) {
-      // The retries go one by one, so that a request that crashes utility is quarantined without the others.
+      // The retries go one by one, so that the submission that has caused the failure does not fail the others again.
       this.#skips = MAX_BACKOFF;
+      if (isTrap(error) || hasCode(error, 'ACTOR_RESTARTED')) this.#suspect(group);
       for (const { reject } of group) reject(error);
     } finally {
       release();

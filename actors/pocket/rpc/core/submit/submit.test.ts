@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
+import { CodedError } from '../../../../../runtime/errors.ts';
 import { VirtualClock } from '../../../../../runtime/testing/virtual-clock.ts';
 import { toArrays } from '../../../../../wasm/slices.ts';
 import { splitByteList } from '../../../chain/encoding/byte-list.ts';
@@ -19,7 +20,7 @@ function setUp(limits = { intervalMs: 200, maxRequests: 16 }) {
     const bytes = toArrays(splitByteList(list)).map((one) => one[0]!);
     requests.push(`${clock.now()}: ${bytes.length}`);
     await new Promise<void>((resolve) => clock.after(REPLY_MS, resolve));
-    if (bytes.includes(0xff)) throw new Error('crashed');
+    if (bytes.includes(0xff)) throw new CodedError('KERNEL_TRAP', 'crashed');
     return {
       hashes: joinHashes(bytes.map((byte) => new Uint8Array(32).fill(byte))),
       refusals: bytes.flatMap((byte, index) => (byte % 2 === 1 ? { index, code: byte, message: 'an "odd" one' } : [])),
@@ -104,4 +105,14 @@ test('clients that wait for a block share requests even if utility keeps up', as
     Promise.all(Array.from({ length: 25 }, (_, n) => at(3 * n, () => gatherer.submit(packHex(['00']), 1, true)))),
   );
   assert.deepEqual(requests, ['0: 1', '25: 8', '50: 8', '75: 8']);
+});
+
+test('in a crowd, the retry of a submission that has crashed utility goes alone', async () => {
+  const { submit, run } = setUp();
+  const failuresAmong = async (others: string): Promise<number> => {
+    const replies = Array.from({ length: 200 }, (_, n) => submit(n === 100 ? 'ff' : others));
+    return (await run(Promise.allSettled(replies))).filter(({ status }) => status === 'rejected').length;
+  };
+  assert.ok((await failuresAmong('00')) > 1);
+  assert.equal(await failuresAmong('02'), 1);
 });
