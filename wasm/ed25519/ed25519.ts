@@ -62,6 +62,11 @@ export function verifyAll(items: readonly SignedMessage[]): boolean {
   return withEd25519Kernel((kernel) => kernel.verifyAll(items));
 }
 
+/** Like `verifyAll`, for signatures that lie in one buffer. @throws CodedError KERNEL_MISSING, KERNEL_FAILED */
+export function verifyAllSlices(slices: SignedSlices): boolean {
+  return withEd25519Kernel((kernel) => kernel.verifyAllSlices(slices));
+}
+
 /** @throws CodedError SEED_INVALID */
 export function sign(seed: Uint8Array, message: Uint8Array): Uint8Array {
   return Uint8Array.from(opensslSign(null, message, importSeed(seed)));

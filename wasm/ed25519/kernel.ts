@@ -135,11 +135,23 @@ export class Ed25519Kernel {
     if (!items.every(hasLengths)) return false;
     for (let from = 0; from < items.length; from += this.#itemsMax) {
       const part = items.slice(from, from + this.#itemsMax);
-      const wellFormed = this.#prepare(part, random);
-      if (wellFormed.length < part.length) return false;
-      if (!(part.length === 1 ? this.#isValid(0) : this.#areValid(wellFormed))) return false;
+      if (!this.#areAllValid(this.#prepare(part, random), part.length)) return false;
     }
     return true;
+  }
+
+  /** Like `verifyAll`, for signatures that lie in one buffer. */
+  verifyAllSlices(slices: SignedSlices): boolean {
+    for (let first = 0; first < slices.starts.length; first += this.#itemsMax) {
+      const count = Math.min(this.#itemsMax, slices.starts.length - first);
+      this.#writeSlices(slices, first, count);
+      if (!this.#areAllValid(this.#prepareWritten(count, randomBytes), count)) return false;
+    }
+    return true;
+  }
+
+  #areAllValid(wellFormed: readonly number[], count: number): boolean {
+    return wellFormed.length === count && (count === 1 ? this.#isValid(0) : this.#areValid(wellFormed));
   }
 
   /** Writes items of valid lengths for batch verification. Returns the indices of the well-formed ones. */

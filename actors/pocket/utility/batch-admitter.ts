@@ -1,3 +1,4 @@
+import { sleep } from '../../../runtime/clock.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { ABSENT } from '../../../wasm/key-table.ts';
 import { type ByteList, countItems, splitByteList } from '../chain/encoding/byte-list.ts';
@@ -65,26 +66,32 @@ export class BatchAdmitter {
     const batch = await this.#verifier.hash(splitByteList(transactions), recent);
     batch.keepIn(recent);
     const admission = new Admission(batch, source, mempoolSync.mempool);
+    await this.#verifier.decode(batch, (index, error) => admission.refuse(index, error));
+    await admission.inSteps(mempoolSync.rules, mempoolSync.nextHeight, () => this.#admitStep(admission, source));
+    mempoolSync.announce();
+    this.#report(admission, source, sinceNs);
+    return admission;
+  }
+
+  /** Returns to the event loop at least once, whatever the results are. */
+  async #admitStep(admission: Admission, source: Source): Promise<void> {
+    const mempoolSync = this.#mempoolSync;
+    const { batch } = admission;
     const refuse = (index: number, error: unknown): void => admission.refuse(index, error);
-    await this.#verifier.decode(batch, refuse);
     admission.precheck(mempoolSync.rules, mempoolSync.nextHeight);
     for (const index of await this.#verifier.findForged(batch, admission.remaining())) refuse(index, FORGED);
     if (source !== 'journal') {
       const { rules, nextHeight } = mempoolSync;
       await this.#verifier.verifyKeyProofs(batch, admission.remainingOthers(), rules, nextHeight, refuse);
     }
-    if (admission.codes.includes(RESULT_OK)) {
-      await mempoolSync.withTip(batch, admission.remainingOthers(), {
-        prepare: async ({ validators, relays }) => {
-          await this.#verifier.verifyEvidence(batch, admission.remainingOthers(), validators, refuse);
-          if (relays !== null) await this.#verifier.verifyRecords(batch, admission.remainingOthers(), relays);
-        },
-        use: (tip) => admission.admit(tip, mempoolSync.rules),
-      });
-    }
-    mempoolSync.announce();
-    this.#report(admission, source, sinceNs);
-    return admission;
+    if (admission.remaining().length === 0) return sleep(this.#context.clock, 0);
+    await mempoolSync.withTip(batch, admission.remainingOthers(), {
+      prepare: async ({ validators, relays }) => {
+        await this.#verifier.verifyEvidence(batch, admission.remainingOthers(), validators, refuse);
+        if (relays !== null) await this.#verifier.verifyRecords(batch, admission.remainingOthers(), relays);
+      },
+      use: (tip) => admission.admit(tip, mempoolSync.rules),
+    });
   }
 
   /**

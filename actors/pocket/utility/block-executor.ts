@@ -1,5 +1,6 @@
 import type { Peer } from '../../../runtime/actor/actor.ts';
 import { hasCode, isTrap, toErrorRecord } from '../../../runtime/errors.ts';
+import { runSteps, type Steps } from '../../../runtime/util/steps.ts';
 import { ABSENT } from '../../../wasm/key-table.ts';
 import { paramsAfter } from '../chain/activation/activation.ts';
 import { findHaltReason } from '../chain/activation/halt.ts';
@@ -24,7 +25,7 @@ import { AdaptiveBlockSize } from './core/adaptive-block-size.ts';
 import { BatchLedger, type BatchView, type BlockOutcome } from './core/batch/batch-ledger.ts';
 import { BlockBalances } from './core/batch/block-balances.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
-import { type BlockLimits, scaleLimits } from './core/block-space.ts';
+import type { BlockLimits } from './core/block-space.ts';
 import { stakeRequest } from './core/delegation/stake-overlay.ts';
 import {
   checkBlock,
@@ -55,6 +56,7 @@ import type { UtilityMetrics } from './metrics.ts';
 import { readCheckpoints } from './read-checkpoints.ts';
 import { readGroups } from './read-groups.ts';
 import { readIbc } from './read-ibc.ts';
+import { readValidators } from './read-validators.ts';
 import type { Verifier } from './verifier.ts';
 
 /** Ends the search for includable transactions after 17 reads, even if new ones keep arriving. */
@@ -248,9 +250,17 @@ export class BlockExecutor {
     }
     const parentSigners = asBlockValidation(() => signersOf(header));
     const terms = { height, timestamp_ms, proposer, parentSigners };
-    const outcome = asBlockValidation(() => new BatchLedger(batch, view, rules, terms).applyAll());
+    const ledger = asBlockValidation(() => new BatchLedger(batch, view, rules, terms));
+    const outcome = await this.#runLedger(ledger.applyInSteps());
     this.#gossip.onExecuted(height);
     return { basis, batch, parent, rules, outcome };
+  }
+
+  /** @throws CodedError BLOCK_INVALID */
+  #runLedger(steps: Steps<BlockOutcome>): Promise<BlockOutcome> {
+    return runSteps(this.#context.clock, steps).catch((error: unknown) => {
+      throw asBlockInvalid(error);
+    });
   }
 
   /** @throws UPGRADE_NEEDED, HALT_HEIGHT_REACHED */
@@ -263,7 +273,7 @@ export class BlockExecutor {
   }
 
   #noteTime(batch: TransactionBatch, tookMs: number): void {
-    this.#blockSize.note(batch.others.length > 0 ? 'mixed' : 'transfers', batch.countMessages(), tookMs);
+    this.#blockSize.note(batch.others.length > 0 ? 'mixed' : 'transfers', batch.weight(), tookMs);
   }
 
   /** Counts the block, and records a span for each transaction if tracing is enabled. */
@@ -300,15 +310,15 @@ export class BlockExecutor {
       const { parent, view, rules } = await this.#read(terms.parent, batch, terms, basis, trace);
       checkProposal(terms, parent, rules);
       const ledger = new BatchLedger(batch, view, rules, terms);
-      const { chosen, rejected } = ledger.select(limits);
+      const { chosen, rejected } = await runSteps(this.#context.clock, ledger.selectInSteps(limits));
       if (isFirst) this.#wereAllChosen = chosen.length === batch.count;
-      if (chosen.length === batch.count) return { batch, parent, outcome: asBlockValidation(() => ledger.end()) };
+      if (chosen.length === batch.count) return { batch, parent, outcome: await this.#runLedger(ledger.end()) };
       const entriesOf = (indexes: number[]): Entry[] =>
         indexes.map((index) => mempool.store.findExactly(batch, index)).filter((entry) => entry !== ABSENT);
       for (const entry of entriesOf(rejected)) excluded.add(entry);
       this.#mempoolSync.recheck(entriesOf(rejected));
       const looksAhead = rejected.length > 0 && blocks <= MAX_LOOKAHEAD_BLOCKS;
-      const more = looksAhead ? mempool.candidates(scaleLimits(limits, blocks), excluded) : [];
+      const more = looksAhead ? mempool.lookAhead(limits, blocks, excluded) : [];
       candidates = more.length > chosen.length ? more : entriesOf(chosen);
     }
   }
@@ -359,7 +369,7 @@ export class BlockExecutor {
     const stakes = stakeRequest(batch.decodeOthers(), rules, { height, proposer });
     const [read, validators, relays, ibc, checkpoints, groups] = await Promise.all([
       persistence.ask('read', { at, ...keys }, { trace }),
-      persistence.ask('validators', { at, stakes }, { trace }),
+      readValidators(persistence, at, stakes, trace),
       withRelays ? this.#readRelays(at, relayRequest(batch.decodeOthers(), rules, height), rules, trace) : null,
       ibcReader === null ? undefined : readIbc(persistence, at, ibcReader, trace),
       rules.ibc === null ? undefined : readCheckpoints(persistence, at, batch.decodeOthers()),

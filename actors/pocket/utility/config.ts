@@ -10,25 +10,31 @@ export const utilityConfigSchema = z.strictObject({
     .min(1)
     .max(1_000_000)
     .default(50_000)
-    .describe('Maximum number of transactions in the mempool. A full mempool refuses new ones'),
+    .describe(
+      'Maximum weight of the mempool, where a transfer weighs 1. The last tenth is for accounts with nothing pending',
+    ),
   max_bytes: z
     .int()
     .min(16_384)
     .max(1_073_741_824)
     .default(67_108_864)
-    .describe('Maximum total size of the transactions in the mempool. Memory use is about three times this'),
+    .describe(
+      'Maximum total size of the transactions in the mempool. Memory use is about three times this for transfers, and eight times for other messages',
+    ),
   max_per_sender: z
     .int()
     .min(1)
     .max(1_000_000)
     .default(10_000)
-    .describe('Maximum number of pending transactions per account, so that one account cannot fill the mempool'),
+    .describe('Maximum weight of the pending transactions per account, so that one account cannot fill the mempool'),
   max_proposed_transactions: z
     .int()
     .min(1)
     .max(10_000)
     .default(10_000)
-    .describe('Maximum number of transactions in a block that this node proposes. Smaller blocks make rounds shorter'),
+    .describe(
+      'The budget of weight for a block that this node proposes. Proofs and one heavy transaction can exceed it. Smaller blocks make rounds shorter',
+    ),
   verify_threads: z
     .int()
     .min(0)

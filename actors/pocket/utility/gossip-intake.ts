@@ -81,14 +81,14 @@ export class GossipIntake {
     await this.#admitDeferred(this.#mempoolSync.gossip.takeDeferred(PROPOSAL_STEP, this.#context.clock.monotonicMs()));
   }
 
-  /** Admits deferred gossip until the mempool can fill a proposal of this many transactions. */
+  /** Admits deferred gossip until the mempool can fill a proposal of this weight. */
   async admitForProposal(transactions: number): Promise<void> {
     const { mempool, gossip, journal } = this.#mempoolSync;
     // Those transfers have left the queue, and are not in the mempool yet.
-    if (this.#admitting !== null && mempool.countProposable(transactions) < transactions) await this.#admitting;
+    if (this.#admitting !== null && mempool.proposableWeight(transactions) < transactions) await this.#admitting;
     // Twice as many may be read, because some are refused.
     for (let left = 2 * transactions; left > 0 && !journal.hasDue; ) {
-      const wanted = transactions - mempool.countProposable(transactions);
+      const wanted = transactions - mempool.proposableWeight(transactions);
       const taken = gossip.takeDeferred(Math.min(wanted, PROPOSAL_STEP), this.#context.clock.monotonicMs());
       const codes = await this.#admit(taken);
       if (codes === null || codes.some(isAlwaysInvalid)) return;

@@ -554,7 +554,10 @@ test('out-of-range requests give coded errors', async () => {
 
 test('a page of the mempool holds at most 8 MB of IBC transactions', async () => {
   const settings = { max_block_bytes: 2_000_000, protocol_version: 3, features: ['ibc'] };
-  const w = await world({}, genesisText([leader], [[alice, 10n ** 12n]], settings));
+  const w = await world(
+    { max_transactions: 1e6, max_per_sender: 1e6 },
+    genesisText([leader], [[alice, 10n ** 12n]], settings),
+  );
   const clientMessage = { typeUrl: '/padding', value: new Uint8Array(260_000) };
   const messages = [create(MsgUpdateClientSchema, { clientId: '07-tendermint-0', clientMessage })];
   const message = { type: 'utility.MessageIbc' as const, messages, signer: alice.address };

@@ -2,30 +2,34 @@ import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { concatBytes } from '../../../wasm/slices.ts';
 import { type ByteList, countItems } from '../chain/encoding/byte-list.ts';
 import { HASH_BYTES } from '../chain/encoding/sizes.ts';
+import { encodedWeight } from '../chain/transactions/weight.ts';
 import type { BatchAdmitter } from './batch-admitter.ts';
 import type { GossipIntake } from './gossip-intake.ts';
 import type { MempoolSync, UtilityContext } from './mempool-sync.ts';
 import { MAX_SUBMITTED, type SubmitReply } from './protocol.ts';
 
-/** The limit of the submission queue: about a second of work, which is far less than the request's deadline. */
+/** The weight of a full submission queue: about a second of work, which is far less than the request's deadline. */
 const MAX_WAITING = 40_000;
-/** A batch takes whole requests up to this many transactions: about 50 ms of work, which may delay a block. */
+/** A batch takes whole requests up to this weight: about 50 ms of work, which may delay a block. */
 const BATCH = 2_000;
 /** The delay before a failed request to persistence is retried. */
 const RETRY_MS = 500;
 /** The time between two repriced pages. A full mempool then takes about 5 s, and a tenth of this thread's time. */
 const REPRICE_PAUSE_MS = 100;
+/** After a restart, requests share no batch for this long. One that crashes the actor again is then blamed alone. */
+const ISOLATION_MS = 60_000;
 
 interface Submission {
   readonly transactions: ByteList;
   readonly count: number;
+  readonly weight: number;
   resolve(reply: SubmitReply): void;
   reject(error: unknown): void;
 }
 
 /**
- * Schedules admission, one batch at a time. The journal goes first, then submissions, then gossip, so that transactions
- * accepted before a restart are not crowded out by later ones.
+ * Schedules admission, one batch at a time. The journal goes first, so that transactions accepted before a restart are
+ * not crowded out by later ones. Submissions and gossip take turns.
  */
 export class Intake {
   readonly #context: UtilityContext;
@@ -34,6 +38,7 @@ export class Intake {
   readonly #gossip: GossipIntake;
   readonly #blocks: { idle(): Promise<void> };
   readonly #submissions: Submission[] = [];
+  readonly #isolatedUntilMs: number;
   #waiting = 0;
   #mustReconcile = true;
   /** Set until the next page may be repriced. */
@@ -53,6 +58,7 @@ export class Intake {
     this.#mempoolSync = mempoolSync;
     this.#admitter = admitter;
     this.#gossip = gossip;
+    this.#isolatedUntilMs = context.incarnation > 1 ? context.clock.monotonicMs() + ISOLATION_MS : 0;
   }
 
   /**
@@ -64,12 +70,13 @@ export class Intake {
     if (count > MAX_SUBMITTED) {
       throw new CodedError('SUBMIT_TOO_MANY', `Submit at most ${MAX_SUBMITTED} transactions at once.`);
     }
-    if (this.#waiting + count > MAX_WAITING) {
+    const weight = encodedWeight(count, transactions.length);
+    if (this.#waiting > 0 && this.#waiting + weight > MAX_WAITING) {
       throw new CodedError('INTAKE_FULL', 'The admission queue is full. Retry in a few seconds.');
     }
-    this.#waiting += count;
+    this.#waiting += weight;
     return new Promise((resolve, reject) => {
-      this.#submissions.push({ transactions, count, resolve, reject });
+      this.#submissions.push({ transactions, count, weight, resolve, reject });
       this.wake();
     });
   }
@@ -114,10 +121,11 @@ export class Intake {
     return this.#mustReconcile || this.#mempoolSync.journal.hasDue;
   }
 
-  /** Processes one batch from the source with the highest priority, one of early gossip, and a page of new prices. */
+  /** Processes one batch each of submissions, due gossip and early gossip, and a page of new prices and rules. */
   async #step(): Promise<void> {
     if (this.#isBehind()) return this.#catchUp();
-    await (this.#submissions.length > 0 ? this.#takeSubmissions() : this.#gossip.admitDue(BATCH));
+    if (this.#submissions.length > 0) await this.#takeSubmissions();
+    if (this.#gossip.hasDue) await this.#blocks.idle().then(() => this.#gossip.admitDue(BATCH));
     if (this.#gossip.canAdmitEarly) await this.#blocks.idle().then(() => this.#gossip.admitEarly());
     if (this.#canReprice()) await this.#reprice();
   }
@@ -150,7 +158,7 @@ export class Intake {
   #takeJournal(): Promise<void> {
     return this.#mempoolSync.journal.replay(async (transactions) => {
       const admission = await this.#admitter.admit(transactions, 'journal');
-      this.#admitter.gossipAccepted(admission);
+      if (!this.#mempoolSync.startLag.isBehind) this.#admitter.gossipAccepted(admission);
       return admission.codes;
     });
   }
@@ -158,10 +166,11 @@ export class Intake {
   /** The next batch does not wait for the disk. */
   async #takeSubmissions(): Promise<void> {
     const taken: Submission[] = [];
-    let count = 0;
-    while (this.#submissions.length > 0 && count < BATCH) {
+    const limit = this.#context.clock.monotonicMs() < this.#isolatedUntilMs ? 1 : BATCH;
+    let weight = 0;
+    while (this.#submissions.length > 0 && weight < limit) {
       taken.push(this.#submissions.shift()!);
-      count += taken.at(-1)!.count;
+      weight += taken.at(-1)!.weight;
     }
     // All clients get the error and resubmit. Transactions that are already in the mempool are journaled then.
     const fail = (error: unknown): void => {
@@ -173,7 +182,7 @@ export class Intake {
     } catch (error) {
       fail(error);
     } finally {
-      this.#waiting -= count;
+      this.#waiting -= weight;
     }
   }
 }

@@ -1,4 +1,5 @@
 import type { Context } from '../../../runtime/actor/actor.ts';
+import { sleep } from '../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import type { MessageOf } from '../../../runtime/messaging/protocol.ts';
 import { RateLimiter } from '../../../runtime/util/rate-limiter.ts';
@@ -12,10 +13,10 @@ import { HASH_BYTES } from '../chain/encoding/sizes.ts';
 import type { Params } from '../chain/governance/protocol-state.ts';
 import { AMOUNT_BYTES, BALANCE_BYTES } from '../chain/state/balance-list.ts';
 import { PARTIES_BYTES } from '../chain/transactions/receipts.ts';
+import { STEP_WEIGHT } from '../chain/transactions/weight.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import type { UtilityStart } from './config.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
-import type { BlockLimits } from './core/block-space.ts';
 import { accountPrice } from './core/max-fee.ts';
 import { dropOutdated, type TipView } from './core/mempool/admission.ts';
 import type { Entry } from './core/mempool/entry-store.ts';
@@ -23,6 +24,8 @@ import { GossipQueue } from './core/mempool/gossip-queue.ts';
 import { type Dropped, Mempool } from './core/mempool/mempool.ts';
 import type { BlockLoad } from './core/mempool/offer-schedule.ts';
 import { BatchPricing } from './core/mempool/pricing.ts';
+import { StartLag } from './core/mempool/start-lag.ts';
+import { weightOf } from './core/prepared-transaction.ts';
 import { feeOf, type LedgerRules, rulesAt, transferFee } from './core/rules.ts';
 import { type FilledSlots, hasSlot, isSuperseded, slotsFilledBy } from './core/slots.ts';
 import { DeliveryMonitor } from './delivery-monitor.ts';
@@ -34,10 +37,6 @@ import { readTip } from './read-tip.ts';
 export type UtilityContext = Context<UtilityProtocol, UtilityStart>;
 type Committed = MessageOf<(typeof persistenceProtocol)['emit']['committed']>;
 
-/** Transactions checked per read from persistence. */
-const RECONCILE_PAGE = 4_000;
-/** Transactions priced between two batches of admissions: about 10 ms of work. */
-const REPRICE_PAGE = 1_000;
 /** A read is repeated if a block is committed before its result is used. That is rare, even while the node syncs. */
 const MAX_READS = 8;
 /** Staged blocks whose slots are remembered until they commit. A forgotten one costs a reconciliation. */
@@ -47,16 +46,6 @@ const LIVE_SPEED = 2;
 const LIVE_BURST_BLOCKS = 8;
 /** It has caught up when that has not happened for this long. */
 const CAUGHT_UP_MS = 2_000;
-/** Finds a transaction worth an early block. Claims, reports and proofs are not: their windows count blocks. */
-const ONE_URGENT: BlockLimits = {
-  bytes: Number.POSITIVE_INFINITY,
-  overheadBytes: 0,
-  transactions: 1,
-  claims: 0,
-  proofs: 0,
-  reports: 0,
-  ibcBytes: Number.POSITIVE_INFINITY,
-};
 
 /** Keeps the mempool in step with the chain. */
 export class MempoolSync {
@@ -64,6 +53,7 @@ export class MempoolSync {
   readonly journal: MempoolJournal;
   readonly gossip: GossipQueue;
   readonly delivery: DeliveryMonitor;
+  readonly startLag: StartLag;
   readonly #context: UtilityContext;
   readonly #genesisRules: LedgerRules;
   readonly #metrics: UtilityMetrics;
@@ -78,7 +68,7 @@ export class MempoolSync {
   #announcedEmpty = true;
   /** The replay keys that the current pass of `repricePage` has yet to visit. */
   #unpriced: HashList = new Uint8Array();
-  /** True if a price has changed since that pass began. */
+  /** True if a price or a rule has changed since that pass began. */
   #needsPricePass = false;
 
   constructor(context: UtilityContext, rules: LedgerRules, metrics: UtilityMetrics) {
@@ -94,6 +84,7 @@ export class MempoolSync {
     const { clock, log } = context;
     const { blockInterval_ms, emptyBlockInterval_ms: emptyBlockIntervalMs } = context.config.genesis;
     this.delivery = new DeliveryMonitor({ clock, log, metrics, mempool: this.mempool, emptyBlockIntervalMs });
+    this.startLag = new StartLag(emptyBlockIntervalMs);
     this.#liveBlocks = new RateLimiter(
       { perSecond: (LIVE_SPEED * 1_000) / blockInterval_ms, burst: LIVE_BURST_BLOCKS },
       1,
@@ -119,7 +110,7 @@ export class MempoolSync {
   staged(blockHash: Uint8Array, batch: TransactionBatch, maxTransactions: number): void {
     // The proposer's own limit is unknown, so half counts as full.
     const isFull =
-      2 * batch.countMessages() >= maxTransactions || 2 * batch.transactions.bytes.length >= this.#rules.maxBlockBytes;
+      2 * batch.weight() >= maxTransactions || 2 * batch.transactions.bytes.length >= this.#rules.maxBlockBytes;
     this.#staged.set(toHex(blockHash), { slots: slotsFilledBy(batch.decodeOthers()), isFull });
   }
 
@@ -135,6 +126,7 @@ export class MempoolSync {
     const staged = this.#staged.get(toHex(event.blockHash));
     if (staged !== undefined) this.#left('superseded', this.mempool.dropFilled(staged.slots));
     this.#countBlock(replayKeys.length === 0 ? 'empty' : staged?.isFull ? 'full' : 'has_room');
+    this.#noteAge(event);
     this.#moveTo(event.height, event.params === null ? this.#params : new Map(event.params), event.stateBytes);
     const amounts = viewOf(balances);
     for (let at = 0; at < balances.length; at += BALANCE_BYTES)
@@ -144,7 +136,8 @@ export class MempoolSync {
     // A vote that was in the future when it was admitted may have turned out to be true.
     this.recheck(this.mempool.falseVotesUpTo(event.height));
     this.announce();
-    this.#needsPricePass ||= hasPriceChanged(before, this.#rules);
+    const hasNewRules = event.params !== null || before.allowV1Transactions !== this.#rules.allowV1Transactions;
+    this.#needsPricePass ||= hasNewRules || hasPriceChanged(before, this.#rules);
     return missed || (staged === undefined && this.mempool.hasSlotted);
   }
 
@@ -152,6 +145,7 @@ export class MempoolSync {
   async reconcile(): Promise<void> {
     const { height, params, stateBytes } = await this.#context.peer(persistenceProtocol).ask('params', { at: null });
     if (height >= this.#height) this.#moveTo(height, new Map(params), stateBytes);
+    this.#noteAge(await this.#context.peer(persistenceProtocol).ask('tip', {}));
     await this.#check(this.#allReplayKeys());
   }
 
@@ -160,7 +154,7 @@ export class MempoolSync {
   }
 
   /**
-   * Brings a part of the mempool up to the current prices. Anyone can move the price of growth back and forth for a fee,
+   * Brings a part of the mempool up to the current prices and rules. Anyone can move the price of growth for a fee,
    * so admission does not wait for a whole pass. A stale cost charges nobody, because the proposer checks it again.
    */
   async repricePage(): Promise<void> {
@@ -168,9 +162,7 @@ export class MempoolSync {
       this.#unpriced = this.#allReplayKeys();
       this.#needsPricePass = false;
     }
-    const page = this.#unpriced.subarray(0, REPRICE_PAGE * HASH_BYTES);
-    this.#unpriced = this.#unpriced.subarray(page.length);
-    await this.#checkPage(page);
+    this.#unpriced = await this.#checkPage(this.#unpriced);
     if (this.#unpriced.length === 0) this.#finishCheck();
   }
 
@@ -208,17 +200,28 @@ export class MempoolSync {
   }
 
   async #check(replayKeys: HashList): Promise<void> {
-    const pageBytes = RECONCILE_PAGE * HASH_BYTES;
-    for (let at = 0; at < replayKeys.length; at += pageBytes)
-      await this.#checkPage(replayKeys.subarray(at, at + pageBytes));
+    for (let left = replayKeys; left.length > 0; ) left = await this.#checkPage(left);
     this.#finishCheck();
   }
 
-  async #checkPage(replayKeys: HashList): Promise<void> {
+  /** Checks the first of these transactions, up to STEP_WEIGHT. Returns the replay keys of the others. */
+  async #checkPage(replayKeys: HashList): Promise<HashList> {
     const { store } = this.mempool;
-    const entries = Array.from({ length: replayKeys.length / HASH_BYTES }, (_, index) => store.find(replayKeys, index));
-    const batch = store.toBatch(entries.filter((entry) => entry !== ABSENT));
+    const pending: number[] = [];
+    let end = 0;
+    for (let weight = 0; weight < STEP_WEIGHT && end * HASH_BYTES < replayKeys.length; end++) {
+      const entry = store.find(replayKeys, end);
+      if (entry === ABSENT) continue;
+      pending.push(end);
+      weight += weightOf(store.other(entry));
+    }
+    const entries = (): Entry[] =>
+      pending.map((index) => store.find(replayKeys, index)).filter((one) => one !== ABSENT);
+    this.#left('outdated', dropOutdated(this.mempool, this.#rules, this.nextHeight, entries()));
+    const batch = store.toBatch(entries());
     if (batch.count > 0) await this.withTip(batch, batch.others, { use: (tip) => this.#compare(batch, tip) });
+    else if (pending.length > 0) await sleep(this.#context.clock, 0);
+    return replayKeys.subarray(end * HASH_BYTES);
   }
 
   /** Both steps can scan the whole mempool, so they do not follow each page. */
@@ -257,12 +260,19 @@ export class MempoolSync {
     const { size, bytes } = this.mempool;
     this.#metrics.transactions.set(size);
     this.#metrics.bytes.set(bytes);
+    this.#metrics.weight.set(this.mempool.weight);
     const { deferred } = this.gossip;
     this.#metrics.gossipDeferred.set(deferred);
-    const isEmpty = deferred === 0 && this.mempool.candidates(ONE_URGENT).length === 0;
+    const isEmpty = deferred === 0 && !this.mempool.hasUrgent;
     if (!always && this.#announcedEmpty === isEmpty) return;
     this.#announcedEmpty = isEmpty;
     this.#context.emit('mempool', isEmpty ? { transactions: 0, bytes: 0 } : { transactions: size + deferred, bytes });
+  }
+
+  #noteAge({ height, timestamp_ms }: Pick<Committed, 'height' | 'timestamp_ms'>): void {
+    const { clock } = this.#context;
+    // The time in a genesis file does not tell whether its chain has started.
+    this.startLag.onTip(height === 0n ? 0 : clock.now() - Number(timestamp_ms), clock.monotonicMs());
   }
 
   #countBlock(load: BlockLoad): void {
@@ -275,14 +285,12 @@ export class MempoolSync {
 
   #moveTo(height: bigint, params: Params, stateBytes: number): void {
     const rules = rulesAt(this.#genesisRules, params, height + 1n, stateBytes, this.#rules);
-    const isChanged = params !== this.#params || rules.allowV1Transactions !== this.#rules.allowV1Transactions;
     this.#height = height;
     this.journal.moveTo(height);
     this.#params = params;
     if (rules.params !== this.#rules.params) this.mempool.governance.setOwners(rules.params);
     this.#rules = rules;
     this.#left('expired', this.mempool.expire(height + 1n));
-    if (isChanged) this.#left('outdated', dropOutdated(this.mempool, this.#rules, height + 1n));
   }
 
   #dropUnpayable(): void {

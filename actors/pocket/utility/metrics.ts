@@ -9,9 +9,10 @@ export type UtilityMetrics = ReturnType<typeof utilityMetrics>;
 export function utilityMetrics(registry: Registry) {
   const { counter, gauge, histogram } = plainMetricFactory(registry, 'potoroo');
   return {
-    transactions: gauge(
-      'mempool_transactions',
-      'Transactions in the mempool. New ones are refused at utility.max_transactions',
+    transactions: gauge('mempool_transactions', 'Transactions in the mempool'),
+    weight: gauge(
+      'mempool_weight',
+      'Weight of the mempool without claims and proofs. New transactions are refused from nine tenths of utility.max_transactions',
     ),
     bytes: gauge('mempool_bytes', 'Total size of the transactions in the mempool'),
     dropped: counter(

@@ -1,15 +1,18 @@
 import type { Peer } from '../../../runtime/actor/actor.ts';
 import { concatBytes } from '../../../wasm/slices.ts';
 import { decodeTokenAmount } from '../chain/ibc/values.ts';
+import { ACTOR_VALIDATOR } from '../chain/state/actor.ts';
 import { POOL_DAO } from '../chain/state/pools.ts';
-import { isGovernanceMessage, referendumMessageOf } from '../chain/transactions/message-kinds.ts';
+import { isGovernanceMessage } from '../chain/transactions/message-kinds.ts';
 import type { PersistenceProtocol } from '../persistence/protocol.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
 import { CheckpointRecord } from './core/checkpoints/record.ts';
 import { stakeRequest } from './core/delegation/stake-overlay.ts';
 import { accountPrice } from './core/max-fee.ts';
 import type { TipView } from './core/mempool/admission.ts';
+import { mayHaveLane } from './core/mempool/lanes.ts';
 import { voucherSpending } from './core/mempool/pending-vouchers.ts';
+import { isOwnVoteOrExit, statusChangeOf } from './core/mempool/stake-lanes.ts';
 import { groupOverlay } from './core/overlays/group-view.ts';
 import { getFalseVote, getOffence, type PreparedTransaction } from './core/prepared-transaction.ts';
 import { RelayOverlay } from './core/relays/relay-overlay.ts';
@@ -32,10 +35,9 @@ export async function readTip(
   nextHeight: bigint,
 ): Promise<TipView> {
   const prepared = others.map((index) => batch.decode(index));
-  const evidence = prepared.filter((one) => getOffence(one) !== null);
-  const needsValidators =
-    evidence.length > 0 || prepared.some(({ transaction }) => referendumMessageOf(transaction.message) !== null);
-  const claims = prepared.filter(({ claim }) => claim !== null);
+  const staking = prepared.filter((one) => getOffence(one) !== null || isOwnVoteOrExit(one));
+  const needsValidators = staking.length > 0 || prepared.some(mayHaveLane);
+  const claims = prepared.filter(needsRelayState);
   const governs = prepared.some(({ transaction }) => isGovernanceMessage(transaction.message));
   const readsRecipients = accountPrice(rules) > 0n;
   const accounts = readsRecipients ? concatBytes([batch.payers(), batch.recipients()]) : batch.payers();
@@ -43,7 +45,7 @@ export async function readTip(
   const [read, staked, relays, vouchers, checkpoints, groups] = await Promise.all([
     persistence.ask('read', { at: null, ...keys }),
     needsValidators || governs
-      ? persistence.ask('validators', { at: null, stakes: stakeRequest(evidence, rules, null) })
+      ? persistence.ask('validators', { at: null, stakes: stakeRequest(staking, rules, null) })
       : null,
     claims.length > 0 || governs ? readRelays(persistence, claims, rules, nextHeight) : null,
     readVouchers(persistence, prepared),
@@ -66,6 +68,11 @@ export async function readTip(
     groups: groupOverlay(groups),
     checkpoints: checkpoints && new CheckpointRecord(checkpoints, rules),
   };
+}
+
+function needsRelayState(prepared: PreparedTransaction): boolean {
+  const change = statusChangeOf(prepared);
+  return prepared.claim !== null || (change !== null && change.actorType !== ACTOR_VALIDATOR);
 }
 
 async function readVouchers(

@@ -79,7 +79,7 @@ function deliveryOf(node: World) {
 }
 
 test('what a full validator mempool refuses is offered again, also by a hop that has it already', async (t) => {
-  const line = await Line.start(t, {}, {}, { max_transactions: 10 });
+  const line = await Line.start(t, {}, {}, { max_transactions: 11 });
   await line.nodes[0]!.submit(...transfers(50));
   await line.blocks(1);
   assert.equal(line.committed, 10);

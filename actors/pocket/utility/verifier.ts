@@ -1,8 +1,7 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
-import { verifySlices } from '../../../wasm/ed25519/ed25519.ts';
-import type { SignedSlices } from '../../../wasm/ed25519/verify-format.ts';
+import { verifyAllSlices, verifySlices } from '../../../wasm/ed25519/ed25519.ts';
 import { VerifyPool } from '../../../wasm/ed25519/verify-pool.ts';
 import { hashSlices } from '../../../wasm/hash/hash-slices.ts';
 import type { GappedSlices, Slices } from '../../../wasm/slices.ts';
@@ -13,6 +12,7 @@ import { verifyEvidence } from '../chain/transactions/evidence.ts';
 import { requireKeyProof, stakesNeedingProof } from '../chain/transactions/key-proof.ts';
 import { isEvidence } from '../chain/transactions/message-kinds.ts';
 import { offenceOf } from '../chain/transactions/messages.ts';
+import { encodedWeight } from '../chain/transactions/weight.ts';
 import { RecentHashes } from './core/batch/recent-hashes.ts';
 import type { RecentTransfers } from './core/batch/recent-transfers.ts';
 import { TransactionBatch } from './core/batch/transaction-batch.ts';
@@ -23,10 +23,12 @@ import type { UtilityMetrics } from './metrics.ts';
 
 /** Work on decoded transactions before the thread yields, in single signature verifications of 80 µs: about 3 ms. */
 const SLICE = 40;
-/** Decoding takes about 13 µs. */
+/** Decoding takes about 13 µs for each unit of `encodedWeight`. */
 const DECODING_COST = 1 / 6;
 /** Signatures per batch on this thread: the kernel's limit, about 70 ms. Each costs 30 % less than in one of 256. */
 const IN_PLACE = 4_096;
+/** Signatures per batch after one has failed. Finding the invalid ones takes up to ten times as long as a valid batch. */
+const SEARCHED = 256;
 /** Relay records per batch. Their two signatures each take about 10 ms in all. */
 const BATCHED_RECORDS = 256;
 /** Signatures that are handed to the pool at once: the largest block. */
@@ -88,7 +90,7 @@ export class Verifier {
       } catch (error) {
         refuse(index, error);
       }
-      return DECODING_COST;
+      return DECODING_COST * encodedWeight(1, batch.lengthOf(index));
     });
   }
 
@@ -103,7 +105,7 @@ export class Verifier {
       if (from > 0) await this.#pause();
       const isPooled = this.hasPool && signed.length - from >= MIN_POOLED_SIGNATURES;
       const part = signed.slice(from, from + (isPooled ? IN_POOL : evenShare(signed.length - from, IN_PLACE)));
-      const verdicts = await this.#verify(batch.signedSlices(part), isPooled);
+      const verdicts = await this.#verify(batch, part, isPooled);
       for (let at = 0; at < part.length; at++) {
         if (verdicts[at] === 0) forged.push(part[at]!);
         else this.#verified.add(batch.hashes, part[at]!);
@@ -177,10 +179,22 @@ export class Verifier {
     return this.#pool.hash('sha3-256', slices).catch(inPlace);
   }
 
-  async #verify(slices: SignedSlices, isPooled: boolean): Promise<Uint8Array> {
-    const verdicts = isPooled ? await this.#pool!.verify(slices).catch(() => null) : null;
-    if (verdicts === null) return this.#timed(() => verifySlices(slices));
+  async #verify(batch: TransactionBatch, indexes: readonly number[], isPooled: boolean): Promise<Uint8Array> {
+    const verdicts = isPooled ? await this.#pool!.verify(batch.signedSlices(indexes)).catch(() => null) : null;
+    if (verdicts === null) return this.#verifyInPlace(batch, indexes);
     this.#metrics.pooledSignatures.inc({}, verdicts.length);
+    return verdicts;
+  }
+
+  async #verifyInPlace(batch: TransactionBatch, indexes: readonly number[]): Promise<Uint8Array> {
+    const slices = batch.signedSlices(indexes);
+    if (indexes.length <= SEARCHED) return this.#timed(() => verifySlices(slices));
+    const verdicts = new Uint8Array(indexes.length);
+    if (indexes.length <= IN_PLACE && this.#timed(() => verifyAllSlices(slices))) return verdicts.fill(1);
+    for (let from = 0; from < indexes.length; from += SEARCHED) {
+      await this.#pause();
+      verdicts.set(await this.#verifyInPlace(batch, indexes.slice(from, from + SEARCHED)), from);
+    }
     return verdicts;
   }
 

@@ -22,6 +22,10 @@ export type TypedMessageJson = {
 
 const ROWS_BY_TYPE: ReadonlyMap<Row['type'], Row> = new Map(ROWS.map((row) => [row.type, row]));
 
+export function messageTypes(): Message['type'][] {
+  return [...ROWS_BY_TYPE.keys()];
+}
+
 /** Canonical bytes of a message, without its type. */
 export function encodeMessage(message: Message): Uint8Array {
   return rowOf(message).encode(message);
@@ -57,6 +61,12 @@ export function requirementsOf(message: Message): Requirement[] {
 /** The name of the parameter that holds the message's fee. Null if it is free. */
 export function feeParam(message: Message): string | null {
   return rowOf(message).fee(message);
+}
+
+/** The work of a message, in transfers. A message that it carries but cannot run is only decoded, and counts as one. */
+export function messageWeight(message: Message): number {
+  const row = rowOf(message);
+  return carriedBy(message).reduce((sum, one) => sum + (row.runsCarried ? messageWeight(one) : 1), row.weight(message));
 }
 
 /** The state that must be loaded for a message, and for a proposed one that it may execute. */

@@ -1,13 +1,14 @@
 import type { ClaimId } from '../../chain/state/claim.ts';
 import { messageCount } from '../../chain/transactions/message-kinds.ts';
-import { ibcBytesOf, type PreparedTransaction } from './prepared-transaction.ts';
+import { ibcBytesOf, type PreparedTransaction, weightOf } from './prepared-transaction.ts';
+import { MAX_BLOCK_TRANSACTIONS } from './rules.ts';
 
 /** What a proposal may contain. */
 export interface BlockLimits {
   /** For transactions, each counted with `overheadBytes` more than its length. */
   readonly bytes: number;
   readonly overheadBytes: number;
-  /** A batch counts each of its messages. */
+  /** The budget of weight. */
   readonly transactions: number;
   /** For each session, like `proofs` and `reports`. The windows of several sessions can be open at once. */
   readonly claims: number;
@@ -30,20 +31,38 @@ export type Quota = (typeof QUOTAS)[keyof typeof QUOTAS];
 /** The proof for a claim of a million relays: its record, its path and the transaction around them. */
 const PROOF_BYTES = 3_072;
 
-/** `skip`: the transaction does not fit, but later ones may. `full`: the block ends here, so nothing overtakes it. */
+/** Claims, reports and proofs have deadlines, so their quotas limit them. They use at most this part of the budget. */
+const SUBMISSION_SHARE = 1 / 4;
+
+/** `skip`: the transaction does not fit, but later ones may. `full`: its sender's later ones must not overtake it. */
 type Fit = 'fits' | 'skip' | 'full';
 
-/** The space left in a proposal. Only a transaction that is taken counts against the limits. */
+/**
+ * The space left in a proposal. Only a transaction that is taken counts against the limits. Transactions that fit
+ * together do so in any order.
+ */
 export class BlockSpace {
   readonly #limits: BlockLimits;
-  readonly #used = { bytes: 0, transactions: 0, ibcBytes: 0 };
+  /** One transaction may weigh more than this, and then counts as this much. So it neither starves nor fills a block. */
+  readonly #halfBudget: number;
+  #hasOversized = false;
+  readonly #used = { bytes: 0, weight: 0, messages: 0, ibcBytes: 0, submissionWeight: 0, promisedProofs: 0 };
   /** By the first height of a session. */
   readonly #quotas = new Map<bigint, Record<Quota, number>>();
-  /** The room that the claims and reports of this block may need for their proofs. */
-  #futureProofBytes = 0;
 
   constructor(limits: BlockLimits) {
     this.#limits = limits;
+    this.#halfBudget = Math.max(1, Math.floor(limits.transactions / 2));
+  }
+
+  /** The used part of the budget or of the bytes, whichever is larger. From 0 to 1. */
+  get fullness(): number {
+    return Math.max(this.#used.weight / this.#limits.transactions, this.#used.bytes / this.#limits.bytes);
+  }
+
+  /** The part of an empty block that a transaction takes. */
+  shareOf(length: number, other: PreparedTransaction | null): number {
+    return Math.max(this.#chargeOf(other) / this.#limits.transactions, length / this.#limits.bytes);
   }
 
   /** @param other null for a plain transfer */
@@ -51,30 +70,55 @@ export class BlockSpace {
     const quota = quotaOf(other);
     const limits = this.#limits;
     const used = this.#used;
-    if (used.transactions >= limits.transactions) return 'full';
     if (quota !== null && !this.#hasRoom(quota, other!)) return 'skip';
     if (used.ibcBytes + ibcBytesOf(other) > limits.ibcBytes) return 'skip';
     const bytes = length + limits.overheadBytes;
     // Too large even for an empty block: waiting for it would hold up the queue until it expires.
     if (bytes > limits.bytes) return 'skip';
-    // A batch that exceeds a proposer's own limit gets a block to itself.
-    if (used.transactions > 0 && used.transactions + countOf(other) > limits.transactions) return 'full';
+    if (used.weight + this.#chargeOf(other) > limits.transactions) return 'full';
+    if (this.#hasOversized && this.#isOversized(other)) return 'full';
+    // Only the limits of several blocks together have a larger budget.
+    if (used.messages + countOf(other) > Math.max(MAX_BLOCK_TRANSACTIONS, limits.transactions)) return 'full';
     return used.bytes + bytes > limits.bytes ? 'full' : 'fits';
   }
 
   take(length: number, other: PreparedTransaction | null): void {
     const quota = quotaOf(other);
-    this.#used.ibcBytes += ibcBytesOf(other);
-    if (quota !== null) this.#quotasOf(other!)[quota]++;
-    if (quota !== null && !isProof(other)) this.#futureProofBytes += PROOF_BYTES;
-    this.#used.transactions += countOf(other);
-    this.#used.bytes += length + this.#limits.overheadBytes;
+    const charge = this.#chargeOf(other);
+    const used = this.#used;
+    used.ibcBytes += ibcBytesOf(other);
+    used.weight += charge;
+    used.messages += countOf(other);
+    used.bytes += length + this.#limits.overheadBytes;
+    this.#hasOversized ||= this.#isOversized(other);
+    if (quota === null) return;
+    this.#quotasOf(other!)[quota]++;
+    used.submissionWeight += charge;
+    if (!isProof(other)) used.promisedProofs++;
   }
 
-  /** A proof is larger than its claim, and a missing one is fined. So a block takes no more than a block can prove. */
+  #isOversized(other: PreparedTransaction | null): boolean {
+    return weightOf(other) > this.#halfBudget && quotaOf(other) === null;
+  }
+
+  /** What a transaction takes of the budget. */
+  #chargeOf(other: PreparedTransaction | null): number {
+    if (quotaOf(other) === null) return Math.min(weightOf(other), this.#halfBudget);
+    const left = Math.floor(SUBMISSION_SHARE * this.#limits.transactions) - this.#used.submissionWeight;
+    return Math.min(weightOf(other), left);
+  }
+
+  /**
+   * A missing proof is fined, and some proposers may take none. So a block takes half as many claims and reports as a
+   * block can prove, rounded up. A small budget limits them too, but never the proofs that earlier blocks have promised.
+   */
   #hasRoom(quota: Quota, submission: PreparedTransaction): boolean {
-    if (this.#quotasOf(submission)[quota] >= this.#limits[quota === 'reportProofs' ? 'reports' : quota]) return false;
-    return isProof(submission) || this.#futureProofBytes + PROOF_BYTES <= this.#limits.bytes;
+    const { claims, proofs, reports, bytes, transactions } = this.#limits;
+    const taken = this.#quotasOf(submission)[quota];
+    if (isProof(submission)) return taken < (quota === 'proofs' ? proofs : reports);
+    const { promisedProofs } = this.#used;
+    if (promisedProofs >= transactions || (2 * promisedProofs + 1) * PROOF_BYTES > bytes) return false;
+    return taken < (quota === 'claims' ? Math.min(claims, proofs / 2) : reports / 2);
   }
 
   #quotasOf({ transaction }: PreparedTransaction): Record<Quota, number> {
@@ -87,6 +131,11 @@ export class BlockSpace {
 
 function countOf(other: PreparedTransaction | null): number {
   return other === null ? 1 : messageCount(other.transaction.message);
+}
+
+/** True if it pays for fewer messages than it weighs. Fees are fixed, so such work is cheaper than transfers. */
+export function isHeavy(other: PreparedTransaction | null): boolean {
+  return weightOf(other) > countOf(other);
 }
 
 /** The limits of `blocks` blocks together. */

@@ -1,4 +1,5 @@
 import { CodedError, invariant } from '../../../../runtime/errors.ts';
+import type { Steps } from '../../../../runtime/util/steps.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { isStorableText } from '../../chain/encoding/text.ts';
 import { hasFeature } from '../../chain/governance/protocol-state.ts';
@@ -252,6 +253,11 @@ export class BlockLedger {
   #requireMaxFee(prepared: PreparedTransaction, growthPrice: bigint): void {
     const error = maxFeeError(prepared, this.#state.rules, growthPrice);
     if (error !== null) throw error;
+  }
+
+  /** Does the longest part of `end` in steps. It changes no result. */
+  encodeAhead(): Steps {
+    return this.#state.stakes.encodeAhead();
   }
 
   /**

@@ -35,6 +35,7 @@ import {
   type Transaction,
   transactionHash,
 } from '../../chain/transactions/transaction.ts';
+import { transactionWeight } from '../../chain/transactions/weight.ts';
 import { isPool, type LedgerRules, relaysAt, stakeableAt } from './rules.ts';
 
 /** A decoded transaction, with everything that can be derived from its bytes. */
@@ -53,6 +54,8 @@ export interface PreparedTransaction {
   /** Hex key of the claim or report that it makes or proves. */
   readonly claim: string | null;
   readonly reads: Partial<Reads>;
+  /** Its work, in transfers. */
+  readonly weight: number;
   /** True once the signatures in its evidence are verified. */
   isProven: boolean;
 }
@@ -73,6 +76,7 @@ export function prepareTransaction(bytes: Uint8Array, hash = transactionHash(byt
     sender: senderOf(transaction.message),
     claim: submissionKeyOf(transaction.message),
     reads: readsOf(transaction.message),
+    weight: transactionWeight(transaction.message, bytes.length),
     isProven: false,
   };
 }
@@ -98,6 +102,11 @@ export function getOffence({ transaction: { message } }: PreparedTransaction): O
 /** The vote that a transaction reports as false, or null for other message types. */
 export function getFalseVote({ transaction: { message } }: PreparedTransaction): CheckpointVote | null {
   return message.type === 'utility.MessageFalseCheckpoint' ? message.vote : null;
+}
+
+/** @param prepared null for a plain transfer */
+export function weightOf(prepared: PreparedTransaction | null): number {
+  return prepared === null ? 1 : prepared.weight;
 }
 
 /** What a transaction takes of `ibc_bytes_per_block`. @param prepared null for a plain transfer */
@@ -255,6 +264,11 @@ function requireNoPool(address: Uint8Array, rules: LedgerRules, height: bigint):
   );
 }
 
+export function expiredError(validUntilHeight: bigint, height: bigint): CodedError {
+  const message = `The transaction expired at height ${validUntilHeight}. The next height is ${height}.`;
+  return new CodedError('TX_EXPIRED', message, { height, validUntilHeight });
+}
+
 function checkBinding(transaction: Transaction, rules: LedgerRules, height: bigint): void {
   const { networkId, validUntilHeight } = transaction;
   if (networkId === '') {
@@ -272,16 +286,7 @@ function checkBinding(transaction: Transaction, rules: LedgerRules, height: bigi
     );
   }
   const last = height + rules.txWindowBlocks;
-  if (validUntilHeight < height) {
-    throw new CodedError(
-      'TX_EXPIRED',
-      `The transaction expired at height ${validUntilHeight}. The next height is ${height}.`,
-      {
-        height,
-        validUntilHeight,
-      },
-    );
-  }
+  if (validUntilHeight < height) throw expiredError(validUntilHeight, height);
   const { message } = transaction;
   // Each has a limit of its own: the age of the evidence, or the end of the window.
   const isExempt =

@@ -3,6 +3,7 @@ import { joinByteList, splitByteList } from '../../chain/encoding/byte-list.ts';
 import { hexHashes } from '../../chain/encoding/hash-list.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { transactionHash } from '../../chain/transactions/transaction.ts';
+import { encodedWeight } from '../../chain/transactions/weight.ts';
 import type { Batch, JournalRecord } from './format.ts';
 
 interface Waiting {
@@ -49,12 +50,16 @@ export class ReplayQueue {
     return this.#waiting.some((batch) => batch.height <= height);
   }
 
-  /** The oldest transactions that are due at this height. They stay queued until `remove`. */
+  /** The oldest transactions that are due at this height, up to a weight. They stay queued until `remove`. */
   peek(height: bigint, limit: number): Uint8Array[] {
     const due: Uint8Array[] = [];
+    let weight = 0;
     for (const batch of this.#waiting) {
-      if (due.length === limit) break;
-      if (batch.height <= height) due.push(...batch.transactions.slice(0, limit - due.length));
+      for (const bytes of batch.height <= height ? batch.transactions : []) {
+        if (weight >= limit) return due;
+        due.push(bytes);
+        weight += encodedWeight(1, bytes.length);
+      }
     }
     return due;
   }

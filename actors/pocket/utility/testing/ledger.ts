@@ -182,7 +182,8 @@ export function attempt(apply: () => BlockRows): BlockRows | string {
   }
 }
 
-function ledgerOf(state: MapState, batch: TransactionBatch, terms: BlockTerms, rules: LedgerRules): BatchLedger {
+/** A ledger that has read what a node would. */
+export function ledgerOf(state: MapState, batch: TransactionBatch, terms: BlockTerms, rules: LedgerRules): BatchLedger {
   const accounts = new BlockBalances(batch, rewardAddress(rules, state.validators, terms.proposer));
   for (const { output } of dueActors(state.validators.values(), terms.height)) accounts.touch(output);
   for (const payee of state.relays === null ? [] : relayPayees(state.relays, terms.height)) accounts.touch(payee);

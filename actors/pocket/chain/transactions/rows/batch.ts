@@ -31,6 +31,7 @@ export const BATCH_ROW = row('utility.MessageBatch', MessageBatchSchema, {
   spends: ({ messages }) => messages.reduce((sum, one) => sum + (nested.rowOf(one).spends?.(one) ?? 0n), 0n),
   carries: ({ messages }) => messages,
   runsCarried: true,
+  weight: () => 0,
   json: ({ messages, signer }) => ({ messages: messages.map(nested.json), signer: toHex(signer) }),
   wire: ({ signer, messages }) => ({ signer, messages: messages.map(nested.pack) }),
   read: ({ signer, messages }) => ({ signer, messages: mapMessages(messages, nested.unpack) }),

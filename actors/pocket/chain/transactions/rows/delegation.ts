@@ -10,7 +10,17 @@ import {
 } from '../../gen/holder_pb.ts';
 import { findProfileProblem } from '../../state/delegation/profile.ts';
 import type { MessageStakeUndelegate, MessageStakeWithdraw, MessageValidatorProfile } from '../holder-messages.ts';
-import { bySigner, checkAddress, checkAmount, type Fields, readAmount, row, sameFields, upokt } from './row.ts';
+import {
+  bySigner,
+  checkAddress,
+  checkAmount,
+  DELEGATOR_WEIGHT,
+  type Fields,
+  readAmount,
+  row,
+  sameFields,
+  upokt,
+} from './row.ts';
 
 type Leaving = Fields<MessageStakeUndelegate>;
 type OnValidator = Omit<Leaving, 'amount'>;
@@ -25,6 +35,7 @@ const delegation = {
 const profile = row('utility.MessageValidatorProfile', MessageValidatorProfileSchema, {
   ...delegation,
   reads: ({ validator }) => ({ bonds: [validator] }),
+  weight: () => 3,
   json: ({ name, website, commission, ...parties }) => ({ ...partiesJson(parties), name, website, commission }),
   ...sameFields(({ signer, validator, name, website, commission }: Fields<MessageValidatorProfile>) => ({
     signer,
@@ -45,6 +56,7 @@ const delegate = row('utility.MessageStakeDelegate', MessageStakeDelegateSchema,
   reads: ({ signer, validator }) => ({ delegators: [signer], bonds: [validator] }),
   amount: ({ amount }) => amount,
   spends: ({ amount }) => amount,
+  weight: () => DELEGATOR_WEIGHT,
   json: (message) => ({ ...partiesJson(message), ...upokt(message.amount) }),
   wire: ({ signer, validator, amount }) => ({ signer, validator, amount: formatAmount(amount) }),
   read: ({ signer, validator, amount }) => ({ signer, validator, amount: readAmount(amount) }),
@@ -58,6 +70,7 @@ const undelegate = row('utility.MessageStakeUndelegate', MessageStakeUndelegateS
   ...delegation,
   isVoteOrExit: true,
   reads: ({ signer }) => ({ delegators: [signer] }),
+  weight: () => DELEGATOR_WEIGHT,
   json: leavingJson,
   wire: writeLeaving,
   read: readLeaving,
@@ -67,6 +80,7 @@ const undelegate = row('utility.MessageStakeUndelegate', MessageStakeUndelegateS
 const redelegate = row('utility.MessageStakeRedelegate', MessageStakeRedelegateSchema, {
   ...delegation,
   reads: ({ signer, destination }) => ({ delegators: [signer], bonds: [destination] }),
+  weight: () => DELEGATOR_WEIGHT,
   json: (message) => ({ ...leavingJson(message), destination: toHex(message.destination) }),
   wire: (message) => ({ ...writeLeaving(message), destination: message.destination }),
   read: (wire) => ({ ...readLeaving(wire), destination: wire.destination }),
@@ -83,6 +97,7 @@ const withdraw = row('utility.MessageStakeWithdraw', MessageStakeWithdrawSchema,
   reads: ({ delegator }) => ({ accounts: [delegator], delegators: [delegator] }),
   recipient: ({ delegator }) => delegator,
   payees: ({ delegator }) => [delegator],
+  weight: () => DELEGATOR_WEIGHT,
   json: (message) => ({ delegator: toHex(message.delegator), ...partiesJson(message) }),
   ...sameFields(({ signer, delegator, validator }: Fields<MessageStakeWithdraw>) => ({ signer, delegator, validator })),
   check(message) {

@@ -19,6 +19,7 @@ const falseCheckpoint = row('utility.MessageFalseCheckpoint', MessageFalseCheckp
   requires: 'ibc',
   fee: () => null,
   recipient: ({ vote }) => vote.address,
+  weight: () => 10,
   json: ({ vote }) => voteJson(vote),
   wire: ({ vote }) => ({ vote }),
   read({ vote }) {
@@ -38,6 +39,7 @@ const doubleSign = row('utility.MessageDoubleSign', MessageDoubleSignSchema, {
   reads: ({ address }) => ({ bonds: [address] }),
   fee: () => null,
   recipient: ({ address }) => address,
+  weight: () => 10,
   json: evidenceJson,
   wire: ({ first, second, address }) => ({ first, second, address }),
   read: ({ first, second, address }) => ({ first: readStatement(first), second: readStatement(second), address }),

@@ -46,6 +46,7 @@ const create = row('utility.MessageGroupCreate', MessageGroupCreateSchema, {
   requires,
   fee: () => 'message_group_create_fee',
   recipient: ({ signer, policy, salt }) => groupAddress(signer, policy, salt),
+  weight: () => 6,
   json: ({ signer, policy, salt }) => ({
     group: toHex(groupAddress(signer, policy, salt)),
     ...policyJson(policy),
@@ -67,6 +68,7 @@ const update = row('utility.MessageGroupUpdate', MessageGroupUpdateSchema, {
   reads: readsNothing,
   requires,
   fee: () => 'message_group_update_fee',
+  weight: () => 2,
   json: ({ signer, policy }) => ({ ...policyJson(policy), signer: toHex(signer) }),
   wire: ({ signer, policy }) => ({ signer, policy: copyPolicy(policy) }),
   read: ({ signer, policy }) => ({ signer, policy: copyPolicy(policy) }),
@@ -110,6 +112,7 @@ const propose = row('utility.MessageGroupPropose', MessageGroupProposeSchema, {
   requires,
   fee: () => 'message_group_propose_fee',
   recipient: groupOf,
+  weight: () => 6,
   json: proposingJson,
   wire: ({ signer, message }) => ({ signer, message: nested.pack(message) }),
   read: ({ signer, message }) => ({ signer, message: unpack(message) }),
@@ -151,6 +154,7 @@ function onProposal(fee: string, { runsCarried }: { runsCarried: boolean }) {
     runsCarried,
     fee: () => fee,
     recipient: groupOf,
+    weight: () => 6,
     json: (fields: OnProposal) => ({ ...proposingJson(fields), proposal: Number(fields.proposal) }),
     wire: ({ signer, proposal, message }: OnProposal) => ({ signer, proposal, message: nested.pack(message) }),
     read: (wire: { signer: Uint8Array; proposal: bigint; message?: WireMessage | undefined }): OnProposal => ({

@@ -28,6 +28,7 @@ const ibc = row('utility.MessageIbc', MessageIbcSchema, {
   reads: readsNothing,
   requires: 'ibc',
   fee: () => 'message_ibc_fee',
+  weight: ({ messages }) => 20 * messages.length,
   json: ({ messages, signer }) => ({ messages: messages.map(innerJson), signer: toHex(signer) }),
   limits: { maxBytes: MAX_IBC_TRANSACTION_BYTES, mustBeSparse: true },
   wire: ({ messages, signer }) => ({ messages: messages.map(packIbcMessage), signer }),
@@ -50,6 +51,7 @@ const transfer = row('utility.MessageTransfer', MessageTransferSchema, {
   requires: 'ibc',
   spends: ({ amount, denom }) => (denom === NATIVE_DENOM ? amount : 0n),
   fee: () => 'message_transfer_fee',
+  weight: () => 20,
   json: ({ from, channel, amount, denom, receiver, timeoutNs, memo }) => ({
     from_addr: toHex(from),
     channel,
@@ -90,6 +92,7 @@ const voucherSend = row('utility.MessageVoucherSend', MessageVoucherSendSchema, 
   fee: () => SEND_FEE_PARAM,
   recipient: ({ to }) => to,
   payees: ({ to }) => [to],
+  weight: () => 2,
   json: ({ from, to, denom, amount }) => ({
     from_addr: toHex(from),
     to_addr: toHex(to),
@@ -111,6 +114,7 @@ export const RATE_LIMIT_ROW = row('utility.MessageRateLimit', MessageRateLimitSc
   reads: readsNothing,
   requires: { rule: 'rateLimits', what: 'A rate limit' },
   fee: () => 'message_change_parameter_fee',
+  weight: () => 3,
   json: ({ channel, denom, maxInflow, maxOutflow, windowMs, signer }) => ({
     channel,
     denom,

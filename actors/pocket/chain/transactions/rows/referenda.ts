@@ -14,7 +14,7 @@ import type { GovernanceMessage } from '../governance-messages.ts';
 import { GOVERNANCE_ROWS } from './governance.ts';
 import { RATE_LIMIT_ROW } from './ibc.ts';
 import { MAX_PROPOSED_BYTES, mapMessages, NestedRows } from './nested.ts';
-import { bySigner, checkAddress, checkAmount, MAX_ID, readAmount, readsNothing, row } from './row.ts';
+import { bySigner, checkAddress, checkAmount, DELEGATOR_WEIGHT, MAX_ID, readAmount, readsNothing, row } from './row.ts';
 
 /** One fee pays for executing all of them. */
 const MAX_MESSAGES = 16;
@@ -38,6 +38,7 @@ const submit = row('utility.MessageReferendumSubmit', MessageReferendumSubmitSch
   reads: readsNothing,
   spends: ({ maxDeposit }) => maxDeposit,
   carries: ({ messages }) => messages,
+  weight: () => 3,
   json: ({ title, messages, maxDeposit, signer }) => ({
     title,
     messages: messages.map(nested.json),
@@ -71,6 +72,7 @@ export const VOTE_ROW = row('utility.MessageReferendumVote', MessageReferendumVo
   ...referendum,
   isVoteOrExit: true,
   reads: ({ signer, validator }) => (validator ? { bonds: [validator] } : { delegators: [signer] }),
+  weight: ({ validator }) => (validator ? 5 : DELEGATOR_WEIGHT),
   json: ({ id, option, validator, signer }) => ({
     id: Number(id),
     option,
@@ -102,6 +104,7 @@ const execute = row('utility.MessageReferendumExecute', MessageReferendumExecute
   reads: ({ id, messages }) => ({ ...nested.reads(messages), referenda: [referendumKey(id)] }),
   carries: ({ messages }) => messages,
   runsCarried: true,
+  weight: () => 3,
   json: ({ id, messages, signer }) => ({ id: Number(id), messages: messages.map(nested.json), signer: toHex(signer) }),
   wire: ({ signer, id, messages }) => ({ signer, id, messages: messages.map(nested.pack) }),
   read: ({ signer, id, messages }) => ({ signer, id, messages: mapMessages(messages, nested.unpack) }),

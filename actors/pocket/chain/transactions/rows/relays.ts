@@ -19,6 +19,7 @@ const onGateway = {
   signer: bySigner,
   reads: ({ application }: OnGateway) => ({ actors: [{ type: ACTOR_APP, address: application }] }),
   requires: 'relays' as const,
+  weight: () => 2,
   json: ({ application, gateway, signer }: OnGateway) => ({
     application: toHex(application),
     gateway: toHex(gateway),
@@ -38,6 +39,7 @@ const claim = row('utility.MessageClaim', MessageClaimSchema, {
   reads: claimReads,
   requires: 'relays',
   fee: () => 'message_claim_fee',
+  weight: () => 5,
   json: (message) => ({ ...claimIdJson(message), root: toHex(message.root), signer: toHex(message.signer) }),
   wire: ({ type: _, ...fields }) => fields,
   read: ({ servicer, application, service, sessionHeight, root, signer }) => ({
@@ -64,6 +66,7 @@ const proof = row('utility.MessageProof', MessageProofSchema, {
   requires: 'relays',
   fieldsRequire: ({ vrfProof }) => (vrfProof ? [{ rule: 'relayMining', what: 'A VRF proof' }] : []),
   fee: () => 'message_proof_fee',
+  weight: () => 16,
   json: (message) => ({ ...claimIdJson(message), record: toHex(message.record), signer: toHex(message.signer) }),
   wire: ({ type: _, ...fields }) => fields,
   read: ({ vrfProof, record, path, signer, ...id }) => {

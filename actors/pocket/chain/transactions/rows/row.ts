@@ -15,6 +15,9 @@ export const MAX_HEIGHT = BigInt(Number.MAX_SAFE_INTEGER);
 /** So are the IDs of proposals and referenda. */
 export const MAX_ID = BigInt(Number.MAX_SAFE_INTEGER);
 
+/** The weight of a message that loads a delegator, whose record can have 16 positions of 7 entries each. */
+export const DELEGATOR_WEIGHT = 32;
+
 /** The rule of a protocol version. `what` names the message or field in the error. */
 export interface RuleRequirement {
   readonly rule: ProtocolRule;
@@ -67,6 +70,11 @@ export interface MessageTraits<M, J> {
   reads(message: M): Partial<Reads>;
   /** The parameter that holds its fee. Null if it is free. */
   fee(message: M): string | null;
+  /**
+   * Its work on its worst state, in transfers, without the messages that it carries. It is the policy of mempools and
+   * proposers, and never decides validity. `bench state --only messages` compares it with the CPU time.
+   */
+  weight(message: M): number;
   /** The amount in its event, in uPOKT unless it moves a voucher. */
   amount?(message: M): bigint;
   /** The uPOKT that it takes from its signer, as far as its bytes tell. The mempool reserves them. */

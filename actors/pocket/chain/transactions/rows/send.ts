@@ -14,6 +14,7 @@ export const SEND_ROW = row('utility.MessageSend', MessageSendSchema, {
   fee: () => SEND_FEE_PARAM,
   recipient: ({ to }) => to,
   payees: ({ to }) => [to],
+  weight: () => 1,
   json: ({ from, to, amount }) => ({ from_addr: toHex(from), to_addr: toHex(to), ...upokt(amount) }),
   wire: ({ from, to, amount }) => ({ fromAddress: from, toAddress: to, amount: formatAmount(amount) }),
   read: ({ fromAddress, toAddress, amount }) => ({ from: fromAddress, to: toAddress, amount: readAmount(amount) }),

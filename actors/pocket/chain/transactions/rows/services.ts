@@ -22,6 +22,7 @@ const service = row('utility.MessageService', MessageServiceSchema, {
   reads: ({ id }) => ({ services: [id] }),
   requires: { rule: 'services', what: 'Adding a service' },
   fee: () => 'message_service_fee',
+  weight: ({ methods }) => 4 + Math.ceil(methods.length / 6),
   json: (message) => ({ id: message.id, name: message.name, ...pricesJson(message), signer: toHex(message.signer) }),
   ...sameFields(({ id, name, signer, ...prices }: Fields<MessageService>) => ({
     id,
@@ -45,6 +46,7 @@ export const REVENUE_SHARE_ROW = row('utility.MessageRevenueShare', MessageReven
   requires: { rule: 'revenueShare', what: 'A revenue share' },
   fee: () => 'message_revenue_share_fee',
   payees: ({ shares }) => shares.map(({ address }) => address),
+  weight: () => 3,
   json: ({ servicer, shares, signer }) => ({
     servicer: toHex(servicer),
     revenue_shares: sharesJson(shares),
@@ -69,6 +71,7 @@ const report = row('utility.MessageReport', MessageReportSchema, {
   reads: reportReads,
   requires: { rule: 'reports', what: 'A report' },
   fee: () => 'message_report_fee',
+  weight: () => 5,
   json: (message) => ({ ...reportIdJson(message), ...measurementsJson(message), signer: toHex(message.signer) }),
   ...sameFields((message: Fields<MessageReport>) => ({ ...reportedFields(message), signer: message.signer })),
   check(message) {
@@ -84,6 +87,7 @@ const reportProof = row('utility.MessageReportProof', MessageReportProofSchema, 
   reads: reportReads,
   requires: { rule: 'reports', what: 'A report' },
   fee: () => 'message_report_proof_fee',
+  weight: () => 12,
   json: (message) => ({ ...reportIdJson(message), record: toHex(message.record), signer: toHex(message.signer) }),
   ...sameFields(({ record, path, signer, ...id }: Fields<MessageReportProof>) => ({
     ...reportIdOf(id),

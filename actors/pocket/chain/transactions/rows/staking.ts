@@ -45,6 +45,7 @@ const stake = row('utility.MessageStake', MessageStakeSchema, {
   spends: ({ amount }) => amount,
   fee: actorFee('stake'),
   payees: ({ output }) => [output],
+  weight: ({ keyProof }) => (keyProof ? 12 : 6),
   json: (message) => ({
     public_key: toHex(message.publicKey),
     output_address: toHex(message.output),
@@ -99,6 +100,7 @@ const editStake = row('utility.MessageEditStake', MessageEditStakeSchema, {
   reads: namedActor,
   amount: ({ amount }) => amount,
   fee: actorFee('edit_stake'),
+  weight: () => 3,
   json: (message) => ({ address: toHex(message.address), ...stakeJson(message) }),
   wire: ({ amount, ...rest }) => ({ ...rest, amount: formatAmount(amount) }),
   read: ({ actorType, address, chains, amount, serviceUrl, signer, geoZone }) => ({
@@ -130,6 +132,7 @@ function onActor(verb: string) {
     ...staking,
     reads: namedActor,
     fee: actorFee(verb),
+    weight: () => 3,
     json: ({ actorType, address, signer }: OnActor) => ({
       actor_type: ACTOR_TYPE_NAMES[actorType] ?? '',
       address: toHex(address),

@@ -1,4 +1,5 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
+import { finishSteps, type Steps } from '../../../../../runtime/util/steps.ts';
 import { ABSENT, KeyTable } from '../../../../../wasm/key-table.ts';
 import { viewOf } from '../../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
@@ -12,6 +13,7 @@ import {
   type PackedReceipts,
   type ReceiptDetail,
 } from '../../../chain/transactions/receipts.ts';
+import { STEP_WEIGHT } from '../../../chain/transactions/weight.ts';
 import { type BlockLimits, BlockSpace } from '../block-space.ts';
 import { BlockLedger, type BlockTerms, type LedgerChanges } from '../ledger.ts';
 import { type LedgerRules, MAX_BLOCK_TRANSACTIONS } from '../rules.ts';
@@ -50,6 +52,8 @@ export class BatchLedger {
   readonly #usedKeys: KeyTable;
   readonly #details: ReceiptDetail[] = [];
   #fastTransfers = 0;
+  /** What the general ledger has done since the last pause. */
+  #stepWeight = 0;
 
   constructor(batch: TransactionBatch, view: BatchView, rules: LedgerRules, terms: BlockTerms) {
     this.#batch = batch;
@@ -63,6 +67,11 @@ export class BatchLedger {
 
   /** The state transition. @throws CodedError with the reason why the block is invalid */
   applyAll(): BlockOutcome {
+    return finishSteps(this.applyInSteps());
+  }
+
+  /** Like `applyAll`. Nothing limits the weight of another node's block. */
+  *applyInSteps(): Steps<BlockOutcome> {
     if (this.#batch.countMessages() > MAX_BLOCK_TRANSACTIONS) {
       throw new CodedError(
         'BLOCK_TOO_LARGE',
@@ -73,8 +82,9 @@ export class BatchLedger {
       if (this.#tryTransfer(index)) continue;
       this.#general.admit(this.#batch.decode(index), this.#isReplay(index));
       this.#applyAdmitted(index);
+      if (this.#endsStep(index)) yield;
     }
-    return this.end();
+    return yield* this.end();
   }
 
   /**
@@ -83,6 +93,10 @@ export class BatchLedger {
    * limits.
    */
   select(limits: BlockLimits): { chosen: number[]; rejected: number[] } {
+    return finishSteps(this.selectInSteps(limits));
+  }
+
+  *selectInSteps(limits: BlockLimits): Steps<{ chosen: number[]; rejected: number[] }> {
     const batch = this.#batch;
     const space = new BlockSpace(limits);
     const chosen: number[] = [];
@@ -98,18 +112,28 @@ export class BatchLedger {
       } else {
         rejected.push(index);
       }
+      if (batch.isDecoded(index) && this.#endsStep(index)) yield;
     }
     return { chosen, rejected };
   }
 
   /** Ends the block, after every transaction of the batch was applied. @throws CodedError if the block is invalid */
-  end(): BlockOutcome {
+  *end(): Steps<BlockOutcome> {
+    yield* this.#general.encodeAhead();
     const { hashes, replayKeys, parties } = this.#batch;
     this.#general.collectFees(this.#transferRules.fee * BigInt(this.#fastTransfers));
     const changes = this.#general.end(this.#proposer);
     const receipts = { hashes, replayKeys, validUntil: packLastHeights(this.#batch), parties, details: this.#details };
     const history = { ...this.#general.history, newAddresses: this.#accounts.newAddresses() };
     return { receipts, balances: this.#accounts.changes(), changes: { ...changes, history } };
+  }
+
+  /** Counts a transaction of the general ledger. The fast path takes about 15 ms for a whole block. */
+  #endsStep(index: number): boolean {
+    this.#stepWeight += this.#batch.decode(index).weight;
+    if (this.#stepWeight < STEP_WEIGHT) return false;
+    this.#stepWeight = 0;
+    return true;
   }
 
   /** Applies a valid, funded plain transfer. Otherwise only returns false. */

@@ -138,6 +138,11 @@ export class TransactionBatch {
     );
   }
 
+  /** The work of all transactions, in transfers. */
+  weight(): number {
+    return this.decodeOthers().reduce((sum, { weight }) => sum + weight - 1, this.count);
+  }
+
   /** The concatenated addresses of the payers. Evidence has zeros. */
   payers(): Uint8Array {
     return this.#addressesAt(0);

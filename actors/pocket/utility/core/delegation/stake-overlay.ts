@@ -1,7 +1,8 @@
+import type { Steps } from '../../../../../runtime/util/steps.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { type Bond, emptyBond } from '../../../chain/state/bond.ts';
-import type { Delegator } from '../../../chain/state/delegation/delegator.ts';
+import { DELEGATORS_PER_STEP, type Delegator } from '../../../chain/state/delegation/delegator.ts';
 import type { StakeRecords, StakeRequest } from '../../../chain/state/stake-records.ts';
 import type { ValueChange } from '../../../persistence/protocol.ts';
 import { ALL_KEYS } from '../overlays/overlay.ts';
@@ -76,6 +77,10 @@ export class StakeOverlay {
   putDelegator(delegator: Delegator): void {
     if (delegator.positions.length === 0) this.#delegators.remove(delegator);
     else this.#delegators.put(delegator);
+  }
+
+  encodeAhead(): Steps {
+    return this.#delegators.encodeAhead(DELEGATORS_PER_STEP);
   }
 
   changes(): ValueChange[] {

@@ -39,7 +39,10 @@ function assertOff(chain: IbcChain): void {
 /** Submits messages of accounts that hold 100 vouchers. Returns the mempool, and `ok` or the error code of each. */
 function admit(chain: IbcChain, messages: Message[], balance = FUNDS) {
   const { rules, height } = chain;
-  const mempool = new Mempool({ max_transactions: 99, max_bytes: 2_400_000, max_per_sender: 99 }, rules.networkId);
+  const mempool = new Mempool(
+    { max_transactions: 50_000, max_bytes: 2_400_000, max_per_sender: 10_000 },
+    rules.networkId,
+  );
   const transactions = messages.map((one) => chain.signed(one));
   const admission = new Admission(batchOf(transactions, rules.networkId), 'gossip', mempool);
   admission.precheck(rules, height + 1n);
@@ -118,7 +121,10 @@ test('IBC transactions above ibc_bytes_per_block make a block invalid, and wait 
   assert.equal(a.chain.execute({ transactions: transactions.slice(1) }).result.receipts.length, 2);
   const { mempool, codes } = admit(a.chain, [large, large, a.transferOf(), large, large, SEND]);
   assert.deepEqual(codes, ['ok', 'ok', 'ok', 'ok', 'MEMPOOL_FULL', 'ok']);
-  assert.deepEqual(mempool.candidates(blockLimits({ bytes: 2_000_000, ibcBytes: 524_288 })), [0, 1, 2, 4]);
+  assert.deepEqual(
+    mempool.candidates(blockLimits({ transactions: 10_000, bytes: 2_000_000, ibcBytes: 524_288 })),
+    [0, 1, 2, 4],
+  );
   mempool.drop(mempool.page(0, 1));
   mempool.checkRoom(batchOf([transactions[0]!], a.chain.rules.networkId), 0);
 });

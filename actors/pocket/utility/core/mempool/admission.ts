@@ -6,14 +6,10 @@ import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { findIbcObstacle } from '../../../chain/ibc/ibc-feature.ts';
 import { AMOUNT_BYTES, type AmountList, amountAt } from '../../../chain/state/balance-list.ts';
-import {
-  effectiveMessage,
-  isGovernanceMessage,
-  isMemberMessage,
-  referendumMessageOf,
-} from '../../../chain/transactions/message-kinds.ts';
+import { effectiveMessage, isGovernanceMessage, isMemberMessage } from '../../../chain/transactions/message-kinds.ts';
 import { mapMessages } from '../../../chain/transactions/rows/nested.ts';
 import { RESULT_OK } from '../../../chain/transactions/submission-codes.ts';
+import { STEP_WEIGHT } from '../../../chain/transactions/weight.ts';
 import type { Refusal, SubmitReply } from '../../protocol.ts';
 import type { TransactionBatch } from '../batch/transaction-batch.ts';
 import { TransferRules } from '../batch/transfer-rules.ts';
@@ -21,13 +17,16 @@ import { isProof } from '../block-space.ts';
 import type { CheckpointRecord } from '../checkpoints/record.ts';
 import { checkAuthority, checkGovernanceMessage } from '../governance/messages.ts';
 import { requireExistingOwner } from '../governance/owners.ts';
+import { accountPrice } from '../max-fee.ts';
 import { type GroupOverlay, requireMember } from '../overlays/group-view.ts';
 import {
   checkStatelessRules,
+  expiredError,
   liveMessages,
   type PreparedTransaction,
   requireBoundClaim,
   requirePrintableUrl,
+  weightOf,
 } from '../prepared-transaction.ts';
 import type { RelayOverlay } from '../relays/relay-overlay.ts';
 import { validateSubmission } from '../relays/submissions.ts';
@@ -35,6 +34,7 @@ import { toResult } from '../result-codes.ts';
 import type { LedgerRules } from '../rules.ts';
 import { hasSlot, requireOpenSlot } from '../slots.ts';
 import type { StateView } from '../state-view.ts';
+import { mayHaveLane } from './lanes.ts';
 import type { Dropped, Mempool } from './mempool.ts';
 import { voucherSpending } from './pending-vouchers.ts';
 import { BatchPricing } from './pricing.ts';
@@ -66,6 +66,9 @@ export interface TipView extends Pick<StateView, 'validators' | 'epoch' | 'stake
 const DUPLICATE = new CodedError('TX_DUPLICATE', 'The transaction is already in the mempool.');
 const COMMITTED = new CodedError('TX_COMMITTED', 'The transaction is already committed.');
 
+/** What a transfer that is never decoded counts in a step. Its signature is verified in slices anyway. */
+const FAST_PATH_WEIGHT = 1 / 6;
+
 /** Admits one batch: `precheck`, then the caller verifies signatures and reads the tip, then `admit`. */
 export class Admission {
   readonly batch: TransactionBatch;
@@ -76,6 +79,8 @@ export class Admission {
   readonly #refusals: Refusal[] = [];
   /** For a duplicate, the hash of the version that is kept. */
   readonly #hashes: HashList;
+  /** The indexes that are being admitted. */
+  #step: { readonly from: number; readonly to: number };
 
   constructor(batch: TransactionBatch, source: Source, mempool: Mempool) {
     this.batch = batch;
@@ -83,22 +88,45 @@ export class Admission {
     this.#source = source;
     this.#mempool = mempool;
     this.#hashes = batch.hashes.slice();
+    this.#step = { from: 0, to: batch.count };
   }
 
   get reply(): SubmitReply {
     return { hashes: this.#hashes, refusals: this.#refusals.sort((a, b) => a.index - b.index) };
   }
 
+  /**
+   * Calls `admitStep` for consecutive parts of the batch, each of about STEP_WEIGHT. Meanwhile, the other methods see only
+   * that part. Every transaction must be plain, decoded or refused.
+   */
+  async inSteps(rules: LedgerRules, nextHeight: bigint, admitStep: () => Promise<void>): Promise<void> {
+    const { batch } = this;
+    const transferRules = new TransferRules(rules, nextHeight);
+    const highestFee = transferRules.fee + accountPrice(rules);
+    for (let from = 0, to = 0; from < batch.count; from = to) {
+      for (let weight = 0; to < batch.count && weight < STEP_WEIGHT; to++) {
+        if (this.codes[to] !== RESULT_OK) continue;
+        const isFast = transferRules.allows(batch, to) && batch.allowsFee(to, highestFee);
+        weight += isFast ? FAST_PATH_WEIGHT : weightOf(batch.other(to));
+      }
+      this.#step = { from, to };
+      await admitStep();
+    }
+    this.#step = { from: 0, to: batch.count };
+  }
+
   /** The indexes of the transactions that are not refused. */
   remaining(): number[] {
     const indexes: number[] = [];
-    for (let index = 0; index < this.codes.length; index++) if (this.codes[index] === RESULT_OK) indexes.push(index);
+    const { from, to } = this.#step;
+    for (let index = from; index < to; index++) if (this.codes[index] === RESULT_OK) indexes.push(index);
     return indexes;
   }
 
   /** Those of `remaining` that are not plain transfers. */
   remainingOthers(): number[] {
-    return this.batch.others.filter((index) => this.codes[index] === RESULT_OK);
+    const { from, to } = this.#step;
+    return this.batch.others.filter((index) => index >= from && index < to && this.codes[index] === RESULT_OK);
   }
 
   /** @param error is thrown again unless it has a result code */
@@ -111,13 +139,13 @@ export class Admission {
   /** The checks that need neither the state nor the signature. */
   precheck(rules: LedgerRules, nextHeight: bigint): void {
     const transferRules = new TransferRules(rules, nextHeight);
+    this.#refuseExpiredTransfers(nextHeight);
     for (const index of this.remaining()) {
       try {
         if (!transferRules.allows(this.batch, index)) checkPolicy(this.batch.decode(index), rules, nextHeight);
         this.#checkDuplicate(index);
         const other = this.batch.other(index);
-        // Only the tip tells whether a validator has signed it, and so whether it enters a full mempool.
-        if (other !== null && referendumMessageOf(other.transaction.message) !== null) continue;
+        if (other !== null && mayHaveLane(other)) continue;
         if (this.#source !== 'journal') this.#mempool.checkRoom(this.batch, index);
       } catch (error) {
         this.refuse(index, error);
@@ -125,11 +153,23 @@ export class Admission {
     }
   }
 
+  /** An old backlog has thousands of them, with few last heights. They are not decoded, and share their errors. */
+  #refuseExpiredTransfers(nextHeight: bigint): void {
+    const errors = new Map<number, CodedError>();
+    const next = Number(nextHeight);
+    for (let index = this.#step.from; index < this.#step.to; index++) {
+      const last = this.batch.lastHeights[index]!;
+      if (last === 0 || last >= next || !this.batch.isPlain(index) || this.codes[index] !== RESULT_OK) continue;
+      if (!errors.has(last)) errors.set(last, expiredError(BigInt(last), nextHeight));
+      this.refuse(index, errors.get(last));
+    }
+  }
+
   /** Adds the remaining transactions that the state allows to the mempool, in order. */
   admit(tip: TipView, rules: LedgerRules): void {
     const pricing = new BatchPricing(this.batch, rules, tip.hasRecipient);
     const balances = viewOf(tip.balances);
-    this.#mempool.referenda.setTip(tip);
+    this.#mempool.lanes.setTip(tip);
     for (const index of this.remaining()) {
       try {
         if (tip.replayed.has(index)) throw COMMITTED;
@@ -255,8 +295,12 @@ function requireUsableFeature({ transaction }: PreparedTransaction, rules: Ledge
  * After a parameter change or an upgrade, drops the pending transactions that the new rules refuse. They would
  * otherwise be tried for every proposal until they expire, and outdated evidence would keep out its replacement.
  */
-export function dropOutdated(mempool: Mempool, rules: LedgerRules, height: bigint): Dropped {
-  const entries = mempool.page(0, mempool.size);
+export function dropOutdated(
+  mempool: Mempool,
+  rules: LedgerRules,
+  height: bigint,
+  entries = mempool.page(0, mempool.size),
+): Dropped {
   const batch = mempool.store.toBatch(entries);
   const transferRules = new TransferRules(rules, height);
   const isOutdated = (_: unknown, index: number): boolean => {

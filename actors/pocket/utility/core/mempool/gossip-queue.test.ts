@@ -116,3 +116,16 @@ test('tiny batches count with the memory that they take, and release the deferre
   for (let i = 0; i < 9_000; i++) kept += 1 - queue.add(from('observer', JUNK), 0);
   assert.ok(kept <= MAX_PEER_BYTES / 1_024, `${kept} batches`);
 });
+
+test('a full queue keeps what has overtaken, and large transactions are taken in smaller steps', () => {
+  const queue = new GossipQueue(NETWORK, new RecentTransfers());
+  const signer = alice.address;
+  const urgent = signMessage({ type: 'utility.MessageStakeDelegate', validator: signer, amount: 1n, signer }, alice);
+  queue.add(from('one', a, urgent), 0);
+  const large = new Uint8Array(MAX_PEER_BYTES / 32);
+  for (let i = 0; i < 40; i++) queue.add(from('one', large), 0);
+  assert.deepEqual(
+    contentOf(queue.takeDue(9, 0)).map(({ length }) => length),
+    [urgent.length, large.length],
+  );
+});

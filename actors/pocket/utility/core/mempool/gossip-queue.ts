@@ -4,6 +4,7 @@ import { concatBytes, type Slices, sliceAt } from '../../../../../wasm/slices.ts
 import { type ByteList, joinByteList, LENGTH_BYTES, splitByteList } from '../../../chain/encoding/byte-list.ts';
 import type { HashList } from '../../../chain/encoding/hash-list.ts';
 import { HASH_BYTES } from '../../../chain/encoding/sizes.ts';
+import { encodedWeight } from '../../../chain/transactions/weight.ts';
 import { RecentHashes } from '../batch/recent-hashes.ts';
 import type { RecentTransfers } from '../batch/recent-transfers.ts';
 import { TransactionBatch } from '../batch/transaction-batch.ts';
@@ -140,7 +141,7 @@ export class GossipQueue {
     return false;
   }
 
-  /** Takes whole batches that are due, until they hold `limit` transactions. */
+  /** Takes whole batches that are due, until their `encodedWeight` reaches `limit`. */
   takeDue(limit: number, nowMs: number): TakenGossip {
     return this.#take(limit, ([first]) => (first!.dueMs <= nowMs ? first : undefined));
   }
@@ -187,7 +188,7 @@ export class GossipQueue {
       if (this.#peers.delete(peerId)) this.#peers.set(peerId, queue);
       const count = this.#takeLive(batch, lists);
       sources.push({ peerId, isForwarded: batch.isForwarded, count });
-      taken += count;
+      taken += batch.hashes === null ? encodedWeight(count, batch.transactions.bytes.length) : count;
     }
     return { transactions: concatBytes(lists), sources };
   }
@@ -235,9 +236,13 @@ export class GossipQueue {
     return [...this.#peers.values()].reduce((longest, queue) => (queue.weight > longest.weight ? queue : longest));
   }
 
-  /** A transfer that another peer has also delivered stays. */
+  /**
+   * Batches that have overtaken are at the front without being old, and may hold proofs, so they go last. A transfer that
+   * another peer has also delivered stays.
+   */
   #dropOldest(queue: PeerQueue): number {
-    const { transactions, hashes } = this.#remove(queue, queue.batches[0]!);
+    const oldest = queue.batches.find(({ hasOvertaken }) => !hasOvertaken) ?? queue.batches[0]!;
+    const { transactions, hashes } = this.#remove(queue, oldest);
     for (let at = 0; hashes !== null && at < hashes.length; at += HASH_BYTES) {
       const entry = this.#deferred.find(hashes, at);
       if (entry !== ABSENT && --this.#copies[entry]! === 0) this.#deferred.deleteEntry(entry);

@@ -15,10 +15,11 @@ function signed(message: Message, by: TestKey): PreparedTransaction {
 }
 
 const changeBy = (by: { address: Uint8Array }) => changeOf('message_send_fee', 1, by);
+const WEIGHT = signed(changeBy(OWNER), OWNER).weight;
 
 /** A mempool that is full of the governance messages of someone who owns nothing. */
 function flooded(): { mempool: TestMempool; submit(one: PreparedTransaction): string } {
-  const mempool = new TestMempool({ max_transactions: 20, max_bytes: 1e6, max_per_sender: 20 });
+  const mempool = new TestMempool({ max_transactions: 20 * WEIGHT, max_bytes: 1e6, max_per_sender: 20 * WEIGHT });
   mempool.real.governance.setOwners(
     new Map(Object.entries({ acl_owner: GROUP.hex, message_send_fee_owner: OWNER.hex })),
   );
@@ -26,7 +27,7 @@ function flooded(): { mempool: TestMempool; submit(one: PreparedTransaction): st
     mempool.admit(one);
     return one.hashHex;
   };
-  for (let count = 0; count < 20; count++) submit(signed(changeBy(FLOODER), FLOODER));
+  for (let count = 0; count < 20; count++) mempool.add(signed(changeBy(FLOODER), FLOODER), 1n, 1_000n, false);
   return { mempool, submit };
 }
 
@@ -39,8 +40,9 @@ test('the governance of owners enters a full mempool and goes first, but only 8 
   assert.throws(() => submit(signed(propose(MEMBER, sendOf(GROUP, MEMBER.address)), MEMBER)), full);
   const urgent = Array.from({ length: 8 }, () => submit(signed(changeBy(OWNER), OWNER)));
   assert.throws(() => submit(signed(changeBy(OWNER), OWNER)), full);
-  urgent.push(submit(signed(propose(MEMBER, changeBy(GROUP)), MEMBER)));
-  const proposed = mempool.candidates(blockLimits({ transactions: 11 }));
+  const proposal = signed(propose(MEMBER, changeBy(GROUP)), MEMBER);
+  urgent.push(submit(proposal));
+  const proposed = mempool.candidates(blockLimits({ transactions: 10 * WEIGHT + proposal.weight }));
   assert.deepEqual(
     proposed.slice(0, 9).map(({ hashHex }) => hashHex),
     urgent,

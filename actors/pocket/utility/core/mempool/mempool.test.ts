@@ -56,11 +56,11 @@ test('an unfunded transaction is not a candidate, and is evicted when its sender
   const other = tx(1, 0);
   for (const one of own) mempool.add(one, 30n, 120n, true);
   mempool.add(other, 30n, 30n, true);
-  assert.deepEqual(mempool.candidates(limitsOf(10_000, 2, 0)), own.slice(0, 2));
+  assert.deepEqual(mempool.candidates(limitsOf(10_000, 3, 0)), [...own.slice(0, 2), other]);
   const balances: [bigint, PreparedTransaction[], number][] = [
     [45n, [own[0]!, other], 0],
     [29n, [other], 2],
-    [60n, own.slice(0, 2), 0],
+    [60n, [...own.slice(0, 2), other], 0],
   ];
   for (const [balance, expected, dropped] of balances) {
     assert.equal(
@@ -68,12 +68,12 @@ test('an unfunded transaction is not a candidate, and is evicted when its sender
       dropped,
       `${balance}`,
     );
-    assert.deepEqual(mempool.candidates(limitsOf(10_000, 2, 0)), expected, `${balance}`);
+    assert.deepEqual(mempool.candidates(limitsOf(10_000, 3, 0)), expected, `${balance}`);
   }
 });
 
 test('unfunded transactions are evicted when the mempool is nearly full, starting with the sender that has the most', () => {
-  const mempool = new TestMempool({ max_transactions: 20, max_bytes: 100_000, max_per_sender: 99 });
+  const mempool = new TestMempool({ max_transactions: 22, max_bytes: 100_000, max_per_sender: 99 });
   const many = Array.from({ length: 12 }, (_, nonce) => tx(0, nonce));
   const few = [0, 1, 2].map((nonce) => tx(1, nonce));
   const rich = [0, 1, 2].map((nonce) => tx(2, nonce));
@@ -83,9 +83,9 @@ test('unfunded transactions are evicted when the mempool is nearly full, startin
   assert.deepEqual(mempool.real.dropUnfunded().count, 0, 'there is room');
   const last = tx(2, 3);
   mempool.add(last, 10n, 1_000n, true);
-  const evicted = many.slice(8).toReversed();
+  const evicted = many.slice(9).toReversed();
   assert.deepEqual(mempool.real.dropUnfunded().journaled, joinHashes(evicted.map(({ hash }) => hash)));
-  assert.deepEqual(mempool.page(0, 99), [...many.slice(0, 8), ...few, ...rich, last]);
+  assert.deepEqual(mempool.page(0, 99), [...many.slice(0, 9), ...few, ...rich, last]);
 });
 
 const anyStep = fc.oneof(
@@ -112,7 +112,9 @@ test("the mempool's accounting matches a plain list for any sequence of operatio
         if (step.do === 'add') {
           const one = tx(step.from, step.nonce, step.last);
           const size = list.reduce((sum, { one: { bytes } }) => sum + bytes.length, 0);
-          const full = list.length >= limits.max_transactions || size + one.bytes.length > limits.max_bytes;
+          const share = list.some(({ one: { sender } }) => sender === one.sender) ? 0.9 : 1;
+          const full =
+            list.length >= share * limits.max_transactions || size + one.bytes.length > share * limits.max_bytes;
           const many = list.filter(({ one: { sender } }) => sender === one.sender).length >= limits.max_per_sender;
           const known = list.some(({ one: { hashHex } }) => hashHex === one.hashHex);
           assert.equal(mempool.sameAs(one), known ? one.hashHex : undefined);
@@ -183,8 +185,8 @@ test("claims and proofs have reserved capacity, one per seat, and precede transf
   assert.throws(() => mempool.checkRoom(tx(1, 0)), { code: 'MEMPOOL_FULL' });
   assert.deepEqual(mempool.candidates(limitsOf(100_000, 9, 0, 9)), [claims[2], claims[0], claims[1], payment]);
   assert.deepEqual(mempool.candidates(limitsOf(100_000, 9, 0, 1)), [claims[2], claims[0], payment]);
-  const noProofs = { ...limitsOf(100_000, 9, 0, 2), proofs: 0 };
-  assert.deepEqual(mempool.candidates(noProofs), [claims[0], claims[1], payment], 'proofs have their own limit');
+  const noClaims = { ...limitsOf(100_000, 9, 0, 2), claims: 0 };
+  assert.deepEqual(mempool.candidates(noClaims), [claims[2], payment], 'proofs have their own limit');
   mempool.dropUnpayable(keys[0]!.hex, 0n, () => 0n);
   assert.deepEqual(mempool.candidates(limitsOf(100_000, 9, 0, 1)), [claims[1]], 'an unfunded claim uses no quota');
   for (const { replayKey } of [claims[0]!, payment]) mempool.real.removeCommitted(replayKey, 0);

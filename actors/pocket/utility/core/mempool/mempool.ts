@@ -1,33 +1,39 @@
 import { CodedError, invariant } from '../../../../../runtime/errors.ts';
 import { ABSENT, fitted } from '../../../../../wasm/key-table.ts';
 import { viewOf } from '../../../../../wasm/slices.ts';
+import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
 import { min } from '../../../chain/encoding/bigint.ts';
 import type { ByteList } from '../../../chain/encoding/byte-list.ts';
 import type { HashList } from '../../../chain/encoding/hash-list.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
 import { AMOUNT_BYTES, amountAt, setAmount } from '../../../chain/state/balance-list.ts';
 import { PARTIES_BYTES } from '../../../chain/transactions/receipts.ts';
 import type { TransactionBatch } from '../batch/transaction-batch.ts';
-import { type BlockLimits, BlockSpace } from '../block-space.ts';
-import { getFalseVote, ibcBytesOf, type PreparedTransaction } from '../prepared-transaction.ts';
+import { type BlockLimits, scaleLimits } from '../block-space.ts';
+import { getFalseVote, ibcBytesOf, type PreparedTransaction, weightOf } from '../prepared-transaction.ts';
 import { type FilledSlots, hasSlot } from '../slots.ts';
 import { type Entry, EntryStore } from './entry-store.ts';
-import { GovernanceLane } from './governance-lane.ts';
+import { Lanes } from './lanes.ts';
 import { OfferSchedule } from './offer-schedule.ts';
 import { PendingVouchers } from './pending-vouchers.ts';
-import { ReferendumLane } from './referendum-lane.ts';
+import { Selection } from './selection.ts';
 import { type Sender, Senders } from './senders.ts';
 import { SlotIndex, senderLimit } from './slot-index.ts';
 
-/** A full mempool refuses new transactions. Only unfunded ones are evicted. */
+/** A full mempool refuses new transactions. Only unfunded ones are evicted. Transactions count by their weight. */
 export interface MempoolLimits {
   readonly max_transactions: number;
   readonly max_bytes: number;
   readonly max_per_sender: number;
 }
 
+/** The last part of the mempool is for senders that have nothing pending, each with at most RESERVED_WEIGHT. */
+const RESERVE = 0.1;
+const RESERVED_WEIGHT = 32;
+
 /** Above CROWDED, unfunded transactions are evicted until the mempool is down to ROOMY. */
-const CROWDED = 0.9;
+const CROWDED = 0.85;
 const ROOMY = 0.75;
 
 /** Blocks have little room for IBC transactions, so their backlog must not keep out other transactions. */
@@ -46,15 +52,19 @@ export interface Dropped {
 /** Accepted transactions in order of arrival, with the accounting of their senders. It has no clock and does no I/O. */
 export class Mempool {
   readonly offers = new OfferSchedule();
-  readonly governance = new GovernanceLane();
-  readonly referenda = new ReferendumLane();
+  readonly lanes = new Lanes();
+  readonly governance = this.lanes.governance;
   readonly #limits: MempoolLimits;
   readonly #store: EntryStore;
   readonly #senders = new Senders();
   readonly #slots = new SlotIndex();
   readonly #vouchers = new PendingVouchers();
-  /** The size of the transactions that count against `ibc_bytes_per_block`. */
-  #ibcBytes = 0;
+  /** Of everything except claims and proofs. */
+  #sharedWeight = 0;
+  /** A sender at its limit is usually refused many times in a row. */
+  #lastSenderLimit: CodedError | null = null;
+  /** The transactions that count against `ibc_bytes_per_block`. */
+  readonly #ibc = { weight: 0, bytes: 0 };
   /** ABSENT for evidence. */
   #senderOf = new Int32Array();
   /** See `BatchPricing.cost`. It is an AmountList. */
@@ -85,6 +95,20 @@ export class Mempool {
 
   get bytes(): number {
     return this.#store.bytes;
+  }
+
+  /** What counts against `max_transactions`. */
+  get weight(): number {
+    return this.#sharedWeight;
+  }
+
+  /** True if a funded transaction is worth an early block. Claims, reports and proofs are not: their windows count blocks. */
+  get hasUrgent(): boolean {
+    const left = new Map<Sender, bigint>();
+    for (let entry = this.#store.oldest; entry !== ABSENT; entry = this.#store.after(entry)) {
+      if (!isClaim(this.#store.other(entry)) && this.#isFunded(left, entry)) return true;
+    }
+    return false;
   }
 
   /** True if a claim, a proof or evidence is pending. */
@@ -125,7 +149,7 @@ export class Mempool {
 
   /** The entries to gossip again. Peers would refuse an unfunded one. */
   dueForOffer(): Entry[] {
-    const hasPriority = this.hasSlotted || !this.governance.isEmpty || !this.referenda.isEmpty;
+    const hasPriority = this.hasSlotted || !this.lanes.isEmpty;
     if (!hasPriority && !this.offers.mayBeDue(this.#store.oldest)) return [];
     const left = new Map<Sender, bigint>();
     return this.#filter((entry) => this.#isFunded(left, entry) && this.offers.isDue(entry));
@@ -158,12 +182,24 @@ export class Mempool {
       this.#slots.checkRoom(other);
       return;
     }
-    if (other !== null && (this.governance.hasRoomFor(other) || this.referenda.hasRoomFor(other))) return;
+    const at = index * PARTIES_BYTES;
+    const pending = this.#senders.weightOf(this.#senders.find(batch.parties, at));
+    if (other !== null && this.lanes.hasRoomFor(other, pending === 0)) return;
     const { max_transactions, max_bytes, max_per_sender } = this.#limits;
-    if (this.#sharedCount >= max_transactions || this.#sharedBytes + batch.lengthOf(index) > max_bytes) throw FULL;
-    if (ibcBytesOf(other) > 0 && this.#ibcBytes >= IBC_SHARE * max_bytes) throw FULL;
-    const sender = this.#senders.find(batch.parties, index * PARTIES_BYTES);
-    if (this.#senders.countOf(sender) >= max_per_sender) throw senderLimit(batch.decode(index).sender, max_per_sender);
+    const weight = weightOf(other);
+    const share = this.#sharedWeight === 0 || (pending === 0 && weight <= RESERVED_WEIGHT) ? 1 : 1 - RESERVE;
+    // A transaction that weighs more than a limit is admitted alone.
+    if (this.#sharedWeight > 0 && this.#sharedWeight + weight > Math.ceil(share * max_transactions)) throw FULL;
+    if (this.#sharedBytes + batch.lengthOf(index) > share * max_bytes) throw FULL;
+    if (ibcBytesOf(other) > 0 && this.#isIbcFull) throw FULL;
+    if (pending === 0 || pending + weight <= max_per_sender) return;
+    const sender = toHex(batch.parties.subarray(at, at + ADDRESS_BYTES));
+    if (this.#lastSenderLimit?.data.sender !== sender) this.#lastSenderLimit = senderLimit(sender, max_per_sender);
+    throw this.#lastSenderLimit;
+  }
+
+  get #isIbcFull(): boolean {
+    return this.#fullness(this.#ibc.weight, this.#ibc.bytes) >= IBC_SHARE;
   }
 
   /**
@@ -178,22 +214,19 @@ export class Mempool {
     const cost = min(fullCost, MAX_AMOUNT);
     let sender = ABSENT;
     if (other === null || other.payer !== null) {
-      sender = this.#senders.add(batch.parties, index * PARTIES_BYTES, cost, isClaim(other));
+      sender = this.#senders.add(batch.parties, index * PARTIES_BYTES, cost, sharedWeightOf(other));
       this.#senders.setBalance(sender, balance);
     }
     if (other !== null && hasSlot(other)) this.#slots.add(other, entry);
     if (other !== null) this.#vouchers.count(other, 1n);
-    this.#ibcBytes += ibcBytesOf(other);
+    this.#count(other, 1);
     const lastHeight = batch.lastHeights[index]!;
     if (lastHeight > 0) this.#firstExpiry = Math.min(this.#firstExpiry, lastHeight);
     this.#senderOf[entry] = sender;
     this.#lastHeights[entry] = lastHeight;
     this.#isJournaled[entry] = 0;
-    this.offers.onAdded(
-      entry,
-      other,
-      other !== null && (this.governance.add(other, entry) || this.referenda.add(other, entry)),
-    );
+    const hasLane = other !== null && this.lanes.add(other, entry, this.#senders.weightOf(sender) === other.weight);
+    this.offers.onAdded(entry, other, hasLane);
     setAmount(this.#costs, entry * AMOUNT_BYTES, cost);
     return entry;
   }
@@ -276,18 +309,18 @@ export class Mempool {
    * room.
    */
   dropUnfunded(): Dropped {
-    let [count, bytes] = [this.#sharedCount, this.#sharedBytes];
-    if (this.#fullness(count, bytes) <= CROWDED) return this.drop([]);
+    let [weight, bytes] = [this.#sharedWeight, this.#sharedBytes];
+    if (this.#fullness(weight, bytes) <= CROWDED) return this.drop([]);
     const left = new Map<Sender, bigint>();
     const unfunded = this.#filter((entry) => !this.#isFunded(left, entry)).reverse();
-    const countOf = (entry: Entry): number => this.#senders.countOf(this.#senderOf[entry]!);
-    unfunded.sort((a, b) => countOf(b) - countOf(a) || this.#senderOf[a]! - this.#senderOf[b]!);
+    const backlogOf = (entry: Entry): number => this.#senders.weightOf(this.#senderOf[entry]!);
+    unfunded.sort((a, b) => backlogOf(b) - backlogOf(a) || this.#senderOf[a]! - this.#senderOf[b]!);
     const evicted: Entry[] = [];
     for (const entry of unfunded) {
-      if (this.#fullness(count, bytes) <= ROOMY) break;
+      if (this.#fullness(weight, bytes) <= ROOMY) break;
       evicted.push(entry);
       if (isClaim(this.#store.other(entry))) continue;
-      count--;
+      weight -= weightOf(this.#store.other(entry));
       bytes -= this.#store.lengthOf(entry);
     }
     return this.drop(evicted);
@@ -295,47 +328,47 @@ export class Mempool {
 
   /**
    * The candidates for a proposal: evidence and the owners' governance, then proofs and claims, then the validators'
-   * referendum messages, then the oldest of the rest. A transaction that its sender cannot pay at the tip uses none
-   * of the limits.
+   * referendum messages, then the rest. Those keep their order of arrival however they were chosen, so they form runs of
+   * gossiped batches. A transaction that its sender cannot pay at the tip uses none of the limits.
    * @param excluded transactions that the ledger has already rejected for this proposal
    */
   candidates(limits: BlockLimits, excluded?: ReadonlySet<Entry>): Entry[] {
-    const store = this.#store;
-    const chosen: Entry[] = [];
-    const space = new BlockSpace(limits);
-    const left = new Map<Sender, bigint>();
-    /** Returns false when the block is full. */
-    const offer = (entry: Entry, other: PreparedTransaction | null): boolean => {
-      const fit = space.fit(store.lengthOf(entry), other);
-      if (fit === 'skip' || excluded?.has(entry) || !this.#isFunded(left, entry)) return true;
-      if (fit === 'full') return false;
-      space.take(store.lengthOf(entry), other);
-      chosen.push(entry);
-      return true;
-    };
-    const first = [
-      ...this.#slots.evidence(),
-      ...this.governance.entries(),
-      ...this.#slots.submissions(),
-      ...this.referenda.entries(),
-    ];
-    if (!first.every((entry) => offer(entry, store.other(entry)))) return chosen;
-    const offered = new Set(first);
-    for (let entry = store.oldest; entry !== ABSENT; entry = store.after(entry)) {
-      const other = store.other(entry);
-      if ((other === null || !offered.has(entry)) && !offer(entry, other)) break;
+    const { actors, referenda, delegators } = this.lanes;
+    const first = [...this.#slots.evidence(), ...this.governance.entries(), ...this.#slots.submissions()];
+    const early = new Set([...first, ...referenda.entries()]);
+    const all = [...early].concat(this.#filter((entry) => !early.has(entry)));
+    let selection = this.#newSelection(limits, excluded);
+    if (!selection.takeAll(all)) {
+      selection = this.#newSelection(limits, excluded);
+      if (selection.takeAll(first)) {
+        for (const lane of [actors, referenda, delegators]) selection.takeLane(lane.entries());
+        const offered = new Set(first);
+        selection.takeFairly(this.#filter((entry) => !offered.has(entry)));
+      }
     }
-    return chosen;
+    return all.filter((entry) => selection.has(entry));
   }
 
-  /** The number of funded transactions, counted up to `limit`. */
-  countProposable(limit: number): number {
+  /** The candidates, followed by those of further blocks, which can replace any that the ledger rejects. */
+  lookAhead(limits: BlockLimits, blocks: number, excluded: ReadonlySet<Entry>): Entry[] {
+    const further = this.candidates(scaleLimits(limits, blocks), excluded);
+    return [...new Set(this.candidates(limits, excluded).concat(further))];
+  }
+
+  #newSelection(limits: BlockLimits, excluded?: ReadonlySet<Entry>): Selection {
     const left = new Map<Sender, bigint>();
-    let count = 0;
-    for (let entry = this.#store.oldest; entry !== ABSENT && count < limit; entry = this.#store.after(entry)) {
-      if (this.#isFunded(left, entry)) count++;
+    const reserve = (entry: Entry): boolean => !excluded?.has(entry) && this.#isFunded(left, entry);
+    return new Selection({ store: this.#store, senders: this.#senderOf, reserve }, limits);
+  }
+
+  /** The weight of the funded transactions without claims and proofs, counted up to `limit`. */
+  proposableWeight(limit: number): number {
+    const left = new Map<Sender, bigint>();
+    let weight = 0;
+    for (let entry = this.#store.oldest; entry !== ABSENT && weight < limit; entry = this.#store.after(entry)) {
+      if (this.#isFunded(left, entry)) weight += sharedWeightOf(this.#store.other(entry));
     }
-    return count;
+    return Math.min(weight, limit);
   }
 
   /** Compares the counts and indexes with the entries. For tests, because it scans them once for each sender. */
@@ -345,10 +378,11 @@ export class Mempool {
     const sumOf = (value: (entry: Entry) => number): number => entries.reduce((sum, entry) => sum + value(entry), 0);
     invariant(entries.length === this.size, 'the order of arrival has every entry');
     invariant(this.bytes === sumOf((entry) => store.lengthOf(entry)), 'the bytes add up');
-    invariant(this.#ibcBytes === sumOf((entry) => ibcBytesOf(store.other(entry))), 'the IBC bytes add up');
+    invariant(this.#ibc.bytes === sumOf((entry) => ibcBytesOf(store.other(entry))), 'the IBC bytes add up');
     invariant(this.#journaledCount === sumOf((entry) => this.#isJournaled[entry]!), 'the journaled entries add up');
+    invariant(this.#sharedWeight === sumOf((entry) => sharedWeightOf(store.other(entry))), 'the weights add up');
     const slotted = [...this.#slots.evidence(), ...this.#slots.submissions()];
-    for (const entry of [...slotted, ...this.governance.entries(), ...this.referenda.entries()]) {
+    for (const entry of [...slotted, ...this.lanes.entries()]) {
       invariant(store.other(entry) !== null, 'a lane has only pending entries');
     }
     for (const entry of entries) {
@@ -365,9 +399,9 @@ export class Mempool {
     for (const sender of senders) {
       const own = entries.filter((entry) => this.#senderOf[entry] === sender);
       const cost = own.reduce((sum, entry) => sum + amountAt(this.#costs, entry * AMOUNT_BYTES), 0n);
-      const limited = own.filter((entry) => !isClaim(this.#store.other(entry)));
+      const weight = own.reduce((sum, entry) => sum + sharedWeightOf(this.#store.other(entry)), 0);
       invariant(this.#senders.pendingOf(sender) === cost, "a sender's costs add up");
-      invariant(this.#senders.countOf(sender) === limited.length, "a sender's transactions add up");
+      invariant(this.#senders.weightOf(sender) === weight, "a sender's weights add up");
     }
   }
 
@@ -385,15 +419,11 @@ export class Mempool {
   }
 
   /** From 0, empty, to 1. */
-  #fullness(count: number, bytes: number): number {
-    return Math.max(count / this.#limits.max_transactions, bytes / this.#limits.max_bytes);
+  #fullness(weight: number, bytes: number): number {
+    return Math.max(weight / this.#limits.max_transactions, bytes / this.#limits.max_bytes);
   }
 
   /** Everything except claims and proofs counts against the limits. */
-  get #sharedCount(): number {
-    return this.#store.size - this.#slots.claims;
-  }
-
   get #sharedBytes(): number {
     return this.#store.bytes - this.#slots.claimBytes;
   }
@@ -411,24 +441,29 @@ export class Mempool {
     const other = this.#store.other(entry);
     this.#store.remove(entry);
     const sender = this.#senderOf[entry]!;
-    if (sender !== ABSENT) this.#senders.remove(sender, amountAt(this.#costs, entry * AMOUNT_BYTES), isClaim(other));
+    if (sender !== ABSENT)
+      this.#senders.remove(sender, amountAt(this.#costs, entry * AMOUNT_BYTES), sharedWeightOf(other));
     if (other !== null && hasSlot(other)) this.#slots.remove(other);
     if (other !== null) this.#vouchers.count(other, -1n);
-    if (other !== null) this.governance.remove(entry);
-    if (other !== null) this.referenda.remove(entry);
-    this.#ibcBytes -= ibcBytesOf(other);
+    if (other !== null) this.lanes.remove(entry);
+    this.#count(other, -1);
     if (this.isJournaled(entry)) this.#journaledCount--;
     if (this.size === 0) this.#assertEmpty();
   }
 
+  #count(other: PreparedTransaction | null, sign: 1 | -1): void {
+    this.#sharedWeight += sign * sharedWeightOf(other);
+    if (ibcBytesOf(other) === 0) return;
+    this.#ibc.weight += sign * weightOf(other);
+    this.#ibc.bytes += sign * ibcBytesOf(other);
+  }
+
   /** A count that drifts would refuse transactions for ever. With nothing pending, it shows without a scan. */
   #assertEmpty(): void {
-    invariant(this.#sharedBytes === 0 && this.#ibcBytes === 0, 'an empty mempool counts no bytes');
+    invariant(this.#sharedBytes === 0 && this.#ibc.bytes === 0, 'an empty mempool counts no bytes');
+    invariant(this.#sharedWeight === 0 && this.#ibc.weight === 0, 'an empty mempool weighs nothing');
     invariant(this.#senders.size === 0 && this.#journaledCount === 0, 'an empty mempool counts no transactions');
-    invariant(
-      !this.hasSlotted && this.governance.isEmpty && this.referenda.isEmpty,
-      'an empty mempool has empty lanes',
-    );
+    invariant(!this.hasSlotted && this.lanes.isEmpty, 'an empty mempool has empty lanes');
   }
 
   #grow(): void {
@@ -443,4 +478,9 @@ export class Mempool {
 
 function isClaim(other: PreparedTransaction | null): boolean {
   return other !== null && other.claim !== null;
+}
+
+/** What a transaction counts against the limits of the mempool and of its sender. */
+function sharedWeightOf(other: PreparedTransaction | null): number {
+  return isClaim(other) ? 0 : weightOf(other);
 }

@@ -12,11 +12,11 @@ import { Admission } from './admission.ts';
 const MEMPOOL_FULL = 212;
 const NOT_OWNER = 3;
 
-/** A mempool with room for two transactions, on a chain where referendum 1 is open. */
-function open() {
+/** A mempool with room for two transfers by default, on a chain where referendum 1 is open. */
+function open(limit = 2) {
   const chain = new HolderChain();
   chain.run(submitOf(ALICE));
-  const mempool = new TestMempool({ max_transactions: 2, max_bytes: 1e6, max_per_sender: 2 });
+  const mempool = new TestMempool({ max_transactions: limit, max_bytes: 1e6, max_per_sender: limit });
   const { validators, stakes } = chain.execute({}).view;
   const tip = {
     height: 1n,
@@ -39,7 +39,7 @@ function open() {
 
 test("8 referendum messages of a validator's output address enter a full mempool, and go before the rest", () => {
   const { submit, proposed } = open();
-  submit(sendOf(ALICE, A.address), voteOf(ALICE, 1n, 'no'));
+  submit(sendOf(ALICE, A.address), sendOf(ALICE, B.address));
   assert.deepEqual(submit(voteOf(OWNER, 1n, 'no', A), sendOf(A, B.address)), [MEMPOOL_FULL, MEMPOOL_FULL]);
   assert.deepEqual(submit(...Array(9).fill(voteOf(A, 1n, 'yes', A)), submitOf(B)), [
     ...Array(8).fill(0),
@@ -50,7 +50,7 @@ test("8 referendum messages of a validator's output address enter a full mempool
 });
 
 test('a vote does not overtake the pending submission of its referendum', () => {
-  const { submit, proposed } = open();
+  const { submit, proposed } = open(99);
   submit(submitOf(ALICE), voteOf(A, 2n, 'yes', A));
   assert.deepEqual(proposed(), [ALICE.hex, A.hex]);
 });

@@ -1,27 +1,39 @@
 import { toHex } from '../../../chain/encoding/hex.ts';
+import { referendumHeights } from '../../../chain/state/referenda/referendum.ts';
+import type { ReferendumMessage } from '../../../chain/transactions/holder-messages.ts';
 import { referendumMessageOf } from '../../../chain/transactions/message-kinds.ts';
 import type { PreparedTransaction } from '../prepared-transaction.ts';
 import type { StateView } from '../state-view.ts';
 import { PriorityLane } from './priority-lane.ts';
 
+type Tip = Pick<StateView, 'validators' | 'stakes'> & { readonly height: bigint };
+
 /** The pending referendum messages of validators' output addresses. The members of a group share its quota. */
 export class ReferendumLane extends PriorityLane {
   #outputs: ReadonlySet<string> = new Set();
-  #lastId = 0n;
+  #tip: Tip | null = null;
 
   /** Admission calls it with the state that it has read for such messages. */
-  setTip({ validators, stakes }: Pick<StateView, 'validators' | 'stakes'>): void {
-    if (stakes === undefined) return;
-    this.#outputs = new Set([...validators.values()].map(({ output }) => toHex(output)));
-    this.#lastId = stakes.referenda.found.find((record) => record.kind === 'index')?.lastId ?? 0n;
+  setTip(tip: Tip): void {
+    if (tip.stakes === undefined) return;
+    this.#outputs = new Set([...tip.validators.values()].map(({ output }) => toHex(output)));
+    this.#tip = tip;
   }
 
   protected holderOf({ transaction }: PreparedTransaction): string | null {
     const message = referendumMessageOf(transaction.message);
     if (message === null) return null;
-    // With priority, a vote could overtake the pending submission that it refers to.
-    if (message.type !== 'utility.MessageReferendumSubmit' && message.id > this.#lastId) return null;
     const signer = toHex(message.signer);
-    return this.#outputs.has(signer) ? signer : null;
+    return this.#outputs.has(signer) && isReferendumCurrent(message, this.#tip!) ? signer : null;
   }
+}
+
+/** False if the message comes too late, or could overtake the pending submission of its referendum. */
+export function isReferendumCurrent(message: ReferendumMessage, { stakes, height }: Tip): boolean {
+  if (message.type === 'utility.MessageReferendumSubmit') return true;
+  const index = stakes?.referenda.found.find((record) => record.kind === 'index');
+  const period = index?.open.find(({ id }) => id === message.id);
+  if (period === undefined) return false;
+  if (message.type === 'utility.MessageReferendumExecute') return true;
+  return height < referendumHeights(period)[message.validator ? 'validatorEnd' : 'end'];
 }

@@ -9,8 +9,8 @@ export type Sender = number;
 export class Senders {
   readonly #addresses = new KeyTable(ADDRESS_BYTES);
   #transactions = new Uint32Array();
-  /** Claims and proofs do not count against the sender's limit. */
-  #claims = new Uint32Array();
+  /** What counts against the sender's limit. */
+  #weights = new Uint32Array();
   /** The sum of the costs of its transactions. It has no upper bound, so this is not a typed array. */
   readonly #pending: bigint[] = [];
   /** The last known committed balance. */
@@ -24,9 +24,8 @@ export class Senders {
     return this.#addresses.find(addresses, offset);
   }
 
-  /** The number of its transactions that count against the limit. */
-  countOf(sender: Sender): number {
-    return sender === ABSENT ? 0 : this.#transactions[sender]! - this.#claims[sender]!;
+  weightOf(sender: Sender): number {
+    return sender === ABSENT ? 0 : this.#weights[sender]!;
   }
 
   pendingOf(sender: Sender): bigint {
@@ -47,14 +46,14 @@ export class Senders {
   }
 
   /** Counts one more transaction of the address at `offset`. */
-  add(addresses: Uint8Array, offset: number, cost: bigint, isClaim: boolean): Sender {
+  add(addresses: Uint8Array, offset: number, cost: bigint, weight: number): Sender {
     const sender = this.#addresses.add(addresses, offset);
     if (sender >= this.#transactions.length) {
       this.#transactions = fitted(this.#transactions, this.#addresses.capacity);
-      this.#claims = fitted(this.#claims, this.#addresses.capacity);
+      this.#weights = fitted(this.#weights, this.#addresses.capacity);
     }
     this.#pending[sender] = this.#transactions[sender]!++ === 0 ? cost : this.#pending[sender]! + cost;
-    if (isClaim) this.#claims[sender]!++;
+    this.#weights[sender]! += weight;
     return sender;
   }
 
@@ -62,8 +61,8 @@ export class Senders {
     this.#pending[sender]! += amount;
   }
 
-  remove(sender: Sender, cost: bigint, isClaim: boolean): void {
-    if (isClaim) this.#claims[sender]!--;
+  remove(sender: Sender, cost: bigint, weight: number): void {
+    this.#weights[sender]! -= weight;
     if (--this.#transactions[sender]! > 0) {
       this.#pending[sender]! -= cost;
       return;

@@ -23,11 +23,6 @@ export class SlotIndex {
     return this.#claims.size === 0 && this.#evidence.size === 0;
   }
 
-  /** The number of claims, reports and proofs. */
-  get claims(): number {
-    return this.#claims.size;
-  }
-
   get claimBytes(): number {
     return this.#claimBytes;
   }

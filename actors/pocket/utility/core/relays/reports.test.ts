@@ -142,7 +142,7 @@ test('an invalid report makes its block invalid, and reports have their own room
   assert.throws(() => mempool.checkRoom(chain.signed({ ...first!, correct: 0 })), { code: 'SENDER_LIMIT' });
 
   assert.deepEqual(
-    mempool.candidates(blockLimits({ reports: 2 })).map(({ transaction }) => transaction.message.type),
+    mempool.candidates(blockLimits({ reports: 4 })).map(({ transaction }) => transaction.message.type),
     [first!.type, first!.type, transfer.type],
   );
 });

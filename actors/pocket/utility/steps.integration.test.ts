@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { DELEGATORS_PER_STEP } from '../chain/state/delegation/delegator.ts';
+import { STEP_WEIGHT } from '../chain/transactions/weight.ts';
+import { testDatabase } from './testing/database.ts';
+import { genesisText, SHORT_SESSIONS, send, sendOf, signMessage, testKey } from './testing/fixtures.ts';
+import { A, ALICE, batchMessageOf, delegateOf, HolderChain, POKT, profileOf } from './testing/holders.ts';
+import { batchOf, ledgerOf } from './testing/ledger.ts';
+import { World } from './testing/world.ts';
+
+const HOLDERS = Array.from({ length: DELEGATORS_PER_STEP + 9 }, (_, n) => testKey(1 + n));
+const genesisOf = (rest = {}) =>
+  genesisText(
+    [A],
+    HOLDERS.map((key) => [key, 10n ** 12n]),
+    rest,
+  );
+const database = await testDatabase();
+
+async function start(t: TestContext): Promise<World> {
+  const world = new World(genesisOf());
+  t.after(() => world.host.stop());
+  await world.host.start();
+  await world.commit((await world.propose(A.address)).blockHash);
+  return world;
+}
+
+test('refusals count as work, and each transaction keeps its own result across steps', async (t) => {
+  const world = await start(t);
+  const expired = send(ALICE, A.address, 1n, 'old', { validUntilHeight: 1n });
+  const codes = Array.from({ length: 3 * STEP_WEIGHT }, (_, n) => (n % 500 === 1 ? 10 : n % 4 === 0 ? 0 : 202));
+  const transactions = codes.map((code, n) => {
+    const bytes = code === 202 ? expired : send(ALICE, A.address, 1n, `${n}`);
+    return code === 10 ? bytes.with(-20, bytes.at(-20)! ^ 1) : bytes;
+  });
+  const { reads } = world.store;
+  assert.deepEqual(await world.submit(...transactions), codes);
+  assert.equal(world.store.reads - reads, 3);
+});
+
+test('a node that starts on an old block gossips its journal only after it has caught up', async (t) => {
+  const [world, leader] = [await start(t), await start(t)];
+  world.store.write([send(ALICE, A.address, 1n, 'rolled back')]);
+  await world.restart();
+  world.emitConnected(A.address);
+  await world.host.advance(5_000);
+  const { block } = await leader.propose(A.address);
+  for (const node of [world, leader]) await node.follow(block);
+  assert.deepEqual(world.gossiped, []);
+  await world.follow((await leader.propose(A.address, { timestamp_ms: 2_000_000n })).block);
+  assert.equal(world.gossiped.length, 1);
+});
+
+test('the ledger pauses after each step of a heavy block', () => {
+  const chain = new HolderChain();
+  const batch = batchMessageOf(ALICE, Array(50).fill(sendOf(ALICE, A.address)));
+  const transactions = Array.from({ length: (3 * STEP_WEIGHT) / 50 }, () => chain.signed(batch));
+  const { view, block } = chain.execute({});
+  assert.equal([...ledgerOf(view, batchOf(transactions), block, chain.rules).applyInSteps()].length, 3);
+});
+
+test('delegators that are read and staged in steps give the state that a restart loads', async () => {
+  const genesis = genesisOf({ protocol_version: 5, max_block_bytes: 1_000_000, params: SHORT_SESSIONS });
+  const node = await database.startNode('steps', genesis);
+  await node.submit(signMessage(profileOf(A), A));
+  await node.decide();
+  for (const nonce of ['opens', 'adds']) {
+    await node.submit(...HOLDERS.map((key) => signMessage(delegateOf(key, A, POKT), key, { nonce })));
+    while ((await node.pending()) > 0) await node.decide();
+  }
+  const stakes = { validators: [], delegators: HOLDERS.map(({ hex }) => hex), referenda: [], block: null };
+  const read = async ({ persistence }: typeof node) => ({
+    stakes: (await persistence.ask('validators', { at: null, stakes })).stakes!,
+    stateBytes: (await persistence.ask('params', { at: null })).stateBytes,
+  });
+  const before = await read(node);
+  assert.equal(before.stakes.bonds.found[0]!.positions, HOLDERS.length);
+  await database.stop(node);
+  assert.deepEqual(await read(await database.startNode('steps', genesis)), before);
+});
