@@ -10,7 +10,7 @@ import { testServer } from '../actors/pocket/persistence/testing/harness.ts';
 import { keptText } from '../runtime/io/files/testing/kept-text.ts';
 import { measureFullState, stepTable } from './state/full.ts';
 import { ledgerTable, measureLedger } from './state/ledger.ts';
-import { measureMessages, messageTable } from './state/messages.ts';
+import { checkWeights, measureMessages, messageTable } from './state/messages.ts';
 import type { NodeReport, NodeTask } from './state/node.ts';
 import { Workload } from './state/workload.ts';
 import { describeMachine, ROOT, today, writeResult } from './support/measure.ts';
@@ -112,6 +112,7 @@ if (parts.includes('messages')) {
     { command, rows },
     `${heading('Message costs', command)}\n\n${messageTable(rows)}`,
   );
+  checkWeights(rows);
 }
 if (parts.includes('ledger')) {
   const command = `npm run bench -- state --only ledger --against CHECKOUT --runs ${flags.runs}`;

@@ -1,108 +1,123 @@
-/** What one message costs a node, in the pure ledger, beside its fee. */
+/** What one message costs a node, in the pure ledger, beside its fee and its weight. */
 
-import type { Message } from '../../actors/pocket/chain/transactions/messages.ts';
-import { signedBytes } from '../../actors/pocket/chain/transactions/transaction.ts';
-import { prepareTransaction } from '../../actors/pocket/utility/core/prepared-transaction.ts';
+import assert from 'node:assert/strict';
+import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
+import { verifyCheckpointVote } from '../../actors/pocket/chain/ibc/checkpoint-vote.ts';
+import { verifyEvidence } from '../../actors/pocket/chain/transactions/evidence.ts';
+import { messagesRunBy, messageTypes } from '../../actors/pocket/chain/transactions/message-codecs.ts';
+import { readDelegatorWrites } from '../../actors/pocket/persistence/core/delegation/delegator-writes.ts';
+import { buildRelayLayer } from '../../actors/pocket/persistence/core/relays/layer.ts';
+import type { PreparedTransaction } from '../../actors/pocket/utility/core/prepared-transaction.ts';
 import { feeOf } from '../../actors/pocket/utility/core/rules.ts';
-import { editOf } from '../../actors/pocket/utility/testing/chain.ts';
-import { testKey } from '../../actors/pocket/utility/testing/fixtures.ts';
-import {
-  createClientOf,
-  Endpoint,
-  withChannel,
-  withClients,
-  withConnection,
-} from '../../actors/pocket/utility/testing/ibc/endpoint.ts';
-import { ALICE, BOB, IbcChain, ibcGenesis, ibcOf } from '../../actors/pocket/utility/testing/ibc/ibc-chain.ts';
-import { applyBlock } from '../../actors/pocket/utility/testing/ledger.ts';
-import { claimOf } from '../../actors/pocket/utility/testing/relays.ts';
-import { ServiceChain } from '../../actors/pocket/utility/testing/service-chain.ts';
-import { APP, SERVICERS, STAKE, serviceOf } from '../../actors/pocket/utility/testing/service-network.ts';
-import { verifyAll } from '../../wasm/ed25519/ed25519.ts';
+import type { TestChain } from '../../actors/pocket/utility/testing/chain.ts';
+import { hashedBatch, ledgerOf } from '../../actors/pocket/utility/testing/ledger.ts';
+import { finishSteps } from '../../runtime/util/steps.ts';
+import { verifySlices } from '../../wasm/ed25519/ed25519.ts';
 import { ownCpuUs } from '../support/processes.ts';
 import { table, whole } from '../support/table.ts';
+import { type MessageCase, messageCases } from './message-cases.ts';
 
-/** The CPU time of one sample. */
-const SAMPLE_US = 30_000;
-const SAMPLES = 8;
-const HEADER_VALIDATORS = 100;
+/** The CPU time that is spent on each measurement. */
+const SAMPLING_US = 150_000;
+const MIN_SAMPLES = 5;
+/** A unit of weight may cost this many transfers. */
+const MAX_RATIO = 3;
+/** Signatures are verified in batches of about this many bytes. */
+const VERIFIED_BYTES = 200_000;
 
 export interface MessageCost {
   readonly message: string;
   readonly fee: number;
+  readonly weight: number;
   readonly bytes: number;
   readonly state_bytes: number;
   readonly cpu_us: number;
 }
 
-function cpuUs(work: () => unknown): number {
-  const sample = (): number => {
+/** The process's time includes the compiler's threads, so the fastest sample is the closest. @param prepare is not timed */
+function cpuUs(prepare: () => () => unknown): number {
+  let leastUs = Number.POSITIVE_INFINITY;
+  for (let samples = 0, endUs = ownCpuUs() + SAMPLING_US; samples < MIN_SAMPLES || ownCpuUs() < endUs; samples++) {
+    const work = prepare();
     const before = ownCpuUs();
-    for (let runs = 1; ; runs++) {
-      work();
-      const usedUs = ownCpuUs() - before;
-      if (usedUs >= SAMPLE_US) return usedUs / runs;
+    work();
+    leastUs = Math.min(leastUs, ownCpuUs() - before);
+  }
+  return leastUs;
+}
+
+/** The time to hash, decode and verify one transaction. */
+function verifyingUs({ chain, transactions }: MessageCase): number {
+  const { networkId } = chain.rules;
+  const length = Math.ceil(VERIFIED_BYTES / transactions[0]!.bytes.length);
+  const list = Array.from({ length }, (_, n) => transactions[n % transactions.length]!.bytes);
+  const keyOf = (address: Uint8Array) => chain.view.validators.get(toHex(address))!.publicKey;
+  const verify = (): void => {
+    const batch = hashedBatch(list, networkId);
+    for (const {
+      transaction: { message },
+    } of batch.decodeOthers()) {
+      if (message.type === 'utility.MessageDoubleSign') verifyEvidence(message, keyOf(message.address), networkId);
+      if (message.type === 'utility.MessageFalseCheckpoint')
+        verifyCheckpointVote(message.vote, keyOf(message.vote.address), networkId);
     }
+    if (transactions[0]!.payer !== null) verifySlices(batch.signedSlices([...list.keys()]));
   };
-  // The process's time includes the compiler's threads, so the fastest sample is the closest.
-  return Math.min(...Array.from({ length: SAMPLES }, sample));
+  return cpuUs(() => verify) / length;
 }
 
-/** Commits the message. Its CPU time is that of decoding, verifying and executing its block, less an empty block's. */
-function measure(name: string, chain: ServiceChain | IbcChain, message: Message): MessageCost {
-  const signed = chain.signed(message);
-  const { publicKey, signature } = signed.transaction;
-  const [{ rules }, { view, block }] = [chain, chain.execute({ transactions: [signed] })];
-  const full = cpuUs(() => {
-    verifyAll([{ publicKey, signature, message: signedBytes(signed.transaction) }]);
-    applyBlock(view, { ...block, transactions: [prepareTransaction(signed.bytes)] }, rules);
+/** The time to read and copy a block's stake records, to execute it, and for persistence to decode its changes. */
+function executingUs(chain: TestChain, transactions: readonly PreparedTransaction[]): number {
+  const [{ rules }, { view, block }] = [chain, chain.execute({ transactions })];
+  return cpuUs(() => {
+    const batch = hashedBatch(
+      transactions.map(({ bytes }) => bytes),
+      rules.networkId,
+    );
+    const ledger = ledgerOf(view, batch, block, rules);
+    return () => {
+      structuredClone(chain.stakesFor(block));
+      const { changes } = ledger.applyAll();
+      buildRelayLayer(changes);
+      finishSteps(readDelegatorWrites(changes.values, () => undefined));
+    };
   });
-  const cpu_us = Math.round(full - cpuUs(() => applyBlock(view, { ...block, transactions: [] }, rules)));
-  const [fee, before] = [Number(feeOf(rules, signed)), chain.stateBytes];
-  chain.next({ transactions: [signed] });
-  return { message: name, fee, bytes: signed.bytes.length, state_bytes: chain.stateBytes - before, cpu_us };
 }
 
-function* relayCosts(): Generator<MessageCost> {
-  const chain = new ServiceChain({}, { protocol_version: 4 });
-  const [servicer, signer] = [SERVICERS[0], APP.address];
-  const served = chain.served(servicer, Array<bigint>(100).fill(1n));
-  const send = { type: 'utility.MessageSend', from: signer, to: testKey(1).address, amount: 1n } as const;
-  // Warms up the code that all messages share.
-  measure('', chain, send);
-  yield measure('transfer to a new account', chain, { ...send, to: testKey(20).address });
-  yield measure('edit a stake', chain, { ...editOf(APP, STAKE), actorType: 1, chains: ['0001'] } as Message);
-  yield measure('delegate', chain, { type: 'utility.MessageDelegate', application: signer, gateway: signer, signer });
-  const methods = Array.from({ length: 64 }, (_, n) => ({ name: `method_${100 + n}`.padEnd(60, 'x'), units: 1n }));
-  yield measure('add a service with 64 prices', chain, serviceOf('mine', APP, { methods }));
-  const change = { type: 'utility.MessageChangeParameter', name: 'x', value: 'x'.repeat(4_000), signer } as const;
-  yield measure('padded governance message that fails', chain, change);
-  const policy = { members: [signer], threshold: 1, delayBlocks: 0n, votingBlocks: 10n };
-  yield measure('create a group', chain, { type: 'utility.MessageGroupCreate', policy, salt: 0, signer });
-  yield measure('claim', chain.to(10n), claimOf(served, servicer));
-  yield measure('proof', chain.to(16n), served.prove(chain.proofSeed(0n), servicer));
+/** Commits the block, and returns the costs of one of its transactions. */
+function measure(one: MessageCase): MessageCost {
+  const { name, chain, transactions } = one;
+  const first = transactions[0]!;
+  const blockUs = executingUs(chain, transactions) - executingUs(chain, []);
+  const cpu_us = Math.round(verifyingUs(one) + blockUs / transactions.length);
+  const [fee, before] = [Number(feeOf(chain.rules, first)), chain.stateBytes];
+  for (const { code, error } of chain.next(one)) assert.equal(code !== 0, name.endsWith('fails'), `${name}: ${error}`);
+  const state_bytes = Math.round((chain.stateBytes - before) / transactions.length);
+  return { message: name, fee, weight: first.weight, bytes: first.bytes.length, state_bytes, cpu_us };
 }
 
-function* ibcCosts(): Generator<MessageCost> {
-  const [a, b] = withChannel(withConnection(withClients(new IbcChain(ibcGenesis('a-1', { protocol_version: 4 })))));
-  const { chain } = a;
-  const incoming = b.send({ receiver: BOB.hex });
-  a.sync();
-  yield measure('IBC transfer', chain, a.transferOf({ from: ALICE.address }));
-  const escaped = { receiver: '\x01'.repeat(2_048), memo: '\x01'.repeat(8_192) };
-  yield measure('IBC transfer with the largest packet', chain, a.transferOf(escaped));
-  yield measure('receive a packet', chain, ibcOf([a.receive(incoming)]));
-  yield measure('create a client', chain, ibcOf([createClientOf(a.seen)]));
-  b.chain.signers = Array.from({ length: HEADER_VALIDATORS }, (_, n) => testKey(20 + n));
-  const follower = Object.assign(new Endpoint(chain), { other: b });
-  chain.clock.nowMs = chain.timestamp_ms;
-  follower.createClient();
-  const update = follower.update();
-  yield measure(`update a client, ${HEADER_VALIDATORS} signatures`, chain, ibcOf([update]));
-}
-
+/** The first is the plain transfer. */
 export function measureMessages(): MessageCost[] {
-  return [...relayCosts(), ...ibcCosts()];
+  const missing = new Set(messageTypes());
+  const costs = Array.from(messageCases(), (one) => {
+    const messages = one.transactions.flatMap(({ transaction }) => messagesRunBy(transaction.message));
+    for (const { type } of messages) missing.delete(type);
+    return measure(one);
+  });
+  assert.deepEqual([...missing], [], 'every message type needs a case in message-cases.ts');
+  return costs;
+}
+
+/** The CPU time of a unit of its weight, in transfers. */
+function ratioOf({ cpu_us, weight }: MessageCost, [transfer]: readonly MessageCost[]): number {
+  return cpu_us / weight / transfer!.cpu_us;
+}
+
+/** @throws if a message takes longer than its weight allows */
+export function checkWeights(costs: readonly MessageCost[]): void {
+  const names = costs.filter((cost) => ratioOf(cost, costs) > MAX_RATIO).map(({ message }) => message);
+  if (names.length === 0) return;
+  throw new Error(`A unit of weight costs more than ${MAX_RATIO} transfers. Raise the weight of: ${names.join('; ')}`);
 }
 
 export function messageTable(costs: readonly MessageCost[]): string {
@@ -115,10 +130,13 @@ export function messageTable(costs: readonly MessageCost[]): string {
       'bytes of state',
       'uPOKT per µs',
       'uPOKT per block byte',
+      'weight',
+      'CPU time per unit, in transfers',
     ],
-    costs.map(({ message, fee, bytes, state_bytes, cpu_us }) => [
-      message,
-      ...[fee, cpu_us, bytes, state_bytes, fee / cpu_us, fee / bytes].map(whole),
-    ]),
+    costs.map((cost) => {
+      const { message, fee, weight, bytes, state_bytes, cpu_us } = cost;
+      const figures = [fee, cpu_us, bytes, state_bytes, fee / cpu_us, fee / bytes, weight].map(whole);
+      return [message, ...figures, ratioOf(cost, costs).toFixed(1)];
+    }),
   );
 }
