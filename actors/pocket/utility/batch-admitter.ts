@@ -58,8 +58,11 @@ export class BatchAdmitter {
     return this.#verifier.hasPool;
   }
 
-  /** @param transactions must not change afterwards */
-  async admit(transactions: ByteList, source: Source): Promise<Admission> {
+  /**
+   * @param transactions must not change afterwards
+   * @param blocks go before each step. Omit it if a proposal may be waiting for this batch
+   */
+  async admit(transactions: ByteList, source: Source, blocks?: { idle(): Promise<void> }): Promise<Admission> {
     const sinceNs = this.#context.clock.monotonicNs();
     const mempoolSync = this.#mempoolSync;
     const { recent } = mempoolSync.mempool.store;
@@ -67,8 +70,11 @@ export class BatchAdmitter {
     batch.keepIn(recent);
     const admission = new Admission(batch, source, mempoolSync.mempool);
     await this.#verifier.decode(batch, (index, error) => admission.refuse(index, error));
-    await admission.inSteps(mempoolSync.rules, mempoolSync.nextHeight, () => this.#admitStep(admission, source));
-    mempoolSync.announce();
+    await admission.inSteps(mempoolSync.rules, mempoolSync.nextHeight, async () => {
+      await blocks?.idle();
+      await this.#admitStep(admission, source);
+      mempoolSync.announce();
+    });
     this.#report(admission, source, sinceNs);
     return admission;
   }

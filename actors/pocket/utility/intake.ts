@@ -16,7 +16,7 @@ const BATCH = 2_000;
 const RETRY_MS = 500;
 /** The time between two repriced pages. A full mempool then takes about 5 s, and a tenth of this thread's time. */
 const REPRICE_PAUSE_MS = 100;
-/** After a restart, requests share no batch for this long. One that crashes the actor again is then blamed alone. */
+/** After a repeated restart, requests share no batch for this long, so one that crashes the actor is blamed alone. */
 const ISOLATION_MS = 60_000;
 
 interface Submission {
@@ -58,7 +58,7 @@ export class Intake {
     this.#mempoolSync = mempoolSync;
     this.#admitter = admitter;
     this.#gossip = gossip;
-    this.#isolatedUntilMs = context.incarnation > 1 ? context.clock.monotonicMs() + ISOLATION_MS : 0;
+    this.#isolatedUntilMs = context.incarnation > 2 ? context.clock.monotonicMs() + ISOLATION_MS : 0;
   }
 
   /**
@@ -157,7 +157,7 @@ export class Intake {
 
   #takeJournal(): Promise<void> {
     return this.#mempoolSync.journal.replay(async (transactions) => {
-      const admission = await this.#admitter.admit(transactions, 'journal');
+      const admission = await this.#admitter.admit(transactions, 'journal', this.#blocks);
       if (!this.#mempoolSync.startLag.isBehind) this.#admitter.gossipAccepted(admission);
       return admission.codes;
     });
@@ -177,7 +177,8 @@ export class Intake {
       for (const { reject } of taken) reject(error);
     };
     try {
-      const admission = await this.#admitter.admit(concatBytes(taken.map((one) => one.transactions)), 'submit');
+      const transactions = concatBytes(taken.map((one) => one.transactions));
+      const admission = await this.#admitter.admit(transactions, 'submit', this.#blocks);
       this.#admitter.journal(admission).then(() => answer(taken, admission.reply), fail);
     } catch (error) {
       fail(error);

@@ -133,7 +133,10 @@ test('stake gets one message into a full mempool and a full block, and the large
   const { admit, submit, propose, real } = open(1);
   admit(copies(3, payout(B)), 'journal');
   const strangers = [actorMessageOf('Unpause', B, OWNER), voteOf(OWNER, 1n, 'no'), withdrawOf(BOB, A, ALICE)];
-  assert.deepEqual(submit(...strangers, actorMessageOf('Unpause', A)), Array(4).fill(FULL));
+  assert.deepEqual(
+    submit(...strangers, actorMessageOf('Unpause', A), actorMessageOf('Unstake', B)),
+    Array(5).fill(FULL),
+  );
   const late = [voteOf(ALICE, 1n, 'no'), voteOf(A, 1n, 'no', A)].map((one) => chain.signed(one));
   assert.deepEqual(admit(late, 'submit', 21n), [FULL, FULL]);
   const urgent = [actorMessageOf('Unpause', B), voteOf(ALICE, 1n, 'no'), undelegateOf(BOB, A)];

@@ -11,9 +11,7 @@ export class Lanes {
   readonly referenda = new ReferendumLane();
   readonly actors = new ActorLane();
   readonly delegators = new DelegatorLane();
-  /** A delegator has its lane only with nothing else pending, because an exit may depend on its earlier messages. */
-  readonly #overtaking = [this.governance, this.referenda, this.actors];
-  readonly #all = [...this.#overtaking, this.delegators];
+  readonly #all = [this.governance, this.referenda, this.actors, this.delegators];
 
   get isEmpty(): boolean {
     return this.#all.every((lane) => lane.isEmpty);
@@ -26,12 +24,12 @@ export class Lanes {
 
   /** @param isFirst true if its sender has nothing pending */
   hasRoomFor(prepared: PreparedTransaction, isFirst: boolean): boolean {
-    return (isFirst ? this.#all : this.#overtaking).some((lane) => lane.hasRoomFor(prepared));
+    return this.#openTo(prepared, isFirst).some((lane) => lane.hasRoomFor(prepared));
   }
 
   /** Returns false for an ordinary transaction. */
   add(prepared: PreparedTransaction, entry: Entry, isFirst: boolean): boolean {
-    return (isFirst ? this.#all : this.#overtaking).some((lane) => lane.add(prepared, entry));
+    return this.#openTo(prepared, isFirst).some((lane) => lane.add(prepared, entry));
   }
 
   remove(entry: Entry): void {
@@ -40,6 +38,13 @@ export class Lanes {
 
   entries(): Entry[] {
     return this.#all.flatMap((lane) => lane.entries());
+  }
+
+  /** An exit must not overtake its sender's earlier messages, which could then fail. */
+  #openTo(prepared: PreparedTransaction, isFirst: boolean) {
+    if (isFirst) return this.#all;
+    if (statusChangeOf(prepared)?.type === 'utility.MessageUnstake') return [];
+    return [this.governance, this.referenda, this.actors];
   }
 }
 

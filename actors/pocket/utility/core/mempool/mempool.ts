@@ -28,9 +28,12 @@ export interface MempoolLimits {
   readonly max_per_sender: number;
 }
 
-/** The last part of the mempool is for senders that have nothing pending, each with at most RESERVED_WEIGHT. */
+/**
+ * The last part of the mempool is for senders that have nothing pending. A few heavy transactions could fill it, so they
+ * get only its first half.
+ */
 const RESERVE = 0.1;
-const RESERVED_WEIGHT = 32;
+const MAX_LIGHT_WEIGHT = 4;
 
 /** Above CROWDED, unfunded transactions are evicted until the mempool is down to ROOMY. */
 const CROWDED = 0.85;
@@ -187,7 +190,7 @@ export class Mempool {
     if (other !== null && this.lanes.hasRoomFor(other, pending === 0)) return;
     const { max_transactions, max_bytes, max_per_sender } = this.#limits;
     const weight = weightOf(other);
-    const share = this.#sharedWeight === 0 || (pending === 0 && weight <= RESERVED_WEIGHT) ? 1 : 1 - RESERVE;
+    const share = this.#sharedWeight === 0 ? 1 : usableShare(pending, weight);
     // A transaction that weighs more than a limit is admitted alone.
     if (this.#sharedWeight > 0 && this.#sharedWeight + weight > Math.ceil(share * max_transactions)) throw FULL;
     if (this.#sharedBytes + batch.lengthOf(index) > share * max_bytes) throw FULL;
@@ -335,15 +338,15 @@ export class Mempool {
   candidates(limits: BlockLimits, excluded?: ReadonlySet<Entry>): Entry[] {
     const { actors, referenda, delegators } = this.lanes;
     const first = [...this.#slots.evidence(), ...this.governance.entries(), ...this.#slots.submissions()];
-    const early = new Set([...first, ...referenda.entries()]);
-    const all = [...early].concat(this.#filter((entry) => !early.has(entry)));
+    const early = [...first, ...referenda.entries()];
+    const rest = without(this.page(0, this.size), first);
+    const all = early.concat(without(rest, referenda.entries()));
     let selection = this.#newSelection(limits, excluded);
-    if (!selection.takeAll(all)) {
+    if (this.#sharedWeight > limits.transactions || !selection.takeAll(all)) {
       selection = this.#newSelection(limits, excluded);
       if (selection.takeAll(first)) {
         for (const lane of [actors, referenda, delegators]) selection.takeLane(lane.entries());
-        const offered = new Set(first);
-        selection.takeFairly(this.#filter((entry) => !offered.has(entry)));
+        selection.takeFairly(rest);
       }
     }
     return all.filter((entry) => selection.has(entry));
@@ -483,4 +486,15 @@ function isClaim(other: PreparedTransaction | null): boolean {
 /** What a transaction counts against the limits of the mempool and of its sender. */
 function sharedWeightOf(other: PreparedTransaction | null): number {
   return isClaim(other) ? 0 : weightOf(other);
+}
+
+/** How far a transaction may fill the mempool. @param pending the weight that its sender has there */
+function usableShare(pending: number, weight: number): number {
+  if (pending > 0) return 1 - RESERVE;
+  return weight <= MAX_LIGHT_WEIGHT ? 1 : 1 - RESERVE / 2;
+}
+
+function without(entries: Entry[], unwanted: readonly Entry[]): Entry[] {
+  const set = new Set(unwanted);
+  return set.size === 0 ? entries : entries.filter((entry) => !set.has(entry));
 }

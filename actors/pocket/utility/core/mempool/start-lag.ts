@@ -3,6 +3,8 @@ const MIN_OLD_MS = 10_000;
 const OLD_BLOCKS = 3;
 /** A node that has gained less than a tenth of this time on the chain within it is following new blocks. */
 const WATCH_MS = 30_000;
+/** With a wrong clock and irregular blocks, a node might never seem to have caught up. */
+const MAX_WATCHES = 20;
 
 /**
  * Tells whether a node has yet to catch up after starting on an old block, as after a rollback or a long stop. Its
@@ -11,6 +13,7 @@ const WATCH_MS = 30_000;
 export class StartLag {
   readonly #oldMs: number;
   #hasCaughtUp = false;
+  #watches = 0;
   #watched: { readonly sinceMs: number; readonly ageMs: number } | null = null;
 
   constructor(emptyBlockIntervalMs: number) {
@@ -30,7 +33,7 @@ export class StartLag {
     this.#watched ??= { sinceMs: nowMs, ageMs };
     this.#hasCaughtUp ||= ageMs < this.#oldMs;
     if (nowMs - this.#watched.sinceMs < WATCH_MS) return;
-    this.#hasCaughtUp ||= Math.abs(this.#watched.ageMs - ageMs) < WATCH_MS / 10;
+    this.#hasCaughtUp ||= ++this.#watches >= MAX_WATCHES || Math.abs(this.#watched.ageMs - ageMs) < WATCH_MS / 10;
     this.#watched = { sinceMs: nowMs, ageMs };
   }
 }
