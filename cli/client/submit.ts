@@ -7,13 +7,13 @@ import {
   type MessageEditStake,
   type MessageStake,
 } from '../../actors/pocket/chain/transactions/messages.ts';
+import { checkAllPayees } from '../../actors/pocket/chain/transactions/payees.ts';
 import type { UnsignedTransaction } from '../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../runtime/errors.ts';
 import type { Signer } from '../../sdk/client/signer.ts';
 import { checkSucceeded } from '../../sdk/client/transactions/await-commit.ts';
 import { broadcastTransaction, commitTransaction } from '../../sdk/client/transactions/broadcast.ts';
 import { requestDryRun } from '../../sdk/client/transactions/dry-run.ts';
-import { checkAllPayees } from '../../sdk/client/transactions/payees.ts';
 import {
   feeOf,
   numericParams,

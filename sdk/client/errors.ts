@@ -8,7 +8,6 @@ export const CLIENT_ERRORS = {
   GENESIS_HASH: 'The SHA-256 of the genesis file or its state file differs from the expected one (--genesis-hash).',
   PROOF_STALE: 'The proof is valid, but not for the requested height. Retry, or use another node.',
   TX_WRONG_KEY: 'The key is not that of the address that signs and pays for the message.',
-  TX_RECIPIENT_REFERENDUM: 'The recipient is the referendum address. Funds sent there could not be recovered.',
   TX_FILE_INVALID: 'The transaction file is damaged, was edited, or is of the wrong kind. Generate it again.',
   TX_REFUSED: 'The node rejected the transaction, or it failed in its block. The message gives the code and reason.',
   TX_NOT_COMMITTED:

@@ -1,6 +1,7 @@
 import { decodeBlock } from '../../actors/pocket/chain/blocks/block.ts';
 import { encodeQc, STEP_COMMIT } from '../../actors/pocket/chain/consensus/consensus.ts';
 import { joinByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
+import { equalBytes } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { Genesis } from '../../actors/pocket/chain/genesis/genesis.ts';
 import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { databaseConfigSchema } from '../../actors/pocket/persistence/config.ts';
@@ -25,6 +26,8 @@ const codec = frameCodec([persistenceProtocol]);
 export class LedgerNode {
   /** False drops `committed` events, as if they were still on their way. */
   deliversEvents = true;
+  /** The validators that the next certificates lack. */
+  absent: readonly { readonly address: Uint8Array }[] = [];
   readonly persistence: Peer<PersistenceProtocol>;
   readonly #genesis: Genesis;
   #store!: Behaviour<PersistenceProtocol>;
@@ -91,6 +94,11 @@ export class LedgerNode {
     return submitResults(await this.#ledger.ask.submit({ transactions: joinByteList(transactions) }, envelope()));
   }
 
+  /** Delivers an event of the p2p actor. */
+  async receive(type: string, body: object): Promise<void> {
+    await this.#ledger.on?.p2p?.[type]?.(body as never, envelope());
+  }
+
   /** The number of transactions in the mempool. */
   async pending(): Promise<number> {
     return (await this.#ledger.ask.load({}, envelope())).transactions;
@@ -114,7 +122,10 @@ export class LedgerNode {
     };
     const { block, blockHash } = await this.#ledger.ask.propose(terms, envelope());
     for (const other of others) await other.#ledger.ask.execute({ block }, envelope());
-    const signatures = tip.validators.map(({ address }) => ({ address, signature: new Uint8Array(64).fill(1) }));
+    const present = tip.validators.filter(
+      ({ address }) => !this.absent.some((one) => equalBytes(one.address, address)),
+    );
+    const signatures = present.map(({ address }) => ({ address, signature: new Uint8Array(64).fill(1) }));
     const commitQc = encodeQc({ height, round: 0, step: STEP_COMMIT, blockHash, signatures });
     for (const node of [this, ...others]) await node.persistence.ask('commit', { blockHash, commitQc });
     return decodeBlock(block).transactions;

@@ -34,6 +34,7 @@ export const CHAIN_ERRORS = {
     "The name, website or commission in a validator's profile is invalid. The message names the rule.",
   TX_REFERENDUM_INVALID:
     'The title or ID of the referendum is invalid, or it does not hold up to 16 governance messages of the referendum address.',
+  TX_RECIPIENT_REFERENDUM: 'The recipient is the referendum address. Funds sent there could not be recovered.',
   TX_BATCH_INVALID: 'The batch does not have 2 to 64 messages of its signer, or has a type that cannot be batched.',
   SERVICE_TERMS: 'The ID, name or prices of the service are invalid. The message names the rule.',
   REPORT_INVALID: "The counts, latencies or root of the fisherman's report contradict each other.",

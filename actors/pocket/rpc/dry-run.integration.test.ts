@@ -54,7 +54,8 @@ function unsigned(message: Message, rest: Partial<UnsignedTransaction> = {}): Un
 async function compare(message: Message, expected = 'ok', rest: Partial<UnsignedTransaction> = {}): Promise<DryRun> {
   const key = [A, B, ALICE, BOB, OWNER, UNFUNDED].find(({ hex }) => hex === toHex(signerOf(message)!))!;
   const transaction = unsigned(message, rest);
-  const dry = await client.dryRun(transaction);
+  const { execution, ...dry } = await client.dryRun(transaction);
+  assert.equal(execution?.error, /Referendum(Submit|Execute)/.test(message.type) ? '' : undefined);
   const outcome = dry.resultCode === 0 ? 'ok' : `${dry.accepted ? 'fails' : 'rejected'} ${dry.error.split(':')[0]}`;
   assert.equal(outcome, expected, `${message.type}: ${dry.error}`);
   const before = { height: tip, balanceBefore: await client.balance(key.hex) };
@@ -112,7 +113,13 @@ test('a transfer to a new account costs its fee and its growth, before and after
 
 test('a rejected transaction costs nothing, and a failed one its fee', async () => {
   const batch = messages.batch({ signer: ALICE.hex, messages: [sendOf(ALICE, stranger()), sendOf(ALICE, stranger())] });
-  assert.equal((await compare(batch, 'fails MAX_FEE_EXCEEDED', { maxFee: 20_000n })).cost.total, 20_000n);
+  assert.equal((await compare(batch, 'rejected MAX_FEE_EXCEEDED', { maxFee: 20_000n })).cost.total, 0n);
+  assert.equal((await compare(undelegateOf(ALICE, A!), 'fails DELEGATION_UNKNOWN')).cost.total, 10_000n);
+  const nearlyAll = (await client.balance(ALICE.hex)) - 20_001n;
+  const transfers = [sendOf(ALICE, stranger(), 1n), sendOf(ALICE, BOB.address, nearlyAll)];
+  await compare(messages.batch({ signer: ALICE.hex, messages: transfers }), 'rejected INSUFFICIENT_FUNDS');
+  await compare(messages.stake({ ...stakeOf(ALICE, 'gateway'), amount: nearlyAll }), 'rejected INSUFFICIENT_FUNDS');
+  await compare(profileOf(A!), 'rejected MAX_FEE_EXCEEDED', { maxFee: 10_000n });
   await compare(batch, 'ok', { nonce: 'twice', validUntilHeight: 20n });
   await compare(batch, 'rejected TX_COMMITTED', { nonce: 'twice', validUntilHeight: 20n });
   await compare(batch, 'rejected TX_EXPIRED', { validUntilHeight: tip });
@@ -140,6 +147,7 @@ test('the cost of a new service includes its price, and is absent where no reaso
 test('a dry run equals the receipt for delegation, and for the votes of a referendum', async () => {
   await compare(delegateOf(ALICE, A!, 9n * POKT), 'fails DELEGATION_CLOSED');
   for (const validator of [A!, B!]) await compare(profileOf(validator));
+  await compare(delegateOf(ALICE, A!, (await client.balance(ALICE.hex)) - 10_000n), 'rejected INSUFFICIENT_FUNDS');
   await compare(delegateOf(ALICE, A!, 9n * POKT));
   await compare(changeOf('message_send_fee_owner', REFERENDUM.hex, OWNER));
   await compare(submitOf(BOB, [changeOf('message_send_fee', 12_345, REFERENDUM)]));

@@ -33,6 +33,8 @@ export const UTILITY_ERRORS = {
   ACTOR_NOT_PAUSED: 'The actor is not paused.',
   UNPAUSE_TOO_EARLY: 'The minimum pause has not passed. The message gives the first allowed height.',
   LAST_VALIDATOR: 'The last active validator cannot pause or unstake, because the chain would halt.',
+  QUORUM_AT_RISK:
+    'The validators that are signing would lose their quorum, and the chain would halt. Retry when the absent ones are back or paused.',
   ACTORS_FULL: 'The maximum number of actors of this type is staked. Retry after one has unstaked.',
   EVIDENCE_TERMS:
     'The evidence is for a future height, or its last valid height is not the offence height plus the maximum evidence age.',

@@ -17,6 +17,7 @@ import { STEP_WEIGHT } from '../chain/transactions/weight.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import type { UtilityStart } from './config.ts';
 import type { TransactionBatch } from './core/batch/transaction-batch.ts';
+import { canChangePowers } from './core/forecast/power-changes.ts';
 import { accountPrice } from './core/max-fee.ts';
 import { dropOutdated, type TipView } from './core/mempool/admission.ts';
 import type { Entry } from './core/mempool/entry-store.ts';
@@ -29,6 +30,7 @@ import { weightOf } from './core/prepared-transaction.ts';
 import { feeOf, type LedgerRules, rulesAt, transferFee } from './core/rules.ts';
 import { type FilledSlots, hasSlot, isSuperseded, slotsFilledBy } from './core/slots.ts';
 import { DeliveryMonitor } from './delivery-monitor.ts';
+import { Forecaster } from './forecaster.ts';
 import { MempoolJournal } from './journal/journal.ts';
 import type { UtilityMetrics } from './metrics.ts';
 import type { DropReason, UtilityProtocol } from './protocol.ts';
@@ -57,6 +59,7 @@ export class MempoolSync {
   readonly #context: UtilityContext;
   readonly #genesisRules: LedgerRules;
   readonly #metrics: UtilityMetrics;
+  readonly #forecaster: Forecaster;
   /** By hex block hash. */
   readonly #staged = new LruMap<string, { slots: FilledSlots; isFull: boolean }>(REMEMBERED_BLOCKS);
   readonly #liveBlocks: RateLimiter;
@@ -77,6 +80,7 @@ export class MempoolSync {
     this.#params = context.config.genesis.params;
     this.#rules = rulesAt(rules, this.#params, 1n);
     this.#metrics = metrics;
+    this.#forecaster = new Forecaster(context.peer(persistenceProtocol));
     this.mempool = new Mempool(context.config.utility, rules.networkId);
     this.mempool.governance.setOwners(this.#rules.params);
     this.gossip = new GossipQueue(rules.networkId, this.mempool.store.recent);
@@ -170,10 +174,14 @@ export class MempoolSync {
     return this.mempool.store.replayKeysOf(this.mempool.page(0, this.mempool.size));
   }
 
-  /** Drops, in the background, the claims, proofs and evidence among these that the tip has superseded. */
+  /** Drops, in the background, superseded claims, proofs and evidence, and gossip that would now take the quorum. */
   recheck(entries: readonly Entry[]): void {
     const { store } = this.mempool;
-    const suspects = entries.filter((entry) => store.other(entry) !== null && hasSlot(store.other(entry)!));
+    const suspects = entries.filter((entry) => {
+      const other = store.other(entry);
+      if (other === null) return false;
+      return hasSlot(other) || (!this.mempool.isJournaled(entry) && canChangePowers(other.transaction.message));
+    });
     if (suspects.length === 0) return;
     this.#check(store.replayKeysOf(suspects)).catch((error: unknown) => {
       this.#context.log.warn({ error: toErrorRecord(error), count: suspects.length }, 'mempool recheck failed');
@@ -191,10 +199,13 @@ export class MempoolSync {
     others: readonly number[],
     steps: { prepare?(tip: TipView): Promise<void>; use(tip: TipView): void },
   ): Promise<void> {
+    // A forecast that is a block old will do, because the proposer checks again.
+    let forecasts: TipView['forecasts'];
     for (let reads = 0; reads < MAX_READS; reads++) {
       const tip = await readTip(this.#context.peer(persistenceProtocol), batch, others, this.#rules, this.nextHeight);
       await steps.prepare?.(tip);
-      if (tip.height >= this.#height) return steps.use(tip);
+      forecasts ??= await this.#forecaster.forecast(batch, others, tip, this.#rules);
+      if (tip.height >= this.#height) return steps.use({ ...tip, forecasts });
     }
     throw new CodedError('INTAKE_FULL', 'The node is catching up with the chain. Retry in a few seconds.');
   }
@@ -237,7 +248,7 @@ export class MempoolSync {
     this.#drop('superseded', batch, superseded);
     const amounts = viewOf(tip.balances);
     const aboveMaxFee: number[] = [];
-    const pricing = new BatchPricing(batch, this.#rules, tip.hasRecipient);
+    const pricing = new BatchPricing(batch, this.#rules, tip);
     for (let index = 0; index < batch.count; index++) {
       const entry = mempool.store.find(batch.replayKeys, index);
       if (entry !== ABSENT) mempool.setCost(entry, pricing.cost(index));
@@ -245,6 +256,10 @@ export class MempoolSync {
       if (pricing.maxFeeError(index) !== null) aboveMaxFee.push(index);
     }
     this.#drop('max_fee', batch, aboveMaxFee);
+    // Every proposal would execute these for nothing. The node that has journaled one keeps it, and offers it again.
+    const isJournaled = (index: number): boolean => mempool.isJournaled(mempool.store.findExactly(batch, index));
+    const unsafe = batch.others.filter((index) => tip.forecasts?.get(index)?.quorumError && !isJournaled(index));
+    this.#drop('outdated', batch, unsafe);
   }
 
   #drop(reason: DropReason, batch: TransactionBatch, indexes: readonly number[]): void {

@@ -55,6 +55,8 @@ export interface DryRunReply {
   /** The signer's uPOKT. */
   balanceBefore: bigint;
   balanceAfter: bigint;
+  /** For a referendum's submission or execution: the result of its messages on this state, as if it had passed. */
+  execution?: { code: number; message: string } | undefined;
 }
 
 export interface PendingTransaction {

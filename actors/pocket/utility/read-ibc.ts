@@ -6,7 +6,7 @@ import type { IbcReader } from './core/ibc/reads.ts';
 /** Makes the requests of a reader. @param at the tip or a staged block */
 export async function readIbc(
   persistence: Peer<PersistenceProtocol>,
-  at: Uint8Array,
+  at: Uint8Array | null,
   reader: IbcReader,
   trace = '',
 ): Promise<IbcView> {

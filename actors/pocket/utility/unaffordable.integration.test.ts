@@ -6,6 +6,7 @@ import { LATEST_VERSION } from '../chain/governance/versions.ts';
 import { accountPrice } from './core/max-fee.ts';
 import { testDatabase } from './testing/database.ts';
 import { changeOf, genesisText, send, sendOf, signMessage, testKeys } from './testing/fixtures.ts';
+import { batchMessageOf } from './testing/holders.ts';
 import { selectTransactions } from './testing/ledger.ts';
 import { blockLimits } from './testing/mempool.ts';
 import { MessageChain } from './testing/service-chain.ts';
@@ -53,6 +54,21 @@ test('a proposer takes exactly the transfers that succeed, although a block may 
   );
   assert.ok(PRICE > 0n);
   fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 40 });
+});
+
+test('a proposer takes exactly the batches whose balance and maximum fee cover their new accounts', () => {
+  const chain = new MessageChain(genesisWith(BALANCES[0]!));
+  const allowance = fc.constantFrom(0n, PRICE - 1n, PRICE, 2n * PRICE - 1n, 2n * PRICE);
+  const recipient = fc.constantFrom(OWNER, NEW, OTHER);
+  const property = fc.property(recipient, recipient, allowance, allowance, (first, second, spare, allowed) => {
+    const rest = chain.balance(ALICE) - 2n * FEE - spare - 1n;
+    const batch = batchMessageOf(ALICE, [sendOf(ALICE, first.address), sendOf(ALICE, second.address, rest)]);
+    const transactions = [chain.signed(batch, { maxFee: 2n * FEE + allowed })];
+    const { block, view, result } = chain.execute({ transactions });
+    const chosen = selectTransactions(view, transactions, chain.rules, block, blockLimits());
+    assert.equal(chosen.length === 1, result.receipts[0]!.code === 0);
+  });
+  fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 60 });
 });
 
 for (const balance of BALANCES) {

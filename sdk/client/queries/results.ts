@@ -158,6 +158,7 @@ export function toDryRun({ payments = [], payees = [], ...json }: DryRunResult):
     ...pick(json, 'accepted', 'result_code', 'error', 'created'),
     ...bigints(json, 'height', 'balance_before', 'balance_after'),
     cost: toCost(json.cost),
+    ...(json.execution && { execution: pick(json.execution, 'result_code', 'error') }),
     payments: payments.map((one) => ({ ...one, ...bigints(one, 'amount') })),
     payees,
   };

@@ -116,6 +116,8 @@ export interface DryRun extends Paid, Pick<CommittedTransaction, 'resultCode' | 
   readonly balanceBefore: bigint;
   /** After the cost, and after all that the message moves. */
   readonly balanceAfter: bigint;
+  /** For a referendum's submission or execution: the result of its messages today. Nodes of 0.7.0 omit it. */
+  readonly execution?: Pick<CommittedTransaction, 'resultCode' | 'error'>;
 }
 
 /** An account that M of N members control. */

@@ -8,10 +8,10 @@ import {
   payeesOf,
 } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { checkPayee } from '../../../actors/pocket/chain/transactions/payees.ts';
 import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { addressToHex } from '../address.ts';
 import type { Hex } from '../arguments.ts';
-import { checkPayee } from './payees.ts';
 
 export interface Prefixed {
   /** The prefix that Bech32 addresses must have, as `client.addressPrefix()` returns it. Default: `poto`. */

@@ -1,11 +1,11 @@
 import type { Connection, RequestOptions } from '../../../actors/pocket/api/client/connection.ts';
 import { type DryRunResult, dryRunTx } from '../../../actors/pocket/api/routes/dry-run.ts';
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import { checkAllPayees } from '../../../actors/pocket/chain/transactions/payees.ts';
 import { signedBytes, type UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError, orNull } from '../../../runtime/errors.ts';
 import { toDryRun } from '../queries/results.ts';
 import type { DryRun } from '../queries/types.ts';
-import { checkAllPayees } from './payees.ts';
 
 /** A signature is never sent, so the node cannot broadcast the transaction. @throws DRY_RUN_UNSUPPORTED, TX_* */
 export async function requestDryRun(

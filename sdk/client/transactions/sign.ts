@@ -1,10 +1,10 @@
 import { toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import { checkAllPayees } from '../../../actors/pocket/chain/transactions/payees.ts';
 import * as chain from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { type Hex, toBytes } from '../arguments.ts';
 import { addressOfKey, type Signer } from '../signer.ts';
-import { checkAllPayees } from './payees.ts';
 
 export interface SignedTransaction extends chain.Transaction {
   /** The canonical encoding, which is what a node receives. */

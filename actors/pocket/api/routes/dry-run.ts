@@ -15,6 +15,12 @@ const dryRunResult = z
     balance_before: z.string().describe("The signer's uPOKT, base 10."),
     balance_after: z.string().describe('The same after the cost, and after all that the message moves.'),
     created: z.array(z.string()).describe('As in a committed transaction.'),
+    execution: z
+      .object({ result_code: z.int(), error: z.string() })
+      .optional()
+      .describe(
+        "For a referendum's submission or execution: the result of its messages on this state, as if it had passed. Nodes of 0.7.0 omit it.",
+      ),
     ...paymentFields,
   })
   .describe('What the transaction would do.');

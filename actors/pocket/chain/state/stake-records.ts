@@ -1,5 +1,5 @@
 import { toHex } from '../encoding/hex.ts';
-import { type Actor, NO_HEIGHT } from './actor.ts';
+import { type Actor, isActive, NO_HEIGHT } from './actor.ts';
 import type { Bond } from './bond.ts';
 import type { Delegator } from './delegation/delegator.ts';
 import type { Profile } from './delegation/profile.ts';
@@ -23,6 +23,8 @@ export interface StakeRequest {
   /** Selects their records, and the bonds of their positions. */
   readonly delegators: readonly string[];
   readonly referenda: readonly string[];
+  /** Selects every bond, if an active validator has missed at least this many blocks. */
+  readonly allBondsFromMissed?: bigint | undefined;
   /** Adds what this block reads by itself. Null for the mempool. `missedLimit` is the limit of missed blocks. */
   readonly block: { readonly height: bigint; readonly missedLimit: bigint } | null;
 }
@@ -55,7 +57,7 @@ export function selectStakeRecords(source: StakeSource, request: StakeRequest): 
   const delegators = lookUp(source, 'delegator', request.delegators);
   const held = delegators.found.flatMap(({ positions }) => positions.map(({ validator }) => toHex(validator)));
   return {
-    bonds: lookUp(source, 'bond', [...validators, ...held, ...own.bonds]),
+    bonds: lookUp(source, 'bond', [...validators, ...held, ...own.bonds, ...quorumBonds(source, request)]),
     profiles: lookUp(source, 'profile', validators),
     delegators,
     referenda: lookUp(source, 'referendum', [toHex(REFERENDUM_INDEX_KEY), ...request.referenda, ...own.referenda]),
@@ -73,6 +75,11 @@ export function mergeStakeRecords(pages: readonly StakeRecords[]): StakeRecords 
       found: pages.flatMap((page) => page.delegators.found),
     },
   };
+}
+
+function quorumBonds({ actors }: StakeSource, { allBondsFromMissed: missed }: StakeRequest): string[] {
+  const isAnyAbsent = missed !== undefined && actors.some((actor) => actor.missedBlocks >= missed && isActive(actor));
+  return isAnyAbsent ? actors.map(({ address }) => toHex(address)) : [];
 }
 
 /** A block may pay out a validator or slash it for downtime. A tally and the end of an epoch need every bond. */

@@ -6,6 +6,7 @@ export const RESULT_DUPLICATE = 35;
 export const RESULT_COMMITTED = 95;
 export const RESULT_EXPIRED = 202;
 export const RESULT_TOO_FAR = 203;
+export const RESULT_MEMPOOL_FULL = 212;
 /** For a claim, report or proof: the mempool has another transaction for the same seat. */
 export const RESULT_SENDER_LIMIT = 213;
 export const RESULT_MAX_FEE_EXCEEDED = 331;

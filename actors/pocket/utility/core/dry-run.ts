@@ -10,24 +10,19 @@ import { parseCreated } from '../../chain/transactions/receipts.ts';
 import { RESULT_OK } from '../../chain/transactions/submission-codes.ts';
 import { decodeSignBytes, encodeWithBlankSignature } from '../../chain/transactions/transaction.ts';
 import type { DryRunReply } from '../protocol.ts';
-import type { BatchView } from './batch/batch-ledger.ts';
 import { TransactionBatch } from './batch/transaction-batch.ts';
-import { BlockLedger } from './ledger.ts';
+import { beginBlock, forecastEach, type NextBlock } from './forecast/forecast.ts';
+import { forecastExecution } from './forecast/referendum.ts';
 import { Admission, type TipView } from './mempool/admission.ts';
 import type { Mempool } from './mempool/mempool.ts';
 import { voucherSpending } from './mempool/pending-vouchers.ts';
 import { groupOverlay } from './overlays/group-view.ts';
 import { RelayOverlay } from './relays/relay-overlay.ts';
 import { toResult } from './result-codes.ts';
-import { feeOf, type LedgerRules } from './rules.ts';
+import { feeOf } from './rules.ts';
 
-/** The block that would follow the tip, as far as one transaction needs it. */
-export interface NextBlock {
-  readonly height: bigint;
-  readonly timestampMs: bigint;
-  readonly rules: LedgerRules;
-  readonly view: BatchView;
-}
+/** `replayed` is empty unless the transaction is in the replay window. */
+export type DryRunBlock = NextBlock & { readonly replayed: readonly number[] };
 
 /** A batch of one transaction, as if its payer had signed it. @throws TX_* */
 export function assumeSigned(signBytes: Uint8Array, networkId: string): TransactionBatch {
@@ -41,11 +36,17 @@ export function assumeSigned(signBytes: Uint8Array, networkId: string): Transact
  * Admits a transaction as a node would, and applies it as the first of a block that is never ended.
  * @param scratch an empty mempool, which is empty again afterwards
  */
-export function dryRun(batch: TransactionBatch, next: NextBlock, scratch: Mempool): DryRunReply {
-  const { height, timestampMs, rules, view } = next;
+export function dryRun(batch: TransactionBatch, next: DryRunBlock, scratch: Mempool): DryRunReply {
+  const { height, rules, accounts, replayed } = next;
   const prepared = batch.decode(0);
-  const balance = view.accounts.get(prepared.sender);
-  const unchanged = { height: height - 1n, balanceBefore: balance, balanceAfter: balance };
+  const balance = accounts.get(prepared.sender);
+  const execution = forecastExecution(prepared, next);
+  const unchanged = {
+    height: height - 1n,
+    balanceBefore: balance,
+    balanceAfter: balance,
+    ...(execution && { execution }),
+  };
   const refused = ({ code, message }: { code: number; message: string }): DryRunReply => ({
     ...unchanged,
     isAccepted: false,
@@ -56,10 +57,9 @@ export function dryRun(batch: TransactionBatch, next: NextBlock, scratch: Mempoo
   });
   const [refusal] = admit(batch, next, scratch).reply.refusals;
   if (refusal !== undefined) return refused(refusal);
-  const terms = { height, timestamp_ms: timestampMs, proposer: new Uint8Array(), parentSigners: null };
-  const ledger = new BlockLedger(view, view.accounts, rules, terms);
+  const ledger = beginBlock(next);
   try {
-    ledger.admit(prepared, view.replayed.length > 0);
+    ledger.admit(prepared, replayed.length > 0);
   } catch (error) {
     return refused(toResult(error));
   }
@@ -70,7 +70,7 @@ export function dryRun(batch: TransactionBatch, next: NextBlock, scratch: Mempoo
       .reduce((sum, { amount }) => sum - amount, 0n);
   return {
     ...unchanged,
-    balanceAfter: view.accounts.get(prepared.sender),
+    balanceAfter: accounts.get(prepared.sender),
     isAccepted: true,
     code,
     error: code === RESULT_OK ? '' : text,
@@ -80,7 +80,7 @@ export function dryRun(batch: TransactionBatch, next: NextBlock, scratch: Mempoo
 }
 
 /** The steps of `BatchAdmitter`, without the signature. */
-function admit(batch: TransactionBatch, next: NextBlock, scratch: Mempool): Admission {
+function admit(batch: TransactionBatch, next: DryRunBlock, scratch: Mempool): Admission {
   const { rules, height } = next;
   const admission = new Admission(batch, 'submit', scratch);
   admission.precheck(rules, height);
@@ -96,12 +96,13 @@ function admit(batch: TransactionBatch, next: NextBlock, scratch: Mempool): Admi
   return admission;
 }
 
-function tipViewOf(batch: TransactionBatch, { height, rules, view }: NextBlock): TipView {
+function tipViewOf(batch: TransactionBatch, next: DryRunBlock): TipView {
+  const { height, rules, view, accounts, replayed } = next;
   const prepared = batch.decode(0);
   const { message } = prepared.transaction;
   const balances = new Uint8Array(AMOUNT_BYTES);
-  setAmount(viewOf(balances), 0, view.accounts.get(prepared.sender));
-  const hasRecipient = message.type !== 'utility.MessageSend' || view.accounts.exists(toHex(message.to));
+  setAmount(viewOf(balances), 0, accounts.get(prepared.sender));
+  const hasRecipient = message.type !== 'utility.MessageSend' || accounts.exists(toHex(message.to));
   const voucher = voucherSpending(prepared);
   const held = voucher && view.ibc?.token.get(voucher.key);
   return {
@@ -111,7 +112,8 @@ function tipViewOf(batch: TransactionBatch, { height, rules, view }: NextBlock):
     stakes: view.stakes,
     balances,
     hasRecipient: Uint8Array.of(Number(hasRecipient)),
-    replayed: new Set(view.replayed),
+    forecasts: new Map(forecastEach([prepared], next).entries()),
+    replayed: new Set(replayed),
     relays: view.relays && new RelayOverlay(view.relays, rules.relays!, height),
     groups: groupOverlay(view.groups),
     daoBalance: view.pools.get(toHex(POOL_DAO)) ?? 0n,

@@ -10,7 +10,7 @@ import { POOL_DAO, POOL_FEE_COLLECTOR } from '../../chain/state/pools.ts';
 import type { Report } from '../../chain/state/report.ts';
 import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
 import type { MemberMessage, MessageGroupUpdate } from '../../chain/transactions/group-messages.ts';
-import type { MessageBatch } from '../../chain/transactions/holder-messages.ts';
+import type { MessageBatch, MessageReferendumExecute } from '../../chain/transactions/holder-messages.ts';
 import type { IbcTransactionMessage } from '../../chain/transactions/ibc-messages.ts';
 import { paidRecipientsOf, recipientOf, spentBy } from '../../chain/transactions/message-codecs.ts';
 import { isEvidence, isMemberMessage, needsIbc } from '../../chain/transactions/message-kinds.ts';
@@ -26,6 +26,9 @@ import { DELEGATION_HANDLERS } from './delegation/messages.ts';
 import { StakeOverlay } from './delegation/stake-overlay.ts';
 import { payReward } from './delegation/validators.ts';
 import { epochChanges, epochOfBlock } from './epoch.ts';
+import { countNewAccounts } from './forecast/growth.ts';
+import { canChangePowers, MISSED_TO_HOLD } from './forecast/power-changes.ts';
+import { QuorumGuard } from './forecast/quorum-guard.ts';
 import { applyGovernanceMessage } from './governance/messages.ts';
 import { paramChanges } from './governance/param-changes.ts';
 import { applyVotingChange } from './governance/voting.ts';
@@ -87,13 +90,25 @@ export class BlockLedger {
   #submission: Claim | Report | null = null;
   /** The size of the IBC transactions applied so far. */
   #ibcBytes = 0;
+  /** What the last applied transaction was asked to pay for growth. */
+  #growthPrice = 0n;
+  readonly #absentAfter: bigint;
+  #guard: QuorumGuard | null = null;
 
-  constructor(view: StateView, accounts: Accounts, rules: LedgerRules, terms: BlockTerms) {
+  /** @param absentAfter the missed blocks from which `guard` takes a validator to be absent */
+  constructor(
+    view: StateView,
+    accounts: Accounts,
+    rules: LedgerRules,
+    terms: BlockTerms,
+    absentAfter = MISSED_TO_HOLD,
+  ) {
     const { height, timestamp_ms, parentSigners } = terms;
     const relays = relaysAt(rules, height);
     const journal = new WriteJournal();
-    this.budget = new GrowthBudget(rules.space);
+    this.budget = new GrowthBudget(rules.space, journal);
     this.#accounts = accounts;
+    this.#absentAfter = absentAfter;
     this.#pools = new Balances(view.pools, new Set(touchedPools(relays !== null, view.ibc !== undefined).map(toHex)));
     this.#state = {
       rules,
@@ -121,6 +136,11 @@ export class BlockLedger {
   get history(): Omit<AccountHistory, 'newAddresses'> {
     const { events } = this.#state.stakes.referenda;
     return { balanceChanges: this.#state.accounts.changes, ...(events.length > 0 && { referendumEvents: events }) };
+  }
+
+  get guard(): QuorumGuard {
+    this.#guard ??= new QuorumGuard(this.#state, this.#absentAfter);
+    return this.#guard;
   }
 
   /** Adds fees that were taken from their payers. */
@@ -166,7 +186,7 @@ export class BlockLedger {
         `Its IBC transactions exceed ibc_bytes_per_block (${rules.ibc.bytesPerBlock}).`,
       );
     }
-    this.#requireMaxFee(prepared, this.#accountPriceOf(message));
+    this.#requireMaxFee(prepared, message.type === 'utility.MessageSend' ? this.#accountPriceOf(message) : 0n);
     const fee = feeOf(rules, prepared);
     const balance = accounts.get(prepared.sender);
     if (balance < fee) {
@@ -180,15 +200,47 @@ export class BlockLedger {
     this.#submission = prepared.claim === null ? null : validateSubmission(relays!, prepared, height);
   }
 
-  /** True if the sender can pay the fee, the amount and a new recipient's account. Only proposers require this. */
+  /** True if the balance and the maximum fee also cover the amounts and the new accounts. Only proposers require this. */
   canPayInFull(prepared: PreparedTransaction): boolean {
-    const cost = costOf(prepared, this.#state.rules) + this.#accountPriceOf(prepared.transaction.message);
-    return this.#accounts.get(prepared.sender) >= cost;
+    const { rules } = this.#state;
+    const price = this.#accountPriceOf(prepared.transaction.message);
+    if (price > 0n && maxFeeError(prepared, rules, price) !== null) return false;
+    return this.#accounts.get(prepared.sender) >= costOf(prepared, rules) + price;
   }
 
   #accountPriceOf(message: Message): bigint {
-    const createsAccount = message.type === 'utility.MessageSend' && !this.#accounts.exists(toHex(message.to));
-    return createsAccount ? accountPrice(this.#state.rules) : 0n;
+    const price = accountPrice(this.#state.rules);
+    return price === 0n ? 0n : price * countNewAccounts(message, this.#accounts);
+  }
+
+  /** Like `apply`, for a node that may leave the transaction out. @throws QUORUM_AT_RISK, and has then changed nothing */
+  applyGuarded(prepared: PreparedTransaction, index: number): ReceiptRow {
+    const { message } = prepared.transaction;
+    // A guard follows only the messages that it protects.
+    if (isEvidence(message)) this.#guard = null;
+    return this.#protect(message, () => this.apply(prepared, index));
+  }
+
+  /**
+   * Admits, applies and undoes a transaction that is not a claim, a report, a proof, evidence or IBC.
+   * @returns its result, and the price of its growth, whether or not it could pay that
+   * @throws as `admit` and `applyGuarded`
+   */
+  tryOut(prepared: PreparedTransaction): { code: number; growthPrice: bigint } {
+    this.admit(prepared, false);
+    const { code } = this.#state.journal.tentatively(() => this.applyGuarded(prepared, 0));
+    return { code, growthPrice: this.#growthPrice };
+  }
+
+  /** Applies and undoes the messages of a referendum, as if it had passed. @throws their errors, QUORUM_AT_RISK */
+  tryOutReferendum(execution: MessageReferendumExecute): void {
+    const state = this.#state;
+    const run = () => mapMessages(execution.messages, (message) => applyGovernanceMessage(state, message));
+    state.journal.tentatively(() => this.#protect(execution, run));
+  }
+
+  #protect<T>(message: Message, apply: () => T): T {
+    return canChangePowers(message) ? this.guard.protect(message, apply) : apply();
   }
 
   /**
@@ -198,6 +250,7 @@ export class BlockLedger {
   apply(prepared: PreparedTransaction, index: number): ReceiptRow {
     const { message, validUntilHeight } = prepared.transaction;
     this.#state.accounts.attributeTo(index, message.type);
+    this.#growthPrice = 0n;
     if (prepared.payer !== null) {
       const fee = feeOf(this.#state.rules, prepared);
       this.#state.accounts.add(prepared.sender, -fee, { reason: 'fee' });
@@ -243,6 +296,7 @@ export class BlockLedger {
       const bytes = journal.growth;
       if (bytes <= 0) return text;
       const price = this.budget.quote(bytes);
+      this.#growthPrice = price;
       this.#requireMaxFee(prepared, price);
       payIntoPool(this.#state, FEES, prepared.payer!, price, { reason: 'state_growth' });
       this.budget.take(bytes);

@@ -13,6 +13,7 @@ export function accountPrice({ space }: LedgerRules): bigint {
  *
  * The growth of a Send is known before it runs, so a Send above its maximum is in no block. Other messages must run
  * first. They fail and pay their fee, because anyone could otherwise make proposers run them for nothing.
+ * Admission spares most of them that, by its forecast.
  */
 export function maxFeeError(prepared: PreparedTransaction, rules: LedgerRules, growthPrice: bigint): CodedError | null {
   const { maxFee } = prepared.transaction;

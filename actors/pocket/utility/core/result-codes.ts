@@ -134,6 +134,8 @@ const RESULT_CODES: Readonly<Record<string, number>> = {
   VOTING_CLOSED: 446,
   REFERENDUM_NOT_EXECUTABLE: 447,
   TX_BATCH_INVALID: 448,
+  TX_RECIPIENT_REFERENDUM: 449,
+  QUORUM_AT_RISK: 450,
 };
 
 /** The result code and message for a rejection. Other errors (a bug, a failed actor) are rethrown. */
@@ -153,7 +155,7 @@ const TEMPORARY = new Set(
 const RELATIVE = [
   ...['TX_DUPLICATE', 'TX_COMMITTED', 'TX_EXPIRED', 'TX_TOO_FAR', 'TX_UNBOUND', 'TX_UNKNOWN_MESSAGE'],
   ...['TX_RECIPIENT_POOL', 'TX_CHAINS_TOO_MANY', 'TX_ACTOR_TYPE', 'TX_CLAIM_INVALID', 'TX_SERVICE_URL_INVALID'],
-  ...['TX_BATCH_INVALID', 'TX_REFERENDUM_INVALID'],
+  ...['TX_BATCH_INVALID', 'TX_REFERENDUM_INVALID', 'TX_RECIPIENT_REFERENDUM'],
 ];
 const INVALID_EVERYWHERE = new Set(
   Object.keys(RESULT_CODES)

@@ -3,12 +3,13 @@ import { findHaltReason } from '../../chain/activation/halt.ts';
 import { max } from '../../chain/encoding/bigint.ts';
 import { persistenceProtocol } from '../../persistence/protocol.ts';
 import type { TransactionBatch } from '../core/batch/transaction-batch.ts';
-import { assumeSigned, dryRun, type NextBlock } from '../core/dry-run.ts';
+import { assumeSigned, type DryRunBlock, dryRun } from '../core/dry-run.ts';
+import { withExecution } from '../core/forecast/referendum.ts';
 import { Mempool } from '../core/mempool/mempool.ts';
 import { type LedgerRules, rulesAt } from '../core/rules.ts';
 import type { UtilityContext } from '../mempool-sync.ts';
 import type { DryRunReply } from '../protocol.ts';
-import { readView } from './read-view.ts';
+import { readView } from '../read-view.ts';
 import { SpareTime } from './spare-time.ts';
 
 /** A commit can come between two reads. Only on a syncing node does that happen several times in a row. */
@@ -43,7 +44,7 @@ export class DryRunner {
     });
   }
 
-  async #readNextBlock(batch: TransactionBatch): Promise<NextBlock> {
+  async #readNextBlock(batch: TransactionBatch): Promise<DryRunBlock> {
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       try {
         return await this.#readAtTip(batch);
@@ -54,7 +55,7 @@ export class DryRunner {
     throw new CodedError('NOT_READY', 'The state changes too fast for a dry run. Retry when the node is in sync.');
   }
 
-  async #readAtTip(batch: TransactionBatch): Promise<NextBlock> {
+  async #readAtTip(batch: TransactionBatch): Promise<DryRunBlock> {
     const { clock, config } = this.#context;
     const persistence = this.#context.peer(persistenceProtocol);
     const tip = await persistence.ask('tip', {});
@@ -64,6 +65,7 @@ export class DryRunner {
     if (halt !== null) throw new CodedError('NOT_READY', halt.message);
     const rules = rulesAt(this.#genesisRules, params, height, stored.stateBytes);
     const timestampMs = max(BigInt(Math.floor(clock.now())), tip.timestamp_ms + 1n);
-    return { height, timestampMs, rules, view: await readView(persistence, tip, batch, rules) };
+    const next = await readView(persistence, tip.blockHash, withExecution(batch.decode(0)), { rules, height });
+    return { ...next, timestampMs };
   }
 }

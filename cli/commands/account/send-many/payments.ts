@@ -1,8 +1,8 @@
 import { normalizeAddress } from '../../../../actors/pocket/chain/encoding/address-text.ts';
 import { fromHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
 import { isValidMemo, MAX_MEMO_BYTES } from '../../../../actors/pocket/chain/encoding/memo.ts';
+import { checkPayee } from '../../../../actors/pocket/chain/transactions/payees.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
-import { checkPayee } from '../../../../sdk/client/transactions/payees.ts';
 import { type DecimalMark, parseCellAmount, SCIENTIFIC } from './amount.ts';
 import { findTable, invalidPayments, type Row, type Table } from './table.ts';
 

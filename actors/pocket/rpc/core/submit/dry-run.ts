@@ -49,6 +49,7 @@ export function renderDryRun(message: Message, reply: DryRunReply): Serializable
     balance_before: String(reply.balanceBefore),
     balance_after: String(reply.balanceAfter),
     created: reply.created,
+    ...(reply.execution && { execution: { result_code: reply.execution.code, error: reply.execution.message } }),
     ...renderPayments(message, reply),
   };
 }

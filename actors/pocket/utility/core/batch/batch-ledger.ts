@@ -12,9 +12,11 @@ import {
   PARTIES_BYTES,
   type PackedReceipts,
   type ReceiptDetail,
+  type ReceiptRow,
 } from '../../../chain/transactions/receipts.ts';
 import { STEP_WEIGHT } from '../../../chain/transactions/weight.ts';
 import { type BlockLimits, BlockSpace } from '../block-space.ts';
+import { HeldTransactions } from '../forecast/held-transactions.ts';
 import { BlockLedger, type BlockTerms, type LedgerChanges } from '../ledger.ts';
 import { type LedgerRules, MAX_BLOCK_TRANSACTIONS } from '../rules.ts';
 import type { StateView } from '../state-view.ts';
@@ -47,6 +49,7 @@ export class BatchLedger {
   readonly #proposer: Uint8Array;
   readonly #accounts: BlockBalances;
   readonly #general: BlockLedger;
+  readonly #held: HeldTransactions;
   readonly #transferRules: TransferRules;
   /** The batch's replay keys that are in the window, or applied so far. */
   readonly #usedKeys: KeyTable;
@@ -60,6 +63,7 @@ export class BatchLedger {
     this.#proposer = terms.proposer;
     this.#accounts = view.accounts;
     this.#general = new BlockLedger(view, view.accounts, rules, terms);
+    this.#held = new HeldTransactions(this.#general);
     this.#transferRules = new TransferRules(rules, terms.height);
     this.#usedKeys = KeyTable.ofDigests(batch.count);
     for (const index of view.replayed) this.#useKey(index);
@@ -81,7 +85,7 @@ export class BatchLedger {
     for (let index = 0; index < this.#batch.count; index++) {
       if (this.#tryTransfer(index)) continue;
       this.#general.admit(this.#batch.decode(index), this.#isReplay(index));
-      this.#applyAdmitted(index);
+      this.#record(index, this.#general.apply(this.#batch.decode(index), index));
       if (this.#endsStep(index)) yield;
     }
     return yield* this.end();
@@ -173,7 +177,7 @@ export class BatchLedger {
     this.#general.chargeGrowth(index, this.#batch.parties.subarray(at, at + ADDRESS_BYTES), price);
   }
 
-  /** Applies a transaction if it is valid at this point of the block and its sender can pay for it in full. */
+  /** Applies a transaction if it is valid at this point of the block, can be paid in full, and keeps the quorum. */
   #tryGeneral(index: number): boolean {
     const prepared = this.#batch.decode(index);
     if (prepared.payer !== null && !this.#general.canPayInFull(prepared)) return false;
@@ -183,13 +187,14 @@ export class BatchLedger {
       if (error instanceof CodedError) return false;
       throw error;
     }
-    this.#applyAdmitted(index);
-    return true;
+    const receipt = this.#held.applyOrHold(prepared, index);
+    if (receipt !== null) this.#record(index, receipt);
+    return receipt !== null;
   }
 
-  #applyAdmitted(index: number): void {
+  #record(index: number, receipt: ReceiptRow): void {
     this.#useKey(index);
-    const detail = detailOf(this.#general.apply(this.#batch.decode(index), index), index);
+    const detail = detailOf(receipt, index);
     if (detail !== null) this.#details.push(detail);
   }
 

@@ -5,6 +5,7 @@ import { type Bond, emptyBond } from '../../../chain/state/bond.ts';
 import { DELEGATORS_PER_STEP, type Delegator } from '../../../chain/state/delegation/delegator.ts';
 import type { StakeRecords, StakeRequest } from '../../../chain/state/stake-records.ts';
 import type { ValueChange } from '../../../persistence/protocol.ts';
+import { canChangePowers, MISSED_TO_HOLD } from '../forecast/power-changes.ts';
 import { ALL_KEYS } from '../overlays/overlay.ts';
 import { RecordOverlay } from '../overlays/record-overlay.ts';
 import { ReferendumOverlay } from '../overlays/referendum-overlay.ts';
@@ -23,7 +24,10 @@ export function stakeRequest(
     const keys = readsOfAll(transactions, part);
     return [...new Set([...keys, ...more].map(toHex))];
   };
+  const changesPowers = block !== null && transactions.some(({ transaction }) => canChangePowers(transaction.message));
   return {
+    // A block counts one more miss before its transactions.
+    ...(changesPowers && { allBondsFromMissed: MISSED_TO_HOLD - 1n }),
     validators: block ? named('bonds', block.proposer) : named('bonds'),
     delegators: named('delegators'),
     referenda: named('referenda'),

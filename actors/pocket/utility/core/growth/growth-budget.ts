@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
 import type { StateSpace } from '../../../chain/state/state-size.ts';
+import type { WriteJournal } from '../overlays/write-journal.ts';
 
 /**
  * The room that a block has left below `max_state_bytes`, and its price. What a block frees is available from the next
@@ -7,9 +8,11 @@ import type { StateSpace } from '../../../chain/state/state-size.ts';
  */
 export class GrowthBudget {
   readonly #bytePrice: bigint;
+  readonly #journal: WriteJournal;
   #freeBytes: number;
 
-  constructor(space: StateSpace | null) {
+  constructor(space: StateSpace | null, journal: WriteJournal) {
+    this.#journal = journal;
     this.#bytePrice = space?.bytePrice ?? 0n;
     this.#freeBytes = space?.freeBytes ?? Number.POSITIVE_INFINITY;
   }
@@ -30,5 +33,8 @@ export class GrowthBudget {
 
   take(bytes: number): void {
     this.#freeBytes -= bytes;
+    this.#journal.record(() => {
+      this.#freeBytes += bytes;
+    });
   }
 }

@@ -15,6 +15,7 @@ import type { TransactionBatch } from '../batch/transaction-batch.ts';
 import { TransferRules } from '../batch/transfer-rules.ts';
 import { isProof } from '../block-space.ts';
 import type { CheckpointRecord } from '../checkpoints/record.ts';
+import { checkPayeesAt } from '../forecast/payees.ts';
 import { checkAuthority, checkGovernanceMessage } from '../governance/messages.ts';
 import { requireExistingOwner } from '../governance/owners.ts';
 import { accountPrice } from '../max-fee.ts';
@@ -37,17 +38,15 @@ import type { StateView } from '../state-view.ts';
 import { mayHaveLane } from './lanes.ts';
 import type { Dropped, Mempool } from './mempool.ts';
 import { voucherSpending } from './pending-vouchers.ts';
-import { BatchPricing } from './pricing.ts';
+import { BatchPricing, type PriceView } from './pricing.ts';
 
 export type Source = 'submit' | 'gossip' | 'journal';
 
 /** The committed state that a batch is validated against. */
-export interface TipView extends Pick<StateView, 'validators' | 'epoch' | 'stakes'> {
+export interface TipView extends PriceView, Pick<StateView, 'validators' | 'epoch' | 'stakes'> {
   readonly height: bigint;
   /** The balance of each transaction's payer. */
   readonly balances: AmountList;
-  /** 1 for each transaction whose recipient has an account. Absent while a new account is free. */
-  readonly hasRecipient?: Uint8Array | undefined;
   /** The indexes of the transactions that are in the replay window. */
   readonly replayed: ReadonlySet<number>;
   /** The relay state at the start of the next block. Null if the batch has no claim, proof or governance message. */
@@ -144,6 +143,8 @@ export class Admission {
       try {
         if (!transferRules.allows(this.batch, index)) checkPolicy(this.batch.decode(index), rules, nextHeight);
         this.#checkDuplicate(index);
+        // An earlier release may have accepted it, and what is accepted is not lost.
+        if (this.#source === 'submit') checkPayeesAt(this.batch, index);
         const other = this.batch.other(index);
         if (other !== null && mayHaveLane(other)) continue;
         if (this.#source !== 'journal') this.#mempool.checkRoom(this.batch, index);
@@ -167,7 +168,7 @@ export class Admission {
 
   /** Adds the remaining transactions that the state allows to the mempool, in order. */
   admit(tip: TipView, rules: LedgerRules): void {
-    const pricing = new BatchPricing(this.batch, rules, tip.hasRecipient);
+    const pricing = new BatchPricing(this.batch, rules, tip);
     const balances = viewOf(tip.balances);
     this.#mempool.lanes.setTip(tip);
     for (const index of this.remaining()) {
@@ -209,7 +210,7 @@ export class Admission {
    * A client's governance message that would fail in the next block is refused, so that the mistake costs no fee. One
    * that follows a pending transaction of its sender may depend on it, and peers at other heights may have other
    * owners.
-   * @throws CodedError EVIDENCE_*, and the errors of claims, proofs and governance messages
+   * @throws CodedError EVIDENCE_*, QUORUM_AT_RISK, and the errors of claims, proofs and governance messages
    */
   #checkMessage(
     index: number,
@@ -245,6 +246,8 @@ export class Admission {
     if (prepared.claim !== null && this.#source !== 'journal') validateSubmission(tip.relays!, prepared, height);
     if (this.#source !== 'journal') this.#requireVouchers(prepared, tip);
     requireOpenSlot(prepared, tip, version);
+    const quorumError = tip.forecasts?.get(index)?.quorumError;
+    if (quorumError && this.#source !== 'journal') throw quorumError;
   }
 
   /** @throws CodedError INSUFFICIENT_FUNDS */
@@ -264,8 +267,7 @@ export class Admission {
     if (balance >= needed) return;
     // A proof goes ahead in the block, so what else its sender has pending must not keep it out.
     if (balance >= cost && isProof(this.batch.other(index))) return;
-    const price = pricing.accountPrice(index);
-    const growth = price === 0n ? '' : `, including ${price} for the recipient's new account`;
+    const growth = pricing.describeGrowth(index);
     const message = `The account has ${balance} uPOKT; this transaction and its pending ones need ${needed}${growth}.`;
     throw new CodedError('INSUFFICIENT_FUNDS', message, { balance, needed });
   }

@@ -21,15 +21,27 @@ export class WriteJournal {
 
   /** Undoes the writes of `apply` if it throws. Calls may be nested. */
   atomically<T>(apply: () => T): T {
+    return this.#run(apply, true);
+  }
+
+  /** Undoes the writes of `apply` in any case. */
+  tentatively<T>(apply: () => T): T {
+    return this.#run(apply, false);
+  }
+
+  #run<T>(apply: () => T, keepsSuccess: boolean): T {
     const [mark, growth] = [this.#undoLog.length, this.#growth];
+    let isKept = false;
     this.#depth++;
     try {
-      return apply();
-    } catch (error) {
-      for (const undo of this.#undoLog.splice(mark).reverse()) undo();
-      this.#growth = growth;
-      throw error;
+      const result = apply();
+      isKept = keepsSuccess;
+      return result;
     } finally {
+      if (!isKept) {
+        for (const undo of this.#undoLog.splice(mark).reverse()) undo();
+        this.#growth = growth;
+      }
       if (--this.#depth === 0) [this.#undoLog.length, this.#growth] = [0, 0];
     }
   }

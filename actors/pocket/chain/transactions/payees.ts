@@ -1,8 +1,8 @@
-import { equalBytes } from '../../../actors/pocket/chain/encoding/hex.ts';
-import { REFERENDUM_ADDRESS } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
-import { carriedBy, payeesOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
-import { CodedError } from '../../../runtime/errors.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { equalBytes } from '../encoding/hex.ts';
+import { REFERENDUM_ADDRESS } from '../state/referenda/referendum.ts';
+import { carriedBy, payeesOf } from './message-codecs.ts';
+import type { Message } from './messages.ts';
 
 /** The ledger accepts this recipient, but no key and no referendum can spend from it. @throws TX_RECIPIENT_REFERENDUM */
 export function checkPayee(address: Uint8Array): void {
