@@ -3,7 +3,7 @@ import type { DryRunResult } from '../../actors/pocket/api/routes/dry-run.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import type { CommittedTransaction, TransactionCost } from '../../sdk/client/queries/types.ts';
 import type { NodeClient } from '../../sdk/node/node-client.ts';
-import { print, printJson } from '../terminal/terminal.ts';
+import { note, print, printJson } from '../terminal/terminal.ts';
 import { describeProposal, proposalOutcome, readProgress } from './propose.ts';
 
 /** What commands print about a transaction that they have sent, or have only tried. */
@@ -12,6 +12,8 @@ interface Sent {
   readonly hash: string;
   readonly fee: bigint;
   readonly node: string;
+  /** The forecast, if it is more than the fee and the transaction is not committed yet. */
+  readonly expected_cost?: Cost;
   readonly group?: string;
 }
 
@@ -36,6 +38,7 @@ export async function printReceipt(
   print(committed === null ? 'state   accepted' : `state   committed at height ${committed.height}`);
   print(`fee     ${sent.fee} uPOKT`);
   if (cost !== undefined) print(`cost    ${formatCost(cost)}`);
+  if (sent.expected_cost !== undefined) print(`cost    ${formatCost(sent.expected_cost)}, as forecast`);
   if (sent.group !== undefined) print(`group   ${sent.group}`);
   if (outcome !== null) print(`result  ${describeProposal(outcome.proposal, created, progress)}`);
   if (referendum !== undefined) print(`result  referendum ${referendum}`);
@@ -52,6 +55,11 @@ export function printDryRun(result: DryRunResult, shown: object, json: boolean):
     print(`balance ${result.balance_before} uPOKT before, ${result.balance_after} after`);
   }
   requireSuccess(result, 'the transaction');
+  warnOfExecution(result);
+}
+
+export function warnOfExecution({ execution }: DryRunResult): void {
+  if (execution?.error) note(`warning: the referendum would not execute today (${execution.error})`);
 }
 
 /** @throws TX_REFUSED */
@@ -66,7 +74,7 @@ function verdictOf({ accepted, result_code }: DryRunResult): string {
   return accepted ? 'would fail in its block, and pay its fee' : 'would be rejected';
 }
 
-function formatCost({ total, fee, state_growth, service_fee }: Cost): string {
+export function formatCost({ total, fee, state_growth, service_fee }: Cost): string {
   const parts = Object.entries({ fee, 'state growth': state_growth, 'service fee': service_fee })
     .filter(([, amount]) => amount !== '0')
     .map(([name, amount]) => `${name} ${amount}`);

@@ -1,4 +1,5 @@
 import { Option } from 'commander';
+import type { DryRunResult } from '../../actors/pocket/api/routes/dry-run.ts';
 import { ACTOR_VALIDATOR } from '../../actors/pocket/chain/state/actor.ts';
 import { paidRecipientsOf } from '../../actors/pocket/chain/transactions/message-codecs.ts';
 import {
@@ -15,7 +16,6 @@ import { checkSucceeded } from '../../sdk/client/transactions/await-commit.ts';
 import { broadcastTransaction, commitTransaction } from '../../sdk/client/transactions/broadcast.ts';
 import { requestDryRun } from '../../sdk/client/transactions/dry-run.ts';
 import {
-  feeOf,
   numericParams,
   type PrepareOptions,
   prepareTransaction,
@@ -28,7 +28,9 @@ import { NodeClient } from '../../sdk/node/node-client.ts';
 import type { Command } from '../command.ts';
 import { note, print, printJson, usageError } from '../terminal/terminal.ts';
 import { nodeAddressPrefix, resolveAddress } from './address.ts';
+import { showForecast } from './forecast.ts';
 import { type MemoAndFeeFlags, maxFeeOption, memoAndFeeOf, memoOption } from './memo-and-fee.ts';
+import { warnOfPowerChanges } from './power-warnings.ts';
 import { groupMemoError, groupSender, toProposal } from './propose.ts';
 import { printDryRun, printReceipt } from './receipt.ts';
 import {
@@ -110,6 +112,8 @@ const CONNECTIONS = 64;
 export interface Made {
   readonly message: Message;
   readonly shown: object;
+  /** Runs once the cost is shown, and throws if the transaction must not be signed. */
+  review?(forecast: DryRunResult | null): void | Promise<void>;
   /** Advice to print if the transaction is refused or fails. */
   explainRefusal?(): Promise<string | null>;
 }
@@ -135,14 +139,17 @@ export async function submitMessage(
     const params = await chain.params();
     const warning = stakesValidator(made.message) ? slashWarning(made.message.amount, numericParams(params)) : null;
     if (warning !== null) note(warning);
-    const transaction = await prepareTransaction(client, message, prepareOptionsOf(flags), chain);
-    if (flags.dryRun) return printDryRun(await requestDryRun(client, transaction), shown, flags.json);
-    const fee = feeOf(transaction, params);
-    const { maxFee } = transaction;
-    note(`the fee is ${fee} uPOKT${maxFee === undefined ? '' : `; the transaction allows at most ${maxFee}`}`);
+    await warnOfPowerChanges(client, made.message);
+    const draft = await prepareTransaction(client, message, prepareOptionsOf(flags), chain);
+    if (flags.dryRun) return printDryRun(await requestDryRun(client, draft), shown, flags.json);
+    const { fee, forecast } = await showForecast(client, draft);
+    await made.review?.(forecast);
+    // The lifetime begins after the confirmation. The maximum fee stays as it was shown.
+    const terms = { ...prepareOptionsOf(flags), maxFee: draft.maxFee ?? null };
+    const transaction = await prepareTransaction(client, message, terms, chain);
     if (signer === null) return printUnsigned(transaction, flags.json);
     try {
-      await broadcast(client, await signTransaction(transaction, signer), { shown, fee, isNew: true }, flags);
+      await broadcast(client, await signTransaction(transaction, signer), { shown, fee, forecast, isNew: true }, flags);
     } catch (error) {
       const advice = hasCode(error, 'TX_REFUSED') ? await made.explainRefusal?.().catch(() => null) : null;
       if (advice) note(`warning: ${advice}`);
@@ -179,8 +186,8 @@ export function prepareOptionsOf(flags: SubmitFlags): PrepareOptions {
 export async function submitSigned(transaction: SignedTransaction, flags: BroadcastFlags): Promise<void> {
   checkAllPayees(transaction.message);
   await withReadyNode(resolveNode(flags), flags, async (client) => {
-    const fee = feeOf(transaction, await client.params());
-    await broadcast(client, transaction, { shown: {}, fee, isNew: false }, flags);
+    const { fee, forecast } = await showForecast(client, transaction);
+    await broadcast(client, transaction, { shown: {}, fee, forecast, isNew: false }, flags);
   });
 }
 
@@ -249,7 +256,7 @@ function stakesValidator(message: Message): message is MessageStake | MessageEdi
 async function broadcast(
   client: NodeClient,
   transaction: SignedTransaction,
-  { shown, fee, isNew }: { shown: object; fee: bigint; isNew: boolean },
+  { shown, fee, forecast, isNew }: { shown: object; fee: bigint; forecast: DryRunResult | null; isNew: boolean },
   { wait, json }: BroadcastFlags,
 ): Promise<void> {
   try {
@@ -257,7 +264,13 @@ async function broadcast(
       note([reason, `It may still be committed up to height ${transaction.validUntilHeight}. Waiting …`]);
     const committed = wait ? await commitTransaction(client, transaction, { onMaxFeeExceeded }, isNew) : null;
     const { hash } = committed ?? (await broadcastTransaction(client, transaction, {}, isNew));
-    await printReceipt(client, { hash, ...shown, fee: committed?.fee ?? fee, node: client.url }, committed, json);
+    const expected = !wait && forecast && forecast.cost.total !== forecast.cost.fee && { expected_cost: forecast.cost };
+    await printReceipt(
+      client,
+      { hash, ...shown, fee: committed?.fee ?? fee, ...expected, node: client.url },
+      committed,
+      json,
+    );
     if (committed !== null) checkSucceeded(committed);
   } catch (error) {
     // The other errors are about the connection, and say nothing about the transaction.

@@ -9,6 +9,7 @@ import { type CommonFlags, parseHeightArgument, withHeight, withNode } from '../
 import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { protocolVersionOption } from '../init/network-params.ts';
+import { refuseInheritedReferenda } from './control.ts';
 import { parseOwnerAddress } from './owner.ts';
 import { fileExistsError, writeGenesisFile } from './write-file.ts';
 
@@ -39,7 +40,7 @@ export function exportCommand(): Command {
     )
     .option(
       '--owner <address>',
-      'address that replaces all owners, or "referendum" for votes by stake (default: keep them)',
+      'address that replaces all owners, "referendum" for votes by stake, or "keep" (default: keep; required with an allow list if referenda own anything)',
     )
     .option(
       '--validators <addresses>',
@@ -100,7 +101,9 @@ async function exportFile(
       );
     }
     const owner =
-      given === undefined ? undefined : parseOwnerAddress(given, Number(protocolVersion), genesis.addressPrefix);
+      given === undefined || given === 'keep'
+        ? undefined
+        : parseOwnerAddress(given, Number(protocolVersion), genesis.addressPrefix);
     const [validators, allowList] = [named, validatorAllowList].map((list) =>
       list?.split(',').map((text) => normalizeAddress(text.trim(), genesis.addressPrefix)),
     );
@@ -122,6 +125,7 @@ async function exportFile(
         (tx) => exportChain(tx, genesis, options),
         LIMIT_MS,
       );
+      if (given === undefined && (validators || allowList)) refuseInheritedReferenda(exported.genesis);
       if (exported.genesis.stateFile !== null) renameSync(partial, statePath);
       writeAndReport(file, exported, json);
       if (validators && canOmittedValidatorReturn(exported.genesis)) note(OMITTED_CAN_RETURN);

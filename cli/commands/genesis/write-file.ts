@@ -6,6 +6,7 @@ import { hasCode } from '../../../runtime/errors.ts';
 import { formatFields } from '../../terminal/columns.ts';
 import { note, print, printJson, usageError } from '../../terminal/terminal.ts';
 import { hashGenesisText } from '../init/genesis.ts';
+import { describeControl } from './control.ts';
 
 const NO_OWNER =
   'No --owner was given, so nobody governs this network: no parameter can change, and no upgrade can be scheduled.';
@@ -22,6 +23,7 @@ export function writeGenesisFile(file: string, genesis: FullGenesis, json: boole
   const { length } = genesisValidators(genesis).list;
   const open = genesis.voteWeight === 'validator' ? openNetworkWarning(genesis.params, length) : null;
   for (const warning of [open, shortEpochWarning(genesis.params)]) if (warning !== null) note(`warning: ${warning}`);
+  for (const line of describeControl(genesis)) note(line);
   const made = { file, genesis_sha256: hashGenesisText(text), ...fields };
   if (json) printJson(made);
   else print(formatFields(made, 14));

@@ -12,6 +12,7 @@ import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, EXAMPLE_ADDRESS, prefixFor, resolveAddress } from '../../client/address.ts';
 import { requireRule } from '../../client/require-rule.ts';
+import { describeTakeover, readTakeoverCost } from '../../client/takeover.ts';
 import { Command } from '../../command.ts';
 import { note, usageError } from '../../terminal/terminal.ts';
 import { removeRateLimitCommand, setRateLimitCommand } from './rate-limit-commands.ts';
@@ -82,8 +83,10 @@ function ownerOf(text: string): string {
 async function withExistingOwner(client: NodeClient, message: Message): Promise<Message> {
   const group = newOwnerGroupOf(message);
   if (group === null) return message;
-  if (toHex(group) === messages.REFERENDUM_ADDRESS) await requireRule(client, 'referenda');
-  else if ((await client.group(group)) === null) throw missingOwnerError(toHex(group));
+  if (toHex(group) === messages.REFERENDUM_ADDRESS) {
+    await requireRule(client, 'referenda');
+    for (const line of describeTakeover(await readTakeoverCost(client))) note(line);
+  } else if ((await client.group(group)) === null) throw missingOwnerError(toHex(group));
   return message;
 }
 

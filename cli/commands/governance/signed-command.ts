@@ -3,11 +3,12 @@ import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { type Made, type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
 import { Command } from '../../command.ts';
 import { usageError } from '../../terminal/terminal.ts';
-import { maxDepositOption, toSubmission } from '../referendum/submission.ts';
+import { forceOption, maxDepositOption, toSubmission } from '../referendum/submission.ts';
 
 export interface GovernanceFlags extends SubmitFlags {
   referendum?: string;
   maxDeposit?: bigint;
+  force?: boolean;
 }
 
 /** A subcommand of `potoroo governance`. Its first argument is the owner's key. */
@@ -17,6 +18,7 @@ export function signedCommand(name: string, description: string, examples: reado
     .argument('<key>', "the owner's key: name, address, or path of a key file")
     .option('--referendum <title>', 'put the change to a referendum; <key> is any account, and pays the deposit')
     .addOption(maxDepositOption())
+    .addOption(forceOption())
     .examples(...examples.map((example) => `potoroo governance ${name} ${example}`));
 }
 
@@ -28,12 +30,13 @@ export function submitGovernance(
 ): Promise<void> {
   const { referendum: title, maxDeposit } = flags;
   if (title === undefined && maxDeposit !== undefined) throw usageError('--max-deposit needs --referendum');
+  if (title === undefined && flags.force) throw usageError('--force needs --referendum');
   // Otherwise `--referendum --generate-only` would submit a referendum of that title.
   if (title?.startsWith('--')) throw usageError(`--referendum needs a title before ${title}`);
   return submitMessage(wanted, flags, async ({ address: signer }, client) => {
     if (title === undefined) return make(signer, client);
     const change = await make(REFERENDUM_ADDRESS, client);
-    const { message, shown } = await toSubmission(client, { signer, title, messages: [change.message], maxDeposit });
+    const { message, shown } = await toSubmission(client, { signer, title, messages: [change.message] }, flags);
     return { message, shown: { ...change.shown, ...shown } };
   });
 }

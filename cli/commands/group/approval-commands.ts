@@ -19,6 +19,7 @@ import { requireHeight } from '../../client/require-height.ts';
 import { addressPrefixOption, localAddressPrefix, openKey } from '../../client/resolve-node.ts';
 import { signerOf } from '../../client/sender.ts';
 import {
+  type Made,
   OFFLINE_VALID_BLOCKS,
   printTransactionFile,
   type SubmitFlags,
@@ -70,13 +71,13 @@ export function approveCommand(): Command {
     )
     .action((wanted: string, group: string, id: bigint, flags: ApproveFlags) => {
       if (flags.offline !== undefined) return approveOffline(wanted, { group, id }, flags.offline, flags);
-      return submit(wanted, { group, id }, flags, async (proposal, signer) => {
+      const make = (proposal: Proposal, signer: string): Message => {
         if (proposal.approvals.includes(signer))
           throw refuse('APPROVAL_EXISTS', proposal, `already has the approval of ${signer}`);
         note(describeMessage(proposal.message));
-        await confirmSigning('Approve this message?', flags);
         return messages.approve({ proposal, signer });
-      });
+      };
+      return submit(wanted, { group, id }, flags, make, () => confirmSigning('Approve this message?', flags));
     });
 }
 
@@ -115,12 +116,13 @@ async function submit(
   { group: given, id }: Named,
   flags: SubmitFlags,
   make: (proposal: Proposal, signer: string, client: NodeClient) => Message | Promise<Message>,
+  review?: Made['review'],
 ): Promise<void> {
   const group = await resolveAddress(given, flags);
   return submitMessage(wanted, flags, async ({ address }, client) => {
     const proposal = await readProposal(client, group, id);
     requireNamed(proposal, { group, id });
-    return { message: await make(proposal, address, client), shown: { group, proposal: id } };
+    return { message: await make(proposal, address, client), shown: { group, proposal: id }, review };
   });
 }
 

@@ -16,8 +16,9 @@ import { VALIDATOR } from '../staking/actor-types.ts';
 import { defaultActor } from '../staking/select-actor.ts';
 import { describeMessage } from '../tx/describe.ts';
 import { invalidFile, readParts } from '../tx/read-file.ts';
+import { readRivals, warnOfRivals } from './execution.ts';
 import { idArgument, listCommand, showCommand } from './show-commands.ts';
-import { maxDepositOption, toSubmission } from './submission.ts';
+import { forceOption, maxDepositOption, toSubmission } from './submission.ts';
 
 export function referendumCommand(): Command {
   return new Command('referendum')
@@ -45,6 +46,7 @@ function submitCommand(): Command {
     .argument('<title>', 'at most 256 bytes')
     .argument('[files...]', 'up to 16 files from `potoroo governance … --generate-only`; none for a poll')
     .addOption(maxDepositOption())
+    .addOption(forceOption())
     .option('--yes', 'do not ask to confirm the messages of the files', false)
     .notes('For one message, add --referendum to its governance command instead.')
     .examples(
@@ -59,7 +61,7 @@ function submit(
   wanted: string,
   title: string,
   files: string[],
-  flags: SubmitFlags & { maxDeposit?: bigint; yes: boolean },
+  flags: SubmitFlags & { maxDeposit?: bigint; force?: boolean; yes: boolean },
 ): Promise<void> {
   if (/^\S+\.json$/.test(title)) throw invalidFile(`${title} stands in the place of the title. Put a title before it`);
   const parts = readParts(files, flags.networkId);
@@ -68,12 +70,10 @@ function submit(
     throw invalidFile(`${files[index]} must come from \`potoroo governance\`, without --referendum and --group`);
   });
   return submitMessage(wanted, { networkId: parts[0]?.networkId, ...flags }, async ({ address: signer }, client) => {
-    const made = await toSubmission(client, { signer, title, messages: changes, maxDeposit: flags.maxDeposit });
-    if (changes.length > 0) {
-      note(describeMessage(made.message));
-      await confirmSigning('Submit this referendum?', flags);
-    }
-    return made;
+    const made = await toSubmission(client, { signer, title, messages: changes }, flags);
+    if (changes.length === 0) return made;
+    note(describeMessage(made.message));
+    return { ...made, review: () => confirmSigning('Submit this referendum?', flags) };
   });
 }
 
@@ -111,9 +111,19 @@ async function vote(
         `${key.address} has no delegation. A validator votes with --validator`,
       );
     const validator = named === true ? toHex(await defaultActor(VALIDATOR, flags, key, client)) : named;
+    if (validator !== undefined) await warnOfOwnDelegations(client, key.address, validator, BigInt(id));
     const fields = { signer: key.address, option, validator };
     return { message: messages.voteOnReferendum({ id: BigInt(id), ...fields }), shown: { referendum: id, ...fields } };
   });
+}
+
+async function warnOfOwnDelegations(client: NodeClient, delegator: string, voter: string, id: bigint): Promise<void> {
+  for await (const { validator, value, votes } of client.delegations({ delegator })) {
+    if (validator === voter || value === 0n || votes.some((one) => one.id === id)) continue;
+    note(
+      `warning: your ${value} uPOKT with ${validator} follow that validator. To cast them, vote again without --validator`,
+    );
+  }
 }
 
 function executeCommand(): Command {
@@ -133,6 +143,7 @@ function executeCommand(): Command {
             problem: 'it has passed, but cannot be executed',
           });
         }
+        warnOfRivals(referendum.messages, await readRivals(client, referendum.id));
         return { message: messages.executeReferendum({ signer, referendum }), shown: { referendum: id, signer } };
       }),
     );

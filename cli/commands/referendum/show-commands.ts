@@ -1,15 +1,22 @@
 import { Argument } from 'commander';
 import { readAllPages } from '../../../actors/pocket/api/client/paging.ts';
+import type { DryRunResult } from '../../../actors/pocket/api/routes/dry-run.ts';
 import { getReferendum, listReferenda, MAX_REFERENDA_PER_PAGE } from '../../../actors/pocket/api/routes/referenda.ts';
 import type { ResponseOf } from '../../../actors/pocket/api/routes/route.ts';
 import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { decodeMessage } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import { executeReferendum } from '../../../sdk/client/transactions/holder-messages.ts';
+import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { type QueryFlags, queryNode, withQuery } from '../../client/query-node.ts';
 import { Command } from '../../command.ts';
 import { formatColumns, quoted } from '../../terminal/columns.ts';
 import { wholeNumber } from '../../terminal/numbers.ts';
 import { note, print, printJson } from '../../terminal/terminal.ts';
 import { describeMessage } from '../tx/describe.ts';
+import { readRivals, tryExecution, warnOfRivals } from './execution.ts';
+
+type Shown = ResponseOf<typeof getReferendum> & Pick<DryRunResult, 'execution'>;
 
 export function idArgument(): Argument {
   return new Argument('<id>', 'ID of the referendum').argParser(wholeNumber(1, Number.MAX_SAFE_INTEGER));
@@ -48,14 +55,30 @@ export function showCommand(): Command {
     .addArgument(idArgument())
     .examples('potoroo referendum show 1', 'potoroo referendum show 1 --field tally.passes')
     .action(async (id: number, flags: QueryFlags) => {
-      const referendum = await queryNode(flags, (client, height) => client.call(getReferendum, { id, height }));
+      const referendum = await queryNode(flags, async (client, height) => {
+        const found = await client.call(getReferendum, { id, height });
+        return height === 0 ? withExecution(client, found) : found;
+      });
       if (flags.json) printJson(referendum);
       else print(formatReferendum(referendum));
     });
 }
 
-function formatReferendum(one: ResponseOf<typeof getReferendum>): string[] {
-  const { tally, messages, status } = one;
+/** Adds what the messages of an open referendum would do today, if the node can tell. */
+async function withExecution(client: NodeClient, one: Shown): Promise<Shown> {
+  if (one.messages.length === 0 || (one.status !== 'voting' && one.status !== 'passed')) return one;
+  const referendum = { id: BigInt(one.id), messages: messagesOf(one) };
+  warnOfRivals(referendum.messages, await readRivals(client, referendum.id));
+  const execution = await tryExecution(client, executeReferendum({ signer: one.submitter, referendum }));
+  return { ...one, ...(execution && { execution }) };
+}
+
+function messagesOf({ messages }: Shown): Message[] {
+  return messages.map(({ message_type, message_bytes }) => decodeMessage(message_type, fromHex(message_bytes)));
+}
+
+function formatReferendum(one: Shown): string[] {
+  const { tally, messages, status, execution } = one;
   const rows = [
     ['referendum', one.id],
     ['title', quoted(one.title)],
@@ -67,6 +90,9 @@ function formatReferendum(one: ResponseOf<typeof getReferendum>): string[] {
       'execution',
       messages.length === 0 ? 'none: it is a poll' : `heights ${one.executable_height} to ${one.last_height}`,
     ],
+    ...(execution
+      ? [['today', execution.error ? `it would not execute (${execution.error})` : 'it would execute']]
+      : []),
     ['needs', `yes from ${one.quorum}% of all stake, and from more than ${one.threshold}% of yes and no`],
     ...(['yes', 'no', 'abstain', 'total'] as const).map((name) => [
       name,
@@ -74,10 +100,7 @@ function formatReferendum(one: ResponseOf<typeof getReferendum>): string[] {
     ]),
     ...(one.validator_votes ?? []).map(({ validator, option }) => ['validator', `${validator}  ${option ?? '-'}`]),
   ];
-  const decoded = messages.map(({ message_type, message_bytes }) =>
-    decodeMessage(message_type, fromHex(message_bytes)),
-  );
-  return [...formatColumns(rows), ...decoded.flatMap((message) => ['', ...describeMessage(message)])];
+  return [...formatColumns(rows), ...messagesOf(one).flatMap((message) => ['', ...describeMessage(message)])];
 }
 
 /** Rounded down, so that a quorum is not shown before it is reached. */

@@ -4,6 +4,7 @@ import { CodedError } from '../../../runtime/errors.ts';
 import * as messages from '../../../sdk/client/transactions/messages.ts';
 import type { NodeClient } from '../../../sdk/node/node-client.ts';
 import { ADDRESS_FORMS, EXAMPLE_ADDRESS, resolveAddress, resolveOptionalAddress } from '../../client/address.ts';
+import { readPosition } from '../../client/position.ts';
 import { requireHeight } from '../../client/require-height.ts';
 import { requireRule } from '../../client/require-rule.ts';
 import { runsAtOnce, type SubmitFlags, submitMessage, withSubmit } from '../../client/submit.ts';
@@ -12,8 +13,10 @@ import { quoted } from '../../terminal/columns.ts';
 import { note } from '../../terminal/terminal.ts';
 import { formatCommission } from '../staking/commission.ts';
 import { listCommand } from './list-command.ts';
+import { type LeavingFlags, refuseFailingExit, reviewAmount, warnOfEmptyBalance } from './review.ts';
 
 const AMOUNT_OR_ALL = 'uPOKT, a whole number, or `all`';
+const FORCE = 'send exactly this amount, even if that would fail on the latest state';
 
 export function stakeCommand(): Command {
   return new Command('stake')
@@ -43,7 +46,7 @@ function delegateCommand(): Command {
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
         await reviewValidator(client, validator, flags);
         const shown = { signer, validator, amount };
-        return { message: messages.delegateStake(shown), shown };
+        return { message: messages.delegateStake(shown), shown, review: warnOfEmptyBalance };
       });
     });
 }
@@ -51,13 +54,19 @@ function delegateCommand(): Command {
 function undelegateCommand(): Command {
   return positionCommand('undelegate', 'Start to unbond delegated tokens. `stake withdraw` pays them out later')
     .argument('<amount>', AMOUNT_OR_ALL, parseAmountOrAll)
+    .option('--force', FORCE, false)
     .notes('They are released validator_unstaking_blocks after the end of the epoch. `stake list` shows the height.')
     .examples(`potoroo stake undelegate alice ${EXAMPLE_ADDRESS} all --wait`)
-    .action(async (wanted: string, given: string, amount: bigint | 'all', flags: SubmitFlags) => {
+    .action(async (wanted: string, given: string, asked: bigint | 'all', flags: LeavingFlags) => {
       const validator = await resolveAddress(given, flags);
-      await submitMessage(wanted, flags, ({ address: signer }) => {
+      await submitMessage(wanted, flags, async ({ address: signer }, client) => {
+        const amount = await reviewAmount(client, { delegator: signer, validator }, asked, flags);
         const shown = { signer, validator, amount };
-        return { message: messages.undelegateStake(shown), shown };
+        return {
+          message: messages.undelegateStake(shown),
+          shown,
+          review: (forecast) => refuseFailingExit(forecast, flags),
+        };
       });
     });
 }
@@ -66,14 +75,20 @@ function redelegateCommand(): Command {
   return positionCommand('redelegate', 'Move delegated tokens to another validator')
     .argument('<destination>', 'address of the new validator')
     .argument('<amount>', AMOUNT_OR_ALL, parseAmountOrAll)
+    .option('--force', FORCE, false)
     .notes('What a slash could take (double_sign_burn_percentage) stays behind and unbonds. Withdraw it later.')
     .examples('potoroo stake redelegate alice OLD_VALIDATOR NEW_VALIDATOR all --wait')
-    .action(async (wanted: string, from: string, to: string, amount: bigint | 'all', flags: SubmitFlags) => {
+    .action(async (wanted: string, from: string, to: string, asked: bigint | 'all', flags: LeavingFlags) => {
       const [validator, destination] = [await resolveAddress(from, flags), await resolveAddress(to, flags)];
       await submitMessage(wanted, flags, async ({ address: signer }, client) => {
         await reviewValidator(client, destination, flags);
+        const amount = await reviewAmount(client, { delegator: signer, validator }, asked, flags);
         const shown = { signer, validator, destination, amount };
-        return { message: messages.redelegateStake(shown), shown };
+        return {
+          message: messages.redelegateStake(shown),
+          shown,
+          review: (forecast) => refuseFailingExit(forecast, flags),
+        };
       });
     });
 }
@@ -120,7 +135,7 @@ async function requireReleased(
   flags: SubmitFlags,
 ): Promise<void> {
   await requireRule(client, 'delegation');
-  const { value: position } = await client.delegations({ delegator, validator }).next();
+  const position = await readPosition(client, { delegator, validator });
   if (!position)
     throw new CodedError(
       'DELEGATION_UNKNOWN',

@@ -9,6 +9,7 @@ import { CodedError, toErrorRecord } from '../../../runtime/errors.ts';
 import { leaseHolder } from '../../../runtime/io/files/lease.ts';
 import type { ActorStatus, LastDeath } from '../../../runtime/supervision/child-spec.ts';
 import { type NodeClient, withClient } from '../../../sdk/node/node-client.ts';
+import { readTakeoverCost, type TakeoverCost } from '../../client/takeover.ts';
 import { remoteHostName } from '../../process/lock.ts';
 
 const nodeFileSchema = z.object({
@@ -42,6 +43,7 @@ export interface NodeProbe {
   readonly retention: Pick<ResponseOf<typeof getRetention>, 'pruned' | 'from_snapshot' | 'blocks_from'> | null;
   readonly actors: readonly ActorSummary[];
   readonly rssBytes: number | null;
+  readonly takeover?: TakeoverCost | null;
 }
 
 /** Probes the node of a home through its files, HTTP API and supervisor. Sources that do not respond are left out. */
@@ -54,12 +56,13 @@ export async function probeNode(layout: HomeLayout): Promise<NodeProbe> {
     const hasNode = pid !== null || [layout.genesis, layout.validatorKey, layout.signer].some(existsSync);
     return { ...unknown, hasNode, pid, host, silence: '', actors: [] };
   }
-  const [health, sync, retention, actors, metrics] = await Promise.all([
+  const [health, sync, retention, actors, metrics, takeover] = await Promise.all([
     request(node.rpc_url, (client) => client.call(getHealth)).catch(toErrorRecord),
     request(node.rpc_url, (client) => client.call(getConsensusState)).catch(() => null),
     request(node.rpc_url, (client) => client.call(getRetention)).catch(() => null),
     new AdminClient(layout.home).status().catch((): ActorStatus[] => []),
     request(node.metrics_url, (client) => client.get('/metrics')).catch(() => ''),
+    request(node.rpc_url, readTakeoverCost).catch(() => null),
   ]);
   return {
     hasNode: true,
@@ -71,6 +74,7 @@ export async function probeNode(layout: HomeLayout): Promise<NodeProbe> {
     sync: sync?.sync ?? null,
     retention,
     actors,
+    takeover,
     rssBytes: sumMetric(metrics, 'process_resident_memory_bytes') || null,
   };
 }

@@ -4,6 +4,7 @@ import type { RelayStatus } from '../../../actors/pocket/api/routes/relay-status
 import { type Advice, findRootCauses, getAdvice, NOT_RUNNING } from '../../../actors/pocket/rpc/core/advice.ts';
 import { known } from '../../../local-network/node-observer.ts';
 import { formatDuration } from '../../../runtime/logging/duration.ts';
+import { describeTakeover, type TakeoverCost } from '../../client/takeover.ts';
 import { formatMegabytes } from '../actor/format-status.ts';
 import type { ActorSummary, NodeProbe } from './probe.ts';
 import { formatRelayRoles } from './relay-lines.ts';
@@ -45,6 +46,8 @@ export interface StatusReport extends RelayStatus {
   readonly peers: number | null;
   /** Null before protocol version 4. */
   readonly state_size: StateSize | null;
+  /** Absent before protocol version 5. */
+  readonly takeover?: TakeoverCost;
   /** The hosts of `database.read_url`. */
   readonly standbys: readonly StandbyStatus[];
   readonly pid: number | null;
@@ -86,6 +89,7 @@ export function buildStatusReport(view: NodeProbe, nowMs: number, relays = NO_RO
     sync_eta_s: state === 'syncing' ? (sync?.eta_s ?? null) : null,
     peers: known(health?.peers),
     state_size: health?.state_size ?? null,
+    ...(view.takeover && { takeover: view.takeover }),
     standbys: health?.standbys ?? [],
     pid: view.pid,
     host: view.host,
@@ -149,6 +153,7 @@ export function formatStatusReport(report: StatusReport): string[] {
     lines.push(`history  blocks from ${report.blocks_from} on; ${cause}`);
   }
   if (report.state_size) lines.push(stateSizeLine(report.state_size));
+  lines.push(...describeTakeover(report.takeover ?? null).map((line) => `stake    ${line}`));
   lines.push(...report.standbys.map(standbyLine), ...formatRelayRoles(report));
   for (const warning of report.warnings ?? []) lines.push(`warning  ${warning}`);
   if (problems.length === 0) lines.push('problem  none');

@@ -45,13 +45,13 @@ function submitBatch(files: string[], flags: Flags): Promise<void> {
     maxFee: parts.every(({ maxFee }) => maxFee) ? parts.reduce((sum, { maxFee }) => sum + maxFee!, 0n) : undefined,
   };
   const inner = parts.map(withoutProposal);
-  return submitMessage(flags.key ?? signerAddress(first), { ...defaults, ...flags }, async ({ address: signer }) => {
+  return submitMessage(flags.key ?? signerAddress(first), { ...defaults, ...flags }, ({ address: signer }) => {
     const foreign = files[inner.findIndex((part) => signerAddress(part) !== signer)];
     if (foreign !== undefined) throw invalidFile(`${foreign} is not a message of ${signer}. A batch has one signer`);
     const message = batch({ signer, messages: inner.map((part) => part.message) });
     note(describeMessage(message));
-    await confirmSigning('Sign this batch?', flags);
-    return { message, shown: { signer, messages: files.length } };
+    const review = () => confirmSigning('Sign this batch?', flags);
+    return { message, shown: { signer, messages: files.length }, review };
   });
 }
 

@@ -2,6 +2,7 @@ import type { Message } from '../../../actors/pocket/chain/transactions/messages
 import type { UnsignedTransaction } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import { escapeCodeUnit } from '../../../runtime/logging/printable.ts';
 import { type Json, messageFields, toTransactionFile } from '../../../sdk/client/transactions/transaction-file.ts';
+import { mayAddService } from '../../client/forecast.ts';
 
 /** A longer value takes several lines of a terminal. */
 const LONG_VALUE = 200;
@@ -20,6 +21,9 @@ export function describeTransaction(transaction: UnsignedTransaction): string[] 
   return [
     ...formatFields({ network_id, valid_until_height, nonce, ...optional, signer, ...message }),
     `${UNITS} The signer also pays the network's fee, ${max_fee ? 'up to max_fee' : 'without a limit'}.`,
+    ...(mayAddService(transaction.message)
+      ? ['A new service also costs add_service_fee, which max_fee does not limit.']
+      : []),
   ];
 }
 

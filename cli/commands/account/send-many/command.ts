@@ -5,21 +5,29 @@ import { hasRule } from '../../../../actors/pocket/chain/governance/versions.ts'
 import { MAX_BATCH_MESSAGES } from '../../../../actors/pocket/chain/transactions/rows/batch.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import { readBytes } from '../../../../runtime/io/files/file.ts';
-import { feeOf, fetchNetworkId, randomNonce } from '../../../../sdk/client/transactions/prepare.ts';
+import { fetchNetworkId } from '../../../../sdk/client/transactions/prepare.ts';
 import { nodeAddressPrefix } from '../../../client/address.ts';
 import { groupMemoError, readGroup } from '../../../client/propose.ts';
 import { defaultHome } from '../../../client/resolve-node.ts';
 import { prepareOptionsOf, type SubmitFlags, withSender, withSubmit } from '../../../client/submit.ts';
 import { Command } from '../../../command.ts';
-import { formatColumns } from '../../../terminal/columns.ts';
 import { confirmSigning, note, usageError } from '../../../terminal/terminal.ts';
-import { type DecimalMark, formatBothUnits } from './amount.ts';
-import { dryRunAll } from './dry-run.ts';
+import type { DecimalMark } from './amount.ts';
+import { quoteAll, reviewCost } from './cost.ts';
 import { Journal } from './journal.ts';
 import { printRun, writeUnsigned } from './output.ts';
-import { MAX_PAYMENTS, type Payment, parsePayments, totalOf } from './payments.ts';
+import { MAX_PAYMENTS, type Payment, parsePayments } from './payments.ts';
 import { defaultRunName, progressOf, splitIntoTransactions } from './plan.ts';
-import { addAttempts, incomplete, messageOf, pay, type Run, refuseRepeated, refuseUnrecorded, resume } from './run.ts';
+import {
+  addAttempts,
+  incomplete,
+  type Planned,
+  pay,
+  type Run,
+  refuseRepeated,
+  refuseUnrecorded,
+  resume,
+} from './run.ts';
 import { decodeTable, invalidPayments } from './table.ts';
 
 /** The most rows with the longest memos, as UTF-16, with room for other columns. */
@@ -47,7 +55,7 @@ export function sendManyCommand(): Command {
     .option('--output-dir <directory>', 'where --generate-only writes the unsigned transactions')
     .option('--yes', 'do not ask for confirmation', false)
     .notes(`Amounts are in uPOKT, unless their column is named "amount (POKT)". The command always waits for the commits.
---max-fee applies to each transaction, which has up to ${MAX_BATCH_MESSAGES} payments.`)
+--max-fee applies to each transaction, which has up to ${MAX_BATCH_MESSAGES} payments. Here its default is the cost that the command shows.`)
     .examples(
       'potoroo account send-many alice payouts.csv --dry-run',
       'potoroo account send-many alice payouts.csv --run payroll-march',
@@ -70,7 +78,10 @@ async function sendMany(from: string, file: string, flags: Flags): Promise<void>
     // Not in --home or beside the file: another node or a copy of the file must find the same journal.
     const journal = await Journal.open(flags.journal ?? join(defaultHome(), 'payments'), networkId, payer);
     try {
-      await advance({ ...sending, name, networkId, payer, payments, journal, attempts: journal.read(name) }, flags);
+      await advance(
+        { ...sending, name, networkId, payer, payments, journal, attempts: journal.read(name), costs: [] },
+        flags,
+      );
     } finally {
       journal.close();
     }
@@ -94,23 +105,25 @@ async function advance(run: Run, flags: Flags): Promise<void> {
   await resume(run);
   const { unpaid } = progressOf(run.payments, run.attempts);
   const transactions = await planTransactions(run, unpaid);
+  let planned: readonly Planned[] = [];
   if (unpaid.length === 0) {
     note(`run ${run.name} already covers every row. To pay them again, pass --run with a new name`);
   } else {
     if (flags.run === undefined) refuseRepeated(run);
     await refuseUnrecorded(run);
-    const growth = flags.dryRun ? await dryRunAll(run, transactions, prepareOptionsOf(flags)) : 0n;
-    await reviewCost(run, transactions, growth);
+    const quotes = await quoteAll(run, transactions, flags);
+    await reviewCost(run, quotes);
+    planned = quotes;
     await confirmSigning('Sign these payments?', flags);
   }
   try {
-    if (!flags.dryRun) await send(run, transactions, flags);
+    if (!flags.dryRun) await send(run, planned, flags);
   } finally {
     printRun(run, flags.json);
   }
 }
 
-async function send(run: Run, transactions: readonly Payment[][], flags: Flags): Promise<void> {
+async function send(run: Run, transactions: readonly Planned[], flags: Flags): Promise<void> {
   if (flags.outputDir !== undefined) {
     await addAttempts(run, transactions, prepareOptionsOf(flags));
     return writeUnsigned(run, flags.outputDir);
@@ -130,36 +143,6 @@ async function planTransactions({ client, group, sender }: Run, unpaid: readonly
   if (line !== undefined && !hasRule(protocolVersion, 'memoAndMaxFee'))
     throw invalidPayments(`line ${line}: a memo needs protocol version 4, which this network does not have yet`);
   return splitIntoTransactions(unpaid, hasRule(protocolVersion, 'batches') ? MAX_BATCH_MESSAGES : 1);
-}
-
-/** Shows the sums. @throws INSUFFICIENT_FUNDS, so that a list does not stop halfway for lack of funds */
-async function reviewCost(run: Run, transactions: readonly Payment[][], growth: bigint): Promise<void> {
-  const { client, networkId, payer, sender, group } = run;
-  const params = await client.params();
-  const envelope = { networkId, nonce: randomNonce(), validUntilHeight: await client.height() };
-  const fees = transactions.reduce(
-    (sum, one) => sum + feeOf({ ...envelope, message: messageOf(run, one) }, params),
-    growth,
-  );
-  const unpaid = transactions.flat();
-  const total = totalOf(unpaid);
-  note(
-    formatColumns([
-      ['run', run.name],
-      ['from', `${payer} on ${networkId}`],
-      ['rows to pay', `${unpaid.length} of ${run.payments.length}`],
-      [group === null ? 'transactions' : 'proposals', transactions.length],
-      ['total', formatBothUnits(total)],
-      ['fees', formatBothUnits(fees)],
-      ...(growth > 0n ? [['of which state growth', formatBothUnits(growth)]] : []),
-    ]),
-  );
-  const costs = group === null ? { [payer]: total + fees } : { [payer]: total, [sender.address]: fees };
-  for (const [address, cost] of Object.entries(costs)) {
-    const balance = await client.balance(address);
-    if (balance < cost)
-      throw new CodedError('INSUFFICIENT_FUNDS', `${address} has ${balance} uPOKT, and needs ${cost}. Fund it first`);
-  }
 }
 
 /** Lower case, because the name is also that of a file. */

@@ -6,11 +6,12 @@ import { writeFileAtomically } from '../../../../runtime/util/atomic-write.ts';
 import { toTransactionFile } from '../../../../sdk/client/transactions/transaction-file.ts';
 import { formatColumns, quoted } from '../../../terminal/columns.ts';
 import { note, print, printJson } from '../../../terminal/terminal.ts';
+import { formatBothUnits } from './amount.ts';
 import { type Attempt, progressOf } from './plan.ts';
 import type { Run } from './run.ts';
 
 /** Prints every row with its state. */
-export function printRun({ name, payer, payments, attempts, journal }: Run, json: boolean): void {
+export function printRun({ name, payer, payments, attempts, journal, costs }: Run, json: boolean): void {
   const { attemptOf } = progressOf(payments, attempts);
   const rows = payments.map((payment) => {
     const attempt = attemptOf.get(payment);
@@ -25,8 +26,11 @@ export function printRun({ name, payer, payments, attempts, journal }: Run, json
     hash,
     memo && quoted(memo),
   ]);
-  if (json) printJson({ run: name, from: payer, journal: journal.pathOf(name), payments: rows });
+  const cost = costs.every((one) => one !== undefined) ? costs.reduce((sum, one) => sum + one, 0n) : undefined;
+  if (json)
+    printJson({ run: name, from: payer, journal: journal.pathOf(name), cost: cost?.toString(), payments: rows });
   else print(formatColumns([['line', 'to', 'uPOKT', 'state', 'transaction', 'memo'], ...cells], [1, 3, 4, 5]));
+  if (cost) note(`these transactions cost ${formatBothUnits(cost)}`);
 }
 
 function stateOf(attempt: Attempt | undefined): string {

@@ -40,7 +40,7 @@ test('a bad row is refused with its line', () => {
   const files: [string | Buffer, RegExp][] = [
     [
       `March\r\n\r\nto,amount,note\r\n${A},1,"x\r\ny"\r\n\r\nTotal,1\r\n${B},-1`,
-      /^line 7: an address.*; line 8: the amount/,
+      /^line 7: .* not a payment.*; line 8: the amount/,
     ],
     [`to;amount\n${A};1.000`, /^line 2: .* is ambiguous/],
     [`to,amount\n${A},1,5`, /^line 2: a cell has no column title/],

@@ -30,6 +30,9 @@ export interface Payment {
   readonly memo: string;
 }
 
+/** A mistyped address still has a longer word than any label. */
+const RESEMBLES_ADDRESS = /\w{20}/;
+
 interface Notation {
   /** Of Bech32 addresses. */
   readonly prefix: string;
@@ -92,6 +95,8 @@ function rowParser({ header, separator }: Table, { prefix, decimalMark }: Notati
   const unit = /(?<!u)pokt/.test(normalizeTitle(header.cells[amountColumn]!)) ? 'pokt' : 'upokt';
   return ({ line, cells }) => {
     const [amount = '', address = '', memo = '', ownUnit = ''] = columns.map((column) => cells[column]);
+    if (!RESEMBLES_ADDRESS.test(address) && !SCIENTIFIC.test(address))
+      throw invalidPayments('this row has no address, so it is not a payment. If it is a total or a note, remove it');
     const to = normalizeAddress(address, prefix);
     checkPayee(fromHex(to));
     if (cells.some((cell, column) => cell !== '' && column > amountColumn && !header.cells[column]))

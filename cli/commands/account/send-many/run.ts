@@ -1,8 +1,14 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { toHex } from '../../../../actors/pocket/chain/encoding/hex.ts';
 import { MAX_PROPOSALS_PER_MEMBER } from '../../../../actors/pocket/chain/state/groups/group.ts';
 import type { Message } from '../../../../actors/pocket/chain/transactions/messages.ts';
+import {
+  RESULT_MEMPOOL_FULL,
+  RESULT_SENDER_LIMIT,
+} from '../../../../actors/pocket/chain/transactions/submission-codes.ts';
 import { signedBytes, type UnsignedTransaction } from '../../../../actors/pocket/chain/transactions/transaction.ts';
 import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
+import type { CommittedTransaction } from '../../../../sdk/client/queries/types.ts';
 import { checkSucceeded } from '../../../../sdk/client/transactions/await-commit.ts';
 import { commitTransaction } from '../../../../sdk/client/transactions/broadcast.ts';
 import * as messages from '../../../../sdk/client/transactions/messages.ts';
@@ -17,7 +23,17 @@ import type { Payment } from './payments.ts';
 import { type Attempt, findRepeated, noncePrefix, progressOf } from './plan.ts';
 
 /** Transactions that are under way together. A round takes about two blocks. */
-const ROUND_TRANSACTIONS = 32;
+export const ROUND_TRANSACTIONS = 32;
+/** A node that has no room for a whole round takes the rest after a few blocks. */
+const ROOM_RETRIES = 60;
+const ROOM_RETRY_MS = 1_000;
+
+/** A transaction that the user has confirmed. */
+export interface Planned {
+  readonly payments: readonly Payment[];
+  /** Null for no limit. */
+  readonly maxFee: bigint | null;
+}
 
 /**
  * Pays each row of a list once, however often it is interrupted.
@@ -32,6 +48,8 @@ export interface Run extends Sending {
   readonly payments: readonly Payment[];
   readonly journal: Journal;
   readonly attempts: Attempt[];
+  /** The uPOKT that each transaction of this command has cost in its block. Undefined if the node does not tell. */
+  readonly costs: (bigint | undefined)[];
 }
 
 /** For a run that the user has not named: its file may be an edited copy of another one. @throws PAYMENTS_REPEATED */
@@ -82,7 +100,7 @@ export async function resume(run: Run): Promise<void> {
 }
 
 /** Signs and submits the transactions. It stops after a round in which one fails. @throws PAYMENTS_INCOMPLETE */
-export async function pay(run: Run, transactions: readonly Payment[][], options: PrepareOptions): Promise<void> {
+export async function pay(run: Run, transactions: readonly Planned[], options: PrepareOptions): Promise<void> {
   const size = run.group === null ? ROUND_TRANSACTIONS : 1;
   const progress = progressNotes();
   for (let done = 0; done < transactions.length; done += size) {
@@ -99,14 +117,14 @@ export async function pay(run: Run, transactions: readonly Payment[][], options:
 /** Builds transactions, signs them if there is a key, and records them. */
 export async function addAttempts(
   run: Run,
-  transactions: readonly Payment[][],
+  transactions: readonly Planned[],
   options: PrepareOptions,
 ): Promise<Attempt[]> {
   const { client, signer } = run;
   const firstHeight = (await client.height()) + 1n;
   const added: Attempt[] = [];
-  for (const payments of transactions) {
-    const unsigned = await prepareUnsigned(run, payments, options);
+  for (const { payments, maxFee } of transactions) {
+    const unsigned = await prepareUnsigned(run, payments, { ...options, maxFee });
     const signed = signer && (await signTransaction(unsigned, signer));
     added.push({
       state: 'pending',
@@ -146,9 +164,10 @@ export function incomplete(problem: string): CodedError {
 }
 
 /** A refused transaction stays pending: the node has seen its signature. @returns why it has not paid, or null */
-async function submit({ client }: Run, attempt: Attempt): Promise<string | null> {
+async function submit(run: Run, attempt: Attempt): Promise<string | null> {
   try {
-    const committed = await commitTransaction(client, decodeTransaction(attempt.bytes!), {}, true);
+    const committed = await commitWhenRoom(run, attempt);
+    run.costs.push(committed.cost?.total);
     recordOutcome(attempt, committed);
     checkSucceeded(committed);
     return null;
@@ -156,6 +175,18 @@ async function submit({ client }: Run, attempt: Attempt): Promise<string | null>
     if (hasCode(error, 'TX_EXPIRED')) recordOutcome(attempt, null);
     const { code, message } = toErrorRecord(error);
     return `the transaction that begins with line ${attempt.payments[0]!.line} ended in ${code}: ${message}`;
+  }
+}
+
+async function commitWhenRoom({ client }: Run, attempt: Attempt): Promise<CommittedTransaction> {
+  for (let retries = 0; ; retries++) {
+    try {
+      return await commitTransaction(client, decodeTransaction(attempt.bytes!), {}, true);
+    } catch (error) {
+      const code = error instanceof CodedError && error.code === 'TX_REFUSED' ? error.data.code : null;
+      if ((code !== RESULT_MEMPOOL_FULL && code !== RESULT_SENDER_LIMIT) || retries === ROOM_RETRIES) throw error;
+    }
+    await sleep(ROOM_RETRY_MS);
   }
 }
 

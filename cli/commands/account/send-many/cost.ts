@@ -1,0 +1,104 @@
+import { divideUp } from '../../../../actors/pocket/chain/encoding/bigint.ts';
+import { PROTOCOL_VERSION } from '../../../../actors/pocket/chain/governance/protocol-state.ts';
+import { stateSpaceOf } from '../../../../actors/pocket/chain/state/state-size.ts';
+import { CodedError } from '../../../../runtime/errors.ts';
+import { requestDryRun } from '../../../../sdk/client/transactions/dry-run.ts';
+import { estimateGrowth } from '../../../../sdk/client/transactions/growth-estimate.ts';
+import { feeOf, randomNonce } from '../../../../sdk/client/transactions/prepare.ts';
+import { tryDryRun } from '../../../client/forecast.ts';
+import { requireSuccess } from '../../../client/receipt.ts';
+import { prepareOptionsOf, type SubmitFlags } from '../../../client/submit.ts';
+import { formatColumns } from '../../../terminal/columns.ts';
+import { note, progressNotes } from '../../../terminal/terminal.ts';
+import { formatBothUnits } from './amount.ts';
+import { type Payment, totalOf } from './payments.ts';
+import { messageOf, type Planned, prepareUnsigned, ROUND_TRANSACTIONS, type Run } from './run.ts';
+
+/** Nodes ration dry runs. This many cover the longest list without memos. */
+const MAX_CHECKED = 160;
+
+/** A transaction with its forecast, in uPOKT. */
+interface Quote extends Planned {
+  readonly fee: bigint;
+  readonly growth: bigint;
+}
+
+/**
+ * Forecasts what each transaction costs at most, and makes that its maximum fee unless --max-fee is given.
+ * @throws TX_REFUSED with --dry-run
+ */
+export async function quoteAll(run: Run, transactions: readonly Payment[][], flags: SubmitFlags): Promise<Quote[]> {
+  const { client, networkId } = run;
+  const [{ protocolVersion }, { height, stateSize }] = await Promise.all([client.governance(), client.health()]);
+  const params = (await client.params()).set(PROTOCOL_VERSION, String(protocolVersion));
+  const sizes = await measureGrowth(run, transactions, stateSize?.bytePrice ?? 0n, flags);
+  const envelope = { networkId, nonce: randomNonce(), validUntilHeight: height };
+  const given = prepareOptionsOf(flags).maxFee;
+  // The list itself can raise the price. The transactions of a round, and all files, may be committed in any order.
+  const round = flags.generateOnly ? transactions.length : ROUND_TRANSACTIONS;
+  let stateBytes = stateSize?.bytes ?? 0;
+  return transactions.map((payments, index) => {
+    if (index % round === 0)
+      stateBytes = sizes.slice(index, index + round).reduce((sum, size) => sum + size, stateBytes);
+    const size = sizes[index]!;
+    const fee = feeOf({ ...envelope, message: messageOf(run, payments) }, params);
+    const growth = (stateSpaceOf(params, stateBytes - size)?.bytePrice ?? 0n) * BigInt(size);
+    const forecast = stateSize === undefined ? null : fee + growth || 1n;
+    return { payments, fee, growth, maxFee: given === undefined ? forecast : given };
+  });
+}
+
+/** The bytes that each transaction adds. Where no dry run tells, every recipient counts as new. */
+async function measureGrowth(
+  run: Run,
+  transactions: readonly Payment[][],
+  bytePrice: bigint,
+  flags: SubmitFlags,
+): Promise<number[]> {
+  const progress = progressNotes();
+  const sizes = transactions.map((payments) => estimateGrowth(messageOf(run, payments)));
+  // The size of a proposal also depends on those before it.
+  const isMeasurable = bytePrice > 0n && run.group === null;
+  const tried = isMeasurable ? transactions : transactions.slice(0, flags.dryRun ? MAX_CHECKED : 0);
+  for (const [index, payments] of tried.entries()) {
+    progress(`${index} of ${tried.length} transactions are checked`);
+    const unsigned = await prepareUnsigned(run, payments, prepareOptionsOf(flags));
+    const result = await (flags.dryRun ? requestDryRun : tryDryRun)(run.client, unsigned);
+    if (result === null) break;
+    if (flags.dryRun) requireSuccess(result, `the transaction that begins with line ${payments[0]!.line}`);
+    if (isMeasurable && result.result_code === 0)
+      sizes[index] = Number(divideUp(BigInt(result.cost.state_growth), bytePrice));
+  }
+  if (flags.dryRun && tried.length < transactions.length)
+    note(`warning: only the first ${tried.length} transactions were tried`);
+  return sizes;
+}
+
+/** Shows the sums. @throws INSUFFICIENT_FUNDS, so that a list does not stop halfway for lack of funds */
+export async function reviewCost(run: Run, quotes: readonly Quote[]): Promise<void> {
+  const { client, networkId, payer, sender, group } = run;
+  const sumOf = (part: 'fee' | 'growth' | 'maxFee'): bigint => quotes.reduce((sum, one) => sum + (one[part] ?? 0n), 0n);
+  const [growth, limit] = [sumOf('growth'), sumOf('maxFee')];
+  const fees = sumOf('fee') + growth;
+  const unpaid = quotes.flatMap(({ payments }) => payments);
+  const total = totalOf(unpaid);
+  note(
+    formatColumns([
+      ['run', run.name],
+      ['from', `${payer} on ${networkId}`],
+      ['rows to pay', `${unpaid.length} of ${run.payments.length}`],
+      [group === null ? 'transactions' : 'proposals', quotes.length],
+      ['total', formatBothUnits(total)],
+      ['fees', formatBothUnits(fees)],
+      ...(growth > 0n ? [['of which state growth', formatBothUnits(growth)]] : []),
+      ['maximum fees', limit === 0n ? 'no limit' : formatBothUnits(limit)],
+    ]),
+  );
+  // The growth of proposals is only an upper bound, which must not refuse a member who can pay.
+  const costs = group === null ? { [payer]: total + fees } : { [payer]: total, [sender.address]: fees - growth };
+  for (const [address, cost] of Object.entries(costs)) {
+    const balance = await client.balance(address);
+    if (balance < cost)
+      throw new CodedError('INSUFFICIENT_FUNDS', `${address} has ${balance} uPOKT, and needs ${cost}. Fund it first`);
+  }
+}

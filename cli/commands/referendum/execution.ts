@@ -1,0 +1,42 @@
+import type { DryRunResult } from '../../../actors/pocket/api/routes/dry-run.ts';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
+import type { Referendum } from '../../../sdk/client/queries/types.ts';
+import { prepareTransaction } from '../../../sdk/client/transactions/prepare.ts';
+import type { NodeClient } from '../../../sdk/node/node-client.ts';
+import { tryDryRun } from '../../client/forecast.ts';
+import { note } from '../../terminal/terminal.ts';
+
+/** The result of a referendum's messages today. Undefined if the node cannot tell. @param message submits or executes it */
+export async function tryExecution(client: NodeClient, message: Message): Promise<DryRunResult['execution']> {
+  return (await tryDryRun(client, await prepareTransaction(client, message, { maxFee: null })))?.execution;
+}
+
+/** Anyone chooses the order of execution, so a later referendum does not override an earlier one. */
+export function warnOfRivals(messages: readonly Message[], others: readonly Referendum[]): void {
+  const subjects = new Set(messages.flatMap(subjectsOf));
+  for (const { id, messages: theirs, status, lastHeight } of others) {
+    const shared = theirs.flatMap(subjectsOf).find((subject) => subjects.has(subject));
+    if (shared === undefined) continue;
+    note(
+      status === 'executed'
+        ? `warning: this would replace ${shared}, which the newer referendum ${id} has set`
+        : `warning: referendum ${id} also sets ${shared}. If both pass, the one that is executed last stays in force. Anyone can execute referendum ${id} up to height ${lastHeight}`,
+    );
+  }
+}
+
+/** The other referenda that are open, and the newer ones that were executed. */
+export async function readRivals(client: NodeClient, id: bigint): Promise<Referendum[]> {
+  const [open, executed] = await Promise.all([
+    client.referenda({ status: 'open' }),
+    client.referenda({ status: 'executed', allowPruned: true }),
+  ]);
+  return [...open.filter((one) => one.id !== id), ...executed.filter((one) => one.id > id)];
+}
+
+function subjectsOf(message: Message): string[] {
+  if (message.type === 'utility.MessageChangeParameter') return [message.name];
+  if (message.type === 'utility.MessageFeature') return [`the feature ${message.name}`];
+  if (message.type === 'utility.MessageUpgrade') return ['the upgrade'];
+  return message.type === 'utility.MessageOwners' ? ['acl_owner'] : [];
+}

@@ -1,0 +1,132 @@
+import assert from 'node:assert/strict';
+import { chmodSync, existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { createKey } from '../../actors/pocket/keys/keystore.ts';
+import { stakedEntry } from '../../actors/pocket/utility/testing/fixtures.ts';
+import { A, ALICE, B, BOB, holderGenesis, POKT, REFERENDUM } from '../../actors/pocket/utility/testing/holders.ts';
+import { runCommand } from '../../cli/testing/in-process.ts';
+import { createHome } from '../../config/home.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { Client, messages, signerFromKey } from '../../sdk/client.ts';
+import { potoroo } from '../support/command.ts';
+import type { TestNetwork } from '../support/networks/test-network.ts';
+import { startHome } from './start-home.ts';
+
+const profile = { name: 'Test', commission: 0 };
+const addresses = (length: number, fill: string) => Array.from({ length }, (_, n) => String(n).padStart(40, fill));
+/** The state is a little more than half full, and 64 new accounts double the price of growth. */
+const GENESIS = holderGenesis(
+  { acl_owner: REFERENDUM.hex, max_state_bytes: '500000', referendum_blocks: '100', validator_unstaking_blocks: '500' },
+  {
+    tx_window_blocks: 1_000,
+    validators: [
+      { ...stakedEntry(A, 30_000n * POKT), chains: [], profile },
+      { ...stakedEntry(B, 60_000n * POKT), chains: [], profile, paused_height: 0 },
+    ],
+    accounts: [A.hex, ALICE.hex, BOB.hex, ...addresses(1_000, 'e')].map((address) => ({
+      address,
+      amount: String((address === ALICE.hex ? 1_000n : 100n) * POKT),
+    })),
+  },
+);
+
+const layout = createHome(temporaryDirectory(), { config: { utility: { max_per_sender: 70 } }, genesis: GENESIS });
+let network: TestNetwork;
+let client: Client;
+
+before(async () => {
+  chmodSync(layout.home, 0o755);
+  for (const [name, { seed }] of Object.entries({ validator: A, alice: ALICE, bob: BOB }))
+    await createKey(layout.keys, { name, seed, unencrypted: true });
+  network = await startHome(layout);
+  client = new Client(network.node(1).rpc_url);
+});
+after(() => network?.stop());
+
+/** Returns all that the command prints. @param line without spaces in its arguments */
+async function run(line: string, exit = 0): Promise<string> {
+  const { code, stdout, stderr } = await runCommand(...line.split(' '), '--home', layout.home);
+  assert.equal(code, exit, stderr);
+  return stderr + stdout;
+}
+
+function save(name: string, text: string): string {
+  writeFileSync(join(layout.home, name), text);
+  return join(layout.home, name);
+}
+
+test('commands show the price of growth, and a list that raises it costs no more than was shown', async () => {
+  const sendMany = (to: string[], amount: bigint, exit = 0) => {
+    const file = save('list.csv', ['to,amount', ...to.map((address) => `${address},${amount}`)].join('\n'));
+    return run(`account send-many alice ${file} --yes --journal ${layout.home}/payments`, exit);
+  };
+  const balance = await client.balance(ALICE.hex);
+  assert.match(await sendMany(addresses(2, 'a'), balance / 2n - 10_000n, 1), /INSUFFICIENT_FUNDS/);
+  const output = await sendMany(addresses(192, 'a'), 1n);
+  const [fees, limit, cost] = [/^fees +(\d+)/m, /^maximum fees +(\d+)/m, /transactions cost (\d+)/].map((figure) =>
+    BigInt(figure.exec(output)![1]!),
+  );
+  assert.deepEqual([limit, cost], [fees, balance - 192n - (await client.balance(ALICE.hex))]);
+  assert.ok(192n * 10_000n < cost! && cost! <= fees!);
+  assert.match(await sendMany(addresses(2, 'e'), 1n), /^fees +20000 /m);
+  assert.match(
+    await run(`account send alice ${'b'.repeat(40)} 1 --wait`),
+    /the cost is (\d+) .*state growth.*\ncost +\1 /s,
+  );
+});
+
+test('a referendum is tried before the vote, with its messages in order', async () => {
+  const feature = 'governance feature alice burn_fees on 1001 --referendum Burn';
+  for (const flag of ['--wait', '--dry-run', '--generate-only'])
+    assert.match(await run(`${feature} ${flag}`, 1), /REFERENDUM_NOT_EXECUTABLE.*The next one is 1010.*--force/);
+  const files: string[] = [];
+  for (const change of [`dao-send alice ${'c'.repeat(40)} 1`, `set-owners alice ${BOB.hex}`, 'dao-burn alice 1']) {
+    const { stdout } = await runCommand('governance', ...change.split(' '), '--generate-only', '--home', layout.home);
+    files.push(save(`change-${files.length}.json`, stdout));
+  }
+  assert.match(await run(`referendum submit alice Grants ${files.join(' ')} --yes`, 1), /NOT_OWNER: message 2/);
+  await run(`${feature} --force --wait`);
+  assert.match(await run(`${feature.replace('1001', '1010')} --wait`), /referendum 1 also sets the feature burn_fees/);
+  assert.match(await run('referendum show 1'), /^today +it would not execute .*session start/m);
+  assert.match(await run('referendum show 2'), /^today +it would execute$/m);
+  await run(`stake delegate validator ${B.hex} ${POKT} --wait`);
+  assert.match(await run('referendum vote validator 2 yes --validator --wait'), /vote again without --validator/);
+});
+
+test('a delegator is told what would keep it from leaving, and pays for no amount that fails', async () => {
+  const position = `bob ${A.hex}`;
+  assert.match(await run(`stake delegate ${position} ${10n * POKT} --wait`), /would have 100% of the votes/);
+  const part = messages.undelegateStake({ signer: BOB.hex, validator: A.hex, amount: POKT });
+  await client.send(signerFromKey(BOB.seed), messages.batch({ signer: BOB.hex, messages: Array(5).fill(part) }));
+  assert.match(await run(`stake undelegate ${position} ${POKT} --wait`), /leaves 1 of 7 unbonding entries/);
+  const balance = await client.balance(BOB.hex);
+  assert.match(await run(`stake undelegate ${position} ${5n * POKT} --wait`, 1), /nothing was sent.*EXCEEDED/);
+  assert.match(await run(`stake undelegate ${position} ${4n * POKT + 1n} --wait`), /all of it is taken/);
+  assert.match(await run(`stake delegate ${position} ${balance - 20_000n} --wait`), /this leaves 0 uPOKT/);
+});
+
+test('status and an export say what control of the network costs, which an allow list does not change', async () => {
+  assert.match(
+    (await potoroo('status', '--home', layout.home)).stdout,
+    /150\d\d POKT .* a third.*\n.* 600\d\d POKT .* alone, and 90\d{3} POKT/,
+  );
+  const file = join(layout.home, 'exported.json');
+  const command = [
+    'genesis',
+    'export',
+    file,
+    '--home',
+    layout.home,
+    '--chain-id',
+    'again',
+    '--validator-allow-list',
+    A.hex,
+  ];
+  assert.match((await potoroo(...command)).stderr, /USAGE: referenda own .*--owner/);
+  assert.equal(existsSync(file), false);
+  assert.match(
+    (await potoroo(...command, '--owner', 'keep')).stderr,
+    /have 33% of all stake, and a referendum needs 40%/,
+  );
+});
