@@ -35,6 +35,8 @@ export type Invariant =
   | 'accusation'
   /** After the faults, all honest nodes make progress, and the validators among them vote. */
   | 'liveness'
+  /** Within a stated time after a passing trouble, a node behaves like one that never had it. */
+  | 'recovery'
   /** A connected validator votes again within ten blocks. */
   | 'rejoin'
   /** A chain resumes within a few rounds of having a quorum. */

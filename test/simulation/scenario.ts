@@ -8,6 +8,9 @@ import { FaultInjector } from './faults/injector.ts';
 import { Violation } from './invariants.ts';
 import { type Membership, modelKeys, realKeys } from './node/keys.ts';
 import type { Protocol } from './node/protocol.ts';
+import { runJoin } from './recovery/join.ts';
+import { runLife } from './recovery/life.ts';
+import { LifeWorld } from './recovery/life-world.ts';
 import { createTopology, runTopology } from './topology/run-topology.ts';
 import { BATCH_FATES, type BatchFate, BatchGossip } from './world/batch-gossip.ts';
 import { populate } from './world/population.ts';
@@ -29,6 +32,8 @@ const UPGRADE_SHARE = 0.3;
 const WAN_SHARE = 0.25;
 /** The share of runs in which the fault `batches` happens. */
 const BATCHES_SHARE = 0.5;
+/** Among other faults, only every nth seed has these. A life costs as much CPU time as several ordinary runs. */
+const RECOVERY_EVERY = { life: 16, join: 4 };
 /** One continent, the whole world, and a mix of nearby and distant nodes. */
 const WAN_RTTS_MS: readonly Range[] = [
   [20, 100],
@@ -122,6 +127,12 @@ const HISTORY = 60;
 export function simulate(scenario: Scenario, broken: BrokenRules | null = mistakeOf(scenario)): Outcome {
   const drawn = draw(scenario);
   if (drawn.topology) return simulateTopology(drawn);
+  const outcome = simulateMesh(drawn, broken);
+  if (!broken) addCounts(outcome.faults, simulateRecovery(drawn));
+  return outcome;
+}
+
+function simulateMesh(drawn: Drawn, broken: BrokenRules | null): Outcome {
   const { seed, nodes, faultsMs, real } = drawn;
   const own = RandomSource.of(seed, 'scenario');
   const settings = {
@@ -159,6 +170,27 @@ export function simulate(scenario: Scenario, broken: BrokenRules | null = mistak
     if (error instanceof Violation) throw new FailedRun(drawn, error, world, beganMs);
     throw error;
   }
+}
+
+/** These faults have nodes of their own, whose blocks and traffic are not part of the outcome. */
+function simulateRecovery(drawn: Drawn): FaultCounts {
+  const { seed, faults, protocolVersion } = drawn;
+  const kinds = faults.filter((fault) => fault === 'life' || fault === 'join');
+  const due = kinds.filter((kind) => kinds.length === faults.length || seed % RECOVERY_EVERY[kind] === 0);
+  for (const kind of due) {
+    const world = new LifeWorld(seed, protocolVersion);
+    const beganMs = world.nowMs;
+    try {
+      // On the world's timeline, a core that throws is reported as a violation.
+      if (kind === 'join') world.after(0, () => runJoin(seed, world.trace));
+      else runLife(world);
+      world.run(0);
+    } catch (error) {
+      if (error instanceof Violation) throw new FailedRun(drawn, error, world, beganMs);
+      throw error;
+    }
+  }
+  return Object.fromEntries(due.map((kind) => [kind, 1]));
 }
 
 function simulateTopology(drawn: Drawn): Outcome {

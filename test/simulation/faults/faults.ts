@@ -16,6 +16,7 @@ export const FAULTS = {
   crash: 'actors and processes crash and restart',
   power: 'machines lose power and all unsynced data',
   'slow-disk': 'fsync is slow',
+  load: 'blocks are full, and take each machine its own time to build and execute',
   trouble: 'actors respond with unexpected errors',
   validators: 'validators join and leave',
   upgrade: 'the chain starts at an earlier protocol version, from 2 on, and switches within its first blocks',
@@ -30,6 +31,8 @@ export const FAULTS = {
   flood: 'byzantine: floods peers with junk messages',
   siege: 'the network helps the byzantine validators: once a block is locked, only they can make progress',
   twins: 'byzantine: two honest instances share one key, each with its own disk',
+  life: 'recovery: a further, honest network has passing troubles over a long life',
+  join: 'recovery: a further node joins from a snapshot, whose peers are now and then wrong, slow, silent or gone',
   pause: 'topology: a validator or its sentries freeze',
   outage: 'topology: a validator or its sentries are down, for up to hours',
   signer: 'topology: a signer refuses every message, and is repaired',
@@ -65,7 +68,8 @@ export const FAULT_GROUPS: Readonly<Record<string, readonly Fault[]>> = {
   network: ['loss', 'delay', 'duplication', 'reordering', 'partition', 'links', 'one-way', 'wan', 'batches'],
   clocks: ['skew', 'drift'],
   chain: ['validators', 'upgrade', 'mixed'],
-  machines: ['crash', 'power', 'slow-disk', 'trouble'],
+  machines: ['crash', 'power', 'slow-disk', 'load', 'trouble'],
+  recovery: ['life', 'join'],
   byzantine: [...(Object.keys(BEHAVIOURS) as BehaviourName[]), 'siege', 'twins'],
 };
 

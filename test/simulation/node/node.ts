@@ -33,6 +33,7 @@ import type { WorldSettings } from '../world/settings.ts';
 import { Disk, GENESIS_MS } from './disk.ts';
 import type { HeaderRules } from './header-rules.ts';
 import type { Keys } from './keys.ts';
+import type { Processor } from './processor.ts';
 import type { SignerModel } from './signer.ts';
 
 /** A sync request, and the function that takes its response or its failure. */
@@ -156,6 +157,8 @@ const COMMIT_MS = [20, 40] as const;
 /** A request in progress. A durable one responds only after the disk has synced. */
 interface Work {
   readonly durable: boolean;
+  /** The blocks that it builds or executes. */
+  readonly blocks?: readonly Uint8Array[];
   finish(): Input;
 }
 
@@ -171,6 +174,8 @@ export class SimulatedNode {
   readonly accused: Uint8Array[] = [];
   state: State | null = null;
   hooks: ByzantineHooks | null = null;
+  /** Without one, building and executing blocks takes no time. */
+  processor: Processor | null = null;
   /** How much longer its disk takes to sync. */
   slownessMs = 0;
   /** How far its wall clock has been set wrong, in addition to its skew. Timers are not affected. */
@@ -238,6 +243,7 @@ export class SimulatedNode {
     if (how === 'actor') return;
     this.#process++;
     this.#busyUntilMs.clear();
+    this.processor?.restart();
     const { random } = this.#world;
     this.disk.interrupt(() => random.happens(0.5));
     if (how === 'power') this.disk.record.lose(random.happens(0.5));
@@ -392,8 +398,9 @@ export class SimulatedNode {
       if (random.happens(world.errorRate)) return answer(toFailureInput(id, new Error('the actor is in trouble')));
       if (isPeerRequest(ask)) return world.fetch(this, { id, request: ask, respond: answer });
       const work = attempt(id, () => this.#begin(id, ask));
-      if (!work.durable) return answer(work.finish());
-      world.after(syncMs, () => {
+      const doneMs = work.blocks && this.processor?.enqueue(work.blocks, work.durable ? syncMs : 0, world.nowMs);
+      if (!work.durable && doneMs === undefined) return answer(work.finish());
+      world.after(doneMs === undefined ? syncMs : doneMs - world.nowMs, () => {
         if (process === this.#process) answer(attempt(id, () => fixed(work.finish())).finish());
       });
     });
@@ -407,9 +414,10 @@ export class SimulatedNode {
       case 'prove':
         return fixed({ kind: 'proved', id, proof: this.#world.keys.prove(this.options.address, drawInput(ask)) });
       case 'propose': {
-        const { block } = disk.propose(ask, this.#world.transactions(this));
+        const load = this.processor?.fill(ask.timeoutMs) ?? [];
+        const { block } = disk.propose(ask, [...this.#world.transactions(this), ...load]);
         this.#world.built(this, block);
-        return fixed({ kind: 'proposed', id, block });
+        return { ...fixed({ kind: 'proposed', id, block }), blocks: [block] };
       }
       case 'save': {
         const block = disk.require(ask.blockHash);
@@ -418,15 +426,16 @@ export class SimulatedNode {
           () => ({ kind: 'stored', id }),
         );
       }
-      case 'execute':
+      case 'execute': {
         this.#world.executing(this, ask.block);
         disk.check(ask.block);
-        return this.#transaction(
-          () => disk.stage(ask.block, ask.isDecided),
-          () => ({ kind: 'executed', id }),
-        );
-      case 'executeRun':
-        return fixed({ kind: 'executedRun', id, count: disk.executeRun(ask.blocks.map(({ bytes }) => bytes)) });
+        const stage = () => disk.stage(ask.block, ask.isDecided);
+        return { ...this.#transaction(stage, () => ({ kind: 'executed', id })), blocks: [ask.block] };
+      }
+      case 'executeRun': {
+        const blocks = ask.blocks.map(({ bytes }) => bytes);
+        return { ...fixed({ kind: 'executedRun', id, count: disk.executeRun(blocks) }), blocks };
+      }
       case 'commit': {
         disk.committable(ask.blockHash);
         const { length } = disk.committed;

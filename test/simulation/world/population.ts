@@ -8,6 +8,7 @@ import { Liar } from '../byzantine/liar.ts';
 import { lyingRules } from '../byzantine/lie.ts';
 import type { Fault, FaultCounts } from '../faults/faults.ts';
 import { type Keys, rulesWith } from '../node/keys.ts';
+import { Processor } from '../node/processor.ts';
 import { safeSigner, signsAnything } from '../node/signer.ts';
 import { RandomSource } from './random-source.ts';
 import type { World } from './world.ts';
@@ -16,6 +17,8 @@ import type { World } from './world.ts';
 const SKEW_MS = 2_000;
 /** A hundred times the drift of a bad quartz clock. */
 const DRIFT = 0.01;
+/** The share of runs in which the fault `load` happens. */
+const LOAD_SHARE = 0.3;
 
 export interface Population {
   readonly coalition: Coalition;
@@ -81,7 +84,16 @@ export function populate(
     node.hooks = new Liar(node, world, RandomSource.of(seed, `liar ${index}`), coalition, behaviours);
     for (const name of role) addOne(counts, name);
   });
+  if (faults.has('load')) addLoad(world, RandomSource.of(seed, 'load'), counts);
   return { coalition, counts };
+}
+
+function addLoad({ nodes }: World, random: RandomSource, counts: FaultCounts) {
+  if (!random.happens(LOAD_SHARE)) return;
+  addOne(counts, 'load');
+  for (const node of nodes) {
+    node.processor = new Processor({ blockMs: random.between(1, 30), transferMs: random.between(5, 100) / 1_000 }, 1);
+  }
 }
 
 /** Picks the Byzantine keys, up to the tolerated number, and their roles. */

@@ -16,6 +16,8 @@ import type { SyncedHeader } from '../../chain/sync/sync.ts';
 import type { Tip } from '../../persistence/protocol.ts';
 
 export const NETWORK = 'test';
+/** Block times count from here, one second apart. */
+export const START_MS = 1_000_000;
 const BODY_BYTES = 200;
 
 export interface ChainBlock {
@@ -118,7 +120,7 @@ export class Chain {
       prevStateHash: parent?.header.stateHash ?? this.genesisHash,
       proposerAddress: voters.list[0]!.address,
       quorumCertificate: parent?.commitQc ?? new Uint8Array(),
-      timestamp_ms: height * 1_000n,
+      timestamp_ms: BigInt(START_MS) + height * 1_000n,
       stateTreeHashes: [{ name: 'account', root: this.genesisHash }],
       valSetHash: validatorSetHash(voters),
       nextValSetHash: validatorSetHash(next),

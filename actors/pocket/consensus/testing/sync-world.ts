@@ -13,7 +13,7 @@ import type { Input } from '../core/input.ts';
 import { hotpokt, type Rules } from '../core/rules.ts';
 import type { State } from '../core/state.ts';
 import { begin, isRequestPending } from '../core/step.ts';
-import { type Chain, type ChainSnapshot, commitQcOf, NETWORK, verifyModelQc } from './chain.ts';
+import { type Chain, type ChainSnapshot, commitQcOf, NETWORK, START_MS, verifyModelQc } from './chain.ts';
 import { checkedStep } from './checked-step.ts';
 import { eventsOf } from './events.ts';
 import { forgeBlocks } from './forged-blocks.ts';
@@ -145,11 +145,13 @@ export class SyncWorld {
   prunedRequests = 0;
   /** The heights of the validator set changes that were handed to persistence. */
   storedChanges: bigint[] = [];
+  /** Alters or delays the responses of all peers. */
+  distort: ((request: PeerRequest, response: Input) => { response: Input; extraMs: number }) | null = null;
   #drips = 0;
   #linkBusyUntilMs = 0;
   readonly #options: WorldOptions;
   readonly #peers: ScriptedPeer[] = [];
-  readonly #clock = new VirtualClock(1_000_000);
+  readonly #clock = new VirtualClock(START_MS);
   readonly #staged = new Map<string, bigint>();
   readonly #snapshots: { good: ChainSnapshot; false: ChainSnapshot; forged: Uint8Array } | null;
   #incoming: Incoming | null = null;
@@ -386,9 +388,10 @@ export class SyncWorld {
     const speed = peer.behaviour === 'slow' ? SPEED / 100 : SPEED;
     const dripping = { drips: 'fetchChunk', 'drips headers': 'fetchHeader' } as Partial<Record<Behaviour, string>>;
     const drips = dripping[peer.behaviour] === ask.kind;
-    const delayMs = drips ? timeoutMs - 1 : LATENCY_MS + sizeOf(answer) / speed;
+    const { response, extraMs } = this.distort?.(ask, answer) ?? { response: answer, extraMs: 0 };
+    const delayMs = drips ? timeoutMs - 1 : LATENCY_MS + sizeOf(answer) / speed + extraMs;
     if (delayMs > timeoutMs) fail(timeoutMs, 'DEADLINE_EXCEEDED');
-    else this.after(delayMs + this.#linkDelayMs(answer), () => this.input(answer));
+    else this.after(delayMs + this.#linkDelayMs(answer), () => this.input(response));
   }
 
   #linkDelayMs(answer: Input): number {

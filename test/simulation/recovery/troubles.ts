@@ -1,0 +1,84 @@
+import { isLeader } from '../../../actors/pocket/consensus/core/state.ts';
+import type { SimulatedNode } from '../node/node.ts';
+import { MAX_TRANSFERS } from '../node/processor.ts';
+import { checkRecovery } from './checks.ts';
+import type { LifeWorld } from './life-world.ts';
+
+/** The wait for gossip, a failed round and a good one. */
+const DEAD_LEADER_MS = 6_000;
+
+/** Passing troubles of honest nodes. Each starts under load, and has ended when it returns. */
+export const TROUBLES: readonly ((world: LifeWorld) => void)[] = [
+  overloadMachines,
+  delayBlocks,
+  slowFlushes,
+  silenceNode,
+  serveWrongBlocks,
+  killIdleLeader,
+];
+
+function overloadMachines(world: LifeWorld) {
+  const { nodes, costs, random } = world;
+  const transferMs = costs.transferMs * random.pick([10, 50, 400]);
+  for (const { processor } of random.sample(nodes, random.pick([1, 3, 5]))) processor!.costs = { ...costs, transferMs };
+  world.advance(8);
+  for (const { processor } of nodes) processor!.costs = costs;
+}
+
+/** Smaller blocks would be no quicker, so blocks must stay large. */
+function delayBlocks(world: LifeWorld) {
+  const { nodes, costs, random } = world;
+  const blockMs = random.between(400, 2_000);
+  for (const { processor } of nodes) processor!.costs = { ...costs, blockMs };
+  world.advance(16);
+  const { transfers } = world.advance(8);
+  checkRecovery(transfers >= MAX_TRANSFERS / 2, `a fixed delay of ${blockMs} ms shrinks blocks to ${transfers}`);
+  for (const { processor } of nodes) processor!.costs = costs;
+}
+
+function slowFlushes(world: LifeWorld) {
+  const { nodes, random } = world;
+  for (const node of random.sample(nodes, random.pick([1, 3, 5]))) node.slownessMs = random.between(20, 1_500);
+  world.advance(6);
+  for (const node of nodes) node.slownessMs = 0;
+}
+
+function silenceNode(world: LifeWorld) {
+  world.isolate(world.random.pick(world.nodes));
+  world.advance(5);
+  world.network.heal();
+}
+
+/** A node falls behind, and the first blocks that each peer serves are damaged. */
+function serveWrongBlocks(world: LifeWorld) {
+  silenceNode(world);
+  for (const node of world.nodes) damageNextResponse(node);
+  world.advance(3);
+  for (const node of world.nodes) node.hooks = null;
+}
+
+function damageNextResponse(node: SimulatedNode) {
+  node.hooks = {
+    onSend: (outbound) => outbound,
+    onReceive: () => undefined,
+    onForward: (message) => message,
+    claims: (height) => height,
+    serves(blocks) {
+      node.hooks = null;
+      return blocks.map(({ block, commitQc }) => ({ block: block.slice(0, -1), commitQc }));
+    },
+  };
+}
+
+/** Transactions arrive early in an empty interval whose leader is down. */
+function killIdleLeader(world: LifeWorld) {
+  world.setLoad(false);
+  world.advance(3);
+  world.run(world.random.between(2_000, 10_000));
+  const leader = world.validators.find(({ state }) => isLeader(state!));
+  leader?.crash();
+  world.setLoad(true);
+  world.advance(1, DEAD_LEADER_MS);
+  leader?.start();
+  world.setLoad(true);
+}
