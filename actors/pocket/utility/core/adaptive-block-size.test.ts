@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import fc from 'fast-check';
+import { seededRandom } from '../../../../runtime/random.ts';
 import { AdaptiveBlockSize } from './adaptive-block-size.ts';
 
 test('the block size shrinks when blocks are slow, and grows again', () => {
@@ -52,4 +54,45 @@ test('after a start, blocks grow in steps, so that cold code does not miss its r
     return size;
   });
   assert.deepEqual(sizes, [1_000, 3_000, 9_000, 10_000]);
+});
+
+/** Processes full blocks of whole batches. @returns their sizes */
+function fill(room: AdaptiveBlockSize, blocks: number, timeOf: (size: number, at: number) => number, batch = 1) {
+  return Array.from({ length: blocks }, (_, at) => {
+    const size = batch * Math.floor(room.messages('transfers', 20_000) / batch);
+    room.note('transfers', size, timeOf(size, at));
+    return size;
+  });
+}
+
+/** 5,800 transfers fit in the aim. */
+const healthyMs = (size: number): number => 10 + size / 20;
+const meanOf = (sizes: number[]): number => sizes.reduce((sum, size) => sum + size) / sizes.length;
+
+test('a fixed delay is not taken for a cost per transfer, even if own blocks do not have it', () => {
+  for (const delayMs of [200, 280, 400, 2_000]) {
+    for (const validators of [4, 20, 1_000]) {
+      const room = new AdaptiveBlockSize();
+      fill(room, 40, healthyMs);
+      const mean = meanOf(fill(room, 200, (size, at) => healthyMs(size) + (at % validators === 0 ? 0 : delayMs)));
+      assert.ok(mean > 2_900 && mean < 7_000, `${mean} with ${delayMs} ms among ${validators}`);
+    }
+  }
+});
+
+test('the limit is normal within 50 blocks after any delay or overload, also with batches', () => {
+  const trouble = fc.tuple(fc.nat(60), fc.nat(3_000), fc.constantFrom(1, 2, 5, 30, 1_000));
+  fc.assert(
+    fc.property(fc.array(trouble, { maxLength: 3 }), fc.constantFrom(1, 64), (troubles, batch) => {
+      const room = new AdaptiveBlockSize();
+      for (const [blocks, delayMs, factor] of troubles) fill(room, blocks, (size) => delayMs + factor * healthyMs(size), batch);
+      for (const size of fill(room, 60, healthyMs, batch).slice(50)) assert.ok(Math.abs(size - 5_800) < 300, `${size}`);
+    }),
+  );
+});
+
+test('noise is not taken for a fixed delay', () => {
+  const random = seededRandom(1n);
+  const sizes = fill(new AdaptiveBlockSize(), 1_000, (size) => healthyMs(size) * (0.5 + random.fraction()));
+  assert.ok(meanOf(sizes) < 7_000, `${meanOf(sizes)}`);
 });

@@ -1,3 +1,5 @@
+import { FixedDelay } from './fixed-delay.ts';
+
 /** A round may pay for a block twice, on the leader and then on the replicas. Half of it is left for the network. */
 const ROUND_SHARE = 1 / 4;
 /** Below this time, most of a block's cost is fixed, so a smaller one would not be much quicker. */
@@ -14,12 +16,14 @@ export type Content = 'transfers' | 'mixed';
 
 /**
  * Limits a proposal to the messages that this machine has recently processed in a quarter of a round. Under load, blocks
- * get smaller instead of late, so rounds do not time out.
+ * get smaller instead of late, so rounds do not time out. A long fixed delay does not count, because smaller blocks
+ * would have it too.
  */
 export class AdaptiveBlockSize {
   /** Null until a proposal has had a round to fit in. */
   #timeoutMs: number | null = null;
   #processed = 0;
+  readonly #delay = new FixedDelay(MIN_MESSAGES);
   /** The time for one message in all blocks, and in those of transfers alone. 0 until such a block was late. */
   readonly #eachMs: Record<Content, number> = { mixed: 0, transfers: 0 };
 
@@ -31,10 +35,11 @@ export class AdaptiveBlockSize {
   /** Records the time that a block took to build or execute. */
   note(content: Content, messages: number, tookMs: number): void {
     this.#processed += messages;
-    if (messages < MIN_MESSAGES) return;
+    this.#delay.note({ size: messages, tookMs });
+    const workMs = this.#withoutDelayMs(tookMs);
     const costs = this.#eachMs;
-    costs.mixed = this.#nextCostMs(costs.mixed, messages, tookMs);
-    if (content === 'transfers') costs.transfers = this.#nextCostMs(costs.transfers, messages, tookMs);
+    costs.mixed = this.#nextCostMs(costs.mixed, messages, workMs);
+    if (content === 'transfers') costs.transfers = this.#nextCostMs(costs.transfers, messages, workMs);
   }
 
   /** @param most the configured maximum */
@@ -49,7 +54,20 @@ export class AdaptiveBlockSize {
     return Math.min(MAX_AIM_MS, Math.max(MIN_AIM_MS, ROUND_SHARE * (this.#timeoutMs ?? 0)));
   }
 
+  #withoutDelayMs(tookMs: number): number {
+    const delayMs = this.#delay.ms;
+    // A short delay fits in the aim, and costs at most half of the block.
+    if (delayMs <= this.#aimMs / 2) return tookMs;
+    // The delay is an estimate, so a full block that seems to have cost nothing only doubles the limit.
+    return Math.min(tookMs, Math.max(tookMs - delayMs, this.#aimMs / 4));
+  }
+
   #nextCostMs(knownMs: number, messages: number, tookMs: number): number {
+    if (messages < MIN_MESSAGES) {
+      // A low limit may be what keeps blocks too small to measure. Each one in time doubles it, up to that of a start.
+      const easedMs = Math.min(knownMs, this.#aimMs / MIN_MESSAGES) / 2;
+      return tookMs > this.#aimMs ? knownMs : Math.min(knownMs, Math.max(easedMs, this.#aimMs / FIRST_MESSAGES));
+    }
     const eachMs = tookMs / messages;
     // The geometric mean forgets a stall, or the cold code of a start, within a few blocks.
     if (eachMs <= knownMs) return Math.sqrt(knownMs * eachMs);
