@@ -242,6 +242,8 @@ export interface State {
   blockBudget: number | null;
   /** The size limit that the blocks of all leaders have shown. Null before the first large one. */
   sharedBudget: number | null;
+  /** When a block was last large enough to change those limits. */
+  largeBlockMs: number;
   mempool: number;
   manual: boolean;
   readonly forwarding: ForwardingState;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { FIRST_BUDGET_BYTES, MIN_BUDGET_BYTES } from './voting/link-budget.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { Block } from '../../chain/blocks/block.ts';
 import {
@@ -284,6 +285,17 @@ test('two slow heights extend the timeout of the next height, but one does not',
   const commitQc = certificate(STEP_COMMIT, second, 0, 3, 2n);
   node.input({ kind: 'message', message: message({ ...decide, justify: commitQc }) }, decidedMs);
   assert.ok(node.state.paceMs > 5_000, `${node.state.paceMs} ms`);
+});
+
+test('lowered limits on the size of a block expire after ten minutes without a large one', () => {
+  const node = new Harness(replica!);
+  Object.assign(node.state, { blockBudget: MIN_BUDGET_BYTES, sharedBudget: MIN_BUDGET_BYTES });
+  const budgetsAfter = (passedMs: number) => {
+    node.input({ kind: 'timer', timer: 'tick', token: node.state.timers.get('tick')!.token }, NOW_MS + passedMs);
+    return [node.state.blockBudget, node.state.sharedBudget];
+  };
+  assert.deepEqual(budgetsAfter(599_000), [MIN_BUDGET_BYTES, MIN_BUDGET_BYTES]);
+  assert.deepEqual(budgetsAfter(600_000), [null, FIRST_BUDGET_BYTES]);
 });
 
 test('a later height is ignored without proof; with proof, blocks are fetched from a peer that reports having them', () => {

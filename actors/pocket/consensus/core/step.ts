@@ -34,13 +34,14 @@ import {
   wallClockMs,
 } from './state.ts';
 import { onAnnouncement } from './sync/announcements.ts';
-import { onPeersConnected } from './sync/peers.ts';
+import { forgivePeers, onPeersConnected } from './sync/peers.ts';
 import { reportPruned } from './sync/pruned.ts';
 import { newSync } from './sync/state.ts';
 import { measureProgress, onSyncResponse, synchronize } from './sync/sync.ts';
 import { verifyCertificate } from './voting/certificates.ts';
 import { advanceLeader, onBlockBuilt } from './voting/leader.ts';
 import { buildLeaderTables } from './voting/leader-tables.ts';
+import { forgetBudgets } from './voting/link-budget.ts';
 import {
   enterView,
   joinHigherRound,
@@ -149,6 +150,7 @@ export function initialState(start: Start, nowMs: number): State {
     distant: new Set(),
     blockBudget: null,
     sharedBudget: null,
+    largeBlockMs: nowMs,
     mempool,
     manual,
     forwarding: newForwardingState(),
@@ -296,6 +298,8 @@ function tick(s: State) {
   s.reminded.clear();
   s.forwarding.passed.clear();
   if (s.search && s.search.asked >= blockSources(s).length) s.search = null;
+  forgivePeers(s);
+  forgetBudgets(s);
   measureProgress(s);
   reportPruned(s);
   resendWithBackoff(s);

@@ -1,7 +1,7 @@
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import type { Announcement } from '../../../chain/sync/announcement.ts';
 import type { State } from '../state.ts';
-import { isAvailable } from './peers.ts';
+import { isAvailable, isPenalized } from './peers.ts';
 import type { BlockSource, SyncPeer } from './state.ts';
 import { discardPeerBlocks, onPushedBlock } from './window.ts';
 
@@ -25,7 +25,7 @@ const MAX_EXPONENT = 10;
 /** Rule C2. Records an announcement, or takes a block that the source has pushed. */
 export function onAnnouncement(s: State, from: Uint8Array, { height, blockHash, pushBytes, block }: Announcement) {
   const peer = s.sync.peers.get(toHex(from));
-  if (!peer || s.isValidator || (peer.lies > 0 && !isAvailable(s, peer))) return;
+  if (!peer || s.isValidator || isPenalized(s, peer)) return;
   const { source } = s.sync;
   if (!block) {
     const earlier = peer.announced.filter((one) => one.height !== height).slice(1 - PUSH_RANGE);
@@ -42,7 +42,7 @@ export function updateSource(s: State) {
   const { sync } = s;
   if (sync.source && !canPush(s, sync.source.peer, PUSH_RANGE)) {
     // Otherwise a source that holds this node back until it is out of range would be picked again.
-    if (hasMissed(s, sync.source, s.height)) sync.source.peer.misses++;
+    if (hasMissed(s, sync.source, s.height)) countMiss(s, sync.source.peer);
     sync.source = null;
   }
   if (sync.source || s.isValidator) return;
@@ -73,7 +73,7 @@ export function rankAnnouncers(s: State) {
   if (!source) return;
   const isMissed = hasMissed(s, source, s.tip.height);
   if (isMissed) {
-    source.peer.misses++;
+    countMiss(s, source.peer);
     s.sync.source = null;
   }
   setSource(s, isMissed ? rivals : rivals.filter(isLeading));
@@ -85,6 +85,11 @@ function findTipAnnouncement(s: State, peer: SyncPeer): SyncPeer['announced'][nu
 
 function hasMissed(s: State, { pushed, sinceMs }: BlockSource, height: bigint): boolean {
   return pushed < height && s.nowMs - sinceMs >= SUBSCRIBE_MS;
+}
+
+function countMiss(s: State, peer: SyncPeer) {
+  peer.misses++;
+  peer.missedMs = s.nowMs;
 }
 
 function isLeading({ leads, misses }: SyncPeer): boolean {

@@ -44,6 +44,8 @@ const MAX_PENALTY_BACKOFF_MS = 600_000;
 /** Each offence multiplies the peer's cost in `choosePeer` by this factor. */
 const LIE_FACTOR = 4;
 const MAX_EXPONENT = 6;
+/** How long anything is held against a peer, counted from the end of the backoff that it caused. */
+const MEMORY_MS = 120_000;
 
 /** Updates the peer table to hold the current validators and the connected peers. */
 export function refreshPeers(s: State) {
@@ -72,18 +74,21 @@ function newPeer(address: Uint8Array, hex: string): SyncPeer {
     askedMs: Number.NEGATIVE_INFINITY,
     inFlight: 0,
     rate: null,
+    measuredMs: 0,
     failures: 0,
     lies: 0,
+    penaltyEndMs: 0,
     letDowns: 0,
     restUntilMs: 0,
     delivered: false,
     announced: [],
     leads: 0,
     misses: 0,
+    missedMs: 0,
   };
 }
 
-/** A newly connected peer is polled at once and its backoff is cleared, unless it has served false data. */
+/** A newly connected peer is polled at once and its backoff is cleared, unless that is a penalty. */
 export function onPeersConnected(s: State, addresses: readonly Uint8Array[]) {
   const { sync } = s;
   const before = new Set(sync.connected.map(toHex));
@@ -95,8 +100,8 @@ export function onPeersConnected(s: State, addresses: readonly Uint8Array[]) {
   for (const peer of sync.peers.values()) if (!connected.has(peer.hex)) peer.announced = [];
   for (const address of addresses) {
     const peer = sync.peers.get(toHex(address));
-    if (!peer || before.has(peer.hex) || peer.lies > 0) continue;
-    peer.restUntilMs = 0;
+    if (!peer || before.has(peer.hex) || isPenalized(s, peer)) continue;
+    peer.restUntilMs = Math.min(peer.restUntilMs, s.nowMs);
     pollSoon(s, peer);
   }
 }
@@ -129,7 +134,7 @@ export function pollPeers(s: State) {
   due.sort((a, b) => a.askedMs - b.askedMs || (a.hex < b.hex ? -1 : 1));
   for (const peer of limitPolls(s, due).slice(0, free)) {
     peer.askedMs = s.nowMs;
-    send(s, peer, { kind: 'fetchMetadata', from: peer.address, timeoutMs: FIRST_TIMEOUT_MS });
+    send(s, peer, { kind: 'fetchMetadata', from: peer.address, timeoutMs: extendTimeout(peer, FIRST_TIMEOUT_MS) });
   }
 }
 
@@ -245,9 +250,13 @@ export function send(s: State, peer: SyncPeer, request: SyncPeerRequest) {
 
 /** The timeout in milliseconds for a response of this size, based on the peer's measured rate. */
 export function timeoutFor(peer: SyncPeer, bytes: number): number {
-  if (peer.rate === null) return FIRST_TIMEOUT_MS;
-  const expectedMs = MIN_TIMEOUT_MS + (TIMEOUT_FACTOR * bytes) / peer.rate;
-  return Math.round(Math.min(MAX_TIMEOUT_MS, expectedMs));
+  if (peer.rate === null) return extendTimeout(peer, FIRST_TIMEOUT_MS);
+  return extendTimeout(peer, Math.round(MIN_TIMEOUT_MS + (TIMEOUT_FACTOR * bytes) / peer.rate));
+}
+
+/** Each failure doubles the timeout. Otherwise a peer that is only slow would miss every one. */
+function extendTimeout({ failures }: SyncPeer, timeoutMs: number): number {
+  return exponentialDelayMs(failures, timeoutMs, MAX_TIMEOUT_MS);
 }
 
 /** Removes and returns a pending request, or undefined if it is no longer tracked. */
@@ -264,6 +273,7 @@ export function completeRequest(s: State, id: number): PendingRequest | undefine
 export function measureRate(s: State, { peer, sentMs }: PendingRequest, bytes: number) {
   const rate = bytes / Math.max(1, s.nowMs - sentMs);
   peer.rate = smoothed(peer.rate, rate);
+  peer.measuredMs = s.nowMs;
 }
 
 /** Rule C7. Backs off from a peer that sent no response or a useless one. */
@@ -284,7 +294,26 @@ export function penalizePeer(s: State, peer: SyncPeer, reason: string) {
   peer.snapshots = [];
   peer.announced = [];
   peer.restUntilMs = s.nowMs + backoffMs;
+  peer.penaltyEndMs = peer.restUntilMs;
   report(s, { kind: 'fetched', address: peer.hex, blocks: 0, outcome: 'lie' });
   report(s, { kind: 'badPeer', address: peer.hex, reason, rest_ms: backoffMs });
   emit(s, { kind: 'accuse', address: peer.address, reason });
+}
+
+export function isPenalized(s: State, peer: SyncPeer): boolean {
+  return peer.penaltyEndMs > s.nowMs;
+}
+
+/** Rule C10. Runs at every tick. */
+export function forgivePeers({ sync, catchup, nowMs }: State) {
+  const oldMs = nowMs - MEMORY_MS;
+  for (const peer of sync.peers.values()) {
+    if (peer.restUntilMs <= oldMs) peer.failures = 0;
+    if (peer.missedMs <= oldMs) peer.misses = 0;
+    // A peer with a low rate gets no request that could correct it.
+    if (peer.measuredMs <= oldMs) peer.rate = null;
+    // These two last while the node needs them. Otherwise liars could take turns with long, false snapshots.
+    if (peer.penaltyEndMs <= oldMs && !catchup) peer.lies = 0;
+    if (sync.noSnapshotUntilMs <= oldMs && !sync.snapshot) peer.letDowns = 0;
+  }
 }

@@ -12,7 +12,7 @@ import { ask, cancelRequests, canRequest, hasPendingRequest, report, type State 
 import { enterHeight } from '../voting/pacemaker.ts';
 import { anchorAtTip, nextQuery, verifyHeaders } from './anchor.ts';
 import { startCatchup } from './catchup.ts';
-import { backOffPeer, choosePeer, isAvailable, measureRate, penalizePeer, send, timeoutFor } from './peers.ts';
+import { backOffPeer, choosePeer, isAvailable, isPenalized, measureRate, penalizePeer, send, timeoutFor } from './peers.ts';
 import {
   bestOffer,
   chooseSnapshot,
@@ -136,7 +136,8 @@ function askManifests(s: State, snapshot: SnapshotSync, offers: ReadonlyMap<stri
   }
   const isLeft = [...s.sync.peers.values()].some((one) => isAvailable(s, one) && isDue(one));
   if (isLeft || isPending(s, 'fetchManifest')) return;
-  const [best] = [...offers.values()].sort((a, b) => b.peers.length - a.peers.length);
+  const liesOf = ({ peers }: Offer) => Math.min(...peers.map(({ lies }) => lies));
+  const [best] = [...offers.values()].sort((a, b) => liesOf(a) - liesOf(b) || b.peers.length - a.peers.length);
   if (!best) return abandon(s, snapshot);
   enter(s, snapshot, { kind: 'opening', chosen: best });
 }
@@ -182,7 +183,7 @@ export function onRestoreBegun(s: State, missing: readonly number[]) {
 function askChunks(s: State, snapshot: SnapshotSync, chosen: Offer) {
   const { missing } = snapshot;
   while (missing.length > 0 && snapshot.storing < STORING && !s.paused.has('restoreChunk')) {
-    const peer = choosePeer(s, (one) => chosen.peers.includes(one) && one.lies === 0);
+    const peer = choosePeer(s, (one) => chosen.peers.includes(one));
     if (!peer) break;
     const index = missing.shift()!;
     const { height } = snapshot;
@@ -192,7 +193,12 @@ function askChunks(s: State, snapshot: SnapshotSync, chosen: Offer) {
   }
   if (isPending(s, 'fetchChunk') || snapshot.storing > 0) return;
   if (missing.length === 0) enter(s, snapshot, { kind: 'closing', chosen });
-  else if (!chosen.peers.some(({ lies, failures }) => lies === 0 && failures < GIVE_UP_FAILURES)) abandon(s, snapshot);
+  else if (!chosen.peers.some((peer) => isWorthWaitingFor(s, peer))) abandon(s, snapshot);
+}
+
+/** A peer that has reconnected has a new entry. The next attempt uses it, and keeps the chunks that are stored. */
+function isWorthWaitingFor(s: State, peer: SyncPeer): boolean {
+  return s.sync.peers.get(peer.hex) === peer && !isPenalized(s, peer) && peer.failures < GIVE_UP_FAILURES;
 }
 
 /** Rule C8. Stores a chunk that matches the manifest. Any other is requested again. */

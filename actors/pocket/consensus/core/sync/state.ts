@@ -27,9 +27,13 @@ export interface SyncPeer {
   inFlight: number;
   /** Smoothed throughput in bytes per millisecond, or null before the first measurement. */
   rate: number | null;
+  /** When the rate was last measured. */
+  measuredMs: number;
   /** Consecutive failures. */
   failures: number;
+  /** How often it has served false data. The last penalty for that ends at `penaltyEndMs`. */
   lies: number;
+  penaltyEndMs: number;
   /** The number of snapshots that it offered and that were abandoned. */
   letDowns: number;
   /** The end of its backoff. It gets no requests before then. */
@@ -42,6 +46,7 @@ export interface SyncPeer {
   leads: number;
   /** How often it was dropped as the source without having pushed the block that was due. */
   misses: number;
+  missedMs: number;
 }
 
 /** The peer that pushes its new blocks to this full node. */

@@ -15,6 +15,8 @@ export const MIN_BUDGET_BYTES = MAX_IBC_TRANSACTION_BYTES + 4_096;
 export const FIRST_BUDGET_BYTES = 4 * MIN_BUDGET_BYTES;
 /** TCP sends ten segments in its first round trip, and twice as many in each further one. */
 const FIRST_WINDOW_BYTES = 14_600;
+/** Learning a slow link again can cost a round, so a limit outlasts the pauses between bursts. */
+const MEMORY_MS = 600_000;
 
 /** What one block has shown. */
 export interface BlockDelivery {
@@ -47,8 +49,16 @@ export function updateBudgets(s: State) {
   const delivery = measureBlock(s);
   if (!delivery || delivery.bytes < MIN_BUDGET_BYTES / 2) return;
   const { timeoutMs } = s.settings;
+  s.largeBlockMs = s.nowMs;
   if (s.view.lead.kind === 'ready') s.blockBudget = nextBudget(s.blockBudget ?? learnedBudget(s), delivery, timeoutMs);
   s.sharedBudget = nextSharedBudget(s.sharedBudget ?? FIRST_BUDGET_BYTES, delivery, timeoutMs);
+}
+
+/** Rule V11. Runs at every tick. Only large blocks raise a lowered limit, so without them it expires. */
+export function forgetBudgets(s: State) {
+  if (s.nowMs - s.largeBlockMs < MEMORY_MS) return;
+  s.blockBudget = null;
+  s.sharedBudget &&= Math.max(s.sharedBudget, FIRST_BUDGET_BYTES);
 }
 
 function measureBlock(s: State): BlockDelivery | null {
