@@ -10,8 +10,8 @@ import { retryUntil } from '../command.ts';
 import { STALL_MS, waitForHeight } from './heights.ts';
 
 /**
- * The genesis entries of a chain that stands still until it gets a transaction. A round's timeout begins only after the
- * empty interval, so a network in which a validator is ever down or cut off needs `WITH_OUTAGES`.
+ * The genesis entries of a chain that stands still until it gets a transaction. Its validators notice a stall only
+ * while transactions wait, so a network in which a validator is ever down or cut off needs `WITH_OUTAGES`.
  */
 export const ON_DEMAND = { block_interval_ms: 50, empty_block_interval_ms: 3_600_000 };
 /** This chain also advances by itself, slowly. */

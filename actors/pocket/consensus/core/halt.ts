@@ -2,6 +2,7 @@ import { powerOf } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { State } from './state.ts';
 import { roundTimeMs } from './voting/pacemaker.ts';
+import { isBeforeGenesis } from './voting/schedule.ts';
 
 /** The most validators that a cause names. */
 const MAX_NAMED = 5;
@@ -12,6 +13,7 @@ const MAX_NAMED = 5;
  */
 export function describeHalt(s: State): string {
   if (s.decided || s.catchup) return '';
+  if (isBeforeGenesis(s)) return `BEFORE_GENESIS: the chain starts in ${Math.ceil((Number(s.tip.timestamp_ms) - s.nowMs) / 1_000)} s`;
   if (!s.isValidator) {
     const isAtTip =
       s.sync.heard &&

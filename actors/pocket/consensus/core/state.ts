@@ -128,6 +128,8 @@ export interface View {
   /** Sortition results by sender. Null means that the sender was not selected as a candidate. */
   readonly drawn: Map<string, Candidate | null>;
   readonly enteredMs: number;
+  /** Since when a block is needed, because transactions wait or one was proposed. Otherwise null. */
+  neededMs: number | null;
   phase: ViewPhase;
   /** True in round 0 if this validator saw the proposal that decided the parent, and so is not behind the network. */
   isInStep: boolean;

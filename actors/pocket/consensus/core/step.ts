@@ -43,6 +43,7 @@ import { advanceLeader, onBlockBuilt } from './voting/leader.ts';
 import { buildLeaderTables } from './voting/leader-tables.ts';
 import { forgetBudgets } from './voting/link-budget.ts';
 import {
+  adjustViewTimer,
   enterView,
   joinHigherRound,
   maybeStartViewTimer,
@@ -52,6 +53,7 @@ import {
   trigger,
 } from './voting/pacemaker.ts';
 import { onExecutionFailed } from './voting/replica.ts';
+import { isBeforeGenesis } from './voting/schedule.ts';
 
 /** A view sees the parent's QC and three of its own, each in a few variants. */
 const MAX_VERIFIED = 64;
@@ -313,7 +315,8 @@ function settle(s: State): Effect[] {
     if (isFollowing(s)) joinHigherRound(s);
   } while (dispatchBuffered(s));
   if (s.sync.snapshot?.stage.kind !== 'closing') commitDecided(s);
-  if (isViewOpen(s)) {
+  if (isViewOpen(s) && !isBeforeGenesis(s)) {
+    adjustViewTimer(s);
     maybeStartViewTimer(s);
     advanceLeader(s);
   }

@@ -38,6 +38,11 @@ export const HALT_CAUSES = {
     todo: 'run `potoroo status` on a validator; if the chain is running, add a peer that follows it',
     section: 'no-new-blocks',
   },
+  'halt: BEFORE_GENESIS': {
+    meaning: 'The genesis time has not come yet',
+    todo: 'wait; if it should have come, check genesis_time and the clock of this machine',
+    section: 'no-new-blocks',
+  },
 } as const;
 
 export type HaltCause = keyof typeof HALT_CAUSES;

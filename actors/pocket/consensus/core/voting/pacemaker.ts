@@ -21,7 +21,7 @@ import { pruneCommitVotes, redirectCommitVote } from './late-votes.ts';
 import { buildLeaderTables } from './leader-tables.ts';
 import { updateBudgets } from './link-budget.ts';
 import { isLeaderOnlyView } from './new-round.ts';
-import { expectedLeader, firstLeader, proposalTimeMs, type ScheduleState } from './schedule.ts';
+import { expectedLeader, firstLeader, latestProposalMs, type ScheduleState } from './schedule.ts';
 
 /** Each round is 50% longer than the one before. */
 const TIMEOUT_GROWTH = 1.5;
@@ -39,6 +39,7 @@ export function newView(context: ScheduleState & Pick<State, 'height' | 'nowMs'>
     proof: null,
     drawn: new Map(),
     enteredMs: nowMs,
+    neededMs: null,
     phase: 'idle',
     isInStep: false,
     step: STEP_NEWROUND,
@@ -174,6 +175,16 @@ export function maybeStartViewTimer(s: State) {
   setTimer(s, 'view', viewTimeoutMs(s) - waitedForSilentLeaderMs(s));
 }
 
+/** Rule P11. Moves the end of the view when a block becomes needed, or is needed no longer. */
+export function adjustViewTimer(s: State) {
+  const { view } = s;
+  const isNeeded = s.mempool > 0 || view.proposals.size > 0;
+  if (isNeeded === (view.neededMs !== null)) return;
+  const beforeMs = latestProposalMs(s);
+  view.neededMs = isNeeded ? s.nowMs : null;
+  if (view.phase === 'timed' && latestProposalMs(s) !== beforeMs) setTimer(s, 'view', viewTimeoutMs(s));
+}
+
 function hasQuorumEntered(s: State): boolean {
   const here: Validator[] = [];
   for (const [sender, round] of s.rounds) {
@@ -189,13 +200,13 @@ function hasQuorumEntered(s: State): boolean {
  */
 function waitedForSilentLeaderMs(s: State): number {
   if (!isLeaderOnlyView(s) || s.rounds.has(toHex(s.view.leader.address))) return 0;
-  const overdueMs = s.nowMs - proposalTimeMs(s, s.settings.emptyBlockIntervalMs);
+  const overdueMs = s.nowMs - latestProposalMs(s);
   return Math.round(Math.min(Math.max(0, overdueMs), 2 * s.settings.resendMs, roundTimeMs(s) / 2));
 }
 
 /** The remaining wait for the block interval, plus the duration of the round. */
 function viewTimeoutMs(s: State): number {
-  return Math.max(0, proposalTimeMs(s, s.settings.emptyBlockIntervalMs) - s.nowMs) + roundTimeMs(s);
+  return Math.max(0, latestProposalMs(s) - s.nowMs) + roundTimeMs(s);
 }
 
 export function roundTimeMs(s: State, round = s.view.round): number {

@@ -12,6 +12,9 @@ import type { LeaderTable } from './leader-tables.ts';
 
 /** The leader schedule and the proposal times, under the tip's protocol version. */
 
+/** The time that a transaction gets to reach the leader. */
+const GOSSIP_MS = 1_000;
+
 export type ScheduleState = Pick<State, 'settings' | 'validators' | 'tip' | 'leaders'>;
 
 /** Rules L1 and L8. The leader of a view before any sortition candidate is known. */
@@ -79,4 +82,16 @@ export function proposalTimeMs(s: State, intervalMs: number): number {
 export function proposalDueMs(s: State): number {
   const { blockIntervalMs, emptyBlockIntervalMs } = s.settings;
   return proposalTimeMs(s, s.mempool > 0 ? blockIntervalMs : emptyBlockIntervalMs);
+}
+
+/** Rule P11. When a running leader has proposed at the latest. Its mempool may differ from this node's. */
+export function latestProposalMs(s: State): number {
+  const { blockIntervalMs, emptyBlockIntervalMs } = s.settings;
+  const neededMs = Math.max(s.view.neededMs ?? Number.POSITIVE_INFINITY, proposalTimeMs(s, blockIntervalMs));
+  return Math.min(neededMs + GOSSIP_MS, proposalTimeMs(s, emptyBlockIntervalMs));
+}
+
+/** Rule P12. True until the clock first reaches the genesis time, unless a leader's clock already has. */
+export function isBeforeGenesis({ tip, view, nowMs }: State): boolean {
+  return tip.height === 0n && nowMs < tip.timestamp_ms && view.proposals.size === 0;
 }
