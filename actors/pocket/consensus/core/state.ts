@@ -209,6 +209,9 @@ export interface State {
   search: Search | null;
   catchup: Catchup | null;
   readonly sync: Sync;
+  /** The greatest age of a new tip since the chain last gained on the clock, and how long that gain counts. */
+  peakTipAgeMs: number;
+  trailsUntilMs: number;
   /** The index of the validator to ask for a block next. */
   source: number;
   /** The highest round that each validator has reached at this height. */

@@ -134,6 +134,8 @@ export function initialState(start: Start, nowMs: number): State {
     search: null,
     catchup: null,
     sync: newSync(height, nowMs, settings.history),
+    peakTipAgeMs: nowMs - Number(tip.timestamp_ms),
+    trailsUntilMs: 0,
     source: 0,
     rounds: new Map(),
     verificationsBySender: new Map(),

@@ -267,6 +267,26 @@ describe('a full node', () => {
     assert.deepEqual(one.phases(), ['sync_mode', 'synced'], 'it is not behind for a block of the last second');
   });
 
+  it('is not synced while its only peer is syncing, but is with a clock that is ahead or on a halted chain', () => {
+    for (const blocksPerSecond of [1, 0]) {
+      const chain = new Chain(0);
+      const one = world({ chain, peers: peersOf('honest') });
+      const follow = (seconds: number, blocks: number) => {
+        for (let second = 0; second < seconds; second++) {
+          for (let block = 0; block < blocks; block++) chain.grow();
+          one.run(1_000);
+        }
+      };
+      one.aheadMs = 500_000;
+      follow(5, 0);
+      assert.deepEqual(one.phases(), []);
+      follow(30, 2);
+      assert.deepEqual(one.phases(), ['sync_mode']);
+      follow(30, blocksPerSecond);
+      assert.deepEqual(one.phases(), ['sync_mode', 'synced']);
+    }
+  });
+
   it('reports itself unsynced while no peer responds', () => {
     const one = world({ chain: new Chain(10), peers: peersOf('away', 'away') });
     one.run(30_000);

@@ -20,6 +20,7 @@ import {
   syncSnapshot,
 } from './snapshot.ts';
 import { type PendingRequest, type SnapshotSync, smoothed } from './state.ts';
+import { isTrailing, lacksFirstBlock, trackTipAge } from './tip-age.ts';
 import { certifyWindow, fetchBlocks, onBlocks } from './window.ts';
 
 /** How often progress is logged. */
@@ -59,6 +60,7 @@ function heightEntered(s: State) {
   if (s.height > sync.height) sync.progress.blocks += Number(s.height - sync.height);
   sync.height = s.height;
   sync.enteredMs = s.nowMs;
+  trackTipAge(s);
   // The validator set may have changed.
   certifyWindow(s);
   rankAnnouncers(s);
@@ -133,7 +135,7 @@ export function getSyncStatus(s: State): SyncStatus {
     state: phase,
     target,
     rate_blocks_per_s: rate,
-    eta_s: phase === 'unsynced' ? null : etaOf(missing, rate),
+    eta_s: phase === 'unsynced' || (missing === 0 && isTrailing(s)) ? null : etaOf(missing, rate),
     peers: [...peers.values()].filter(({ known, restUntilMs }) => known && restUntilMs <= s.nowMs).length,
     snapshot: snapshot?.height ?? null,
   };
@@ -156,7 +158,7 @@ function targetOf(s: State): bigint {
 /** True while this node is not keeping up with the current height of the network. */
 export function isSyncing(s: State): boolean {
   if (!s.isValidator) return s.sync.phase !== 'synced';
-  return s.catchup !== null || (s.sync.snapshot !== null && !isClaimed(s.sync.snapshot));
+  return s.catchup !== null || isTrailing(s) || (s.sync.snapshot !== null && !isClaimed(s.sync.snapshot));
 }
 
 /** True while the header of the snapshot is not yet verified. */
@@ -171,7 +173,9 @@ function phaseOf(s: State): SyncPhase {
   if (!s.isValidator && sync.phase === 'unsynced' && prunedUpTo(s) !== null) return 'unsynced';
   if (s.catchup && isFarBehind(s, s.catchup.target)) return isMoving(s) ? 'sync_mode' : 'unsynced';
   if (!s.catchup && sync.phase === 'unsynced' && sync.peers.size > 0 && !isSettled(s)) return 'unsynced';
-  return s.isValidator ? 'pacemaker' : 'synced';
+  if (isTrailing(s)) return 'sync_mode';
+  if (s.isValidator) return 'pacemaker';
+  return sync.phase === 'unsynced' && lacksFirstBlock(s) ? 'unsynced' : 'synced';
 }
 
 /** True if a peer has reported its height and no block request is pending. */
