@@ -244,7 +244,8 @@ describe('peer scores', () => {
 
   it('decay over time, never ban for non-malicious faults, and stay bounded', () => {
     const scores = new PeerScores(2);
-    for (let minute = 0; minute < 100; minute++) assert.ok(!scores.penalize('slow', 'frame_timeout', minute * 60_000));
+    for (let minute = 0; minute < 100; minute++) assert.ok(!scores.penalize('slow', 'sync_answer', minute * 60_000));
+    for (let n = 0; n < 100; n++) assert.ok(!scores.penalize('congested', 'frame_timeout', n * 20_000));
     for (let n = 0; n < 1_000; n++) assert.ok(!scores.penalize('other', 'wrong_network', 0));
     scores.penalize('a', 'frame_malformed', 0);
     scores.penalize('b', 'frame_malformed', 0);

@@ -29,8 +29,8 @@ const OFFENCES = {
   certificate_expired: 10,
   frame_malformed: TWICE,
   frame_too_large: TWICE,
-  /** A frame was not completed in time. */
-  frame_timeout: 25,
+  /** A frame was not completed in time. Its stream is reset, but the cause may be a congested link. */
+  frame_timeout: 0,
   /** Consensus messages from a peer without a certificate. */
   message_unproven: TWICE,
   /** Consensus messages from a non-validator. It may be a validator at a height that this node has not reached. */

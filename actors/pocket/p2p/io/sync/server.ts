@@ -56,8 +56,8 @@ export class SyncServer {
   readonly #rates = new RateLimiter(RATE, MAX_TRACKED_PEERS);
   readonly #reader: ResponseReader;
   readonly #slots = new SyncSlots();
-  /** Open streams by peer id. */
-  readonly #streams = new Map<string, number>();
+  /** The streams that are open or still have a database read, by peer id. */
+  readonly #streams = new Map<string, readonly Stream[]>();
 
   constructor(options: SyncServerOptions) {
     this.#options = options;
@@ -68,13 +68,14 @@ export class SyncServer {
   serve(stream: Stream, peerId: string, isValidator: boolean): void {
     if (stream.status !== 'open') return;
     const { clock, offence } = this.#options;
-    const open = this.#streams.get(peerId) ?? 0;
-    if (open >= MAX_PER_PEER) {
-      offence(peerId, 'too_many_streams');
+    const open = this.#streams.get(peerId) ?? [];
+    if (open.length >= MAX_PER_PEER) {
+      // A request that the peer has given up is still here only because this node is slow.
+      if (open.every(({ status }) => status === 'open')) offence(peerId, 'too_many_streams');
       stream.abort(new Error('too many requests from this peer'));
       return;
     }
-    this.#streams.set(peerId, open + 1);
+    this.#streams.set(peerId, [...open, stream]);
     const exchange: Exchange = { stream, peerId, isValidator };
     let answering: Promise<void> | undefined;
     let isAnswered = false;
@@ -184,10 +185,10 @@ export class SyncServer {
     return isGranted;
   }
 
-  #end({ peerId, slot }: Exchange): void {
+  #end({ stream, peerId, slot }: Exchange): void {
     if (slot) this.#slots.release(slot);
-    const left = (this.#streams.get(peerId) ?? 1) - 1;
-    if (left === 0) this.#streams.delete(peerId);
+    const left = (this.#streams.get(peerId) ?? []).filter((other) => other !== stream);
+    if (left.length === 0) this.#streams.delete(peerId);
     else this.#streams.set(peerId, left);
   }
 }

@@ -138,6 +138,7 @@ describe('sync', () => {
     while (store.asked.length < before + 4) await assert.rejects(ask(blocks(1), 100));
     await assert.rejects(ask(blocks(1)), { code: 'PEER_UNREACHABLE' });
     assert.equal(store.asked.length, before + 4);
+    assert.equal(await server.violations('too_many_streams'), 0, 'the delay is that of the server');
     slow.resolve({ blocks: [] });
     assert.deepEqual(decodeSyncResponse(await ask(blocks(1))), { kind: 'blocks', blocks: [] });
   });
