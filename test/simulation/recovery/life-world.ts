@@ -21,7 +21,12 @@ export class LifeWorld extends World {
   readonly #batchSize = this.random.pick([1, 64]);
 
   constructor(seed: number, version: number) {
-    super(modelKeys(4, { waiting: 1, powerOf: () => 1n }), seed, { emptyBlockIntervalMs: EMPTY_INTERVAL_MS }, { version });
+    super(
+      modelKeys(4, { waiting: 1, powerOf: () => 1n }),
+      seed,
+      { emptyBlockIntervalMs: EMPTY_INTERVAL_MS },
+      { version },
+    );
     for (const { address } of this.keys.all) this.add({ address }).processor = new Processor(this.costs, 0);
   }
 

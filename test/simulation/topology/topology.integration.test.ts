@@ -13,6 +13,7 @@ import { dial } from './dialling.ts';
 import { runIncident } from './incidents.ts';
 import type { Layout, Site } from './layout.ts';
 import { warmUp } from './run-topology.ts';
+import { checkStatus, STALL_MS } from './status.ts';
 import { TopologyWorld } from './topology-world.ts';
 import { Transfer } from './transfer.ts';
 
@@ -139,6 +140,10 @@ test('the simulator produces every cause of a halt, and status names it', () => 
     const incident = { kind, victim: world.hosts[1]!, absent: [world.hosts[2]!], durationMs: 100_000 };
     return runIncident(world, { ...incident, isRemote: true, clockErrorMs: -30_000 });
   });
+  const early = connect(layoutOf(times(4, 1)));
+  for (const node of early.nodes) node.clockErrorMs = -2 * STALL_MS;
+  early.start().run(STALL_MS);
+  named.push(...checkStatus(early, () => ['halt: BEFORE_GENESIS']));
   assert.deepEqual(new Set(named), new Set(Object.keys(HALT_CAUSES)));
 });
 

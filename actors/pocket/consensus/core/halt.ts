@@ -13,7 +13,8 @@ const MAX_NAMED = 5;
  */
 export function describeHalt(s: State): string {
   if (s.decided || s.catchup) return '';
-  if (isBeforeGenesis(s)) return `BEFORE_GENESIS: the chain starts in ${Math.ceil((Number(s.tip.timestamp_ms) - s.nowMs) / 1_000)} s`;
+  if (isBeforeGenesis(s))
+    return `BEFORE_GENESIS: the chain starts in ${Math.ceil((Number(s.tip.timestamp_ms) - s.nowMs) / 1_000)} s`;
   if (!s.isValidator) {
     const isAtTip =
       s.sync.heard &&

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FIRST_BUDGET_BYTES, MIN_BUDGET_BYTES } from './voting/link-budget.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
 import type { Block } from '../../chain/blocks/block.ts';
 import {
@@ -41,6 +40,7 @@ import {
 } from '../testing/four-validators.ts';
 import { NETWORK_ID } from '../testing/settings.ts';
 import type { ReceivedMessage } from './messages/forwarding-state.ts';
+import { FIRST_BUDGET_BYTES, MIN_BUDGET_BYTES } from './voting/link-budget.ts';
 
 test('a replica votes once per step, and commits on DECIDE', () => {
   const node = new Harness(replica!);

@@ -85,7 +85,8 @@ test('the limit is normal within 50 blocks after any delay or overload, also wit
   fc.assert(
     fc.property(fc.array(trouble, { maxLength: 3 }), fc.constantFrom(1, 64), (troubles, batch) => {
       const room = new AdaptiveBlockSize();
-      for (const [blocks, delayMs, factor] of troubles) fill(room, blocks, (size) => delayMs + factor * healthyMs(size), batch);
+      for (const [blocks, delayMs, factor] of troubles)
+        fill(room, blocks, (size) => delayMs + factor * healthyMs(size), batch);
       for (const size of fill(room, 60, healthyMs, batch).slice(50)) assert.ok(Math.abs(size - 5_800) < 300, `${size}`);
     }),
   );

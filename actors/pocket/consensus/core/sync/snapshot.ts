@@ -12,7 +12,16 @@ import { ask, cancelRequests, canRequest, hasPendingRequest, report, type State 
 import { enterHeight } from '../voting/pacemaker.ts';
 import { anchorAtTip, nextQuery, verifyHeaders } from './anchor.ts';
 import { startCatchup } from './catchup.ts';
-import { backOffPeer, choosePeer, isAvailable, isPenalized, measureRate, penalizePeer, send, timeoutFor } from './peers.ts';
+import {
+  backOffPeer,
+  choosePeer,
+  isAvailable,
+  isPenalized,
+  measureRate,
+  penalizePeer,
+  send,
+  timeoutFor,
+} from './peers.ts';
 import {
   bestOffer,
   chooseSnapshot,
