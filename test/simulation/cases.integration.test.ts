@@ -13,6 +13,7 @@ import { drawLeader, epochSchedule } from '../../actors/pocket/chain/consensus/e
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { Effect } from '../../actors/pocket/consensus/core/effect.ts';
 import { isLeader } from '../../actors/pocket/consensus/core/state.ts';
+import { FIRST_BUDGET_BYTES, MIN_BUDGET_BYTES } from '../../actors/pocket/consensus/core/voting/link-budget.ts';
 import { eventsOf } from '../../actors/pocket/consensus/testing/events.ts';
 import { modelKeys } from './node/keys.ts';
 import { leaves } from './node/ledger.ts';
@@ -242,6 +243,21 @@ test('a clock that exceeds the allowed drift only gets its proposals rejected', 
   reach(world, 8);
   assert.notEqual(eventsOf(world.nodes[1]!, 'rejected').length, 0);
   assert.ok(eventsOf(world.nodes[1]!, 'rejected').every(({ reason }) => reason === 'time_ahead'));
+});
+
+test('a validator that is too busy for a tick forgets old lies and lowered size limits', () => {
+  const world = new World(modelKeys(4), 1, { resendMs: 60_000 }).addValidators().start();
+  reach(world, 1);
+  const state = Object.assign(world.nodes[0]!.state!, {
+    blockBudget: MIN_BUDGET_BYTES,
+    sharedBudget: MIN_BUDGET_BYTES,
+  });
+  const peer = Object.assign([...state.sync.peers.values()][0]!, { lies: 1, penaltyEndMs: state.nowMs });
+  reach(world, 3);
+  assert.deepEqual([peer.lies, state.blockBudget, state.sharedBudget], [1, MIN_BUDGET_BYTES, MIN_BUDGET_BYTES]);
+  for (const node of world.nodes) node.clockErrorMs = 600_000;
+  reach(world, 5);
+  assert.deepEqual([peer.lies, state.blockBudget, state.sharedBudget], [0, null, FIRST_BUDGET_BYTES]);
 });
 
 test('manual mode: each trigger commits one block', () => {

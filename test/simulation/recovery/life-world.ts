@@ -28,6 +28,8 @@ export class LifeWorld extends World {
       { version },
     );
     for (const { address } of this.keys.all) this.add({ address }).processor = new Processor(this.costs, 0);
+    // As in p2p, a full node gets no consensus messages.
+    this.network.filter = (_from, { index }) => this.nodes[index]!.state?.isValidator === true;
   }
 
   get validators(): SimulatedNode[] {

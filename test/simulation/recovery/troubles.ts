@@ -6,6 +6,8 @@ import type { LifeWorld } from './life-world.ts';
 
 /** The wait for gossip, a failed round and a good one. */
 const DEAD_LEADER_MS = 6_000;
+/** The slowest machine needs 100 s for a full block. */
+const BACKLOG_MS = 1_200_000;
 
 /** Passing troubles of honest nodes. Each starts under load, and has ended when it returns. */
 export const TROUBLES: readonly ((world: LifeWorld) => void)[] = [
@@ -23,6 +25,11 @@ function overloadMachines(world: LifeWorld) {
   for (const { processor } of random.sample(nodes, random.pick([1, 3, 5]))) processor!.costs = { ...costs, transferMs };
   world.advance(8);
   for (const { processor } of nodes) processor!.costs = costs;
+  // Queued blocks keep their cost, so the trouble lasts until they are done.
+  const { height } = world.checker;
+  world.setLoad(false);
+  world.run(BACKLOG_MS, () => nodes.every((node) => node.height >= height));
+  world.setLoad(true);
 }
 
 /** Smaller blocks would be no quicker, so blocks must stay large. */

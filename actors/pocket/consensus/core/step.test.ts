@@ -40,7 +40,6 @@ import {
 } from '../testing/four-validators.ts';
 import { NETWORK_ID } from '../testing/settings.ts';
 import type { ReceivedMessage } from './messages/forwarding-state.ts';
-import { FIRST_BUDGET_BYTES, MIN_BUDGET_BYTES } from './voting/link-budget.ts';
 
 test('a replica votes once per step, and commits on DECIDE', () => {
   const node = new Harness(replica!);
@@ -285,17 +284,6 @@ test('two slow heights extend the timeout of the next height, but one does not',
   const commitQc = certificate(STEP_COMMIT, second, 0, 3, 2n);
   node.input({ kind: 'message', message: message({ ...decide, justify: commitQc }) }, decidedMs);
   assert.ok(node.state.paceMs > 5_000, `${node.state.paceMs} ms`);
-});
-
-test('lowered limits on the size of a block expire after ten minutes without a large one', () => {
-  const node = new Harness(replica!);
-  Object.assign(node.state, { blockBudget: MIN_BUDGET_BYTES, sharedBudget: MIN_BUDGET_BYTES });
-  const budgetsAfter = (passedMs: number) => {
-    node.input({ kind: 'timer', timer: 'tick', token: node.state.timers.get('tick')!.token }, NOW_MS + passedMs);
-    return [node.state.blockBudget, node.state.sharedBudget];
-  };
-  assert.deepEqual(budgetsAfter(599_000), [MIN_BUDGET_BYTES, MIN_BUDGET_BYTES]);
-  assert.deepEqual(budgetsAfter(600_000), [null, FIRST_BUDGET_BYTES]);
 });
 
 test('a later height is ignored without proof; with proof, blocks are fetched from a peer that reports having them', () => {

@@ -41,7 +41,6 @@ import { measureProgress, onSyncResponse, synchronize } from './sync/sync.ts';
 import { verifyCertificate } from './voting/certificates.ts';
 import { advanceLeader, onBlockBuilt } from './voting/leader.ts';
 import { buildLeaderTables } from './voting/leader-tables.ts';
-import { forgetBudgets } from './voting/link-budget.ts';
 import {
   adjustViewTimer,
   enterView,
@@ -303,7 +302,6 @@ function tick(s: State) {
   s.forwarding.passed.clear();
   if (s.search && s.search.asked >= blockSources(s).length) s.search = null;
   forgivePeers(s);
-  forgetBudgets(s);
   measureProgress(s);
   reportPruned(s);
   resendWithBackoff(s);

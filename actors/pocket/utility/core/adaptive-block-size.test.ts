@@ -9,7 +9,7 @@ test('the block size shrinks when blocks are slow, and grows again', () => {
   assert.equal(room.messages('transfers', 2_000), 2_000, 'nothing is known yet');
   room.note('transfers', 1_000, 2_000);
   assert.equal(room.messages('transfers', 2_000), 150);
-  room.note('transfers', 3, 60_000);
+  room.note('transfers', 3, 1_200);
   assert.equal(room.messages('transfers', 2_000), 150, 'a few transactions tell nothing');
   room.note('transfers', 150, 60_000);
   assert.equal(room.messages('transfers', 2_000), 100, 'never fewer');

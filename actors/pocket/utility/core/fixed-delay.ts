@@ -23,7 +23,7 @@ export class FixedDelay {
 
   /** The median of the last three estimates, so a single stall does not count. */
   get ms(): number {
-    return this.#estimatesMs.toSorted((a, b) => a - b)[1]!;
+    return medianOf(this.#estimatesMs);
   }
 
   note(timing: Timing): void {
@@ -31,15 +31,23 @@ export class FixedDelay {
     this.#timings = [...this.#timings.slice(1 - REMEMBERED_BLOCKS), timing];
   }
 
-  /** Extends the line through this block and the latest of a clearly different size to a size of zero. */
+  /** Compares a block with three of a clearly different size. One is not enough, because own blocks have no flush. */
   #estimateMs(timing: Timing): number {
     const { size, tookMs } = timing;
     if (size <= this.#smallSize) return tookMs;
-    const other = this.#timings.findLast((one) => one.size >= SIZE_RATIO * size || size >= SIZE_RATIO * one.size);
-    if (other === undefined) return 0;
-    const [small, large] = other.size < size ? [other, timing] : [timing, other];
-    if (small.tookMs > STALL_RATIO * large.tookMs) return 0;
-    const eachMs = (large.tookMs - small.tookMs) / (large.size - small.size);
-    return Math.max(0, Math.min(large.tookMs, small.tookMs - eachMs * small.size));
+    const others = this.#timings.filter((one) => one.size >= SIZE_RATIO * size || size >= SIZE_RATIO * one.size);
+    return medianOf(others.slice(-3).map((other) => interceptMs(timing, other)));
   }
+}
+
+/** Extends the line through two blocks to a size of zero. */
+function interceptMs(one: Timing, other: Timing): number {
+  const [small, large] = one.size < other.size ? [one, other] : [other, one];
+  if (small.tookMs > STALL_RATIO * large.tookMs) return 0;
+  const eachMs = (large.tookMs - small.tookMs) / (large.size - small.size);
+  return Math.max(0, Math.min(large.tookMs, small.tookMs - eachMs * small.size));
+}
+
+function medianOf(values: readonly number[]): number {
+  return values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;
 }

@@ -304,7 +304,7 @@ export function isPenalized(s: State, peer: SyncPeer): boolean {
   return peer.penaltyEndMs > s.nowMs;
 }
 
-/** Rule C10. Runs at every tick. */
+/** Rule C10. Runs at every tick and every height, because a busy validator has no ticks. */
 export function forgivePeers({ sync, catchup, nowMs }: State) {
   const oldMs = nowMs - MEMORY_MS;
   for (const peer of sync.peers.values()) {

@@ -5,7 +5,15 @@ import { hasPendingRequest, report, type State } from '../state.ts';
 import { rankAnnouncers, updateSource } from './announcements.ts';
 import { decideFetchedBlock, endCatchup } from './catchup.ts';
 import { applyLiveBlocks } from './live-blocks.ts';
-import { backOffPeer, completeRequest, measureRate, onMetadata, pollPeers, refreshPeers } from './peers.ts';
+import {
+  backOffPeer,
+  completeRequest,
+  forgivePeers,
+  measureRate,
+  onMetadata,
+  pollPeers,
+  refreshPeers,
+} from './peers.ts';
 import { prunedUpTo } from './pruned.ts';
 import {
   isSnapshotExclusive,
@@ -61,6 +69,7 @@ function heightEntered(s: State) {
   sync.height = s.height;
   sync.enteredMs = s.nowMs;
   trackTipAge(s);
+  forgivePeers(s);
   // The validator set may have changed.
   certifyWindow(s);
   rankAnnouncers(s);

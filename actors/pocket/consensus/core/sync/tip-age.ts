@@ -10,14 +10,16 @@ import { type State, wallClockMs } from '../state.ts';
 const OVERDUE_MS = 15_000;
 /** The delays of live blocks differ by less than this. */
 const GAIN_MS = 5_000;
+/** A slow sync gains little. Jitter cannot keep doing so, because each gain counts from the last. */
+const FURTHER_GAIN_MS = 250;
 /** The longest pause between the blocks of a peer that syncs. */
 const PAUSE_MS = 15_000;
 
 /** Runs after each commit. */
 export function trackTipAge(s: State) {
   const ageMs = tipAgeMs(s);
-  const hasGained = ageMs <= s.peakTipAgeMs - GAIN_MS;
-  if (hasGained || ageMs > s.peakTipAgeMs) s.peakTipAgeMs = ageMs;
+  const hasGained = ageMs <= s.peakTipAgeMs - (isTrailing(s) ? FURTHER_GAIN_MS : GAIN_MS);
+  if (hasGained || (ageMs > s.peakTipAgeMs && !isTrailing(s))) s.peakTipAgeMs = ageMs;
   if (!isTipOld(s)) s.trailsUntilMs = 0;
   else if (hasGained) s.trailsUntilMs = s.nowMs + PAUSE_MS;
 }

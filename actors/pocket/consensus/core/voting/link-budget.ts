@@ -46,6 +46,7 @@ function learnedBudget({ blockBudget, sharedBudget, distant }: State): number | 
 
 /** Rule V11. Learns from the block of the view that ends. */
 export function updateBudgets(s: State) {
+  forgetBudgets(s);
   const delivery = measureBlock(s);
   if (!delivery || delivery.bytes < MIN_BUDGET_BYTES / 2) return;
   const { timeoutMs } = s.settings;
@@ -54,8 +55,8 @@ export function updateBudgets(s: State) {
   s.sharedBudget = nextSharedBudget(s.sharedBudget ?? FIRST_BUDGET_BYTES, delivery, timeoutMs);
 }
 
-/** Rule V11. Runs at every tick. Only large blocks raise a lowered limit, so without them it expires. */
-export function forgetBudgets(s: State) {
+/** Only large blocks raise a lowered limit, so without them it expires. */
+function forgetBudgets(s: State) {
   if (s.nowMs - s.largeBlockMs < MEMORY_MS) return;
   s.blockBudget = null;
   s.sharedBudget &&= Math.max(s.sharedBudget, FIRST_BUDGET_BYTES);

@@ -178,7 +178,8 @@ export function maybeStartViewTimer(s: State) {
 /** Rule P11. Moves the end of the view when a block becomes needed, or is needed no longer. */
 export function adjustViewTimer(s: State) {
   const { view } = s;
-  const isNeeded = s.mempool > 0 || view.proposals.size > 0;
+  // A slow leader stays until the replicas leave, because those of earlier releases wait for the empty interval.
+  const isNeeded = !isLeader(s) && (s.mempool > 0 || view.proposals.size > 0);
   if (isNeeded === (view.neededMs !== null)) return;
   const beforeMs = latestProposalMs(s);
   view.neededMs = isNeeded ? s.nowMs : null;
