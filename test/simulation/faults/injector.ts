@@ -75,6 +75,8 @@ export class FaultInjector {
     this.world.network.heal();
     for (const node of this.world.nodes) {
       node.slownessMs = 0;
+      // A machine that is slower than a quorum would never catch up under full load.
+      if (node.processor) node.processor.batchSize = 0;
       node.start();
     }
   }
