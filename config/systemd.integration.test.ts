@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { NODE_STOP_MS } from '../actors/nodes/parent.ts';
 import { gatewayConfigSchema } from '../actors/pocket/gateway/config.ts';
 import { servicerConfigSchema } from '../actors/pocket/servicer/config.ts';
 import { listDirectory } from '../runtime/util/list-directory.ts';
@@ -17,10 +18,17 @@ const readUnit = (name: string): string => readFileSync(join(UNITS, name), 'utf8
 test('systemd waits longer than a servicer and a gateway drain', () => {
   const servicerMs = servicerConfigSchema.parse({}).drain_timeout_ms;
   const gatewayMs = gatewayConfigSchema.parse({}).drain_timeout_ms;
-  const drains = { 'potoroo-servicer': servicerMs, 'potoroo-gateway': gatewayMs, potoroo: servicerMs + gatewayMs };
+  const drains = { 'potoroo-servicer': servicerMs, 'potoroo-gateway': gatewayMs, potoroo: NODE_STOP_MS + servicerMs + gatewayMs };
   for (const [unit, drainMs] of Object.entries(drains)) {
     const stopMs = 1_000 * Number(/^TimeoutStopSec=(\d+)$/m.exec(readUnit(`${unit}.service`))?.[1]);
     assert.ok(stopMs >= drainMs + MARGIN_MS, unit);
+  }
+});
+
+test('Compose and Kubernetes wait longer than a node stops', () => {
+  for (const file of ['deploy/docker/compose.yaml', 'deploy/helm/potoroo/templates/_pod.tpl', 'operator/core/pod-template.ts']) {
+    const seconds = /grace_?period\D+(\d+)/i.exec(readFileSync(join(ROOT, file), 'utf8'))?.[1];
+    assert.ok(1_000 * Number(seconds) >= NODE_STOP_MS + MARGIN_MS, file);
   }
 });
 

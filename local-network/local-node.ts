@@ -2,13 +2,13 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, renameSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { MALLOC_SETTINGS } from '../actors/nodes/malloc.ts';
-import type { NodeNotice, StopRequest } from '../actors/nodes/parent.ts';
+import { NODE_STOP_MS, type NodeNotice, type StopRequest } from '../actors/nodes/parent.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { CodedError } from '../runtime/errors.ts';
 import { exponentialDelayMs } from '../runtime/util/backoff.ts';
 
-/** A node allows itself 3.5 s to shut down. After that it is stuck. */
-const STOP_DEADLINE_MS = 4_000;
+/** A node that has not even killed itself by then is stuck. */
+const STOP_DEADLINE_MS = NODE_STOP_MS + 5_000;
 /** The delay before a crashed node is restarted. It doubles with each crash and resets after a minute without one. */
 const BACKOFF_MS = 500;
 const BACKOFF_CAP_MS = 10_000;

@@ -29,6 +29,8 @@ export interface ByronNode extends AdminTarget {
   /** Reopens the log with this configuration's level and reloads the topology file. */
   reload(config: ByronConfig): Promise<void>;
   stop(): Promise<void>;
+  /** The actor that `stop` is waiting for. */
+  awaited(): string | undefined;
 }
 
 /** Starts a Byron node. @throws the coded error of the part that failed to start, or SUPERVISOR_STOPPED */
@@ -52,7 +54,8 @@ export async function startByronNode(options: ByronNodeOptions): Promise<ByronNo
       readTopologyFile(config);
       await supervisor.restart('network');
     },
-    stop: () => supervisor.stop(),
+    awaited: () => supervisor.living.at(-1),
+    stop: () => supervisor.stop().then(() => supervisor.requireThreadsEnded()),
   };
 }
 

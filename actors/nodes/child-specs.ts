@@ -5,8 +5,8 @@ import type { ChildSpec, GroupSpec, ThreadLimits } from '../../runtime/supervisi
 /** Time for an actor to start and become ready. Persistence may have to wait for its database. */
 const START_TIMEOUT_MS = 120_000;
 
-/** Time for an actor to shut down gracefully. Ctrl-C must stop a node within seconds. */
-const SHUTDOWN_MS = 2_500;
+/** Time for an actor to shut down gracefully. One that is terminated instead recovers from its journal. */
+export const SHUTDOWN_MS = 2_500;
 
 /** Back-off of a non-critical group, long enough for a busy port to be released. */
 const COOLDOWN_MS = 30_000;

@@ -15,3 +15,6 @@ export async function tellParent(notice: NodeNotice): Promise<void> {
   const plain = JSON.parse(toJson(notice)) as NodeNotice;
   await new Promise<void>((resolve) => process.send?.(plain, undefined, {}, () => resolve()));
 }
+
+/** How long a node may take to stop, without its relay roles and extensions. It covers the limits of all its steps. */
+export const NODE_STOP_MS = 45_000;

@@ -35,7 +35,7 @@ import { prepareMachine } from './machine.ts';
 import { requireMemory, withMemoryNeeds } from './memory-needs.ts';
 import { PeerRequests } from './peer-requests.ts';
 import { withReadinessOf } from './readiness.ts';
-import { enabledRoles, relayDrainMs, relayGroups, relayReloader } from './relays.ts';
+import { enabledRoles, relayGroups, relayReloader, relayStopMs } from './relays.ts';
 import { createSupervisor, type ProcessContext, startUnlessStopped } from './supervisor.ts';
 
 export interface NodeOptions extends ProcessContext {
@@ -53,13 +53,15 @@ export interface RunningNode extends AdminTarget {
   readonly failed: Promise<CodedError>;
   /** The URL of the database, for use with psql. It contains no password. */
   readonly databaseUrl: string;
-  /** The longest time that `stop` waits for the requests of a gateway and a servicer, and for extensions. */
+  /** The longest time that `stop` waits for relay roles and extensions. */
   readonly drainMs: number;
   readonly peers: PeerRequests;
   /** Applies the reloadable settings (log level, peers, gateway, servicer and extensions), and reopens the log file. */
   reload(config: NodeConfig): Promise<void>;
   /** Stops the actors in reverse order, then the embedded database. @throws THREAD_STUCK, after both */
   stop(): Promise<void>;
+  /** The part that `stop` is waiting for. */
+  awaited(): string | undefined;
 }
 
 /**
@@ -77,7 +79,9 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { url, programs, sql_rows } = config.database;
   if (url === '') clearLibpqEnvironment();
   const settings = sql_rows ? SQL_ROWS_SETTINGS : {};
-  const embedded = url === '' ? await startEmbedded({ home, log, programs, settings }) : undefined;
+  const start = new AbortController();
+  void options.stopping?.then(() => start.abort(new CodedError('SUPERVISOR_STOPPED', 'the start was interrupted')));
+  const embedded = url === '' ? await startEmbedded({ home, log, programs, settings, signal: start.signal }) : undefined;
   const databaseUrl = embedded?.url ?? url;
   const watcher = new HaltWatcher(schedule, (params) =>
     supervisor.setActive('checkpointer', isIbcEnabled(params, genesisFile.genesis)),
@@ -102,16 +106,17 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   return {
     failed: Promise.race([supervisor.failed, watcher.halted]),
     databaseUrl: withoutPassword(databaseUrl),
-    drainMs: relayDrainMs(config) + extensions.stopMs,
+    drainMs: relayStopMs(config, home) + extensions.stopMs,
     peers,
     status: () => supervisor.status(),
     kill: (actor, by) => supervisor.kill(actor, by),
     restart: (actor) => supervisor.restart(actor),
     reload: reloader(supervisor, options, genesisFile.genesis, extensions),
+    awaited: () => supervisor.living.at(-1) ?? (embedded && 'the embedded PostgreSQL'),
     async stop() {
       watcher.stop();
       await supervisor.stop().finally(() => embedded?.stop());
-      supervisor.requireGuestsEnded();
+      supervisor.requireThreadsEnded();
     },
   };
 }

@@ -38,11 +38,10 @@ export function relayGroups(config: NodeConfig, home: string): GroupSpec[] {
 }
 
 /** The longest time for which a node's relay roles delay its shutdown. */
-export function relayDrainMs(config: NodeConfig): number {
-  return enabledRoles(config).reduce(
-    (sum, role) => sum + (role === 'fisherman' ? 0 : config[role].drain_timeout_ms),
-    0,
-  );
+export function relayStopMs(config: NodeConfig, home: string): number {
+  return relayGroups(config, home)
+    .flatMap(({ children }) => children)
+    .reduce((sum, { shutdownMs }) => sum + shutdownMs, 0);
 }
 
 /** Returns a function that applies a new configuration to the relay roles of a node. */

@@ -13,14 +13,12 @@ import { onHangup } from './hangup.ts';
 import { lockHome } from './lock.ts';
 import { createReloader } from './reload.ts';
 import { type Endpoints, removeRunFiles, writeNodeFile } from './run-files.ts';
-import { killSelf, ShutdownTrigger, stopDeadline, stopTimeoutError } from './shutdown.ts';
+import { awaitStop, killSelf, ShutdownTrigger, type Stopping } from './shutdown.ts';
 
 /** The interface of a running node that the process needs. */
-export interface RunningNode<Config> extends AdminTarget {
+export interface RunningNode<Config> extends AdminTarget, Stopping {
   /** Resolves with the reason if the node fails. */
   readonly failed: Promise<CodedError>;
-  /** The longest time that `stop` waits for requests in progress. */
-  readonly drainMs?: number;
   /** Applies the settings that can change at run time, and reopens the log files. */
   reload(config: Config): Promise<void>;
   stop(): Promise<void>;
@@ -123,8 +121,8 @@ async function supervise<Config, Node extends RunningNode<Config>>(
   up: Promise<Node | null>,
   stopping: ShutdownTrigger,
 ): Promise<number> {
-  const node = await Promise.race([up, stopping.overdue]);
-  if (node === undefined) throw stopTimeoutError(options.log);
+  const interrupted = stopping.requested.then(() => awaitStop(up, { awaited: () => 'its start' }, options.log));
+  const node = await Promise.race([up, interrupted]);
   if (node === null) {
     options.log.info('stopped while it was starting');
     return EXIT_OK;
@@ -137,23 +135,15 @@ async function supervise<Config, Node extends RunningNode<Config>>(
   compactAfterStart();
   const failure = await Promise.race([stopping.requested, node.failed]);
   admin?.close();
-  // If the node has failed, report that failure and ignore any further error from stopping it.
-  const stopped = node.stop().then(
-    () => true,
-    (error: unknown) => {
-      if (failure === undefined) throw error;
-      // The process could not exit normally.
-      if (hasCode(error, 'THREAD_STUCK')) {
-        reportError(failure);
-        throw error;
-      }
-      return true;
-    },
-  );
-  const orderly = await Promise.race([stopped, stopDeadline(node.drainMs)]);
+  await awaitStop(node.stop(), node, options.log).catch((error: unknown) => {
+    if (failure === undefined) throw error;
+    // The node's failure matters more, unless this error keeps the process from exiting normally.
+    if (STUCK.has(failure.code) || !STUCK.has(toErrorRecord(error).code)) return;
+    reportError(failure);
+    throw error;
+  });
   if (failure?.code === 'HALT_HEIGHT_REACHED') note(`${failure.code}: ${failure.message}`);
   else if (failure !== undefined) throw failure;
-  if (orderly === undefined) throw stopTimeoutError(options.log);
   options.log.info('stopped');
   return EXIT_OK;
 }

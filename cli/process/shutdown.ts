@@ -1,31 +1,50 @@
 import type { Logger } from 'pino';
-import type { StopRequest } from '../../actors/nodes/parent.ts';
+import { NODE_STOP_MS, type StopRequest } from '../../actors/nodes/parent.ts';
+import { type Clock, systemClock } from '../../runtime/clock.ts';
 import { CodedError } from '../../runtime/errors.ts';
 import { StopSignals } from './signals.ts';
 
-/** A slower shutdown is aborted, because the callers that wait for this process promise an exit within five seconds. */
-const STOP_DEADLINE_MS = 3_500;
-
-export function stopTimeoutError(log: Logger): CodedError {
-  const message = `the node did not stop within ${STOP_DEADLINE_MS} ms and is being killed. It recovers at the next start`;
-  log.error({ limit_ms: STOP_DEADLINE_MS }, message);
-  return new CodedError('NODE_STOP_TIMEOUT', message, { limit_ms: STOP_DEADLINE_MS });
-}
+const REPORT_INTERVAL_MS = 2_500;
 
 export function killSelf(): void {
   process.kill(process.pid, 'SIGKILL');
 }
 
-/** @param drainMs extra time for the requests in progress of a gateway or servicer */
-export function stopDeadline(drainMs = 0): Promise<undefined> {
-  return new Promise((resolve) => setTimeout(() => resolve(undefined), STOP_DEADLINE_MS + drainMs).unref());
+export interface Stopping {
+  /** The time that relay roles and extensions may add. */
+  readonly drainMs?: number;
+  /** The part that the stop is waiting for. */
+  awaited(): string | undefined;
+}
+
+/**
+ * Waits for a stop, and logs what holds it up. It counts intervals, so a process that was suspended loses only one.
+ * @throws NODE_STOP_TIMEOUT
+ */
+export function awaitStop<T>(stop: Promise<T>, node: Stopping, log: Logger, clock: Clock = systemClock): Promise<T> {
+  const limitMs = NODE_STOP_MS + (node.drainMs ?? 0);
+  return new Promise((resolve, reject) => {
+    let waitedMs = 0;
+    const check = (): void => {
+      waitedMs += REPORT_INTERVAL_MS;
+      const awaited = node.awaited() ?? 'the supervisor';
+      if (waitedMs < limitMs) {
+        log.info({ waited_ms: waitedMs, limit_ms: limitMs }, `stopping: waiting for ${awaited}`);
+        cancel = clock.after(REPORT_INTERVAL_MS, check);
+        return;
+      }
+      const message = `the node was still waiting for ${awaited} after ${limitMs} ms, and is being killed. Check its disk. It recovers at the next start`;
+      log.error({ limit_ms: limitMs }, message);
+      reject(new CodedError('NODE_STOP_TIMEOUT', message, { limit_ms: limitMs, awaited }));
+    };
+    let cancel = clock.after(REPORT_INTERVAL_MS, check);
+    stop.then(resolve, reject).finally(() => cancel());
+  });
 }
 
 /** Combines the sources of a shutdown request: signals, a message from the parent, and the parent's exit. */
 export class ShutdownTrigger {
   readonly requested: Promise<void>;
-  /** Resolves when the shutdown deadline has passed. */
-  readonly overdue: Promise<undefined>;
   /** Stops listening. */
   readonly close: () => void;
 
@@ -34,7 +53,6 @@ export class ShutdownTrigger {
     this.requested = new Promise((resolve) => {
       stop = resolve;
     });
-    this.overdue = this.requested.then(() => stopDeadline());
     const signals = new StopSignals({ stop, force: killSelf });
     // In a child process, leave Ctrl-C to the parent, which shuts its nodes down gracefully.
     const detachInterrupt = process.send ? ignoreInterrupt() : signals.attach(['SIGINT']);

@@ -9,7 +9,7 @@ services:
     network_mode: host
     init: true
     restart: unless-stopped
-    stop_grace_period: 15s
+    stop_grace_period: 120s
     volumes:
       - node:/var/lib/potoroo
     logging:

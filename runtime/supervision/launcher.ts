@@ -34,6 +34,7 @@ export class Launcher {
   #stuck: CodedError | undefined;
   /** Why the threads of guests that have not ended yet could not be terminated. */
   readonly #stuckGuests = new Set<CodedError>();
+  readonly #alive = new Set<Child>();
 
   constructor(options: SupervisorOptions, parts: SupervisorParts) {
     this.#options = options;
@@ -45,9 +46,14 @@ export class Launcher {
     return this.#stuck;
   }
 
+  /** True until its thread has exited, even if that is detached. */
+  isAlive(child: Child): boolean {
+    return this.#alive.has(child);
+  }
+
   /** @throws THREAD_STUCK */
-  requireGuestsEnded(): void {
-    const [reason] = this.#stuckGuests;
+  requireThreadsEnded(): void {
+    const [reason = this.#stuck] = this.#stuckGuests;
     if (reason) throw reason;
   }
 
@@ -72,7 +78,9 @@ export class Launcher {
     }
     child.thread = thread;
     const { incarnation } = child;
+    this.#alive.add(child);
     void thread.died.then((death) => {
+      this.#alive.delete(child);
       this.#options.deliveries?.close({ name: spec.name, incarnation }, death.reason.code);
       this.#parts.onDeath(child, thread, death);
     });

@@ -116,9 +116,14 @@ export class Supervisor {
     this.#options.deliveries?.close(this.#main.connectionEnd, stopped().code);
   }
 
-  /** After `stop`, the thread of a guest may still keep the process from exiting. @throws THREAD_STUCK */
-  requireGuestsEnded(): void {
-    this.#launcher.requireGuestsEnded();
+  /** The actors whose threads have not exited. `stop` waits for the last of them. */
+  get living(): string[] {
+    return this.#children.filter((child) => this.#launcher.isAlive(child)).map(({ spec }) => spec.name);
+  }
+
+  /** After `stop`, a thread in a system call may still keep the process from exiting. @throws THREAD_STUCK */
+  requireThreadsEnded(): void {
+    this.#launcher.requireThreadsEnded();
   }
 
   /**

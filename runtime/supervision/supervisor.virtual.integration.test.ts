@@ -265,7 +265,10 @@ test('an actor that does not stop in time is terminated, and the next one is ask
   node.script = scripts({ 'c 1': { stop: { ends: 'never' } } });
   await started(node);
   const fromMs = node.clock.now();
-  await node.settled(node.supervisor.stop());
+  const stopped = node.supervisor.stop();
+  await node.advance(1_000);
+  assert.deepEqual(node.supervisor.living, ['a', 'b', 'c']);
+  await node.settled(stopped);
   assert.deepEqual(node.order('stop'), ['d', 'b', 'a']);
   assert.deepEqual(node.order('end'), ['d', 'c', 'b', 'a']);
   assert.equal(node.clock.now() - fromMs, 2_000);

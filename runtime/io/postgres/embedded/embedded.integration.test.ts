@@ -278,6 +278,12 @@ it('waits for a server that it cannot see to exit', async () => {
   await server.stop();
 });
 
+it('ends a start on request, and leaves the home usable', async () => {
+  const at = createDirectories();
+  await assert.rejects(startEmbedded({ ...at, signal: AbortSignal.abort(new Error('stopped')) }), /stopped/);
+  assert.equal(await runOnce(at), 1);
+});
+
 it('starts despite a reused process ID', async () => {
   const at = createDirectories();
   await runOnce(at);

@@ -38,7 +38,7 @@ export interface EmbeddedDatabase {
   readonly pid: number;
   /** Lets the event loop end while the current server runs. The caller still has to stop it. */
   unref(): void;
-  /** Stops the server with a fast shutdown, and forces it after a few seconds. */
+  /** Stops the server with a fast shutdown, and forces it if that takes too long. */
   stop(): Promise<void>;
 }
 
@@ -55,6 +55,8 @@ export async function startEmbedded(options: {
   stateDirectory?: string;
   /** Server settings that override the defaults. */
   settings?: Readonly<Record<string, string>>;
+  /** Ends the wait for the server, with its reason. */
+  signal?: AbortSignal;
 }): Promise<EmbeddedDatabase> {
   const { log, programs = '', stateDirectory = STATE_DIRECTORY, settings = {} } = options;
   const identity = process.getuid?.() === 0 ? UNPRIVILEGED : undefined;
@@ -74,7 +76,7 @@ export async function startEmbedded(options: {
     await stopOrphanedServer(location, log);
     await makeCluster(context);
     prepareDataDirectory(location.data, binaries, identity);
-    const server = new ServerSupervisor(context, await launch(context));
+    const server = new ServerSupervisor(context, await launch({ ...context, signal: options.signal }));
     log.info({ server_pid: server.pid, socket: location.socket }, 'embedded PostgreSQL is up');
     return {
       url: urlOf(location),
@@ -127,7 +129,7 @@ function claim(home: string): () => void {
 class ServerSupervisor {
   readonly #context: ServerContext;
   #child: ChildProcess;
-  #stopping = false;
+  readonly #stopping = new AbortController();
   #restarting: Promise<void> = Promise.resolve();
   /** Times of the restarts within the window. */
   #restarts: number[] = [];
@@ -147,14 +149,14 @@ class ServerSupervisor {
   }
 
   async stop(): Promise<void> {
-    this.#stopping = true;
+    this.#stopping.abort();
     await this.#restarting;
-    await shutDown(this.#child);
+    await shutDown(this.#child, this.#context.log);
   }
 
   #watch(): void {
     this.#child.once('exit', (code, signal) => {
-      if (this.#stopping) return;
+      if (this.#stopping.signal.aborted) return;
       this.#context.log.warn({ code, signal }, 'the embedded PostgreSQL died: starting it again');
       this.#restarting = this.#restart();
     });
@@ -166,14 +168,15 @@ class ServerSupervisor {
     const delayMs = exponentialDelayMs(this.#restarts.length - 1, RESTART_DELAY_MS, MAX_RESTART_DELAY_MS);
     try {
       await sleep(delayMs);
-      if (this.#stopping) return;
+      if (this.#stopping.signal.aborted) return;
       await stopOrphanedServer(this.#context.location, this.#context.log);
-      this.#child = await launch(this.#context);
+      this.#child = await launch({ ...this.#context, signal: this.#stopping.signal });
       this.#watch();
       this.#context.log.info({ server_pid: this.pid }, 'embedded PostgreSQL is up again');
     } catch (error) {
+      if (this.#stopping.signal.aborted) return;
       this.#context.log.error({ err: error }, 'failed to restart the embedded PostgreSQL');
-      if (!this.#stopping) this.#restarting = this.#restart();
+      this.#restarting = this.#restart();
     }
   }
 }

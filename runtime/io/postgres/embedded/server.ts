@@ -13,10 +13,15 @@ import { isServerOn, isSocketListening } from './server-process.ts';
 import { serverSettings } from './settings.ts';
 import { readSmallFile, withHandle } from './untrusted-files.ts';
 
-/** Crash recovery replays at most max_wal_size of WAL, which takes seconds on a slow disk. */
-const START_TIMEOUT_MS = 60_000;
-/** A fast shutdown aborts transactions and writes a checkpoint. After this time, an immediate shutdown follows. */
-const FAST_STOP_MS = 5_000;
+/**
+ * A server that cannot start exits, so one that still runs is awaited. Crash recovery flushes each of its files, which
+ * takes minutes on a slow disk, and would begin again after a kill.
+ */
+const START_TIMEOUT_MS = 1_800_000;
+const FIRST_REPORT_MS = 1_000;
+const REPORT_INTERVAL_MS = 30_000;
+/** A fast shutdown writes a checkpoint, with hundreds of flushes. After this time, an immediate shutdown follows. */
+const FAST_STOP_MS = 20_000;
 const IMMEDIATE_STOP_MS = 2_000;
 const POLL_MS = 10;
 const UNSEEN_POLL_MS = 100;
@@ -31,11 +36,13 @@ export interface ServerContext extends ProgramContext {
   readonly binaries: Binaries;
   readonly location: ServerLocation;
   readonly settings: Readonly<Record<string, string>>;
+  /** Ends a start that is in progress. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
  * Starts the server and waits until it accepts connections.
- * @throws EMBEDDED_START
+ * @throws EMBEDDED_START, or the reason of the signal
  */
 export async function launch(context: ServerContext): Promise<ChildProcess> {
   rotateLog(context.logFile);
@@ -43,6 +50,7 @@ export async function launch(context: ServerContext): Promise<ChildProcess> {
   for (;;) {
     const child = spawnServer(context);
     if (await becomesReady(context, child, started + START_TIMEOUT_MS)) return child;
+    context.signal?.throwIfAborted();
     // Backends of a server that was killed hold its shared memory for a moment.
     if (performance.now() - started < FAST_STOP_MS && readLastError(context.logFile).includes('shared memory')) {
       await sleep(100);
@@ -85,26 +93,26 @@ function diesWithParent(): string[] {
   return deathSignal;
 }
 
-/** False if the server exits, or is killed at the deadline. */
+/** False if the server exits, or is stopped by the signal or at the deadline. */
 async function becomesReady(context: ServerContext, child: ChildProcess, deadlineMs: number): Promise<boolean> {
   let waitedMs = 0;
   while (child.exitCode === null && child.signalCode === null && child.pid !== undefined) {
     const state = readPidFile(context.location.data);
     if (state?.pid === child.pid && ['ready', 'standby'].includes(state.status)) return true;
-    if (performance.now() > deadlineMs) {
-      child.kill('SIGKILL');
-      await waitForExit(child);
+    if (performance.now() > deadlineMs || context.signal?.aborted) {
+      await shutDown(child, context.log);
       return false;
     }
     await sleep(POLL_MS);
     waitedMs += POLL_MS;
-    if (waitedMs === 1_000) context.log.info('waiting for PostgreSQL to start or finish crash recovery');
+    if (waitedMs % REPORT_INTERVAL_MS === FIRST_REPORT_MS)
+      context.log.info('waiting for PostgreSQL to start or finish crash recovery');
   }
   return false;
 }
 
 /** Stops a server that is a child of this process. */
-export async function shutDown(child: ChildProcess): Promise<void> {
+export async function shutDown(child: ChildProcess, log: Logger): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const ended = waitForExit(child);
   for (const [signal, limitMs] of STOP_STEPS) {
@@ -113,6 +121,8 @@ export async function shutDown(child: ChildProcess): Promise<void> {
     const outcome = await Promise.race([ended, sleep(limitMs, 'timeout', { signal: timer.signal })]);
     timer.abort();
     if (outcome !== 'timeout') return;
+    if (signal === 'SIGINT')
+      log.warn({ limit_ms: limitMs }, 'the embedded PostgreSQL is slow to stop: ending it. It recovers at the next start');
   }
   await ended;
 }
@@ -122,6 +132,9 @@ const STOP_STEPS = [
   ['SIGQUIT', IMMEDIATE_STOP_MS],
   ['SIGKILL', IMMEDIATE_STOP_MS],
 ] as const;
+
+/** The longest time that the server gets to stop. */
+export const SERVER_STOP_MS = STOP_STEPS.reduce((sum, [, limitMs]) => sum + limitMs, 0);
 
 /**
  * Stops a server that outlived its node, and repairs lock files that would block the next start.
