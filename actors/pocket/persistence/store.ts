@@ -80,7 +80,8 @@ export async function openStore(context: Store['context']): Promise<Store> {
   try {
     await migrate(opening, { schema, hasDurableStorage, deadlineMs: clock.monotonicMs() + CONNECT_TIMEOUT_MS, log });
     const startedMs = clock.monotonicMs();
-    const deadlineMs = startedMs + CONNECT_TIMEOUT_MS;
+    // Loading can take minutes, and the statements after it need retries too. `Database` limits each wait.
+    const deadlineMs = Number.POSITIVE_INFINITY;
     const relays = relayRulesOf(genesis, config.relaysFrom);
     const proofs = { heights: settings.proof_heights, memoryBytes: settings.proof_memory_mb * 2 ** 20 };
     const chain = new LiveChain(

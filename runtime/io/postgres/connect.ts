@@ -1,11 +1,11 @@
-import type { Clock } from '../../clock.ts';
+import { afterAwake, type Clock } from '../../clock.ts';
 import { Connection, type ConnectionOptions, type TypeMap } from './connection.ts';
 import { LostConnection, poolModeRefusal, Refusal, standbyRefusal } from './errors.ts';
 import { MIN_POSTGRES_VERSION, type SessionOptions, sessionSetupSql } from './session.ts';
 
 const CONNECT_TIMEOUT_MS = 5_000;
-/** A server on the same machine either answers at once or is not ready. */
-const LOCAL_CONNECT_TIMEOUT_MS = 2_000;
+/** A Unix socket without a server is refused at once. A server that accepts it is only slow, and a retry adds to its load. */
+const LOCAL_CONNECT_TIMEOUT_MS = 20_000;
 /** Other clients of the pooler could make one round look like session mode by chance. */
 const PROBE_ROUNDS = 3;
 
@@ -28,7 +28,7 @@ export async function connectTo<Types extends TypeMap>(options: ConnectOptions<T
   const connection = create();
   const timeoutMs =
     server.connectTimeoutMs ?? (endpoint.address.startsWith('/') ? LOCAL_CONNECT_TIMEOUT_MS : CONNECT_TIMEOUT_MS);
-  const cancelTimer = clock.after(timeoutMs, () => {
+  const cancelTimer = afterAwake(clock, timeoutMs, () => {
     connection.destroy(new LostConnection(`no session after ${timeoutMs} ms`));
   });
   const abort = (): void => connection.destroy();

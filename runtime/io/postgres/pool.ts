@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import type { Clock } from '../../clock.ts';
+import { afterAwake, type Clock } from '../../clock.ts';
 import { connectTo } from './connect.ts';
 import type { Client, Connection, TypeMap } from './connection.ts';
 import { errorCode, LostConnection, READ_ONLY, Refusal, standbyRefusal } from './errors.ts';
@@ -50,7 +50,7 @@ export class Pool<Types extends TypeMap> {
     const slot = this.#pick();
     let cancelTimer = (): void => undefined;
     const late = new Promise<never>((_, reject) => {
-      cancelTimer = this.#options.clock.after(timeoutMs, () => {
+      cancelTimer = afterAwake(this.#options.clock, timeoutMs, () => {
         reject(new LostConnection(`no reply within ${timeoutMs} ms`));
         this.reset();
       });

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { createRecorderMemory, readThreadStats } from '../../actor/vitals/flight-recorder.ts';
 import { VirtualClock } from '../../testing/virtual-clock.ts';
 import { afterOwnTime, MAX_WAIT_MS, type ThreadUsage, WATCH_MS } from './own-time.ts';
-import { Watchdog } from './watchdog.ts';
+import { isCausedByMachine, Watchdog } from './watchdog.ts';
 
 const LIMIT_MS = 5_000;
 const STATES = {
@@ -94,3 +94,14 @@ for (const [name, endOf] of Object.entries(LIMITS)) {
     );
   });
 }
+
+test('a stall is blamed on the machine only if the thread was waiting for it', () => {
+  for (const activity of Object.keys(STATES) as Activity[]) {
+    const watchdog = new Watchdog('echo', { maxHeapMb: 64, maxExternalMb: 64, stallMs: LIMIT_MS });
+    const reading = readThreadStats(createRecorderMemory());
+    let verdict = null;
+    for (let nowMs = 0; verdict === null; nowMs += WATCH_MS)
+      verdict = watchdog.check(reading, nowMs, { usage: () => usageAt([[activity, Infinity]], nowMs) });
+    assert.equal(isCausedByMachine(verdict), activity !== 'computes' && activity !== 'sleeps', activity);
+  }
+});

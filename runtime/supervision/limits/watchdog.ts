@@ -1,7 +1,7 @@
 import type { RecorderReading } from '../../actor/vitals/flight-recorder.ts';
 import { CodedError } from '../../errors.ts';
 import type { LimitNames, ThreadLimits } from '../child-spec.ts';
-import { checkIntervalMs, OwnTime, type ThreadUsage, UNKNOWN_USAGE } from './own-time.ts';
+import { checkIntervalMs, MAX_WAIT_MS, OwnTime, type ThreadUsage, UNKNOWN_USAGE } from './own-time.ts';
 
 /** The interval of heartbeats and checks for a thread with these limits. */
 export function watchIntervalMs({ stallMs }: ThreadLimits): number {
@@ -11,6 +11,11 @@ export function watchIntervalMs({ stallMs }: ThreadLimits): number {
 /** How much a blocked thread may grow, besides what it has reserved. */
 export function growthLimitMb({ maxHeapMb, maxExternalMb }: ThreadLimits): number {
   return Math.max(maxHeapMb, maxExternalMb);
+}
+
+/** True if the watchdog gave up on a thread that was waiting for a disk or a core. */
+export function isCausedByMachine({ code, data }: CodedError): boolean {
+  return code === 'ACTOR_STALLED' && Number(data.waited_ms) >= MAX_WAIT_MS;
 }
 
 /** Consecutive heartbeats that must exceed the limit of buffers, because a burst of messages may hold them briefly. */

@@ -3,6 +3,7 @@ import { type RecordedMessage, readBlamed, readMessages, readThreadStats } from 
 import type { Clock } from '../../clock.ts';
 import { OP } from '../../messaging/wire.ts';
 import type { Child } from '../child.ts';
+import { isCausedByMachine } from '../limits/watchdog.ts';
 import type { ActorThread, Death } from '../threads/thread.ts';
 import type { CrashReport } from './crash-report.ts';
 import type { FatalRequest } from './dead-letters.ts';
@@ -29,7 +30,7 @@ export function buildCrashReport(
 ): { report: CrashReport; request: FatalRequest | null } {
   const nowMs = clock.monotonicMs();
   const figures = readThreadStats(thread.box);
-  const blamed = readBlamed(thread.box, names, death.unforeseen);
+  const blamed = readBlamed(thread.box, names, death.unforeseen && !isCausedByMachine(death.reason));
   const blamedName = blamed === null ? '' : messageName(blamed, child.declared);
   const { code, message, data } = death.reason;
   const actor = child.spec.name;

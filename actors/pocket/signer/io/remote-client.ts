@@ -2,7 +2,7 @@ import '../../../../runtime/util/promise-with-resolvers.ts';
 import type { Libp2p, PrivateKey } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../runtime/clock.ts';
+import { afterAwake, type Clock } from '../../../../runtime/clock.ts';
 import { CodedError, fromErrorRecord, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Frame } from '../../../../runtime/formats/frame.ts';
 import type { Random } from '../../../../runtime/random.ts';
@@ -156,7 +156,7 @@ export class RemoteClient {
     // An encoding error is the caller's fault and must not close the connection.
     const request = encodeRequest({ id, ask, body } as RemoteRequest);
     const answer = await new Promise<{ body: unknown } | { error: unknown }>((resolve) => {
-      const cancel = this.#options.clock.after(ANSWER_TIMEOUT_MS, () => {
+      const cancel = afterAwake(this.#options.clock, ANSWER_TIMEOUT_MS, () => {
         // The machine or the link may have failed silently. Only reconnecting can tell.
         stream.close(`no answer within ${ANSWER_TIMEOUT_MS} ms`);
       });

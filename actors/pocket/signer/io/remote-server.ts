@@ -24,6 +24,8 @@ const REQUESTS = { perSecond: 2_000, burst: 4_000 };
 const LOG_RATE = { perSecond: 0.1, burst: 3 };
 /** The most peers that this rate limit tracks. The least recently seen is evicted. */
 const MAX_LOGGED_PEERS = 64;
+/** A request takes one flush at most. The node sees a long one only as a signer that does not answer. */
+const SLOW_REQUEST_MS = 2_000;
 
 export interface RemoteServerOptions {
   /** Multiaddr to listen on. */
@@ -108,13 +110,18 @@ export class RemoteServer {
   #onFrame(session: Session, { kind, payload }: Frame): void {
     if (kind !== FRAME_REQUEST) throw new CodedError('SIGNER_LINK_MALFORMED', 'A node sent a frame of unknown kind.');
     const request = decodeRequest(payload);
+    const { clock, log } = this.#options;
+    const beganMs = clock.monotonicMs();
     session.stream.send(FRAME_ANSWER, this.#answer(session, request));
+    const tookMs = clock.monotonicMs() - beganMs;
+    if (tookMs >= SLOW_REQUEST_MS)
+      log.warn({ ask: request.ask, took_ms: tookMs }, 'a request was slow: check the disk and the load of this machine');
   }
 
   #answer(session: Session, request: RemoteRequest): Uint8Array {
     const { id } = request;
     try {
-      if (!this.#requests.take(session.peerId, 1, this.#options.clock.now())) {
+      if (!this.#requests.take(session.peerId, 1, this.#options.clock.monotonicMs())) {
         throw new CodedError(
           'MAILBOX_FULL',
           'The node sends more requests than a validator needs. Slow down and retry.',
@@ -176,7 +183,7 @@ function allowOnly({ allowed, clock, log }: RemoteServerOptions): ConnectionGate
     denyInboundEncryptedConnection(peer: PeerId) {
       const node = peer.toString();
       if (allowed.has(node)) return false;
-      if (logLimiter.take(node, 1, clock.now())) log.warn({ node }, 'refused a node that is not listed in --allow');
+      if (logLimiter.take(node, 1, clock.monotonicMs())) log.warn({ node }, 'refused a node that is not listed in --allow');
       return true;
     },
   };
