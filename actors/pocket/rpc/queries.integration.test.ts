@@ -458,6 +458,17 @@ test('a slow query is cancelled, and the next one is served', async () => {
   assert.equal((await node.get('/v1/query/height')).status, 200);
 });
 
+test('a slow route that occupies every connection leaves the node ready', async () => {
+  const node = await start({ statement_timeout_ms: 60_000, database_connections: 1 });
+  await writer`begin`;
+  await writer`lock table pool in access exclusive mode`;
+  const slow = node.post('/v1/query/supply', { height: 3 });
+  while ((await writer`select from pg_locks where not granted`).length === 0);
+  const { body } = await node.get('/v1/health');
+  await writer`rollback`;
+  assert.deepEqual([body.ready, body.reasons, (await slow).status], [true, [], 200]);
+});
+
 test('queries beyond the limit are refused, not queued', async () => {
   const node = await start({ max_concurrent_queries: 3 });
   await writer`begin`;

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import type { Clock } from '../../../../runtime/clock.ts';
+import { afterAwake, type Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { Refusal } from '../../../../runtime/io/postgres/errors.ts';
 import { Pool } from '../../../../runtime/io/postgres/pool.ts';
@@ -41,6 +41,7 @@ const CLOSE_TIMEOUT_S = 0.3;
  */
 export class Database {
   readonly #pool: ReadPool;
+  readonly #healthPool: ReadPool;
   readonly #standbys: Standbys | undefined;
   readonly #options: DatabaseOptions;
   readonly #gate: Limiter;
@@ -52,6 +53,7 @@ export class Database {
     const session = { schema, application: 'potoroo-rpc', isReadOnly: true, statementTimeoutMs };
     const common = { session, idleTimeoutS: IDLE_TIMEOUT_S, types: TYPES, clock };
     this.#pool = new Pool({ ...common, url, size: connections });
+    this.#healthPool = new Pool({ ...common, url, size: 1 });
     this.#standbys =
       standbys &&
       new Standbys({
@@ -94,18 +96,18 @@ export class Database {
     return this.#measure(name, () => this.#atMost(TIP_TIMEOUT_MS, query()));
   }
 
-  /** Like `queryTip`, but outside the concurrency limit, so clients cannot make the node unready. One at a time. */
+  /** Like `queryTip`, but on a connection of its own, so clients cannot make the node unready. One at a time. */
   queryHealth<T>(name: string, run: (sql: Sql) => Promise<T>): Promise<T> {
-    return this.#measure(name, () => this.#atMost(TIP_TIMEOUT_MS, this.#onPrimary(run)));
+    return this.#measure(name, () => this.#atMost(TIP_TIMEOUT_MS, this.#onPrimary(run, this.#healthPool)));
   }
 
   /** Called after the last request, so running queries can be aborted. */
   async stop(): Promise<void> {
-    await Promise.all([this.#standbys?.stop(CLOSE_TIMEOUT_S), this.#pool.close(CLOSE_TIMEOUT_S)]);
+    await Promise.all([this.#standbys?.stop(CLOSE_TIMEOUT_S), this.#pool.close(CLOSE_TIMEOUT_S), this.#healthPool.close(CLOSE_TIMEOUT_S)]);
   }
 
-  #onPrimary<T>(run: (sql: Sql) => Promise<T>): Promise<T> {
-    return this.#pool.use(this.#options.statementTimeoutMs + GRACE_MS, run);
+  #onPrimary<T>(run: (sql: Sql) => Promise<T>, pool = this.#pool): Promise<T> {
+    return pool.use(this.#options.statementTimeoutMs + GRACE_MS, run);
   }
 
   async #measure<T>(name: string, query: () => Promise<T>): Promise<T> {
@@ -124,7 +126,7 @@ export class Database {
 
   #atMost<T>(limitMs: number, answer: Promise<T>): Promise<T> {
     return new Promise<T>((resolve, reject) => {
-      const cancel = this.#options.clock.after(limitMs, () => reject(timeoutError(limitMs)));
+      const cancel = afterAwake(this.#options.clock, limitMs, () => reject(timeoutError(limitMs)));
       answer.then(resolve, reject).finally(cancel);
     });
   }
