@@ -26,16 +26,15 @@ It holds no keys, no configuration and no safety record. The command changes not
       if (out === '-' && (json || process.stdout.isTTY)) {
         throw usageError('--out - writes the backup to standard output: redirect it, and leave out --json');
       }
-      const [{ withChain }, { createBackup }, { openTarget }] = await Promise.all([
+      const [{ withChain }, { createBackup }, { withTarget }] = await Promise.all([
         import('../../chain/home-chain.ts'),
         import('../../../actors/pocket/persistence/io/backup/create-backup.ts'),
         import('./backup-location.ts'),
       ]);
-      const summary = await withChain({ ...target, mayRun: true, keepsSchema: true }, async ({ database, genesis }) =>
-        createBackup(database, await openTarget(out, compress), {
-          networkId: genesis.networkId,
-          onBytes: reportProgress('written'),
-        }),
+      const summary = await withChain({ ...target, mayRun: true, keepsSchema: true }, ({ database, genesis }) =>
+        withTarget(out, compress, (backup) =>
+          createBackup(database, backup, { networkId: genesis.networkId, onBytes: reportProgress('written') }),
+        ),
       );
       if (out === '-') note(summaryLines(out, summary));
       else show(out, summary, json);

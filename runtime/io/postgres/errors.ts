@@ -27,6 +27,14 @@ export class LostConnection extends Error {
   }
 }
 
+/** Work has failed in the middle of a statement. The pool drops the connection, and throws the cause. */
+export class AbandonedStatement extends LostConnection {
+  constructor(cause: unknown) {
+    super();
+    this.cause = cause;
+  }
+}
+
 /** The SQLSTATE or system code of an error; empty if it has none. */
 export function errorCode(error: unknown): string {
   const code = (error as { code?: unknown } | null)?.code;

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { afterAwake, type Clock } from '../../clock.ts';
 import { connectTo } from './connect.ts';
 import type { Client, Connection, TypeMap } from './connection.ts';
-import { errorCode, LostConnection, READ_ONLY, Refusal, standbyRefusal } from './errors.ts';
+import { AbandonedStatement, errorCode, LostConnection, READ_ONLY, Refusal, standbyRefusal } from './errors.ts';
 import type { SessionOptions } from './session.ts';
 import { type DatabaseTarget, type Endpoint, parseDatabaseUrl, parseReadUrl } from './url.ts';
 
@@ -60,6 +60,10 @@ export class Pool<Types extends TypeMap> {
       const connection = slot.connection ?? (await Promise.race([slot.opening, late]));
       return await Promise.race([late, connection.guard((sql) => work(sql, () => connection.isUsable))]);
     } catch (error) {
+      if (error instanceof AbandonedStatement) {
+        slot.connection?.destroy();
+        throw error.cause;
+      }
       if (errorCode(error) !== READ_ONLY || this.#options.session.isReadOnly) throw error;
       // The host name may lead to the primary next time.
       this.reset();

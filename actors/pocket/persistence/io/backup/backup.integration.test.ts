@@ -22,6 +22,7 @@ import { withDatabase } from '../../testing/earlier-rows.ts';
 import { address, advance, silent, startActor, type TestActor, testGenesis } from '../../testing/harness.ts';
 import { suiteServer } from '../../testing/suite.ts';
 import { grantReader } from '../reader/reader-role.ts';
+import { copyOut } from '../sql/copy-stream.ts';
 import type { BackupSource, BackupTarget, OnBytes } from './backup.ts';
 import { createBackup } from './create-backup.ts';
 import { directorySource, directoryTarget, MANIFEST_FILE, tablePath } from './directory.ts';
@@ -226,6 +227,23 @@ describe('backups', () => {
       [existsSync(directory), existsSync(file), readdirSync(mount)],
       [false, false, ['.DS_Store', 'lost+found']],
     );
+  });
+
+  it('get their name only when they are complete, and replace no file that has appeared meanwhile', async () => {
+    const directory = join(server.home, 'named');
+    const [own, taken] = [join(directory, 'own.gz'), join(directory, 'taken.gz')];
+    await backUp(own, () => assert.equal(existsSync(own), false));
+    await assert.rejects(backUp(taken, () => writeFileSync(taken, 'mine')), { code: 'FILE_UNUSABLE', message: /exists/ });
+    assert.deepEqual([readdirSync(directory), readFileSync(taken, 'utf8')], [['own.gz', 'taken.gz'], 'mine']);
+  });
+
+  it('stop reading a table when their target fails', async () => {
+    const database = server.open();
+    await sql`create sequence public.sent`;
+    const command = `copy (select nextval('public.sent'), repeat('x', 100000) from generate_series(1, 1000)) to stdout`;
+    const copying = database.longTransaction((tx) => copyOut(tx, command, () => Promise.reject(new Error('no room'))));
+    await assert.rejects(copying, /no room/);
+    assert.equal((await database.longTransaction((tx) => tx()`select from public.sent where last_value < 1000`)).length, 1);
   });
 
   it('fail verification wherever a stream is changed or cut, or if a manifest is edited', async () => {

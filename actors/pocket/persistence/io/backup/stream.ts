@@ -1,10 +1,10 @@
-import { createHash, type Hash } from 'node:crypto';
-import { mkdir, open, rm, writeFile } from 'node:fs/promises';
+import { createHash, type Hash, randomBytes } from 'node:crypto';
+import { lstat, mkdir, open, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { pipeline, type Readable, type Writable } from 'node:stream';
 import { promisify } from 'node:util';
 import { constants, createGunzip, gzip } from 'node:zlib';
-import { CodedError, toErrorRecord } from '../../../../../runtime/errors.ts';
+import { CodedError, orNull, toErrorRecord } from '../../../../../runtime/errors.ts';
 import { parseJson } from '../../../../../runtime/formats/text.ts';
 import { syncDirectory } from '../../../../../runtime/util/atomic-write.ts';
 import {
@@ -30,29 +30,40 @@ const MAX_CHUNK_BYTES = 16 * 2 ** 20;
 
 const compress = promisify(gzip);
 
-/** @throws FILE_UNUSABLE unless the file is new */
+/** The file gets its name only when it is complete. @throws FILE_UNUSABLE unless the file is new */
 export async function fileTarget(path: string): Promise<BackupTarget> {
   const parent = dirname(resolve(path));
+  const partial = `${path}.${randomBytes(4).toString('hex')}.partial`;
   try {
     await mkdir(parent, { recursive: true });
-    await writeFile(path, '', { flag: 'wx', mode: 0o600 });
+    await requireAbsent(path);
+    await writeFile(partial, '', { flag: 'wx', mode: 0o600 });
   } catch (error) {
     throw unwritable(path, error);
   }
+  let isRenamed = false;
   return {
     name: path,
     async write(header, copy) {
-      const file = await open(path, 'w');
+      const file = await open(partial, 'w', 0o600);
       try {
         await writeSections(header, copy, (bytes) => file.appendFile(bytes));
         await file.sync();
       } finally {
         await file.close();
       }
+      // An earlier attempt may have lost its connection after it had renamed the file.
+      if (!isRenamed) await requireAbsent(path).catch((error: unknown) => Promise.reject(unwritable(path, error)));
+      await rename(partial, path);
+      isRenamed = true;
       await syncDirectory(parent);
     },
-    discard: () => rm(path, { force: true }),
+    discard: () => rm(partial, { force: true }),
   };
+}
+
+async function requireAbsent(path: string): Promise<void> {
+  if (await orNull(lstat(path), 'ENOENT')) throw Object.assign(new Error(`${path} exists`), { code: 'EEXIST' });
 }
 
 export function pipeTarget(pipe: Writable, name: string): BackupTarget {

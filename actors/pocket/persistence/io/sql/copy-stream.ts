@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { Writable } from 'node:stream';
-import { finished } from 'node:stream/promises';
+import { AbandonedStatement } from '../../../../../runtime/io/postgres/errors.ts';
 import type { Transaction } from '../database.ts';
 import type { Sql } from '../pool.ts';
 
@@ -66,12 +66,13 @@ export async function copyOut(
       await consume(Buffer.concat(parts));
       [parts, bytes] = [[], 0];
     }
-  } finally {
-    // The server cannot be told to stop, and takes no rollback until it has sent all rows.
-    await finished(stream.resume()).catch(() => undefined);
-    // postgres.js pauses its socket while the stream is full, and leaves it paused if the last row came just then.
-    stream._read(0);
+  } catch (error) {
+    // The server takes no rollback until it has sent all rows. Only the end of the connection stops it.
+    stream.on('error', () => undefined);
+    throw new AbandonedStatement(error);
   }
+  // postgres.js pauses its socket while the stream is full, and leaves it paused if the last row came just then.
+  stream._read(0);
   await consume(Buffer.concat(parts));
 }
 
