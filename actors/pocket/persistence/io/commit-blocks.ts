@@ -16,6 +16,11 @@ import { removeActor, tablesOf } from './write-block.ts';
 
 /** A larger commit is split into several statements. Above `blockRows` for each block, COPY saves more than they cost. */
 const STATEMENT = { bodyBytes: 16_000_000, rows: 2_000, blockRows: 400 };
+/**
+ * A proposal that is stored just after its height was decided is deleted by the next commit, at most one branch later.
+ * A search further back would read every deleted row that an open backup keeps. A start deletes any older one.
+ */
+const SETTLED_HEIGHTS = 128n;
 /** A concurrent commit of that height, or a session that lost its tables or statements. The transaction tells which. */
 const UNEXPECTED_DATABASE = ['23505', '42P01', '26000', '42P05'];
 
@@ -108,8 +113,9 @@ async function commitInSteps(
 function addIndexAndSettle(statement: Statement, decided: readonly DecidedBlock[]): void {
   const blocks = decided.map(({ block }) => block);
   addTail(statement, tailBlocksOf(blocks));
+  const first = statement.value(blocks[0]!.header.height - SETTLED_HEIGHTS, 'bigint');
   const last = statement.value(blocks.at(-1)!.header.height, 'bigint');
-  const settled = statement.add(`delete from proposal using gate where height <= ${last} returning height, hash`);
+  const settled = statement.add(`delete from proposal using gate where height between ${first} and ${last} returning height, hash`);
   statement.add(`delete from block_page p using ${settled} s
     where s.hash <> all(${statement.value(hashesOf(decided), 'bytea[]')})
       and (select true from block b where b.hash = s.hash) is null and p.height = s.height and p.block = s.hash`);

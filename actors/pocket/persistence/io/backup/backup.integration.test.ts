@@ -246,6 +246,28 @@ describe('backups', () => {
     assert.equal((await database.longTransaction((tx) => tx()`select from public.sent where last_value < 1000`)).length, 1);
   });
 
+  it('do not make new blocks read the rows that were deleted since they began', async (t) => {
+    const deleted = 20_000;
+    const [backup, own] = [server.connect('aged'), server.connect('aged')];
+    const node = await startActor(`${server.url}?application_name=aged`, { schema: 'aged' });
+    t.after(node.stop);
+    await backup.unsafe('begin isolation level repeatable read; select from block');
+    // Negative numbers stand for the past. This session reads no index, so it is not counted.
+    const past = `from generate_series(-1000 - ${deleted}, -1001) n`;
+    await own.unsafe(`set enable_indexscan = off; set enable_bitmapscan = off;
+      insert into proposal select sha256(n::text::bytea), '', n, '', '' ${past};
+      insert into index_tail select n, 0, 0, 0, '', '' ${past};
+      delete from proposal where height < 0; delete from index_tail where height < 0`);
+    for (let block = 0; block < 20; block++) await pay(node);
+    await until('a sorted tail', async () => (await own`select from index_segment`).length > 0);
+    await node.stop();
+    // A session reports its statistics when it ends.
+    await until('the end of its sessions', async () => (await sql`select from pg_stat_activity where application_name = 'aged'`).length === 0);
+    await backup`rollback`;
+    const scanned = await sql`select indexrelname from pg_stat_user_indexes where schemaname = 'aged' and idx_tup_read >= ${deleted}`;
+    assert.deepEqual([...scanned], []);
+  });
+
   it('fail verification wherever a stream is changed or cut, or if a manifest is edited', async () => {
     const invalid = { code: 'BACKUP_INVALID' };
     const pipe = new PassThrough();

@@ -82,25 +82,30 @@ export async function indexAllAddresses(sql: Sql): Promise<void> {
   await sql`analyze address`;
 }
 
-/** Moves some addresses from the queue to their table. @returns false if there were none */
-export function indexQueuedAddresses(sql: Sql): Promise<boolean> {
+/**
+ * Moves some addresses from the queue to their table.
+ * @param after the previous result. It skips the deleted rows that a long transaction, such as a backup, keeps
+ * @returns the last ID that was moved, or null if there was none
+ */
+export function indexQueuedAddresses(sql: Sql, after: bigint): Promise<bigint | null> {
   return moveAddresses(
     sql,
     `select id from (
       select id, sum(length(addresses)) over (order by id) - length(addresses) as before from address_queue
-      where addresses is not null order by id limit ${STEP_ROWS}) q where before < ${STEP_BYTES}`,
+      where id > $1::text::bigint and addresses is not null order by id limit ${STEP_ROWS}) q where before < ${STEP_BYTES}`,
+    [String(after)],
   );
 }
 
-async function moveAddresses(sql: Sql, ids: string): Promise<boolean> {
-  const [row] = await sql.unsafe<{ found: boolean }[]>(
-    `with taken as (delete from address_queue where id = any(array(${ids})) returning addresses),
+async function moveAddresses(sql: Sql, ids: string, parameters: string[] = []): Promise<bigint | null> {
+  const [row] = await sql.unsafe<{ last: bigint | null }[]>(
+    `with taken as (delete from address_queue where id = any(array(${ids})) returning id, addresses),
     added as (
       insert into address select distinct a from (select distinct addresses from taken) t, addresses_in(t.addresses) a order by a
       on conflict do nothing)
-    select exists (select from taken) as found, set_config('synchronous_commit', 'off', true)`,
-    [],
+    select (select max(id) from taken) as last, set_config('synchronous_commit', 'off', true)`,
+    parameters,
     { prepare: true },
   );
-  return row!.found;
+  return row!.last;
 }

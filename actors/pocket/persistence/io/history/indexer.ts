@@ -12,7 +12,7 @@ import { BackgroundJob, type JobOptions } from './background-job.ts';
 import { PAGE_WEIGHT } from './balance-checkpoints.ts';
 import type { IndexThread } from './index-thread.ts';
 import { readSegments } from './merge.ts';
-import { listTail, readTailBlock, type TailRow, tailBlocksOf } from './tail.ts';
+import { listUnsorted, readTailBlock, type TailRow, tailBlocksOf } from './tail.ts';
 import { type IndexTask, runIndexTask } from './tasks.ts';
 import { vacuumIfSmall } from './vacuum.ts';
 
@@ -138,7 +138,7 @@ export class Indexer {
   async #refreshTail(run: Runner): Promise<void> {
     const tip = this.#options.tip();
     // Later blocks may be missing from the rows, or be there before `committed` is called.
-    const rows = (await run(listTail)).filter(({ height }) => height <= tip);
+    const rows = (await run(listUnsorted)).filter(({ height }) => height <= tip);
     const known = new Map(this.#tail.map((block) => [block.height, block]));
     const stored = rows.map((row) => {
       const block = known.get(row.height);

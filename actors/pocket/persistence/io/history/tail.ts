@@ -17,6 +17,9 @@ import { addSegment, BALANCE_PAGE, pageSource } from './write-pages.ts';
 /** A row of table `index_tail`, without its data. */
 export type TailRow = Omit<TailBlock, 'balances' | 'data'>;
 
+/** Holds for all rows of the tail. It skips the deleted ones that a long transaction, such as a backup, keeps. */
+const IS_UNSORTED = `height > (select coalesce(max(last_height), 0) from index_segment where state = 'ready')`;
+
 const encoded = new WeakMap<StagedBlock, TailBlock>();
 
 /** Leaves out the blocks that have nothing to index. Each block is encoded only once. */
@@ -53,6 +56,12 @@ export function listTail(sql: Sql): Promise<TailRow[]> {
   return sql<TailRow[]>`select height, block as hash, transactions, addresses from index_tail order by height`;
 }
 
+/** Like `listTail`, unless the index is damaged. */
+export function listUnsorted(sql: Sql): Promise<TailRow[]> {
+  return sql<TailRow[]>`
+    select height, block as hash, transactions, addresses from index_tail where ${sql.unsafe(IS_UNSORTED)} order by height`;
+}
+
 /** @returns null if the row is gone @throws RangeError if it does not fit the block's balances */
 export async function readTailBlock(sql: Sql, height: bigint): Promise<TailBlock | null> {
   // The pages first: pruning deletes both at once, so they were complete if the row is still there.
@@ -77,12 +86,13 @@ export async function sortTail(run: Runner, blocks: readonly TailBlock[], builde
     await setImmediate();
   }
   const statement = new Statement();
+  const first = statement.value(blocks[0]!.height, 'bigint');
   const last = statement.value(blocks.at(-1)!.height, 'bigint');
   const hashes = statement.value(byteaArray(blocks.map(({ hash }) => hash)), 'bytea[]');
   statement.onlyIf(
-    `array(select block from index_tail where height <= ${last} order by height for update) = ${hashes}`,
+    `array(select block from index_tail where ${IS_UNSORTED} and height <= ${last} order by height for update) = ${hashes}`,
   );
-  statement.add(`delete from index_tail using gate where height <= ${last}`);
+  statement.add(`delete from index_tail using gate where height between ${first} and ${last}`);
   addSegment(statement, blocks, await inSteps(builder.building()));
   await run((sql) => statement.run(sql, 'lazy'));
 }

@@ -49,6 +49,7 @@ export class SqlIndexer {
   readonly #accounts = new AccountRowPolicy();
   #needsSetup = true;
   #hasAddresses = true;
+  #lastQueueId = 0n;
   #isDue = false;
   #isRunning = false;
   #isFailing = false;
@@ -112,7 +113,9 @@ export class SqlIndexer {
     if (this.#needsSetup) await this.#setUp();
     if (this.#hasAddresses) {
       this.#hasAddresses = false;
-      if (await this.#run(indexQueuedAddresses)) this.#hasAddresses = true;
+      const last = await this.#run((sql) => indexQueuedAddresses(sql, this.#lastQueueId));
+      this.#lastQueueId = last ?? this.#lastQueueId;
+      if (last !== null) this.#hasAddresses = true;
     }
     const hasRows = await (this.#options.settings.sql_rows ? this.#fillRows() : this.#dropRows());
     return hasRows || this.#hasAddresses;
@@ -121,6 +124,7 @@ export class SqlIndexer {
   async #setUp(): Promise<void> {
     const { log, settings } = this.#options;
     this.#needsSetup = false;
+    this.#lastQueueId = 0n;
     this.#hasAddresses = true;
     if (settings.sql_rows) await this.#run(beginFilling);
     if (await this.#run(hasQueuedAllAddresses)) {
