@@ -75,14 +75,15 @@ function applyCommitted(
   const previous = chain.state.tip;
   chain.state.commit(block, commitQc);
   results.add(block);
-  snapshots.committed(header.height);
+  // The timestamp comes from the proposer's clock.
+  const ageMs = context.clock.now() - Number(header.timestamp_ms);
+  snapshots.committed(header.height, ageMs);
   const fields = {
     height: header.height,
     txs: receiptCount(receipts),
     block: toHex(hash),
     proposer: toHex(header.proposerAddress),
-    // The timestamp comes from the proposer's clock.
-    age_ms: context.clock.now() - Number(header.timestamp_ms),
+    age_ms: ageMs,
     trace: traceOf(trace),
   };
   context.log.info(fields, 'block committed');

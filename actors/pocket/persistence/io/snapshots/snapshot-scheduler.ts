@@ -1,13 +1,18 @@
 import type { Logger } from 'pino';
 import type { Clock } from '../../../../../runtime/clock.ts';
+import { max } from '../../../chain/encoding/bigint.ts';
 import type { Genesis } from '../../../chain/genesis/genesis.ts';
+import { SnapshotTiming } from '../../core/snapshot-timing.ts';
 import type { PersistenceMetrics } from '../../metrics.ts';
 import type { Database } from '../database.ts';
+import { readExtent } from '../read-chain.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
 import { writeSnapshot } from './snapshot-write.ts';
 
 /** The shortest pause between slices of work. A pause also lasts at least as long as the slice before it. */
 const MIN_PAUSE_MS = 2;
+/** After this time without a block, a node is no longer catching up. */
+const QUIET_MS = 5_000;
 
 export interface SchedulerOptions {
   /** Blocks between snapshots. 0 disables them. */
@@ -33,19 +38,22 @@ type SchedulerState =
 export class SnapshotScheduler {
   readonly #store: SnapshotStore;
   readonly #options: SchedulerOptions;
+  readonly #timing: SnapshotTiming;
   #state: SchedulerState = { kind: 'idle' };
+  #cancelTimer = (): void => undefined;
 
   constructor(store: SnapshotStore, options: SchedulerOptions) {
     this.#store = store;
     this.#options = options;
+    this.#timing = new SnapshotTiming(options.interval);
   }
 
-  /**
-   * Reports a new tip. Snapshots are taken one block below it, because the child carries the QC that all nodes share.
-   */
-  committed(tip: bigint): void {
-    const { interval } = this.#options;
-    if (interval > 0 && (tip - 1n) % BigInt(interval) === 0n) this.#want(tip - 1n);
+  /** @param ageMs the time since the block was proposed */
+  committed(tip: bigint, ageMs: number): void {
+    this.#cancelTimer();
+    this.#want(this.#timing.committed(tip, ageMs));
+    if (this.#timing.isPostponing)
+      this.#cancelTimer = this.#options.clock.after(QUIET_MS, () => this.#want(this.#timing.takePostponed()));
   }
 
   /**
@@ -66,6 +74,7 @@ export class SnapshotScheduler {
 
   /** Aborts the snapshot in progress. It is created again at the next start. */
   async stop(): Promise<void> {
+    this.#cancelTimer();
     const state = this.#state;
     this.#state = { kind: 'stopped' };
     if (state.kind !== 'writing') return;
@@ -73,9 +82,9 @@ export class SnapshotScheduler {
     await state.done;
   }
 
-  #want(height: bigint): void {
-    if (height < 1n || this.#store.heights.includes(height)) return;
-    if (this.#state.kind === 'writing') this.#state.next = height;
+  #want(height: bigint | null): void {
+    if (height === null || height < 1n || this.#store.heights.includes(height)) return;
+    if (this.#state.kind === 'writing') this.#state.next = max(height, this.#state.next ?? 0n);
     else if (this.#state.kind === 'idle') this.#start(height);
   }
 
@@ -96,6 +105,8 @@ export class SnapshotScheduler {
     const beganMs = clock.monotonicMs();
     const isStopped = (): boolean => this.#state.kind === 'stopped';
     try {
+      // Pruning may have passed a height that has waited. It leaves a later snapshot.
+      if (height < (await database.longTransaction((tx) => readExtent(tx()))).stateFrom) return;
       const request = { ...this.#options, height, pause: createPacer(clock, isStopped) };
       const bytes = await database.longTransaction((tx) => writeSnapshot(tx, this.#store, request));
       const tookMs = clock.monotonicMs() - beganMs;

@@ -90,8 +90,8 @@ export class Snapshots {
     }
   }
 
-  committed(tip: bigint): void {
-    this.#scheduler.committed(tip);
+  committed(tip: bigint, ageMs: number): void {
+    this.#scheduler.committed(tip, ageMs);
     this.#makeJoinable(tip);
   }
 
