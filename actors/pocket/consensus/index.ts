@@ -11,7 +11,7 @@ import { Shell } from './shell/shell.ts';
 export default defineActor<typeof consensusProtocol, ConsensusStart>({
   protocol: consensusProtocol,
   uses: [signerProtocol, persistenceProtocol, utilityProtocol, p2pProtocol],
-  listens: [utilityProtocol, p2pProtocol],
+  listens: [utilityProtocol, p2pProtocol, persistenceProtocol],
   start(context) {
     const shell = new Shell(context);
     return {
@@ -23,6 +23,7 @@ export default defineActor<typeof consensusProtocol, ConsensusStart>({
       },
       on: {
         ...listen(utilityProtocol, { mempool: ({ transactions }) => shell.onMempoolChanged(transactions) }),
+        ...listen(persistenceProtocol, { changeDamaged: () => shell.fetchChanges() }),
         ...listen(p2pProtocol, {
           consensusMessage: ({ from, message }) => shell.onMessage(from, message),
           connected: ({ validators, addresses }) => shell.onPeersChanged(validators, addresses),

@@ -17,10 +17,9 @@ import {
   readBalances,
   readState,
 } from './handlers/state.ts';
-import { fillChangeGap, getValidatorSetChanges } from './handlers/validator-changes.ts';
+import { fillChangeGap, getChangeGap, getValidatorSetChanges } from './handlers/validator-changes.ts';
 import { deleteFromJournal, readJournal } from './io/journal.ts';
-import { readBlocks, readHeaders } from './io/read-chain.ts';
-import { findGap } from './io/validator-changes/gaps.ts';
+import { readBlocks, readHeaders } from './io/serving/blocks.ts';
 import { persistenceProtocol } from './protocol.ts';
 import { closeStore, openStore, type Store } from './store.ts';
 
@@ -59,13 +58,13 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
         commit: (body, envelope) => commits.run(() => commitBranch(store, body, envelope)),
         block: (body, envelope) => getBlock(store, body, envelope),
         blocks: (range, { deadlineMs }) =>
-          store.database.run(deadlineMs, async (sql) => ({ blocks: await readBlocks(sql, range) })),
+          store.database.run(deadlineMs, async (sql) => ({ blocks: await readBlocks(sql, range, store.damage) })),
         headers: (range, { deadlineMs }) =>
-          store.database.run(deadlineMs, async (sql) => ({ headers: await readHeaders(sql, range) })),
+          store.database.run(deadlineMs, async (sql) => ({ headers: await readHeaders(sql, range, store) })),
         prove: (body, envelope) => prove(store, body, envelope),
         proveIbc: (body, envelope) => proveIbc(store, body, envelope),
         changes: (body, envelope) => getValidatorSetChanges(store, body, envelope),
-        changeGap: async (_, { deadlineMs }) => ({ gap: await store.database.run(deadlineMs, (sql) => findGap(sql)) }),
+        changeGap: (_, envelope) => getChangeGap(store, envelope),
         fillChangeGap: (body, envelope) => fillChangeGap(store, body, envelope),
         historyPolicy: (_, { deadlineMs }) => store.snapshots.policy(deadlineMs),
         snapshots: (_, envelope) => listSnapshots(store, envelope),

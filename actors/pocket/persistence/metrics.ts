@@ -74,6 +74,11 @@ export function persistenceMetrics(registry: Registry) {
       'snapshot_failures',
       'Failed attempts to create a snapshot; see the log. This affects only peers that are far behind',
     ),
+    damaged: counter(
+      'damaged',
+      'Stored items that failed their check and were not served, by kind: snapshot, block or validator_change',
+      'kind',
+    ),
     restoreSeconds: gauge('restore_seconds', 'Time taken by the last snapshot restore; 0 if none'),
     databaseBytes: gauge('database_bytes', "Size of the chain's tables and indexes, without the write-ahead log"),
     diskFreeBytes: gauge(

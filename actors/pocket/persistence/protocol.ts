@@ -588,6 +588,8 @@ export const persistenceProtocol = defineProtocol('persistence', {
     ]),
     /** Follows a `committed` that has parameters. It is for listeners that need nothing else from a block. */
     paramsChanged: message<object>('control', []),
+    /** A stored change of the validator set is damaged. `changeGap` names it until a peer's copy has replaced it. */
+    changeDamaged: message<object>('control', []),
   },
   records: [
     ['address', 'amount'],

@@ -18,6 +18,8 @@ import { openChain } from './io/open-chain.ts';
 import { DiskGauges } from './io/pruning/disk-gauges.ts';
 import { DiskGuard } from './io/pruning/disk-guard.ts';
 import { Pruner } from './io/pruning/pruner.ts';
+import { ServedChanges } from './io/serving/changes.ts';
+import { DamageLog } from './io/serving/damage-log.ts';
 import { Snapshots } from './io/snapshots/snapshots.ts';
 import { SqlIndexer } from './io/sql-rows/sql-indexer.ts';
 import { LiveChain } from './live-chain.ts';
@@ -49,6 +51,8 @@ export interface Store {
   /** The staged blocks whose proposals and pages this incarnation has stored. */
   readonly saved: WeakSet<StagedBlock>;
   readonly snapshots: Snapshots;
+  readonly damage: DamageLog;
+  readonly changes: ServedChanges;
   readonly disk: DiskGauges;
   readonly diskGuard: DiskGuard;
   readonly pruner: Pruner;
@@ -139,6 +143,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
     const pruner = new Pruner({ target, diskGuard, clock, log, metrics, tip: () => chain.tip.height });
     pruner.start();
     const rules = validatorRules(genesis);
+    const damage = new DamageLog(log, metrics);
     const store = {
       context,
       chain,
@@ -150,6 +155,8 @@ export async function openStore(context: Store['context']): Promise<Store> {
       sqlIndexer,
       saved,
       snapshots,
+      damage,
+      changes: new ServedChanges(genesis, damage, () => context.emit('changeDamaged', {})),
       disk,
       diskGuard,
       pruner,

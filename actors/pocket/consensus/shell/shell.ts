@@ -115,6 +115,11 @@ export class Shell {
     this.#waitForSigner().catch((error) => this.#context.fail(error));
   }
 
+  /** Fetches the validator set changes that persistence lacks. */
+  fetchChanges(): void {
+    this.#backfill.start();
+  }
+
   stop(): void {
     this.#health.stop();
     this.#backfill.stop();

@@ -7,7 +7,8 @@ import { DELEGATORS_PER_STEP } from '../../chain/state/delegation/delegator.ts';
 import type { ExecutedBlock, StagedBlock } from '../core/staging.ts';
 import { inSteps } from '../io/history/in-steps.ts';
 import { deleteProposals, insertProposal } from '../io/proposals.ts';
-import { readBlock, readHashAt } from '../io/read-chain.ts';
+import { readHashAt } from '../io/read-chain.ts';
+import { readBlock } from '../io/serving/blocks.ts';
 import type { Reply, Request, Store } from '../store.ts';
 
 /** Computes the state of an executed block and keeps it until it is committed or dropped. */
@@ -72,12 +73,12 @@ export async function saveBlock(
 
 /** A staged or committed block. */
 export async function getBlock(
-  { chain, database }: Store,
+  { chain, database, damage }: Store,
   { blockHash }: Request<'block'>,
   { deadlineMs }: Envelope,
 ): Promise<Reply<'block'>> {
   const staged = chain.state.staged(blockHash);
-  if (staged === undefined) return { block: await database.run(deadlineMs, (sql) => readBlock(sql, blockHash)) };
+  if (staged === undefined) return { block: await database.run(deadlineMs, (sql) => readBlock(sql, blockHash, damage)) };
   return { block: joinBlock(encodeHeader(staged.header), staged.body) };
 }
 

@@ -7,23 +7,29 @@ import { readSetBefore } from '../io/validator-changes/read.ts';
 import type { Reply, Request, Store } from '../store.ts';
 
 export function getValidatorSetChanges(
-  { database, context }: Store,
+  { database, context, changes }: Store,
   { from }: Request<'changes'>,
   { deadlineMs }: Envelope,
 ): Promise<Reply<'changes'>> {
   return database.run(deadlineMs, async (sql) => ({
-    ...(await readValidatorSetChanges(sql, from)),
+    ...(await readValidatorSetChanges(sql, from, () => changes.read(sql, from))),
     setBefore: (await readSetBefore(sql, from)) ?? encodeValidatorSet(genesisValidators(context.config.genesis)),
   }));
 }
 
+export function getChangeGap({ database, changes }: Store, { deadlineMs }: Envelope): Promise<Reply<'changeGap'>> {
+  return database.run(deadlineMs, async (sql) => ({ gap: (await changes.findDamage(sql)) ?? (await findGap(sql)) }));
+}
+
 export function fillChangeGap(
-  { database, context }: Store,
+  { database, context, changes: served }: Store,
   { gap, changes }: Request<'fillChangeGap'>,
   { deadlineMs }: Envelope,
 ): Promise<Reply<'fillChangeGap'>> {
   return database.transaction(deadlineMs, async (tx) => {
     const linkedTo = await extendChanges(tx, context.config.genesis, gap, changes);
-    return { gap: await findGap(tx(), linkedTo) };
+    if (!served.isDamaged) return { gap: await findGap(tx(), linkedTo) };
+    // A repair says nothing about the record below it.
+    return { gap: (await served.findDamage(tx())) ?? (await findGap(tx())) };
   });
 }

@@ -38,15 +38,21 @@ async function* readPages(run: Runner, kind: number, from: bigint, to: bigint): 
 
 /** The transactions of the committed blocks in a range, by height. Empty blocks are left out. */
 export async function readTransactions(sql: Sql, from: bigint, to: bigint): Promise<Map<bigint, StoredTransaction[]>> {
-  const bodies = new Map<bigint, StoredTransaction[]>();
+  const blocks = await readTransactionPages(sql, from, to);
+  return new Map([...blocks].map(([height, pages]) => [height, pages.flatMap(decodeTransactionPage)]));
+}
+
+/** Like `readTransactions`, without decoding them. */
+export async function readTransactionPages(sql: Sql, from: bigint, to: bigint): Promise<Map<bigint, Page[]>> {
+  const blocks = new Map<bigint, Page[]>();
   for await (const pages of readPages((work) => work(sql), TRANSACTION_PAGE, from, to)) {
     for (const page of pages) {
-      const body = bodies.get(page.height) ?? [];
-      body.push(...decodeTransactionPage(page));
-      bodies.set(page.height, body);
+      const own = blocks.get(page.height) ?? [];
+      own.push(page);
+      blocks.set(page.height, own);
     }
   }
-  return bodies;
+  return blocks;
 }
 
 /** The height of the latest complete checkpoint at or below a height. */

@@ -1,32 +1,47 @@
-import { mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { orNull } from '../../../../../runtime/errors.ts';
 import { syncDirectory } from '../../../../../runtime/util/atomic-write.ts';
+import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
+import { sha256 } from '../../../../../wasm/hash/hash.ts';
+import { decodeQc, verifyVotes } from '../../../chain/consensus/consensus.ts';
+import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import {
   decodeSnapshotManifest,
   encodeSnapshotManifest,
-  MAX_SNAPSHOT_CHUNKS,
+  isSnapshotChunk,
   type SnapshotChunkInfo,
   type SnapshotManifest,
 } from '../../../chain/sync/snapshot.ts';
 import type { CutChunk } from '../../core/snapshot-chunks.ts';
-import { chunkFile, manifestFile, readIfExists, writeDurable } from './snapshot-files.ts';
+import { chunkFile, manifestFile, writeDurable } from './snapshot-files.ts';
 
 /** The newest, and the one before it, which a peer may be halfway through. */
 const KEPT = 2;
 /** The directory of a snapshot in progress. */
 const UNFINISHED = '.new';
+/** The hash of the manifest, whose list of chunks nothing else covers. Releases up to 0.7.0 write none. */
+const CHECKSUM_FILE = 'checksum';
+
+/** Called once the snapshot is removed. */
+type OnDamage = (height: bigint, file: string) => void;
 
 /**
  * The local snapshots, each in a directory named after its height. A directory gets its final name only when it is
- * complete on disk.
+ * complete on disk. Every read is checked, and removes a snapshot that is damaged.
  */
 export class SnapshotStore {
   readonly #directory: string;
   #heights: bigint[] = [];
+  readonly #onDamage: OnDamage | undefined;
+  /** Decoding the manifest for each chunk would take quadratic time. */
+  readonly #chunkLists = new BoundedMap<bigint, readonly SnapshotChunkInfo[]>(KEPT);
 
-  constructor(directory: string) {
+  constructor(directory: string, onDamage?: OnDamage) {
     this.#directory = directory;
+    this.#onDamage = onDamage;
   }
 
   /** Creates the directory, removes unfinished snapshots, and lists the rest. */
@@ -52,12 +67,30 @@ export class SnapshotStore {
 
   /** Canonical bytes; null where there is no such snapshot. */
   async manifest(height: bigint): Promise<Uint8Array | null> {
-    return this.#heights.includes(height) ? readIfExists(manifestFile(this.#directoryOf(height))) : null;
+    if (!this.#heights.includes(height)) return null;
+    const directory = this.#directoryOf(height);
+    const checksum = await readUnlessLost(join(directory, CHECKSUM_FILE));
+    return this.#readChecked(height, manifestFile(directory), (bytes) =>
+      checksum === null ? isCertifiedManifest(bytes) : equalBytes(sha256(bytes), checksum),
+    );
   }
 
   async chunk(height: bigint, index: number): Promise<Uint8Array | null> {
-    const isIndex = Number.isInteger(index) && index >= 0 && index < MAX_SNAPSHOT_CHUNKS;
-    return isIndex && this.#heights.includes(height) ? readIfExists(chunkFile(this.#directoryOf(height), index)) : null;
+    const chunks = this.#chunkLists.get(height) ?? (await this.read(height))?.chunks;
+    const info = chunks?.[index];
+    if (chunks === undefined || info === undefined || !this.#heights.includes(height)) return null;
+    this.#chunkLists.set(height, chunks);
+    return this.#readChecked(height, chunkFile(this.#directoryOf(height), index), (bytes) => isSnapshotChunk(info, bytes));
+  }
+
+  async #readChecked(height: bigint, file: string, isIntact: (bytes: Uint8Array) => boolean): Promise<Uint8Array | null> {
+    const bytes = await readUnlessLost(file);
+    if (bytes !== null && isIntact(bytes)) return bytes;
+    // A newer snapshot or `db prune` may have removed it meanwhile.
+    if (!this.#heights.includes(height)) return null;
+    const isDamaged = existsSync(this.#directoryOf(height));
+    await this.remove(height).finally(() => isDamaged && this.#onDamage?.(height, file));
+    return null;
   }
 
   /** Reads a manifest. Returns null if it is damaged or has another version. */
@@ -77,8 +110,9 @@ export class SnapshotStore {
 
   /** Adds a complete directory as the snapshot of a height, and prunes the oldest snapshots. */
   async adopt(complete: string, height: bigint): Promise<void> {
+    await writeDurable(join(complete, CHECKSUM_FILE), sha256(await readFile(manifestFile(complete))));
     await syncDirectory(complete);
-    await rm(this.#directoryOf(height), { recursive: true, force: true });
+    await this.remove(height);
     await rename(complete, this.#directoryOf(height));
     await syncDirectory(this.#directory);
     this.#heights = [...this.#heights.filter((one) => one !== height), height].sort(ascending);
@@ -87,6 +121,7 @@ export class SnapshotStore {
 
   async remove(height: bigint): Promise<void> {
     this.#heights = this.#heights.filter((one) => one !== height);
+    this.#chunkLists.delete(height);
     await this.#delete(String(height));
   }
 
@@ -124,6 +159,19 @@ export class UnfinishedSnapshot {
     await writeDurable(manifestFile(this.#directory), manifest);
     await this.#finish();
   }
+}
+
+/** Other errors, such as a lack of file descriptors, say nothing about the file. */
+function readUnlessLost(path: string): Promise<Uint8Array | null> {
+  return orNull(readFile(path), 'ENOENT', 'EIO');
+}
+
+function isCertifiedManifest(bytes: Uint8Array): boolean {
+  const verify = (): void => {
+    const { header, commitQc, voters } = decodeSnapshotManifest(bytes);
+    verifyVotes(decodeQc(commitQc), voters, header.networkId);
+  };
+  return nullIfInvalid(verify) !== null;
 }
 
 function ascending(a: bigint, b: bigint): number {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, before, describe, it } from 'node:test';
+import fc from 'fast-check';
 import { temporaryDirectory } from '../../../../../runtime/testing/temporary-directory.ts';
 import { bundledProgram, until } from '../../../../../test/support/command.ts';
 import { RunningProcess } from '../../../../../test/support/running-command.ts';
@@ -45,7 +46,7 @@ import { address, advance, connect, draft, qcOf, type TestActor, testGenesis } f
 import { commitmentKey, IBC_HISTORY, RECEIPT_KEY, verifyIbcProof } from '../../testing/ibc-history.ts';
 import { suiteDatabases } from '../../testing/suite.ts';
 import { SnapshotDirectory, verifyState } from './snapshot-directory.ts';
-import { chunkFile } from './snapshot-files.ts';
+import { chunkFile, manifestFile } from './snapshot-files.ts';
 
 const RESTORER = bundledProgram('restorer');
 /** Enough that a restore takes long enough for the process to be killed during it. */
@@ -423,6 +424,29 @@ describe('snapshots', () => {
     const restarted = await start({ schema: `${node.schema}_other`, snapshots: node.snapshots }, 0);
     assert.deepEqual((await restarted.actor.ask.snapshots({})).heights, []);
     assert.deepEqual(readdirSync(node.snapshots), []);
+  });
+
+  it('are never served damaged, but counted and replaced', async () => {
+    const { actor, snapshots } = await start();
+    await grow(actor, HEIGHT + 1n);
+    await untilSnapshot(actor, HEIGHT);
+    const own = join(snapshots, String(HEIGHT));
+    let count = 0;
+    const isReplaced = async (isManifest: boolean, fault: string, position: number) => {
+      const index = position % read.chunks.length;
+      const file = isManifest ? manifestFile(own) : chunkFile(own, index);
+      const serve = async () => (isManifest ? (await actor.ask.manifest({ height: HEIGHT })).manifest : chunkOf(actor, index));
+      const bytes = readFileSync(file);
+      const at = position % bytes.length;
+      if (fault === 'lose') rmSync(file);
+      else writeFileSync(file, fault === 'cut' ? bytes.subarray(0, at) : bytes.with(at, bytes[at]! ^ 1));
+      assert.deepEqual(await Promise.all([serve(), serve()]), [null, null]);
+      await untilSnapshot(actor, HEIGHT);
+      assert.deepEqual(await serve(), bytes);
+      assert.match(await actor.metrics.metrics(), new RegExp(`damaged_total.kind="snapshot". ${++count}\n`));
+    };
+    const faults = fc.constantFrom('flip', 'cut', 'lose');
+    await fc.assert(fc.asyncProperty(fc.boolean(), faults, fc.nat(), isReplaced), { numRuns: 12, endOnFailure: true });
   });
 
   it('do not affect a node that has nowhere to store them', async () => {

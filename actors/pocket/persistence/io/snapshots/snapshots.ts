@@ -38,13 +38,15 @@ export class Snapshots {
   /** Serializes operations on the incoming snapshot. */
   readonly #queue = new SerialQueue();
   #listedFrom = 0n;
+  /** 0 until `open` has checked the snapshots. */
+  #tip = 0n;
   /** Set to the first stored block while there is no snapshot at or above it. */
   #lacksSnapshotFrom: bigint | null = null;
 
   constructor(options: SnapshotsOptions) {
     const { directory, settings } = options;
     this.#options = options;
-    this.#store = new SnapshotStore(directory);
+    this.#store = new SnapshotStore(directory, (height, file) => this.#replace(height, file));
     this.#incoming = new IncomingSnapshot(join(directory, 'incoming'));
     this.#scheduler = new SnapshotScheduler(this.#store, { ...options, interval: settings.snapshot_interval_blocks });
   }
@@ -59,6 +61,7 @@ export class Snapshots {
       await this.#store.remove(height);
     }
     const { stateFrom, blocksFrom } = await database.run(deadlineMs, readExtent);
+    this.#tip = tip;
     this.#scheduler.catchUp(tip, stateFrom);
     if (blocksFrom > 0n && !this.#store.heights.some((height) => height >= blocksFrom))
       this.#lacksSnapshotFrom = blocksFrom;
@@ -73,6 +76,13 @@ export class Snapshots {
     if (this.#lacksSnapshotFrom === null || tip <= this.#lacksSnapshotFrom) return;
     this.#lacksSnapshotFrom = null;
     this.#scheduler.request(tip - 1n);
+  }
+
+  #replace(height: bigint, file: string): void {
+    const { log, metrics } = this.#options;
+    metrics.damaged.inc({ kind: 'snapshot' });
+    log.warn({ height, file }, 'a snapshot is damaged: replacing it. Check the disk');
+    if (height < this.#tip) this.#scheduler.request(height);
   }
 
   /** Blocks matter more than snapshots, so the node keeps running if this directory is unusable. */
@@ -91,6 +101,7 @@ export class Snapshots {
   }
 
   committed(tip: bigint, ageMs: number): void {
+    this.#tip = tip;
     this.#scheduler.committed(tip, ageMs);
     this.#makeJoinable(tip);
   }

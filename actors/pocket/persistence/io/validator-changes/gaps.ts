@@ -4,6 +4,7 @@ import { changesValidators, decodeNextValidators } from '../../../chain/blocks/v
 import { decodeValidatorSet, type ValidatorSet } from '../../../chain/consensus/validators.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { type Genesis, genesisValidators } from '../../../chain/genesis/genesis.ts';
+import { certificateOf, type HeaderRow } from '../../core/served-header.ts';
 import type { ChangeGap, StoredHeader } from '../../protocol.ts';
 import type { Transaction } from '../database.ts';
 import type { Sql } from '../pool.ts';
@@ -23,14 +24,18 @@ export async function findGap(sql: Sql, linkedTo = 0n): Promise<ChangeGap | null
   const first = decodeHeader(base.header);
   let last = await readLink(sql, linkedTo);
   for (;;) {
-    const rows = await sql<{ header: Uint8Array }[]>`
-      select header from validator_change where height > ${last.height} and height < ${first.height}
+    const rows = await sql<HeaderRow[]>`
+      select height, header, commit_qc as "commitQc", null as child from validator_change where height > ${last.height} and height < ${first.height}
       order by height limit ${BATCH}`;
-    for (const header of rows.length > 0 ? rows.map((row) => decodeHeader(row.header)) : [first]) {
-      if (!equalBytes(header.valSetHash, last.nextValSetHash)) return { after: last.height, before: header.height };
+    const gapBefore = (before: bigint): ChangeGap => ({ after: last.height, before });
+    if (rows.length === 0) return equalBytes(first.valSetHash, last.nextValSetHash) ? null : gapBefore(first.height);
+    for (const row of rows) {
+      // A damaged row is fetched like a missing one.
+      if (certificateOf(row) === null) return gapBefore(row.height + 1n);
+      const header = decodeHeader(row.header);
+      if (!equalBytes(header.valSetHash, last.nextValSetHash)) return gapBefore(header.height);
       last = header;
     }
-    if (rows.length === 0) return null;
   }
 }
 

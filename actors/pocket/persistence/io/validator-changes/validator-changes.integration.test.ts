@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, describe, it } from 'node:test';
 import { gunzipSync } from 'node:zlib';
+import fc from 'fast-check';
 import { systemClock } from '../../../../../runtime/clock.ts';
 import { Client, trustGenesis } from '../../../../../sdk/client.ts';
 import { LightClient } from '../../../../../sdk/light-client.ts';
@@ -21,7 +22,7 @@ import { healthyPeers, startNode } from '../../../rpc/testing/node.ts';
 import { databaseConfigSchema } from '../../config.ts';
 import type { StoredHeader } from '../../protocol.ts';
 import { migrateSchema, withDatabase } from '../../testing/earlier-rows.ts';
-import { download, restore, untilSnapshot } from '../../testing/fixtures.ts';
+import { comparable, download, pay, restore, untilSnapshot } from '../../testing/fixtures.ts';
 import { advance, connect, qcOf, silent, type startActor, type TestActor, testGenesis } from '../../testing/harness.ts';
 import { suiteDatabases } from '../../testing/suite.ts';
 import { prune } from '../pruning/prune.ts';
@@ -284,6 +285,64 @@ describe('the record of validator set changes', () => {
       new ChangeBackfill({ ...actors, clock: systemClock, log: silent, peers, onFilled }).start();
     });
     assert.deepEqual([heightsOf(await changesOf(actor)), accused], [CHANGES.slice(0, 4), [2]]);
+  });
+});
+
+describe('a node with a flipped bit', () => {
+  /** A second call undoes it. */
+  const flip = (sql: ReturnType<typeof connect>, [table, column]: readonly string[], height: bigint, position: number) => {
+    const bit = `${position} % (8 * length(${column}))`;
+    return sql.unsafe(`update ${table} set ${column} = set_bit(${column}, ${bit}, 1 - get_bit(${column}, ${bit})) where height = ${height}`);
+  };
+  const positions = fc.noBias(fc.nat());
+  const assertPrefix = (served: readonly object[], all: readonly object[], atLeast: number): void =>
+    assert.equal(comparable(served), comparable(all.slice(0, Math.max(atLeast, served.length))));
+
+  it('serves the blocks and headers before it, and reports it once', async () => {
+    const actor = await start('rotten');
+    for (let block = 1n; block <= 3n; block++) await advance(actor, { payments: [pay(2, block, 9n), pay(3, block, 9n)] });
+    const sql = databases.connect('rotten');
+    const [row] = await sql`select hash from block where height = 2`;
+    const range = { from: 1n, count: 9, maxBytes: 1e6 };
+    const serve = async () => ({
+      ...(await actor.ask.blocks(range)),
+      ...(await actor.ask.headers(range)),
+      ...(await actor.ask.block({ blockHash: row!.hash })),
+    });
+    const intact = await serve();
+    const columns = fc.constantFrom(['block', 'header'], ['block', 'commit_qc'], ['block_page', 'data']);
+    await fc.assert(
+      fc.asyncProperty(columns, positions, async (column, position) => {
+        await flip(sql, column, 2n, position);
+        const { blocks, headers, block } = await serve().finally(() => flip(sql, column, 2n, position));
+        assertPrefix(blocks, intact.blocks, 1);
+        assertPrefix(headers, intact.headers, 1);
+        assert.deepEqual(block ?? intact.block, intact.block);
+      }),
+    );
+    assert.deepEqual(await serve(), intact);
+    assert.match(await actor.metrics.metrics(), /damaged_total.kind="block". 1\n/);
+  });
+
+  it("serves the changes before it, and replaces it with a peer's", async () => {
+    const actor = await start('mended');
+    const all = await changesOf(origin);
+    await actor.ask.restoreChanges({ after: 0n, changes: all });
+    await restore(origin, actor, SNAPSHOT);
+    await grow(actor, TIP);
+    const sql = databases.connect('mended');
+    const columns = fc.constantFrom('header', 'commit_qc', 'validators');
+    const isMended = async (heights: bigint[], column: string, position: number) => {
+      for (const height of heights) await flip(sql, ['validator_change', column], height, position);
+      for (const from of heights.toReversed()) {
+        assertPrefix((await actor.ask.changes({ from })).headers, all.slice(CHANGES.indexOf(from)), 0);
+        for (let { gap } = await actor.ask.changeGap({}); gap !== null; )
+          ({ gap } = await actor.ask.fillChangeGap({ gap, changes: all }));
+      }
+      assertPrefix(await changesOf(actor), all, all.length);
+    };
+    const heights = fc.subarray(CHANGES, { minLength: 1, maxLength: 2 });
+    await fc.assert(fc.asyncProperty(heights, columns, positions, isMended), { numRuns: 40, endOnFailure: true });
   });
 });
 

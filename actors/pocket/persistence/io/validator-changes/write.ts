@@ -8,7 +8,7 @@ export const VALIDATOR_CHANGES: CopyTarget = {
   columns: { height: 'int8', header: 'bytea', commit_qc: 'bytea', validators: 'bytea' },
 };
 
-/** Adds verified changes. Those that are already stored stay as they are. */
+/** Adds verified changes. They replace stored ones, which may be damaged. */
 export async function insertChanges(
   tx: Transaction,
   changes: readonly StoredHeader[],
@@ -17,7 +17,8 @@ export async function insertChanges(
   for (const { header, commitQc, validators } of changes) {
     await tx()`
       insert into ${tx()(table)} values (${decodeHeader(header).height}, ${header}, ${commitQc}, ${validators})
-      on conflict do nothing`;
+      on conflict (height) do update
+      set header = excluded.header, commit_qc = excluded.commit_qc, validators = excluded.validators`;
   }
 }
 
