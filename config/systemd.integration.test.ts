@@ -18,7 +18,11 @@ const readUnit = (name: string): string => readFileSync(join(UNITS, name), 'utf8
 test('systemd waits longer than a servicer and a gateway drain', () => {
   const servicerMs = servicerConfigSchema.parse({}).drain_timeout_ms;
   const gatewayMs = gatewayConfigSchema.parse({}).drain_timeout_ms;
-  const drains = { 'potoroo-servicer': servicerMs, 'potoroo-gateway': gatewayMs, potoroo: NODE_STOP_MS + servicerMs + gatewayMs };
+  const drains = {
+    'potoroo-servicer': servicerMs,
+    'potoroo-gateway': gatewayMs,
+    potoroo: NODE_STOP_MS + servicerMs + gatewayMs,
+  };
   for (const [unit, drainMs] of Object.entries(drains)) {
     const stopMs = 1_000 * Number(/^TimeoutStopSec=(\d+)$/m.exec(readUnit(`${unit}.service`))?.[1]);
     assert.ok(stopMs >= drainMs + MARGIN_MS, unit);
@@ -26,7 +30,11 @@ test('systemd waits longer than a servicer and a gateway drain', () => {
 });
 
 test('Compose and Kubernetes wait longer than a node stops', () => {
-  for (const file of ['deploy/docker/compose.yaml', 'deploy/helm/potoroo/templates/_pod.tpl', 'operator/core/pod-template.ts']) {
+  for (const file of [
+    'deploy/docker/compose.yaml',
+    'deploy/helm/potoroo/templates/_pod.tpl',
+    'operator/core/pod-template.ts',
+  ]) {
     const seconds = /grace_?period\D+(\d+)/i.exec(readFileSync(join(ROOT, file), 'utf8'))?.[1];
     assert.ok(1_000 * Number(seconds) >= NODE_STOP_MS + MARGIN_MS, file);
   }

@@ -81,7 +81,8 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const settings = sql_rows ? SQL_ROWS_SETTINGS : {};
   const start = new AbortController();
   void options.stopping?.then(() => start.abort(new CodedError('SUPERVISOR_STOPPED', 'the start was interrupted')));
-  const embedded = url === '' ? await startEmbedded({ home, log, programs, settings, signal: start.signal }) : undefined;
+  const embedded =
+    url === '' ? await startEmbedded({ home, log, programs, settings, signal: start.signal }) : undefined;
   const databaseUrl = embedded?.url ?? url;
   const watcher = new HaltWatcher(schedule, (params) =>
     supervisor.setActive('checkpointer', isIbcEnabled(params, genesisFile.genesis)),

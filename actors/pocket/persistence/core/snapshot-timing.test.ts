@@ -11,10 +11,19 @@ function snapshotsOf(ageMsAt: (height: number) => number): [bigint[], bigint | n
 
 test('a node at the tip creates every snapshot, whatever its clock says', () => {
   for (const ageMs of [-3_600_000, 100, 3_600_000])
-    assert.deepEqual(snapshotsOf(() => ageMs), [[50n, 100n, 150n, 200n, 250n, 300n], null]);
+    assert.deepEqual(
+      snapshotsOf(() => ageMs),
+      [[50n, 100n, 150n, 200n, 250n, 300n], null],
+    );
 });
 
 test('a node that catches up creates only the last snapshot that it has passed', () => {
-  assert.deepEqual(snapshotsOf((height) => Math.max(0, 240 - height) * 500), [[200n, 250n, 300n], null]);
-  assert.deepEqual(snapshotsOf((height) => (1_000 - height) * 500), [[], 300n]);
+  assert.deepEqual(
+    snapshotsOf((height) => Math.max(0, 240 - height) * 500),
+    [[200n, 250n, 300n], null],
+  );
+  assert.deepEqual(
+    snapshotsOf((height) => (1_000 - height) * 500),
+    [[], 300n],
+  );
 });

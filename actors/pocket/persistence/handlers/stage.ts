@@ -78,7 +78,8 @@ export async function getBlock(
   { deadlineMs }: Envelope,
 ): Promise<Reply<'block'>> {
   const staged = chain.state.staged(blockHash);
-  if (staged === undefined) return { block: await database.run(deadlineMs, (sql) => readBlock(sql, blockHash, damage)) };
+  if (staged === undefined)
+    return { block: await database.run(deadlineMs, (sql) => readBlock(sql, blockHash, damage)) };
   return { block: joinBlock(encodeHeader(staged.header), staged.body) };
 }
 

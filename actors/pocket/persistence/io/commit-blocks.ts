@@ -115,7 +115,9 @@ function addIndexAndSettle(statement: Statement, decided: readonly DecidedBlock[
   addTail(statement, tailBlocksOf(blocks));
   const first = statement.value(blocks[0]!.header.height - SETTLED_HEIGHTS, 'bigint');
   const last = statement.value(blocks.at(-1)!.header.height, 'bigint');
-  const settled = statement.add(`delete from proposal using gate where height between ${first} and ${last} returning height, hash`);
+  const settled = statement.add(
+    `delete from proposal using gate where height between ${first} and ${last} returning height, hash`,
+  );
   statement.add(`delete from block_page p using ${settled} s
     where s.hash <> all(${statement.value(hashesOf(decided), 'bytea[]')})
       and (select true from block b where b.hash = s.hash) is null and p.height = s.height and p.block = s.hash`);

@@ -103,7 +103,11 @@ export class Database {
 
   /** Called after the last request, so running queries can be aborted. */
   async stop(): Promise<void> {
-    await Promise.all([this.#standbys?.stop(CLOSE_TIMEOUT_S), this.#pool.close(CLOSE_TIMEOUT_S), this.#healthPool.close(CLOSE_TIMEOUT_S)]);
+    await Promise.all([
+      this.#standbys?.stop(CLOSE_TIMEOUT_S),
+      this.#pool.close(CLOSE_TIMEOUT_S),
+      this.#healthPool.close(CLOSE_TIMEOUT_S),
+    ]);
   }
 
   #onPrimary<T>(run: (sql: Sql) => Promise<T>, pool = this.#pool): Promise<T> {

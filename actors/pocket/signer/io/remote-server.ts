@@ -115,7 +115,10 @@ export class RemoteServer {
     session.stream.send(FRAME_ANSWER, this.#answer(session, request));
     const tookMs = clock.monotonicMs() - beganMs;
     if (tookMs >= SLOW_REQUEST_MS)
-      log.warn({ ask: request.ask, took_ms: tookMs }, 'a request was slow: check the disk and the load of this machine');
+      log.warn(
+        { ask: request.ask, took_ms: tookMs },
+        'a request was slow: check the disk and the load of this machine',
+      );
   }
 
   #answer(session: Session, request: RemoteRequest): Uint8Array {
@@ -183,7 +186,8 @@ function allowOnly({ allowed, clock, log }: RemoteServerOptions): ConnectionGate
     denyInboundEncryptedConnection(peer: PeerId) {
       const node = peer.toString();
       if (allowed.has(node)) return false;
-      if (logLimiter.take(node, 1, clock.monotonicMs())) log.warn({ node }, 'refused a node that is not listed in --allow');
+      if (logLimiter.take(node, 1, clock.monotonicMs()))
+        log.warn({ node }, 'refused a node that is not listed in --allow');
       return true;
     },
   };

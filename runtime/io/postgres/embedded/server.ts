@@ -122,7 +122,10 @@ export async function shutDown(child: ChildProcess, log: Logger): Promise<void> 
     timer.abort();
     if (outcome !== 'timeout') return;
     if (signal === 'SIGINT')
-      log.warn({ limit_ms: limitMs }, 'the embedded PostgreSQL is slow to stop: ending it. It recovers at the next start');
+      log.warn(
+        { limit_ms: limitMs },
+        'the embedded PostgreSQL is slow to stop: ending it. It recovers at the next start',
+      );
   }
   await ended;
 }

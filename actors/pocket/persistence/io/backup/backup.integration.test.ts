@@ -233,7 +233,10 @@ describe('backups', () => {
     const directory = join(server.home, 'named');
     const [own, taken] = [join(directory, 'own.gz'), join(directory, 'taken.gz')];
     await backUp(own, () => assert.equal(existsSync(own), false));
-    await assert.rejects(backUp(taken, () => writeFileSync(taken, 'mine')), { code: 'FILE_UNUSABLE', message: /exists/ });
+    await assert.rejects(
+      backUp(taken, () => writeFileSync(taken, 'mine')),
+      { code: 'FILE_UNUSABLE', message: /exists/ },
+    );
     assert.deepEqual([readdirSync(directory), readFileSync(taken, 'utf8')], [['own.gz', 'taken.gz'], 'mine']);
   });
 
@@ -243,7 +246,10 @@ describe('backups', () => {
     const command = `copy (select nextval('public.sent'), repeat('x', 100000) from generate_series(1, 1000)) to stdout`;
     const copying = database.longTransaction((tx) => copyOut(tx, command, () => Promise.reject(new Error('no room'))));
     await assert.rejects(copying, /no room/);
-    assert.equal((await database.longTransaction((tx) => tx()`select from public.sent where last_value < 1000`)).length, 1);
+    assert.equal(
+      (await database.longTransaction((tx) => tx()`select from public.sent where last_value < 1000`)).length,
+      1,
+    );
   });
 
   it('do not make new blocks read the rows that were deleted since they began', async (t) => {
@@ -262,9 +268,13 @@ describe('backups', () => {
     await until('a sorted tail', async () => (await own`select from index_segment`).length > 0);
     await node.stop();
     // A session reports its statistics when it ends.
-    await until('the end of its sessions', async () => (await sql`select from pg_stat_activity where application_name = 'aged'`).length === 0);
+    await until(
+      'the end of its sessions',
+      async () => (await sql`select from pg_stat_activity where application_name = 'aged'`).length === 0,
+    );
     await backup`rollback`;
-    const scanned = await sql`select indexrelname from pg_stat_user_indexes where schemaname = 'aged' and idx_tup_read >= ${deleted}`;
+    const scanned =
+      await sql`select indexrelname from pg_stat_user_indexes where schemaname = 'aged' and idx_tup_read >= ${deleted}`;
     assert.deepEqual([...scanned], []);
   });
 

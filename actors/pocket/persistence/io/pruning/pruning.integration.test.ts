@@ -20,8 +20,8 @@ import { HOLDER, IBC_HISTORY } from '../../testing/ibc-history.ts';
 import { checkDatabase, suiteServer } from '../../testing/suite.ts';
 import { exportChain } from '../genesis/export-chain.ts';
 import type { Sql } from '../pool.ts';
-import { readBlocks } from '../serving/blocks.ts';
 import { rollBack } from '../repair/rollback.ts';
+import { readBlocks } from '../serving/blocks.ts';
 import { createSnapshot } from '../snapshots/snapshot-directory.ts';
 import { type PruneOptions, prune } from './prune.ts';
 
@@ -323,7 +323,11 @@ test("pruning works in protocol version 3 as an ordinary role, and leaves the op
       await prune(target, { ...OPTIONS, keep: 16n, isRunning: false });
       return rows;
     };
-    return readBlocks(overtaken as unknown as Sql, { from: 7n, count: 4, maxBytes: 1e7 }, { report: (kind) => assert.fail(kind) });
+    return readBlocks(
+      overtaken as unknown as Sql,
+      { from: 7n, count: 4, maxBytes: 1e7 },
+      { report: (kind) => assert.fail(kind) },
+    );
   });
   assert.deepEqual(blocks, []);
 

@@ -138,7 +138,9 @@ async function findNextKeptHeader(sql: Sql, from: bigint): Promise<bigint | null
 function assemble(row: BodyRow, pages: ReadonlyMap<bigint, readonly Page[]>, skipsHash = false): Uint8Array | null {
   try {
     const body = (pages.get(row.height) ?? []).flatMap(decodeTransactionPage).map(({ bytes }) => bytes);
-    const isWhole = skipsHash ? body.length === row.transactions : equalBytes(bodyRoot(body), decodeHeader(row.header).bodyRoot);
+    const isWhole = skipsHash
+      ? body.length === row.transactions
+      : equalBytes(bodyRoot(body), decodeHeader(row.header).bodyRoot);
     return isWhole ? joinBlock(row.header, encodeBody(body)) : null;
   } catch (error) {
     if (error instanceof RangeError) return null;

@@ -80,10 +80,16 @@ export class SnapshotStore {
     const info = chunks?.[index];
     if (chunks === undefined || info === undefined || !this.#heights.includes(height)) return null;
     this.#chunkLists.set(height, chunks);
-    return this.#readChecked(height, chunkFile(this.#directoryOf(height), index), (bytes) => isSnapshotChunk(info, bytes));
+    return this.#readChecked(height, chunkFile(this.#directoryOf(height), index), (bytes) =>
+      isSnapshotChunk(info, bytes),
+    );
   }
 
-  async #readChecked(height: bigint, file: string, isIntact: (bytes: Uint8Array) => boolean): Promise<Uint8Array | null> {
+  async #readChecked(
+    height: bigint,
+    file: string,
+    isIntact: (bytes: Uint8Array) => boolean,
+  ): Promise<Uint8Array | null> {
     const bytes = await readUnlessLost(file);
     if (bytes !== null && isIntact(bytes)) return bytes;
     // A newer snapshot or `db prune` may have removed it meanwhile.

@@ -435,7 +435,8 @@ describe('snapshots', () => {
     const isReplaced = async (isManifest: boolean, fault: string, position: number) => {
       const index = position % read.chunks.length;
       const file = isManifest ? manifestFile(own) : chunkFile(own, index);
-      const serve = async () => (isManifest ? (await actor.ask.manifest({ height: HEIGHT })).manifest : chunkOf(actor, index));
+      const serve = async () =>
+        isManifest ? (await actor.ask.manifest({ height: HEIGHT })).manifest : chunkOf(actor, index);
       const bytes = readFileSync(file);
       const at = position % bytes.length;
       if (fault === 'lose') rmSync(file);

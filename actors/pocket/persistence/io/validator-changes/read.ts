@@ -8,7 +8,11 @@ const PAGE = { count: 64, bytes: 4_000_000 };
 
 /** One page of the headers that changed the validator set, from a height on, each with the new set. */
 export async function readChanges(sql: Sql, from: bigint): Promise<StoredHeader[]> {
-  return (await readChangeRows(sql, from)).map(({ header, commitQc, validators }) => ({ header, commitQc, validators }));
+  return (await readChangeRows(sql, from)).map(({ header, commitQc, validators }) => ({
+    header,
+    commitQc,
+    validators,
+  }));
 }
 
 export interface ChangeRow extends HeaderRow {

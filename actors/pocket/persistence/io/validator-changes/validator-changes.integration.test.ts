@@ -290,9 +290,16 @@ describe('the record of validator set changes', () => {
 
 describe('a node with a flipped bit', () => {
   /** A second call undoes it. */
-  const flip = (sql: ReturnType<typeof connect>, [table, column]: readonly string[], height: bigint, position: number) => {
+  const flip = (
+    sql: ReturnType<typeof connect>,
+    [table, column]: readonly string[],
+    height: bigint,
+    position: number,
+  ) => {
     const bit = `${position} % (8 * length(${column}))`;
-    return sql.unsafe(`update ${table} set ${column} = set_bit(${column}, ${bit}, 1 - get_bit(${column}, ${bit})) where height = ${height}`);
+    return sql.unsafe(
+      `update ${table} set ${column} = set_bit(${column}, ${bit}, 1 - get_bit(${column}, ${bit})) where height = ${height}`,
+    );
   };
   const positions = fc.noBias(fc.nat());
   const assertPrefix = (served: readonly object[], all: readonly object[], atLeast: number): void =>
@@ -300,7 +307,8 @@ describe('a node with a flipped bit', () => {
 
   it('serves the blocks and headers before it, and reports it once', async () => {
     const actor = await start('rotten');
-    for (let block = 1n; block <= 3n; block++) await advance(actor, { payments: [pay(2, block, 9n), pay(3, block, 9n)] });
+    for (let block = 1n; block <= 3n; block++)
+      await advance(actor, { payments: [pay(2, block, 9n), pay(3, block, 9n)] });
     const sql = databases.connect('rotten');
     const [row] = await sql`select hash from block where height = 2`;
     const range = { from: 1n, count: 9, maxBytes: 1e6 };
