@@ -7,7 +7,7 @@ import { systemClock } from '../runtime/clock.ts';
 import { CodedError } from '../runtime/errors.ts';
 import { exponentialDelayMs } from '../runtime/util/backoff.ts';
 
-/** A node that has not even killed itself by then is stuck. */
+/** A node that takes longer is stuck, or its relay roles are still draining. */
 const STOP_DEADLINE_MS = NODE_STOP_MS + 5_000;
 /** The delay before a crashed node is restarted. It doubles with each crash and resets after a minute without one. */
 const BACKOFF_MS = 500;

@@ -13,6 +13,8 @@ export const PERSISTENCE_ERRORS = {
     'The state at this height was pruned or predates the last restart. Request a later height, or use another node.',
   IBC_STATE_EMPTY: 'The chain has no IBC state at this height, so there is nothing to prove. Enable the feature ibc.',
   STATE_CORRUPT: 'The stored state does not match the state hash of the last block.',
+  VALIDATOR_CHANGE_DAMAGED:
+    'A stored change of the validator set is damaged, and is being fetched from a peer. Retry later, or use another node.',
   RELAYS_NOT_BEGUN: 'Relays are not enabled on this network yet. See relays_from_height.',
   UPGRADE_MISMATCH: 'upgrade_v2 differs from what the stored chain has. The message gives the value to set.',
   RELAYS_HEIGHT: 'relays_from_height differs from the height at which relays were enabled on the stored chain.',

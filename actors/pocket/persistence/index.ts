@@ -1,6 +1,7 @@
 import { defineActor } from '../../../runtime/actor/actor.ts';
 import { SerialQueue } from '../../../runtime/util/serial-queue.ts';
 import type { PersistenceStart } from './config.ts';
+import { getBlocks } from './handlers/blocks.ts';
 import { checkpointHandlers } from './handlers/checkpoints.ts';
 import { commitBranch } from './handlers/commit.ts';
 import { prove } from './handlers/prove.ts';
@@ -19,7 +20,7 @@ import {
 } from './handlers/state.ts';
 import { fillChangeGap, getChangeGap, getValidatorSetChanges } from './handlers/validator-changes.ts';
 import { deleteFromJournal, readJournal } from './io/journal.ts';
-import { readBlocks, readHeaders } from './io/serving/blocks.ts';
+import { readHeaders } from './io/serving/blocks.ts';
 import { persistenceProtocol } from './protocol.ts';
 import { closeStore, openStore, type Store } from './store.ts';
 
@@ -57,8 +58,7 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
         save: (body, envelope) => saveBlock(store, body, envelope),
         commit: (body, envelope) => commits.run(() => commitBranch(store, body, envelope)),
         block: (body, envelope) => getBlock(store, body, envelope),
-        blocks: (range, { deadlineMs }) =>
-          store.database.run(deadlineMs, async (sql) => ({ blocks: await readBlocks(sql, range, store.damage) })),
+        blocks: (range, envelope) => getBlocks(store, range, envelope),
         headers: (range, { deadlineMs }) =>
           store.database.run(deadlineMs, async (sql) => ({ headers: await readHeaders(sql, range, store) })),
         prove: (body, envelope) => prove(store, body, envelope),

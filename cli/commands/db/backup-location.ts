@@ -8,7 +8,7 @@ import { directorySource, directoryTarget } from '../../../actors/pocket/persist
 import { fileTarget, pipeTarget, streamSource } from '../../../actors/pocket/persistence/io/backup/stream.ts';
 import { EXIT_FAILED, usageError } from '../../terminal/terminal.ts';
 
-const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const;
+const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** A signal discards what `work` has written, and then ends the process. @param path `-` for standard output */
 export async function withTarget<T>(

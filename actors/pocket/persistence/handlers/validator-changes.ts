@@ -12,7 +12,7 @@ export function getValidatorSetChanges(
   { deadlineMs }: Envelope,
 ): Promise<Reply<'changes'>> {
   return database.run(deadlineMs, async (sql) => ({
-    ...(await readValidatorSetChanges(sql, from, () => changes.read(sql, from))),
+    ...(await readValidatorSetChanges(sql, from, () => changes.require(sql, from))),
     setBefore: (await readSetBefore(sql, from)) ?? encodeValidatorSet(genesisValidators(context.config.genesis)),
   }));
 }

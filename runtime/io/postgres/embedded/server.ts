@@ -18,6 +18,7 @@ import { readSmallFile, withHandle } from './untrusted-files.ts';
  * takes minutes on a slow disk, and would begin again after a kill.
  */
 const START_TIMEOUT_MS = 1_800_000;
+const SHARED_MEMORY_WAIT_MS = 5_000;
 const FIRST_REPORT_MS = 1_000;
 const REPORT_INTERVAL_MS = 30_000;
 /** A fast shutdown writes a checkpoint, with hundreds of flushes. After this time, an immediate shutdown follows. */
@@ -52,7 +53,10 @@ export async function launch(context: ServerContext): Promise<ChildProcess> {
     if (await becomesReady(context, child, started + START_TIMEOUT_MS)) return child;
     context.signal?.throwIfAborted();
     // Backends of a server that was killed hold its shared memory for a moment.
-    if (performance.now() - started < FAST_STOP_MS && readLastError(context.logFile).includes('shared memory')) {
+    if (
+      performance.now() - started < SHARED_MEMORY_WAIT_MS &&
+      readLastError(context.logFile).includes('shared memory')
+    ) {
       await sleep(100);
       continue;
     }

@@ -39,11 +39,15 @@ export async function readBlock(sql: Sql, hash: Uint8Array, damage: Reporter): P
   return block;
 }
 
-/** Committed blocks from a height on: as many as fit, but at least one if there is one at that height. */
+/**
+ * Committed blocks from a height on: as many as fit, but at least one if there is one at that height.
+ * @param freshHeight a block that was just written. Followers fetch each one, and hashing it again would slow transfers
+ */
 export async function readBlocks(
   sql: Sql,
   range: { from: bigint; count: number; maxBytes: number },
   damage: Reporter,
+  freshHeight?: bigint,
 ): Promise<StoredBlock[]> {
   const first = max(range.from, 1n);
   const count = Math.min(range.count, MAX_BLOCKS);
@@ -65,8 +69,7 @@ export async function readBlocks(
   for (const row of rows) {
     const height = first + BigInt(blocks.length);
     const commitQc = row.height === height ? certificateOf(row) : null;
-    // Followers get each tip on its own, just after it was written. Hashing it again would slow every transfer.
-    const block = commitQc && assemble(row, pages, count === 1 && row.child === null);
+    const block = commitQc && assemble(row, pages, height === freshHeight);
     if (commitQc === null || block === null) {
       await reportUnlessPruned(sql, height, damage);
       break;

@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import { CodedError } from '../../../../../runtime/errors.ts';
 import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { decodeHeader } from '../../../chain/blocks/block.ts';
@@ -8,6 +9,7 @@ import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { nullIfInvalid } from '../../../chain/encoding/invalid-data.ts';
 import { type Genesis, genesisValidators } from '../../../chain/genesis/genesis.ts';
 import { certificateOf, hasNextValidators } from '../../core/served-header.ts';
+import { PERSISTENCE_ERRORS } from '../../errors.ts';
 import type { ChangeGap, StoredHeader } from '../../protocol.ts';
 import type { Sql } from '../pool.ts';
 import { type ChangeRow, readChangeRows, readSetBefore } from '../validator-changes/read.ts';
@@ -45,6 +47,14 @@ export class ServedChanges {
       await setImmediate();
     }
     return changes;
+  }
+
+  /** Like `read`, for a caller that takes an empty page for the end. @throws VALIDATOR_CHANGE_DAMAGED */
+  async require(sql: Sql, from: bigint): Promise<StoredHeader[]> {
+    const page = await this.read(sql, from);
+    const height = [...this.#damage.heights.validator_change.keys()].find((damaged) => damaged >= from);
+    if (page.length > 0 || height === undefined) return page;
+    throw new CodedError('VALIDATOR_CHANGE_DAMAGED', PERSISTENCE_ERRORS.VALIDATOR_CHANGE_DAMAGED, { height });
   }
 
   report(height: bigint): void {

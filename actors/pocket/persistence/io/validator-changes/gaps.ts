@@ -4,14 +4,14 @@ import { changesValidators, decodeNextValidators } from '../../../chain/blocks/v
 import { decodeValidatorSet, type ValidatorSet } from '../../../chain/consensus/validators.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
 import { type Genesis, genesisValidators } from '../../../chain/genesis/genesis.ts';
-import { certificateOf, type HeaderRow } from '../../core/served-header.ts';
+import { certificateOf, type HeaderRow, hasNextValidators } from '../../core/served-header.ts';
 import type { ChangeGap, StoredHeader } from '../../protocol.ts';
 import type { Transaction } from '../database.ts';
 import type { Sql } from '../pool.ts';
 import { insertChanges } from './write.ts';
 
-/** Headers per query while searching for a gap. */
-const BATCH = 256;
+/** Changes per query while searching for a gap. */
+const BATCH = 64;
 
 /**
  * The first gap in the recorded changes, or null. There can be one only below the first stored block: a snapshot file,
@@ -24,14 +24,15 @@ export async function findGap(sql: Sql, linkedTo = 0n): Promise<ChangeGap | null
   const first = decodeHeader(base.header);
   let last = await readLink(sql, linkedTo);
   for (;;) {
-    const rows = await sql<HeaderRow[]>`
-      select height, header, commit_qc as "commitQc", null as child from validator_change where height > ${last.height} and height < ${first.height}
+    const rows = await sql<(HeaderRow & StoredHeader)[]>`
+      select height, header, commit_qc as "commitQc", validators, null as child from validator_change
+      where height > ${last.height} and height < ${first.height}
       order by height limit ${BATCH}`;
     const gapBefore = (before: bigint): ChangeGap => ({ after: last.height, before });
     if (rows.length === 0) return equalBytes(first.valSetHash, last.nextValSetHash) ? null : gapBefore(first.height);
     for (const row of rows) {
       // A damaged row is fetched like a missing one.
-      if (certificateOf(row) === null) return gapBefore(row.height + 1n);
+      if (certificateOf(row) === null || !hasNextValidators(row)) return gapBefore(row.height + 1n);
       const header = decodeHeader(row.header);
       if (!equalBytes(header.valSetHash, last.nextValSetHash)) return gapBefore(header.height);
       last = header;

@@ -5,6 +5,7 @@ import { before, describe, it } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { systemClock } from '../../../../../runtime/clock.ts';
+import { orNull } from '../../../../../runtime/errors.ts';
 import { Client, trustGenesis } from '../../../../../sdk/client.ts';
 import { LightClient } from '../../../../../sdk/light-client.ts';
 import { potoroo } from '../../../../../test/support/command.ts';
@@ -343,7 +344,8 @@ describe('a node with a flipped bit', () => {
     const isMended = async (heights: bigint[], column: string, position: number) => {
       for (const height of heights) await flip(sql, ['validator_change', column], height, position);
       for (const from of heights.toReversed()) {
-        assertPrefix((await actor.ask.changes({ from })).headers, all.slice(CHANGES.indexOf(from)), 0);
+        const page = await orNull(actor.ask.changes({ from }), 'VALIDATOR_CHANGE_DAMAGED');
+        if (page !== null) assertPrefix(page.headers, all.slice(CHANGES.indexOf(from)), 1);
         for (let { gap } = await actor.ask.changeGap({}); gap !== null; )
           ({ gap } = await actor.ask.fillChangeGap({ gap, changes: all }));
       }
