@@ -20,7 +20,7 @@ export interface HeaderRow {
  */
 export function certificateOf({ header, commitQc, child }: HeaderRow): Uint8Array | null {
   return nullIfInvalid(() => {
-    const qc = child === null ? commitQc : decodeHeader(child).quorumCertificate;
+    const qc = child === null ? commitQc : Buffer.from(decodeHeader(child).quorumCertificate);
     return equalBytes(decodeQc(qc).blockHash, sha256(header)) ? qc : null;
   });
 }
