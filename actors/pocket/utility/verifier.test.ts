@@ -37,7 +37,7 @@ for (const threads of [0, 2]) {
     const inPlace = (await metrics.verify_seconds.get()).values.find(({ metricName }) =>
       metricName?.endsWith('_count'),
     );
-    assert.equal(inPlace!.value, threads === 0 ? 1 : 0);
+    assert.equal(inPlace!.value, threads === 0 ? 4 : 0, 'the whole batch, and then three parts');
     assert.equal((await metrics.pooledSignatures.get()).values[0]!.value, threads === 0 ? 0 : transfers.length);
     assert.deepEqual(await verifier.findForged(batch, [...transfers.keys()]), FORGED);
     const valid = (await metrics.signatures.get()).values.find(({ labels }) => labels.result === 'valid');
