@@ -2,7 +2,7 @@ import type { VoteWeight } from '../../../chain/consensus/validators.ts';
 import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
 
 /** An active validator. */
-export interface Candidate {
+interface Candidate {
   /** Hex. */
   readonly address: string;
   readonly stake: bigint;
