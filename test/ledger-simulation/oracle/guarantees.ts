@@ -1,7 +1,7 @@
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { referendaIn } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
 import { isHolderMessage } from '../../../actors/pocket/utility/testing/model/holders/plan.ts';
-import { DOWNTIME_FLOOR, hex, param, stepsOf, sum } from './facts.ts';
+import { DOWNTIME_FLOOR, hex, isActive, param, stepsOf, sum } from './facts.ts';
 import type { Observation, StateFacts, Truth } from './observation.ts';
 import { expect } from './violation.ts';
 
@@ -9,6 +9,9 @@ import { expect } from './violation.ts';
 
 /** A message reads the bonds of up to 16 positions, and one that it names. */
 const BONDS_PER_MESSAGE = 17;
+/** A proposer guards the quorum against these messages, from a validator's third missed block on. */
+const GUARDED = /Message(Stake|EditStake|Unstake|Pause|Unpause|Stake\w*[dD]elegate|ChangeParameter)$/;
+const GUARDED_FROM_MISSED = 3;
 
 /** No referendum passes without the yes of someone honest. */
 export class CoupCheck {
@@ -104,7 +107,10 @@ export function checkWork({ height, before, transactions, read, written }: Obser
   for (const { missedBlocks, payoutHeight } of before.validators.values())
     bonds += Number(missedBlocks + 1 >= DOWNTIME_FLOOR || payoutHeight === height);
   const tallies = referendaIn(before.records).some((one) => one.height + one.blocks === height);
-  const readsAll = tallies || height === (before.epoch?.lastHeight ?? height);
+  const guardsQuorum =
+    messages.some(({ type }) => GUARDED.test(type)) &&
+    [...before.validators.values()].some((one) => isActive(one) && one.missedBlocks + 1 >= GUARDED_FROM_MISSED);
+  const readsAll = tallies || guardsQuorum || height === (before.epoch?.lastHeight ?? height);
   const limit = (what: string, count: number, most: number): void =>
     expect(count <= most, 'work', () => `${count} ${what}, and the block needs at most ${most}`);
   limit('delegators were read', read.delegators, ofHolders);
