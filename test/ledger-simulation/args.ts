@@ -94,7 +94,8 @@ export function help(): string {
   const table = (rows: readonly (readonly [string, string])[]): string =>
     rows.map(([name, text]) => `  ${name.padEnd(23)}  ${text}`).join('\n');
   return `Runs the real ledger and leader schedule in memory, against an adversary with up to 33 % of the stake. An oracle checks
-every block. A seed gives the same run on every machine.
+every block. Three strategies also run a node's admission, mempool, proposals and dry runs.
+A seed gives the same run on every machine.
 
   npm run sim:ledger -- [options]
 

@@ -23,9 +23,9 @@ export function addTally(to: Tally, one: Tally): void {
 }
 
 /** Also the task of the worker threads. */
-export function runSeed({ args, seed }: { args: Choices; seed: number }): Tally {
+export async function runSeed({ args, seed }: { args: Choices; seed: number }): Promise<Tally> {
   const tally = { ...emptyTally(), seeds: 1 };
-  const failed = simulate(scenarioOf(seed, args), ({ observation }, { hostile, upgradeHeight }) => {
+  const failed = await simulate(scenarioOf(seed, args), ({ observation }, { hostile, upgradeHeight }) => {
     tally.blocks++;
     tally.upgrades += Number(observation.height === upgradeHeight);
     tally.led += Number(hostile.has(observation.proposer));

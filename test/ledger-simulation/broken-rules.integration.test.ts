@@ -19,13 +19,14 @@ const SEEDS: Partial<Record<BrokenRuleName, number>> = {
   'diluted-shares': 2,
   'spared-entries': 4,
   'covered-delegation': 8,
+  'light-votes': 3,
 };
 
 for (const rules of BROKEN_RULE_NAMES) {
   const { shownBy: strategy, caughtBy } = BROKEN_RULES[rules];
   const seed = SEEDS[rules] ?? 1;
-  test(`a broken rule is caught: ${rules}`, () => {
-    const violation = simulate(scenarioOf(seed, { strategy, rules }))?.violation;
+  test(`a broken rule is caught: ${rules}`, async () => {
+    const violation = (await simulate(scenarioOf(seed, { strategy, rules })))?.violation;
     assert.ifError(violation?.cause);
     assert.equal(violation?.check, caughtBy, formatMissedBug('sim:ledger', rules, seed));
   });

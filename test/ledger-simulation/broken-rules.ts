@@ -8,10 +8,11 @@ import { integerParam } from '../../actors/pocket/chain/state/param-value.ts';
 import { ACL_OWNER, decodeParam } from '../../actors/pocket/chain/state/params.ts';
 import { type KeyProofTerms, signKeyProof } from '../../actors/pocket/chain/transactions/key-proof.ts';
 import { NETWORK } from '../../actors/pocket/utility/testing/fixtures.ts';
-import { epochWith, type Hook, reading, rule } from './broken/bug.ts';
+import { type Bug, epochWith, type Hook, reading, rule } from './broken/bug.ts';
 import { BROKEN_HOLDER_RULES } from './broken/holder-rules.ts';
+import { BROKEN_NODE_RULES } from './broken/node-rules.ts';
 import { KEYS, USER } from './world/cast.ts';
-import { type Chain, nextBeacon, type Tampering } from './world/chain.ts';
+import { type Chain, nextBeacon } from './world/chain.ts';
 import { absentFrom, type Election, realLeader, scheduleOf, withSet } from './world/election.ts';
 
 /** A bug for each rule of protocol version 5. The oracle must catch them all. */
@@ -113,19 +114,20 @@ export const BROKEN_RULES = {
     proposerRules: (rules) => ({ ...rules, space: rules.space && { ...rules.space, bytePrice: 0n } }),
   }),
   ...BROKEN_HOLDER_RULES,
+  ...BROKEN_NODE_RULES,
 };
 
 export type BrokenRuleName = keyof typeof BROKEN_RULES;
 export const BROKEN_RULE_NAMES = Object.keys(BROKEN_RULES) as BrokenRuleName[];
 
-/** A run is synchronous, so nothing else in its thread sees the changed table of versions. */
-export function withBrokenRule<T>(name: BrokenRuleName | null, run: (tampering: Tampering) => T): T {
+/** A run without a node never yields to the event loop, so no other task sees the changed table of versions. */
+export async function withBrokenRule<T>(name: BrokenRuleName | null, run: (bug: Bug) => Promise<T>): Promise<T> {
   const bug = name === null ? {} : BROKEN_RULES[name].bug;
   if (bug.without === undefined) return run(bug);
   const original = { ...RULES_SINCE };
   Object.assign(RULES_SINCE, { [bug.without]: Infinity });
   try {
-    return run(bug);
+    return await run(bug);
   } finally {
     Object.assign(RULES_SINCE, original);
   }

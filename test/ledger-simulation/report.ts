@@ -20,9 +20,9 @@ export function formatSummary(
 }
 
 /** Repeats a run to show its last blocks, and gives the command that reproduces it. */
-export function formatFailure({ scenario, height, violation }: FailedRun): string {
+export async function formatFailure({ scenario, height, violation }: FailedRun): Promise<string> {
   const history: string[] = [];
-  simulate(scenario, (produced, world) => {
+  await simulate(scenario, (produced, world) => {
     if (produced.observation.height > height - BLOCKS) history.push(formatBlock(produced, world));
   });
   return [
@@ -35,7 +35,7 @@ export function formatFailure({ scenario, height, violation }: FailedRun): strin
 }
 
 function formatBlock({ round, observation }: Produced, { hostile }: World): string {
-  const { height, proposer, voters, signers, transactions } = observation;
+  const { height, proposer, voters, signers, transactions, node } = observation;
   const counts = new Map<string, number>();
   for (const { message, error } of transactions) {
     const name = message.type.replace('utility.Message', '') + (error === null ? '' : ` (${error})`);
@@ -43,5 +43,5 @@ function formatBlock({ round, observation }: Produced, { hostile }: World): stri
   }
   const head = `${height}/${round} by ${hostile.has(proposer) ? 'hostile' : 'honest'} ${proposer.slice(0, 8)}`;
   const messages = [...counts].map(([name, count]) => `${count} ${name}`);
-  return `  ${[head, `${signers.size} of ${voters.size} votes`, ...messages].join(', ')}`;
+  return `  ${[head, `${signers.size} of ${voters.size} votes`, ...(node ? [`${node.pending.size} pending`] : []), ...messages].join(', ')}`;
 }

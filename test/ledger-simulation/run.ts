@@ -45,8 +45,8 @@ async function run(args: LedgerArgs): Promise<number> {
   for (const { seed, message } of failures.slice(0, LISTED_FAILURES)) {
     console.error(`seed ${seed} (${scenarioOf(seed, args).strategy}): ${message}`);
   }
-  const failed = simulate(scenarioOf(first.seed, args));
+  const failed = await simulate(scenarioOf(first.seed, args));
   if (!failed) throw new Error(`seed ${first.seed} failed before and does not now: the run is not deterministic`);
-  console.error(`\n${formatFailure(shrink(failed))}`);
+  console.error(`\n${await formatFailure(await shrink(failed))}`);
   return 1;
 }

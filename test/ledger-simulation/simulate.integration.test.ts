@@ -10,39 +10,39 @@ import { STRATEGY_NAMES } from './strategies.ts';
 import { OUTAGE_HEIGHT } from './tactics/honest.ts';
 import { assertSafe } from './testing.ts';
 
-test('the takeover of version 4 is found', () => {
-  const failed = simulate(scenarioOf(1, { protocolVersion: 4 }));
+test('the takeover of version 4 is found', async () => {
+  const failed = await simulate(scenarioOf(1, { protocolVersion: 4 }));
   assert.match(failed!.violation.message, /^share: with 13\.1 % of the weight/);
 });
 
-test('a failure shrinks to the tactic that causes it, and its command reproduces it', () => {
+test('a failure shrinks to the tactic that causes it, and its command reproduces it', async () => {
   const tactics = ['transfers', 'omit-votes', 'double-sign', 'reorder'] as const;
-  const small = shrink(
-    simulate(scenarioOf(1, { strategy: 'free-evidence', tactics, blocks: 20, protocolVersion: 4 }))!,
+  const small = await shrink(
+    (await simulate(scenarioOf(1, { strategy: 'free-evidence', tactics, blocks: 20, protocolVersion: 4 })))!,
   );
   assert.deepEqual(small.scenario.tactics, ['double-sign']);
   assert.equal(small.scenario.blocks, small.height);
   const command = commandOf(small.scenario);
-  assert.match(formatFailure(small), new RegExp(`\\n  ${small.height}/0 by .*DoubleSign.*\\nagain: ${command}$`));
+  assert.match(await formatFailure(small), new RegExp(`\\n  ${small.height}/0 by .*DoubleSign.*\\nagain: ${command}$`));
   const args = parseLedgerArgs(command.split(' -- ')[1]!.split(' '))!;
-  assert.deepEqual(simulate(scenarioOf(args.seeds[0], args)), small);
+  assert.deepEqual(await simulate(scenarioOf(args.seeds[0], args)), small);
 });
 
-test('the beginning of every strategy is safe', () => {
-  for (const strategy of STRATEGY_NAMES) assertSafe(scenarioOf(1, { strategy, blocks: 25 }));
+test('the beginning of every strategy is safe', async () => {
+  for (const strategy of STRATEGY_NAMES) await assertSafe(scenarioOf(1, { strategy, blocks: 25 }));
 });
 
-test('a chain upgrades under random messages', () => {
+test('a chain upgrades under random messages', async () => {
   const heights: bigint[] = [];
-  assertSafe(scenarioOf(2, { strategy: 'messages', upgrades: true, blocks: 100 }), ({ observation }) => {
+  await assertSafe(scenarioOf(2, { strategy: 'messages', upgrades: true, blocks: 100 }), ({ observation }) => {
     if (observation.after.epoch !== observation.before.epoch) heights.push(observation.height);
   });
   assert.deepEqual(heights, [UPGRADE_HEIGHT]);
 });
 
-test('a dead validator costs no timeout after 30 blocks, and is slashed at its 500th miss', () => {
+test('a dead validator costs no timeout after 30 blocks, and is slashed at its 500th miss', async () => {
   const [timeouts, slashes]: [bigint[], bigint[]] = [[], []];
-  assertSafe(
+  await assertSafe(
     scenarioOf(1, { strategy: 'dead-validator', tactics: ['outage'], blocks: 520 }),
     ({ round, observation }, world) => {
       const { hex } = world.keys.mortal[0]!;

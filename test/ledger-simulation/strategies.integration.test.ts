@@ -18,21 +18,21 @@ for (const [strategy, check] of [
   ['abandoned-branch', 'cover'],
   ['listed-keys', 'consent'],
 ] as const) {
-  test(`${strategy} breaks version 4, and not version 5`, () => {
+  test(`${strategy} breaks version 4, and not version 5`, async () => {
     const { tactics } = STRATEGIES[strategy];
     assert.equal(
-      simulate(scenarioOf(1, { strategy, tactics, protocolVersion: 4, blocks: 1_000 }))?.violation.check,
+      (await simulate(scenarioOf(1, { strategy, tactics, protocolVersion: 4, blocks: 1_000 })))?.violation.check,
       check,
     );
-    assertSafe(scenarioOf(1, { strategy }));
+    await assertSafe(scenarioOf(1, { strategy }));
   });
 }
 
-test('the search finds by itself that pausing takes turns from others, and only in version 4', () => {
-  const takenAt = (protocolVersion: number): number => {
+test('the search finds by itself that pausing takes turns from others, and only in version 4', async () => {
+  const takenAt = async (protocolVersion: number): Promise<number> => {
     let taken = 0;
     let everyone: Weights | undefined;
-    assertSafe(
+    await assertSafe(
       scenarioOf(2, { strategy: 'search-turns', protocolVersion, blocks: 200 }),
       ({ observation }, { hostile }) => {
         everyone ??= observation.before.set;
@@ -41,14 +41,14 @@ test('the search finds by itself that pausing takes turns from others, and only 
     );
     return taken;
   };
-  assert.ok(takenAt(4) >= 5);
-  assert.equal(takenAt(5), 0);
+  assert.ok((await takenAt(4)) >= 5);
+  assert.equal(await takenAt(5), 0);
 });
 
-test('a holder of 13.1 % leads under 15 % of 12,000 blocks, and gets nobody slashed with a limit of 3', (t) => {
+test('a holder of 13.1 % leads under 15 % of 12,000 blocks, and gets nobody slashed with a limit of 3', async (t) => {
   let [led, pauses, longestMiss] = [0, 0, 0];
   // The oracle objects to any slash of an honest validator.
-  assertSafe(scenarioOf(1, { strategy: 'takeover', blocks: 12_000 }), ({ observation }, { hostile }) => {
+  await assertSafe(scenarioOf(1, { strategy: 'takeover', blocks: 12_000 }), ({ observation }, { hostile }) => {
     const { proposer, transactions, after } = observation;
     assert.equal(after.params.get('validator_maximum_missed_blocks'), '3');
     led += Number(hostile.has(proposer));
@@ -60,23 +60,23 @@ test('a holder of 13.1 % leads under 15 % of 12,000 blocks, and gets nobody slas
   assert.ok(pauses > 1_000 && longestMiss > 3);
 });
 
-test('choosing seeds pays with very short epochs', () => {
+test('choosing seeds pays with very short epochs', async () => {
   // This seed has epochs of 4 blocks.
-  const ledWith = (tactics: readonly 'grind'[]): number =>
-    runSeed({ seed: 2, args: { strategy: 'short-epochs', tactics, blocks: 3_000 } }).led;
-  const [passive, grinding] = [ledWith([]), ledWith(['grind'])];
+  const ledWith = async (tactics: readonly 'grind'[]): Promise<number> =>
+    (await runSeed({ seed: 2, args: { strategy: 'short-epochs', tactics, blocks: 3_000 } })).led;
+  const [passive, grinding] = [await ledWith([]), await ledWith(['grind'])];
   assert.ok(grinding > passive + 60, `${grinding} blocks against ${passive}`);
 });
 
-test('the cover of a slash ends after 100,000 blocks, unless the validator stays paused', () => {
+test('the cover of a slash ends after 100,000 blocks, unless the validator stays paused', async () => {
   const slashes: bigint[] = [];
-  assertSafe(scenarioOf(1, { strategy: 'outlast-cover' }), ({ observation: { height, transactions } }) => {
+  await assertSafe(scenarioOf(1, { strategy: 'outlast-cover' }), ({ observation: { height, transactions } }) => {
     for (const { signer } of transactions) if (signer === null) slashes.push(height);
   });
   assert.deepEqual(slashes, [1n, 1n, 100_002n]);
 });
 
-test('the adversary commits every message type, and all but governance succeed', () => {
+test('the adversary commits every message type, and all but governance succeed', async () => {
   const missing = new Set(MESSAGE_TYPES);
   const alone: Choices = { strategy: 'messages', tactics: ['spray'] };
   const amongHolders: Choices = { strategy: 'rounding', tactics: ['delegate', 'referenda', 'spray'] };
@@ -85,7 +85,7 @@ test('the adversary commits every message type, and all but governance succeed',
   for (let seed = 1; seed <= 60; seed++) runs.push(scenarioOf(seed, alone), scenarioOf(seed, amongHolders));
   for (const run of runs) {
     if (missing.size === 0) break;
-    assertSafe(run, ({ block, observation }, { hostile }) => {
+    await assertSafe(run, ({ block, observation }, { hostile }) => {
       for (const [index, { message, signer, error }] of observation.transactions.entries()) {
         if (signer !== null && !hostile.has(signer)) continue;
         if (error !== (isGovernanceMessage(message) ? 'NOT_OWNER' : null)) continue;
@@ -96,3 +96,21 @@ test('the adversary commits every message type, and all but governance succeed',
   }
   assert.deepEqual([...missing], []);
 });
+
+for (const [strategy, expected] of [
+  ['floods', ['MEMPOOL_FULL', 'SENDER_LIMIT', 'TX_EXPIRED', 'Send', 'Unpause', 'ReferendumVote', 'StakeUndelegate']],
+  ['forecasts', ['INSUFFICIENT_FUNDS', 'Batch', 'ReferendumExecute']],
+  ['outsider', ['QUORUM_AT_RISK', 'Send', 'StakeDelegate']],
+] as const) {
+  test(`${strategy} reaches the node's limits, and honest users reach their goals`, async () => {
+    const missing = new Set<string | null>(expected);
+    const { tactics, extras = [] } = STRATEGIES[strategy];
+    await assertSafe(scenarioOf(1, { strategy, tactics: [...tactics, ...extras] }), ({ observation }, { hostile }) => {
+      for (const refusal of observation.node!.refusals) missing.delete(refusal);
+      for (const { message, signer, error } of observation.transactions) {
+        if (error === null && !hostile.has(signer!)) missing.delete(message.type.replace('utility.Message', ''));
+      }
+    });
+    assert.deepEqual([...missing], []);
+  });
+}

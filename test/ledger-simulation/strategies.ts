@@ -1,4 +1,5 @@
 import type { RandomSource } from '../simulation/world/random-source.ts';
+import { CYCLE_BLOCKS } from './tactics/floods.ts';
 import type { TacticName } from './tactics/tactics.ts';
 import {
   ambushNetwork,
@@ -6,10 +7,12 @@ import {
   delegatedNetwork,
   founderNetwork,
   interleavedNetwork,
+  launchNetwork,
   listedNetwork,
   type Network,
   openNetwork,
   quartet,
+  servedNetwork,
   tinyNetwork,
 } from './world/networks.ts';
 
@@ -131,6 +134,27 @@ const TABLE = {
     tactics: ['delegate', 'referenda', 'coup'],
     extras: ['churn', 'censor', 'spray', 'reorder'],
     blocks: [80, 250],
+  },
+  floods: {
+    summary: 'users need a node that is flooded with batches, heavy votes or expired transfers',
+    network: (random) => servedNetwork(16, random),
+    tactics: ['profiles', 'errands', 'flood-batches', 'probe'],
+    extras: ['flood-votes', 'flood-expired', 'restart'],
+    blocks: [CYCLE_BLOCKS, 2 * CYCLE_BLOCKS],
+  },
+  forecasts: {
+    summary: "users rely on a node's dry runs for payments in a nearly full state, and for referenda",
+    network: (random) => ({ ...servedNetwork(3, random), isScarce: true }),
+    tactics: ['payroll', 'petition'],
+    extras: ['errands', 'flood-batches', 'restart'],
+    blocks: [CYCLE_BLOCKS, 2 * CYCLE_BLOCKS],
+  },
+  outsider: {
+    summary: 'an outsider with unlimited funds delegates to the offline validator of an allow list',
+    network: launchNetwork,
+    tactics: ['outage', 'profiles', 'errands', 'buy-votes'],
+    extras: ['ignore-outage', 'restart'],
+    blocks: [70, 200],
   },
 } satisfies Record<string, Strategy>;
 

@@ -2,15 +2,17 @@ import type { ProtocolRule } from '../../../actors/pocket/chain/governance/versi
 import { decodeEpoch, type Epoch, encodeEpoch } from '../../../actors/pocket/chain/state/epoch.ts';
 import type { StakeRecords } from '../../../actors/pocket/chain/state/stake-records.ts';
 import type { ChangeSet } from '../../../actors/pocket/persistence/protocol.ts';
+import type { NodeTampering } from '../node/utility-node.ts';
 import type { Check } from '../oracle/violation.ts';
 import type { StrategyName } from '../strategies.ts';
 import type { Chain, Draft, Tampering } from '../world/chain.ts';
 
 /** What broken rules are made of. */
 
-interface Bug extends Tampering {
+export interface Bug extends Tampering {
   /** The ledger runs as if no version had this rule. */
   readonly without?: ProtocolRule;
+  readonly node?: NodeTampering;
 }
 
 export interface BrokenRule {

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { REFERENDUM_OWNER } from '../../../actors/pocket/utility/testing/model/holders/book.ts';
 import type { Observation, StateFacts, TransactionFacts, Truth, ValidatorFacts, Weights } from './observation.ts';
 
@@ -65,4 +66,17 @@ export function stepsOf({ transactions }: Observation): TransactionFacts[] {
       ...outer.messages.map((message) => ({ ...one, message, signer: isBatch ? one.signer : REFERENDUM_OWNER })),
     ];
   });
+}
+
+/** The messages within a proposal or a batch, whether they ran or not. */
+export function partsOf(message: Message): Message[] {
+  if ('message' in message) return partsOf(message.message);
+  return message.type === 'utility.MessageBatch' ? message.messages : [message];
+}
+
+/** True for a transfer, or a batch of nothing else. */
+export function isPayment(message: Message): boolean {
+  return message.type === 'utility.MessageBatch'
+    ? message.messages.every(isPayment)
+    : message.type === 'utility.MessageSend';
 }

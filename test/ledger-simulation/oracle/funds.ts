@@ -1,5 +1,5 @@
 import { heldFor } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
-import { balanceChange, hex, isVersion5, param, sum } from './facts.ts';
+import { balanceChange, hex, isPayment, isVersion5, param, sum } from './facts.ts';
 import type { Observation, StateFacts, Truth } from './observation.ts';
 import { expect } from './violation.ts';
 
@@ -61,7 +61,7 @@ export function checkReward(block: Observation, paid: bigint): void {
 export function checkAffordability({ proposer, transactions }: Observation, { hostile }: Truth): void {
   if (hostile.has(proposer)) return;
   for (const { message, signer, error } of transactions) {
-    const isCharged = message.type === 'utility.MessageSend' && error === 'INSUFFICIENT_FUNDS';
+    const isCharged = isPayment(message) && error === 'INSUFFICIENT_FUNDS';
     expect(!isCharged, 'affordability', () => `${signer} paid the fee of a transfer that it could not afford`);
   }
 }

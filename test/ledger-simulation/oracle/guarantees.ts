@@ -1,7 +1,6 @@
-import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { referendaIn } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
 import { isHolderMessage } from '../../../actors/pocket/utility/testing/model/holders/plan.ts';
-import { DOWNTIME_FLOOR, hex, isActive, param, stepsOf, sum } from './facts.ts';
+import { DOWNTIME_FLOOR, hex, isActive, param, partsOf, stepsOf, sum } from './facts.ts';
 import type { Observation, StateFacts, Truth } from './observation.ts';
 import { expect } from './violation.ts';
 
@@ -117,10 +116,4 @@ export function checkWork({ height, before, transactions, read, written }: Obser
   limit('delegators were written', written.delegators, ofHolders);
   limit('bonds were read', read.bonds, bonds + (readsAll ? before.validators.size : 0));
   limit('bonds were written', written.bonds, bonds);
-}
-
-/** The messages within a proposal or a batch, whether they ran or not. */
-function partsOf(message: Message): Message[] {
-  if ('message' in message) return partsOf(message.message);
-  return message.type === 'utility.MessageBatch' ? message.messages : [message];
 }

@@ -52,6 +52,58 @@ export interface TransactionFacts {
   readonly error: string | null;
 }
 
+export interface SubmissionFacts {
+  readonly hash: string;
+  readonly sender: string;
+  readonly message: Message;
+  readonly validUntilHeight: bigint;
+}
+
+/**
+ * - `goal`: the message is right, so it must succeed.
+ * - `careful`: it may be a mistake, and is sent only if its dry run sees no problem.
+ * - `careless`: it is sent in any case, by a user who has no funds to spare.
+ */
+export type Intent = 'goal' | 'careful' | 'careless';
+
+/** The answer to a dry run. */
+export interface Forecast {
+  readonly isAccepted: boolean;
+  /** Of the transaction, or of the referendum that it submits. */
+  readonly error: string | null;
+  /** The uPOKT that leave the sender's account. */
+  readonly spent: bigint;
+  /** The fees and prices among them. */
+  readonly charges: bigint;
+}
+
+/** What an honest user wants. It has nothing else pending. */
+export interface RequestFacts extends SubmissionFacts {
+  readonly intent: Intent;
+  readonly forecast: Forecast;
+}
+
+export interface Answers {
+  /** For each submission, its error code or null. */
+  readonly refusals: readonly (string | null)[];
+  /** The hashes of the proposed transactions. */
+  readonly proposal: readonly string[];
+}
+
+/** What a real node did at one height. */
+export interface NodeFacts extends Answers {
+  /** The price of growth. */
+  readonly bytePrice: bigint;
+  readonly requests: readonly RequestFacts[];
+  readonly submissions: readonly SubmissionFacts[];
+  /** The most submissions that it answered in one turn of its event loop. */
+  readonly longestTurn: number;
+  /** The hashes in its mempool after the block. */
+  readonly pending: ReadonlySet<string>;
+  /** From a node that never had the flood. Null until the time for recovery is over. */
+  readonly twin: Answers | null;
+}
+
 /** Numbers of records. */
 type Work = Readonly<Record<'bonds' | 'delegators', number>>;
 
@@ -72,6 +124,8 @@ export interface Observation {
   readonly refused: readonly Message[];
   readonly read: Work;
   readonly written: Work;
+  /** Null in a network without a node. */
+  readonly node: NodeFacts | null;
   /** Asks the schedule under test who would lead round 0 with another set. */
   leaderWith(set: Weights): string;
 }

@@ -5,7 +5,7 @@ import { scenarioOf } from '../scenario.ts';
 import { simulate } from '../simulate.ts';
 import { HOLDER, SERVICER, USER } from '../world/cast.ts';
 import type { World } from '../world/world.ts';
-import type { Observation, StateFacts } from './observation.ts';
+import type { NodeFacts, Observation, StateFacts } from './observation.ts';
 
 /** These guarantees hold in version 4 too, and have no broken rule. A falsified observation shows that each is checked. */
 
@@ -37,12 +37,42 @@ const CASES: readonly (readonly [RegExp, Falsify])[] = [
   [/^owners: the adversary/, () => ({ transactions: [COUP] })],
 ];
 
-test('the oracle objects to falsified blocks', () => {
+async function assertCaught(expected: RegExp, falsify: Falsify): Promise<void> {
   const scenario = scenarioOf(1, { strategy: 'outlast-cover', tactics: [], blocks: 1 });
-  for (const [expected, falsify] of CASES) {
-    const failed = simulate(scenario, ({ observation }, world) =>
-      Object.assign(observation, falsify(observation, world)),
-    );
-    assert.match(failed?.violation.message ?? 'no violation', expected);
-  }
+  const failed = await simulate(scenario, ({ observation }, world) =>
+    Object.assign(observation, falsify(observation, world)),
+  );
+  assert.match(failed?.violation.message ?? 'no violation', expected);
+}
+
+test('the oracle objects to falsified blocks', async () => {
+  for (const [expected, falsify] of CASES) await assertCaught(expected, falsify);
+});
+
+function accepted(validUntilHeight: bigint): Partial<NodeFacts> {
+  return { submissions: [{ ...COUP, sender: HOLDER.hex, validUntilHeight }], refusals: [null] };
+}
+
+const QUIET_NODE: NodeFacts = {
+  bytePrice: 0n,
+  requests: [],
+  submissions: [],
+  refusals: [],
+  proposal: [],
+  longestTurn: 0,
+  pending: new Set(),
+  twin: null,
+};
+
+const NODE_CASES: readonly (readonly [RegExp, Partial<NodeFacts>])[] = [
+  [/^delivery: .* expired/, accepted(1n)],
+  [/^delivery: .* was dropped/, accepted(2n)],
+  [/^stall: /, { longestTurn: 8_000 }],
+  [/^recovery: the node answered/, { refusals: ['MEMPOOL_FULL'], twin: { refusals: [null], proposal: [] } }],
+  [/^recovery: the node's proposal/, { twin: { refusals: [], proposal: ['00'] } }],
+];
+
+test('the oracle objects to falsified answers of a node', async () => {
+  for (const [expected, facts] of NODE_CASES)
+    await assertCaught(expected, () => ({ node: { ...QUIET_NODE, ...facts } }));
 });

@@ -1,8 +1,11 @@
 import { checkConsent, checkOwners } from './authority.ts';
+import { ClientCheck } from './clients.ts';
 import { isVersion5 } from './facts.ts';
 import { checkAffordability, checkFunds } from './funds.ts';
 import { CoupCheck, checkWork } from './guarantees.ts';
+import { checkLoad, checkTwin } from './load.ts';
 import type { Observation, Truth } from './observation.ts';
+import { checkFutureQuorum } from './quorum.ts';
 import { checkEpoch, checkSchedule, checkSet } from './schedule.ts';
 import { checkFraming, StakeCheck } from './stakes.ts';
 import { checkQuorum, checkRounds, checkSteering, ShareCheck } from './turns.ts';
@@ -13,6 +16,7 @@ export class Oracle {
   readonly #truth: Truth;
   readonly #share = new ShareCheck();
   readonly #coup = new CoupCheck();
+  readonly #clients = new ClientCheck();
   readonly #stakes = new StakeCheck();
   /** The hashes of all transactions of the run. */
   readonly #committed = new Set<string>();
@@ -24,6 +28,12 @@ export class Oracle {
   /** Guarantees come before the rules that implement them, so that a violation names the harm. @throws Violation */
   check(block: Observation): void {
     const truth = this.#truth;
+    if (block.node !== null) {
+      checkFutureQuorum(block, truth);
+      checkLoad(block, block.node);
+      this.#clients.check(block, block.node, truth);
+      checkTwin(block.node);
+    }
     checkFraming(block, truth);
     checkQuorum(block, truth);
     checkRounds(block, truth);

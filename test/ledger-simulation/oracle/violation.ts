@@ -20,7 +20,14 @@ export const CHECKS = {
   referenda: 'referenda, votes, tallies and the results of their messages are those of the model',
   consent: 'a listed key is staked only with its consent',
   owners: 'only owners govern, and every owner exists',
-  affordability: 'an honest proposer includes no transfer that cannot be paid',
+  affordability: 'an honest proposer includes no transfer, or batch of transfers, that cannot be paid',
+  delivery: 'a transaction that a node has accepted is committed before it expires',
+  goals: "an honest user's transaction is accepted and succeeds, and so does the execution of its referendum",
+  forecast: 'admission agrees with the dry run, and nobody pays more than that said',
+  quorum: "no block of a node takes the quorum from the running validators, counted as at the epoch's end",
+  weight: "a node's block costs at most three times as much as a full one of transfers",
+  stall: 'a node answers every request, and yields while it refuses a flood',
+  recovery: '20 blocks after a flood, a node answers and proposes like one that never had it',
 } as const;
 
 export type Check = keyof typeof CHECKS;

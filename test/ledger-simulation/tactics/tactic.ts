@@ -1,15 +1,26 @@
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
 import type { RandomSource } from '../../simulation/world/random-source.ts';
+import type { Intent } from '../oracle/observation.ts';
 import type { Draft } from '../world/chain.ts';
 import type { World } from '../world/world.ts';
+
+export interface Request {
+  readonly transaction: PreparedTransaction;
+  readonly intent: Intent;
+}
 
 /** One behaviour of the adversary or of honest participants. Its methods are called in this order for each block. */
 export interface Tactic {
   /** The next height at which it does anything. The blocks in which all tactics are idle can be skipped. */
   idleUntil?(): bigint;
+  restartsNode?(): boolean;
+  /** True while the node must behave like one that never had a flood. */
+  expectsRecovery?(): boolean;
   /** Transactions for the mempool. */
   submit?(): PreparedTransaction[];
+  /** Transactions of honest users, who ask for a dry run first. It is called only in a network with a node. */
+  request?(): Request[];
   /**
    * The adversary lets the rounds before this leader time out.
    * @param leaders its own of the first rounds, and then an honest one

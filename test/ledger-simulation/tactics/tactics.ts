@@ -2,9 +2,12 @@ import type { RandomSource } from '../../simulation/world/random-source.ts';
 import type { World } from '../world/world.ts';
 import { delegate, flee, skim } from './delegation.ts';
 import { abandonedBranch, doubleSign, outlastCover } from './evidence.ts';
+import { floodBatches, floodExpired, floodVotes, probe, restart } from './floods.ts';
+import { errands, payroll, petition, profiles } from './goals.ts';
 import { grind } from './grind.ts';
 import { churn, govern, newcomers, outage, relays, transfers } from './honest.ts';
 import { stealKeys } from './listed-keys.ts';
+import { buyVotes, ignoreOutage } from './outsider.ts';
 import { coup, referenda } from './referenda.ts';
 import { search, spray } from './search.ts';
 import type { Tactic } from './tactic.ts';
@@ -22,6 +25,17 @@ export const TACTICS = {
   referenda: [referenda, 'honest: holders submit referenda, vote and execute'],
   newcomers: [newcomers, 'honest: large validators join just before the outage'],
   outage: [outage, "honest: one validator's node stops"],
+  profiles: [profiles, 'honest, with a node: all validators publish profiles'],
+  errands: [errands, 'honest, with a node: users transfer, pause, unpause, vote and undelegate'],
+  payroll: [payroll, 'honest, with a node: batches pay new accounts, and some lack their price'],
+  petition: [petition, 'honest, with a node: a user submits the referenda that pass a dry run, and executes them'],
+  restart: [restart, 'honest, with a node: it restarts during a flood'],
+  'ignore-outage': [ignoreOutage, 'honest: validators pause, unstake and raise stakes while one is offline'],
+  'buy-votes': [buyVotes, 'moves delegations until an offline validator has a third of the votes'],
+  'flood-batches': [floodBatches, 'sends more batches of transfers than blocks take'],
+  'flood-votes': [floodVotes, 'sends votes and withdrawals of delegators with 16 positions'],
+  'flood-expired': [floodExpired, 'sends thousands of expired transfers at once'],
+  probe: [probe, 'fills the mempool again after a flood, and that of a new node for comparison'],
   withhold: [withhold, 'lets some or all of its rounds time out'],
   grind: [grind, "withholds an epoch's last blocks to choose the best seed"],
   abstain: [abstain, 'stops voting for a while'],

@@ -21,6 +21,8 @@ export const DELEGATORS = testKeys(27, 28, 29);
 /** The adversary. HOLDER is the output address of its validators. */
 export const [HOLDER, ACCOMPLICE, HOSTILE_APP, HOSTILE_SERVICER, HOSTILE_FISHERMAN] = testKeys(31, 32, 33, 34, 35);
 export const HOSTILE_KEYS = [HOLDER, ACCOMPLICE, HOSTILE_APP, HOSTILE_SERVICER, HOSTILE_FISHERMAN];
+/** More accounts of the adversary. They have funds only in networks with a node. */
+export const FLOODERS = Array.from({ length: 12 }, (_, index) => keyNamed(`flooder ${index}`));
 export const MEMBERS = [HOLDER, ACCOMPLICE];
 /** The first executes a proposal at once, and the second after a delay. */
 export const HOSTILE_GROUPS = [0n, 2n].map((delay) => new TestGroup(HOLDER, policyOf(MEMBERS, 1, delay, 200n)));
@@ -29,17 +31,24 @@ export const HOSTILE_GROUPS = [0n, 2n].map((delay) => new TestGroup(HOLDER, poli
 export const VALIDATOR_KEYS: readonly TestKey[] = Array.from({ length: 200 }, (_, index) =>
   keyNamed(`validator ${index}`),
 ).sort((a, b) => (a.hex < b.hex ? -1 : 1));
-/**
- * The output addresses of honest genesis validators, in the same order. They receive nothing but rewards. They sign only
- * transactions, whose signatures are blank, so a hash does for a public key.
- */
-export const OUTPUT_KEYS: readonly TestKey[] = VALIDATOR_KEYS.map(({ hex }) => keyNamed(hex, sha256));
+/** The output addresses of honest genesis validators, in the same order. They receive nothing but rewards. */
+export const OUTPUT_KEYS: readonly TestKey[] = VALIDATOR_KEYS.map(({ hex }) => keyNamed(hex));
 
 /** By hex address. */
 export const KEYS: ReadonlyMap<string, TestKey> = new Map(
-  [OWNER, SUCCESSOR, USER, SAVER, APP, SERVICER, ...DELEGATORS, ...HOSTILE_KEYS, ...VALIDATOR_KEYS, ...OUTPUT_KEYS].map(
-    (key) => [key.hex, key],
-  ),
+  [
+    OWNER,
+    SUCCESSOR,
+    USER,
+    SAVER,
+    APP,
+    SERVICER,
+    ...DELEGATORS,
+    ...HOSTILE_KEYS,
+    ...FLOODERS,
+    ...VALIDATOR_KEYS,
+    ...OUTPUT_KEYS,
+  ].map((key) => [key.hex, key]),
 );
 
 /** An address whose key nobody has. */
@@ -47,9 +56,9 @@ export function coldAddress(name: string): Uint8Array {
   return addressOf(sha256(Buffer.from(name)));
 }
 
-function keyNamed(name: string, derive = publicKeyOf): TestKey {
+function keyNamed(name: string): TestKey {
   const seed = sha256(Buffer.from(name));
-  const publicKey = derive(seed);
+  const publicKey = publicKeyOf(seed);
   const address = addressOf(publicKey);
   return { seed, publicKey, address, hex: toHex(address) };
 }

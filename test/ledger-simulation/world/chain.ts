@@ -1,12 +1,17 @@
 import { paramsAfter } from '../../../actors/pocket/chain/activation/activation.ts';
 import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
 import { fromHex, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
+import type { Genesis } from '../../../actors/pocket/chain/genesis/genesis.ts';
 import { parseGenesis } from '../../../actors/pocket/chain/genesis/parse-genesis.ts';
 import type { Params } from '../../../actors/pocket/chain/governance/protocol-state.ts';
 import { checkpointDigest, checkpointSignBytes } from '../../../actors/pocket/chain/ibc/checkpoint-vote.ts';
 import { amountsByAddress } from '../../../actors/pocket/chain/state/account.ts';
 import { ACTOR_VALIDATOR, type Actor } from '../../../actors/pocket/chain/state/actor.ts';
-import { selectStakeRecords } from '../../../actors/pocket/chain/state/stake-records.ts';
+import {
+  type StakeRecords,
+  type StakeRequest,
+  selectStakeRecords,
+} from '../../../actors/pocket/chain/state/stake-records.ts';
 import { ENTRY_BYTES } from '../../../actors/pocket/chain/state/state-size.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import { genesisEpoch } from '../../../actors/pocket/persistence/core/genesis/genesis-state.ts';
@@ -102,13 +107,14 @@ export class Chain {
   pools: ReadonlyMap<string, bigint>;
   validators: Validators;
   records: HolderRecords;
+  /** The validator set of the last block. */
+  voters: readonly string[] = [];
+  readonly genesis: Genesis;
   readonly relays: RelaySource;
   readonly #ibc = new IbcSource();
   readonly #rulesCache: RulesCache;
   readonly #tampering: Tampering;
-  readonly #genesisMs: bigint;
   readonly #replayed = new Set<string>();
-  #voters: readonly string[] = [];
   #relayBytes: number;
 
   constructor(genesisText: string, beacon: Uint8Array, tampering: Tampering) {
@@ -123,7 +129,7 @@ export class Chain {
     this.#relayBytes = this.relays.stateBytes;
     this.#rulesCache = new RulesCache(ledgerRules(genesis));
     this.#tampering = tampering;
-    this.#genesisMs = genesis.genesisTime_ms;
+    this.genesis = genesis;
     if (this.#rulesCache.genesis.ibc !== null) {
       this.#ibc.apply({ accounts: [], pools: [], actors: [], removedActors: [], values: [], ibc: openChannel().state });
     }
@@ -137,6 +143,24 @@ export class Chain {
 
   get election(): Election {
     return electionOf(this.validators);
+  }
+
+  get stateBytes(): number {
+    return ENTRY_BYTES * this.accounts.size + bytesOf(this.validators) + this.#relayBytes + this.#ibc.stateBytes;
+  }
+
+  /** The timestamp of a block, in ms. */
+  timeAt(height: bigint): bigint {
+    return this.genesis.genesisTime_ms + BLOCK_MS * height;
+  }
+
+  hasCommitted(hexReplayKey: string): boolean {
+    return this.#replayed.has(hexReplayKey);
+  }
+
+  readStakes(request: StakeRequest): StakeRecords {
+    const { actors, epoch } = this.validators;
+    return selectStakeRecords({ actors, epoch, record: (tree, key) => this.relays.record(tree, key) }, request);
   }
 
   leader(election: Election, height: bigint, round: number): string {
@@ -180,7 +204,7 @@ export class Chain {
     for (const { replayKey } of transactions) this.#replayed.add(toHex(replayKey));
     const hasRelayActors = [...changes.actors, ...changes.removedActors].some(({ type }) => type !== ACTOR_VALIDATOR);
     if (hasRelayActors || changes.values.length > 0) this.#relayBytes = this.relays.stateBytes;
-    this.#voters = membersOf(this.validators);
+    this.voters = membersOf(this.validators);
     this.accounts = withRows(this.accounts, changes.accounts);
     this.pools = withRows(this.pools, changes.pools);
     this.params = params;
@@ -197,17 +221,15 @@ export class Chain {
   }
 
   #nextRules(): LedgerRules {
-    const bytes = ENTRY_BYTES * this.accounts.size + bytesOf(this.validators) + this.#relayBytes + this.#ibc.stateBytes;
-    const rules = this.#rulesCache.rulesAt(this.params, this.height, bytes);
+    const rules = this.#rulesCache.rulesAt(this.params, this.height, this.stateBytes);
     return this.#tampering.rules?.(rules) ?? rules;
   }
 
   #blockOf({ proposer, signers, transactions }: Draft): LedgerBlock {
     const { height } = this;
-    const timestamp_ms = this.#genesisMs + BLOCK_MS * height;
     return {
       height,
-      timestamp_ms,
+      timestamp_ms: this.timeAt(height),
       proposer: fromHex(proposer),
       parentSigners: height === 1n ? null : signers,
       transactions: transactions.map((one) => this.#tampered(one)),
@@ -230,16 +252,14 @@ export class Chain {
     while (ibc !== undefined && !ibc.done) ibc = ibcReads!.next(this.#ibc.answer(ibc.value));
     const pools = touchedPools(true, ibc !== undefined).map(toHex);
     const stakes = stakeRequest(transactions, rules, { height: this.height, proposer: fromHex(draft.proposer) });
-    const { actors, epoch } = this.validators;
     const view: MapState = {
       accounts: this.accounts,
       replayed: this.#replayed,
       pools: new Map(pools.map((pool) => [pool, this.pools.get(pool) ?? 0n])),
       validators: this.actors,
-      voters: this.#voters,
-      epoch,
-      stakes:
-        stakes && selectStakeRecords({ actors, epoch, record: (tree, key) => this.relays.record(tree, key) }, stakes),
+      voters: this.voters,
+      epoch: this.validators.epoch,
+      stakes: stakes && this.readStakes(stakes),
       relays: relayView(relays, this.relays.answer(relays, this.beacon), rules),
       groups: groups === null ? undefined : { request: groups, found: this.relays.groups(groups) },
       ibc: ibc?.value,

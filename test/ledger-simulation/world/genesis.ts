@@ -7,6 +7,7 @@ import type { RandomSource } from '../../simulation/world/random-source.ts';
 import {
   APP,
   DELEGATORS,
+  FLOODERS,
   HOLDER,
   HOSTILE_APP,
   HOSTILE_FISHERMAN,
@@ -31,7 +32,7 @@ export const TX_WINDOW_BLOCKS = 100n;
 
 /** The genesis file of a network. The seed chooses the parameters that the network leaves open. */
 export function genesisOf(network: Network, version: number, random: RandomSource): string {
-  const { setLimit, isListed, hasIbc, isScarce } = network;
+  const { setLimit, isListed, hasIbc, isScarce, hasNode } = network;
   const seats = network.seats.map((seat, index) => ({
     ...seat,
     key: VALIDATOR_KEYS[index]!,
@@ -50,6 +51,7 @@ export function genesisOf(network: Network, version: number, random: RandomSourc
     ...HOSTILE_KEYS,
     ...HOSTILE_GROUPS,
     ...operators,
+    ...(hasNode ? FLOODERS : []),
   ];
   const { validator_epoch_blocks, ...params } = {
     acl_owner: OWNER.hex,

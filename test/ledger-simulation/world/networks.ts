@@ -24,6 +24,8 @@ export interface Network {
   readonly seats: readonly Seat[];
   /** Only these seats' keys may stake. */
   readonly isListed?: boolean;
+  /** A real node admits and proposes. The adversary has no validator then, and no limit on its delegations. */
+  readonly hasNode?: boolean;
   readonly hasIbc?: boolean;
   /** The state is above half of its limit, so growth has a price. */
   readonly isScarce?: boolean;
@@ -135,4 +137,20 @@ export function founderNetwork(): Network {
 /** The smallest network with two offenders. */
 export function tinyNetwork(): Network {
   return { seats: [...seats(1, 'steady', LARGE_STAKE), ...seats(2, 'hostile', LARGE_STAKE / 10n)] };
+}
+
+/** Honest validators with a real node. A small one can pause. */
+export function servedNetwork(steady: number, random: RandomSource): Network {
+  return { seats: [...steadySeats(steady, random), ...seats(1, 'spare', MINIMUM_STAKE)], hasNode: true };
+}
+
+/** Four to six founders with the minimum stake, who rely on an allow list. */
+export function launchNetwork(random: RandomSource): Network {
+  const founders = [...seats(random.between(3, 6), 'steady', MINIMUM_STAKE), ...seats(1, 'mortal', MINIMUM_STAKE)];
+  return {
+    seats: founders,
+    isListed: true,
+    hasNode: true,
+    params: { validator_epoch_blocks: random.pick(['4', '13']) },
+  };
 }

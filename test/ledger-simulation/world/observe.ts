@@ -4,11 +4,15 @@ import type { Epoch, Weight } from '../../../actors/pocket/chain/state/epoch.ts'
 import { signerOf } from '../../../actors/pocket/chain/transactions/message-codecs.ts';
 import { effectiveMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
 import type { Validators } from '../../../actors/pocket/persistence/core/validators.ts';
+import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
+import type { DryRunReply } from '../../../actors/pocket/utility/protocol.ts';
 import { hexOf, memoize } from '../../simulation/memoize.ts';
 import type {
   EpochFacts,
+  Forecast,
   Observation,
   StateFacts,
+  SubmissionFacts,
   TransactionFacts,
   ValidatorFacts,
   Weights,
@@ -76,7 +80,7 @@ export function transactionFacts({ transactions, receipts }: Executed): Transact
     const message =
       code === 0 && text.includes('execution-') ? effectiveMessage(transaction.message) : transaction.message;
     const signer = signerOf(message);
-    return { hash: hashHex, message, signer: signer && toHex(signer), error: code === 0 ? null : text.split(':')[0]! };
+    return { hash: hashHex, message, signer: signer && toHex(signer), error: errorCodeOf(code, text) };
   });
 }
 
@@ -85,5 +89,24 @@ export function workOf({ view: { stakes }, changes }: Executed): Pick<Observatio
   return {
     read: { bonds: stakes?.bonds.keys.length ?? 0, delegators: stakes?.delegators.keys.length ?? 0 },
     written: { bonds: writesTo('bond'), delegators: writesTo('delegator') },
+  };
+}
+
+/** The name of a result's error, or null for a success. */
+export function errorCodeOf(code: number, text: string): string | null {
+  return code === 0 ? null : text.split(':')[0]!;
+}
+
+export function submissionFacts({ hashHex, sender, transaction }: PreparedTransaction): SubmissionFacts {
+  return { hash: hashHex, sender, message: transaction.message, validUntilHeight: transaction.validUntilHeight };
+}
+
+export function forecastFacts(reply: DryRunReply): Forecast {
+  const { isAccepted, code, error, execution, charges, balanceBefore, balanceAfter } = reply;
+  return {
+    isAccepted,
+    error: errorCodeOf(code, error) ?? (execution ? errorCodeOf(execution.code, execution.message) : null),
+    spent: balanceBefore - balanceAfter,
+    charges: charges.fee + charges.stateGrowth + charges.serviceFee,
   };
 }

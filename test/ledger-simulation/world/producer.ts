@@ -1,13 +1,11 @@
 import { min } from '../../../actors/pocket/chain/encoding/bigint.ts';
-import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
-import { upgradeOf } from '../../../actors/pocket/utility/testing/fixtures.ts';
 import { isHonestAndRunning } from '../oracle/facts.ts';
 import type { Observation } from '../oracle/observation.ts';
 import { expect } from '../oracle/violation.ts';
 import type { Tactic } from '../tactics/tactic.ts';
-import { OWNER } from './cast.ts';
 import type { Draft, Executed } from './chain.ts';
 import { withSet } from './election.ts';
+import type { SharedMempool } from './mempool.ts';
 import { transactionFacts, workOf } from './observe.ts';
 import { MAX_ROUNDS, type World } from './world.ts';
 
@@ -21,30 +19,31 @@ export interface Produced {
   readonly observation: Observation;
 }
 
-/** Stands for consensus and the mempool: finds each height's proposer, and lets the tactics shape its block. */
+/** Stands for consensus: finds each height's proposer, and lets the tactics shape its block. */
 export class Producer {
   readonly #world: World;
   readonly #tactics: readonly Tactic[];
-  /** Every honest proposer empties it. */
-  #mempool: PreparedTransaction[] = [];
+  readonly #mempool: SharedMempool;
 
-  constructor(world: World, tactics: readonly Tactic[]) {
+  constructor(world: World, tactics: readonly Tactic[], mempool: SharedMempool) {
     this.#world = world;
     this.#tactics = tactics;
+    this.#mempool = mempool;
   }
 
   /** Commits one block. @throws Violation if the height has no leader */
-  next(): Produced {
+  async next(): Promise<Produced> {
     const world = this.#world;
     const { chain, voters, state: before } = world;
     const { height, election } = chain;
-    for (const tactic of this.#tactics) this.#mempool.push(...(tactic.submit?.() ?? []));
+    await this.#mempool.admit(this.#tactics);
     const leaders = world.leadersAt(height);
     const round = this.#decidingRound(leaders);
     while (height % SAMPLED_EVERY === 0n && leaders.length < SAMPLED_ROUNDS) {
       leaders.push(chain.leader(election, height, leaders.length));
     }
-    const draft = world.withinBudget(this.#draft(leaders[round]!));
+    const taken = await this.#draft(leaders[round]!);
+    const draft = world.withinBudget(taken);
     const block = world.build(draft);
     world.commit(block);
     const observation: Observation = {
@@ -58,6 +57,7 @@ export class Producer {
       transactions: transactionFacts(block),
       refused: draft.transactions.flatMap((one) => (block.transactions.includes(one) ? [] : one.transaction.message)),
       ...workOf(block),
+      node: await this.#mempool.commit(block, taken),
       leaderWith: (set) => chain.leader(withSet(election, set), height, 0),
     };
     this.#skipIdleBlocks();
@@ -79,16 +79,13 @@ export class Producer {
     return leaders.indexOf(proposer);
   }
 
-  #draft(proposer: string): Draft {
+  async #draft(proposer: string): Promise<Draft> {
     const world = this.#world;
     let signers: ReadonlySet<string> = new Set([...world.voters.keys()].filter((voter) => !world.dead.has(voter)));
     for (const tactic of this.#tactics) signers = tactic.limitVotes?.(signers, proposer) ?? signers;
-    let draft: Draft = { proposer, signers, transactions: this.#mempool };
+    let draft: Draft = { proposer, signers, transactions: await this.#mempool.propose({ proposer, signers }) };
     if (world.hostile.has(proposer)) for (const tactic of this.#tactics) draft = tactic.propose?.(draft) ?? draft;
-    const taken = new Set(draft.transactions);
-    this.#mempool = this.#mempool.filter((one) => !taken.has(one));
-    if (world.upgradeHeight === null || world.chain.height > 1n) return draft;
     // An adversary that has taken over version 4 would censor the upgrade, so it is scheduled before that can begin.
-    return { ...draft, transactions: [world.sign(upgradeOf(5, world.upgradeHeight, OWNER)), ...draft.transactions] };
+    return world.hasNode ? draft : { ...draft, transactions: [...world.upgrade(), ...draft.transactions] };
   }
 }

@@ -9,6 +9,7 @@ import {
   encodeTransaction,
   evidenceTransaction,
   falseCheckpointTransaction,
+  signTransaction,
 } from '../../../actors/pocket/chain/transactions/transaction.ts';
 import {
   type PreparedTransaction,
@@ -17,8 +18,8 @@ import {
 import { NETWORK, type TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
 import { KEYS } from './cast.ts';
 
-/** A node verifies the signatures of transactions and votes before the ledger runs, so blank ones do here. */
-const BLANK = new Uint8Array(SIGNATURE_BYTES);
+/** A node verifies the signatures of transactions and votes before the ledger runs, so blank ones do for the ledger. */
+export const BLANK = new Uint8Array(SIGNATURE_BYTES);
 
 type Branch = 'decided' | 'abandoned';
 
@@ -28,6 +29,7 @@ export function transactionOf(
   nonce: string,
   validUntilHeight: bigint,
   maxEvidenceAge: bigint,
+  isSigned = false,
 ): PreparedTransaction {
   if (message.type === 'utility.MessageDoubleSign') {
     return prepareTransaction(evidenceTransaction(message, NETWORK, maxEvidenceAge));
@@ -35,9 +37,10 @@ export function transactionOf(
   if (message.type === 'utility.MessageFalseCheckpoint') {
     return prepareTransaction(falseCheckpointTransaction(message.vote, NETWORK, validUntilHeight));
   }
-  const { publicKey } = KEYS.get(toHex(signerOf(message)!))!;
+  const { publicKey, seed } = KEYS.get(toHex(signerOf(message)!))!;
+  const unsigned = { message, nonce, networkId: NETWORK, validUntilHeight };
   return prepareTransaction(
-    encodeTransaction({ message, nonce, networkId: NETWORK, validUntilHeight, publicKey, signature: BLANK }),
+    isSigned ? signTransaction(unsigned, seed).bytes : encodeTransaction({ ...unsigned, publicKey, signature: BLANK }),
   );
 }
 

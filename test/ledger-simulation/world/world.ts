@@ -7,13 +7,13 @@ import { shareValue } from '../../../actors/pocket/chain/state/delegation/shares
 import { effectiveMessage } from '../../../actors/pocket/chain/transactions/message-kinds.ts';
 import type { Message } from '../../../actors/pocket/chain/transactions/messages.ts';
 import type { PreparedTransaction } from '../../../actors/pocket/utility/core/prepared-transaction.ts';
-import { NETWORK, type TestKey } from '../../../actors/pocket/utility/testing/fixtures.ts';
+import { NETWORK, type TestKey, upgradeOf } from '../../../actors/pocket/utility/testing/fixtures.ts';
 import type { HolderRecords } from '../../../actors/pocket/utility/testing/model/holders/compare.ts';
 import { CodedError } from '../../../runtime/errors.ts';
 import { memoize } from '../../simulation/memoize.ts';
 import { isHonestAndRunning, sum, weightOf } from '../oracle/facts.ts';
 import type { StateFacts, Truth, Weights } from '../oracle/observation.ts';
-import { HOSTILE_GROUPS, HOSTILE_KEYS, KEYS, type Party, VALIDATOR_KEYS } from './cast.ts';
+import { FLOODERS, HOSTILE_GROUPS, HOSTILE_KEYS, KEYS, OWNER, type Party, VALIDATOR_KEYS } from './cast.ts';
 import type { Chain, Draft, Executed } from './chain.ts';
 import type { Election } from './election.ts';
 import { TX_WINDOW_BLOCKS } from './genesis.ts';
@@ -52,6 +52,9 @@ export class World implements Truth {
   readonly dead = new Set<string>();
   readonly guilty = new Set<string>();
   readonly chain: Chain;
+  readonly hasNode: boolean;
+  /** What the node has accepted and still holds, by hex hash. */
+  readonly pending = new Map<string, PreparedTransaction>();
   /** The validator keys of each role, by ascending address. */
   readonly keys: Readonly<Record<Role, readonly TestKey[]>>;
   /** After the last block. */
@@ -63,9 +66,10 @@ export class World implements Truth {
   readonly #unreliable: ReadonlySet<string>;
   #nonce = 0;
 
-  constructor(chain: Chain, { seats, setLimit = Infinity }: Network, upgradeHeight: bigint | null) {
+  constructor(chain: Chain, { seats, setLimit = Infinity, hasNode = false }: Network, upgradeHeight: bigint | null) {
     const keysOf = (role: Role): TestKey[] => VALIDATOR_KEYS.filter((_, index) => seats[index]?.role === role);
     this.chain = chain;
+    this.hasNode = hasNode;
     this.setLimit = setLimit;
     this.upgradeHeight = upgradeHeight;
     this.keys = {
@@ -74,7 +78,9 @@ export class World implements Truth {
       mortal: keysOf('mortal'),
       hostile: keysOf('hostile'),
     };
-    this.hostile = new Set([...HOSTILE_KEYS, ...HOSTILE_GROUPS, ...this.keys.hostile].map(({ hex }) => hex));
+    this.hostile = new Set(
+      [...HOSTILE_KEYS, ...FLOODERS, ...HOSTILE_GROUPS, ...this.keys.hostile].map(({ hex }) => hex),
+    );
     this.state = stateFacts(chain);
     this.#budget = stakeBudget(seats);
     this.#unreliable = new Set([...this.keys.hostile, ...this.keys.mortal].map(({ hex }) => hex));
@@ -115,7 +121,19 @@ export class World implements Truth {
   }
 
   sign(message: Message, validUntilHeight = this.chain.height + TX_WINDOW_BLOCKS): PreparedTransaction {
-    return transactionOf(message, String(++this.#nonce), validUntilHeight, this.chain.rules.maxEvidenceAge);
+    return transactionOf(
+      message,
+      String(++this.#nonce),
+      validUntilHeight,
+      this.chain.rules.maxEvidenceAge,
+      this.hasNode,
+    );
+  }
+
+  /** The transaction that schedules the upgrade, if the next block is the first of a run that has one. */
+  upgrade(): PreparedTransaction[] {
+    const { upgradeHeight, chain } = this;
+    return upgradeHeight === null || chain.height > 1n ? [] : [this.sign(upgradeOf(5, upgradeHeight, OWNER))];
   }
 
   hasTurn(election: Election, height: bigint): boolean {
@@ -143,7 +161,7 @@ export class World implements Truth {
 
   /** Drops the stakes and delegations that could take the adversary above its budget. */
   withinBudget(draft: Draft): Draft {
-    if (draft.transactions.length === 0) return draft;
+    if (draft.transactions.length === 0 || this.hasNode) return draft;
     let { headroom } = this;
     const transactions = draft.transactions.filter(({ transaction }) => {
       const raise = this.#raiseBy(effectiveMessage(transaction.message));
@@ -156,6 +174,8 @@ export class World implements Truth {
 
   /** Executes what is valid of a draft. The adversary also includes transactions that it cannot pay in full. */
   build(draft: Draft): Executed {
+    // A node's proposal must be valid as it is.
+    if (this.hasNode) return this.chain.execute(draft);
     try {
       if (this.hostile.has(draft.proposer)) return this.chain.execute(draft);
     } catch (error) {

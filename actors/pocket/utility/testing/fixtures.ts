@@ -55,11 +55,11 @@ export function changeOf(name: string, value: string | number | bigint, by: Pick
   return { type: 'utility.MessageChangeParameter', name, value: String(value), signer: by.address } as const;
 }
 
-export function upgradeOf(version: number, height: bigint, by: TestKey) {
+export function upgradeOf(version: number, height: bigint, by: Pick<TestKey, 'address'>) {
   return { type: 'utility.MessageUpgrade', version, height, signer: by.address } as const;
 }
 
-export function featureOf(name: string, enabled: boolean, height: bigint, by: TestKey) {
+export function featureOf(name: string, enabled: boolean, height: bigint, by: Pick<TestKey, 'address'>) {
   return { type: 'utility.MessageFeature', name, enabled, height, signer: by.address } as const;
 }
 
