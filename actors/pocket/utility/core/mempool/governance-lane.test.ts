@@ -7,6 +7,7 @@ import { blockLimits, TestMempool } from '../../testing/mempool.ts';
 import { type PreparedTransaction, prepareTransaction } from '../prepared-transaction.ts';
 
 const [OWNER, MEMBER, FLOODER] = testKeys(1, 2, 3);
+const CROWD = testKeys(...Array.from({ length: 19 }, (_, index) => 100 + index));
 const GROUP = new TestGroup(MEMBER, policyOf([MEMBER], 1));
 
 let nonce = 0;
@@ -17,7 +18,7 @@ function signed(message: Message, by: TestKey): PreparedTransaction {
 const changeBy = (by: { address: Uint8Array }) => changeOf('message_send_fee', 1, by);
 const WEIGHT = signed(changeBy(OWNER), OWNER).weight;
 
-/** A mempool that is full of the governance messages of someone who owns nothing. */
+/** A mempool that is full of the governance messages of accounts that own nothing. One alone cannot fill it. */
 function flooded(): { mempool: TestMempool; submit(one: PreparedTransaction): string } {
   const mempool = new TestMempool({ max_transactions: 20 * WEIGHT, max_bytes: 1e6, max_per_sender: 20 * WEIGHT });
   mempool.real.governance.setOwners(
@@ -27,7 +28,7 @@ function flooded(): { mempool: TestMempool; submit(one: PreparedTransaction): st
     mempool.admit(one);
     return one.hashHex;
   };
-  for (let count = 0; count < 20; count++) mempool.add(signed(changeBy(FLOODER), FLOODER), 1n, 1_000n, false);
+  for (const key of [FLOODER, ...CROWD]) mempool.add(signed(changeBy(key), key), 1n, 1_000n, false);
   return { mempool, submit };
 }
 
@@ -49,7 +50,7 @@ test('the governance of owners enters a full mempool and goes first, but only 8 
   );
   assert.deepEqual(
     proposed.slice(9).map(({ sender }) => sender),
-    [FLOODER.hex, FLOODER.hex],
+    [FLOODER.hex, CROWD[0]!.hex],
   );
   mempool.real.removeCommitted(proposed[0]!.replayKey, 0);
   submit(signed(changeBy(OWNER), OWNER));
@@ -65,4 +66,14 @@ test('it is gossiped again after three blocks although they are full, and before
   for (let blocks = 0; blocks < 3; blocks++) offers.onBlock('has_room', true);
   let room = 1;
   assert.deepEqual(hashesOf(offers.offer(mempool.real.dueForOffer(), () => room-- > 0)), [hash]);
+});
+
+test("a lane that overfills the mempool leaves room for another account's first transfer", () => {
+  const mempool = new TestMempool({ max_transactions: 4 * WEIGHT, max_bytes: 1e6, max_per_sender: 4 * WEIGHT });
+  mempool.real.governance.setOwners(new Map([['message_send_fee_owner', OWNER.hex]]));
+  for (let count = 0; count < 8; count++) mempool.admit(signed(changeBy(OWNER), OWNER));
+  const transfer = (): void => mempool.admit(signed(sendOf(MEMBER, OWNER.address), MEMBER));
+
+  transfer();
+  assert.throws(transfer, { code: 'MEMPOOL_FULL' });
 });

@@ -191,8 +191,11 @@ export class Mempool {
     const { max_transactions, max_bytes, max_per_sender } = this.#limits;
     const weight = weightOf(other);
     const share = this.#sharedWeight === 0 ? 1 : usableShare(pending, weight);
+    // Lanes and the journal can exceed the limit. They must not let a few senders close the reserve.
+    const isReserved = share === 1 && this.#senders.size * weight < RESERVE * max_transactions;
     // A transaction that weighs more than a limit is admitted alone.
-    if (this.#sharedWeight > 0 && this.#sharedWeight + weight > Math.ceil(share * max_transactions)) throw FULL;
+    if (!isReserved && this.#sharedWeight > 0 && this.#sharedWeight + weight > Math.ceil(share * max_transactions))
+      throw FULL;
     if (this.#sharedBytes + batch.lengthOf(index) > share * max_bytes) throw FULL;
     if (ibcBytesOf(other) > 0 && this.#isIbcFull) throw FULL;
     if (pending === 0 || pending + weight <= max_per_sender) return;
