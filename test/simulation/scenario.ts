@@ -33,7 +33,7 @@ const WAN_SHARE = 0.25;
 /** The share of runs in which the fault `batches` happens. */
 const BATCHES_SHARE = 0.5;
 /** Among other faults, only every nth seed has these. A life costs as much CPU time as several ordinary runs. */
-const RECOVERY_EVERY = { life: 16, join: 4 };
+const RECOVERY_EVERY = { life: 20, join: 4 };
 /** One continent, the whole world, and a mix of nearby and distant nodes. */
 const WAN_RTTS_MS: readonly Range[] = [
   [20, 100],
