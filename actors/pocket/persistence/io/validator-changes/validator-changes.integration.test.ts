@@ -323,7 +323,8 @@ describe('a node with a flipped bit', () => {
     await fc.assert(
       fc.asyncProperty(columns, positions, async (column, position) => {
         await flip(sql, column, 2n, position);
-        const { blocks, headers, block } = await serve().finally(() => flip(sql, column, 2n, position));
+        const { blocks, headers, block } = await serve();
+        await flip(sql, column, 2n, position);
         assertPrefix(blocks, intact.blocks, 1);
         assertPrefix(headers, intact.headers, 1);
         assert.deepEqual(block ?? intact.block, intact.block);
