@@ -24,7 +24,8 @@ export class RetryingClients {
 
   constructor(url: string, source: TransactionSource, clients: number) {
     // A looping actor holds its connections until it has had its stall timeout in CPU time, however long that takes.
-    this.#client = new NodeClient(url, { connections: 2 * clients, timeoutMs: LIMIT_MS });
+    // The library's own retries would hide every restart that takes less than about 3 s.
+    this.#client = new NodeClient(url, { connections: 2 * clients, timeoutMs: LIMIT_MS, retries: 0 });
     this.#source = source;
     this.#running = Array.from({ length: clients }, () => [this.#submits(), this.#reads()]).flat();
   }
