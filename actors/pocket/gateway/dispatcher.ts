@@ -203,6 +203,9 @@ export class Dispatcher {
       isArchival:
         settings.archival_check && needsArchive(request.rpc, tracker.highest - BigInt(settings.archival_depth)),
     });
+    // A new epoch keeps equal calls from waiting for the trial of a slow servicer.
+    if (seat?.reputation.isSlow && candidates.some(({ reputation }) => reputation.state(nowMs) === 'healthy'))
+      tracker.epoch++;
     // Otherwise a client could steer everybody's traffic, by sending its slow or failing requests to one servicer.
     return seat && call.isClientsChoice ? { ...seat, reputation: new Reputation() } : seat;
   }

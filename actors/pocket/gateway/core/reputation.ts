@@ -47,13 +47,18 @@ export class Reputation {
   /** Since when requests have been pending without any response. */
   #silentSinceMs = 0;
 
+  /** True after several slow responses, even if its state is a worse one. */
+  get isSlow(): boolean {
+    return this.#slowStrikes >= SLOW_STRIKES;
+  }
+
   /** @param slowAboveMs the latency above which a response counts as slow */
   state(nowMs: number, slowAboveMs = Number.POSITIVE_INFINITY): ServicerState {
     if (this.isBehind) return 'behind';
     if (this.#failures > 0 || this.score < PROBATION_SCORE) return 'failing';
     // A backend that hangs is avoided long before its first request times out.
     const isStalled = this.#pending > 0 && nowMs - this.#silentSinceMs > slowAboveMs + VERY_SLOW_MS;
-    return isStalled || this.#slowStrikes >= SLOW_STRIKES ? 'slow' : 'healthy';
+    return isStalled || this.isSlow ? 'slow' : 'healthy';
   }
 
   /** True if the latest try failed recently. It expires, so that a gateway becomes ready again without traffic. */
