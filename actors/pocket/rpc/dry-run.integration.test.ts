@@ -43,8 +43,8 @@ const client = new Client(api.node.url);
 after(api.stop);
 
 let tip = 0n;
-let strangers = 100;
-const stranger = () => testKey(strangers++).address;
+let nextUnusedKey = 100;
+const newAddress = () => testKey(nextUnusedKey++).address;
 
 function unsigned(message: Message, rest: Partial<UnsignedTransaction> = {}): UnsignedTransaction {
   return { message, nonce: String(tip), networkId: NETWORK, validUntilHeight: tip + 5n, ...rest };
@@ -94,7 +94,7 @@ function stakeOf(key: TestKey, actorType: 'application' | 'servicer' | 'gateway'
 }
 
 test('a transfer to a new account costs its fee and its growth, before and after its block', async () => {
-  assert.deepEqual((await compare(sendOf(ALICE, stranger()))).cost, {
+  assert.deepEqual((await compare(sendOf(ALICE, newAddress()))).cost, {
     total: 10_000n,
     fee: 10_000n,
     stateGrowth: 0n,
@@ -102,7 +102,7 @@ test('a transfer to a new account costs its fee and its growth, before and after
   });
   const { stateBytes } = await api.ledger.persistence.ask.params({ at: null });
   await compare(changeOf('max_state_bytes', Math.floor(stateBytes * 1.99), OWNER));
-  const { cost, balanceBefore, balanceAfter } = await compare(sendOf(ALICE, stranger(), 5n), 'ok', { memo: 'é' });
+  const { cost, balanceBefore, balanceAfter } = await compare(sendOf(ALICE, newAddress(), 5n), 'ok', { memo: 'é' });
   assert.ok(cost.stateGrowth > 0n);
   assert.equal(cost.total, balanceBefore - balanceAfter - 5n);
   const { txs } = await api.post('query/account_txs', { address: ALICE.hex });
@@ -112,11 +112,14 @@ test('a transfer to a new account costs its fee and its growth, before and after
 });
 
 test('a rejected transaction costs nothing, and a failed one its fee', async () => {
-  const batch = messages.batch({ signer: ALICE.hex, messages: [sendOf(ALICE, stranger()), sendOf(ALICE, stranger())] });
+  const batch = messages.batch({
+    signer: ALICE.hex,
+    messages: [sendOf(ALICE, newAddress()), sendOf(ALICE, newAddress())],
+  });
   assert.equal((await compare(batch, 'rejected MAX_FEE_EXCEEDED', { maxFee: 20_000n })).cost.total, 0n);
   assert.equal((await compare(undelegateOf(ALICE, A!), 'fails DELEGATION_UNKNOWN')).cost.total, 10_000n);
   const nearlyAll = (await client.balance(ALICE.hex)) - 20_001n;
-  const transfers = [sendOf(ALICE, stranger(), 1n), sendOf(ALICE, BOB.address, nearlyAll)];
+  const transfers = [sendOf(ALICE, newAddress(), 1n), sendOf(ALICE, BOB.address, nearlyAll)];
   await compare(messages.batch({ signer: ALICE.hex, messages: transfers }), 'rejected INSUFFICIENT_FUNDS');
   await compare(messages.stake({ ...stakeOf(ALICE, 'gateway'), amount: nearlyAll }), 'rejected INSUFFICIENT_FUNDS');
   await compare(profileOf(A!), 'rejected MAX_FEE_EXCEEDED', { maxFee: 10_000n });
@@ -124,8 +127,8 @@ test('a rejected transaction costs nothing, and a failed one its fee', async () 
   await compare(batch, 'rejected TX_COMMITTED', { nonce: 'twice', validUntilHeight: 20n });
   await compare(batch, 'rejected TX_EXPIRED', { validUntilHeight: tip });
   await compare(batch, 'rejected TX_WRONG_NETWORK', { networkId: 'other' });
-  await compare(sendOf(ALICE, stranger()), 'rejected MAX_FEE_EXCEEDED', { maxFee: 10_000n });
-  await compare(sendOf(UNFUNDED, stranger()), 'rejected INSUFFICIENT_FUNDS');
+  await compare(sendOf(ALICE, newAddress()), 'rejected MAX_FEE_EXCEEDED', { maxFee: 10_000n });
+  await compare(sendOf(UNFUNDED, newAddress()), 'rejected INSUFFICIENT_FUNDS');
   await compare(sendOf(ALICE, BOB.address, await client.balance(ALICE.hex)), 'rejected INSUFFICIENT_FUNDS');
   await compare(changeOf('message_send_fee', 1, ALICE), 'rejected NOT_OWNER');
 });
@@ -176,7 +179,7 @@ test('a dry run equals the receipt for actors', async () => {
 test('a dry run equals the receipt for groups', async () => {
   const policy = { signer: ALICE.hex, members: [ALICE.hex, BOB.hex], threshold: 2, delayBlocks: 1n };
   const group = messages.groupAddress(policy);
-  const message = messages.send({ from: group, to: stranger(), amount: 4n });
+  const message = messages.send({ from: group, to: newAddress(), amount: 4n });
   await compare(messages.createGroup(policy));
   await compare(messages.send({ from: ALICE.hex, to: group, amount: 4n }));
   await compare(messages.propose({ signer: OWNER.hex, message }), 'rejected NOT_MEMBER');
@@ -200,7 +203,7 @@ test('a dry run equals the receipt for IBC, governance and what had to wait, and
   await compare(withdrawOf(ALICE, A!));
   await compare(executionOf(BOB, 1n, [changeOf('message_send_fee', 12_345, REFERENDUM)]));
   assert.equal((await compare(sendOf(ALICE, BOB.address))).cost.total, 12_345n);
-  await compare(messages.daoSend({ signer: OWNER.hex, to: stranger(), amount: 1n }));
+  await compare(messages.daoSend({ signer: OWNER.hex, to: newAddress(), amount: 1n }));
   await compare(featureOf('burn_fees', true, 1_000n, OWNER));
   await compare(upgradeOf(6, 1_000n, OWNER));
   await compare(messages.setOwners({ signer: OWNER.hex, owner: BOB.hex }));

@@ -132,9 +132,9 @@ test('heavy messages fill a block only while nothing else waits, and new senders
 test('stake gets one message into a full mempool and a full block, and the larger delegator goes first', () => {
   const { admit, submit, propose, real } = open(1);
   admit(copies(3, payout(B)), 'journal');
-  const strangers = [actorMessageOf('Unpause', B, OWNER), voteOf(OWNER, 1n, 'no'), withdrawOf(BOB, A, ALICE)];
+  const withoutLane = [actorMessageOf('Unpause', B, OWNER), voteOf(OWNER, 1n, 'no'), withdrawOf(BOB, A, ALICE)];
   assert.deepEqual(
-    submit(...strangers, actorMessageOf('Unpause', A), actorMessageOf('Unstake', B)),
+    submit(...withoutLane, actorMessageOf('Unpause', A), actorMessageOf('Unstake', B)),
     Array(5).fill(FULL),
   );
   const late = [voteOf(ALICE, 1n, 'no'), voteOf(A, 1n, 'no', A)].map((one) => chain.signed(one));
