@@ -5,11 +5,13 @@ import type { Range } from '../simulation/world/wide-area.ts';
 import type { RunOptions } from './batch.ts';
 import { BROKEN_RULE_NAMES, BROKEN_RULES } from './broken-rules.ts';
 import { CLIENT_NAMES, CLIENTS } from './clients/clients.ts';
+import { DIRECT_CLIENT_NAMES, DIRECT_CLIENTS } from './direct/clients.ts';
+import { SOFTWARE, SOFTWARE_NAMES } from './nodes/software.ts';
 import { CHECKS } from './oracle/history.ts';
-import { type Choices, MAX_BACKENDS, MAX_GATEWAYS, type Scenario } from './scenario.ts';
+import { type Choices, dialectOf, MAX_BACKENDS, MAX_GATEWAYS, type Scenario } from './scenario.ts';
 import { DIALECT_NAMES } from './world/dialects.ts';
 import { FAULT_NAMES, FAULTS } from './world/faults.ts';
-import { PROFILES, type Profile } from './world/settings.ts';
+import { hasFullNodes, PROFILES, type Profile } from './world/settings.ts';
 
 /** The parsed arguments of `npm run sim:gateway`. */
 export interface GatewayArgs extends RunOptions {
@@ -36,7 +38,7 @@ export function parseGatewayArgs(args: readonly string[]): GatewayArgs | null {
   if (trace && seeds[0] !== seeds[1]) throw new UsageError('--trace needs a single --seed');
   const rules = option('rules', nameIn(BROKEN_RULE_NAMES));
   const defaults: Choices = rules === undefined ? {} : BROKEN_RULES[rules].shownBy;
-  return {
+  const parsed = {
     seeds,
     rules,
     profile: option('profile', nameIn(Object.keys(PROFILES) as Profile[])) ?? defaults.profile,
@@ -45,10 +47,24 @@ export function parseGatewayArgs(args: readonly string[]): GatewayArgs | null {
     backends: option('backends', numberIn([1, MAX_BACKENDS])) ?? defaults.backends,
     gateways: option('gateways', numberIn([1, MAX_GATEWAYS])) ?? defaults.gateways,
     faults: option('faults', namesIn(FAULT_NAMES)) ?? defaults.faults,
-    clients: option('clients', namesIn(CLIENT_NAMES)) ?? defaults.clients,
+    clients: option('clients', namesIn([...CLIENT_NAMES, ...DIRECT_CLIENT_NAMES])) ?? defaults.clients,
+    software: option('software', namesIn(SOFTWARE_NAMES)) ?? defaults.software,
     jobs: option('jobs', numberIn([1, MAX_JOBS])) ?? availableParallelism(),
     trace,
   };
+  checkSoftware(parsed);
+  return parsed;
+}
+
+/** @throws UsageError */
+function checkSoftware({ profile, chain, software, clients }: Choices): void {
+  if (new Set(software?.map((name) => SOFTWARE[name].network)).size > 1)
+    throw new UsageError('--software must name nodes of one network');
+  if (chain !== undefined && software?.some((name) => dialectOf(name) !== chain))
+    throw new UsageError(`--software does not serve the chain ${chain}`);
+  const needsSoftware = profile ? hasFullNodes(profile) : clients?.some((name) => name in DIRECT_CLIENTS);
+  if (needsSoftware && (chain === 'unknown' || software?.length === 0))
+    throw new UsageError('the profiles direct and polling need a known chain and its software');
 }
 
 function read(args: readonly string[]) {
@@ -65,6 +81,7 @@ function read(args: readonly string[]) {
         gateways: { type: 'string' },
         faults: { type: 'string' },
         clients: { type: 'string' },
+        software: { type: 'string' },
         rules: { type: 'string' },
         jobs: { type: 'string' },
         trace: { type: 'boolean', default: false },
@@ -90,10 +107,11 @@ function namesIn<T extends string>(known: readonly T[]) {
 }
 
 /** The command that reproduces a run. */
-export function commandOf({ seed, profile, chain, blockMs, backends, gateways, faults, clients }: Scenario): string {
+export function commandOf(scenario: Scenario): string {
+  const { seed, profile, chain, blockMs, backends, gateways, faults, clients, software } = scenario;
   return [
     `npm run sim:gateway -- --seed ${seed} --profile ${profile} --chain ${chain} --block-ms ${blockMs}`,
-    `--backends ${backends} --gateways ${gateways}`,
+    `--backends ${backends} --gateways ${gateways} --software ${software.join() || 'none'}`,
     `--faults ${faults.join() || 'none'} --clients ${clients.join() || 'none'}`,
   ].join(' ');
 }
@@ -107,13 +125,14 @@ checks every answer and event. A seed gives the same run on every machine, and c
   npm run sim:gateway -- [options]
 
   --seed S, --seeds A..B   seeds to run (default: ${DEFAULT_SEEDS})
-  --profile NAME           how much may break; steady ignores --backends, --gateways, --faults and --clients
+  --profile NAME           how much may break; steady and polling ignore --backends, --gateways, --faults and --clients
   --chain NAME             ${DIALECT_NAMES.join(', ')}
   --block-ms N             time between blocks, from ${BLOCK_MS.join(' to ')}
   --backends N             servicers, up to ${MAX_BACKENDS}
   --gateways N             up to ${MAX_GATEWAYS}
   --faults LIST            comma-separated faults, or none
   --clients LIST           comma-separated clients
+  --software LIST          comma-separated node software of one network, or none
   --rules NAME             run with a known bug; exits with 0 if one of the seeds catches it
   --jobs N                 number of threads (default: one per core)
   --trace                  print every block, fault, relay and reply of one seed
@@ -129,6 +148,12 @@ ${table(Object.entries(FAULTS))}
 
 Clients:
 ${table(CLIENT_NAMES.map((name) => [name, CLIENTS[name][0]]))}
+
+Clients of the profile direct:
+${table(DIRECT_CLIENT_NAMES.map((name) => [name, DIRECT_CLIENTS[name][0]]))}
+
+Software, with its network and sources:
+${table(Object.entries(SOFTWARE).map(([name, one]) => [name, `${one.network}: ${one.sources}. Assumed: ${one.assumed}`]))}
 
 Checks:
 ${table(Object.entries(CHECKS))}

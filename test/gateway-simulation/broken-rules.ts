@@ -215,7 +215,7 @@ export async function withBrokenRule<T>(name: BrokenRuleName | undefined, run: (
 
 function rule(mistake: string, caughtBy: Check, choices: Choices, ...patches: Patch[]): BrokenRule {
   const small: Choices = { profile: 'chaos', chain: 'ethereum', blockMs: 2_000, backends: 3, gateways: 1, faults: [] };
-  return { mistake, caughtBy, shownBy: { ...small, ...choices }, patches };
+  return { mistake, caughtBy, shownBy: { ...small, software: [], ...choices }, patches };
 }
 
 /** Gives every instance of a class another value for a method or a getter. */

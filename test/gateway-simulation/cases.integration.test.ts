@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { parseGatewayArgs } from './args.ts';
 import { runSeed } from './batch.ts';
 
-const DEFAULTS = '--profile chaos --chain ethereum --block-ms 2000 --backends 3 --gateways 1';
+const DEFAULTS = '--profile chaos --chain ethereum --block-ms 2000 --backends 3 --gateways 1 --software none';
 const FORKS = '--faults reorg,shorter,lag,late-index,balanced,sessions --clients filter,subscriber';
 
 /** Each of these runs has revealed a bug of the gateway. */

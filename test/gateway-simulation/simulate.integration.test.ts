@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import { UsageError } from '../simulation/args.ts';
 import { commandOf, parseGatewayArgs } from './args.ts';
 import { CLIENT_NAMES } from './clients/clients.ts';
+import { DIRECT_CLIENT_NAMES } from './direct/clients.ts';
+import { SOFTWARE_NAMES } from './nodes/software.ts';
 import { scenarioOf } from './scenario.ts';
 import { simulate } from './simulate.ts';
 import { DIALECT_NAMES } from './world/dialects.ts';
@@ -18,9 +20,17 @@ test('a seed gives the same run twice', async () => {
   assert.deepEqual(traces[0], traces[1]);
 });
 
-test('the default seeds have every chain, fault and client', () => {
-  const drawn = SCENARIOS.flatMap(({ chain, faults, clients }) => [chain, ...faults, ...clients]);
-  assert.deepEqual(new Set(drawn), new Set([...DIALECT_NAMES, ...FAULT_NAMES, ...CLIENT_NAMES]));
+test('the default seeds have every chain, fault, client and software', () => {
+  const drawn = SCENARIOS.flatMap(({ chain, faults, clients, software }) => [
+    chain,
+    ...faults,
+    ...clients,
+    ...software,
+  ]);
+  assert.deepEqual(
+    new Set(drawn),
+    new Set([...DIALECT_NAMES, ...FAULT_NAMES, ...CLIENT_NAMES, ...DIRECT_CLIENT_NAMES, ...SOFTWARE_NAMES]),
+  );
 });
 
 test('the printed command selects the same scenario', () => {
@@ -31,6 +41,15 @@ test('the printed command selects the same scenario', () => {
 });
 
 test('invalid arguments are refused', () => {
-  for (const line of ['--faults lag,rain', '--backends 25', '--seed 1 --seeds 1..2', '--trace', '--nodes 4'])
+  for (const line of [
+    '--faults lag,rain',
+    '--backends 25',
+    '--seed 1 --seeds 1..2',
+    '--trace',
+    '--nodes 4',
+    '--software geth,lotus',
+    '--software agave --chain ethereum',
+    '--profile direct --chain unknown',
+  ])
     assert.throws(() => parseGatewayArgs(line.split(' ')), UsageError, line);
 });

@@ -1,6 +1,8 @@
 import { Client } from './clients/client.ts';
-import { CLIENTS } from './clients/clients.ts';
+import { CLIENT_NAMES, CLIENTS } from './clients/clients.ts';
 import { sendSteadily } from './clients/steady-traffic.ts';
+import { DIRECT_CLIENT_NAMES, runEverywhere } from './direct/clients.ts';
+import { checkPolling } from './direct/polling.ts';
 import type { Bill, Oracle } from './oracle/oracle.ts';
 import type { Scenario } from './scenario.ts';
 import type { Tracer } from './world/environment.ts';
@@ -8,7 +10,7 @@ import { inject } from './world/injector.ts';
 import { type Violation, World } from './world/world.ts';
 
 /** A client that is not done this long after the recovery waits for a reply that will never come. */
-const MAX_OVERTIME_MS = 300_000;
+const MAX_OVERTIME_MS = 1_200_000;
 
 export interface Run {
   /** In the order in which they were found. */
@@ -35,11 +37,14 @@ export async function simulate(scenario: Scenario, tracer?: Tracer): Promise<Run
 
 async function runClients(world: World, { profile, chain, clients }: Scenario): Promise<Bill | undefined> {
   if (profile === 'steady') return sendSteadily(new Client(world, 'steady'));
-  await Promise.all(
-    clients.map((name) => {
+  if (profile === 'polling') await checkPolling(world);
+  const isChosen = (name: Scenario['clients'][number]): boolean => clients.includes(name);
+  await Promise.all([
+    ...DIRECT_CLIENT_NAMES.filter(isChosen).map((name) => runEverywhere(world, name)),
+    ...CLIENT_NAMES.filter(isChosen).map((name) => {
       const [, onEthereum, elsewhere] = CLIENTS[name];
       return (chain === 'ethereum' ? onEthereum : elsewhere)(new Client(world, name));
     }),
-  );
+  ]);
   return undefined;
 }

@@ -59,8 +59,8 @@ export class Client {
     const isGet = !isBatch && this.world.scenario.chain === 'cometbft' && this.random.happens(0.3);
     const began = gateway.shown.now();
     const reply = await (isGet
-      ? gateway.request(this.key, `/${calls[0]!.method}?value=${calls[0]!.params[0]}`, '')
-      : gateway.request(this.key, '', JSON.stringify(isBatch ? requests : requests[0])));
+      ? gateway.request(this.key, `/${calls[0]!.method}?value=${calls[0]!.params[0]}`, '', this.name)
+      : gateway.request(this.key, '', JSON.stringify(isBatch ? requests : requests[0]), this.name));
     if (reply === undefined) return undefined;
     const { status, headers, body } = reply;
     const text = Buffer.from(body).toString();

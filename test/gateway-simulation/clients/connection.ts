@@ -17,7 +17,7 @@ export class Connection {
   constructor(client: Client) {
     this.#client = client;
     this.gateway = client.pickGateway();
-    this.#send = this.gateway.connect(client.key, {
+    this.#send = this.gateway.connect(client.key, client.name, {
       onMessage: (text) => this.#receive(JSON.parse(text)),
       onClose: (reason) => {
         this.isOpen = false;

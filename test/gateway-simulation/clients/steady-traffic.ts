@@ -3,22 +3,25 @@ import { hex } from '../oracle/block-tree.ts';
 import type { ClientCall } from '../oracle/history.ts';
 import type { Bill } from '../oracle/oracle.ts';
 import { BLOCK_NUMBER, LATEST_BLOCK, logsBetween, opaqueRead, read } from './calls.ts';
-import type { Client } from './client.ts';
+import { Client } from './client.ts';
 
 /** 20 calls a second. */
 const PAUSE_MS = 50;
 const WARM_UP_CALLS = 40;
 const BILLED_CALLS = 400;
+/** On a chain without a tracker, each stays with one servicer. */
+const CLIENTS = 100;
 
 /** Sends calls that all have results, without waiting for them. Half of the seeds read only the latest state. */
 export async function sendSteadily(client: Client): Promise<Bill> {
   const { world, random } = client;
   const isMixed = random.happens(0.5);
+  const senders = Array.from({ length: CLIENTS }, (_, i) => new Client(world, `steady ${i}`));
   const replies: Promise<unknown>[] = [];
   for (let i = 0; i < WARM_UP_CALLS + BILLED_CALLS; i++) {
     if (i === WARM_UP_CALLS) world.oracle.startBill();
     // Each call has its own account, so that sharing cannot hide its cost.
-    replies.push(client.call(drawCall(client, `0x${String(i).padStart(40, '0')}`, isMixed)));
+    replies.push(senders[i % CLIENTS]!.call(drawCall(client, `0x${String(i).padStart(40, '0')}`, isMixed)));
     await sleep(world.clock, random.between(0, 2 * PAUSE_MS + 1));
   }
   await Promise.all(replies);

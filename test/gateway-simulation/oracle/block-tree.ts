@@ -5,6 +5,8 @@ export interface Block {
   readonly number: number;
   readonly hash: string;
   readonly sealedMs: number;
+  /** It stands for a height without a block, and is never a head or a parent. */
+  readonly isSkipped: boolean;
   /** By number: its ancestors, itself, and any later blocks of its branch. */
   readonly branch: readonly Block[];
   /** Each has one log. */
@@ -47,6 +49,11 @@ export function findBlockIn({ blocks }: BlockTree, text: string): Block | undefi
   let latest = -1;
   for (const [, id] of text.matchAll(BLOCK_HASH)) latest = Math.max(latest, Number.parseInt(id!, 16));
   return blocks[latest];
+}
+
+/** The last height up to this one that has a block. */
+export function lastFilled(branch: readonly Block[], number: number): number {
+  return branch[number]?.isSkipped ? lastFilled(branch, number - 1) : number;
 }
 
 /** True if the block is the head or one of its ancestors. */

@@ -9,7 +9,9 @@ export const CHECKS = {
   reuse: 'a relay of its own could have given a cached or shared answer',
   writes: 'a write runs at most once, keeps its result, and no error invites a retry',
   progress: 'valid reads succeed despite one broken backend, and are fresh after all faults',
-  cost: 'without faults, a result takes at most 1.3 paid calls',
+  direct: 'what works against each healthy backend also works through the gateway',
+  history: 'what one backend has is not hidden by those that lack it',
+  cost: 'without faults, a result takes at most 1.3 paid calls, a poll 1.5 and a mistake 2',
   load: 'without faults, no servicer of 24 gets over a quarter of the calls',
   crash: 'the gateway has no internal error',
 } as const;

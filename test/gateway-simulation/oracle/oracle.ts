@@ -72,15 +72,27 @@ export class Oracle {
   }
 
   checkBill(): Bill {
-    const { records, report } = this.#facts;
-    const counts = [...records.paidCalls.values()];
-    const paidCalls = counts.reduce((sum, count) => sum + count, 0);
     const results = this.counts.answers - this.#unbilledAnswers;
-    const top = Math.max(0, ...counts);
-    if (paidCalls > MAX_PAID_CALLS_PER_RESULT * results)
-      report('cost', `${paidCalls} paid calls for ${results} results`);
-    if (top > MAX_SHARE * paidCalls) report('load', `one servicer got ${top} of ${paidCalls} paid calls`);
-    return { results, paidCalls, topShare: top / Math.max(1, paidCalls) };
+    this.checkCost('results', results, MAX_PAID_CALLS_PER_RESULT);
+    return { results, paidCalls: this.#paidCalls, topShare: this.checkLoad() };
+  }
+
+  /** @param most paid calls for each of `count`, on average since `startBill` */
+  checkCost(name: string, count: number, most: number): void {
+    if (this.#paidCalls > most * count)
+      this.#facts.report('cost', `${this.#paidCalls} paid calls for ${count} ${name}`);
+  }
+
+  /** Returns the busiest servicer's part of the paid calls since `startBill`. */
+  checkLoad(): number {
+    const top = Math.max(0, ...this.#facts.records.paidCalls.values());
+    const share = top / Math.max(1, this.#paidCalls);
+    if (share > MAX_SHARE) this.#facts.report('load', `one servicer got ${top} of ${this.#paidCalls} paid calls`);
+    return share;
+  }
+
+  get #paidCalls(): number {
+    return [...this.#facts.records.paidCalls.values()].reduce((sum, count) => sum + count, 0);
   }
 
   #addWrite({ call, outcome, began: { shown } }: Read, status: number): void {

@@ -1,5 +1,5 @@
 /** What a correct Ethereum node answers. The oracle compares answers with it, and backends add their faults to it. */
-import { type Block, type BlockTree, findBlockIn, hex, leadsTo } from './block-tree.ts';
+import { type Block, type BlockTree, findBlockIn, hex, lastFilled, leadsTo } from './block-tree.ts';
 import type { Call, Outcome } from './history.ts';
 
 export const CHAIN_ID = 1337;
@@ -59,7 +59,11 @@ export function answerAt(node: NodeState, { method, params }: Call): Outcome | L
 }
 
 export function headerOf({ number, hash, branch }: Block) {
-  return { number: hex(number), hash, parentHash: branch[number - 1]?.hash ?? '0x'.padEnd(66, '0') };
+  return {
+    number: hex(number),
+    hash,
+    parentHash: branch[lastFilled(branch, number - 1)]?.hash ?? '0x'.padEnd(66, '0'),
+  };
 }
 
 export function logsOf({ number, hash, transactions }: Block, address?: string) {

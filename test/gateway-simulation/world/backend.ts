@@ -1,12 +1,21 @@
 import type { RandomSource } from '../../simulation/world/random-source.ts';
+import { CometBftNode } from '../nodes/cometbft-node.ts';
+import { EthereumNode } from '../nodes/ethereum-node.ts';
+import type { Node } from '../nodes/node.ts';
+import { SOFTWARE, type Software } from '../nodes/software.ts';
+import { SolanaNode } from '../nodes/solana-node.ts';
 import type { Block } from '../oracle/block-tree.ts';
 import type { Call, Outcome, Stamp } from '../oracle/history.ts';
 import { answerAt, KEPT_BLOCKS, type LogQuery, type NodeState, numberOf } from '../oracle/reference-node.ts';
 import { NO_METHOD, ODD_ERRORS, type Refusal } from './dialects.ts';
 import type { Environment } from './environment.ts';
 import type { BackendFault } from './faults.ts';
+import { hasFullNodes } from './settings.ts';
 
 const MAX_HEALTHY_LAG_MS = 100;
+/** In the profile `direct`, half of the backends get each block later: by up to two blocks, and at most by this. */
+const MAX_LATE_MS = 1_500;
+const NODES = { ethereum: EthereumNode, solana: SolanaNode, cometbft: CometBftNode };
 const FAR_BEHIND_BLOCKS = 500;
 const MAX_RESPONSE_MS = 3_000;
 const UNRELIABLE: readonly BackendFault[] = ['down', 'outage', 'lost', 'errors'];
@@ -20,11 +29,13 @@ export interface RpcRequest extends Call {
 export class Backend {
   readonly index: number;
   readonly random: RandomSource;
+  readonly software: Software | undefined;
   /** Called when a fault begins or ends. */
   readonly listeners = new Set<() => void>();
   readonly #world: Environment;
   readonly #faults = new Set<BackendFault>();
   readonly #traits: ReturnType<typeof drawTraits>;
+  readonly #node: Node | undefined;
   /** Its position in the chain's list of heads. */
   #position: number;
 
@@ -33,7 +44,17 @@ export class Backend {
     this.random = world.random(`backend ${index}`);
     this.#world = world;
     this.#traits = drawTraits(this.random, world.scenario.blockMs);
-    this.#position = world.chain.heads.length - 1 - FAR_BEHIND_BLOCKS;
+    this.#position = Math.max(0, world.chain.heads.length - 1 - FAR_BEHIND_BLOCKS);
+    const { software, chain, profile, blockMs } = world.scenario;
+    const name = software[index % software.length];
+    if (name === undefined || chain === 'unknown') return;
+    const random = world.random(`software ${index}`);
+    const isArchive = !hasFullNodes(profile) || random.happens(0.5);
+    if (profile === 'direct' && random.happens(0.5))
+      this.#traits.lagMs = random.between(MAX_HEALTHY_LAG_MS, Math.min(2 * blockMs, MAX_LATE_MS));
+    this.software = SOFTWARE[name];
+    this.#node = new NODES[chain](world.chain, this.software, isArchive);
+    world.trace?.(`b${index} runs ${name}${isArchive ? ' as an archive' : ''}, ${this.lagMs} ms late`);
   }
 
   get lagMs(): number {
@@ -79,7 +100,10 @@ export class Backend {
 
   /** Returns the JSON-RPC response. @param behind from `drawNode` */
   run({ id, method, params = [] }: RpcRequest, behind = 0): object {
-    const outcome = this.#answer(this.#stateOf(behind), { method, params });
+    const call = { method, params };
+    const outcome = hasFullNodes(this.#world.scenario.profile)
+      ? (this.software?.disabled?.[method] ?? this.#node?.answer(this.sync(), call) ?? 'no-method')
+      : this.#answer(this.#stateOf(behind), call);
     if (typeof outcome !== 'string' && method === 'eth_getLogs') this.#world.onRange?.();
     if (typeof outcome !== 'string') return { jsonrpc: '2.0', id, ...outcome };
     const known = outcome === 'no-method' ? [NO_METHOD] : this.#world.dialect.errors[outcome];
@@ -132,19 +156,28 @@ export class Backend {
     if (method === dialect.read) return { result: stamp };
     if (scenario.chain !== 'ethereum') return method === dialect.height ? { result: node.head.number } : 'no-method';
     if (method === 'eth_gasPrice' || params[1] === 'pending') return { result: stamp };
-    return this.#findLimit(node, call) ?? answerAt(node, call);
+    return this.#findLimit(node, call) ?? this.#read(node, call);
+  }
+
+  #read(node: NodeState, call: Call): Outcome | Refusal {
+    const outcome = answerAt(node, call);
+    const isAhead = outcome === 'no-block' && STATE_METHOD.test(call.method) && hasBlockNumber(call.params);
+    return (isAhead && !this.has('wording') && this.#node?.answer(node.head, call)) || outcome;
   }
 
   #findLimit(node: NodeState, { method, params }: Call): Refusal | undefined {
     if ((this.has('tags-only') || this.has('errors')) && STATE_METHOD.test(method)) {
-      const hasNumber = /"0x[0-9a-f]{2,8}"/.test(JSON.stringify(params));
-      if (!hasNumber) this.#world.records.tagsOnly.add(node.head);
+      if (!hasBlockNumber(params)) this.#world.records.tagsOnly.add(node.head);
       else if (this.has('tags-only')) return 'pruned';
     }
     if (!this.has('range-limit') || method !== 'eth_getLogs') return undefined;
     const { fromBlock, toBlock } = params[0] as LogQuery;
     return numberOf(node, toBlock) - numberOf(node, fromBlock) >= this.#traits.maxRange ? 'range' : undefined;
   }
+}
+
+function hasBlockNumber(params: Call['params']): boolean {
+  return /"0x[0-9a-f]{2,8}"/.test(JSON.stringify(params));
 }
 
 /** How the backend's software behaves, and how strong its faults are when it has them. */

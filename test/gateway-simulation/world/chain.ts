@@ -1,10 +1,13 @@
 import type { Clock } from '../../../runtime/clock.ts';
 import { RandomSource } from '../../simulation/world/random-source.ts';
-import { type Block, type BlockTree, blockHashOf, type Reorganization } from '../oracle/block-tree.ts';
-import type { WorldSettings } from './settings.ts';
+import { SOFTWARE } from '../nodes/software.ts';
+import { type Block, type BlockTree, blockHashOf, lastFilled, type Reorganization } from '../oracle/block-tree.ts';
+import { hasFullNodes, type WorldSettings } from './settings.ts';
 
 /** Enough for a backend that is 500 blocks behind. */
 export const FIRST_HEIGHT = 600;
+/** Of the heights, on a chain that skips some. */
+const SKIPPED_SHARE = 0.15;
 
 /** A chain that grows, and reorganizes on request. */
 export class Chain implements BlockTree {
@@ -19,19 +22,21 @@ export class Chain implements BlockTree {
   readonly #clock: Clock;
   readonly #random: RandomSource;
   readonly #isDense: boolean;
+  readonly #skippedShare: number;
   readonly #mempool: string[] = [];
   #branch: Block[] = [];
   #highest = 0;
   #transactions = 0;
 
-  constructor(clock: Clock, { seed, blockMs, faults }: WorldSettings) {
+  constructor(clock: Clock, { seed, blockMs, faults, profile, software }: WorldSettings) {
     this.#clock = clock;
     this.#random = RandomSource.of(seed, 'chain');
     this.#isDense = this.#random.happens(0.6);
+    this.#skippedShare = hasFullNodes(profile) && software.some((name) => SOFTWARE[name].skipped) ? SKIPPED_SHARE : 0;
     const canFork = faults.some((fault) => ['reorg', 'shorter', 'mid-read'].includes(fault));
     this.safeDepth = this.#random.pick(canFork ? [3, 3, 8, 64] : [0, 3, 8, 64]);
     const nextMs = this.#random.between(1, blockMs);
-    for (let age = FIRST_HEIGHT + 1; age > 0; age--) this.heads.push(this.#seal(nextMs - age * blockMs));
+    for (let age = FIRST_HEIGHT + 1; age > 0; age--) this.#addHead(this.#seal(nextMs - age * blockMs));
     const grow = (): void => {
       this.#extend(1);
       clock.after(blockMs, grow);
@@ -67,7 +72,12 @@ export class Chain implements BlockTree {
 
   #extend(length: number): void {
     for (let i = 0; i < length; i++) this.#seal(this.#clock.monotonicMs());
-    this.heads.push(this.#branch.at(-1)!);
+    this.#addHead(this.#branch.at(-1)!);
+  }
+
+  #addHead(block: Block): void {
+    if (block.isSkipped) return;
+    this.heads.push(block);
     for (const listener of this.listeners) listener();
   }
 
@@ -76,10 +86,11 @@ export class Chain implements BlockTree {
     const count = this.#isDense ? this.#random.between(1, 3) : Number(this.#random.happens(0.2));
     for (let i = 0; i < count; i++) this.submit(this.newTransactionHash());
     this.#highest = Math.max(this.#highest, number);
-    const safe = Math.max(0, this.#highest - this.safeDepth);
-    const finalized = Math.max(0, safe - this.safeDepth);
-    const transactions = this.#mempool.splice(0);
-    const block = { id, number, hash: blockHashOf(id), sealedMs, branch, transactions, safe, finalized };
+    const safe = lastFilled(branch, Math.max(0, this.#highest - this.safeDepth));
+    const finalized = lastFilled(branch, Math.max(0, safe - this.safeDepth));
+    const isSkipped = number > 1 && this.#random.happens(this.#skippedShare);
+    const transactions = isSkipped ? [] : this.#mempool.splice(0);
+    const block = { id, number, hash: blockHashOf(id), sealedMs, isSkipped, branch, transactions, safe, finalized };
     for (const hash of transactions) this.inclusions.get(hash)!.push(block);
     branch.push(block);
     this.blocks.push(block);

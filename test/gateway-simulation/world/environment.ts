@@ -39,7 +39,7 @@ export class Environment {
     this.faultsMs = Math.min(48_000, 8_000 + 6 * blockMs) * random.pick([1, 1, 1, 2]);
     this.roundTripMs = random.pick([2, 30, 150, 700]);
     this.jitter = this.random('jitter').pick([2 / 3, 2 / 3, 0.1]);
-    this.syncAllowance = random.pick([2, 5, 5]);
+    this.syncAllowance = random.pick(scenario.profile === 'direct' ? [5] : [2, 5, 5]);
     this.unsealedHash = faults.includes('unsealed') ? random.pick(['0x', '0xf1a5']).padEnd(66, '0') : undefined;
     this.chain = new Chain(this.clock, scenario);
     this.chain.listeners.add(() => this.trace?.(`head ${this.chain.head.number} ${this.chain.head.hash}`));

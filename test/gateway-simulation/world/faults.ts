@@ -38,5 +38,7 @@ export const FAULTS = { ...LASTING, ...PASSING, ...GENERAL };
 export type Fault = keyof typeof FAULTS;
 export type BackendFault = keyof typeof LASTING | keyof typeof PASSING | 'outage';
 export const FAULT_NAMES = Object.keys(FAULTS) as Fault[];
+/** A backend with these still counts as healthy. */
+export const HARMLESS_FAULTS: readonly Fault[] = ['no-batches', 'unordered'];
 /** These break more than one backend. */
 export const WIDE_FAULTS: readonly Fault[] = ['outage', 'restart'];

@@ -8,7 +8,7 @@ import { Admission } from '../../../actors/pocket/gateway/admission.ts';
 import { SharedCache } from '../../../actors/pocket/gateway/cache/shared-cache.ts';
 import { type GatewayConfig, gatewayConfigSchema } from '../../../actors/pocket/gateway/config.ts';
 import { type IncomingHead, readClientHead } from '../../../actors/pocket/gateway/core/client-request.ts';
-import { Settings } from '../../../actors/pocket/gateway/core/settings.ts';
+import { type ServiceSettings, Settings } from '../../../actors/pocket/gateway/core/settings.ts';
 import { RateLimits } from '../../../actors/pocket/gateway/io/rate-limits.ts';
 import { createLayers } from '../../../actors/pocket/gateway/layers.ts';
 import { gatewayMetrics } from '../../../actors/pocket/gateway/metrics.ts';
@@ -28,6 +28,7 @@ import type { Facts } from '../oracle/history.ts';
 import { CHAIN_ID } from '../oracle/reference-node.ts';
 import { Shown } from '../oracle/shown.ts';
 import { APPLICATION, SERVICE } from './sessions.ts';
+import { isBilled } from './settings.ts';
 import { type Network, Transport } from './transport.ts';
 
 export const API_KEYS = ['simulated-api-key-1', 'simulated-api-key-2'] as const;
@@ -47,6 +48,7 @@ export interface SocketListener {
 export class Gateway {
   readonly name: string;
   readonly shown: Shown;
+  readonly service: ServiceSettings;
   readonly #options: SocketOptions;
   readonly #requests: RequestHandler;
   readonly #feeds: FeedRegistry;
@@ -60,6 +62,7 @@ export class Gateway {
     this.shown = new Shown(world.facts);
     const source = world.random(`gateway ${index}`);
     const settings = new Settings(drawConfig(world, source));
+    this.service = settings.service(SERVICE);
     const clock = this.#stoppable(world.clock);
     const transport = new Transport(world, clock, this.name);
     const common = {
@@ -94,7 +97,7 @@ export class Gateway {
   }
 
   /** A request without a body is a GET. Resolves to undefined if the gateway stops first. */
-  request(key: string, path: string, body: string): Promise<ServerReply | undefined> {
+  request(key: string, path: string, body: string, client = 'anyone'): Promise<ServerReply | undefined> {
     if (this.#isStopped) return Promise.resolve(undefined);
     return new Promise((resolve, reject) => {
       const end = (reply?: ServerReply): void => {
@@ -102,13 +105,13 @@ export class Gateway {
         resolve(reply);
       };
       this.#connections.add(end);
-      const incoming = headOf(body === '' ? 'GET' : 'POST', key, path) as IncomingMessage;
+      const incoming = headOf(body === '' ? 'GET' : 'POST', key, path, client) as IncomingMessage;
       this.#requests.answer(incoming, Buffer.from(body), this.#exchange).then(end, reject);
     });
   }
 
   /** Opens a WebSocket, and returns the function that sends on it. */
-  connect(key: string, listener: SocketListener): (text: string) => void {
+  connect(key: string, name: string, listener: SocketListener): (text: string) => void {
     const controller = new AbortController();
     const { signal } = controller;
     setMaxListeners(0, signal);
@@ -129,7 +132,7 @@ export class Gateway {
       },
       close: (_code, reason) => close(reason),
     };
-    const head = readClientHead(headOf('GET', key, ''), this.#options.settings);
+    const head = readClientHead(headOf('GET', key, '', name), this.#options.settings);
     const account = this.#options.accounts.find(key);
     const dialer = new BackendDialer(this.#options, account, head, signal);
     const client = { head, account, dialer, signal, socket: socket as ClientSocket, backend: undefined };
@@ -152,14 +155,15 @@ export class Gateway {
   }
 }
 
-function headOf(method: string, key: string, path: string): IncomingHead {
-  const rawHeaders = ['content-type', 'application/json', 'x-api-key', key];
-  return { method, url: `/v1/${SERVICE}${path}`, rawHeaders, headers: { 'x-api-key': key } };
+function headOf(method: string, key: string, path: string, client: string): IncomingHead {
+  const headers = { 'content-type': 'application/json', 'x-api-key': key, 'relay-client': client };
+  return { method, url: `/v1/${SERVICE}${path}`, rawHeaders: Object.entries(headers).flat(), headers };
 }
 
 function drawConfig(world: Network, random: RandomSource): GatewayConfig {
   const { scenario, dialect, chain } = world;
   const isEthereum = scenario.chain === 'ethereum';
+  const isDirect = scenario.profile === 'direct';
   const syncCheck = random.happens(0.15);
   const drawn = {
     cache: random.happens(0.6),
@@ -170,13 +174,14 @@ function drawConfig(world: Network, random: RandomSource): GatewayConfig {
     sync_allowance: world.syncAllowance,
     try_timeout_ms: random.pick([4_000, 12_000]),
     subscription_check_ms: random.pick([5_000, 20_000, 60_000]),
-    fallback_url: random.happens(scenario.faults.includes('outage') ? 0.8 : 0.2) ? 'http://fallback.invalid' : '',
-    archival_check: random.happens(0.1) && isEthereum,
+    fallback_url:
+      random.happens(scenario.faults.includes('outage') ? 0.8 : 0.2) && !isDirect ? 'http://fallback.invalid' : '',
+    archival_check: random.happens(isDirect ? 0.5 : 0.1) && isEthereum,
     ...(random.happens(0.2) && isEthereum && { chain_id: CHAIN_ID }),
     ...(syncCheck && { sync_check: true, height_method: dialect.height }),
   };
   const service = {
-    ...(scenario.profile !== 'steady' && drawn),
+    ...(!isBilled(scenario.profile) && drawn),
     read_methods: isEthereum || scenario.chain === 'unknown' ? [dialect.read, dialect.readAt] : [],
   };
   world.trace?.(`a gateway starts with ${JSON.stringify(service)}`);

@@ -2,7 +2,7 @@ import { fromHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import { DEFAULT_PRICES } from '../../../actors/pocket/chain/pricing/price.ts';
 import type { Session, SessionServicer } from '../../../actors/pocket/relay/chain/session-api.ts';
 import { RandomSource } from '../../simulation/world/random-source.ts';
-import { MIN_OWNERS, type WorldSettings } from './settings.ts';
+import { isBilled, MIN_OWNERS, type WorldSettings } from './settings.ts';
 
 export const SERVICE = '0021';
 export const APPLICATION = 'ff'.repeat(20);
@@ -17,7 +17,7 @@ export class Sessions {
   constructor({ seed, profile, backends }: WorldSettings) {
     const random = RandomSource.of(seed, 'owners');
     this.#fixed = profile === 'chaos' ? 0 : MIN_OWNERS;
-    const sharing = profile === 'steady' ? 0 : random.pick([0, 0, 0.5]);
+    const sharing = isBilled(profile) ? 0 : random.pick([0, 0, 0.5]);
     this.#servicers = Array.from({ length: backends }, (_, i) =>
       actorOf(i, i >= this.#fixed && random.happens(sharing) ? random.between(0, 2) : i),
     );

@@ -12,7 +12,7 @@ export class ModelSocket {
   readonly closed: Promise<SocketEnd>;
   readonly #world: Environment;
   readonly #clock: Clock;
-  readonly #name: string;
+  readonly #name: string | undefined;
   readonly #backend: Backend;
   /** The params of `eth_subscribe`, by id. */
   readonly #subscriptions = new Map<unknown, readonly unknown[]>();
@@ -26,10 +26,11 @@ export class ModelSocket {
   #arrivalMs = 0;
   #lastId = 0;
 
-  constructor(world: Environment, clock: Clock, gateway: string, backend: Backend) {
+  /** @param gateway undefined for a client's direct connection, which is not traced */
+  constructor(world: Environment, clock: Clock, gateway: string | undefined, backend: Backend) {
     this.#world = world;
     this.#clock = clock;
-    this.#name = `${gateway} < b${backend.index}`;
+    this.#name = gateway && `${gateway} < b${backend.index}`;
     this.#backend = backend;
     this.#speed = world.random('sockets').pick([10, 1]);
     this.#head = backend.sync();
@@ -92,12 +93,13 @@ export class ModelSocket {
     const first = forkOf(old, head) + 1;
     const [removed, added] = [old.branch.slice(first, old.number + 1), head.branch.slice(first, head.number + 1)];
     if (this.#backend.has('balanced')) for (const block of added) this.#world.records.balancedEvents.add(block);
+    const hash = this.#backend.software?.hasOtherHeadHash ? `${head.hash.slice(0, -2)}ee` : head.hash;
     for (const [subscription, [kind, query]] of this.#subscriptions) {
       const logs = (block: Block) => logsOf(block, (query as LogQuery | undefined)?.address);
       // A node that imports several blocks at once announces only the last.
       const events =
         kind === 'newHeads'
-          ? [headerOf(head)]
+          ? [{ ...headerOf(head), hash }]
           : [...removed.flatMap(logs).map((log) => ({ ...log, removed: true })), ...added.flatMap(logs)];
       this.#deliver(
         events.map((result) => ({ jsonrpc: '2.0', method: 'eth_subscription', params: { subscription, result } })),
@@ -113,7 +115,7 @@ export class ModelSocket {
       for (const message of messages) {
         if (this.#listener === undefined) return;
         const text = JSON.stringify(message);
-        this.#world.trace?.(`  ${this.#name} ${text}`);
+        if (this.#name) this.#world.trace?.(`  ${this.#name} ${text}`);
         this.#world.markReported(answered);
         this.#listener({ data: Buffer.from(text), isBinary: false });
       }

@@ -3,6 +3,7 @@ import type { BackendSocket } from '../../../actors/pocket/gateway/transport/bac
 import type { RelayFailure, RelayOutcome, Route, SendOptions } from '../../../actors/pocket/gateway/transport/types.ts';
 import { decodeText } from '../../../actors/pocket/relay/wire/json-text.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { Outcome } from '../oracle/history.ts';
 import type { Backend, RpcRequest } from './backend.ts';
 import type { Environment } from './environment.ts';
 import { ModelSocket } from './socket.ts';
@@ -12,6 +13,8 @@ const CANCELLED: RelayFailure = { reason: 'RELAY_CANCELLED', mayBeDone: true };
 const NO_BATCHES = { jsonrpc: '2.0', id: null, error: { code: -32_600, message: 'batch requests are not supported' } };
 /** The most time between two calls of an unordered batch. A block can arrive in it. */
 const MAX_CALL_MS = 30;
+const GET_ID = -1;
+const PROXYD_OUT_OF_RANGE = -32_019;
 
 export interface Network extends Environment {
   readonly servicers: readonly Backend[];
@@ -105,7 +108,8 @@ export class Transport {
     const isBatch = Array.isArray(body);
     if (route) records.paidCalls.set(index, (records.paidCalls.get(index) ?? 0) + (isBatch ? body.length : 1));
     const answer = isBatch ? await this.#runBatch(backend, body) : backend.run(body, backend.drawNode());
-    if (!backend.has('lost') || random.happens(0.5)) return respond(200, 'application/json', JSON.stringify(answer));
+    if (!backend.has('lost') || random.happens(0.5))
+      return respond(statusOf(answer), 'application/json', JSON.stringify(answer));
     const errorPage = respond(502, 'text/html', '<h1>Bad Gateway</h1>');
     return random.pick([undefined, errorPage, { reason: 'RELAY_BACKEND_TIMEOUT', mayBeDone: true }]);
   }
@@ -127,7 +131,13 @@ export class Transport {
 function parseBody({ method, path, body }: HttpRequest): Body {
   if (method === 'POST') return JSON.parse(decodeText(body));
   const [name, , value] = path.slice(1).split(/[?=]/);
-  return { id: -1, method: name!, params: [value] };
+  return { id: GET_ID, method: name!, params: [value] };
+}
+
+/** CometBFT's GET routes and proxyd give some errors an HTTP status. */
+function statusOf({ id, error }: Outcome & { readonly id?: unknown }): number {
+  if (error?.code === PROXYD_OUT_OF_RANGE) return 400;
+  return error !== undefined && id === GET_ID ? 500 : 200;
 }
 
 function respond(status: number, type: string, text: string): RelayOutcome {

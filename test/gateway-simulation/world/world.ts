@@ -33,6 +33,11 @@ export class World extends Environment {
     this.gateways = Array.from({ length: scenario.gateways }, (_, i) => new Gateway(this, i));
   }
 
+  report(check: Check, message: string, atMs = this.clock.monotonicMs()): void {
+    this.trace?.(`VIOLATION of ${check} at ${atMs}: ${message}`);
+    this.violations.push({ check, message, atMs });
+  }
+
   restart(index: number): void {
     this.gateways[index]!.stop();
     this.gateways[index] = new Gateway(this, index);
@@ -65,10 +70,7 @@ export class World extends Environment {
           .cached()
           .servicers.map((one) => ({ owner: one.output_addr[0]!, ...this.servicers[one.address[0]!]!.state })),
       nowMs: () => this.clock.monotonicMs(),
-      report: (check, message) => {
-        this.trace?.(`VIOLATION of ${check}: ${message}`);
-        this.violations.push({ check, message, atMs: this.clock.monotonicMs() });
-      },
+      report: (check, message) => this.report(check, message),
     };
   }
 }
