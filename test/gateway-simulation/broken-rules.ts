@@ -6,9 +6,9 @@ import { EventHistory } from '../../actors/pocket/gateway/events/core/event-hist
 import { type Backend, FALLBACK, RoutePicker } from '../../actors/pocket/gateway/route-picker.ts';
 import { RpcClient } from '../../actors/pocket/gateway/rpc-client.ts';
 import { ChainTracker } from '../../actors/pocket/gateway/tracker/core/chain-tracker.ts';
-import type { Finding } from '../../actors/pocket/gateway/tracker/exchange.ts';
 import { Heads } from '../../actors/pocket/gateway/tracker/heads.ts';
-import { Inquiry } from '../../actors/pocket/gateway/tracker/inquiry.ts';
+import type { Reply } from '../../actors/pocket/gateway/tracker/replies.ts';
+import { TrackedCall } from '../../actors/pocket/gateway/tracker/tracked-call.ts';
 import type { Check } from './oracle/history.ts';
 import type { Choices } from './scenario.ts';
 
@@ -37,14 +37,14 @@ export const BROKEN_RULES = {
     "a receipt's block counts as a head",
     'progress',
     { profile: 'one-broken', blockMs: 12_000, faults: ['unsealed'], clients: ['wallet'] },
-    replace(Heads, 'show', () => (backend, height) => backend.tracker.announce('latest', height ?? -1n)),
+    replace(Heads, 'show', () => (backend, height) => backend.tracker.announce('latest', height)),
   ),
   'no-refresh': rule(
     'the height is probed only at the start',
     'progress',
     { clients: ['follower'] },
     replace(Heads, 'refresh', (real) => async (...args) => {
-      if (args[0][0]!.tracker.tags.latest.announced < 0n) await real(...args);
+      if (args[0][0]!.tracker.tags.latest.announced === undefined) await real(...args);
     }),
   ),
   'only-latest': rule(
@@ -57,9 +57,9 @@ export const BROKEN_RULES = {
     'a head must reach the height that is announced when it arrives',
     'progress',
     { profile: 'one-broken', blockMs: 250, backends: 6, clients: ['explorer', 'subscriber'] },
-    misread(({ evidence, reading: { header } }, { tracker }, { requirement }) =>
-      requirement.tag === 'latest' && header && header.number < tracker.tags.latest.announced
-        ? { evidence: { ...evidence, standing: 'refuted' } }
+    misread(({ evidence, summary: { header } }, { tracker }, { requirement }) =>
+      requirement.tag === 'latest' && header && header.number < (tracker.tags.latest.announced ?? 0n)
+        ? { evidence: { ...evidence, conflict: 'refuted' } }
         : {},
     ),
   ),
@@ -85,25 +85,27 @@ export const BROKEN_RULES = {
     'an empty list of logs for a block hash is its own evidence',
     'ranges',
     { blockMs: 12_000, faults: ['stuck'], clients: ['explorer'] },
-    misread(({ reading }) => (reading.outcome === 'empty' ? { reading: { outcome: 'result' } } : {})),
+    misread(({ summary }) => (summary.outcome === 'empty' ? { summary: { outcome: 'result' } } : {})),
   ),
   'first-null': rule(
     'null needs neither a view nor a second opinion',
     'backwards',
     { faults: ['far-behind'], clients: ['reader'] },
-    misread(({ reading }) => (reading.outcome === 'absent' ? { reading: { outcome: 'result' } } : {})),
+    misread(({ summary }) => (summary.outcome === 'absent' ? { summary: { outcome: 'result' } } : {})),
   ),
   'no-null': rule(
     'null never stands',
     'progress',
     { profile: 'one-broken', clients: ['explorer'] },
-    misread(({ reading, evidence }) => (reading.outcome === 'absent' ? { evidence: { ...evidence, view: -1n } } : {})),
+    misread(({ summary, evidence }) =>
+      summary.outcome === 'absent' ? { evidence: { ...evidence, view: undefined } } : {},
+    ),
   ),
   'first-error': rule(
     'an error with an unknown text needs no second opinion',
     'progress',
     { profile: 'one-broken', chain: 'solana', faults: ['pruned', 'wording'], clients: ['reader'] },
-    misread(({ reading }) => (reading.outcome === 'unknown' ? { reading: { outcome: 'call' } } : {})),
+    misread(({ summary }) => (summary.outcome === 'unknown' ? { summary: { outcome: 'call' } } : {})),
   ),
   'early-store': rule(
     'an answer about a recent block is stored as final',
@@ -138,8 +140,8 @@ export const BROKEN_RULES = {
     'a read without evidence fails its whole batch',
     'writes',
     { backends: 1, faults: ['stuck'], clients: ['batcher'] },
-    replace(Delivery, 'conclude', (real, { inquiries }) => (...args) => {
-      if (inquiries.some(({ best }) => best === undefined)) throw gatewayError('GATEWAY_BLOCK_UNAVAILABLE');
+    replace(Delivery, 'conclude', (real, { calls }) => (...args) => {
+      if (calls.some(({ best }) => best === undefined)) throw gatewayError('GATEWAY_BLOCK_UNAVAILABLE');
       return real(...args);
     }),
   ),
@@ -188,7 +190,7 @@ export const BROKEN_RULES = {
     'every call collects a view, even if its answer is its own evidence',
     'cost',
     { profile: 'steady' },
-    replace(Inquiry, 'question', (real, { requirement }) => (...args) => ({
+    replace(TrackedCall, 'plan', (real, { requirement }) => (...args) => ({
       ...real(...args),
       proof: requirement.height,
     })),
@@ -238,18 +240,18 @@ function replace<T, K extends keyof T>(type: { prototype: T }, key: K, wrap: (re
 }
 
 /** Changes what `verify` is told about each answer. */
-function misread(change: (finding: Finding, backend: Backend, inquiry: Inquiry) => Partial<Finding>): Patch {
-  return replace(Inquiry, 'add', (real, inquiry) => (backend, finding, ...rest) => {
-    real(backend, { ...finding, ...change(finding, backend, inquiry) }, ...rest);
+function misread(change: (reply: Reply, backend: Backend, call: TrackedCall) => Partial<Reply>): Patch {
+  return replace(TrackedCall, 'add', (real, call) => (backend, reply, ...rest) => {
+    real(backend, { ...reply, ...change(reply, backend, call) }, ...rest);
   });
 }
 
 /** Assumes that these backends have every block. */
 function trust(isTrusted: (backend: Backend | undefined) => boolean): Patch[] {
   return [
-    replace(Inquiry, 'question', (real) => (...args) => ({
+    replace(TrackedCall, 'plan', (real) => (...args) => ({
       ...real(...args),
-      ...(isTrusted(args[0]) && { proof: -1n }),
+      ...(isTrusted(args[0]) && { proof: undefined }),
     })),
     misread(({ evidence }, backend) => (isTrusted(backend) ? { evidence: { ...evidence, view: ANY_HEIGHT } } : {})),
   ];

@@ -16,7 +16,8 @@ import type { Fallbacks } from './io/fallback.ts';
 import type { CommonOptions } from './options.ts';
 import { type Backend, isSeat, type RoutePicker, type Seat } from './route-picker.ts';
 import type { Exchange } from './tracker/exchange.ts';
-import type { Inquiry } from './tracker/inquiry.ts';
+import { hasChainResults, NO_PARTS, noteBatch, type ResponseParts, splitResponse } from './tracker/response-parts.ts';
+import type { TrackedCall } from './tracker/tracked-call.ts';
 import { SESSION_CODES } from './transport/failures.ts';
 import type { RelayFailure, RelayOutcome, RelaySuccess } from './transport/types.ts';
 
@@ -33,6 +34,11 @@ export interface BackendCallerOptions extends CommonOptions {
   readonly picker: RoutePicker;
   readonly sender: Pick<BatchSender, 'send'>;
   readonly fallbacks: Pick<Fallbacks, 'send'>;
+}
+
+export interface Received {
+  readonly outcome: RelaySuccess;
+  readonly parts: ResponseParts;
 }
 
 /** Sends one try of a request to a servicer or to the fallback URL, and scores the outcome. */
@@ -55,7 +61,7 @@ export class BackendCaller {
     backend: Backend,
     exchange: Exchange,
     signal: AbortSignal | undefined,
-  ): Promise<RelaySuccess | 'again' | undefined> {
+  ): Promise<Received | 'again' | undefined> {
     const { picker, fallbacks, metrics, clock } = this.#options;
     const { service, reputation } = backend;
     const { request } = exchange;
@@ -74,8 +80,9 @@ export class BackendCaller {
     const { response, stream } = outcome;
     const { status } = response;
     delivery.mayBeDone = true;
-    if (stream === undefined && !exchange.read(response, begunMs + latencyMs)) return 'again';
-    const { isAnswer, fault } = stream || exchange.isAnswered ? ANSWER : checkResponse(request.rpc, response);
+    const parts = stream === undefined ? splitResponse(exchange, response) : NO_PARTS;
+    if (noteBatch(exchange, parts, begunMs + latencyMs) === 'refused') return 'again';
+    const { isAnswer, fault } = stream || parts.isAnswered ? ANSWER : checkResponse(request.rpc, response);
     if (!isSeat(backend)) metrics.fallbacks.inc({ service, result: isAnswer ? 'answered' : 'failed' });
     const isRpc = request.rpc.form === 'json-rpc';
     // Every backend serves the reads at its root, and they are most requests.
@@ -90,46 +97,45 @@ export class BackendCaller {
       // Client libraries repeat a call after a proxy's error, and a result needs its evidence.
       const isHarmless = delivery.hasWrite
         ? !(isRpc && OUTAGES.has(status))
-        : exchange.isWhole && !exchange.hasChainResults;
+        : exchange.isWhole && !hasChainResults(exchange, parts);
       if (isHarmless || wasNoticed || delivery.call.isClientsChoice)
         delivery.poorResult = { ...outcome, servicer: backend.address };
-      return wasNoticed ? outcome : undefined;
+      return wasNoticed ? { outcome, parts } : undefined;
     }
     if (!isUsual && status < 300) this.#known.add(service, request);
     reputation.recordLatency(latencyMs, isSlow);
     if (isSeat(backend)) this.latencies.add(delivery.kind, latencyMs);
-    return outcome;
+    return { outcome, parts };
   }
 
-  /** Scores a backend for a response. @param inquiries those whose latest opinions it has given */
-  score(delivery: Delivery, backend: Backend, inquiries: readonly Inquiry[]): void {
+  /** Scores a backend for a response. @param calls those whose latest attempts it has given */
+  score(delivery: Delivery, backend: Backend, calls: readonly TrackedCall[]): void {
     const { picker, clock } = this.#options;
     const { reputation } = backend;
     const failed: string[] = [];
-    for (const { call, opinions } of inquiries) {
-      const { finding, verdict } = opinions.at(-1)!;
-      const { outcome } = finding.reading;
-      if (outcome === 'result' && opinions.length === 1 && reputation.methods.size === 0) continue;
+    for (const { call, attempts } of calls) {
+      const { reply, verdict } = attempts.at(-1)!;
+      const { outcome } = reply.summary;
+      if (outcome === 'result' && attempts.length === 1 && reputation.methods.size === 0) continue;
       const topic = topicOf(delivery, backend, call);
       if (failed.includes(topic) || verdict === 'reject' || outcome === 'unknown') continue;
       if (isBackendError(outcome)) {
         failed.push(topic);
-        picker.reportMethodFailure(backend, topic, BACKEND_ERRORS[outcome], describeError(finding.json.error));
+        picker.reportMethodFailure(backend, topic, BACKEND_ERRORS[outcome], describeError(reply.json.error));
         if (outcome === 'quota' || outcome === 'syncing')
           delivery.suspects.push({ backend, reason: BACKEND_ERRORS[outcome] });
         continue;
       }
       reputation.recordMethodSuccess(topic, clock.monotonicMs());
-      for (const earlier of finding.json.error ? [] : opinions.filter((one) => one.backend !== backend)) {
-        const kind = earlier.finding.reading.outcome;
+      for (const earlier of reply.json.error ? [] : attempts.filter((one) => one.backend !== backend)) {
+        const kind = earlier.reply.summary.outcome;
         if (kind === 'unknown' || (kind === 'pruned' && earlier.verdict === 'reject')) {
           const reason = kind === 'pruned' ? BACKEND_ERRORS.pruned : 'BACKEND_ONLY_FAILS';
-          picker.reportMethodFailure(earlier.backend, topic, reason, describeError(earlier.finding.json.error));
+          picker.reportMethodFailure(earlier.backend, topic, reason, describeError(earlier.reply.json.error));
         }
       }
     }
-    if (delivery.inquiries.length === 0)
-      reputation.recordMethodSuccess(topicOf(delivery, backend), clock.monotonicMs());
+    if (delivery.calls.length === 0) reputation.recordMethodSuccess(topicOf(delivery, backend), clock.monotonicMs());
     if (!isSeat(backend)) return;
     picker.reportChain(backend);
     if (!delivery.suspects.some((one) => one.backend === backend)) picker.reportSuccess(backend);
@@ -188,7 +194,8 @@ export function topicOf({ call: { request }, settings }: Delivery, { tracker }: 
   if (call === undefined || call.method === null) return request.method;
   const block = findNamedBlock(call);
   const isOld =
-    block === 'earliest' || (typeof block === 'bigint' && block < tracker.highest - BigInt(settings.archival_depth));
+    block === 'earliest' ||
+    (typeof block === 'bigint' && block < (tracker.highest ?? 0n) - BigInt(settings.archival_depth));
   const topic = `${request.path === '/' ? '' : `${request.path} `}${call.method}${isOld ? ' (archival)' : ''}`;
   // The copy does not keep a long name alive.
   return topic.length > MAX_TOPIC_LENGTH ? Buffer.from(topic.slice(0, MAX_TOPIC_LENGTH)).toString() : topic;

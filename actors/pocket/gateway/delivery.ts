@@ -2,14 +2,16 @@ import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import type { ParsedRequest, RpcCall } from '../relay/wire/json-rpc.ts';
 import { toErrorResponse } from './core/error-response.ts';
 import { isRead } from './core/read-calls.ts';
+import { mayBeBackendError } from './core/response-check.ts';
 import { isBuiltInRead } from './core/rpc/methods.ts';
 import { type CallResponse, joinResponses } from './core/rpc/rpc-exchange.ts';
 import type { ServiceSettings } from './core/settings.ts';
 import { gatewayError, MAY_BE_EXECUTED } from './errors.ts';
 import type { Answer, RelayCall, RelayResult } from './relay-call.ts';
 import { type Backend, FALLBACK, type Seat } from './route-picker.ts';
+import { deliver } from './tracker/deliver.ts';
 import type { Heads } from './tracker/heads.ts';
-import type { Inquiry } from './tracker/inquiry.ts';
+import type { Attempt, TrackedCall } from './tracker/tracked-call.ts';
 
 /** With a fallback URL, the part of a read's time that servicers get. */
 const SERVICERS_TIME_SHARE = 2 / 3;
@@ -28,11 +30,15 @@ export class Delivery {
   readonly kind: string;
   seats: readonly Seat[] = [];
   /** The calls that expect a response, and the tracker's epoch when their requirements were fixed. */
-  inquiries: Inquiry[] = [];
+  calls: TrackedCall[] = [];
   epoch = 0;
   /** The backends that have been tried, and those that lacked the view to be. */
   tried: Backend[] = [];
   skipped: Backend[] = [];
+  /** The number of waits for a block so far, and how many of `tried` are from before the last. */
+  pass = 0;
+  earlierTries = 0;
+  sessionRetries = 0;
   /** For each servicer that has rejected a session: the height of that session. */
   readonly rejections = new Map<string, bigint>();
   /** Failures that count against a whole servicer only if another one can answer. Otherwise the request is at fault. */
@@ -65,8 +71,8 @@ export class Delivery {
     if (servicer === undefined && acceptsStream) this.withoutStreams = new Set();
   }
 
-  get open(): Inquiry[] {
-    return this.inquiries.filter(({ isSettled }) => !isSettled);
+  get open(): TrackedCall[] {
+    return this.calls.filter(({ isSettled }) => !isSettled);
   }
 
   /** True if the next try would carry a write. Once that is answered, the reads of its batch are repeated alone. */
@@ -77,39 +83,69 @@ export class Delivery {
   /** True if nothing more may or need be sent. A request that may have written something is never sent again. */
   get isOver(): boolean {
     if (this.opaqueResult !== undefined || this.call.signal?.aborted) return true;
-    return this.isAnswered ? this.inquiries.every(({ isSettled }) => isSettled) : !this.isRead && this.mayBeDone;
+    return this.isAnswered ? this.calls.every(({ isSettled }) => isSettled) : !this.isRead && this.mayBeDone;
   }
 
-  /** The response to a write is lost. That is final for the write, but the reads of its batch can be repeated. */
-  giveUpWrites(): void {
-    for (const one of this.inquiries) one.isSettled = one.requirement.subject.kind === 'write';
+  /** After a wait, the backends that lacked a block for these calls may be asked again. */
+  beginPass(calls: readonly TrackedCall[]): void {
+    const hasLacked = (backend: Backend): boolean =>
+      calls.some(({ attempts }) => attempts.findLast((one) => one.backend === backend)?.verdict === 'reject');
+    this.tried = this.tried.filter((backend) => !hasLacked(backend));
+    this.skipped = [];
+    this.earlierTries = this.tried.length;
+    this.pass++;
+  }
+
+  /** The backend lacks the view for every call, so it has not been tried after all. */
+  skip(backend: Backend): void {
+    this.tried = this.tried.filter((one) => one !== backend);
+    this.skipped.push(backend);
+  }
+
+  /** Takes a response that cannot be taken apart. An error that the backend may have caused must come twice. */
+  takeOpaque(result: RelayResult): void {
+    const isDoubtful = this.calls.length === 0 && this.isRead && !result.stream && mayBeBackendError(result.response);
+    if (isDoubtful && this.poorResult?.response.status !== result.response.status) this.poorResult = result;
+    else this.opaqueResult = result;
+  }
+
+  /** A try has failed. That is final for a write that may have run, but the reads of its batch can be repeated. */
+  giveUpLostWrites(): void {
+    if (!this.hasWrite || !this.mayBeDone) return;
+    for (const one of this.calls) one.isSettled = one.requirement.subject.kind === 'write';
     this.isAnswered = true;
   }
 
   /** Puts the client's response together. Each call of a batch has its own outcome. @throws as `Dispatcher.relay` does */
   conclude(heads: Heads): RelayResult {
-    const { call, inquiries, unmatched, poorResult } = this;
+    const { call, calls, poorResult } = this;
     if (this.opaqueResult !== undefined) return this.opaqueResult;
     if (call.signal?.aborted) throw gatewayError('GATEWAY_CANCELLED');
-    const first = inquiries.find(({ best }) => best !== undefined)?.best;
-    const isLacking = inquiries.some((one) => one.isLacking);
+    const first = calls.find(({ best }) => best !== undefined)?.best;
+    const isLacking = calls.some((one) => one.isLacking);
     if (first === undefined && !(call.request.rpc.isBatch && isLacking && this.isRead)) {
       if (poorResult !== undefined && this.error === undefined && !isLacking) return poorResult;
-      throw this.#explain(this.isRead ? inquiries[0] : undefined);
+      throw this.#explain(this.isRead ? calls[0] : undefined);
     }
+    return this.#join(first, heads);
+  }
+
+  /** @param first provides the headers, and the whole response if that has every answer as it is */
+  #join(first: Attempt | undefined, heads: Heads): RelayResult {
+    const { call, calls, unmatched } = this;
     const answers = new Map<RpcCall, Answer>();
-    let isUnchanged = first?.finding.isInWhole === true;
-    for (const one of inquiries) {
-      const answer = one.best === undefined ? this.#fail(one) : one.deliver(heads, this.epoch);
+    let isUnchanged = first?.reply.isInWhole === true;
+    for (const one of calls) {
+      const answer = one.best === undefined ? this.#fail(one) : deliver(one, heads, this.epoch);
       answers.set(one.call, answer);
-      isUnchanged &&= one.best?.result === first?.result && answer.text === one.best?.finding.text;
+      isUnchanged &&= one.best?.result === first?.result && answer.text === one.best?.reply.text;
     }
     const { response, servicer = '' } = first?.result ?? {};
     const joined = isUnchanged ? response! : joinResponses(call.request, [...answers.values(), ...unmatched], response);
     return unmatched.length > 0 ? { response: joined, servicer } : { response: joined, servicer, answers };
   }
 
-  #fail(one: Inquiry): Answer {
+  #fail(one: TrackedCall): Answer {
     const { text } = toErrorResponse(this.#explain(one), {
       form: 'json-rpc',
       isBatch: false,
@@ -119,7 +155,7 @@ export class Delivery {
     return { text, outcome: 'no-block', servicer: '' };
   }
 
-  #explain(one: Inquiry | undefined): unknown {
+  #explain(one: TrackedCall | undefined): unknown {
     const { error, lastFailure, mayBeDone } = this;
     const isWrite = one === undefined ? !this.isRead : one.requirement.subject.kind === 'write';
     if (isWrite && mayBeDone) {

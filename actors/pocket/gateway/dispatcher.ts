@@ -1,24 +1,26 @@
 import { sleep } from '../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import type { Account } from './accounts/account.ts';
-import { BackendCaller, type BackendCallerOptions, topicOf } from './backend-caller.ts';
+import { BackendCaller, type BackendCallerOptions, type Received, topicOf } from './backend-caller.ts';
 import { isRead } from './core/read-calls.ts';
 import { Reputation } from './core/reputation.ts';
-import { mayBeBackendError } from './core/response-check.ts';
 import { BACKEND_ERRORS } from './core/rpc/error-kind.ts';
-import { needsArchive, type Tag } from './core/rpc/methods.ts';
+import { needsArchive } from './core/rpc/methods.ts';
 import { withCalls } from './core/rpc/rpc-exchange.ts';
 import { blame } from './core/scoreboard.ts';
 import { Delivery } from './delivery.ts';
 import { gatewayError } from './errors.ts';
 import type { RelayCall, RelayResult } from './relay-call.ts';
 import { type Backend, FALLBACK, type Seat } from './route-picker.ts';
-import { NEVER } from './tracker/core/backend-view.ts';
+import { reaches } from './tracker/core/height.ts';
 import { findSubject, isOnChain, type Subject, toRequirement } from './tracker/core/requirement.ts';
-import { Exchange, type Question } from './tracker/exchange.ts';
+import { RULES } from './tracker/core/rules.ts';
+import { buildExchange, type Exchange, type Form } from './tracker/exchange.ts';
 import { Heads } from './tracker/heads.ts';
-import { findWantedViews, Inquiry } from './tracker/inquiry.ts';
+import { type Plans, prepare } from './tracker/prepare.ts';
 import { Probes } from './tracker/probes.ts';
+import { collectReplies } from './tracker/replies.ts';
+import { TrackedCall } from './tracker/tracked-call.ts';
 
 /** Tries per pass, including hedges. Each goes to another owner. As many backends may be probed in vain. */
 const MAX_TRIES = 3;
@@ -101,56 +103,68 @@ export class Dispatcher {
     if (!isProbe) await this.heads.refresh(backends, subjects);
     const { hasHeights } = tracker;
     delivery.epoch = tracker.epoch;
-    delivery.inquiries = subjects.map((one, i) => {
+    delivery.calls = subjects.map((one, i) => {
       const subject: Subject = hasHeights || isProbe || !isOnChain(one) ? one : { kind: 'opaque' };
-      return new Inquiry(calls[i]!, toRequirement(subject, tracker, settings, minBlock));
+      return new TrackedCall(calls[i]!, toRequirement(subject, tracker, settings, minBlock));
     });
   }
 
   async #search(delivery: Delivery, fallback: Backend | undefined): Promise<void> {
-    const { clock } = this.#options;
-    const { call, settings, rejections } = delivery;
-    const canHedge = settings.hedge && delivery.isRead && call.servicer === undefined;
-    for (let pass = 0, spent = 0, sessionRetries = 0; ; ) {
-      const leftMs = delivery.servicersUntilMs - clock.monotonicMs();
-      const tries = delivery.tried.length - spent;
-      const probed = delivery.inquiries.some(({ isLacking }) => isLacking) ? delivery.skipped.length : 0;
-      const seat = leftMs >= 1 && Math.max(tries, probed) < MAX_TRIES ? this.#pick(delivery, pass) : undefined;
-      if (seat !== undefined) {
-        await (canHedge && tries + 1 < MAX_TRIES
-          ? this.#tryWithHedge(delivery, seat, pass)
-          : this.#try(delivery, seat, call.signal));
-      } else if (delivery.withoutStreams?.size) {
-        // A stream that ends soon also works with POST.
-        delivery.withoutStreams = undefined;
-      } else if (
-        rejections.size > 0 &&
-        delivery.tried.length === 0 &&
-        leftMs >= 1 &&
-        ++sessionRetries <= MAX_SESSION_RETRIES
-      ) {
-        rejections.clear();
-        await sleep(clock, Math.min(SESSION_RETRY_MS, leftMs));
-      } else {
-        // An absence that has its evidence stands without the fallback URL, and without a wait.
-        const open = delivery.open.filter(({ best }) => best?.finding.reading.outcome !== 'absent');
-        const wantsFallback = !delivery.isAnswered || open.some(({ best }) => best?.verdict !== 'confirm');
-        if (fallback && wantsFallback && !delivery.tried.includes(fallback))
-          await this.#try(delivery, fallback, call.signal);
-        const waitMs = PASS_WAITS_MS[pass++] ?? Number.POSITIVE_INFINITY;
-        const mayHelp = open.some(
-          ({ isSettled, isLacking, best }) => !isSettled && isLacking && (best === undefined || pass === 1),
-        );
-        if (delivery.isOver || !mayHelp || clock.monotonicMs() + 2 * waitMs > delivery.untilMs) return;
-        await sleep(clock, waitMs);
-        const hasLacked = (backend: Backend): boolean =>
-          open.some(({ opinions }) => opinions.findLast((one) => one.backend === backend)?.verdict === 'reject');
-        [delivery.tried, delivery.skipped] = [delivery.tried.filter((backend) => !hasLacked(backend)), []];
-        spent = delivery.tried.length;
-      }
+    for (;;) {
+      const seat = this.#hasTriesLeft(delivery) ? this.#pick(delivery, delivery.pass) : undefined;
+      if (seat !== undefined) await this.#trySeat(delivery, seat);
+      else if (!(await this.#recover(delivery, fallback))) return;
       if (delivery.isOver) return;
       if (delivery.seats.length > 0) await this.#findSeats(delivery);
     }
+  }
+
+  #hasTriesLeft({ servicersUntilMs, tried, earlierTries, skipped, calls }: Delivery): boolean {
+    if (servicersUntilMs - this.#options.clock.monotonicMs() < 1) return false;
+    if (skipped.length >= MAX_TRIES && calls.some(({ isLacking }) => isLacking)) return false;
+    return tried.length - earlierTries < MAX_TRIES;
+  }
+
+  #trySeat(delivery: Delivery, seat: Seat): Promise<void> {
+    const { call, settings, tried, earlierTries, pass } = delivery;
+    const canHedge = settings.hedge && delivery.isRead && call.servicer === undefined;
+    if (canHedge && tried.length - earlierTries + 1 < MAX_TRIES) return this.#tryWithHedge(delivery, seat, pass);
+    return this.#try(delivery, seat, call.signal);
+  }
+
+  /** No servicer is left to try. Returns true once some may be tried again. */
+  async #recover(delivery: Delivery, fallback: Backend | undefined): Promise<boolean> {
+    const { clock } = this.#options;
+    if (delivery.withoutStreams?.size) {
+      // A stream that ends soon also works with POST.
+      delivery.withoutStreams = undefined;
+      return true;
+    }
+    const leftMs = delivery.servicersUntilMs - clock.monotonicMs();
+    const isSessionRejected = delivery.rejections.size > 0 && delivery.tried.length === 0;
+    if (isSessionRejected && leftMs >= 1 && ++delivery.sessionRetries <= MAX_SESSION_RETRIES) {
+      delivery.rejections.clear();
+      await sleep(clock, Math.min(SESSION_RETRY_MS, leftMs));
+      return true;
+    }
+    // An absence that has its evidence stands without the fallback URL, and without a wait.
+    const open = delivery.open.filter(({ best }) => best?.reply.summary.outcome !== 'absent');
+    const wantsFallback = !delivery.isAnswered || open.some(({ best }) => best?.verdict !== 'confirm');
+    if (fallback && wantsFallback && !delivery.tried.includes(fallback))
+      await this.#try(delivery, fallback, delivery.call.signal);
+    const waitMs = this.#findWaitMs(delivery, open);
+    if (waitMs === undefined) return false;
+    await sleep(clock, waitMs);
+    delivery.beginPass(open);
+    return true;
+  }
+
+  /** The wait before another pass, if one may help these calls. A call that has some answer waits only once. */
+  #findWaitMs({ pass, isOver, untilMs }: Delivery, calls: readonly TrackedCall[]): number | undefined {
+    const waitMs = PASS_WAITS_MS[pass];
+    if (isOver || waitMs === undefined || this.#options.clock.monotonicMs() + 2 * waitMs > untilMs) return undefined;
+    const lacking = calls.filter(({ isSettled, isLacking }) => isLacking && !isSettled);
+    return lacking.some(({ best }) => best === undefined || pass === 0) ? waitMs : undefined;
   }
 
   /** Routing only saves relays. No guarantee depends on it. */
@@ -178,9 +192,9 @@ export class Dispatcher {
           topics.every((topic) => reputation.methods.get(topic)?.isBackingOff(nowMs, BACKEND_ERRORS.unsupported))
         ),
     );
-    const wanted = open.map((one) => one.wish()).filter(({ height }) => height >= 0n);
+    const wanted = open.map((one) => one.preferredView()).filter(({ height }) => height !== undefined);
     const has = ({ view }: Seat): boolean =>
-      !view.isAhead && wanted.every(({ tag, height }) => view.heightAt(tag, nowMs) >= height);
+      !view.isAhead && wanted.every(({ tag, height }) => reaches(view.heightAt(tag, nowMs), height));
     const write = account && this.#writes.get(account)?.get(call.service);
     const isAfterWrite =
       write !== undefined &&
@@ -201,7 +215,7 @@ export class Dispatcher {
         pass + tried.length + skipped.length + rejections.size > 0 ? 'none' : delivery.isRead ? 'hidden' : 'noticeable',
       slowAboveMs: this.#caller.latencies.slowAboveMs(delivery.kind),
       isArchival:
-        settings.archival_check && needsArchive(request.rpc, tracker.highest - BigInt(settings.archival_depth)),
+        settings.archival_check && needsArchive(request.rpc, (tracker.highest ?? 0n) - BigInt(settings.archival_depth)),
     });
     // A new epoch keeps equal calls from waiting for the trial of a slow servicer.
     if (seat?.reputation.isSlow && candidates.some(({ reputation }) => reputation.state(nowMs) === 'healthy'))
@@ -241,105 +255,104 @@ export class Dispatcher {
     }
   }
 
-  /** Sends the open calls to one backend, and adds its answers to their inquiries. */
+  /** Sends the open calls to one backend, and verifies its answers. */
   async #try(
     delivery: Delivery,
     backend: Backend,
     signal: AbortSignal | undefined,
     given = delivery.open,
   ): Promise<void> {
-    const { clock } = this.#options;
-    const { call, hasWrite } = delivery;
+    const { call, settings } = delivery;
     if (!delivery.tried.includes(backend)) delivery.tried.push(backend);
-    const questions = await this.#prepare(delivery, backend, given);
-    if (questions === undefined) {
-      delivery.tried = delivery.tried.filter((one) => one !== backend);
-      return void delivery.skipped.push(backend);
-    }
+    const checksChain = call.servicer === undefined && settings.chain_id !== undefined;
+    if (checksChain && !(await this.probes.verifyChain(backend))) return delivery.skip(backend);
+    const plans = await this.#plan(delivery, backend, given);
+    if (plans.size === 0 && given.length > 0) return delivery.skip(backend);
     if (delivery.isOver || signal?.aborted) return;
-    const asked = [...questions.keys()];
-    const form =
-      hasWrite || call.isProbe || asked.length === 0 ? 'as-written' : delivery.isAnswered ? 'later' : 'first';
-    const exchange = new Exchange(backend, call.request, [...questions.values()], form, clock.monotonicMs());
-    const outcome = await this.#caller.call(delivery, backend, exchange, signal);
-    if (outcome === 'again') return this.#try(delivery, backend, signal, asked);
-    if (outcome === undefined && hasWrite && delivery.mayBeDone) delivery.giveUpWrites();
-    if (outcome === undefined || (!hasWrite && delivery.isOver)) return void outcome?.stream?.destroy();
-    const result = { servicer: backend.address, ...outcome };
-    const nowMs = clock.monotonicMs();
-    const findings = exchange.examine(nowMs);
-    const answered = asked.filter((one, i) => findings[i] !== undefined && !one.isSettled);
-    for (const [i, finding] of findings.entries())
-      if (finding !== undefined) asked[i]!.add(backend, finding, result, nowMs);
-    const isRefusal = delivery.poorResult?.response === outcome.response;
-    if (!call.isClientsChoice && !isRefusal) this.#caller.score(delivery, backend, answered);
-    if (call.isProbe || (answered.length === 0 && !delivery.isAnswered)) {
-      const isDoubtful = asked.length === 0 && !hasWrite && !result.stream && mayBeBackendError(result.response);
-      if (isDoubtful && delivery.poorResult?.response.status !== result.response.status) delivery.poorResult = result;
-      else delivery.opaqueResult = result;
-      return;
-    }
-    outcome.stream?.destroy();
-    if (hasWrite) [delivery.inquiries, delivery.unmatched] = [answered, exchange.unmatched];
-    delivery.isAnswered = true;
-    const refused = answered.filter((one) => one.wantsTag === backend && questions.get(one)!.pinned !== undefined);
+    const asked = [...plans.keys()];
+    const exchange = buildExchange(
+      backend,
+      call.request,
+      [...plans.values()],
+      formOf(delivery, plans),
+      this.#options.clock.monotonicMs(),
+    );
+    const received = await this.#caller.call(delivery, backend, exchange, signal);
+    if (received === 'again') return this.#try(delivery, backend, signal, asked);
+    if (received === undefined) return delivery.giveUpLostWrites();
+    // A hedge has answered meanwhile.
+    if (!delivery.hasWrite && delivery.isOver) return void received.outcome.stream?.destroy();
+    const answered = this.#receive(delivery, exchange, asked, received);
+    const refused = answered.filter((one) => one.wantsTag === backend && plans.get(one)!.pinned !== undefined);
     if (refused.length > 0) await this.#try(delivery, backend, signal, refused);
   }
 
-  /** Probes for the evidence that the calls will need. Returns those that the backend can answer, if there are any. */
-  async #prepare(
+  /** Returns the calls that the backend can answer. */
+  #plan(
     { call, settings, hasWrite }: Delivery,
     backend: Backend,
-    inquiries: readonly Inquiry[],
-  ): Promise<Map<Inquiry, Question> | undefined> {
-    const { clock } = this.#options;
-    const { view } = backend;
-    if (call.servicer === undefined && settings.chain_id !== undefined && !(await this.probes.verifyChain(backend)))
-      return undefined;
-    const questions = new Map(inquiries.map((one) => [one, one.question(backend, hasWrite)]));
-    if (hasWrite || call.isProbe || questions.size === 0) return questions;
-    const unlocated = inquiries.filter(({ emptyBlock }) => emptyBlock !== undefined);
-    if (unlocated.length > 0)
-      await Promise.all(
-        unlocated.map(async (one) => {
-          const located = (await this.probes.locate(backend, one.emptyBlock!, call.account))?.number;
-          if (located !== undefined) questions.set(one, { ...questions.get(one)!, located, proof: located });
-          else questions.delete(one);
-        }),
-      );
-    const probed = new Set<Tag>();
-    for (const [one, question] of questions) {
-      for (const { tag, height, isNeeded } of findWantedViews(question, view, settings.cache && !call.skipsCache)) {
-        if (view.heightAt(tag, clock.monotonicMs()) < height && !probed.has(tag)) {
-          probed.add(tag);
-          await this.probes.askHead(backend, tag, NEVER, call.account);
-        }
-        if (!isNeeded || view.heightAt(tag, clock.monotonicMs()) >= height) continue;
-        one.isLacking = true;
-        questions.delete(one);
-      }
-    }
-    return questions.size > 0 ? questions : undefined;
+    calls: readonly TrackedCall[],
+  ): Plans | Promise<Plans> {
+    const plans = new Map(calls.map((one) => [one, one.plan(backend, hasWrite)]));
+    if (hasWrite || call.isProbe) return plans;
+    const isCached = settings.cache && !call.skipsCache;
+    return prepare(plans, {
+      probes: this.probes,
+      clock: this.#options.clock,
+      backend,
+      account: call.account,
+      isCached,
+    });
   }
 
-  #noteOutcome({
-    call,
-    isRead,
-    mayBeDone,
-    isAnswered,
-    opaqueResult,
-    inquiries,
-    open,
-    tried,
-    suspects,
-  }: Delivery): void {
-    const backend = inquiries[0]?.opinions[0]?.backend ?? tried.at(-1);
+  /** Verifies and scores a response. Returns the open calls that it has answered. */
+  #receive(
+    delivery: Delivery,
+    exchange: Exchange,
+    asked: readonly TrackedCall[],
+    { outcome, parts }: Received,
+  ): TrackedCall[] {
+    const { call, hasWrite } = delivery;
+    const { backend } = exchange;
+    const result = { servicer: backend.address, ...outcome };
+    const nowMs = this.#options.clock.monotonicMs();
+    const replies = collectReplies(exchange, parts, nowMs);
+    const answered: TrackedCall[] = [];
+    for (const [i, one] of asked.entries()) {
+      if (replies[i] === undefined || one.isSettled) continue;
+      one.add(backend, replies[i], result, nowMs);
+      answered.push(one);
+      if (!call.isProbe) this.#reportDecision(one);
+    }
+    const isRefusal = delivery.poorResult?.response === outcome.response;
+    if (!call.isClientsChoice && !isRefusal) this.#caller.score(delivery, backend, answered);
+    if (call.isProbe || (answered.length === 0 && !delivery.isAnswered)) {
+      delivery.takeOpaque(result);
+      return [];
+    }
+    outcome.stream?.destroy();
+    if (hasWrite) [delivery.calls, delivery.unmatched] = [answered, parts.unmatched];
+    delivery.isAnswered = true;
+    return answered;
+  }
+
+  /** The log leaves out the usual case, in which the first answer is delivered. */
+  #reportDecision({ call, attempts, isSettled }: TrackedCall): void {
+    const { log, onDecision } = this.#options;
+    const { rule, verdict, backend } = attempts.at(-1)!;
+    const decision = { rule, verdict, service: backend.service, servicer: backend.address, method: call.method };
+    onDecision?.(decision);
+    if (!isSettled || attempts.length > 1) log.debug(decision, RULES[rule].summary);
+  }
+
+  #noteOutcome({ call, isRead, mayBeDone, isAnswered, opaqueResult, calls, open, tried, suspects }: Delivery): void {
+    const backend = calls[0]?.attempts[0]?.backend ?? tried.at(-1);
     if (call.isProbe || backend === undefined) return;
     const nowMs = this.#options.clock.monotonicMs();
     const isServed = opaqueResult !== undefined || (isAnswered && open.length === 0);
     if (isServed && isRead) for (const one of suspects) blame(one.backend.reputation, nowMs, one.reason);
     // The method table cannot tell what these show, so later reads share nothing with earlier ones.
-    if (!isRead || inquiries.length === 0) backend.tracker.epoch++;
+    if (!isRead || calls.length === 0) backend.tracker.epoch++;
     opaqueResult?.stream?.pause().on('data', () => backend.tracker.epoch++);
     if (isRead || !mayBeDone || call.isClientsChoice) return;
     // Some chains seal a block for each transaction at once.
@@ -348,4 +361,9 @@ export class Dispatcher {
     if (call.account)
       this.#writes.set(call.account, (this.#writes.get(call.account) ?? new Map()).set(call.service, write));
   }
+}
+
+function formOf({ hasWrite, call, isAnswered }: Delivery, plans: Plans): Form {
+  if (hasWrite || call.isProbe || plans.size === 0) return 'as-written';
+  return isAnswered ? 'later' : 'first';
 }

@@ -3,6 +3,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
 import type { Settings } from './core/settings.ts';
 import type { GatewayMetrics } from './metrics.ts';
+import type { Decision } from './tracker/core/rules.ts';
 
 /** What every component of a running gateway receives. */
 export interface CommonOptions {
@@ -11,4 +12,6 @@ export interface CommonOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+  /** Called for each verified answer. The simulator counts and traces the rules with it. */
+  readonly onDecision?: ((decision: Decision) => void) | undefined;
 }

@@ -69,7 +69,7 @@ export class Readiness {
         score,
         last_failure: lastFailure,
         archival: isArchival,
-        height: height < 0n ? null : Number(height),
+        height: height === undefined ? null : Number(height),
         chain_id: chainId === undefined ? null : Number(chainId),
         method_scores: Object.fromEntries(lowered.map(([name, method]) => [name, method.score])),
       };

@@ -1,7 +1,7 @@
 import type { ParsedRequest, RpcCall } from '../relay/wire/json-rpc.ts';
 import type { Account } from './accounts/account.ts';
 import type { MinBlock } from './core/rpc/block-number.ts';
-import type { Reading } from './tracker/core/verify.ts';
+import type { Outcome } from './tracker/core/summary.ts';
 import type { RelaySuccess } from './transport/types.ts';
 
 /** Who pays for a request, when it ends, and which servicers may get it. */
@@ -41,15 +41,15 @@ export type CacheStatus = 'hit' | 'coalesced' | 'miss' | 'partial' | 'bypass';
 /** The verified response to one call. */
 export interface Answer {
   readonly text: string;
-  readonly outcome: Reading['outcome'];
+  readonly outcome: Outcome;
   readonly servicer: string;
   /** The servicer's output address. Undefined if the answer has parts from several owners. */
   readonly owner?: string | undefined;
   /** True if it cannot change. Otherwise it may be cached only within `epoch`, if that is set. */
   readonly isFinal?: boolean;
   readonly epoch?: number | undefined;
-  /** The highest block that it shows: -1 for none, and undefined if its number is unknown. */
-  readonly height?: bigint | undefined;
+  /** The highest block that it shows: null for none, and undefined if its number is unknown. */
+  readonly height?: bigint | null | undefined;
 }
 
 export interface RelayResult extends RelaySuccess {

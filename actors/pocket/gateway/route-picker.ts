@@ -142,7 +142,7 @@ export class RoutePicker {
   reportChain(seat: Seat): void {
     const { view, tracker } = seat;
     if (view.isCredible && !tracker.isSplit) return;
-    const details = { chain_id: view.chainId?.toString(), height: view.height.toString() };
+    const details = { chain_id: view.chainId?.toString(), height: view.height?.toString() };
     if (!view.isCredible) this.#warn(seat, view.isForeign ? 'BACKEND_WRONG_CHAIN' : 'BACKEND_TOO_FAR_AHEAD', details);
     else this.#warn(seat, 'CHAIN_ID_DISPUTED', details);
   }

@@ -79,7 +79,7 @@ export class AnswerCache {
     this.#keep(key, entry);
     if (!isFinal || shared === undefined) return;
     // State that is named by a hash has no number. Once its hint is settled, the announced height covers it.
-    void Promise.resolve(height ?? this.#refresh(context)).then((covered) =>
+    void Promise.resolve(height === undefined ? this.#refresh(context) : entry.height).then((covered) =>
       shared.set(key, { ...entry, height: covered }, nowMs),
     );
   }

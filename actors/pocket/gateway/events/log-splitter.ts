@@ -8,6 +8,7 @@ import type { CommonOptions } from '../options.ts';
 import type { Answer, CallHandler, RelayCall, RelayResult } from '../relay-call.ts';
 import type { RoutePicker } from '../route-picker.ts';
 import { RpcClient, readAtOneBackend } from '../rpc-client.ts';
+import { reaches } from '../tracker/core/height.ts';
 import { findSubject, toRequirement } from '../tracker/core/requirement.ts';
 import { ensureUnchanged, fetchBlock } from './catch-up.ts';
 import { fetchLogPages, isRangeError, type LogRange } from './log-pages.ts';
@@ -80,7 +81,7 @@ export class LogSplitter {
     if (one.id === undefined || from === undefined || typeof from === 'object' || from === to) return undefined;
     if (typeof to !== 'bigint' && !isTag(to)) return undefined;
     // Final blocks are the same at every backend that is far enough.
-    const isFinal = isTracked && subject.isFixed && typeof to === 'bigint' && to + finalityDepth <= agreed;
+    const isFinal = isTracked && subject.isFixed && typeof to === 'bigint' && reaches(agreed, to + finalityDepth);
     const connect = (avoided: readonly string[]) =>
       new RpcClient(handler, { ...call, avoided }, { ...call.request, isPinned: !isFinal });
     const answer = await readAtOneBackend(connect, async (rpc): Promise<Answer | undefined> => {

@@ -111,7 +111,9 @@ export class Feed {
     const { topic, history, watch } = this.#chain;
     const { tags, reorganizations } = seat.tracker;
     const isLogs = typeof topic === 'object';
-    if (isLogs ? reorganizations !== this.#reorganizations : tags.latest.announced > history.tip.number + MAX_LAG)
+    if (
+      isLogs ? reorganizations !== this.#reorganizations : (tags.latest.announced ?? 0n) > history.tip.number + MAX_LAG
+    )
       watch.doubt();
     this.#reorganizations = reorganizations;
     if (watch.isDue(clock.monotonicMs())) void this.#compare(this.#chain, seat);

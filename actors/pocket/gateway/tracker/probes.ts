@@ -1,4 +1,4 @@
-import { toErrorRecord } from '../../../../runtime/errors.ts';
+import { invariant, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Account } from '../accounts/account.ts';
 import { type BlockId, formatBlockNumber, medianHeight, parseBlockId, parseHeight } from '../core/rpc/block-number.ts';
 import { classifyError } from '../core/rpc/error-kind.ts';
@@ -10,6 +10,7 @@ import type { Backend, Seat } from '../route-picker.ts';
 import { RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
 import { type BackendView, NEVER } from './core/backend-view.ts';
 import type { ChainTracker } from './core/chain-tracker.ts';
+import { reaches } from './core/height.ts';
 
 /** A round ends when its slowest probe does, and a backend that is behind keeps its traffic until then. */
 const PROBE_TIMEOUT_MS = 3_000;
@@ -63,18 +64,11 @@ export class Probes {
         schedule.nextRoundMs.set(application, nowMs + settings.check_interval_ms),
       );
     }
-    const isEthereum = settings.height_method === ETHEREUM_HEIGHT;
-    for (const seat of seats) {
-      const { view } = seat;
-      if (!view.isCredible && (isEthereum || view.chainId !== undefined)) void this.#askChainId(seat, RECHECK_MS);
-      else if (view.chainId !== undefined && settings.chain_id !== undefined) void this.#askChainId(seat);
-      if (view.isAhead && !settings.sync_check && nowMs - view.askedMs('latest') >= RECHECK_MS)
-        void this.askHead(seat, 'latest');
-    }
-    if (!isEthereum || nowMs - schedule.auditMs < RECHECK_MS) return;
+    for (const seat of seats) this.#recheck(seat, settings, nowMs);
+    if (settings.height_method !== ETHEREUM_HEIGHT || nowMs - schedule.auditMs < RECHECK_MS) return;
     if (schedule.claim === undefined && seats.every(({ view }) => view.leads < LEADS_BEFORE_AUDIT)) return;
     schedule.auditMs = nowMs;
-    void this.#audit(seats, schedule);
+    void (schedule.claim === undefined ? this.#takeClaim(seats, schedule) : this.#checkClaim(seats, schedule));
   }
 
   /** False if the backend is of another chain, or has not shown the chain ID that the service names. */
@@ -95,19 +89,20 @@ export class Probes {
     const { view } = backend;
     const isFutile =
       view.isHeadless &&
-      backend.tracker.furthest < 0n &&
+      backend.tracker.furthest === undefined &&
       this.#options.clock.monotonicMs() - view.askedMs(tag) < RECHECK_MS;
     if (isFutile || !(await this.verifyChain(backend))) return false;
     // Only a hash shows that a backend has left a replaced branch, or has moved to a shorter one.
     const { announced } = backend.tracker.tags.latest;
-    const needsHash = view.staleBranch !== undefined || (view.height < announced && view.peak >= announced);
+    const needsHash =
+      view.staleBranch !== undefined || (!reaches(view.height, announced) && reaches(view.peak, announced));
     const result = await this.#share(view, tag, sinceMs, () =>
       tag === 'latest' && !needsHash
         ? this.#probe(backend, 'height', ETHEREUM_HEIGHT, [], account)
         : this.#probe(backend, 'height', 'eth_getBlockByNumber', [tag, false], account),
     );
-    if (tag === 'latest') view.isHeadless = result !== undefined && view.height < 0n;
-    return Boolean(result) && view.reports[tag].height >= 0n;
+    if (tag === 'latest') view.isHeadless = result !== undefined && view.height === undefined;
+    return Boolean(result) && view.reports[tag].height !== undefined;
   }
 
   /** Returns the block with this hash, if the backend has it. */
@@ -131,40 +126,54 @@ export class Probes {
     return probe.result;
   }
 
+  /** A servicer may have changed its backend, and one that is set aside gets no calls that would show it. */
+  #recheck(seat: Seat, settings: ServiceSettings, nowMs: number): void {
+    const { view } = seat;
+    const hasChainId = view.chainId !== undefined;
+    if (!view.isCredible && (hasChainId || settings.height_method === ETHEREUM_HEIGHT))
+      void this.#askChainId(seat, RECHECK_MS);
+    else if (hasChainId && settings.chain_id !== undefined) void this.#askChainId(seat);
+    if (view.isAhead && !settings.sync_check && nowMs - view.askedMs('latest') >= RECHECK_MS)
+      void this.askHead(seat, 'latest');
+  }
+
   /** A servicer could attract all calls by claiming to be a little ahead. It cannot know a future block's hash. */
-  async #audit(seats: readonly Seat[], schedule: ServiceSchedule): Promise<void> {
+  async #takeClaim(seats: readonly Seat[], schedule: ServiceSchedule): Promise<void> {
     const { clock } = this.#options;
-    const { tracker } = seats[0]!;
-    const fetchHash = async (seat: Seat, number: bigint): Promise<string | undefined> => {
-      const params = [formatBlockNumber(number), false];
-      return parseBlockId(await this.#probe(seat, 'audit', 'eth_getBlockByNumber', params))?.hash;
-    };
-    const { claim } = schedule;
-    if (claim === undefined) {
-      const leader = seats.find(({ view }) => view.leads >= LEADS_BEFORE_AUDIT)!;
-      const { view } = leader;
-      const number = view.height;
-      view.leads = 0;
-      let hash = await fetchHash(leader, number);
-      for (let repeats = 0; hash === undefined && repeats < AUDIT_REPEATS; repeats++) {
-        if (!(await this.askHead(leader, 'latest')) || view.height < number) return;
-        hash = await fetchHash(leader, number);
-      }
-      if (hash === undefined) tracker.distrust(view, clock.monotonicMs());
-      else schedule.claim = { view, number, hash, atMs: clock.monotonicMs() };
-      for (const seat of seats) if (seat.view.chainId === undefined) void this.#askChainId(seat);
-      return;
+    const leader = seats.find(({ view }) => view.leads >= LEADS_BEFORE_AUDIT)!;
+    const { view, tracker } = leader;
+    const number = view.height;
+    invariant(number !== undefined, 'a backend that leads has reported a head');
+    view.leads = 0;
+    let hash = await this.#fetchHash(leader, number);
+    for (let repeats = 0; hash === undefined && repeats < AUDIT_REPEATS; repeats++) {
+      if (!(await this.askHead(leader, 'latest')) || !reaches(view.height, number)) return;
+      hash = await this.#fetchHash(leader, number);
     }
-    const witness = seats.find(
-      ({ view }) => view.owner !== claim.view.owner && view.isCredible && view.height >= claim.number,
+    if (hash === undefined) tracker.distrust(view, clock.monotonicMs());
+    else schedule.claim = { view, number, hash, atMs: clock.monotonicMs() };
+    for (const seat of seats) if (seat.view.chainId === undefined) void this.#askChainId(seat);
+  }
+
+  async #checkClaim(seats: readonly Seat[], schedule: ServiceSchedule): Promise<void> {
+    const { clock } = this.#options;
+    const claim = schedule.claim!;
+    const other = seats.find(
+      ({ view }) => view.owner !== claim.view.owner && view.isCredible && reaches(view.height, claim.number),
     );
-    if (witness === undefined && clock.monotonicMs() - claim.atMs < AUDIT_EXPIRY_MS) return;
+    if (other === undefined && clock.monotonicMs() - claim.atMs < AUDIT_EXPIRY_MS) return;
     schedule.claim = undefined;
-    const hash = witness && (await fetchHash(witness, claim.number));
-    const record = claim.view;
-    if (hash !== undefined) record.mismatches = hash === claim.hash ? 0 : record.mismatches + 1;
+    if (other === undefined) return;
+    const hash = await this.#fetchHash(other, claim.number);
+    if (hash === undefined) return;
+    claim.view.mismatches = hash === claim.hash ? 0 : claim.view.mismatches + 1;
     // One mismatch may be a reorganization.
-    if (hash !== undefined && record.mismatches > 1) tracker.distrust(claim.view, clock.monotonicMs());
+    if (claim.view.mismatches > 1) other.tracker.distrust(claim.view, clock.monotonicMs());
+  }
+
+  async #fetchHash(seat: Seat, number: bigint): Promise<string | undefined> {
+    const params = [formatBlockNumber(number), false];
+    return parseBlockId(await this.#probe(seat, 'audit', 'eth_getBlockByNumber', params))?.hash;
   }
 
   async #runRound(seats: readonly Seat[], settings: ServiceSettings): Promise<void> {

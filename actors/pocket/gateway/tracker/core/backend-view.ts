@@ -1,5 +1,6 @@
 import { min } from '../../../chain/encoding/bigint.ts';
 import type { Tag } from '../../core/rpc/methods.ts';
+import { before, type Height, lower } from './height.ts';
 
 /** Reorganizations are followed to this depth, which is two epochs of Ethereum. */
 export const REORG_DEPTH = 64n;
@@ -10,7 +11,7 @@ const LAG_MS = 2_000;
 /** A shorter branch also takes a head back, and must not make calls dearer for good. */
 const BALANCED_MS = 10 * 60_000;
 export const NEVER = Number.NEGATIVE_INFINITY;
-const NO_REPORT = { height: -1n, atMs: NEVER };
+const NO_REPORT: { readonly height: Height; readonly atMs: number } = { height: undefined, atMs: NEVER };
 
 /** What a gateway knows about one backend. Times are monotonic. */
 export class BackendView {
@@ -21,7 +22,7 @@ export class BackendView {
   isForeign = false;
   /** The latest head reports, and the highest head so far. */
   readonly reports = { latest: NO_REPORT, safe: NO_REPORT, finalized: NO_REPORT };
-  peak = -1n;
+  peak: Height;
   wentBackMs = NEVER;
   /** The other owners that have reported a head since this one's became implausible. */
   readonly doubters = new Set<string>();
@@ -34,7 +35,7 @@ export class BackendView {
   /** Audits in a row in which others had another block than the one it had claimed. */
   mismatches = 0;
   /** Until its head passes `upTo`, the backend's blocks from `from` on may be those of a replaced branch. */
-  staleBranch: { readonly from: bigint; readonly upTo: bigint } | undefined;
+  staleBranch: { readonly from: bigint; readonly upTo: Height } | undefined;
   /** True if it has answered a height probe, but never with a height. */
   isHeadless = false;
   /** The methods of the table that it has answered with a number in place of a tag. */
@@ -51,7 +52,7 @@ export class BackendView {
     this.owner = owner;
   }
 
-  get height(): bigint {
+  get height(): Height {
     return this.reports.latest.height;
   }
 
@@ -64,22 +65,26 @@ export class BackendView {
     return !this.isForeign && !this.isAhead;
   }
 
-  /** The reported height, cut back to the fork of a replaced branch. It is -1 without a recent report. */
-  heightAt(tag: Tag, nowMs: number, maxAgeMs = REPORT_LIFE_MS): bigint {
+  /** The reported height, cut back to the fork of a replaced branch. It is undefined without a recent report. */
+  heightAt(tag: Tag, nowMs: number, maxAgeMs = REPORT_LIFE_MS): Height {
     const { height, atMs } = this.reports[tag];
-    if (nowMs - atMs >= maxAgeMs) return -1n;
-    return this.staleBranch === undefined ? height : min(height, this.staleBranch.from - 1n);
+    if (nowMs - atMs >= maxAgeMs) return undefined;
+    return this.staleBranch === undefined ? height : lower(height, before(this.staleBranch.from, 1n));
   }
 
   askedMs(subject: Tag | 'chainId'): number {
     return this.probes[subject]?.sentMs ?? NEVER;
   }
 
+  refusesBatch(size: number, nowMs: number): boolean {
+    return nowMs < this.refusedBatch.untilMs && size >= this.refusedBatch.size;
+  }
+
   noteLag(blocks: bigint, nowMs: number): void {
     this.laggingUntilMs = nowMs + Math.min(Number(blocks) * LAG_MS, REPORT_LIFE_MS);
   }
 
-  markStale(from: bigint, upTo: bigint): void {
+  markStale(from: bigint, upTo: Height): void {
     this.staleBranch = { from: min(from, this.staleBranch?.from ?? from), upTo };
   }
 }

@@ -34,10 +34,10 @@ test('one owner cannot move the height by more than the allowance, however many 
       const { tracker, views, serve } = create(['a', 'b', 'liar', 'liar']);
       for (const view of views.slice(0, 2)) serve(view, 1_000n);
       for (const [i, [index, claim]] of list.entries()) {
-        const before = tracker.tags.latest.announced;
+        const before = tracker.tags.latest.announced!;
         serve(views[index]!, index < 2 ? 1_000n : claim, 10 * i);
         assert.equal(tracker.tags.latest.agreed, 1_000n);
-        assert.ok(tracker.tags.latest.announced >= before && tracker.tags.latest.announced <= 1_000n + ALLOWANCE);
+        assert.ok(tracker.tags.latest.announced! >= before && tracker.tags.latest.announced! <= 1_000n + ALLOWANCE);
       }
     }),
     { seed: SEED },

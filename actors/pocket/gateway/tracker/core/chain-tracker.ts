@@ -1,8 +1,9 @@
+import { invariant } from '../../../../../runtime/errors.ts';
 import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
-import { max, min } from '../../../chain/encoding/bigint.ts';
 import type { BlockId } from '../../core/rpc/block-number.ts';
 import type { Tag } from '../../core/rpc/methods.ts';
 import { BackendView, NEVER, REORG_DEPTH } from './backend-view.ts';
+import { before, exceeds, type Height, higher, lower, reaches } from './height.ts';
 
 const MAX_BACKENDS = 256;
 const MAX_HASHES = 1_024;
@@ -27,22 +28,50 @@ export interface TrackerRules {
   readonly hasOneOwner: boolean;
 }
 
-/** The heights of one tag. Unknown ones are -1. */
+interface Report {
+  readonly view: BackendView;
+  readonly height: bigint;
+}
+
+interface CanonicalBlock {
+  readonly hash: string;
+  /** The highest head under which it was seen. */
+  readonly head: bigint;
+  /** The latest report of another block at its height. */
+  rival?: { readonly hash: string; readonly owner: string };
+}
+
+/** The heights of one tag. */
 class Heights {
   /** The highest report that two owners have reached. */
-  agreed = -1n;
+  agreed: Height;
   agreedMs = 0;
-  pace = { height: -1n, atMs: 0, blocksPerMs: 0 };
+  pace: { readonly height: bigint; readonly atMs: number; readonly blocksPerMs: number } | undefined;
   /** The highest plausible report that a client was shown, or the agreed one. No later request gets less. */
-  announced = -1n;
+  announced: Height;
   /** The highest plausible report. Undefined while no backend reports this tag. */
-  newest: bigint | undefined;
+  newest: Height;
   /** True while a higher report is neither plausible nor refuted. */
   isDisputed = false;
   /** When a report last reached the announced height, and whether a later one has not. */
   reachedMs = NEVER;
   isMissed = false;
   unavailableSinceMs: number | undefined;
+
+  /** Two owners have reached this height. */
+  agree(height: bigint, reportedMs: number, nowMs: number): void {
+    invariant(reaches(height, this.agreed), 'the agreed height falls only in a reorganization');
+    [this.agreed, this.agreedMs] = [height, reportedMs];
+    const { pace } = this;
+    if (pace !== undefined && nowMs - pace.atMs < PACE_WINDOW_MS) return;
+    const rate = pace === undefined ? 0 : Number(height - pace.height) / (nowMs - pace.atMs);
+    this.pace = { height, atMs: nowMs, blocksPerMs: Math.min(rate, MAX_BLOCKS_PER_MS) };
+  }
+
+  /** The blocks that the chain has probably gained since the agreed height. */
+  growth(nowMs: number): bigint {
+    return BigInt(Math.ceil((this.pace?.blocksPerMs ?? 0) * Math.min(nowMs - this.agreedMs, IDLE_MS)));
+  }
 }
 
 /**
@@ -58,22 +87,20 @@ export class ChainTracker {
   /** True if as many owners report one chain ID as another. Heights then mean nothing. */
   isSplit = false;
   /** The highest head of a credible backend, and of any backend. */
-  highest = -1n;
-  furthest = -1n;
+  highest: Height;
+  furthest: Height;
   /** The highest head that any backend has ever reported. */
-  peak = -1n;
+  peak: Height;
   readonly #backends = new BoundedMap<string, BackendView>(MAX_BACKENDS);
-  /** Recent canonical blocks, each with the highest head under which it was seen, and the latest other opinion. */
-  readonly #blocks = new BoundedMap<bigint, { hash: string; head: bigint; rival?: { hash: string; owner: string } }>(
-    MAX_HASHES,
-  );
+  readonly #blocks = new BoundedMap<bigint, CanonicalBlock>(MAX_HASHES);
   /** Replaced blocks, each with the head that a backend must pass to overrule that. */
   readonly #replaced = new BoundedMap<string, bigint>(MAX_HASHES);
   #majorityId: bigint | undefined;
 
   /** False if the service does not report heads, or if its chain is disputed. Its reads are then opaque. */
   get hasHeights(): boolean {
-    if (this.isSplit || this.furthest >= 0n) return !this.isSplit;
+    if (this.isSplit) return false;
+    if (this.furthest !== undefined) return true;
     const asked = [...this.#backends.values()].filter(({ probes }) => probes.latest !== undefined);
     return asked.filter(({ isHeadless }) => isHeadless).length <= asked.length / 2;
   }
@@ -97,15 +124,17 @@ export class ChainTracker {
   }
 
   isReplaced(hash: string | undefined, view: BackendView): boolean {
-    return view.height <= (this.#replaced.get(hash ?? '') ?? -2n);
+    const head = this.#replaced.get(hash ?? '');
+    return head !== undefined && !exceeds(view.height, head);
   }
 
-  isPlausible(view: BackendView, tag: Tag, height: bigint, nowMs: number): boolean {
-    const { agreed, agreedMs, pace } = this.tags[tag];
+  isPlausible(view: BackendView, tag: Tag, height: Height, nowMs: number): boolean {
+    const heights = this.tags[tag];
     if (view.isForeign) return false;
-    if (height <= agreed || nowMs < view.distrustedUntilMs) return height <= agreed;
-    const growth = Math.ceil(pace.blocksPerMs * Math.min(nowMs - agreedMs, IDLE_MS));
-    if (this.rules.owners < 3 || height <= agreed + this.rules.allowance + BigInt(growth)) return true;
+    if (reaches(heights.agreed, height)) return true;
+    if (nowMs < view.distrustedUntilMs) return false;
+    if (this.rules.owners < 3) return true;
+    if (reaches(heights.agreed, before(height, this.rules.allowance + heights.growth(nowMs)))) return true;
     // If no other owner answers, nothing speaks against the report.
     return !view.isAhead && this.#rank(tag, nowMs, IDLE_MS).every((one) => one.view.owner === view.owner);
   }
@@ -120,34 +149,37 @@ export class ChainTracker {
 
   /** Takes a head report. @param sentMs when it was requested: a slow response must not undo a later one */
   reportHead(view: BackendView, tag: Tag, height: bigint, sentMs: number, nowMs: number, header?: BlockId): void {
-    if (height < view.reports[tag].height && sentMs < view.reports[tag].atMs) return;
-    if (height < view.reports[tag].height) view.wentBackMs = nowMs;
+    if (!reaches(height, view.reports[tag].height)) {
+      if (sentMs < view.reports[tag].atMs) return;
+      view.wentBackMs = nowMs;
+    }
     view.reports[tag] = { height, atMs: nowMs };
-    this.peak = max(this.peak, height);
-    view.peak = max(view.peak, height);
-    if (height > (view.staleBranch?.upTo ?? height)) view.staleBranch = undefined;
+    this.peak = higher(this.peak, height);
+    view.peak = higher(view.peak, height);
+    if (exceeds(height, view.staleBranch?.upTo)) view.staleBranch = undefined;
     if (header !== undefined) this.reportBlock(view, header, nowMs);
     this.#update(tag, nowMs, view);
     const heights = this.tags[tag];
-    heights.isMissed = view.heightAt(tag, nowMs) < heights.announced || !this.isPlausible(view, tag, height, nowMs);
+    heights.isMissed =
+      !reaches(view.heightAt(tag, nowMs), heights.announced) || !this.isPlausible(view, tag, height, nowMs);
     if (!heights.isMissed) [heights.reachedMs, heights.unavailableSinceMs] = [nowMs, undefined];
   }
 
   /** The block is in the backend's chain. If it is of a replaced branch, the backend's view is cut back. */
   reportBlock(view: BackendView, { number, hash, parentHash }: BlockId, nowMs: number): void {
+    const { announced } = this.tags.latest;
+    if (!view.isCredible || this.isSplit || reaches(announced, number + REORG_DEPTH)) return;
     // A block above the backend's head may not be sealed.
-    const isRecent =
-      number > this.tags.latest.announced - REORG_DEPTH && number <= max(view.height, this.tags.latest.announced);
-    if (!isRecent || !view.isCredible || this.isSplit) return;
+    if (exceeds(number, higher(view.height, announced))) return;
     if (parentHash === null || this.#reportHash(view, number - 1n, parentHash, nowMs))
       this.#reportHash(view, number, hash, nowMs);
   }
 
-  announce(tag: Tag, height: bigint): void {
+  announce(tag: Tag, height: Height): void {
     const heights = this.tags[tag];
-    if (height <= heights.announced) return;
+    if (reaches(heights.announced, height)) return;
     heights.announced = height;
-    heights.newest = max(heights.newest ?? height, height);
+    heights.newest = higher(heights.newest, height);
     this.epoch++;
   }
 
@@ -157,7 +189,9 @@ export class ChainTracker {
     const best = this.#rank(tag, nowMs, IDLE_MS).find(({ view, height }) => this.isPlausible(view, tag, height, nowMs));
     const isDenied = [...this.#backends.values()].every(
       (view) =>
-        view.isForeign || nowMs < view.distrustedUntilMs || view.heightAt(tag, nowMs, Infinity) < heights.announced,
+        view.isForeign ||
+        nowMs < view.distrustedUntilMs ||
+        !reaches(view.heightAt(tag, nowMs, Infinity), heights.announced),
     );
     heights.unavailableSinceMs ??= nowMs;
     if (best === undefined) heights.newest = undefined;
@@ -175,44 +209,62 @@ export class ChainTracker {
   #reportHash(view: BackendView, number: bigint, hash: string, nowMs: number): boolean {
     const { announced } = this.tags.latest;
     const known = this.#blocks.get(number);
-    const head = this.isPlausible(view, 'latest', view.height, nowMs) ? max(view.height, number) : number;
+    const head = this.isPlausible(view, 'latest', view.height, nowMs) ? higher(number, view.height) : number;
     if (known !== undefined && known.hash !== hash) {
-      if (head <= known.head) {
-        const isStale = view.peak < known.head || this.isReplaced(hash, view);
-        const isSeconded = this.rules.hasOneOwner || (known.rival?.hash === hash && known.rival.owner !== view.owner);
-        if (isStale) view.markStale(number, known.head);
-        else [known.rival, view.staleBranch] = [{ hash, owner: view.owner }, undefined];
-        this.epoch++;
-        if (isStale || !isSeconded) return false;
-        if (view.peak >= announced) this.#fall('latest', head);
-      }
-      // A block that was seen under a higher head may belong to the new branch.
-      for (const [at, block] of this.#blocks) {
-        if (at >= number && this.#blocks.delete(at) && block.head <= known.head)
-          this.#replaced.set(block.hash, max(head, announced));
-      }
-      for (const one of this.#backends.values()) one.markStale(number, max(one.height, announced));
-      this.reorganizations++;
-      this.epoch++;
+      const isLonger = head > known.head;
+      if (!isLonger && !this.#voteForRival(view, number, hash, known)) return false;
+      if (!isLonger && reaches(view.peak, announced)) this.#fall('latest', head);
+      this.#replaceBranch(number, known.head, head, announced);
     }
     if (view.staleBranch !== undefined && number >= view.staleBranch.from) {
-      if (known === undefined && (head < announced || this.isReplaced(hash, view))) return true;
+      // With nothing to compare it to, the block may still be of the replaced branch.
+      const mayBeStale = !reaches(head, announced) || this.isReplaced(hash, view);
+      if (known === undefined && mayBeStale) return true;
       view.staleBranch = undefined;
     }
     this.#replaced.delete(hash);
-    this.#blocks.set(number, { ...known, hash, head: max(head, known?.head ?? head) });
+    this.#blocks.set(number, { ...known, hash, head: higher(head, known?.head) });
     return true;
   }
 
-  #fall(tag: Tag, height: bigint): void {
+  /** The backend is on another branch that is no longer. Returns true if it is the second owner to have moved there. */
+  #voteForRival(view: BackendView, number: bigint, hash: string, known: CanonicalBlock): boolean {
+    this.epoch++;
+    if (!reaches(view.peak, known.head) || this.isReplaced(hash, view)) {
+      view.markStale(number, known.head);
+      return false;
+    }
+    const isSecond = known.rival?.hash === hash && known.rival.owner !== view.owner;
+    known.rival = { hash, owner: view.owner };
+    view.staleBranch = undefined;
+    return isSecond || this.rules.hasOneOwner;
+  }
+
+  /** @param announced as it was before the reorganization */
+  #replaceBranch(from: bigint, oldHead: bigint, newHead: bigint, announced: Height): void {
+    for (const [number, block] of this.#blocks) {
+      if (number < from) continue;
+      this.#blocks.delete(number);
+      // A block that was seen under a higher head may belong to the new branch.
+      if (block.head <= oldHead) this.#replaced.set(block.hash, higher(newHead, announced));
+    }
+    for (const view of this.#backends.values()) view.markStale(from, higher(view.height, announced));
+    this.reorganizations++;
+    this.epoch++;
+  }
+
+  #fall(tag: Tag, height: Height): void {
     const { announced, agreed } = this.tags[tag];
-    Object.assign(this.tags[tag], new Heights(), { announced: min(announced, height), agreed: min(agreed, height) });
+    Object.assign(this.tags[tag], new Heights(), {
+      announced: lower(announced, height),
+      agreed: lower(agreed, height),
+    });
     this.reorganizations++;
     this.epoch++;
   }
 
   /** Gives up the announced height, and what is known about branches. */
-  #reset(tag: Tag, height: bigint): void {
+  #reset(tag: Tag, height: Height): void {
     this.#fall(tag, height);
     this.#blocks.clear();
     this.#replaced.clear();
@@ -220,34 +272,30 @@ export class ChainTracker {
 
   #electChain(nowMs: number): void {
     const views = [...this.#backends.values()];
-    const owners = new Map<bigint, Set<string>>();
-    for (const { chainId, owner } of views) {
-      if (chainId !== undefined) owners.set(chainId, (owners.get(chainId) ?? new Set<string>()).add(owner));
-    }
-    const [first, second] = [...owners].sort(([, a], [, b]) => b.size - a.size);
-    const isTie = first !== undefined && first[1].size === second?.[1].size;
+    const [first, second] = countChainVotes(views);
+    const isTie = first !== undefined && first.owners === second?.owners;
     // A chain ID that had a majority survives a tie.
-    if (!isTie) this.#majorityId = (first?.[1].size ?? 0) > 1 ? first![0] : undefined;
+    if (!isTie) this.#majorityId = first !== undefined && first.owners > 1 ? first.chainId : undefined;
     const expected = this.rules.chainId ?? this.#majorityId;
     this.isSplit = isTie && expected === undefined;
     let hasChanged = false;
     for (const view of views) {
       const isForeign = expected !== undefined && (view.chainId ?? expected) !== expected;
-      hasChanged ||= isForeign !== view.isForeign && view.height >= 0n;
+      hasChanged ||= isForeign !== view.isForeign && view.height !== undefined;
       view.isForeign = isForeign;
     }
     if (!hasChanged) return;
     for (const tag of ['latest', 'safe', 'finalized'] as const) {
-      this.#reset(tag, this.#rank(tag, nowMs)[0]?.height ?? -1n);
+      this.#reset(tag, this.#rank(tag, nowMs)[0]?.height);
       this.#update(tag, nowMs);
     }
   }
 
   /** The recent reports from the service's chain, highest first. */
-  #rank(tag: Tag, nowMs: number, maxAgeMs?: number): { view: BackendView; height: bigint }[] {
+  #rank(tag: Tag, nowMs: number, maxAgeMs?: number): Report[] {
     const all = Array.from(this.#backends.values(), (view) => ({ view, height: view.heightAt(tag, nowMs, maxAgeMs) }));
     return all
-      .filter(({ view, height }) => height >= 0n && !view.isForeign)
+      .filter((one): one is Report => one.height !== undefined && !one.view.isForeign)
       .sort((a, b) => Number(b.height - a.height));
   }
 
@@ -255,41 +303,53 @@ export class ChainTracker {
     const heights = this.tags[tag];
     const ranked = this.#rank(tag, nowMs);
     const voter = ranked.find(({ view }) => this.rules.hasOneOwner || view.owner !== ranked[0]!.view.owner);
-    if (voter !== undefined && voter.height >= heights.agreed) {
-      const { height, atMs } = heights.pace;
-      const blocksPerMs = height < 0n ? 0 : Math.min(Number(voter.height - height) / (nowMs - atMs), MAX_BLOCKS_PER_MS);
-      if (height < 0n || nowMs - atMs >= PACE_WINDOW_MS)
-        heights.pace = { height: voter.height, atMs: nowMs, blocksPerMs };
-      [heights.agreed, heights.agreedMs] = [voter.height, voter.view.reports[tag].atMs];
+    if (voter !== undefined && reaches(voter.height, heights.agreed)) {
+      heights.agree(voter.height, voter.view.reports[tag].atMs, nowMs);
       this.announce(tag, voter.height);
     }
     if (tag === 'latest') this.#assess(reporter, nowMs);
     const credible = ranked.filter(({ view }) => view.isCredible);
     const best = credible.find(({ view, height }) => this.isPlausible(view, tag, height, nowMs));
-    heights.newest =
-      credible.length > 0 && (best || heights.announced >= 0n)
-        ? max(best?.height ?? -1n, heights.announced)
-        : undefined;
+    heights.newest = credible.length > 0 ? higher(best?.height, heights.announced) : undefined;
+    invariant(reaches(heights.announced, heights.agreed), 'the agreed height is announced');
     heights.isDisputed = best !== credible[0];
   }
 
   /** Sets aside the backends whose heads two other owners contradict. */
   #assess(reporter: BackendView | undefined, nowMs: number): void {
-    const { agreed, announced } = this.tags.latest;
-    [this.highest, this.furthest] = [-1n, -1n];
+    const { announced } = this.tags.latest;
+    [this.highest, this.furthest] = [undefined, undefined];
     for (const view of this.#backends.values()) {
       if (view.isForeign) continue;
-      const other = reporter?.isCredible && reporter.owner !== view.owner ? reporter.owner : undefined;
-      const isPlausible = this.isPlausible(view, 'latest', view.height, nowMs);
-      view.leads = view.height > agreed && isPlausible ? view.leads + Number(other !== undefined) : 0;
-      if (isPlausible) view.doubters.clear();
-      else if (other !== undefined && !view.isAhead) view.doubters.add(other);
-      view.isAhead = !isPlausible && (view.doubters.size > 1 || nowMs < view.distrustedUntilMs);
-      this.furthest = max(this.furthest, view.height);
-      if (!view.isAhead) this.highest = max(this.highest, view.height);
+      const isOther = reporter?.isCredible && reporter.owner !== view.owner;
+      this.#assessHead(view, isOther ? reporter.owner : undefined, nowMs);
+      this.furthest = higher(this.furthest, view.height);
+      if (!view.isAhead) this.highest = higher(this.highest, view.height);
     }
     // Only a claim that was accepted for lack of a majority can be this far off.
-    if (this.furthest >= announced && announced > this.highest + this.rules.allowance + REORG_DEPTH)
-      this.#reset('latest', this.highest);
+    const isFarOff = exceeds(before(announced, this.rules.allowance + REORG_DEPTH), this.highest);
+    if (isFarOff && reaches(this.furthest, announced)) this.#reset('latest', this.highest);
   }
+
+  /** @param other the other owner that has just reported a head, if any */
+  #assessHead(view: BackendView, other: string | undefined, nowMs: number): void {
+    if (this.isPlausible(view, 'latest', view.height, nowMs)) {
+      view.leads = exceeds(view.height, this.tags.latest.agreed) ? view.leads + Number(other !== undefined) : 0;
+      view.doubters.clear();
+      view.isAhead = false;
+      return;
+    }
+    view.leads = 0;
+    if (other !== undefined && !view.isAhead) view.doubters.add(other);
+    view.isAhead = view.doubters.size > 1 || nowMs < view.distrustedUntilMs;
+  }
+}
+
+/** The reported chain IDs, with that of the most owners first. */
+function countChainVotes(views: readonly BackendView[]): { chainId: bigint; owners: number }[] {
+  const owners = new Map<bigint, Set<string>>();
+  for (const { chainId, owner } of views) {
+    if (chainId !== undefined) owners.set(chainId, (owners.get(chainId) ?? new Set<string>()).add(owner));
+  }
+  return Array.from(owners, ([chainId, { size }]) => ({ chainId, owners: size })).sort((a, b) => b.owners - a.owners);
 }

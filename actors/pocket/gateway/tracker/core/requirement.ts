@@ -1,4 +1,3 @@
-import { max, min } from '../../../chain/encoding/bigint.ts';
 import type { RpcCall } from '../../../relay/wire/json-rpc.ts';
 import { type JsonObject, splitJson } from '../../../relay/wire/json-text.ts';
 import { formatBlockNumber, type MinBlock } from '../../core/rpc/block-number.ts';
@@ -14,6 +13,7 @@ import {
 import { withMembers } from '../../core/rpc/rpc-exchange.ts';
 import type { ServiceConfig } from '../../service-config.ts';
 import type { ChainTracker } from './chain-tracker.ts';
+import { exceeds, type Height, higher, lower } from './height.ts';
 
 /** Clients write a range without an end as one that ends far in the future. */
 const OPEN_END_BLOCKS = 256n;
@@ -29,20 +29,20 @@ export interface Subject {
   readonly isFixed?: boolean;
 }
 
-/** What an answer must meet. It is fixed before the call is sent. Unknown heights are -1. */
+/** What an answer must meet. It is fixed before the call is sent. */
 export interface Requirement {
   readonly subject: Subject;
   /** The block that a backend must have. */
-  readonly height: bigint;
+  readonly height: Height;
   /** Its hash, if the call is part of a read from one branch. */
   readonly hash?: string | undefined;
   /** The tag that the call reads, and the numbers that replace its tags on the first try. */
   readonly tag: Tag | undefined;
-  readonly target: bigint | undefined;
-  readonly firstTarget: bigint | undefined;
+  readonly target: Height;
+  readonly firstTarget: Height;
   /** The announced and the agreed height of `latest`. */
-  readonly announced: bigint;
-  readonly agreed: bigint;
+  readonly announced: Height;
+  readonly agreed: Height;
   readonly finalityDepth: bigint;
 }
 
@@ -53,19 +53,28 @@ export function findSubject(call: RpcCall, path: string): Subject {
   const { kind, returns, position } = method;
   const block = findNamedBlock(call);
   if (position === undefined) return { kind, returns, block, isFixed: kind === 'constant' || kind === 'transaction' };
-  if (block === undefined || block === 'pending') return { kind: block === undefined ? 'opaque' : 'local' };
+  if (block === undefined) return { kind: 'opaque' };
+  if (block === 'pending') return { kind: 'local' };
   if (typeof block === 'object') return { kind, returns, block, isFixed: !/requireCanonical/i.test(call.text) };
   const parameter = (call.params as unknown[])[position];
   if (returns === 'header' && isTag(parameter)) return { kind: 'head', returns, block };
   if (kind !== 'range') return { kind, returns, block, isFixed: typeof block === 'bigint' };
+  return toRangeSubject(returns, block, parameter as JsonObject);
+}
+
+function toRangeSubject(returns: Method['returns'], block: NamedBlock, filter: JsonObject): Subject {
   // Nodes disagree about where a range of traces begins by default.
-  const first = parseNamedBlock((parameter as JsonObject).fromBlock ?? (returns === 'logs' ? 'latest' : 'earliest'));
-  return { kind, returns, block, first, isFixed: typeof block === 'bigint' && typeof first === 'bigint' };
+  const first = parseNamedBlock(filter.fromBlock ?? (returns === 'logs' ? 'latest' : 'earliest'));
+  return { kind: 'range', returns, block, first, isFixed: typeof block === 'bigint' && typeof first === 'bigint' };
 }
 
 /** True if the answer depends on how far a backend has followed the chain. */
 export function isOnChain({ kind, block }: Subject): boolean {
   return block !== undefined || kind === 'transaction';
+}
+
+export function isFinalityTag(tag: Tag | undefined): tag is 'safe' | 'finalized' {
+  return tag === 'safe' || tag === 'finalized';
 }
 
 /** @param minBlock see `CallContext` */
@@ -75,44 +84,50 @@ export function toRequirement(
   settings: Pick<ServiceConfig, 'finality_depth' | 'partial_ranges'>,
   minBlock?: MinBlock,
 ): Requirement {
-  const { kind, block, first } = subject;
-  const { announced, agreed, newest } = tracker.tags.latest;
-  const isPastHead = kind === 'range' && typeof block === 'bigint' && newest !== undefined && block > newest;
-  const isOpen =
-    isPastHead &&
-    minBlock === undefined &&
-    (settings.partial_ranges ||
-      block > max(tracker.furthest, typeof first === 'bigint' ? first : 0n) + OPEN_END_BLOCKS);
-  const tag = isOpen ? 'latest' : isTag(block) ? block : undefined;
-  let height = typeof block === 'bigint' ? block : isOnChain(subject) ? announced : -1n;
-  let target = tag === undefined || kind === 'head' ? undefined : tracker.tags[tag].newest;
+  const { first } = subject;
+  const { announced, agreed } = tracker.tags.latest;
+  const isOpen = minBlock === undefined && hasOpenEnd(subject, tracker, settings.partial_ranges);
+  const block = isOpen ? 'latest' : subject.block;
+  const tag = isTag(block) ? block : undefined;
   const firstTarget = isTag(first) && first !== tag ? tracker.tags[first].newest : undefined;
-  const start = typeof first === 'bigint' ? first : (firstTarget ?? -1n);
+  const { height, target } =
+    tag === undefined
+      ? { height: higher(findOwnHeight(subject, announced), minBlock?.number), target: undefined }
+      : resolveTag(subject, tag, tracker, typeof first === 'bigint' ? first : firstTarget);
+  const finalityDepth = BigInt(settings.finality_depth);
+  return { subject, height, hash: minBlock?.hash, tag, target, firstTarget, announced, agreed, finalityDepth };
+}
+
+/** True for a range whose last block, which does not exist yet, stands for `latest`. */
+function hasOpenEnd({ kind, block, first }: Subject, tracker: ChainTracker, allowsPartial: boolean): boolean {
+  const { newest } = tracker.tags.latest;
+  if (kind !== 'range' || typeof block !== 'bigint' || newest === undefined || block <= newest) return false;
+  return allowsPartial || block > higher(typeof first === 'bigint' ? first : 0n, tracker.furthest) + OPEN_END_BLOCKS;
+}
+
+/** A hash may belong to any block that a client has seen. */
+function findOwnHeight(subject: Subject, announced: Height): Height {
+  if (typeof subject.block === 'bigint') return subject.block;
+  return isOnChain(subject) ? announced : undefined;
+}
+
+/** @param start the first block of a range */
+function resolveTag(
+  { kind }: Subject,
+  tag: Tag,
+  tracker: ChainTracker,
+  start: Height,
+): Pick<Requirement, 'height' | 'target'> {
+  const { announced, newest } = tracker.tags[tag];
   // Nodes accept a range from a later block to `latest`, but not always to its number.
-  if (tag === 'latest' && target !== undefined && start > target) target = undefined;
-  if (tag !== undefined) height = max(tracker.tags[tag].announced, min(start, target ?? -1n));
-  else height = max(height, minBlock?.number ?? -1n);
+  const keepsTag = kind === 'head' || (tag === 'latest' && exceeds(start, newest));
+  if (keepsTag) return { height: announced, target: undefined };
   // The first report that is shown becomes the announced height.
-  if (height < 0n) height = target ?? height;
-  return {
-    subject,
-    height,
-    hash: minBlock?.hash,
-    tag,
-    target,
-    firstTarget,
-    announced,
-    agreed,
-    finalityDepth: BigInt(settings.finality_depth),
-  };
+  return { height: higher(announced, lower(start, newest)) ?? newest, target: newest };
 }
 
 /** The source text of a call's params, with numbers for its tags. @param number replaces the requirement's tag */
-export function pinParams(
-  call: RpcCall,
-  { subject, tag, firstTarget }: Requirement,
-  number: bigint | undefined,
-): string {
+export function pinParams(call: RpcCall, { subject, tag, firstTarget }: Requirement, number: Height): string {
   const quote = (block: bigint): string => `"${formatBlockNumber(block)}"`;
   const params = splitJson(call.paramsText!, Number.POSITIVE_INFINITY);
   if (subject.kind === 'range') {

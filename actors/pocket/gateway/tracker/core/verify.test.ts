@@ -4,7 +4,9 @@ import { parseRpcBody } from '../../../relay/wire/json-rpc.ts';
 import { word } from '../../testing/forking-chain.ts';
 import { ChainTracker } from './chain-tracker.ts';
 import { findSubject, pinParams, toRequirement } from './requirement.ts';
-import { type Evidence, readAnswer, type Verdict, verify } from './verify.ts';
+import { RULES, type Verdict } from './rules.ts';
+import { summarize } from './summary.ts';
+import { type Evidence, verify } from './verify.ts';
 
 /** The head is 0x100, and 0xc0 is finalized. @param params source text */
 function prepare(method: string, params: string) {
@@ -34,10 +36,10 @@ const CASES: readonly (readonly [Verdict, string, string, unknown, Partial<Evide
   ['confirm', 'eth_getTransactionReceipt', '["0x1"]', null, {}],
   ['reject', 'eth_getTransactionReceipt', '["0x1"]', null, { view: 0xffn }],
   ['reject', 'eth_getTransactionByHash', '["0x1"]', { blockNumber: null }, { view: 0xffn }],
-  ['deliver', 'eth_getBalance', '["0x1"]', '0x1', { view: -1n }],
+  ['deliver', 'eth_getBalance', '["0x1"]', '0x1', { view: undefined }],
   ['reject', 'eth_getBalance', '["0x1"]', '0x1', { view: 0xffn, pinned: undefined }],
   ['reject', 'eth_getBalance', '["0x1","finalized"]', '0x1', { tagged: 0xa0n }],
-  ['reject', 'eth_getBalance', '["0x1"]', '0x1', { standing: 'refuted' }],
+  ['reject', 'eth_getBalance', '["0x1"]', '0x1', { conflict: 'refuted' }],
 ];
 
 test('an answer is used only with evidence for its requirement', () => {
@@ -49,11 +51,12 @@ test('an answer is used only with evidence for its requirement', () => {
       head: 0x100n,
       tagged: 0x100n,
       located: undefined,
-      standing: 'sound',
+      acceptsNumber: true,
+      conflict: 'none',
       ...changes,
     };
     assert.equal(
-      verify(requirement, evidence, readAnswer(method, requirement.subject, { result })),
+      RULES[verify(requirement, evidence, summarize(method, requirement.subject, { result }))].verdict,
       verdict,
       `case ${i}`,
     );

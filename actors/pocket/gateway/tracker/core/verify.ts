@@ -1,95 +1,108 @@
-import { min } from '../../../chain/encoding/bigint.ts';
-import { isObject, type JsonObject } from '../../../relay/wire/json-text.ts';
-import { type BlockId, parseBlockId, parseBlockNumber, parseHash, parseQuantity } from '../../core/rpc/block-number.ts';
-import { classifyError, type ErrorKind } from '../../core/rpc/error-kind.ts';
-import { isOnChain, type Requirement, type Subject } from './requirement.ts';
+import { invariant } from '../../../../../runtime/errors.ts';
+import { exceeds, type Height, lower, reaches } from './height.ts';
+import { isFinalityTag, type Requirement } from './requirement.ts';
+import type { Rule } from './rules.ts';
+import { isExecuted, type Outcome, type Summary } from './summary.ts';
 
-/**
- * From best to worst:
- * - `store`: deliver it, and it cannot change;
- * - `confirm`: ask another owner. It stands once that one agrees, or if there is none;
- * - `retry`: ask other owners. It stands only if none does better;
- * - `reject`: no client gets it.
- */
-export const VERDICTS = ['store', 'deliver', 'confirm', 'retry', 'reject'] as const;
-export type Verdict = (typeof VERDICTS)[number];
-
-/** What is known about the backend that gave an answer. Unknown heights are -1. */
+/** What is known about the backend that gave an answer. */
 export interface Evidence {
   /** The number that was sent in place of the call's tag. */
-  readonly pinned: bigint | undefined;
+  readonly pinned: Height;
+  /** True if the backend has had a result for this method with such a number. */
+  readonly acceptsNumber: boolean;
   /** The highest block that the node is known to have had when it ran the call. */
-  readonly view: bigint;
+  readonly view: Height;
   /** The head, and the block at the call's tag, that the backend reported before the call was sent. */
-  readonly head: bigint;
-  readonly tagged: bigint;
+  readonly head: Height;
+  readonly tagged: Height;
   /** For a call by hash: the block's number, if the backend has just returned that block. */
-  readonly located: bigint | undefined;
+  readonly located: Height;
   /** How the answer fits the reports of others. `refuted` is another chain, a replaced branch or a false head. */
-  readonly standing: 'sound' | 'disputed' | 'refuted';
+  readonly conflict: 'none' | 'disputed' | 'refuted';
 }
 
-/** What a response says, as far as the rules need it. */
-export interface Reading {
-  /** `absent` is a null, or a transaction that is in no sealed block. `empty` is an empty list. */
-  readonly outcome: 'result' | 'absent' | 'empty' | ErrorKind;
-  /** The last block that the result names. */
-  readonly number?: bigint | undefined;
-  readonly hash?: string | undefined;
-  readonly header?: BlockId;
-}
-
-export function readAnswer(method: string | null, subject: Subject, { result, error }: JsonObject): Reading {
-  if (error !== undefined && error !== null) return { outcome: classifyError(method, error) };
-  if (!isOnChain(subject)) return { outcome: 'result' };
-  if (result === null || result === undefined) return { outcome: 'absent' };
-  if (subject.returns === 'height') return { outcome: 'result', number: parseQuantity(result) ?? undefined };
-  const header = subject.returns === 'header' ? parseBlockId(result) : null;
-  if (header !== null) return { outcome: 'result', number: header.number, hash: header.hash, header };
-  const last: unknown = Array.isArray(result) ? result.at(-1) : result;
-  // A caller can make a trace or a simulation name any block.
-  if (!isObject(last) || subject.kind === 'state') return { outcome: last === undefined ? 'empty' : 'result' };
-  const hash = parseHash(last.blockHash) ?? undefined;
-  if (subject.kind === 'transaction' && (last.blockHash === null || last.blockNumber === null || Number(hash) === 0))
-    return { outcome: 'absent' };
-  return { outcome: 'result', number: parseBlockNumber(last.blockNumber) ?? undefined, hash };
-}
-
-/** Decides what may be done with an answer from any backend. It reads no clock and no tracker. */
-export function verify(requirement: Requirement, evidence: Evidence, { outcome, number }: Reading): Verdict {
-  const { subject, tag, announced, agreed, finalityDepth } = requirement;
-  const { kind, block } = subject;
-  const { pinned, view, located, standing } = evidence;
-  const height = pinned ?? requirement.height;
-  const isByHash = typeof block === 'object';
-  if (kind === 'write') return 'deliver';
-  if (standing === 'refuted') return 'reject';
-  if (outcome === 'quota' || outcome === 'unsupported' || outcome === 'syncing') return 'retry';
-  if (outcome === 'invalid') return pinned === undefined || kind === 'range' ? 'deliver' : 'retry';
-  if (kind === 'head' && outcome === 'result') {
-    // A low height is raised to the requirement. A low block cannot be.
-    if ((number ?? -1n) < height && (number === undefined || subject.returns !== 'height')) return 'reject';
-    return standing === 'sound' ? 'deliver' : 'retry';
-  }
+/** Returns the rule that decides what may be done with an answer. It reads no clock and no tracker. */
+export function verify(requirement: Requirement, evidence: Evidence, summary: Summary): Rule {
+  const { outcome } = summary;
+  const { kind } = requirement.subject;
+  invariant(evidence.pinned === undefined || requirement.tag !== undefined, 'a number replaces only a tag');
+  if (kind === 'write') return 'R1'; // It is never sent again.
+  if (evidence.conflict === 'refuted') return 'B1';
+  // These errors do not depend on the blocks that a backend has.
+  if (outcome === 'quota' || outcome === 'unsupported' || outcome === 'syncing') return 'E1';
+  if (outcome === 'invalid') return mayBlameNumber(requirement, evidence, outcome) ? 'T1' : 'E2';
+  if (kind === 'head' && outcome === 'result') return verifyHead(requirement, evidence, summary);
   // A backend that has not finalized a block may have another one at its height.
-  if (tag !== undefined && tag !== 'latest' && evidence.tagged < height) return 'reject';
-  if (outcome !== 'result' && outcome !== 'empty' && outcome !== 'call') {
-    if (view >= height) return outcome === 'pruned' || outcome === 'no-block' ? 'retry' : 'confirm';
-    return kind !== 'range' && tag === undefined && height > announced ? 'retry' : 'reject';
-  }
-  if (outcome === 'empty' && isByHash) {
-    if (located === undefined || view < located) return 'reject';
-  } else if ((outcome === 'empty' || needsView(requirement, pinned)) && view < height) return 'reject';
-  if (standing === 'disputed') return 'retry';
-  if (outcome === 'call' || !subject.isFixed || tag !== undefined) return 'deliver';
-  if (kind === 'constant' || (isByHash && kind !== 'range' && outcome === 'result')) return 'store';
-  const last = typeof block === 'bigint' ? block : (number ?? located);
-  const head = kind === 'range' && view <= (last ?? view) ? view : evidence.head;
-  return last !== undefined && last + finalityDepth <= min(head, agreed) ? 'store' : 'deliver';
+  if (isFinalityTag(requirement.tag) && !reaches(evidence.tagged, evidence.pinned ?? requirement.height)) return 'B3';
+  if (isExecuted(outcome)) return verifyResult(requirement, evidence, summary);
+  return verifyNullOrError(requirement, evidence, outcome);
 }
 
 /** True if even a result does not show that the backend had the required block. */
-export function needsView({ subject: { kind, block }, tag, height }: Requirement, pinned: bigint | undefined): boolean {
-  if (typeof block === 'bigint' && block < height) return true;
-  return kind === 'range' ? typeof block !== 'object' : kind !== 'head' && tag !== undefined && pinned === undefined;
+export function needsView({ subject: { kind, block }, tag, height }: Requirement, pinned: Height): boolean {
+  // A part of a longer read requires a later block than the one that it names.
+  if (typeof block === 'bigint' && exceeds(height, block)) return true;
+  // Some nodes end a range at their own head.
+  if (kind === 'range') return typeof block !== 'object';
+  // Every node has some block for a tag.
+  return kind !== 'head' && tag !== undefined && pinned === undefined;
+}
+
+function verifyHead({ subject, height }: Requirement, { conflict }: Evidence, { number }: Summary): Rule {
+  // A low height is raised to the requirement. A low block cannot be.
+  const canRaise = subject.returns === 'height' && number !== undefined;
+  if (!reaches(number, height) && !canRaise) return 'B2';
+  return conflict === 'disputed' ? 'R6' : 'R2';
+}
+
+function verifyNullOrError(requirement: Requirement, evidence: Evidence, outcome: Outcome): Rule {
+  if (!hadBlock(requirement, evidence)) {
+    if (asksForFutureBlock(requirement)) return 'N3'; // "Not found" may be right.
+    return 'B5'; // This backend may only lag.
+  }
+  if (mayBlameNumber(requirement, evidence, outcome)) return 'T1';
+  if (outcome === 'pruned' || outcome === 'no-block') return 'N1'; // Another backend may still store it.
+  return 'N2';
+}
+
+function verifyResult(requirement: Requirement, evidence: Evidence, summary: Summary): Rule {
+  const { outcome } = summary;
+  if (outcome === 'empty' && typeof requirement.subject.block === 'object') {
+    if (evidence.located === undefined || !reaches(evidence.view, evidence.located)) return 'Z2';
+  } else if (!hadBlock(requirement, evidence)) {
+    if (outcome === 'empty') return 'Z1';
+    if (needsView(requirement, evidence.pinned)) return 'B4';
+  }
+  if (evidence.conflict === 'disputed') return 'R6';
+  if (outcome === 'call') return 'E2';
+  return verifyFinality(requirement, evidence, summary);
+}
+
+/** Decides whether an accepted result may be stored. */
+function verifyFinality(requirement: Requirement, evidence: Evidence, { outcome, number }: Summary): Rule {
+  const { subject, tag, agreed, finalityDepth } = requirement;
+  const { kind, block } = subject;
+  if (!subject.isFixed || tag !== undefined) return 'R3';
+  if (kind === 'constant') return 'R4';
+  // A hash fixes a block's content, but a node may index its logs late.
+  if (typeof block === 'object' && kind !== 'range' && outcome === 'result') return 'R4';
+  const last = typeof block === 'bigint' ? block : (number ?? evidence.located);
+  if (last === undefined) return 'R3';
+  const mayLackIndex = kind === 'range' && !exceeds(evidence.view, last);
+  const head = mayLackIndex ? evidence.view : evidence.head;
+  return reaches(lower(head, agreed), last + finalityDepth) ? 'R5' : 'R3';
+}
+
+function hadBlock({ height }: Requirement, { view, pinned }: Evidence): boolean {
+  return reaches(view, pinned ?? height);
+}
+
+function asksForFutureBlock({ subject, tag, height, announced }: Requirement): boolean {
+  return subject.kind !== 'range' && tag === undefined && exceeds(height, announced);
+}
+
+/** Even a null may mean that the chain has become shorter than the number, whereas a tag always names a block. */
+function mayBlameNumber({ subject }: Requirement, { pinned, acceptsNumber }: Evidence, outcome: Outcome): boolean {
+  if (pinned === undefined || subject.kind === 'range') return false;
+  return outcome !== 'unknown' || !acceptsNumber;
 }
