@@ -1,6 +1,8 @@
+import { RULES, type Rule } from '../../actors/pocket/gateway/tracker/core/rules.ts';
 import { BROKEN_RULES, type BrokenRuleName, withBrokenRule } from './broken-rules.ts';
 import { type Choices, scenarioOf } from './scenario.ts';
 import { simulate } from './simulate.ts';
+import type { Decisions } from './world/environment.ts';
 import type { Violation } from './world/world.ts';
 
 export interface RunOptions extends Choices {
@@ -11,19 +13,43 @@ export interface Failure extends Violation {
   readonly seed: number;
 }
 
+export const RULE_IDS = Object.keys(RULES) as Rule[];
+const COVERING_SEEDS = 1_000;
 const COUNTS = ['seeds', 'answers', 'errors', 'reused', 'results', 'paidCalls'] as const;
 
 /** The totals of many runs. `results`, `paidCalls` and `topShare` are those of the profile `steady`. */
-export type Tally = Record<(typeof COUNTS)[number] | 'topShare', number> & { readonly failures: Failure[] };
+export type Tally = Record<(typeof COUNTS)[number] | 'topShare', number> & {
+  readonly failures: Failure[];
+  readonly decisions: Decisions;
+};
 
 export function emptyTally(): Tally {
-  return { seeds: 0, answers: 0, errors: 0, reused: 0, results: 0, paidCalls: 0, topShare: 0, failures: [] };
+  return {
+    seeds: 0,
+    answers: 0,
+    errors: 0,
+    reused: 0,
+    results: 0,
+    paidCalls: 0,
+    topShare: 0,
+    failures: [],
+    decisions: {},
+  };
 }
 
 export function addTally(to: Tally, one: Tally): void {
   for (const count of COUNTS) to[count] += one[count];
+  for (const rule of RULE_IDS) to.decisions[rule] = (to.decisions[rule] ?? 0) + (one.decisions[rule] ?? 0);
   to.topShare = Math.max(to.topShare, one.topShare);
   to.failures.push(...one.failures);
+}
+
+/** The rules that should have decided in a run, but did not. A short or narrowed run need not reach any. */
+export function findIdleRules(options: RunOptions, { seeds, decisions }: Tally): Rule[] {
+  const { profile, chain, blockMs, backends, gateways, faults, clients, software } = options;
+  const isNarrowed =
+    (profile ?? chain ?? blockMs ?? backends ?? gateways ?? faults ?? clients ?? software) !== undefined;
+  return isNarrowed || seeds < COVERING_SEEDS ? [] : RULE_IDS.filter((rule) => !decisions[rule]);
 }
 
 /** True if a rule is broken on purpose, and this is the check that must notice. */
@@ -33,8 +59,10 @@ export function isCatch({ rules }: RunOptions, { check }: Violation): boolean {
 
 /** Also the task of the worker threads. */
 export async function runSeed({ args, seed }: { args: RunOptions; seed: number }): Promise<Tally> {
-  const { violations, counts, bill } = await withBrokenRule(args.rules, () => simulate(scenarioOf(seed, args)));
+  const { violations, counts, bill, decisions } = await withBrokenRule(args.rules, () =>
+    simulate(scenarioOf(seed, args)),
+  );
   const first = violations.find((violation) => isCatch(args, violation)) ?? violations[0];
   const failures = first === undefined ? [] : [{ seed, ...first }];
-  return { ...emptyTally(), seeds: 1, ...counts, ...bill, failures };
+  return { ...emptyTally(), seeds: 1, ...counts, ...bill, failures, decisions };
 }

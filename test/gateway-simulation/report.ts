@@ -1,11 +1,11 @@
 import { counted } from '../simulation/report.ts';
 import { commandOf } from './args.ts';
-import type { Tally } from './batch.ts';
+import { RULE_IDS, type Tally } from './batch.ts';
 import type { Scenario } from './scenario.ts';
 import { simulate } from './simulate.ts';
 
 /** The number of final events to print. */
-const EVENTS = 40;
+const EVENTS = 60;
 const MAX_LINE_LENGTH = 400;
 
 export function formatSummary(tally: Tally, seconds: number): string {
@@ -13,6 +13,7 @@ export function formatSummary(tally: Tally, seconds: number): string {
   const lines = [
     `${counted(seeds, 'seed')}, ${counted(failures.length, 'violation')} in ${seconds.toFixed(1)} s`,
     `${counted(answers, 'answer')} (${reused} cached or shared), ${counted(errors, 'error')}`,
+    `decisions by rule: ${RULE_IDS.map((rule) => `${rule} (${tally.decisions[rule] ?? 0})`).join(', ')}`,
   ];
   if (results > 0) {
     const [cost, share] = [(paidCalls / results).toFixed(2), Math.round(100 * topShare)];
@@ -47,6 +48,7 @@ export async function formatFailure(scenario: Scenario): Promise<string> {
   return [
     `seed ${scenario.seed} violates ${violation.check}; the last events, with their times in ms:`,
     ...last.map((event) => formatEvent(...event)),
+    abbreviate(violation.message),
     `again: ${commandOf(scenario)} --trace`,
   ].join('\n');
 }

@@ -4,7 +4,7 @@ import { UsageError } from '../simulation/args.ts';
 import { runSeeds } from '../simulation/jobs.ts';
 import { formatVerdict } from '../simulation/report.ts';
 import { type GatewayArgs, help, parseGatewayArgs } from './args.ts';
-import { addTally, emptyTally, isCatch, runSeed, type Tally } from './batch.ts';
+import { addTally, emptyTally, findIdleRules, isCatch, runSeed, type Tally } from './batch.ts';
 import { withBrokenRule } from './broken-rules.ts';
 import { abbreviate, formatEvent, formatFailure, formatSummary } from './report.ts';
 import { scenarioOf } from './scenario.ts';
@@ -32,7 +32,7 @@ async function trace(args: GatewayArgs): Promise<number> {
 
 /** @returns the exit code */
 async function run(args: GatewayArgs): Promise<number> {
-  const { seeds, failures } = await runSeeds<GatewayArgs, Tally>(args, {
+  const tally = await runSeeds<GatewayArgs, Tally>(args, {
     module: new URL(`./batch${EXTENSION}`, import.meta.url),
     runSeed,
     emptyTally,
@@ -40,13 +40,17 @@ async function run(args: GatewayArgs): Promise<number> {
     ends: (failure) => isCatch(args, failure),
     format: formatSummary,
   });
+  const { seeds, failures } = tally;
   if (args.rules !== undefined) {
     const caught = failures.find((failure) => isCatch(args, failure));
     console.error(abbreviate(formatVerdict(args.rules, caught, seeds)));
     return caught ? 0 : 1;
   }
+  const idle = findIdleRules(args, tally);
+  if (idle.length > 0)
+    console.error(`These rules never decided: ${idle.join(', ')}. Remove them, or extend the model.`);
   const [first] = failures;
-  if (!first) return 0;
+  if (!first) return idle.length > 0 ? 1 : 0;
   for (const { seed, check, message } of failures.slice(0, LISTED_FAILURES))
     console.error(`seed ${seed} (${check}): ${abbreviate(message)}`);
   console.error(`\n${await formatFailure(await shrink(scenarioOf(first.seed, args), first.check))}`);

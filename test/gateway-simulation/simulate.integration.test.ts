@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { UsageError } from '../simulation/args.ts';
 import { commandOf, parseGatewayArgs } from './args.ts';
+import { emptyTally, findIdleRules, RULE_IDS } from './batch.ts';
 import { CLIENT_NAMES } from './clients/clients.ts';
 import { DIRECT_CLIENT_NAMES } from './direct/clients.ts';
 import { SOFTWARE_NAMES } from './nodes/software.ts';
@@ -38,6 +39,13 @@ test('the printed command selects the same scenario', () => {
     const args = parseGatewayArgs(commandOf(scenario).split(' -- ')[1]!.split(' '))!;
     assert.deepEqual(scenarioOf(args.seeds[0], args), scenario);
   }
+});
+
+test('a long run names the rules that never decided, unless it is narrowed', () => {
+  const tally = { ...emptyTally(), seeds: 1_000, decisions: { [RULE_IDS[0]!]: 1 } };
+  assert.deepEqual(findIdleRules({}, tally), RULE_IDS.slice(1));
+  assert.deepEqual(findIdleRules({ chain: 'solana' }, tally), []);
+  assert.deepEqual(findIdleRules({}, { ...tally, seeds: 200 }), []);
 });
 
 test('invalid arguments are refused', () => {

@@ -5,7 +5,7 @@ import { DIRECT_CLIENT_NAMES, runEverywhere } from './direct/clients.ts';
 import { checkPolling } from './direct/polling.ts';
 import type { Bill, Oracle } from './oracle/oracle.ts';
 import type { Scenario } from './scenario.ts';
-import type { Tracer } from './world/environment.ts';
+import type { Decisions, Tracer } from './world/environment.ts';
 import { inject } from './world/injector.ts';
 import { type Violation, World } from './world/world.ts';
 
@@ -16,6 +16,7 @@ export interface Run {
   /** In the order in which they were found. */
   readonly violations: readonly Violation[];
   readonly counts: Oracle['counts'];
+  readonly decisions: Decisions;
   /** Only the profile `steady` has one. */
   readonly bill: Bill | undefined;
 }
@@ -23,7 +24,7 @@ export interface Run {
 /** Runs the clients through the faults, a minute of recovery, and a few more turns. */
 export async function simulate(scenario: Scenario, tracer?: Tracer): Promise<Run> {
   const world = new World(scenario, tracer);
-  const { clock, facts, oracle, violations } = world;
+  const { clock, facts, oracle, violations, decisions } = world;
   for (const fault of scenario.faults) inject(world, fault);
   let isDone = false;
   const clients = runClients(world, scenario).finally(() => {
@@ -32,7 +33,7 @@ export async function simulate(scenario: Scenario, tracer?: Tracer): Promise<Run
   await world.runUntil(() => isDone || clock.monotonicMs() > facts.recoveredMs + MAX_OVERTIME_MS);
   if (!isDone) facts.report('progress', 'a request was never answered');
   oracle.finish(world.faultsMs);
-  return { violations, counts: oracle.counts, bill: isDone ? await clients : undefined };
+  return { violations, decisions, counts: oracle.counts, bill: isDone ? await clients : undefined };
 }
 
 async function runClients(world: World, { profile, chain, clients }: Scenario): Promise<Bill | undefined> {

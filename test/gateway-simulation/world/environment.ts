@@ -1,3 +1,4 @@
+import type { Rule } from '../../../actors/pocket/gateway/tracker/core/rules.ts';
 import { VirtualClock } from '../../../runtime/testing/virtual-clock.ts';
 import { RandomSource } from '../../simulation/world/random-source.ts';
 import { BackendRecords, type Call } from '../oracle/history.ts';
@@ -9,10 +10,14 @@ import { modelValkey } from './valkey.ts';
 
 export type Tracer = (atMs: number, event: string) => void;
 
+/** How often each rule of the tracker has decided. */
+export type Decisions = Partial<Record<Rule, number>>;
+
 /** What all backends and gateways of a run share. Its virtual clock starts at 0. */
 export class Environment {
   readonly clock = new VirtualClock();
   readonly records = new BackendRecords();
+  readonly decisions: Decisions = {};
   readonly valkey = modelValkey(this.clock);
   readonly scenario: WorldSettings;
   readonly trace: ((event: string) => void) | undefined;

@@ -79,6 +79,10 @@ export class Gateway {
     };
     const layers = createLayers({
       ...common,
+      onDecision: ({ rule, verdict, method }) => {
+        world.decisions[rule] = (world.decisions[rule] ?? 0) + 1;
+        world.trace?.(`    ${this.name} rule ${rule}: ${verdict} ${method}`);
+      },
       keys: [KEY],
       sessions: world.sessions,
       fallbacks: { send: (_url, request, options) => transport.call(world.fallback, request, options) },
