@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { classifyError, type ErrorKind } from './error-kind.ts';
+import { classifyError, type ErrorKind, findError } from './error-kind.ts';
+import { NODE_ERRORS } from './testing/node-errors.ts';
 
 const CASES: readonly (readonly [ErrorKind, string, number, string])[] = [
   ['unknown', 'eth_call', 3, 'anything'],
@@ -37,4 +38,24 @@ test('errors are told apart by their code and wording', () => {
     [null, 5, [], { message: {} }].map((error) => classifyError(null, error)),
     Array(4).fill('unknown'),
   );
+});
+
+for (const [software, samples] of Object.entries(NODE_ERRORS)) {
+  test(`the errors of ${software} have their kinds`, () => {
+    const wrap = (text: string) =>
+      software === 'cometbft' ? { message: 'Internal error', data: text } : { message: text };
+    for (const [kind, method, code, ...texts] of samples) {
+      for (const text of texts) {
+        assert.equal(classifyError(method, { code, ...wrap(text) }), kind, text);
+        assert.equal(classifyError('eth_call', `execution reverted: ${text}`), 'call', 'a contract can quote it');
+      }
+    }
+  });
+}
+
+test('a failed Cosmos query is an error only if the node lacks its height', () => {
+  const find = (code: number, log: string) => findError('abci_query', { result: { response: { code, log } } });
+  for (const log of ['failed to load state at height 5', 'cannot query with height in the future'])
+    assert.deepEqual([find(18, log), find(0, log)], [log, undefined]);
+  assert.deepEqual([find(22, 'account cosmos1a not found'), find(4, 'unauthorized')], [undefined, undefined]);
 });

@@ -1,4 +1,5 @@
-import { isObject } from '../../../relay/wire/json-text.ts';
+import { isObject, type JsonObject } from '../../../relay/wire/json-text.ts';
+import * as wordings from './error-wordings.ts';
 import { findMethod } from './methods.ts';
 
 /** Errors that describe the backend, by the reason that the gateway reports. Another backend may have a result. */
@@ -14,9 +15,10 @@ export const BACKEND_ERRORS = {
  * - `invalid`: the params are malformed;
  * - `range`: a range asks for too much;
  * - `no-block`: the backend does not know the block;
+ * - `skipped`: the chain has no block at that height;
  * - `unknown`: only a second opinion tells whether the call or the backend caused it.
  */
-export type ErrorKind = keyof typeof BACKEND_ERRORS | 'call' | 'invalid' | 'range' | 'no-block' | 'unknown';
+export type ErrorKind = keyof typeof BACKEND_ERRORS | 'call' | 'invalid' | 'range' | 'no-block' | 'skipped' | 'unknown';
 
 const MAX_MESSAGE_LENGTH = 300;
 const EXECUTION_FAILED = 3;
@@ -25,48 +27,51 @@ const INVALID_CALL: ReadonlySet<unknown> = new Set([-32_700, -32_600, -32_602]);
 /** EIP-1474's "limit exceeded", and the HTTP statuses that providers use as codes. */
 const LIMIT_EXCEEDED: ReadonlySet<unknown> = new Set([-32_005, 402, 429]);
 
-/** These may quote the caller or a contract, so they are recognized first. */
-const ABOUT_CALL =
-  /revert|vm exception|vm execution|out of gas|invalid opcode|insufficient (?:funds|balance)|nonce too|underpriced|already known|intrinsic gas|gas required|gas limit/;
-const ABOUT_PARAMS = /invalid (?:argument|address|topic)|unmarshal|missing value|too many arguments/;
-const NO_BLOCK =
-  /(?:header|block)(?: \S+)? not found|header for hash not found|unknown block|(?:could not|cannot|can't) find block|blockoutofrange|(?:beyond|after|greater than|exceeds) (?:the )?(?:current |last |latest )?(?:head|accepted|block height|latest)|unfinalized data|current blockchain height|context slot|not available for slot/;
-const RANGE =
-  /range|too many (?:logs|blocks|results)|more than \S+ (?:results|logs|blocks)|max(?:imum)? (?:results|logs)|(?:response|result) (?:size|is too|too)|too (?:large|big|wide)|limited to \S+ blocks/;
-/** Providers agree on no codes, so their wording decides. The first match counts. */
+/** The first match counts. */
 const WORDINGS: readonly (readonly [ErrorKind, RegExp])[] = [
-  [
-    'unsupported',
-    /method\b.{0,80}(?:not (?:found|supported|available|allowed|enabled|implemented|whitelisted)|does not exist|disabled)|(?:unsupported|unknown) method/,
-  ],
-  [
-    'quota',
-    /quota|rate.?limit|too many requests|(?:request|daily|monthly|usage|capacity|plan) (?:limit|count|rate)|credits|compute units|throughput|throttl|payment required|unauthorized|api.?key/,
-  ],
-  [
-    'pruned',
-    /missing trie node|pruned|archive|historical state|state\b.{0,80}(?:not available|unavailable)|no state available|lowest height|cleaned up|history is not available|long-term storage/,
-  ],
-  ['syncing', /not (?:yet |fully )?synced|syncing|out of sync|catching up|node is (?:behind|unhealthy)|indexing is in/],
+  ['skipped', wordings.SKIPPED],
+  ['no-block', wordings.NO_BLOCK],
+  ['pruned', wordings.PRUNED],
+  ['range', wordings.RANGE],
+  ['unsupported', wordings.UNSUPPORTED],
+  ['quota', wordings.QUOTA],
+  ['pruned', wordings.NEEDS_ARCHIVE],
+  ['syncing', wordings.SYNCING],
 ];
 
 /** @param error the `error` member of a JSON-RPC response */
 export function classifyError(method: string | null, error: unknown): ErrorKind {
   const { code, message, data } = isObject(error) ? error : { code: undefined, message: error, data: undefined };
-  const text = `${describeError(message)} ${describeError(data)}`.toLowerCase();
   if (code === METHOD_NOT_FOUND) return 'unsupported';
-  const hasRevertData = code === EXECUTION_FAILED && describeError(data).startsWith('0x');
-  if (hasRevertData || (ABOUT_CALL.test(text) && !LIMIT_EXCEEDED.has(code))) return 'call';
-  if (ABOUT_PARAMS.test(text)) return INVALID_CALL.has(code) ? 'invalid' : 'unknown';
-  if (NO_BLOCK.test(text)) return 'no-block';
+  if (code === EXECUTION_FAILED && describeError(data).startsWith('0x')) return 'call';
+  const text = `${describeError(message)} ${describeError(data)}`.trim().toLowerCase();
   const isRange = findMethod(method)?.kind === 'range';
-  if (isRange && RANGE.test(text)) return 'range';
-  const kind = WORDINGS.find(([, wording]) => wording.test(text))?.[0];
-  if (kind !== undefined) return kind;
+  const kind =
+    classifyCallError(code, text) ??
+    WORDINGS.find(([one, wording]) => (isRange || one !== 'range') && wording.test(text))?.[0];
   // Backends refuse a range with any code.
-  if (isRange) return 'unknown';
-  if (INVALID_CALL.has(code) && /^invalid (?:param|request)/.test(text)) return 'invalid';
+  if (kind !== undefined || isRange) return kind ?? 'unknown';
+  if (INVALID_CALL.has(code) && /^(?:invalid (?:param|request)|parse error)/.test(text)) return 'invalid';
   return LIMIT_EXCEEDED.has(code) ? 'quota' : 'unknown';
+}
+
+/** These may quote the caller or a contract, so they are recognized first. */
+function classifyCallError(code: unknown, text: string): ErrorKind | undefined {
+  if (wordings.EXECUTION.test(text) && !LIMIT_EXCEEDED.has(code)) return 'call';
+  if (wordings.MISTAKE.test(text)) return 'invalid';
+  if (wordings.MALFORMED.test(text)) return INVALID_CALL.has(code) ? 'invalid' : 'unknown';
+  return undefined;
+}
+
+/**
+ * The error of a JSON-RPC response, or undefined. A Cosmos query fails inside its result. That counts only if the node
+ * lacks the height: any other failure, such as an unknown account, is the query's answer.
+ */
+export function findError(method: string | null, { result, error }: JsonObject): unknown {
+  const response = method === 'abci_query' && isObject(result) ? result.response : undefined;
+  if (!isObject(response) || !response.code) return error ?? undefined;
+  const kind = classifyError(method, response.log);
+  return kind === 'pruned' || kind === 'no-block' || kind === 'syncing' ? response.log : undefined;
 }
 
 /** The beginning of an error's message. */

@@ -10,6 +10,10 @@ export interface Method {
   readonly position?: number;
   /** Set if the gateway reads the result. */
   readonly returns?: 'chain-id' | 'height' | 'header' | 'logs';
+  /** True if the call reads the `pending` state without naming it. */
+  readonly readsPending?: boolean;
+  /** True if some nodes read the `pending` state when the call names no block. */
+  readonly defaultsToPending?: boolean;
 }
 
 export type Tag = 'latest' | 'safe' | 'finalized';
@@ -30,37 +34,61 @@ const ETHEREUM: ReadonlyMap<string | null, Method> = new Map([
     eth_getRawTransactionByBlockNumberAndIndex eth_getRawTransactionByBlockHashAndIndex eth_getUncleCountByBlockHash
     eth_getUncleByBlockNumberAndIndex eth_getUncleByBlockHashAndIndex debug_getRawHeader debug_getRawReceipts`,
   ),
+  ...rows({ kind: 'block', position: 0 }, 'erigon_getHeaderByNumber erigon_getHeaderByHash parity_getBlockReceipts'),
+  ...rows({ kind: 'block', position: 0 }, 'erigon_getBlockReceiptsByBlockHash erigon_getLogsByHash'),
+  ...rows({ kind: 'block', position: 0 }, 'ots_getBlockDetails ots_getBlockDetailsByHash ots_getBlockTransactions'),
   ...rows({ kind: 'block', position: 1 }, 'eth_feeHistory'),
   ...rows(
     { kind: 'transaction' },
     `eth_getTransactionReceipt eth_getTransactionByHash eth_getRawTransactionByHash debug_getRawTransaction
-    debug_traceTransaction trace_get trace_replayTransaction trace_transaction`,
+    debug_traceTransaction trace_get trace_replayTransaction trace_transaction eth_getTransactionLogs
+    ots_getInternalOperations ots_getTransactionError ots_traceTransaction proof_getTransactionByHash
+    proof_getTransactionReceipt`,
   ),
   ...rows({ kind: 'state', position: 0 }, 'debug_traceBlockByNumber debug_traceBlockByHash'),
   ...rows({ kind: 'state', position: 0 }, 'trace_block trace_replayBlockTransactions'),
-  ...rows({ kind: 'state', position: 1 }, 'eth_call eth_createAccessList eth_estimateGas eth_simulateV1'),
+  ...rows({ kind: 'state', position: 0 }, 'debug_accountRange debug_dumpBlock debug_executionWitness'),
+  ...rows({ kind: 'state', position: 0 }, 'erigon_getBalanceChangesInBlock reth_getBalanceChangesInBlock'),
+  ...rows({ kind: 'state', position: 1 }, 'eth_call eth_simulateV1 eth_getAccountInfo eth_getStorageValues'),
+  ...rows({ kind: 'state', position: 1, defaultsToPending: true }, 'eth_createAccessList eth_estimateGas'),
   ...rows({ kind: 'state', position: 1 }, 'eth_getAccount eth_getBalance eth_getCode eth_getTransactionCount'),
-  ...rows({ kind: 'state', position: 1 }, 'debug_traceCall trace_callMany'),
+  ...rows({ kind: 'state', position: 1 }, 'debug_traceCall trace_callMany ots_hasCode proof_call'),
   ...rows({ kind: 'state', position: 2 }, 'eth_getProof eth_getStorageAt trace_call'),
   ...rows({ kind: 'range', position: 0, returns: 'logs' }, 'eth_getLogs'),
-  ...rows({ kind: 'range', position: 0 }, 'trace_filter'),
+  ...rows({ kind: 'range', position: 0 }, 'trace_filter erigon_getLogs'),
+  ...rows({ kind: 'local', readsPending: true }, 'eth_fillTransaction'),
   ...rows(
     { kind: 'local' },
     `eth_accounts eth_blobBaseFee eth_config eth_gasPrice eth_maxPriorityFeePerGas eth_protocolVersion eth_syncing
-    net_listening net_peerCount web3_clientVersion web3_sha3 txpool_inspect txpool_status`,
+    net_listening net_peerCount web3_clientVersion web3_sha3 eth_baseFee eth_capabilities eth_coinbase eth_hashrate
+    eth_mining rpc_modules erigon_forks ots_getApiLevel`,
   ),
 ]);
-/** There is no `eth_get*` or `get*`: eth_getFilterChanges consumes events, and Bitcoin's getnewaddress creates a key. */
+/**
+ * There is no `eth_get*` or `get*`: eth_getFilterChanges consumes events, and Bitcoin's getnewaddress creates a key.
+ * An Ethereum method is here if it reads the pool, or if a number cannot replace its tag.
+ */
 const OPAQUE_READS = {
   ethereum: words(`
     eth_callMany eth_getBlock* eth_getHeader* eth_getRawTransaction* eth_getTransaction* eth_getUncle* txpool_content*
-    debug_getRaw* debug_storageRangeAt debug_traceBlock trace_replay*`),
+    debug_getRaw* debug_storageRangeAt debug_traceBlock trace_replay* txpool_inspect txpool_status eth_callBundle
+    eth_pendingTransactions eth_getPendingTransactions eth_getMessageCidByTransactionHash debug_accountAt
+    debug_getAccessibleState debug_getBadBlocks debug_getModifiedAccounts* debug_intermediateRoots debug_preimage
+    debug_printBlock debug_traceBadBlock debug_traceCallMany trace_rawTransaction erigon_blockNumber erigon_get*
+    ots_get* ots_search* proof_get* bor_get* parity_pendingTransactions consensus_getReceipts proxyd_healthz`),
+  filecoin: words(`
+    ChainGet* ChainHasObj ChainHead ChainReadObj GasEstimate* MpoolGetNonce MpoolPending MsigGet* State* Version
+    WalletBalance EthBlockNumber EthCall EthChainId EthEstimateGas EthFeeHistory EthGasPrice EthGetBalance EthGetBlock*
+    EthGetCode EthGetLogs EthGetStorageAt EthGetTransaction* EthMaxPriorityFeePerGas`).map(
+    (name) => `Filecoin.${name}`,
+  ),
   solana: words(`
     getAccountInfo getBalance getBlockCommitment getBlockHeight getBlockProduction getBlocks getBlocksWithLimit
     getBlockTime getClusterNodes getEpoch* getFeeForMessage getFirstAvailableBlock getGenesisHash getHealth getIdentity
     getInflation* getLargestAccounts getLatestBlockhash getLeaderSchedule getMinimumBalanceForRentExemption
     getMultipleAccounts getProgramAccounts getRecent* getSignature* getSlot* getSupply getToken* getTransaction
-    getTransactionCount getVersion getVoteAccounts isBlockhashValid minimumLedgerSlot simulateTransaction`),
+    getTransactionCount getVersion getVoteAccounts isBlockhashValid minimumLedgerSlot simulateTransaction getBlock
+    getHighestSnapshotSlot getMaxRetransmitSlot getMaxShredInsertSlot getStakeMinimumDelegation`),
   bitcoin: words(`
     decoderawtransaction decodescript estimatesmartfee getbestblockhash getblock getblockchaininfo getblockcount
     getblockfilter getblockhash getblockheader getblockstats getchaintips getdifficulty getmempool* getnetworkinfo
@@ -68,7 +96,7 @@ const OPAQUE_READS = {
   cometbft: words(`
     abci_info abci_query block block_by_hash block_results block_search blockchain commit consensus_params
     consensus_state genesis genesis_chunked header header_by_hash health net_info num_unconfirmed_txs status tx tx_search
-    unconfirmed_txs validators`),
+    unconfirmed_tx unconfirmed_txs validators check_tx dump_consensus_state /cosmos/tx/v1beta1/simulate`),
   near: words('chunk gas_price network_info query'),
   starknet: words('starknet_block* starknet_call starknet_chainId starknet_estimate* starknet_get* starknet_syncing'),
   substrate: words('chain_get* state_call state_get* state_queryStorage* system_chain system_health system_properties'),
