@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
+import { on, once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import pino from 'pino';
@@ -77,4 +77,17 @@ test('one connection cannot start an unlimited number of pipelined requests', as
   const { seen, open } = await startServer(t, {});
   await (await open(get('/hang').repeat(1_000))).released;
   assert.ok(seen.started <= 64, `${seen.started} requests started`);
+});
+
+test('a pipelined response that never had its turn is released with its connection', async (t) => {
+  const { server, open } = await startServer(t, {});
+  const requests = on(server, 'request');
+  const { client, released } = await open(get('/hang') + get('/large'));
+  await requests.next();
+  const [, waiting] = (await requests.next()).value;
+  const onClose = t.mock.fn();
+  waiting.once('close', onClose);
+  client.destroy();
+  await released;
+  assert.equal(onClose.mock.callCount(), 1);
 });

@@ -1,5 +1,6 @@
 import type { ServerResponse } from 'node:http';
-import { pipeline, type Readable } from 'node:stream';
+import { finished, type Readable } from 'node:stream';
+import { closeWithConnection } from './pipelining.ts';
 
 /** Tells nginx, if it is in front of this server, to forward each chunk at once. */
 const NO_BUFFERING = ['x-accel-buffering', 'no'];
@@ -16,7 +17,6 @@ export function sendStream(
   stallMs: number,
 ): void {
   const { socket } = response.req;
-  // A pipelined response that still waits for its turn does not hear that the connection has closed.
   const abandon = (): void => {
     clearInterval(timer);
     stream.destroy();
@@ -24,16 +24,18 @@ export function sendStream(
   let wasBehind = false;
   const timer = setInterval(() => {
     if (wasBehind) socket.destroy();
-    wasBehind = response.writableNeedDrain || response.writableEnded;
+    wasBehind = response.writableNeedDrain || response.writableEnded || stream.destroyed;
   }, stallMs).unref();
   response.on('drain', () => {
     wasBehind = false;
   });
   if (socket.destroyed) abandon();
-  socket.once('close', abandon);
-  pipeline(stream, response.writeHead(status, [...headers, ...NO_BUFFERING]), () => {
-    socket.off('close', abandon);
-    abandon();
+  closeWithConnection(response);
+  response.once('close', abandon).on('error', () => response.destroy());
+  stream.pipe(response.writeHead(status, [...headers, ...NO_BUFFERING]));
+  finished(stream, (error) => {
+    // The empty write completes after the data before it, which the client is still owed.
+    if (error) response.write('', () => response.destroy());
   });
   response.flushHeaders();
 }

@@ -1,13 +1,13 @@
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { closeWithConnection } from '../../../../runtime/io/http/pipelining.ts';
 import { openFileLimit } from '../../../../runtime/io/process/machine.ts';
 import { broadcastTxCommit } from '../../api/routes/broadcast.ts';
 import type { RpcConfig } from '../config.ts';
 import { Limiter } from '../core/limiter.ts';
 import { RPC_ERRORS } from '../errors.ts';
 import type { RpcMetrics } from '../metrics.ts';
-import { closeWithConnection } from './pipelining.ts';
 
 /** Connections beyond rpc.max_connections. Each gets one response: that of a health check, or RPC_BUSY. */
 const SPARE_CONNECTIONS = 64;
