@@ -42,7 +42,8 @@ export function readClientHead(incoming: IncomingHead, settings: Settings): Clie
   const urlKey = parameters.find((pair) => pair.startsWith(KEY_PARAMETER))?.slice(KEY_PARAMETER.length);
   const kept = parameters.filter((pair) => !pair.startsWith(KEY_PARAMETER));
   const path = (rest || '/') + (kept.length > 0 ? `?${kept.join('&')}` : '');
-  const key = headerKey(incoming) ?? urlKey ?? loginKey(incoming, settings);
+  // The client libraries of language models always send a key, also where none is needed.
+  const key = (settings.hasKeys ? headerKey(incoming) : undefined) ?? urlKey ?? loginKey(incoming, settings);
   const headers = [...forwardedHeaders(incoming.rawHeaders, key, settings.service(service).allowed_headers), VIA];
   const head = {
     method: incoming.method ?? 'GET',

@@ -44,6 +44,10 @@ export class Settings {
     return this.#index.config;
   }
 
+  get hasKeys(): boolean {
+    return this.#index.hasKeys;
+  }
+
   replace(config: GatewayConfig): void {
     this.#index = indexConfig(config);
   }
@@ -86,5 +90,6 @@ function indexConfig(config: GatewayConfig) {
     reads: new NamePatterns(service.read_methods),
   });
   const services = new Map(Object.entries(config.services).map(([id, service]) => [id, toSettings(service)]));
-  return { config, clients, services, defaultService: toSettings(serviceConfigSchema.parse({})) };
+  const hasKeys = config.applications.some(({ api_keys }) => api_keys.length > 0);
+  return { config, clients, hasKeys, services, defaultService: toSettings(serviceConfigSchema.parse({})) };
 }
