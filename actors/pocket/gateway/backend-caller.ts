@@ -69,7 +69,7 @@ export class BackendCaller {
     const timeoutMs = Math.floor((isSeat(backend) ? delivery.servicersUntilMs : delivery.untilMs) - begunMs);
     if (timeoutMs <= 0) return undefined;
     const outcome = await (isSeat(backend)
-      ? this.#relay(delivery, backend, exchange, Math.min(timeoutMs, delivery.settings.try_timeout_ms), signal)
+      ? this.#relay(delivery, backend, exchange, Math.min(timeoutMs, tryTimeoutMs(delivery)), signal)
       : fallbacks.send(delivery.settings.fallback_url, request, { timeoutMs, signal }));
     const latencyMs = clock.monotonicMs() - begunMs;
     const isSlow = latencyMs > this.latencies.slowAboveMs(delivery.kind);
@@ -187,6 +187,11 @@ export class BackendCaller {
     if (reason === 'RELAY_ANSWER_TOO_LARGE') throw gatewayError('GATEWAY_ANSWER_TOO_LARGE');
     return undefined;
   }
+}
+
+/** A prompt or a long poll is slow and is never sent twice, so no time is kept for another try. */
+function tryTimeoutMs({ isRead, call, settings }: Delivery): number {
+  return isRead || call.request.rpc.form === 'json-rpc' ? settings.try_timeout_ms : settings.timeout_ms;
 }
 
 /** The key of a method's score. A backend without old state still serves the same method for recent blocks. */

@@ -124,7 +124,7 @@ export class RequestHandler implements Handler {
 
   async #relay(incoming: IncomingMessage, head: ClientHead, call: ClientCall, begunMs: number): Promise<ServerReply> {
     const { handler, metrics, clock } = this.#options;
-    const { response, servicer, record, stream, cacheStatus } = await handler.relay(call);
+    const { response, servicer, record, stream, resourceLength, cacheStatus } = await handler.relay(call);
     if (stream !== undefined) holdStream(call, stream);
     const { status, headers, body } = await compressResponse(response, incoming.headers['accept-encoding']?.toString());
     // Clients can name any service, so it becomes a label only if somebody has served it.
@@ -134,6 +134,7 @@ export class RequestHandler implements Handler {
     const list: string[] = [];
     for (const { name, value } of rebaseLinks(headers, head)) list.push(name, value);
     if (cacheStatus !== undefined) list.push('relay-cache', cacheStatus);
+    if (head.method === 'HEAD' && resourceLength !== undefined) list.push('content-length', resourceLength);
     if (record !== undefined) list.push('relay-record', Buffer.from(record).toString('base64'));
     const reply = this.#reply(incoming, status, list, body);
     return stream === undefined ? reply : { ...reply, stream };

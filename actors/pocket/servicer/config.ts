@@ -5,6 +5,10 @@ import { nodeUrlSchema } from '../relay/chain/config.ts';
 import { hasHttpScheme, metricsPortSchema, passwordFileSchema, type RoleStart } from '../relay/chain/role-config.ts';
 import { namePatternsSchema } from '../relay/wire/name-patterns.ts';
 
+/** Applies if a backend has no `timeout_ms`. */
+export const DEFAULT_TIMEOUT_MS = 10_000;
+export const MAX_TIMEOUT_MS = 600_000;
+
 const httpUrl = z.string().refine(hasHttpScheme, 'must be a URL such as http://127.0.0.1:8545');
 const socketUrl = z
   .string()
@@ -24,13 +28,22 @@ const backendSchema = z.strictObject({
     .describe(
       "PEM file with the certificate authorities to trust for this backend, relative to the home. If empty, Node.js's own and NODE_EXTRA_CA_CERTS are trusted.",
     ),
-  timeout_ms: z.int().min(10).max(600_000).default(10_000).describe('Timeout for one backend request.'),
+  timeout_ms: z
+    .int()
+    .min(10)
+    .max(MAX_TIMEOUT_MS)
+    .optional()
+    .describe(
+      'Timeout for one backend request, or for the head of a stream. By default a JSON-RPC call has 10 s, and another request as long as the gateway waits.',
+    ),
   max_answer_bytes: z
     .int()
     .min(1_024)
     .max(64 * 2 ** 20)
     .default(10 * 2 ** 20)
-    .describe('Maximum size of a backend response after decompression, and of a WebSocket message.'),
+    .describe(
+      'Maximum size of a backend response after decompression, and of a WebSocket message. A stream has no limit.',
+    ),
   connections: z.int().min(1).max(10_000).default(64).describe('Maximum number of concurrent backend requests.'),
   max_queue: z
     .int()
@@ -64,7 +77,7 @@ const backendSchema = z.strictObject({
     .boolean()
     .default(true)
     .describe(
-      "If true, the backend's address and credentials are also masked in successful responses. Headers and error responses are always masked.",
+      "If true, the backend's address and credentials are also masked in successful responses, except for a loopback address. Headers and error responses are always masked.",
     ),
   health_check: z
     .strictObject({

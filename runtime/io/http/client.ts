@@ -1,8 +1,9 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { Readable } from 'node:stream';
+import type { Readable } from 'node:stream';
 import { type Dispatcher, Pool } from 'undici';
 import { CodedError, toErrorRecord } from '../../errors.ts';
 import { BodyBuffer } from './body-buffer.ts';
+import { BodyStream } from './body-stream.ts';
 import type { CancelSignal } from './cancellation.ts';
 import { type ConnectOptions, createConnector } from './connector.ts';
 
@@ -18,8 +19,20 @@ export interface HttpCall {
   readonly signal?: CancelSignal | undefined;
   /** Replaces the client's limit for this response. */
   readonly maxBytes?: number;
+  /** Called when `timeoutMs` has passed. Returns how much longer to wait. */
+  readonly extendTimeoutMs?: (() => number) | undefined;
   /** If it returns true, the call resolves at once with a `stream`, which has no timeout or size limit. */
   readonly isStream?: ((status: number, headers: IncomingHttpHeaders) => boolean) | undefined;
+  /** The same, but called repeatedly while a response without a `content-length` stays open. */
+  readonly becomesStream?: ((response: OpenResponse) => boolean) | undefined;
+}
+
+interface OpenResponse {
+  readonly status: number;
+  /** The time since the head. Infinite if the response has reached the timeout or the size limit. */
+  readonly openMs: number;
+  readonly receivedBytes: number;
+  readonly body: Pick<BodyBuffer, 'bytes'>;
 }
 
 export interface HttpCallResult {
@@ -30,6 +43,8 @@ export interface HttpCallResult {
   readonly stream?: Readable;
 }
 
+/** How often `becomesStream` is called. */
+const STREAM_CHECK_MS = 250;
 const EMPTY = new Uint8Array();
 
 export interface HttpClientOptions extends ConnectOptions {
@@ -90,16 +105,24 @@ class Exchange implements Dispatcher.DispatchHandler {
   readonly #maxBytes: number;
   readonly #resolve: (result: HttpCallResult) => void;
   readonly #reject: (error: Error) => void;
-  readonly #timer: NodeJS.Timeout;
-  readonly #body = new BodyBuffer();
+  #timer: NodeJS.Timeout;
+  #extensionMs = 0;
+  /** Set if the response may still become a stream. */
+  #streamCheck: NodeJS.Timeout | undefined;
+  #body = new BodyBuffer();
   #length = 0;
   #status = 0;
   #headers: IncomingHttpHeaders = {};
-  #stream: Readable | undefined;
+  #stream: BodyStream | undefined;
   /** undici provides it just before it writes the request to an open connection. */
   #controller: Dispatcher.DispatchController | undefined;
   #isOver = false;
-  readonly #onAbort = (): void => this.#fail(aborted(this.#controller !== undefined));
+  readonly #onAbort = (): void => {
+    // A server that hangs must not look healthy only because its callers give up during the extension.
+    if (this.#extensionMs > 0 && this.#stream === undefined)
+      this.#fail(new CodedError('HTTP_TIMEOUT', 'No response before the caller gave up.'));
+    else this.#fail(aborted(this.#controller !== undefined));
+  };
 
   constructor(
     call: HttpCall,
@@ -127,21 +150,16 @@ class Exchange implements Dispatcher.DispatchHandler {
     if (this.#finish()) this.#reject(new CodedError('HTTP_BROKEN', 'The server switched to another protocol.'));
   }
 
-  onResponseStart(controller: Dispatcher.DispatchController, status: number, headers: IncomingHttpHeaders): void {
+  onResponseStart(_controller: unknown, status: number, headers: IncomingHttpHeaders): void {
     this.#status = status;
     this.#headers = headers;
-    if (status < 200 || !this.#call.isStream?.(status, headers)) return;
-    clearTimeout(this.#timer);
-    const stream = new Readable({
-      read: () => controller.resume(),
-      destroy: (error, done) => {
-        if (this.#finish()) controller.abort(aborted(true));
-        done(error);
-      },
-    });
-    // The stream can fail before its reader has attached a listener.
-    this.#stream = stream.on('error', () => undefined);
-    this.#resolve({ status, headers, body: EMPTY, stream });
+    if (status < 200) return;
+    if (this.#call.isStream?.(status, headers)) {
+      this.#startStream();
+    } else if (this.#call.becomesStream !== undefined && headers['content-length'] === undefined) {
+      let checks = 0;
+      this.#streamCheck = setInterval(() => this.#tryStream(++checks * STREAM_CHECK_MS), STREAM_CHECK_MS);
+    }
   }
 
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
@@ -150,8 +168,9 @@ class Exchange implements Dispatcher.DispatchHandler {
       return;
     }
     this.#length += chunk.length;
-    if (this.#length <= this.#maxBytes) this.#body.add(chunk);
-    else this.#fail(new CodedError('HTTP_TOO_LARGE', `The response exceeds ${this.#maxBytes} bytes.`));
+    this.#body.add(chunk);
+    if (this.#length > this.#maxBytes && !this.#tryStream(Number.POSITIVE_INFINITY))
+      this.#fail(new CodedError('HTTP_TOO_LARGE', `The response exceeds ${this.#maxBytes} bytes.`));
   }
 
   onResponseEnd(): void {
@@ -172,16 +191,50 @@ class Exchange implements Dispatcher.DispatchHandler {
     else this.#fail(new CodedError(known, message || code, { cause: code }));
   }
 
+  /** Returns true if the response has become a stream. */
+  #tryStream(openMs: number): boolean {
+    const response = { status: this.#status, openMs, receivedBytes: this.#length, body: this.#body };
+    if (this.#streamCheck === undefined || !this.#call.becomesStream?.(response)) return false;
+    this.#startStream();
+    return true;
+  }
+
+  #startStream(): void {
+    const controller = this.#controller!;
+    clearTimeout(this.#timer);
+    clearInterval(this.#streamCheck);
+    this.#stream = new BodyStream({
+      resume: () => controller.resume(),
+      destroy: () => {
+        if (this.#finish()) controller.abort(aborted(true));
+      },
+    });
+    if (this.#length > 0) this.#stream.push(this.#body.bytes());
+    this.#body = new BodyBuffer();
+    this.#resolve({ status: this.#status, headers: this.#headers, body: EMPTY, stream: this.#stream });
+  }
+
+  /** A request that has been sent can get more time, once. */
+  #tryExtension(): boolean {
+    if (this.#controller === undefined || this.#extensionMs > 0) return false;
+    this.#extensionMs = this.#call.extendTimeoutMs?.() ?? 0;
+    if (this.#extensionMs === 0) return false;
+    this.#timer = setTimeout(() => this.#timeOut(), this.#extensionMs);
+    return true;
+  }
+
   #timeOut(): void {
-    const limit = `within ${this.#call.timeoutMs} ms.`;
+    if (this.#tryExtension() || this.#tryStream(Number.POSITIVE_INFINITY)) return;
+    const limit = `within ${this.#call.timeoutMs + this.#extensionMs} ms.`;
     if (this.#controller !== undefined) this.#fail(new CodedError('HTTP_TIMEOUT', `No response ${limit}`));
     else this.#fail(new CodedError('HTTP_UNREACHABLE', `No connection ${limit}`, { cause: 'ETIMEDOUT' }));
   }
 
   #fail(error: CodedError): void {
     if (!this.#finish()) return;
-    if (this.#stream !== undefined) this.#stream.destroy(error);
-    else this.#reject(error);
+    if (this.#stream === undefined) this.#reject(error);
+    else if (error.code === 'HTTP_ABORTED') this.#stream.destroy(error);
+    else this.#stream.breakOff(error);
     this.#controller?.abort(error);
   }
 
@@ -189,6 +242,7 @@ class Exchange implements Dispatcher.DispatchHandler {
   #finish(): boolean {
     if (this.#isOver) return false;
     this.#isOver = true;
+    clearInterval(this.#streamCheck);
     clearTimeout(this.#timer);
     this.#call.signal?.removeEventListener('abort', this.#onAbort);
     return true;

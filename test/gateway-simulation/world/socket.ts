@@ -8,7 +8,7 @@ import type { Environment } from './environment.ts';
 
 /** Stands in for `BackendSocket`: a WebSocket to a backend, which sends events as geth does. */
 export class ModelSocket {
-  readonly protocol = '';
+  readonly headers = [];
   readonly closed: Promise<SocketEnd>;
   readonly #world: Environment;
   readonly #clock: Clock;
@@ -58,6 +58,10 @@ export class ModelSocket {
   pause(): void {}
 
   resume(): void {}
+
+  forwardClose(): void {
+    this.close();
+  }
 
   close(reason = 'RELAY_CANCELLED'): void {
     this.#listener = undefined;

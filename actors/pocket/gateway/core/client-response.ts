@@ -1,4 +1,4 @@
-import type { HttpResponse } from '../../chain/relays/relay.ts';
+import { decodeHttpResponse, type HttpResponse } from '../../chain/relays/relay.ts';
 import { filterResponseHeaders } from '../../relay/wire/http-policy.ts';
 
 /** Node's HTTP clients fail on a response head of 16 KiB, and Python's on more than 100 headers. */
@@ -29,4 +29,22 @@ export function toClientResponse({ status, headers, body }: HttpResponse): HttpR
     headers: [...kept, ...SANDBOX_HEADERS],
     body: BODILESS_STATUSES.has(status) ? new Uint8Array() : body,
   };
+}
+
+/** The length that a response without a body states for its resource. `toClientResponse` drops that header. */
+export function findResourceLength({ headers, body }: HttpResponse): string | undefined {
+  if (body.length > 0) return undefined;
+  return headers.find(({ name, value }) => name === 'content-length' && /^[0-9]{1,15}$/.test(value))?.value;
+}
+
+/** Decodes a servicer's response, and makes it safe as `toClientResponse` does. Returns null if it is invalid. */
+export function readClientResponse(payload: Uint8Array): { response: HttpResponse; resourceLength?: string } | null {
+  try {
+    const received = decodeHttpResponse(payload);
+    const [response, resourceLength] = [toClientResponse(received), findResourceLength(received)];
+    if (response === null) return null;
+    return resourceLength === undefined ? { response } : { response, resourceLength };
+  } catch {
+    return null;
+  }
 }

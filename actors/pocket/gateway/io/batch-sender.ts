@@ -3,15 +3,10 @@ import { ByteBudget } from '../../../../runtime/io/http/byte-budget.ts';
 import type { AddressGuard } from '../../../../runtime/io/http/connector.ts';
 import type { Random } from '../../../../runtime/random.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import {
-  decodeHttpResponse,
-  encodeHttpRequest,
-  type HttpRequest,
-  type HttpResponse,
-} from '../../chain/relays/relay.ts';
+import { encodeHttpRequest, type HttpRequest } from '../../chain/relays/relay.ts';
 import { STREAM_METHOD } from '../../relay/wire/frames.ts';
 import type { GatewayConfig } from '../config.ts';
-import { toClientResponse } from '../core/client-response.ts';
+import { readClientResponse } from '../core/client-response.ts';
 import { priceWithin } from '../core/price-limit.ts';
 import { parseServiceUrl } from '../core/service-url.ts';
 import { BackendSocket } from '../transport/backend-socket.ts';
@@ -21,7 +16,7 @@ import { type Delivery, PendingRelay } from '../transport/pending-relay.ts';
 import { RelaySigner } from '../transport/relay-signer.ts';
 import { ServicerLink } from '../transport/servicer-link.ts';
 import { toStreamedBody } from '../transport/streamed-body.ts';
-import type { RelayFailure, RelayOutcome, Route, SendOptions } from '../transport/types.ts';
+import type { RelayFailure, RelayOutcome, RelaySuccess, Route, SendOptions } from '../transport/types.ts';
 import type { SessionCache } from './session-cache.ts';
 
 /** The most service URLs with connections. Beyond that, those of the least recently used URL are closed. */
@@ -73,9 +68,9 @@ export class BatchSender {
     const outcome = await relay.outcome;
     if ('reason' in outcome) return outcome;
     const { record, stream } = outcome;
-    const response = responseIn(outcome);
-    if (response === null) return INVALID_ANSWER;
-    return { response, ...(record && { record }), ...(stream && { stream: toStreamedBody(stream) }) };
+    const served = responseIn(outcome);
+    if (served === null) return INVALID_ANSWER;
+    return { ...served, ...(record && { record }), ...(stream && { stream: toStreamedBody(stream) }) };
   }
 
   /** Opens a WebSocket to the servicer's backend. Opening is a relay at the service's default price. */
@@ -99,10 +94,9 @@ export class BatchSender {
     link.submitToSocket(relay);
     const outcome = await relay.outcome;
     if ('reason' in outcome) return outcome;
-    const response = responseIn(outcome);
-    if (response === null || outcome.stream === undefined) return INVALID_ANSWER;
-    const protocol = response.headers.find(({ name }) => name === 'sec-websocket-protocol')?.value ?? '';
-    return { socket: new BackendSocket(outcome.stream, protocol, this.#options) };
+    const served = responseIn(outcome);
+    if (served === null || outcome.stream === undefined) return INVALID_ANSWER;
+    return { socket: new BackendSocket(outcome.stream, served.response.headers, this.#options) };
   }
 
   /** Ends all relays, streams and sockets at once. */
@@ -140,13 +134,8 @@ export class BatchSender {
 }
 
 /** Returns null, and closes the stream, if the response is invalid. That fails its own relay only. */
-function responseIn({ payload, stream }: Delivery): HttpResponse | null {
-  let response: HttpResponse | null;
-  try {
-    response = toClientResponse(decodeHttpResponse(payload));
-  } catch {
-    response = null;
-  }
+function responseIn({ payload, stream }: Delivery): RelaySuccess | null {
+  const response = readClientResponse(payload);
   if (response === null) stream?.close();
   return response;
 }

@@ -1,17 +1,22 @@
+import { finished, type Readable } from 'node:stream';
 import type { Logger } from 'pino';
-import { toErrorRecord } from '../../../../runtime/errors.ts';
+import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import { mapBody } from '../../../../runtime/io/http/body-stream.ts';
 import { type HttpCallResult, HttpClient } from '../../../../runtime/io/http/client.ts';
-import { decodeBody } from '../../../../runtime/io/http/content-coding.ts';
+import { decodeBody, decodeStream } from '../../../../runtime/io/http/content-coding.ts';
 import { findSecrets } from '../../../../runtime/io/http/upstream/backend-secrets.ts';
 import { BackendUrl } from '../../../../runtime/io/http/upstream/backend-url.ts';
 import { ResponseMasks, UPSTREAM_HEADER } from '../../../../runtime/io/http/upstream/response-masks.ts';
 import type { HttpHeader, HttpRequest } from '../../chain/relays/relay.ts';
 import { splitBatch } from '../../relay/wire/json-rpc.ts';
-import { toClientResponse } from '../core/client-response.ts';
+import { streamPolicyFor } from '../../relay/wire/stream-policy.ts';
+import { findResourceLength, toClientResponse } from '../core/client-response.ts';
 import type { CommonOptions } from '../options.ts';
 import type { RelayOutcome, SendOptions } from '../transport/types.ts';
 
 const CONNECTIONS = 64;
+/** Streams can last for hours, so half of the connections stay free of them. */
+const MAX_STREAMS = CONNECTIONS / 2;
 const LINK_HEADERS: ReadonlySet<string> = new Set(['location', 'content-location']);
 /** The body is decompressed here, and `link` would reveal the endpoint's path. */
 const DROPPED_HEADERS: ReadonlySet<string> = new Set(['content-encoding', 'link']);
@@ -46,6 +51,7 @@ class Endpoint {
   readonly #log: Logger;
   /** Ensures that an outage is logged once. */
   #isDown = false;
+  #streams = 0;
 
   constructor(url: string, { settings, log }: CommonOptions) {
     const maxBytes = settings.config.max_answer_bytes;
@@ -59,18 +65,21 @@ class Endpoint {
   async send({ method, path, headers, body }: HttpRequest, { timeoutMs, signal }: SendOptions): Promise<RelayOutcome> {
     const { authorization } = this.#url;
     const login = authorization === null ? [] : ['authorization', authorization];
+    let result: HttpCallResult | undefined;
     try {
-      const result = await this.#http.call({
+      result = await this.#http.call({
         method,
         timeoutMs,
         signal,
         path: this.#url.toTarget(path),
         body: body.length === 0 ? null : body,
         headers: [...headers.flatMap(({ name, value }) => [name, value]), ...login],
+        ...streamPolicyFor({ method, body }),
       });
       this.#isDown = false;
       return await this.#toOutcome(result, path);
     } catch (error) {
+      result?.stream?.destroy();
       const { code, data } = toErrorRecord(error);
       if (code === 'HTTP_TOO_LARGE') return { reason: 'RELAY_ANSWER_TOO_LARGE', mayBeDone: true };
       if (code !== 'HTTP_ABORTED' && !this.#isDown) {
@@ -85,9 +94,10 @@ class Endpoint {
     return this.#http.close();
   }
 
-  async #toOutcome({ status, headers: received, body: raw }: HttpCallResult, path: string): Promise<RelayOutcome> {
-    const coding = raw.length === 0 ? '' : String(received['content-encoding'] ?? '');
-    const body = this.#masks.body(status, await decodeBody(coding, raw, this.#maxBytes));
+  async #toOutcome(result: HttpCallResult, path: string): Promise<RelayOutcome> {
+    const { status, headers: received, body: raw, stream } = result;
+    const coding = String(received['content-encoding'] ?? '');
+    const body = this.#masks.body(status, await decodeBody(raw.length === 0 ? '' : coding, raw, this.#maxBytes));
     const headers = Object.entries(received).flatMap(([name, values]): HttpHeader[] =>
       [values ?? []].flat().flatMap((text) => {
         const value = LINK_HEADERS.has(name) ? this.#url.toClientLink(text, path) : text;
@@ -96,6 +106,17 @@ class Endpoint {
       }),
     );
     const response = toClientResponse({ status, headers, body });
-    return response === null ? { reason: 'RELAY_ANSWER_INVALID', mayBeDone: true } : { response };
+    if (response === null) throw new CodedError('RELAY_ANSWER_INVALID', 'The response cannot be forwarded.');
+    if (stream !== undefined) return { response, stream: this.#adopt(stream, coding) };
+    const resourceLength = coding === '' ? findResourceLength({ status, headers, body }) : undefined;
+    return { response, ...(resourceLength && { resourceLength }) };
+  }
+
+  /** @throws GATEWAY_FULL, HTTP_BROKEN */
+  #adopt(stream: Readable, coding: string): Readable {
+    if (this.#streams >= MAX_STREAMS) throw new CodedError('GATEWAY_FULL', 'Too many streams are open.');
+    this.#streams++;
+    finished(stream, () => this.#streams--);
+    return mapBody(decodeStream(coding, stream), this.#masks.results.stream());
   }
 }

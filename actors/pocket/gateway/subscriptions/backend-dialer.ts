@@ -10,6 +10,7 @@ import type { Seat } from '../route-picker.ts';
 import { type Connect, RpcClient } from '../rpc-client.ts';
 import type { BackendSocket } from '../transport/backend-socket.ts';
 import { SESSION_CODES } from '../transport/failures.ts';
+import type { HandshakeRefusals } from './core/handshake-refusals.ts';
 import type { SocketOptions } from './options.ts';
 
 /** The pause before the servicers of a session are tried again. */
@@ -28,6 +29,8 @@ export interface DialOptions {
   readonly keepsTrying?: boolean;
   /** Used only if no other servicer is as good. */
   readonly avoided?: Seat | undefined;
+  /** Collects the backends' refusals, and can end the tries early. */
+  readonly refusals?: HandshakeRefusals;
 }
 
 /** Opens backend WebSockets, and makes the calls that go with them, as one client's handshake says. */
@@ -86,9 +89,9 @@ export class BackendDialer {
    */
   async dial<T>(
     prepare: (backend: PaidSocket) => Promise<T>,
-    { keepsTrying = false, avoided }: DialOptions = {},
+    { keepsTrying = false, avoided, refusals }: DialOptions = {},
   ): Promise<T> {
-    const { picker, probes, settings, clock } = this.#options;
+    const { picker, settings, clock } = this.#options;
     const { service, servicer } = this.#head;
     const signal = this.#signal;
     const untilMs = clock.monotonicMs() + settings.service(service).timeout_ms;
@@ -99,9 +102,9 @@ export class BackendDialer {
       address === avoided?.address ? 2 : Number(clock.monotonicMs() < view.laggingUntilMs);
     let reason = 'no servicer is available';
     let rounds = 0;
-    for (let tries = 0; tries < MAX_TRIES && clock.monotonicMs() < untilMs && !signal.aborted; ) {
-      const seats = await picker.seats(this.#application, service, { untilMs, signal });
-      if (this.isTracked) probes.noteTraffic(seats);
+    const isOver = (): boolean => clock.monotonicMs() >= untilMs || signal.aborted || refusals?.isConclusive === true;
+    for (let tries = 0; tries < MAX_TRIES && !isOver(); ) {
+      const seats = await this.#findSeats(untilMs);
       const seat = picker.pick(
         seats.filter((one) => !exclude(one)),
         { handicap },
@@ -112,18 +115,14 @@ export class BackendDialer {
         await sleep(clock, Math.max(0, exponentialDelayMs(rounds++, RETRY_MS, untilMs - clock.monotonicMs())));
         continue;
       }
-      let cause: string | undefined;
       try {
-        return await this.#try(seat, prepare, untilMs);
+        return await this.#try(seat, prepare, untilMs, refusals);
       } catch (error) {
-        const { code, data } = toErrorRecord(error);
-        [reason, cause] = [code, typeof data.cause === 'string' ? data.cause : undefined];
+        reason = await this.#failTry(seat, error);
       }
-      if (reason === 'GATEWAY_BUDGET_SPENT') throw gatewayError(reason);
       // A servicer without WebSockets is skipped at no cost.
       if (reason !== 'RELAY_STREAMS_UNSUPPORTED') tries++;
       failed.add(seat.address);
-      await this.reportFailure(seat, reason, cause);
     }
     if (signal.aborted) throw gatewayError('GATEWAY_CANCELLED');
     throw gatewayError('GATEWAY_NO_ANSWER', `No WebSocket to a backend could be opened. Last failure: ${reason}.`);
@@ -161,7 +160,27 @@ export class BackendDialer {
     return new RpcClient(this.#options.handler, context);
   }
 
-  async #try<T>(seat: Seat, prepare: (backend: PaidSocket) => Promise<T>, untilMs: number): Promise<T> {
+  async #findSeats(untilMs: number): Promise<readonly Seat[]> {
+    const { picker, probes } = this.#options;
+    const seats = await picker.seats(this.#application, this.#head.service, { untilMs, signal: this.#signal });
+    if (this.isTracked) probes.noteTraffic(seats);
+    return seats;
+  }
+
+  /** Reports the failure, and returns its code. @throws GATEWAY_BUDGET_SPENT */
+  async #failTry(seat: Seat, error: unknown): Promise<string> {
+    const { code, data } = toErrorRecord(error);
+    if (code === 'GATEWAY_BUDGET_SPENT') throw gatewayError(code);
+    await this.reportFailure(seat, code, typeof data.cause === 'string' ? data.cause : undefined);
+    return code;
+  }
+
+  async #try<T>(
+    seat: Seat,
+    prepare: (backend: PaidSocket) => Promise<T>,
+    untilMs: number,
+    refusals: HandshakeRefusals | undefined,
+  ): Promise<T> {
     const { sender, probes, clock } = this.#options;
     if (this.isTracked && !(await probes.verifyChain(seat)))
       throw new CodedError('BACKEND_WRONG_CHAIN', "The backend has not shown the service's chain ID.");
@@ -171,8 +190,10 @@ export class BackendDialer {
       signal: this.#signal,
       payer: this.#account,
     });
-    if ('reason' in outcome)
+    if ('reason' in outcome) {
+      if (outcome.refusal !== undefined) refusals?.add(seat.owner, outcome.refusal);
       throw new CodedError(outcome.reason, 'The WebSocket could not be opened.', { cause: outcome.cause });
+    }
     const { socket } = outcome;
     const close = (): void => socket.close();
     this.#signal.addEventListener('abort', close);

@@ -9,16 +9,25 @@ import {
   toRpcRequest,
 } from '../../relay/wire/json-rpc.ts';
 import { decodeText } from '../../relay/wire/json-text.ts';
+import type { SocketClose } from '../../relay/wire/socket-close.ts';
 import type { Account } from '../accounts/account.ts';
 import type { ClientHead } from '../core/client-request.ts';
+import { isRead } from '../core/read-calls.ts';
 import { checkResponse, isRpcResponse } from '../core/response-check.ts';
 import { gatewayError, MAY_BE_EXECUTED } from '../errors.ts';
 import { reportError } from '../report-error.ts';
-import type { SocketMessage } from '../transport/types.ts';
+import type { SocketEnd, SocketMessage } from '../transport/types.ts';
 import type { BackendDialer, PaidSocket } from './backend-dialer.ts';
 import type { ClientSocket } from './client-socket.ts';
-import { CLOSE, toClientCloseCode } from './core/close-code.ts';
-import { classifyMessage, hasValidParams, isManagedCall, MAX_CALL_LENGTH } from './core/message-kind.ts';
+import { CLOSE, isRejection, toClientClose } from './core/close-code.ts';
+import {
+  classifyMessage,
+  hasValidParams,
+  isManagedCall,
+  isPlainCall,
+  MAX_CALL_LENGTH,
+  type MessageKind,
+} from './core/message-kind.ts';
 import type { FeedRegistry } from './feed-registry.ts';
 import type { SocketOptions } from './options.ts';
 import { SubscriptionSet } from './subscription-set.ts';
@@ -36,7 +45,7 @@ export interface AcceptedClient {
   readonly account: Account;
   readonly socket: ClientSocket;
   readonly dialer: BackendDialer;
-  /** Aborts when the client disconnects or its key is revoked. */
+  /** Aborts when the client has disconnected and its last messages are delivered, or when its key is revoked. */
   readonly signal: AbortSignal;
   /** If set, every message goes to this backend. */
   readonly backend: PaidSocket | undefined;
@@ -55,6 +64,7 @@ export class ClientConnection {
   #silentUntilMs: number;
   /** Messages are admitted one at a time, which keeps them in order. */
   readonly #admissions = new SerialQueue();
+  readonly #inProgress = new Map<ParsedRequest, Promise<void>>();
 
   constructor(options: SocketOptions, feeds: FeedRegistry, client: AcceptedClient) {
     this.#options = options;
@@ -68,7 +78,13 @@ export class ClientConnection {
     if (client.backend !== undefined) this.#tunnel = Promise.resolve(this.#toTunnel(client.backend));
     client.signal.addEventListener('abort', () => this.#closeIfAccountEnded());
     client.signal.addEventListener('abort', () => this.#subscriptions.close());
-    this.socket.onMessage((message) => this.#handle(message));
+    this.socket.onMessage(async (message) => {
+      const request = toRpcRequest(message.data);
+      const handled = this.#handle(message, request);
+      this.#inProgress.set(request, handled);
+      await handled;
+      this.#inProgress.delete(request);
+    });
   }
 
   get subscriptionCount(): number {
@@ -83,9 +99,26 @@ export class ClientConnection {
     this.#openTunnel().catch(() => undefined);
   }
 
-  async #handle(message: SocketMessage): Promise<void> {
-    const { head, account, backend } = this.#client;
-    const request = toRpcRequest(message.data);
+  /** Delivers what the client has sent before its close, and then the close. Never rejects. */
+  async finish(close: SocketClose): Promise<void> {
+    this.#silentUntilMs = Number.POSITIVE_INFINITY;
+    await Promise.all([...this.#inProgress].map(([request, handled]) => this.#hasEffect(request) && handled));
+    await this.#tunnel?.then((tunnel) => tunnel.forwardClose(close)).catch(() => undefined);
+  }
+
+  /** False for a message that matters only if the client gets its answer. */
+  #hasEffect(request: ParsedRequest): boolean {
+    const kind = this.#classify(request);
+    const { reads } = this.#options.settings.service(this.#client.head.service);
+    return kind === 'tunnel' || (kind === 'stateless' && !isRead(request, reads));
+  }
+
+  #classify({ rpc }: ParsedRequest): MessageKind {
+    return this.#client.backend === undefined ? classifyMessage(rpc, this.#isEthereum) : 'tunnel';
+  }
+
+  async #handle(message: SocketMessage, request: ParsedRequest): Promise<void> {
+    const { head, account } = this.#client;
     this.#silentUntilMs = Number.POSITIVE_INFINITY;
     let isInFlight = false;
     try {
@@ -94,9 +127,9 @@ export class ClientConnection {
       await this.#admissions.run(() =>
         this.#options.admission.admit(account, head.service, { ...request, path: head.path }),
       );
-      const kind = backend === undefined ? classifyMessage(request.rpc, this.#isEthereum) : 'tunnel';
+      const kind = this.#classify(request);
       this.#options.metrics.socketMessages.inc({ kind });
-      if (kind === 'tunnel') return await (await this.#openTunnel()).send(message);
+      if (kind === 'tunnel') return await (await this.#openTunnel()).send(message, isPlainCall(request.rpc));
       this.#becomeEthereum();
       if (kind === 'managed') await this.#answerManaged(request.rpc);
       else this.#reply(await this.#relay(request));
@@ -181,14 +214,21 @@ export class ClientConnection {
   #toTunnel(backend: PaidSocket): Tunnel {
     const tunnel: Tunnel = new Tunnel(backend, {
       onMessage: ({ data, isBinary }, onWritten) => this.socket.send(data, isBinary || !isUtf8(data), onWritten),
-      onEnd: ({ reason, closeCode }) => {
-        this.#tunnel = undefined;
-        if (this.#closeIfAccountEnded()) return;
-        if (tunnel.isUsed || this.#client.backend !== undefined)
-          this.socket.close(toClientCloseCode(closeCode), reason);
-      },
+      onEnd: (end) => this.#onTunnelEnd(tunnel, end),
     });
     return tunnel;
+  }
+
+  /** The client stays connected if it has lost nothing. Otherwise its later messages must not open another tunnel. */
+  #onTunnelEnd(tunnel: Tunnel, end: SocketEnd): void {
+    if (this.#closeIfAccountEnded()) return;
+    const isLoss = this.#isEthereum ? !tunnel.isIdle : tunnel.isUsed || isRejection(end);
+    if (isLoss || this.#client.backend !== undefined) {
+      const { code, reason } = toClientClose(end);
+      this.socket.close(code, reason);
+    } else {
+      this.#tunnel = undefined;
+    }
   }
 
   #reply(text: string): void {

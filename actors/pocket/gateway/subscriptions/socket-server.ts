@@ -1,17 +1,22 @@
-import { setMaxListeners } from 'node:events';
+import { once, setMaxListeners } from 'node:events';
 import { type IncomingMessage, type Server, STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
 import { WebSocketServer } from 'ws';
+import { hasCode } from '../../../../runtime/errors.ts';
 import { isWebSocketHandshake, onUpgrade } from '../../../../runtime/io/http/upgrades.ts';
+import type { HttpHeader, HttpResponse } from '../../chain/relays/relay.ts';
 import { parseRequest } from '../../relay/wire/json-rpc.ts';
 import { readClientHead } from '../core/client-request.ts';
 import { isOriginAllowed } from '../core/cors.ts';
+import { KnownRequests } from '../core/known-requests.ts';
+import { rebaseLinks } from '../core/links.ts';
 import { gatewayError } from '../errors.ts';
 import { reportError } from '../report-error.ts';
 import { BackendDialer } from './backend-dialer.ts';
 import { type AcceptedClient, ClientConnection } from './client-connection.ts';
 import { ClientSocket } from './client-socket.ts';
 import { CLOSE } from './core/close-code.ts';
+import { HandshakeRefusals } from './core/handshake-refusals.ts';
 import { FeedRegistry } from './feed-registry.ts';
 import type { SocketOptions } from './options.ts';
 
@@ -19,6 +24,9 @@ import type { SocketOptions } from './options.ts';
 const TICK_MS = 250;
 const TICKS_PER_CHECK = 4;
 const TICKS_PER_PING = 120;
+/** Clients that have left, and whose last messages are still being delivered. They hold no connection. */
+const MAX_FINISHING = 1_024;
+const JSON_TYPE = { name: 'content-type', value: 'application/json; charset=utf-8' };
 
 type Admitted = Omit<AcceptedClient, 'socket'>;
 
@@ -29,8 +37,10 @@ export class ClientSocketServer {
   readonly #server: WebSocketServer;
   /** Each with a promise that resolves when it has closed. */
   readonly #connections = new Map<ClientConnection, Promise<void>>();
-  /** The subprotocol that the backend selected for a handshake. */
-  readonly #protocols = new WeakMap<IncomingMessage, string>();
+  /** The headers with which the backend has accepted a handshake. */
+  readonly #backendHeaders = new WeakMap<IncomingMessage, readonly HttpHeader[]>();
+  readonly #knownPaths = new KnownRequests();
+  #finishing = 0;
   #cancelTick = (): void => undefined;
   #isDraining = false;
 
@@ -42,8 +52,14 @@ export class ClientSocketServer {
       clientTracking: false,
       perMessageDeflate: false,
       maxPayload: options.settings.config.max_body_bytes,
-      handleProtocols: (offered, request) =>
-        [...offered].find((name) => name === this.#protocols.get(request)) ?? false,
+      handleProtocols: (offered, request) => {
+        const selected = this.#backendHeaders.get(request)?.find(({ name }) => name === 'sec-websocket-protocol');
+        return selected !== undefined && offered.has(selected.value) && selected.value;
+      },
+    });
+    this.#server.on('headers', (lines, request) => {
+      for (const { name, value } of this.#backendHeaders.get(request) ?? [])
+        if (!/^sec-websocket-/i.test(name)) lines.push(`${name}: ${value}`);
     });
     onUpgrade(server, isWebSocketHandshake, (request, socket, early) => void this.#upgrade(request, socket, early));
     server.once('listening', () => this.#tick(0));
@@ -53,22 +69,37 @@ export class ClientSocketServer {
   async #upgrade(request: IncomingMessage, socket: Socket, early: Buffer): Promise<void> {
     const controller = new AbortController();
     setMaxListeners(0, controller.signal);
-    const closed = new Promise<void>((resolve) => socket.once('close', resolve)).then(() => controller.abort());
+    const abort = (): void => controller.abort();
+    socket.once('close', abort);
     try {
       const client = await this.#admit(request, controller.signal);
+      if ('status' in client) return refuse(socket, client);
       if (this.#isDraining) throw gatewayError('GATEWAY_FULL');
-      this.#protocols.set(request, client.backend?.socket.protocol ?? '');
+      this.#backendHeaders.set(request, rebaseLinks(client.backend?.socket.headers ?? [], client.head));
       this.#server.handleUpgrade(request, socket, early, (webSocket) => {
+        socket.off('close', abort);
         const connection = new ClientConnection(this.#options, this.#feeds, {
           ...client,
-          socket: new ClientSocket(webSocket, socket),
+          socket: new ClientSocket(webSocket, socket, controller),
         });
-        this.#connections.set(connection, closed);
-        void closed.then(() => this.#connections.delete(connection));
+        this.#connections.set(connection, this.#releaseAfterClose(connection, controller));
       });
     } catch (error) {
-      this.#refuse(socket, error);
+      const { status, text } = reportError(this.#options, 'WebSocket handshake', error);
+      refuse(socket, { status, headers: [JSON_TYPE], body: Buffer.from(text) });
     }
+  }
+
+  /** The client's last messages have `timeout_ms` to reach the backend. @param work cancels them */
+  async #releaseAfterClose(connection: ClientConnection, work: AbortController): Promise<void> {
+    const { clock, settings } = this.#options;
+    const close = await connection.socket.closed;
+    const cancel = clock.after(++this.#finishing > MAX_FINISHING ? 0 : settings.config.timeout_ms, () => work.abort());
+    if (!work.signal.aborted) await Promise.race([connection.finish(close), once(work.signal, 'abort')]);
+    cancel();
+    work.abort();
+    this.#finishing--;
+    this.#connections.delete(connection);
   }
 
   /** Answers the messages in progress for up to `timeoutMs`, and tells every client to connect again. */
@@ -84,7 +115,8 @@ export class ClientSocketServer {
     cancel();
   }
 
-  async #admit(request: IncomingMessage, connection: AbortSignal): Promise<Admitted> {
+  /** Returns a backend's response if the backends refuse the handshake. */
+  async #admit(request: IncomingMessage, connection: AbortSignal): Promise<Admitted | HttpResponse> {
     const { settings, accounts, admission } = this.#options;
     if (!isOriginAllowed(request, settings.config.cors_origins)) throw gatewayError('GATEWAY_ORIGIN_DENIED');
     const head = readClientHead(request, settings);
@@ -92,23 +124,23 @@ export class ClientSocketServer {
     account.acquire('sockets');
     connection.addEventListener('abort', () => account.release('sockets'));
     const signal = account.signalFor(connection);
-    await admission.admit(account, head.service, parseRequest({ ...head, body: Buffer.alloc(0) }));
+    const handshake = parseRequest({ ...head, body: Buffer.alloc(0) });
+    await admission.admit(account, head.service, handshake);
     const dialer = new BackendDialer(this.#options, account, head, signal);
     // Only the backend can accept a path or select a subprotocol.
     const isTunnel = head.path !== '/' || request.headers['sec-websocket-protocol'] !== undefined;
-    const backend = isTunnel ? await dialer.dial(async (opened) => opened) : undefined;
-    return { head, account, dialer, signal, backend };
-  }
-
-  #refuse(socket: Socket, error: unknown): void {
-    const { status, text } = reportError(this.#options, 'WebSocket handshake', error);
-    const lines = [
-      `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'Error'}`,
-      'connection: close',
-      'content-type: application/json; charset=utf-8',
-      `content-length: ${Buffer.byteLength(text)}`,
-    ];
-    socket.end(`${lines.join('\r\n')}\r\n\r\n${text}`, () => socket.destroy());
+    if (!isTunnel) return { head, account, dialer, signal, backend: undefined };
+    const withoutQuery = { ...handshake, path: head.path.split('?', 1)[0]! };
+    const refusals = new HandshakeRefusals(this.#knownPaths.has(head.service, withoutQuery));
+    try {
+      const backend = await dialer.dial(async (opened) => opened, { refusals });
+      this.#knownPaths.add(head.service, withoutQuery);
+      return { head, account, dialer, signal, backend };
+    } catch (error) {
+      const { response } = refusals;
+      if (response === undefined || !hasCode(error, 'GATEWAY_NO_ANSWER')) throw error;
+      return { ...response, headers: rebaseLinks(response.headers, head) };
+    }
   }
 
   #tick(count: number): void {
@@ -139,4 +171,15 @@ export class ClientSocketServer {
       socket.terminate();
     }
   }
+}
+
+function refuse(socket: Socket, { status, headers, body }: HttpResponse): void {
+  const lines = [
+    `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'Error'}`,
+    'connection: close',
+    ...headers.map(({ name, value }) => `${name}: ${value}`),
+    `content-length: ${body.length}`,
+  ];
+  socket.write(`${lines.join('\r\n')}\r\n\r\n`, 'latin1');
+  socket.end(body, () => socket.destroy());
 }

@@ -1,3 +1,4 @@
+import type { SocketClose } from '../../relay/wire/socket-close.ts';
 import type { SocketEnd, SocketMessage } from '../transport/types.ts';
 import type { PaidSocket } from './backend-dialer.ts';
 
@@ -16,12 +17,16 @@ export class Tunnel {
   isUsed = false;
   readonly #backend: PaidSocket;
   #unwrittenBytes = 0;
+  #hasOnlyCalls = true;
+  /** Messages sent, less messages received. */
+  #unanswered = 0;
 
   constructor(backend: PaidSocket, listener: TunnelListener) {
     this.#backend = backend;
     const { socket } = backend;
     socket.onMessage((message) => {
       this.isUsed = true;
+      if (--this.#unanswered < 0) this.#hasOnlyCalls = false;
       backend.seat.tracker.epoch++;
       this.#unwrittenBytes += message.data.length;
       if (this.#unwrittenBytes > HIGH_WATER_BYTES) socket.pause();
@@ -33,10 +38,21 @@ export class Tunnel {
     void socket.closed.then((end) => listener.onEnd(end));
   }
 
+  /** True if the tunnel has carried only calls that start no subscription, and all are answered. */
+  get isIdle(): boolean {
+    return this.#hasOnlyCalls && this.#unanswered === 0;
+  }
+
   /** Resolves when the servicer has forwarded the message. A failure ends the tunnel. */
-  async send(message: SocketMessage): Promise<void> {
+  async send(message: SocketMessage, isPlainCall: boolean): Promise<void> {
     this.isUsed = true;
+    this.#hasOnlyCalls &&= isPlainCall;
+    this.#unanswered++;
     await this.#backend.socket.send(message);
+  }
+
+  forwardClose(close: SocketClose): void {
+    this.#backend.socket.forwardClose(close);
   }
 
   close(): void {

@@ -1,15 +1,22 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { LARGE_SHARE } from '../../../../runtime/io/http/byte-budget.ts';
+import type { HttpHeader } from '../../chain/relays/relay.ts';
 import { PART_BYTES, PART_FLAG, partCost, STREAM_METHOD } from '../../relay/wire/frames.ts';
+import type { SocketClose } from '../../relay/wire/socket-close.ts';
 import { INVALID_ANSWER, SESSION_CODES } from './failures.ts';
 import type { TransportOptions } from './options.ts';
 import type { RelayStream } from './pending-relay.ts';
 import { canShareBatch } from './servicer-connection.ts';
 import type { RelayFailure, SocketEnd, SocketMessage } from './types.ts';
 
-/** Messages that wait for the previous batch to be acknowledged. One more closes the socket with GATEWAY_FULL. */
-const MAX_QUEUED = 4_096;
+/**
+ * Messages that wait for the previous batch to be acknowledged. One more closes the socket with GATEWAY_FULL. A client
+ * is paused long before, but one read of 64 KiB from its connection can hold 10,922 messages.
+ */
+const MAX_QUEUED = 16_384;
+/** A message that crosses the backend's close fails with one of these. The end of the stream is then on its way. */
+const CLOSING_CODES: ReadonlySet<string> = new Set(['RELAY_BACKEND_DOWN', 'RELAY_BACKEND_TIMEOUT']);
 /** Around a session change, the gateway and the servicer can briefly disagree about which session is open. */
 const SESSION_TRIES = 3;
 const SESSION_RETRY_MS = 200;
@@ -22,8 +29,8 @@ interface Outgoing {
 
 /** A WebSocket to a backend. Incoming messages are the parts of a stream, and each outgoing message is a relay. */
 export class BackendSocket {
-  /** The subprotocol that the backend selected, or an empty string. */
-  readonly protocol: string;
+  /** Of the backend's response to the handshake. */
+  readonly headers: readonly HttpHeader[];
   /** Resolves after the last message. Never rejects. */
   readonly closed: Promise<SocketEnd>;
   readonly #stream: RelayStream;
@@ -37,9 +44,9 @@ export class BackendSocket {
   #isSending = false;
   #endReason: string | undefined;
 
-  constructor(stream: RelayStream, protocol: string, transport: TransportOptions) {
+  constructor(stream: RelayStream, headers: readonly HttpHeader[], transport: TransportOptions) {
     this.#transport = transport;
-    this.protocol = protocol;
+    this.headers = headers;
     this.#stream = stream;
     this.closed = new Promise((resolve) => {
       stream.connect({
@@ -87,6 +94,11 @@ export class BackendSocket {
 
   close(): void {
     this.#stream.close();
+  }
+
+  /** Closes the backend's socket as the client has closed its own. */
+  forwardClose(close: SocketClose): void {
+    this.#stream.close('RELAY_CANCELLED', close);
   }
 
   #onPart(data: Uint8Array, flags: number): void {
@@ -158,6 +170,6 @@ export class BackendSocket {
   /** Sends nothing more. The messages that have arrived are still delivered. */
   #fail(reason: string): void {
     this.#endReason ??= reason;
-    this.#stream.abort(reason);
+    if (!CLOSING_CODES.has(reason)) this.#stream.abort(reason);
   }
 }

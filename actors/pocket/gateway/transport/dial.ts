@@ -3,7 +3,13 @@ import { WebSocket } from 'ws';
 import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import { type AddressGuard, openSocket } from '../../../../runtime/io/http/connector.ts';
 import { CHANNEL_OPTIONS } from '../../../../runtime/io/http/frame-channel.ts';
-import { MAX_ANSWER_HEADER, MAX_FRAME_BYTES, RELAYS_PATH, SUBPROTOCOL } from '../../relay/wire/frames.ts';
+import {
+  CLOSE_REASONS_HEADER,
+  MAX_ANSWER_HEADER,
+  MAX_FRAME_BYTES,
+  RELAYS_PATH,
+  SUBPROTOCOL,
+} from '../../relay/wire/frames.ts';
 import type { TransportOptions } from './options.ts';
 
 /** A servicer or proxy that does not answer the upgrade within this time is reached with POST. */
@@ -26,7 +32,7 @@ export async function dialServicer<T>(
       ...CHANNEL_OPTIONS,
       maxPayload: MAX_FRAME_BYTES,
       followRedirects: false,
-      headers: { [MAX_ANSWER_HEADER]: String(config.max_answer_bytes) },
+      headers: { [MAX_ANSWER_HEADER]: String(config.max_answer_bytes), [CLOSE_REASONS_HEADER]: '1' },
       // The handshake uses the connection that the guard has allowed, and opens no other.
       createConnection: (() => socket) as never,
     });

@@ -1,5 +1,6 @@
 import { LARGE_SHARE } from '../../../../runtime/io/http/byte-budget.ts';
 import { TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
+import { SIGNATURE_BYTES } from '../../chain/encoding/sizes.ts';
 import { verifyBatch } from '../../chain/relays/batch-signature.ts';
 import { encodeHttpRequest } from '../../chain/relays/relay.ts';
 import {
@@ -10,6 +11,7 @@ import {
   STREAM_METHOD,
   STREAM_WINDOW_BYTES,
 } from '../../relay/wire/frames.ts';
+import { decodeCloseReason, type SocketClose } from '../../relay/wire/socket-close.ts';
 import { decodeStreamEnd, INTERVAL_BYTES, INTERVAL_MS, StreamIntervals } from '../../relay/wire/stream-intervals.ts';
 import { INVALID_ANSWER } from './failures.ts';
 import type { BodyPort } from './options.ts';
@@ -64,17 +66,17 @@ export class InboundStream implements RelayStream {
     this.#deliver();
   }
 
-  abort(reason: string): void {
+  abort(reason: string, close?: SocketClose): void {
     this.#end ??= { reason };
-    this.#port.cancel();
+    this.#port.cancel(close);
     this.#deliver();
   }
 
-  close(reason = 'RELAY_CANCELLED'): void {
+  close(reason = 'RELAY_CANCELLED', close?: SocketClose): void {
     if (this.#queue.length > 0) this.#end = { reason };
     this.#queue = [];
     this.#release(this.#queuedBytes);
-    this.abort(reason);
+    this.abort(reason, close);
   }
 
   onFrame({ type, value, data }: Frame): void {
@@ -83,11 +85,13 @@ export class InboundStream implements RelayStream {
       return;
     }
     this.#unsealedTicks = 0;
-    const result = type === FRAME.SEAL ? this.#intervals.seal() : this.#intervals.end(value);
-    if (!verifyBatch('response', this.#route.servicer.public_key, [result], data)) {
+    const signature = type === FRAME.SEAL ? data : data.subarray(0, SIGNATURE_BYTES);
+    const rest = data.subarray(SIGNATURE_BYTES);
+    const result = type === FRAME.SEAL ? this.#intervals.seal() : this.#intervals.end(value, rest);
+    if (!verifyBatch('response', this.#route.servicer.public_key, [result], signature)) {
       this.close(INVALID_ANSWER.reason);
     } else if (type === FRAME.END) {
-      this.#end = decodeStreamEnd(value);
+      this.#end = { ...decodeStreamEnd(value), ...(rest.length > 0 && { closeReason: decodeCloseReason(rest) }) };
       this.#port.finish();
       this.#deliver();
     }

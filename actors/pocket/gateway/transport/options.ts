@@ -1,5 +1,6 @@
 import type { ByteBudget } from '../../../../runtime/io/http/byte-budget.ts';
 import type { AddressGuard } from '../../../../runtime/io/http/connector.ts';
+import type { SocketClose } from '../../relay/wire/socket-close.ts';
 import type { GatewayConfig } from '../config.ts';
 import type { PendingRelay } from './pending-relay.ts';
 import type { RelaySigner } from './relay-signer.ts';
@@ -29,5 +30,5 @@ export interface BodyPort {
   /** The last frame has arrived. */
   finish(): void;
   /** Tells the servicer to stop, unless the exchange has finished. */
-  cancel(): void;
+  cancel(close?: SocketClose): void;
 }

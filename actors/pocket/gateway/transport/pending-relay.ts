@@ -1,3 +1,4 @@
+import type { SocketClose } from '../../relay/wire/socket-close.ts';
 import type { Payer, Payment, RelayFailure, Route, SendOptions, SocketEnd } from './types.ts';
 
 export interface StreamSink {
@@ -15,8 +16,8 @@ export interface RelayStream {
   resume(): void;
   /** Ends the stream after the parts that have arrived. */
   abort(reason: string): void;
-  /** Ends the stream at once. */
-  close(reason?: string): void;
+  /** Ends the stream at once. @param close how the servicer closes the backend's WebSocket */
+  close(reason?: string, close?: SocketClose): void;
   /**
    * Sends relays that refer to this stream as one batch, in the latest session in which the servicer has a seat, at its
    * prices.

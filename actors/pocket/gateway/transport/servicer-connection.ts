@@ -18,6 +18,7 @@ import {
   PART_BYTES,
   type SignedAnswers,
 } from '../../relay/wire/frames.ts';
+import type { SocketClose } from '../../relay/wire/socket-close.ts';
 import { failureOfCode, failureOfRefusal, INVALID_ANSWER } from './failures.ts';
 import { InboundAnswer } from './inbound-answer.ts';
 import { InboundStream } from './inbound-stream.ts';
@@ -190,15 +191,15 @@ export class ServicerConnection {
       },
       credit: (bytes) => this.#channel.send(encodeFrame(FRAME.CREDIT, id, bytes)),
       finish: () => this.#forget(id),
-      cancel: () => this.#cancel(id),
+      cancel: (close) => this.#cancel(id, close),
     };
   }
 
-  #cancel(id: number): void {
+  #cancel(id: number, close?: SocketClose): void {
     const exchange = this.#exchanges.get(id);
     if (exchange === undefined) return;
     this.#forget(id);
-    this.#channel.send(encodeFrame(FRAME.CANCEL, id));
+    this.#channel.send(encodeFrame(FRAME.CANCEL, id, close?.code, close && Buffer.from(close.reason)));
     exchange.body?.abort('RELAY_CANCELLED');
   }
 
@@ -240,8 +241,9 @@ function deliver(
 ): void {
   const { pending } = relay;
   if (verified === null || answer.code !== ANSWER.SERVED || pending.isSettled) {
+    const hasResponse = answer.code === ANSWER.BACKEND_DOWN && answer.form === FORM.INLINE && answer.length > 0;
     if (verified === null) pending.settle(INVALID_ANSWER);
-    else pending.refuse(failureOfCode(answer.code));
+    else pending.refuse({ ...failureOfCode(answer.code), ...(hasResponse && { refusal: answer.data }) });
     body?.close();
     return;
   }

@@ -6,20 +6,24 @@ import { request as httpRequest, type IncomingMessage, type ServerResponse } fro
 import { createServer as createHttpsServer } from 'node:https';
 import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import type { WebSocket } from 'ws';
+import { WebSocket } from 'ws';
 import { createCertificate } from '../../../../test/support/certificate.ts';
 import { until } from '../../../../test/support/command.ts';
 import { listenLocally } from '../../../../test/support/http.ts';
 import {
   countLoggedRelays,
+  FramePeer,
   requestOf,
   type SenderOptions,
+  signedBatchOf,
   startSender,
   startSocketServer,
 } from '../../../../test/support/relays/relay-transport.ts';
 import { RelayWorld } from '../../../../test/support/relays/relay-world.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import { SIGNATURE_BYTES } from '../../chain/encoding/sizes.ts';
 import { verifyRecord } from '../../chain/relays/counted-relay.ts';
+import { encodeFrame, FRAME, RELAYS_PATH, STREAM_METHOD, SUBPROTOCOL } from '../../relay/wire/frames.ts';
 import type { RelayFailure, RelayOutcome, RelaySuccess, SendOptions, SocketMessage } from './types.ts';
 
 const OPTIONS = { timeoutMs: 60_000 };
@@ -226,6 +230,26 @@ test('a socket carries messages in order with their boundaries and kinds, and ea
   assert.deepEqual(received, messages);
   assert.equal(paid(), 1 + messages.length);
   await until('empty buffers', () => sender.bufferedBytes === 0);
+});
+
+test('a gateway that does not ask for close reasons gets none, and its invalid close is made valid', async (t) => {
+  const { world, servicer, arrivals } = await start(t);
+  const peer = new FramePeer(new WebSocket(servicer.url + RELAYS_PATH, SUBPROTOCOL));
+  await once(peer.socket, 'open');
+  const open = async (id: number): Promise<WebSocket> => {
+    const batch = signedBatchOf(world, servicer.key, [requestOf('/', STREAM_METHOD.SOCKET)]);
+    peer.socket.send(encodeFrame(FRAME.BATCH, id, 1, batch));
+    const [[backend]] = await Promise.all([once(arrivals, 'socket'), peer.next(FRAME.ANSWERS)]);
+    return backend;
+  };
+  (await open(1)).close(4_321, 'a reason');
+  const { value, data } = await peer.next(FRAME.END);
+  assert.deepEqual([value, data.length], [4_321, SIGNATURE_BYTES]);
+  for (const [i, code] of [0, 1_000, 1_015, 70_000].entries()) {
+    const backend = await open(2 + i);
+    peer.socket.send(encodeFrame(FRAME.CANCEL, 2 + i, code, Buffer.alloc(100, 0xff)));
+    assert.equal(String(await once(backend, 'close')), '1000,');
+  }
 });
 
 test('a message that is rejected closes the socket before any later one reaches the backend', async (t) => {

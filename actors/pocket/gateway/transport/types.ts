@@ -40,6 +40,8 @@ export interface RelaySuccess {
   readonly record?: Uint8Array;
   /** The body of a streamed response, whose `response.body` is empty. The receiver must read it or destroy it. */
   readonly stream?: Readable;
+  /** The `content-length` of a response without a body. For HEAD, it is the length of the resource. */
+  readonly resourceLength?: string;
 }
 
 export interface RelayFailure {
@@ -49,6 +51,8 @@ export interface RelayFailure {
   readonly mayBeDone: boolean;
   /** The underlying error, such as an expired certificate. It is for the log only. */
   readonly cause?: string | undefined;
+  /** The encoded HttpResponse with which the backend has refused a WebSocket. */
+  readonly refusal?: Uint8Array;
 }
 
 export type RelayOutcome = RelaySuccess | RelayFailure;
@@ -63,4 +67,5 @@ export interface SocketEnd {
   readonly reason: string;
   /** The WebSocket close code of the backend, if it closed the socket. */
   readonly closeCode?: number;
+  readonly closeReason?: string;
 }

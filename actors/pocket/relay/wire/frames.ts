@@ -8,6 +8,8 @@ export const RELAYS_PATH = '/v1/relays';
 export const SUBPROTOCOL = 'potoroo.relay.1';
 /** Request header: the largest answer that the gateway accepts. */
 export const MAX_ANSWER_HEADER = 'relay-max-answer-bytes';
+/** Request header, with the value 1: the gateway accepts a backend's close reason in an END frame. */
+export const CLOSE_REASONS_HEADER = 'relay-close-reasons';
 /** The close code with which a servicer states that it has executed no relay that it left unanswered. */
 export const DRAINED_CLOSE_CODE = 4_000;
 
@@ -26,7 +28,7 @@ export const FRAME = {
   BATCH: 1,
   /** From the gateway: part of a large RelayBatch of one relay. `value` is its length in the first part, else 0. */
   UPLOAD: 2,
-  /** From the gateway: stop working on a relay or a stream. */
+  /** From the gateway: stop working on a relay or a stream. `value` and `data` may be a close code and its reason. */
   CANCEL: 3,
   /** From the gateway: `value` more bytes of parts may be sent. */
   CREDIT: 4,
@@ -38,7 +40,7 @@ export const FRAME = {
   PART: 7,
   /** From the servicer: closes an interval of a stream. `data` is the signature. */
   SEAL: 8,
-  /** From the servicer: ends a stream. `value` is the reason, and `data` the signature. */
+  /** From the servicer: ends a stream. `value` is the reason, and `data` the signature and any close reason. */
   END: 9,
   /** From the servicer: send no more batches on this connection. */
   GOAWAY: 10,

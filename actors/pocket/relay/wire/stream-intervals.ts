@@ -21,6 +21,7 @@ export interface StreamEnd {
   readonly reason: (typeof END_REASONS)[number];
   /** The close code of the backend's WebSocket. */
   readonly closeCode?: number;
+  readonly closeReason?: string;
 }
 
 /** The `value` of an END frame. */
@@ -70,9 +71,9 @@ export class StreamIntervals {
     return this.#result(ANSWER.STREAM_INTERVAL);
   }
 
-  /** Returns the RelayResult that the servicer signs at the end. It covers the `value` of the END frame. */
-  end(value: number): Uint8Array {
-    this.#chain(value, new Uint8Array());
+  /** Returns the RelayResult that the servicer signs at the end. It covers the rest of the END frame. */
+  end(value: number, closeReason: Uint8Array = new Uint8Array()): Uint8Array {
+    this.#chain(value, closeReason);
     return this.#result(ANSWER.STREAM_END);
   }
 

@@ -1,5 +1,4 @@
 import { X509Certificate } from 'node:crypto';
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import type { Readable } from 'node:stream';
 import { WebSocket } from 'ws';
@@ -12,8 +11,9 @@ import { createAgent } from '../../../../runtime/io/http/proxy/tunnel.ts';
 import { BackendUrl } from '../../../../runtime/io/http/upstream/backend-url.ts';
 import type { HttpHeader, HttpRequest } from '../../chain/relays/relay.ts';
 import { filterRequestHeaders, normalizeHeaderName } from '../../relay/wire/http-policy.ts';
-import type { BackendConfig } from '../config.ts';
+import { type BackendConfig, DEFAULT_TIMEOUT_MS } from '../config.ts';
 import { RequestSlots } from './request-slots.ts';
+import { awaitHandshake, type Handshake } from './socket-handshake.ts';
 
 /** A request as the backend gets it. */
 export type BackendRequest = Pick<HttpCall, 'method' | 'path' | 'headers' | 'body'>;
@@ -26,6 +26,7 @@ const TOKENS = /[\w!#$%&'*+.^`|~-]+/g;
 /** The connections to one backend, with its credentials and limits. Methods throw the errors of `HttpClient.call`. */
 export class BackendClient {
   readonly url: BackendUrl;
+  readonly timeoutMs: number;
   readonly #socketUrl: BackendUrl;
   readonly #config: BackendConfig;
   readonly #ca: string | undefined;
@@ -42,6 +43,7 @@ export class BackendClient {
   constructor(config: BackendConfig) {
     const { url, ws_url, ca_file, connections, max_streams, max_answer_bytes } = config;
     this.#config = config;
+    this.timeoutMs = config.timeout_ms ?? DEFAULT_TIMEOUT_MS;
     this.url = new BackendUrl(url);
     this.#socketUrl = new BackendUrl(ws_url || url);
     this.#ca = ca_file === '' ? undefined : readCertificates(ca_file);
@@ -75,8 +77,19 @@ export class BackendClient {
     let result: HttpCallResult | undefined;
     try {
       const { method, path, headers, body } = request;
-      const { signal, maxBytes = this.#config.max_answer_bytes, isStream } = options;
-      result = await this.#http.call({ method, path, headers, body, timeoutMs, signal, maxBytes, isStream });
+      const { signal, maxBytes = this.#config.max_answer_bytes, isStream, becomesStream, extendTimeoutMs } = options;
+      result = await this.#http.call({
+        method,
+        path,
+        headers,
+        body,
+        timeoutMs,
+        signal,
+        maxBytes,
+        isStream,
+        becomesStream,
+        extendTimeoutMs,
+      });
     } finally {
       if (result?.stream === undefined) this.#requests.release();
     }
@@ -94,8 +107,8 @@ export class BackendClient {
     }
   }
 
-  /** Opens a WebSocket and pauses it, so that no message is lost before the caller listens. */
-  async dial({ path, headers }: Pick<HttpRequest, 'path' | 'headers'>, signal?: CancelSignal): Promise<WebSocket> {
+  /** Opens a WebSocket, unless the backend refuses it. */
+  async dial({ path, headers }: Pick<HttpRequest, 'path' | 'headers'>, signal?: CancelSignal): Promise<Handshake> {
     const forwarded = this.#forwarded(headers).filter(({ name }) => !HANDSHAKE_HEADER.test(name));
     const url = this.#socketUrl;
     // The HTTP login applies to a ws_url without one only on the same host.
@@ -106,19 +119,17 @@ export class BackendClient {
         ...this.#configuredHeaders(url.authorization ?? (isSameHost ? this.url.authorization : null)),
       },
       agent: createAgent(new URL(url.origin), { ca: this.#ca }),
-      handshakeTimeout: this.#config.timeout_ms,
+      handshakeTimeout: this.timeoutMs,
       maxPayload: this.#config.max_answer_bytes,
       perMessageDeflate: false,
     });
     this.#streams++;
-    socket.on('error', () => undefined);
-    socket.once('open', () => socket.pause()).once('close', () => this.#streams--);
+    socket.once('close', () => this.#streams--);
     const abort = (): void => socket.terminate();
     if (signal?.aborted) abort();
     signal?.addEventListener('abort', abort);
     try {
-      await once(socket, 'open');
-      return socket;
+      return await awaitHandshake(socket);
     } catch (error) {
       socket.terminate();
       throw signal?.aborted ? new CodedError('HTTP_ABORTED', 'The caller left.') : unreachable(error);

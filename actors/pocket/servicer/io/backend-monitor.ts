@@ -87,6 +87,11 @@ export class BackendMonitor {
     log.warn({ cause, reason: filter.logText(message.trim()), advice }, 'cannot open a WebSocket to the backend');
   }
 
+  onSocketRefused(status: number): void {
+    const message = `The backend responded with status ${status}.`;
+    this.onSocketError(new CodedError('HTTP_UNREACHABLE', message, { cause: 'HANDSHAKE_FAILED' }));
+  }
+
   onSocketOpen(): void {
     if (this.#socketHealth.succeed()) this.#options.log.info('backend WebSocket recovered');
   }
@@ -107,13 +112,13 @@ export class BackendMonitor {
   }
 
   async #request({ path, body }: NonNullable<BackendConfig['health_check']>): Promise<void> {
-    const { client, config } = this.#options;
+    const { client } = this.#options;
     const content =
       body === ''
         ? { method: 'GET', headers: [] }
         : { method: 'POST', headers: [{ name: 'content-type', value: 'application/json' }] };
     const request = client.prepare({ ...content, path, body: Buffer.from(body) });
-    const { status } = await client.send(request, { timeoutMs: config.timeout_ms });
+    const { status } = await client.send(request, { timeoutMs: client.timeoutMs });
     if (status >= 300) throw statusError(status);
     this.#isCheckFailing = false;
     if (this.health.succeed()) this.#logRecovery();

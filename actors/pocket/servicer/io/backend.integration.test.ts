@@ -14,7 +14,7 @@ import { createCertificate } from '../../../../test/support/certificate.ts';
 import { until } from '../../../../test/support/command.ts';
 import { recordLog } from '../../../../test/support/recorded-log.ts';
 import { ANSWER, decodeHttpResponse, type HttpRequest } from '../../chain/relays/relay.ts';
-import { servicerConfigSchema } from '../config.ts';
+import { DEFAULT_TIMEOUT_MS, servicerConfigSchema } from '../config.ts';
 import { servicerMetrics } from '../metrics.ts';
 import type { CallOptions } from './backend.ts';
 import { Backends } from './backends.ts';
@@ -142,8 +142,12 @@ test('credentials and the address are masked wherever the backend echoes them', 
   const url = `http://user:long-password@${host}/${KEY}?apikey=abc&network=mainnet-archive`;
   const { call, backend } = open(t, { url, headers: { 'x-token': 'Bearer a/b+c/secret' } });
   const [failed, served] = [await call({ path: '/fail' }), await call()];
-  for (const secret of [KEY, host, encodeURIComponent(host), 'apikey=abc', btoa('user:long-password'), 'c/secret'])
+  for (const secret of [KEY, 'apikey=abc', btoa('user:long-password'), 'c/secret'])
     assert.ok(!JSON.stringify([failed, served]).includes(secret), secret);
+  for (const address of [host, encodeURIComponent(host)]) {
+    assert.ok(!JSON.stringify([failed, served.headers]).includes(address), address);
+    assert.ok(served.body.includes(address), 'a result may quote a loopback address');
+  }
   assert.match(failed.body, / \*\*\* 0xabc mainnet-archive$/);
   const rpcError = backend.redact(Buffer.from('{"id":1,"error":{"message":"unknown key abc"}}'));
   assert.match(Buffer.from(rpcError).toString(), /unknown key \*\*\*"/);
@@ -277,6 +281,26 @@ test('a stream arrives event by event, masked, without blocking other calls, and
   stream!.destroy();
   await once(streaming!, 'close');
   assert.equal(backend.streams, 0);
+});
+
+test('the default timeout ends a JSON-RPC call, but another request lasts while the gateway waits', async (t) => {
+  const held: ServerResponse[] = [];
+  const { host } = await listen(t, (response) => held.push(response));
+  const timers = t.mock.method(globalThis, 'setTimeout');
+  const answerLate = async (config: object, body: string): Promise<number> => {
+    const { call } = open(t, { url: `http://${host}`, ...config });
+    timers.mock.resetCalls();
+    const outcome = call({ body }, { canStream: true });
+    const timer = timers.mock.calls.find(({ arguments: [, delayMs] }) => delayMs === DEFAULT_TIMEOUT_MS)!;
+    clearTimeout(timer.result);
+    const response = await until('the request', () => held.pop());
+    (timer.arguments[0] as () => void)();
+    response.end();
+    return (await outcome).code;
+  };
+  assert.equal(await answerLate({}, '{"prompt":"hello"}'), ANSWER.SERVED);
+  assert.equal(await answerLate({}, rpc('eth_call', '1')), ANSWER.BACKEND_TIMEOUT);
+  assert.equal(await answerLate({ timeout_ms: DEFAULT_TIMEOUT_MS }, '{"prompt":"hello"}'), ANSWER.BACKEND_TIMEOUT);
 });
 
 test('streams never take all connections from ordinary calls', async (t) => {

@@ -1,4 +1,3 @@
-import type { IncomingHttpHeaders } from 'node:http';
 import type { Readable } from 'node:stream';
 import type { Logger } from 'pino';
 import type { WebSocket } from 'ws';
@@ -9,15 +8,14 @@ import { ANSWER, encodeHttpResponse, type HttpRequest } from '../../chain/relays
 import { findRequestProblem } from '../../relay/wire/http-policy.ts';
 import { parseRequest, toRpcRequest } from '../../relay/wire/json-rpc.ts';
 import { MethodPolicy } from '../../relay/wire/method-policy.ts';
-import type { BackendConfig } from '../config.ts';
+import { isJsonRpc, streamPolicyFor } from '../../relay/wire/stream-policy.ts';
+import { type BackendConfig, DEFAULT_TIMEOUT_MS, MAX_TIMEOUT_MS } from '../config.ts';
 import type { BackendHealth } from '../core/backend-health.ts';
 import { BackendClient, type BackendRequest } from './backend-client.ts';
 import { BackendMonitor } from './backend-monitor.ts';
 import { CallJoiner } from './call-joiner.ts';
 import { ResponseFilter } from './response-filter.ts';
 
-const STREAM_TYPE =
-  /^\s*(?:text\/event-stream|application\/(?:(?:x-)?(?:ndjson|jsonl|jsonlines)|json-seq|stream\+json))\s*(?:;|$)/i;
 const NOTHING = new Uint8Array();
 
 /** The result of a relay: its code and, if it was served, the canonical response. */
@@ -34,7 +32,7 @@ export interface BackendOutcome {
 export interface CallOptions {
   /** Aborts the backend's request or stream. */
   readonly signal?: CancelSignal | undefined;
-  /** True if server-sent events and NDJSON may be returned as a stream. */
+  /** True if the response may be a stream, and the gateway cancels the relay when it stops waiting. */
   readonly canStream?: boolean;
 }
 
@@ -108,21 +106,28 @@ export class Backend {
   /**
    * Opens a WebSocket to the backend. Never rejects. The socket is paused until the caller has added its listeners and
    * resumes it. The caller passes outgoing messages through `canSend` and incoming ones through `redact`, and closes
-   * the socket.
+   * the socket. The payload is the backend's response to the handshake, also if that is a refusal.
    */
   async dial(
     { path, headers }: Pick<HttpRequest, 'path' | 'headers'>,
     { signal }: Pick<CallOptions, 'signal'> = {},
-  ): Promise<{ code: number; socket?: WebSocket }> {
-    if (!this.#canForward({ method: 'GET', path, headers, body: NOTHING })) return { code: ANSWER.REQUEST_FORBIDDEN };
-    if (this.streams >= this.config.max_streams) return { code: ANSWER.BUSY };
+  ): Promise<BackendOutcome & { readonly socket?: WebSocket }> {
+    const request = { method: 'GET', path, headers, body: NOTHING };
+    if (!this.#canForward(request)) return { code: ANSWER.REQUEST_FORBIDDEN, payload: NOTHING };
+    if (this.streams >= this.config.max_streams) return { code: ANSWER.BUSY, payload: NOTHING };
     try {
-      const socket = await this.#client.dial({ path, headers }, signal);
+      const { socket, response } = await this.#client.dial(request, signal);
+      const payload = encodeHttpResponse(this.#filter.handshake(path, response, socket?.protocol));
+      if (socket === undefined) {
+        this.#monitor.onSocketRefused(response.status);
+        // A refusal is not paid, so it must not carry a result.
+        return { code: ANSWER.BACKEND_DOWN, payload: response.status < 300 ? NOTHING : payload };
+      }
       this.#monitor.onSocketOpen();
-      return { code: ANSWER.SERVED, socket };
+      return { code: ANSWER.SERVED, payload, socket };
     } catch (error) {
       this.#monitor.onSocketError(error);
-      return { code: ANSWER.BACKEND_DOWN };
+      return { code: ANSWER.BACKEND_DOWN, payload: NOTHING };
     }
   }
 
@@ -132,8 +137,8 @@ export class Backend {
   }
 
   /** Masks the backend's address and credentials in one of its WebSocket messages. */
-  redact(message: Uint8Array): Uint8Array {
-    return this.#filter.message(message);
+  redact(message: Uint8Array, isError = false): Uint8Array {
+    return this.#filter.message(message, isError);
   }
 
   /** Stops the health checks. Calls in progress continue. */
@@ -153,7 +158,7 @@ export class Backend {
   }
 
   async #send(request: BackendRequest, options: CallOptions): Promise<HttpCallResult> {
-    let timeoutMs = this.config.timeout_ms;
+    let timeoutMs = this.#client.timeoutMs;
     const joining = this.#joiner.join(request);
     if (joining !== null) {
       const startMs = performance.now();
@@ -162,13 +167,13 @@ export class Backend {
       timeoutMs = Math.max(1, timeoutMs - Math.round(performance.now() - startMs));
     }
     const { signal, canStream } = options;
-    const mayStream = canStream && request.method !== 'HEAD';
-    return this.#client.send(request, { timeoutMs, signal, isStream: mayStream ? isStream : undefined });
+    if (!canStream) return this.#client.send(request, { timeoutMs, signal });
+    const { isStream, becomesStream } = streamPolicyFor(request);
+    // Language models and long polls take their time, and only the gateway knows how long its client will wait.
+    const extendTimeoutMs = (): number =>
+      this.config.timeout_ms !== undefined || isJsonRpc(request.body) ? 0 : MAX_TIMEOUT_MS - DEFAULT_TIMEOUT_MS;
+    return this.#client.send(request, { timeoutMs, signal, isStream, becomesStream, extendTimeoutMs });
   }
-}
-
-function isStream(status: number, headers: IncomingHttpHeaders): boolean {
-  return status < 300 && status !== 204 && STREAM_TYPE.test(String(headers['content-type']));
 }
 
 /** BACKEND_DOWN promises that the request was not executed, so a gateway may send even a write elsewhere. */

@@ -30,7 +30,7 @@ interface Waiting {
 
 export interface CallJoinerOptions {
   readonly config: BackendConfig;
-  readonly client: Pick<BackendClient, 'send'>;
+  readonly client: Pick<BackendClient, 'send' | 'timeoutMs'>;
   readonly log: Logger;
   /** Counts the calls that joined requests have answered. */
   readonly joined: { inc(calls: number): void };
@@ -78,11 +78,11 @@ export class CallJoiner {
 
   async #send(request: BackendRequest, calls: readonly JoinableCall[]): Promise<(HttpCallResult | null)[]> {
     const { client, config, joined } = this.#options;
-    const joinedTimeoutMs = Math.max(MIN_JOINED_TIMEOUT_MS, config.timeout_ms * JOINED_TIMEOUT_PART);
+    const joinedTimeoutMs = Math.max(MIN_JOINED_TIMEOUT_MS, client.timeoutMs * JOINED_TIMEOUT_PART);
     const { status, headers, body } = await client.send(
       { ...request, body: joinCalls(calls) },
       {
-        timeoutMs: Math.min(joinedTimeoutMs, config.timeout_ms / 2),
+        timeoutMs: Math.min(joinedTimeoutMs, client.timeoutMs / 2),
         maxBytes: Math.min(MAX_JOINED_BYTES, config.max_answer_bytes),
       },
     );

@@ -1,4 +1,5 @@
-import { pipeline, type Readable, Transform } from 'node:stream';
+import type { Readable } from 'node:stream';
+import { mapBody } from '../../../../runtime/io/http/body-stream.ts';
 import type { HttpCallResult } from '../../../../runtime/io/http/client.ts';
 import { findSecrets } from '../../../../runtime/io/http/upstream/backend-secrets.ts';
 import type { BackendUrl } from '../../../../runtime/io/http/upstream/backend-url.ts';
@@ -24,7 +25,7 @@ export class ResponseFilter {
     this.#credentials = new Redactor([...secrets.credentials, ...secrets.shortCredentials]);
   }
 
-  response({ method, path }: HttpRequest, result: HttpCallResult): HttpResponse {
+  response({ method, path }: Pick<HttpRequest, 'method' | 'path'>, result: HttpCallResult): HttpResponse {
     const { status } = result;
     const hasNoBody = method === 'HEAD' || status === 204 || status === 304;
     const body = hasNoBody ? EMPTY : this.#masks.body(status, result.body);
@@ -44,19 +45,21 @@ export class ResponseFilter {
     return { status, headers, body };
   }
 
-  /** Destroying the result destroys the source. */
-  stream(source: Readable): Readable {
-    const mask = this.#masks.results.stream();
-    const masking = new Transform({
-      transform: (chunk: Buffer, _encoding, done) => done(null, mask(chunk)),
-      flush: (done) => done(null, mask(null)),
-    });
-    // The reader receives the error from the last stream.
-    return pipeline(source, masking, () => undefined);
+  /** The response to a WebSocket handshake. The subprotocol is one that the client has offered, and is not masked. */
+  handshake(path: string, result: HttpCallResult, protocol = ''): HttpResponse {
+    const response = this.response({ method: 'GET', path }, result);
+    const headers = response.headers.filter(({ name }) => !name.startsWith('sec-websocket-'));
+    if (protocol !== '') headers.push({ name: 'sec-websocket-protocol', value: protocol });
+    return { ...response, headers };
   }
 
-  message(message: Uint8Array): Uint8Array {
-    return this.#masks.body(200, message);
+  /** Destroying the result destroys the source. */
+  stream(source: Readable): Readable {
+    return mapBody(source, this.#masks.results.stream());
+  }
+
+  message(message: Uint8Array, isError: boolean): Uint8Array {
+    return isError ? this.#masks.strict.bytes(message) : this.#masks.body(200, message);
   }
 
   /** The operator's log may contain the backend's address, but not its credentials. */

@@ -1,22 +1,27 @@
 import { finished, type Readable } from 'node:stream';
 import type { WebSocket } from 'ws';
 import { TICK_MS } from '../../../../runtime/io/http/frame-channel.ts';
-import { ANSWER, encodeHttpResponse } from '../../chain/relays/relay.ts';
+import { ANSWER } from '../../chain/relays/relay.ts';
 import { PART_FLAG, STREAM_METHOD } from '../../relay/wire/frames.ts';
+import {
+  ABNORMAL_CLOSURE,
+  decodeCloseReason,
+  isCloseCode,
+  NO_STATUS,
+  type SocketClose,
+} from '../../relay/wire/socket-close.ts';
 import type { AcceptedRelay } from '../batch-handler.ts';
 import type { Backend } from '../io/backend.ts';
 import type { OutboundStream, StreamInput } from './outbound-stream.ts';
 
 /** The time that a backend has to read a message. */
 const SEND_TIMEOUT_MS = 10_000;
-/** The time that a backend has to complete the closing handshake. */
-const CLOSE_TIMEOUT_MS = 1_000;
+/** The time that a backend has to read the last messages and complete the closing handshake. */
+const CLOSE_TIMEOUT_MS = 10_000;
 /** Pings find a backend that is frozen or cut off, and keep a proxy from closing an idle socket. */
 const PING_TICKS = 10_000 / TICK_MS;
 const SILENCE_TICKS = 30_000 / TICK_MS;
-/** WebSocket close codes: a normal closure, and a connection that ended without a close frame. */
 const NORMAL_CLOSURE = 1_000;
-const ABNORMAL_CLOSURE = 1_006;
 
 /** Feeds a stream with the body of a backend's response. */
 export function pipeBody(body: Readable, stream: OutboundStream): StreamInput {
@@ -44,17 +49,18 @@ export class BackendSocket implements StreamInput {
       onLife();
       stream.push(backend.redact(data), PART_FLAG.ENDS_MESSAGE | (isBinary ? PART_FLAG.BINARY : 0));
     });
-    webSocket.once('close', (closeCode) => {
-      const isBroken = closeCode === ABNORMAL_CLOSURE;
-      stream.end(isBroken ? { reason: 'RELAY_BACKEND_BROKEN' } : { reason: 'RELAY_BACKEND_CLOSED', closeCode });
+    webSocket.once('close', (closeCode, reason) => {
+      if (closeCode === ABNORMAL_CLOSURE) return stream.end({ reason: 'RELAY_BACKEND_BROKEN' });
+      const closeReason = decodeCloseReason(backend.redact(reason, true));
+      stream.end({ reason: 'RELAY_BACKEND_CLOSED', closeCode, closeReason });
     });
   }
 
-  /** The payload of the answer that opens the socket. */
-  get head(): Uint8Array {
-    const { protocol } = this.#webSocket;
-    const headers = protocol === '' ? [] : [{ name: 'sec-websocket-protocol', value: protocol }];
-    return encodeHttpResponse({ status: 200, headers, body: new Uint8Array() });
+  /** Closes the backend's socket as the client has closed its own. An invalid code is ignored. */
+  forwardClose({ code, reason }: SocketClose): void {
+    if (code === ABNORMAL_CLOSURE) this.#webSocket.terminate();
+    else if (code === NO_STATUS) this.#webSocket.close();
+    else if (isCloseCode(code)) this.#webSocket.close(code, reason);
   }
 
   /** Returns the relay's answer code. A message that is rejected ends the socket, so that no later one overtakes it. */

@@ -5,6 +5,7 @@ import { type ChannelEnd, FrameChannel, TICK_MS } from '../../../../runtime/io/h
 import { ensure } from '../../chain/encoding/canonical.ts';
 import { decodeRelayBatch, MAX_RELAYS } from '../../chain/relays/relay.ts';
 import { DRAINED_CLOSE_CODE, decodeFrame, encodeFrame, FRAME, type Frame } from '../../relay/wire/frames.ts';
+import { decodeCloseReason } from '../../relay/wire/socket-close.ts';
 import { createServicerError } from '../errors.ts';
 import type { TransportOptions } from './options.ts';
 import { RelayTasks } from './relay-tasks.ts';
@@ -28,6 +29,7 @@ export interface ConnectionOptions {
   readonly socket: Duplex;
   /** The largest answer that the gateway accepts. */
   readonly maxAnswerBytes: number;
+  readonly acceptsCloseReasons: boolean;
   /** Called at the first valid batch. */
   onAuthenticated(): void;
 }
@@ -46,7 +48,10 @@ export class GatewayConnection {
   #isAuthenticated = false;
   #idleTicks = 0;
 
-  constructor(options: TransportOptions, { webSocket, socket, maxAnswerBytes, onAuthenticated }: ConnectionOptions) {
+  constructor(
+    options: TransportOptions,
+    { webSocket, socket, maxAnswerBytes, acceptsCloseReasons, onAuthenticated }: ConnectionOptions,
+  ) {
     this.#options = options;
     this.#onAuthenticated = onAuthenticated;
     this.closed = new Promise((resolve) => {
@@ -57,7 +62,10 @@ export class GatewayConnection {
       onTick: () => this.#onTick(),
       onClose: (end) => this.#onClose(end),
     });
-    this.#tasks = new RelayTasks(options, this.#channel, { maxAnswerBytes, onIdle: () => this.#closeIfDone() });
+    this.#tasks = new RelayTasks({ ...options, acceptsCloseReasons }, this.#channel, {
+      maxAnswerBytes,
+      onIdle: () => this.#closeIfDone(),
+    });
   }
 
   /** Rejects further batches, and closes the socket once the relays in progress are answered. */
@@ -87,7 +95,7 @@ export class GatewayConnection {
     } else {
       ensure(type === FRAME.CANCEL, 'RELAY', 'frame', 'is not one that a gateway sends');
       this.#dropUpload(id);
-      this.#tasks.cancel(id);
+      this.#tasks.cancel(id, { code: value, reason: decodeCloseReason(data) });
     }
   }
 

@@ -17,6 +17,11 @@ const WAIT_TICKS = { RELAY_STREAM_UNPAID: 10_000 / TICK_MS, RELAY_STREAM_STALLED
 /** An idle stream is free but holds a backend connection, so it ends this long after its last paid relay. */
 const LIFETIME_TICKS = 3_600_000 / TICK_MS;
 
+export interface StreamOptions extends Pick<TransportOptions, 'budget' | 'chain'> {
+  /** False for a gateway that would take a close reason for a part of the signature. */
+  readonly acceptsCloseReasons: boolean;
+}
+
 /** The backend's side of a stream. */
 export interface StreamInput {
   pause(): void;
@@ -32,7 +37,7 @@ export class OutboundStream implements FrameSource {
   readonly #id: number;
   readonly #seed: Uint8Array;
   readonly #channel: FrameChannel;
-  readonly #options: Pick<TransportOptions, 'budget' | 'chain'>;
+  readonly #options: StreamOptions;
   readonly #intervals: StreamIntervals;
   readonly #account: StreamAccount;
   readonly #input: StreamInput;
@@ -51,7 +56,7 @@ export class OutboundStream implements FrameSource {
     id: number,
     { hash, batch }: AcceptedRelay,
     channel: FrameChannel,
-    options: Pick<TransportOptions, 'budget' | 'chain'>,
+    options: StreamOptions,
     connect: (stream: OutboundStream) => StreamInput,
   ) {
     this.#logId = batch.session.logId;
@@ -146,7 +151,7 @@ export class OutboundStream implements FrameSource {
     if (this.#resolve === undefined) return undefined;
     if (this.#intervals.isFull || this.#ticks.interval >= INTERVAL_TICKS) {
       this.#ticks.interval = 0;
-      return this.#signedFrame(FRAME.SEAL, 0, this.#intervals.seal());
+      return encodeFrame(FRAME.SEAL, this.#id, 0, this.#sign(this.#intervals.seal()));
     }
     if (this.#queue.length > 0) return this.#nextPart();
     if (this.#end === undefined) {
@@ -154,8 +159,10 @@ export class OutboundStream implements FrameSource {
       return undefined;
     }
     const value = encodeStreamEnd(this.#end);
+    const closeReason = Buffer.from(this.#options.acceptsCloseReasons ? (this.#end.closeReason ?? '') : '');
+    const signature = this.#sign(this.#intervals.end(value, closeReason));
     this.cancel();
-    return this.#signedFrame(FRAME.END, value, this.#intervals.end(value));
+    return encodeFrame(FRAME.END, this.#id, value, Buffer.concat([signature, closeReason]));
   }
 
   #nextPart(): Uint8Array | undefined {
@@ -181,8 +188,8 @@ export class OutboundStream implements FrameSource {
     return isPaid ? undefined : 'RELAY_STREAM_UNPAID';
   }
 
-  #signedFrame(type: number, value: number, result: Uint8Array): Uint8Array {
-    return encodeFrame(type, this.#id, value, signBatch('response', this.#seed, [result]).signature);
+  #sign(result: Uint8Array): Uint8Array {
+    return signBatch('response', this.#seed, [result]).signature;
   }
 
   /** Ends the stream without the queued data. The reason replaces an earlier one, which promised complete data. */

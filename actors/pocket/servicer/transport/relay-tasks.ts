@@ -2,13 +2,14 @@ import { Cancellation } from '../../../../runtime/io/http/cancellation.ts';
 import type { FrameChannel } from '../../../../runtime/io/http/frame-channel.ts';
 import { ANSWER } from '../../chain/relays/relay.ts';
 import { encodeFrame, FORM, FRAME, PART_BYTES, STREAM_METHOD } from '../../relay/wire/frames.ts';
+import type { SocketClose } from '../../relay/wire/socket-close.ts';
 import type { AcceptedRelay } from '../batch-handler.ts';
 import type { CallOptions } from '../io/backend.ts';
 import { AnswerQueue } from './answer-queue.ts';
 import { BackendSocket, pipeBody } from './backend-streams.ts';
 import { LargeAnswer } from './large-answer.ts';
 import type { TransportOptions } from './options.ts';
-import { OutboundStream } from './outbound-stream.ts';
+import { OutboundStream, type StreamOptions } from './outbound-stream.ts';
 
 const NOTHING = new Uint8Array();
 
@@ -33,7 +34,7 @@ interface Result {
 
 /** Runs the relays of one connection independently of each other. */
 export class RelayTasks {
-  readonly #options: TransportOptions;
+  readonly #options: TransportOptions & StreamOptions;
   readonly #channel: FrameChannel;
   readonly #answers: AnswerQueue;
   readonly #maxAnswerBytes: number;
@@ -42,7 +43,7 @@ export class RelayTasks {
   #isDraining = false;
 
   constructor(
-    options: TransportOptions,
+    options: TransportOptions & StreamOptions,
     channel: FrameChannel,
     { maxAnswerBytes, onIdle }: { maxAnswerBytes: number; onIdle(): void },
   ) {
@@ -100,8 +101,10 @@ export class RelayTasks {
     this.#tasks.get(id)?.body?.credit(bytes);
   }
 
-  cancel(id: number): void {
-    this.#tasks.get(id)?.cancel();
+  cancel(id: number, close: SocketClose): void {
+    const task = this.#tasks.get(id);
+    task?.socket?.forwardClose(close);
+    task?.cancel();
   }
 
   cancelAll(): void {
@@ -140,15 +143,15 @@ export class RelayTasks {
   }
 
   async #openSocket(id: number, task: Task, relay: AcceptedRelay): Promise<Result> {
-    const { code, socket: webSocket } = await relay.batch.backend.dial(relay.request, task);
-    if (webSocket === undefined) return withoutPayload(code);
+    const { code, payload, socket: webSocket } = await relay.batch.backend.dial(relay.request, task);
+    if (webSocket === undefined) return { code, payload };
     const stream = new OutboundStream(id, relay, this.#channel, this.#options, (opened) => {
       task.socket = new BackendSocket(webSocket, relay.batch.backend, opened);
       return task.socket;
     });
     task.body = stream;
     if (this.#isDraining) stream.end({ reason: 'RELAY_SERVICER_STOPPING' });
-    return { code, payload: task.socket!.head };
+    return { code, payload };
   }
 
   /** The stream that a relay with the path `/<id>` refers to. Only the application that opened it can use it. */

@@ -14,6 +14,8 @@ export interface BackendSecrets {
   /** Credentials that are masked in headers and error responses only. */
   readonly shortCredentials: readonly string[];
   readonly addresses: readonly string[];
+  /** Masked in headers and error responses only. They reveal nothing, and results quote such defaults. */
+  readonly loopbackAddresses: readonly string[];
 }
 
 export function findSecrets(urls: readonly string[], headers: Readonly<Record<string, string>>): BackendSecrets {
@@ -22,7 +24,8 @@ export function findSecrets(urls: readonly string[], headers: Readonly<Record<st
   return {
     credentials: spellings.filter(({ length }) => length >= MIN_DISTINCT_LENGTH),
     shortCredentials: spellings.filter(({ length }) => length < MIN_DISTINCT_LENGTH),
-    addresses: [...new Set(urls.flatMap(addressesOf))],
+    addresses: [...new Set(urls.filter((url) => !isLoopback(url)).flatMap(addressesOf))],
+    loopbackAddresses: [...new Set(urls.filter(isLoopback).flatMap(addressesOf))],
   };
 }
 
@@ -56,10 +59,14 @@ function spellingsOf(secret: string): string[] {
   return [secret, percentEncoded, inJson, inJson.replaceAll('/', '\\/')];
 }
 
+function isLoopback(url: string): boolean {
+  return LOOPBACK.test(new URL(url).hostname);
+}
+
 /** A loopback address tells nothing without its port, and a name such as `geth` is also an ordinary word. */
 function addressesOf(text: string): string[] {
   const { host, hostname, port } = new URL(text);
   const withPort = port === '' ? [] : [host, encodeURIComponent(host)];
-  if (LOOPBACK.test(hostname)) return withPort;
+  if (isLoopback(text)) return withPort;
   return [...withPort, /[.:]/.test(hostname) ? hostname : `//${hostname}`];
 }

@@ -17,8 +17,8 @@ export class ResponseMasks {
 
   /** @param splitBatch returns the source text of each element of a JSON array */
   constructor(secrets: BackendSecrets, splitBatch: (text: string) => string[], masksResults = true) {
-    const { credentials, shortCredentials, addresses } = secrets;
-    this.strict = new Redactor([...credentials, ...shortCredentials, ...addresses]);
+    const { credentials, shortCredentials, addresses, loopbackAddresses } = secrets;
+    this.strict = new Redactor([...credentials, ...shortCredentials, ...addresses, ...loopbackAddresses]);
     this.results = new Redactor(masksResults ? [...credentials, ...addresses] : []);
     this.#splitBatch = splitBatch;
   }

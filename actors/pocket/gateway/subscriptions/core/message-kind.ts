@@ -11,7 +11,7 @@ export type MessageKind = 'managed' | 'stateless' | 'tunnel';
 
 /** The gateway keeps the params of each subscription. This is room for a filter of a thousand addresses. */
 export const MAX_CALL_LENGTH = 65_536;
-const ETHEREUM_METHOD = /^(?:eth|net|web3|debug|trace|txpool)_/;
+const ETHEREUM_METHOD = /^(?:eth|net|web3|debug|trace|txpool)_|^rpc_modules$/;
 const STATEFUL_METHOD = /subscri|watch|follow/i;
 
 /** @param isEthereum true if the client has called Ethereum methods before. Chains add their own namespaces. */
@@ -21,6 +21,11 @@ export function classifyMessage({ form, calls }: RpcBody, isEthereum: boolean): 
   const methods = calls.flatMap(({ method }) => method ?? []);
   if (methods.some((method) => STATEFUL_METHOD.test(method))) return 'tunnel';
   return isEthereum || methods.some((method) => ETHEREUM_METHOD.test(method)) ? 'stateless' : 'tunnel';
+}
+
+/** True for JSON-RPC calls whose names suggest no subscription. */
+export function isPlainCall(rpc: RpcBody): boolean {
+  return classifyMessage(rpc, true) === 'stateless';
 }
 
 export function isManagedCall({ method }: RpcCall): boolean {
