@@ -1,8 +1,9 @@
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
+import type { HttpResponse } from '../chain/relays/relay.ts';
 import type { ParsedRequest, RpcCall } from '../relay/wire/json-rpc.ts';
 import { toErrorResponse } from './core/error-response.ts';
 import { isRead } from './core/read-calls.ts';
-import { mayBeBackendError } from './core/response-check.ts';
+import { type ErrorKind, isBackendError } from './core/rpc/error-kind.ts';
 import { isBuiltInRead } from './core/rpc/methods.ts';
 import { type CallResponse, joinResponses } from './core/rpc/rpc-exchange.ts';
 import type { ServiceSettings } from './core/settings.ts';
@@ -51,6 +52,9 @@ export class Delivery {
   /** An answer that cannot be taken apart, or the parts of a write's response that belong to no call. */
   opaqueResult: RelayResult | undefined;
   unmatched: readonly CallResponse[] = [];
+  /** The errors of a read that cannot be taken apart, if their backends may have caused them. */
+  readonly opaqueErrors: { readonly backend: Backend; readonly kind: ErrorKind; readonly response: HttpResponse }[] =
+    [];
   /** The latest response that was not an answer. The client gets it if nobody does better. */
   poorResult: RelayResult | undefined;
   lastFailure = 'no servicer is available';
@@ -102,11 +106,12 @@ export class Delivery {
     this.skipped.push(backend);
   }
 
-  /** Takes a response that cannot be taken apart. An error that the backend may have caused must come twice. */
+  /** Takes a response that cannot be taken apart. An error must come twice, and one about its backend never stands. */
   takeOpaque(result: RelayResult): void {
-    const isDoubtful = this.calls.length === 0 && this.isRead && !result.stream && mayBeBackendError(result.response);
-    if (isDoubtful && this.poorResult?.response.status !== result.response.status) this.poorResult = result;
-    else this.opaqueResult = result;
+    const error = this.opaqueErrors.find(({ response }) => response === result.response);
+    const telling = this.opaqueErrors.filter(({ kind }) => !isBackendError(kind));
+    if (error === undefined || telling.length > 1) this.opaqueResult = result;
+    else if ((telling[0] ?? error) === error) this.poorResult = result;
   }
 
   /** A try has failed. That is final for a write that may have run, but the reads of its batch can be repeated. */

@@ -1,18 +1,14 @@
 import { sleep } from '../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
-import type { Account } from './accounts/account.ts';
-import { BackendCaller, type BackendCallerOptions, type Received, topicOf } from './backend-caller.ts';
+import { BackendCaller, type BackendCallerOptions, type Received } from './backend-caller.ts';
 import { isRead } from './core/read-calls.ts';
-import { Reputation } from './core/reputation.ts';
-import { BACKEND_ERRORS } from './core/rpc/error-kind.ts';
-import { needsArchive } from './core/rpc/methods.ts';
 import { withCalls } from './core/rpc/rpc-exchange.ts';
 import { blame } from './core/scoreboard.ts';
 import { Delivery } from './delivery.ts';
 import { gatewayError } from './errors.ts';
 import type { RelayCall, RelayResult } from './relay-call.ts';
 import { type Backend, FALLBACK, type Seat } from './route-picker.ts';
-import { reaches } from './tracker/core/height.ts';
+import { Router, type RouterOptions } from './routing/router.ts';
 import { findSubject, isOnChain, type Subject, toRequirement } from './tracker/core/requirement.ts';
 import { RULES } from './tracker/core/rules.ts';
 import { buildExchange, type Exchange, type Form } from './tracker/exchange.ts';
@@ -31,8 +27,6 @@ const SESSION_RETRY_MS = 200;
 const MAX_SESSION_RETRIES = 15;
 /** With a fallback URL, the wait for an unreachable node. */
 const SESSION_WAIT_BEFORE_FALLBACK_MS = 1_000;
-/** A transaction usually reaches the other backends within this time. */
-const WRITE_AFFINITY_MS = 10_000;
 
 /** Fixes each call's requirement, and then tries backends until an answer meets it. */
 export class Dispatcher {
@@ -40,14 +34,14 @@ export class Dispatcher {
   readonly heads: Heads;
   readonly #options: BackendCallerOptions;
   readonly #caller: BackendCaller;
-  /** For each API key and service, the servicer of the latest write. */
-  readonly #writes = new WeakMap<Account, Map<string, { readonly address: string; readonly untilMs: number }>>();
+  readonly #routing: RouterOptions;
 
   constructor(options: BackendCallerOptions) {
     this.#options = options;
     this.#caller = new BackendCaller(options);
     this.probes = new Probes({ ...options, handler: this });
     this.heads = new Heads(options, this.probes);
+    this.#routing = { ...options, probes: this.probes, latencies: this.#caller.latencies, handler: this };
   }
 
   /**
@@ -63,13 +57,16 @@ export class Dispatcher {
     else if (fallback === undefined && !delivery.seats.some(({ address }) => address === call.servicer))
       throw gatewayError('GATEWAY_SERVICER_UNKNOWN');
     await this.#require(delivery, fallback === undefined ? delivery.seats : [...delivery.seats, fallback]);
+    const router = new Router(this.#routing, delivery);
+    if (router.affinity?.isAfterWrite) await router.awaitCatchUp();
     try {
-      await this.#search(delivery, fallback);
+      await this.#search(router, fallback);
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
       delivery.error = error;
     }
     this.#noteOutcome(delivery);
+    router.affinity?.noteOutcome(clock.monotonicMs());
     return delivery.conclude(this.heads);
   }
 
@@ -109,10 +106,11 @@ export class Dispatcher {
     });
   }
 
-  async #search(delivery: Delivery, fallback: Backend | undefined): Promise<void> {
+  async #search(router: Router, fallback: Backend | undefined): Promise<void> {
+    const { delivery } = router;
     for (;;) {
-      const seat = this.#hasTriesLeft(delivery) ? this.#pick(delivery, delivery.pass) : undefined;
-      if (seat !== undefined) await this.#trySeat(delivery, seat);
+      const seat = this.#hasTriesLeft(delivery) ? router.pick() : undefined;
+      if (seat !== undefined) await this.#trySeat(router, seat);
       else if (!(await this.#recover(delivery, fallback))) return;
       if (delivery.isOver) return;
       if (delivery.seats.length > 0) await this.#findSeats(delivery);
@@ -125,10 +123,11 @@ export class Dispatcher {
     return tried.length - earlierTries < MAX_TRIES;
   }
 
-  #trySeat(delivery: Delivery, seat: Seat): Promise<void> {
-    const { call, settings, tried, earlierTries, pass } = delivery;
+  #trySeat(router: Router, seat: Seat): Promise<void> {
+    const { delivery } = router;
+    const { call, settings, tried, earlierTries } = delivery;
     const canHedge = settings.hedge && delivery.isRead && call.servicer === undefined;
-    if (canHedge && tried.length - earlierTries + 1 < MAX_TRIES) return this.#tryWithHedge(delivery, seat, pass);
+    if (canHedge && tried.length - earlierTries + 1 < MAX_TRIES) return this.#tryWithHedge(router, seat);
     return this.#try(delivery, seat, call.signal);
   }
 
@@ -167,78 +166,21 @@ export class Dispatcher {
     return lacking.some(({ best }) => best === undefined || pass === 0) ? waitMs : undefined;
   }
 
-  /** Routing only saves relays. No guarantee depends on it. */
-  #pick(delivery: Delivery, pass: number): Seat | undefined {
-    const { call, settings, seats, open, tried, skipped, rejections } = delivery;
-    const { servicer, avoided, account, request } = call;
-    if (seats[0] === undefined) return undefined;
-    const { tracker } = seats[0];
-    const nowMs = this.#options.clock.monotonicMs();
-    const hasTopics = seats.some(({ reputation }) => reputation.methods.size > 0);
-    const topics = hasTopics
-      ? [...new Set((open.length > 0 ? open : [undefined]).map((one) => topicOf(delivery, seats[0]!, one?.call)))]
-      : [];
-    const candidates = seats.filter(
-      ({ address, owner, view, route, reputation }) =>
-        (servicer === undefined ? !view.isForeign : address === servicer) &&
-        !tried.some((one) => (pass === 0 ? one.owner === owner : one.address === address)) &&
-        !skipped.some((one) => one.address === address) &&
-        !delivery.withoutStreams?.has(address) &&
-        rejections.get(address) !== route.session.session_height &&
-        // A servicer is not paid for repeating that it lacks a method.
-        !(
-          delivery.isAnswered &&
-          hasTopics &&
-          topics.every((topic) => reputation.methods.get(topic)?.isBackingOff(nowMs, BACKEND_ERRORS.unsupported))
-        ),
-    );
-    const wanted = open.map((one) => one.preferredView()).filter(({ height }) => height !== undefined);
-    const has = ({ view }: Seat): boolean =>
-      !view.isAhead && wanted.every(({ tag, height }) => reaches(view.heightAt(tag, nowMs), height));
-    const write = account && this.#writes.get(account)?.get(call.service);
-    const isAfterWrite =
-      write !== undefined &&
-      nowMs < write.untilMs &&
-      delivery.isRead &&
-      (open.length === 0 || open.some((one) => one.isLocal));
-    const preferred = isAfterWrite ? write.address : call.preferred;
-    const seat = this.#options.picker.pick(candidates, {
-      topics,
-      needs: pass > 0 && wanted.length > 0 ? has : undefined,
-      handicap: (one) => {
-        if (avoided?.includes(one.address) || avoided?.includes(one.owner)) return 3;
-        if (wanted.length > 0 ? has(one) : isAfterWrite && one.address === preferred) return 0;
-        return nowMs < one.view.laggingUntilMs ? 2 : 1;
-      },
-      favorite: preferred === undefined ? undefined : seats.find(({ address }) => address === preferred),
-      trials:
-        pass + tried.length + skipped.length + rejections.size > 0 ? 'none' : delivery.isRead ? 'hidden' : 'noticeable',
-      slowAboveMs: this.#caller.latencies.slowAboveMs(delivery.kind),
-      isArchival:
-        settings.archival_check && needsArchive(request.rpc, (tracker.highest ?? 0n) - BigInt(settings.archival_depth)),
-    });
-    // A new epoch keeps equal calls from waiting for the trial of a slow servicer.
-    if (seat?.reputation.isSlow && candidates.some(({ reputation }) => reputation.state(nowMs) === 'healthy'))
-      tracker.epoch++;
-    // Otherwise a client could steer everybody's traffic, by sending its slow or failing requests to one servicer.
-    return seat && call.isClientsChoice ? { ...seat, reputation: new Reputation() } : seat;
-  }
-
   /** Asks a second servicer if the first is slower than 95 % of such requests. The first answer cancels the other. */
-  async #tryWithHedge(delivery: Delivery, seat: Seat, pass: number): Promise<void> {
+  async #tryWithHedge(router: Router, seat: Seat): Promise<void> {
+    const { delivery, hedgeAfterMs: delayMs } = router;
     const { clock, metrics } = this.#options;
     const { service, signal } = delivery.call;
     const controller = new AbortController();
     const cancel = (): void => controller.abort();
     signal?.addEventListener('abort', cancel);
-    const delayMs = Math.min(this.#caller.latencies.hedgeAfterMs(delivery.kind), delivery.settings.try_timeout_ms / 2);
     let cancelTimer = (): void => undefined;
     const late = new Promise<'late'>((resolve) => {
       cancelTimer = clock.after(delayMs, () => resolve('late'));
     });
     try {
       const first = this.#try(delivery, seat, controller.signal);
-      const other = (await Promise.race([first, late])) === 'late' ? this.#pick(delivery, pass) : undefined;
+      const other = (await Promise.race([first, late])) === 'late' ? router.pick() : undefined;
       if (other === undefined) return await first;
       // A budget that covers only one relay must not fail the first.
       const second = this.#try(delivery, other, controller.signal).catch((error: unknown) => {
@@ -325,7 +267,7 @@ export class Dispatcher {
       if (!call.isProbe) this.#reportDecision(one);
     }
     const isRefusal = delivery.poorResult?.response === outcome.response;
-    if (!call.isClientsChoice && !isRefusal) this.#caller.score(delivery, backend, answered);
+    if (!call.isClientsChoice && !isRefusal) this.#caller.scorer.scoreAnswer(delivery, backend, answered, outcome);
     if (call.isProbe || (answered.length === 0 && !delivery.isAnswered)) {
       delivery.takeOpaque(result);
       return [];
@@ -357,9 +299,6 @@ export class Dispatcher {
     if (isRead || !mayBeDone || call.isClientsChoice) return;
     // Some chains seal a block for each transaction at once.
     this.heads.show(backend, undefined);
-    const write = { address: backend.address, untilMs: nowMs + WRITE_AFFINITY_MS };
-    if (call.account)
-      this.#writes.set(call.account, (this.#writes.get(call.account) ?? new Map()).set(call.service, write));
   }
 }
 

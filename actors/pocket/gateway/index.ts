@@ -76,7 +76,7 @@ async function open(context: Context<GatewayProtocol, GatewayStart>) {
   metrics.watchAccounts(() => accounts.all);
   metrics.watchTransport(sender);
   metrics.watchReadiness(() => readiness.report());
-  const requests = new RequestHandler({ ...common, accounts, admission, handler, readiness });
+  const requests = new RequestHandler({ ...common, accounts, admission, handler, readiness, picker: layers.picker });
   const server = createRelayServer(gateway, requests, log);
   const sockets = new ClientSocketServer(server, { ...common, ...layers, accounts, admission, sender });
   const url = await listenHttp(server, { ...gateway, address_file: addressFile, section: 'gateway' });

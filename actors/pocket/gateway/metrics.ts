@@ -39,7 +39,7 @@ export function gatewayMetrics(registry: Registry) {
     ),
     probes: counter(
       'probes',
-      'Paid probes, by service and check: height, archival, chain_id or audit.',
+      'Paid probes, by service and check: height, archival, chain_id, audit or trial.',
       'service',
       'check',
     ),

@@ -11,6 +11,8 @@ export interface CallContext {
   /** The account that the relays are charged to. By default, the gateway's own. */
   readonly account?: Account | undefined;
   readonly service: string;
+  /** See `ClientHead`. Without it, a request goes to any servicer. */
+  readonly clientId?: string | undefined;
   /** Cancels the try in progress, and prevents further ones. */
   readonly signal?: AbortSignal | undefined;
   /** The monotonic time by which all tries end. The default is the service's `timeout_ms` from now. */
@@ -25,6 +27,8 @@ export interface CallContext {
   readonly avoided?: readonly string[] | undefined;
   /** True for a probe. Its answer goes to the tracker, and no client sees it. */
   readonly isProbe?: boolean | undefined;
+  /** True for a probe that is a copy of a client's read, and tests whether a servicer has recovered. */
+  readonly isTrial?: boolean | undefined;
   /** For a part of a read of several calls: the block that the whole read requires. */
   readonly minBlock?: MinBlock | undefined;
   /** If true, the call may share a relay that is under way, but gets no cached answer. */

@@ -16,11 +16,13 @@ import { type ClientHead, readClientHead } from './core/client-request.ts';
 import { corsHeaders, isOriginAllowed, isPreflight } from './core/cors.ts';
 import { rebaseLinks } from './core/links.ts';
 import { gatewayError, MAY_BE_EXECUTED } from './errors.ts';
+import { describeGuarantees } from './guarantees-header.ts';
 import { compressResponse, Decompressor } from './io/compression.ts';
 import type { CommonOptions } from './options.ts';
 import type { Readiness } from './readiness.ts';
 import type { CallHandler, RelayCall } from './relay-call.ts';
 import { reportError } from './report-error.ts';
+import type { RoutePicker } from './route-picker.ts';
 
 /** A request that is rejected by its head gets its ids back only up to this size, because parsing costs CPU time. */
 const MAX_UNADMITTED_BYTES = 2 ** 20;
@@ -40,6 +42,7 @@ export interface RequestHandlerOptions extends CommonOptions {
   readonly accounts: Accounts;
   readonly admission: Admission;
   readonly handler: CallHandler;
+  readonly picker: RoutePicker;
   readonly readiness: Readiness;
 }
 
@@ -76,12 +79,13 @@ export class RequestHandler implements Handler {
       holder = account;
       await admission.admit(account, head.service, request);
       if (isEmptyBatch(request)) return this.#reply(incoming, 200, JSON_TYPE, EMPTY_BATCH_ERROR);
-      const { service, servicer } = head;
+      const { service, servicer, clientId } = head;
       const untilMs = begunMs + settings.service(service).timeout_ms;
       const call = {
         account,
         application: client.application,
         service,
+        clientId,
         request,
         untilMs,
         servicer,
@@ -123,7 +127,7 @@ export class RequestHandler implements Handler {
   }
 
   async #relay(incoming: IncomingMessage, head: ClientHead, call: ClientCall, begunMs: number): Promise<ServerReply> {
-    const { handler, metrics, clock } = this.#options;
+    const { handler, picker, metrics, clock } = this.#options;
     const { response, servicer, record, stream, resourceLength, cacheStatus } = await handler.relay(call);
     if (stream !== undefined) holdStream(call, stream);
     const { status, headers, body } = await compressResponse(response, incoming.headers['accept-encoding']?.toString());
@@ -135,6 +139,12 @@ export class RequestHandler implements Handler {
     for (const { name, value } of rebaseLinks(headers, head)) list.push(name, value);
     if (cacheStatus !== undefined) list.push('relay-cache', cacheStatus);
     if (head.method === 'HEAD' && resourceLength !== undefined) list.push('content-length', resourceLength);
+    // Only checked answers are cached.
+    const guarantees =
+      cacheStatus === 'hit'
+        ? undefined
+        : describeGuarantees(call, picker.findTracker(call.service)?.hasHeights ?? true);
+    if (guarantees !== undefined) list.push('relay-guarantees', guarantees);
     if (record !== undefined) list.push('relay-record', Buffer.from(record).toString('base64'));
     const reply = this.#reply(incoming, status, list, body);
     return stream === undefined ? reply : { ...reply, stream };

@@ -4,6 +4,7 @@ import { RateLimiter } from '../../../runtime/util/rate-limiter.ts';
 import { fromHex, toHex } from '../chain/encoding/hex.ts';
 import type { LoadedKey } from '../keys/keystore.ts';
 import type { Session } from '../relay/chain/session-api.ts';
+import { Assignments } from './core/affinity/assignments.ts';
 import { blame, type Circumstances, Scoreboard } from './core/scoreboard.ts';
 import { type Candidate, type SelectionOptions, selectServicer } from './core/selection.ts';
 import type { ServiceSettings } from './core/settings.ts';
@@ -69,6 +70,7 @@ export interface SessionWait {
 
 /** Picks the servicer for a request, and learns from what is reported about it. */
 export class RoutePicker {
+  readonly assignments = new Assignments();
   readonly #options: RoutePickerOptions;
   readonly #scoreboard = new Scoreboard();
   readonly #seats = new WeakMap<Session, { readonly settings: ServiceSettings; readonly seats: readonly Seat[] }>();
@@ -81,19 +83,35 @@ export class RoutePicker {
   }
 
   pick(candidates: readonly Seat[], options: Partial<SelectionOptions<Seat>>): Seat | undefined {
-    const {
-      topics = [],
-      needs,
-      handicap,
-      favorite,
-      slowAboveMs = Infinity,
-      isArchival = false,
-      trials = 'none',
-    } = options;
-    const [nowMs, chance] = [this.#options.clock.monotonicMs(), this.#options.random.fraction()];
+    const { clock, random } = this.#options;
     const unspent = candidates.filter(({ isSpent }) => !isSpent);
-    const selection = { topics, needs, handicap, favorite, nowMs, chance, slowAboveMs, isArchival, trials };
-    return selectServicer(unspent.length > 0 ? unspent : candidates, selection);
+    return selectServicer(unspent.length > 0 ? unspent : candidates, {
+      nowMs: clock.monotonicMs(),
+      chance: random.fraction(),
+      slowAboveMs: options.slowAboveMs ?? Number.POSITIVE_INFINITY,
+      isArchival: options.isArchival ?? false,
+      trials: options.trials ?? 'none',
+      topics: options.topics ?? [],
+      needs: options.needs,
+      handicap: options.handicap,
+      favorite: options.favorite,
+      assigned: options.assigned,
+      isSticky: options.isSticky,
+      load: options.load,
+      copyTrial: options.copyTrial,
+    });
+  }
+
+  /** Picks the client's own servicer if it is as good as any. A client without one is assigned to the result. */
+  pickFor(clientId: string, candidates: readonly Seat[], options: Partial<SelectionOptions<Seat>>): Seat | undefined {
+    const { assignments } = this;
+    const nowMs = this.#options.clock.monotonicMs();
+    assignments.touch(clientId, nowMs);
+    const own = assignments.find(clientId)?.address;
+    const assigned = candidates.find(({ address }) => address === own);
+    const seat = this.pick(candidates, { ...options, assigned, load: (one) => assignments.countClients(one) });
+    if (seat !== undefined && own === undefined) assignments.assign(clientId, seat, nowMs);
+    return seat;
   }
 
   /** The seats of the current session. @param application 40 hex digits. @throws GATEWAY_NO_SESSION */

@@ -57,11 +57,12 @@ export class Gateway {
   readonly #connections = new Set<() => void>();
   #isStopped = false;
 
-  constructor(world: Network & { readonly facts: Facts }, index: number) {
+  /** @param service replaces settings that the seed has chosen */
+  constructor(world: Network & { readonly facts: Facts }, index: number, service: object = {}) {
     this.name = `g${index}`;
     this.shown = new Shown(world.facts);
     const source = world.random(`gateway ${index}`);
-    const settings = new Settings(drawConfig(world, source));
+    const settings = new Settings(drawConfig(world, source, service));
     this.service = settings.service(SERVICE);
     const clock = this.#stoppable(world.clock);
     const transport = new Transport(world, clock, this.name);
@@ -101,7 +102,7 @@ export class Gateway {
   }
 
   /** A request without a body is a GET. Resolves to undefined if the gateway stops first. */
-  request(key: string, path: string, body: string, client = 'anyone'): Promise<ServerReply | undefined> {
+  request(key: string, path: string, body: string, client = 'anyone', headers = {}): Promise<ServerReply | undefined> {
     if (this.#isStopped) return Promise.resolve(undefined);
     return new Promise((resolve, reject) => {
       const end = (reply?: ServerReply): void => {
@@ -109,7 +110,7 @@ export class Gateway {
         resolve(reply);
       };
       this.#connections.add(end);
-      const incoming = headOf(body === '' ? 'GET' : 'POST', key, path, client) as IncomingMessage;
+      const incoming = headOf(body === '' ? 'GET' : 'POST', key, path, client, headers) as IncomingMessage;
       this.#requests.answer(incoming, Buffer.from(body), this.#exchange).then(end, reject);
     });
   }
@@ -159,12 +160,12 @@ export class Gateway {
   }
 }
 
-function headOf(method: string, key: string, path: string, client: string): IncomingHead {
-  const headers = { 'content-type': 'application/json', 'x-api-key': key, 'relay-client': client };
+function headOf(method: string, key: string, path: string, client: string, others = {}): IncomingHead {
+  const headers = { 'content-type': 'application/json', 'x-api-key': key, 'relay-client': client, ...others };
   return { method, url: `/v1/${SERVICE}${path}`, rawHeaders: Object.entries(headers).flat(), headers };
 }
 
-function drawConfig(world: Network, random: RandomSource): GatewayConfig {
+function drawConfig(world: Network, random: RandomSource, given: object): GatewayConfig {
   const { scenario, dialect, chain } = world;
   const isEthereum = scenario.chain === 'ethereum';
   const isDirect = scenario.profile === 'direct';
@@ -187,6 +188,7 @@ function drawConfig(world: Network, random: RandomSource): GatewayConfig {
   const service = {
     ...(!isBilled(scenario.profile) && drawn),
     read_methods: isEthereum || scenario.chain === 'unknown' ? [dialect.read, dialect.readAt] : [],
+    ...given,
   };
   world.trace?.(`a gateway starts with ${JSON.stringify(service)}`);
   return gatewayConfigSchema.parse({

@@ -45,6 +45,7 @@ function createBalancer(ports: readonly number[]): Server {
 /** Sends relays, and counts those that a relayer answers. */
 class Traffic {
   answered = 0;
+  #sent = 0;
   readonly #chain: RelayChain;
   readonly #servicer: string;
 
@@ -58,7 +59,9 @@ class Traffic {
     let isLoading = true;
     const clients = Array.from({ length: CLIENTS }, async () => {
       for (; isLoading; await sleep(PAUSE_MS)) {
-        const answer = await fetch(`${gatewayUrl(this.#chain)}/v1/${RELAYED_SERVICE}`).then(
+        // One client would stay with one servicer, which need not be that of the relayers.
+        const headers = { 'relay-client': String(this.#sent++) };
+        const answer = await fetch(`${gatewayUrl(this.#chain)}/v1/${RELAYED_SERVICE}`, { headers }).then(
           (response) => response.text(),
           String,
         );

@@ -1,5 +1,6 @@
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import type { RpcCall } from '../../relay/wire/json-rpc.ts';
+import { mayReadPending } from '../core/affinity/request-traits.ts';
 import { isRead } from '../core/read-calls.ts';
 import { formatResult, joinResponses, withCalls, withMembers } from '../core/rpc/rpc-exchange.ts';
 import type { ServiceSettings } from '../core/settings.ts';
@@ -8,6 +9,7 @@ import { gatewayError } from '../errors.ts';
 import type { CacheStatus, CallHandler, RelayCall, RelayResult } from '../relay-call.ts';
 import { findSubject } from '../tracker/core/requirement.ts';
 import { AnswerCache, type AnswerCacheOptions, type CacheSlot } from './answer-cache.ts';
+import { hasFailedTrace } from './core/cache-policy.ts';
 
 /** A longer call is neither cached nor shared. */
 const MAX_CALL_LENGTH = 65_536;
@@ -34,6 +36,8 @@ interface Answer {
 
 /** A call on its way, which equal calls can wait for. */
 interface Flight {
+  /** Undefined if no call may wait for it. */
+  readonly key: string | undefined;
   /** The tracker's epoch when it was sent. */
   readonly epoch: number;
   readonly waiters: ((outcome: Answer | Error | undefined) => void)[];
@@ -54,7 +58,7 @@ interface Job {
 export class CacheLayer {
   readonly #options: CacheLayerOptions;
   readonly #cache: AnswerCache;
-  /** By application and cache key. */
+  /** By `#listFlightKeys`. */
   readonly #flights = new Map<string, Flight>();
 
   constructor(options: CacheLayerOptions) {
@@ -88,16 +92,7 @@ export class CacheLayer {
       );
     if (loading) open = await loading.then(() => this.#takeCached(job, open));
     for (let round = 0; open.length > 0; round++) {
-      const epoch = this.#options.picker.findTracker(service)?.epoch ?? 0;
-      const own = new Map<RpcCall, Flight>();
-      const joins: Promise<void>[] = [];
-      for (const one of open) {
-        const flight = round < MAX_JOINS ? this.#findFlight(job, one, epoch) : undefined;
-        if (flight === undefined) own.set(one, this.#startFlight(job, one, epoch));
-        else joins.push(this.#join(job, one, flight, epoch));
-      }
-      const sent = own.size > 0 ? this.#send(job, own) : undefined;
-      const whole = joins.length === 0 ? await sent : (await Promise.all([sent, ...joins]))[0];
+      const whole = await this.#joinOrSend(job, open, round < MAX_JOINS);
       if (whole !== undefined) return settings.cache ? this.#label(service, whole, 'miss') : whole;
       open = open.filter((one) => !answers.has(one));
     }
@@ -118,22 +113,53 @@ export class CacheLayer {
     });
   }
 
-  #findFlight({ settings, slots }: Job, one: RpcCall, epoch: number): Flight | undefined {
-    const slot = slots.get(one);
-    const flight = slot && settings.coalesce ? this.#flights.get(slot.flightKey) : undefined;
-    return flight?.epoch === epoch || slot?.canBecomeFinal() ? flight : undefined;
+  /** Resolves as `#send` does, once the calls that have joined other relays have their outcomes too. */
+  #joinOrSend(job: Job, calls: readonly RpcCall[], mayJoin: boolean): Promise<RelayResult | undefined> | undefined {
+    const epoch = this.#options.picker.findTracker(job.call.service)?.epoch ?? 0;
+    const own = new Map<RpcCall, Flight>();
+    const joins: Promise<void>[] = [];
+    for (const one of calls) {
+      const keys = this.#listFlightKeys(job, one);
+      const flight = mayJoin ? this.#findFlight(keys, job.slots.get(one), epoch) : undefined;
+      if (flight === undefined) own.set(one, this.#startFlight(keys[0], epoch));
+      else joins.push(this.#join(job, one, flight, epoch));
+    }
+    const sent = own.size > 0 ? this.#send(job, own) : undefined;
+    return joins.length === 0 ? sent : Promise.all([sent, ...joins]).then(([whole]) => whole);
   }
 
-  #startFlight({ slots }: Job, one: RpcCall, epoch: number): Flight {
-    const flight = { epoch, waiters: [] };
-    const slot = slots.get(one);
-    if (slot !== undefined) this.#flights.set(slot.flightKey, flight);
+  /** An answer that the tracker cannot check is shared only among the clients of one servicer. */
+  #listFlightKeys({ call: { service, request, clientId }, settings, slots }: Job, one: RpcCall): string[] {
+    const { picker } = this.#options;
+    const key = settings.coalesce ? slots.get(one)?.flightKey : undefined;
+    if (key === undefined) return [];
+    const isOpaque =
+      picker.findTracker(service)?.hasHeights === false || findSubject(one, request.path).kind === 'opaque';
+    if (clientId === undefined || !isOpaque) return [key];
+    const servicer = picker.assignments.find(clientId)?.address;
+    // A client's first relay begins before it has a servicer.
+    return (servicer === undefined ? [clientId] : [servicer, clientId]).map((scope) => `${scope}\n${key}`);
+  }
+
+  #findFlight(keys: readonly string[], slot: CacheSlot | undefined, epoch: number): Flight | undefined {
+    for (const key of keys) {
+      const flight = this.#flights.get(key);
+      if (flight !== undefined && (flight.epoch === epoch || slot?.canBecomeFinal())) return flight;
+    }
+    return undefined;
+  }
+
+  #startFlight(key: string | undefined, epoch: number): Flight {
+    const flight = { key, epoch, waiters: [] };
+    if (key !== undefined) this.#flights.set(key, flight);
     return flight;
   }
 
   /** Leaves the call unanswered if the flight's outcome does not suit it. */
   async #join({ call, answers }: Job, one: RpcCall, flight: Flight, epoch: number): Promise<void> {
-    const { signal } = call;
+    const { picker, clock } = this.#options;
+    const { signal, clientId } = call;
+    if (clientId !== undefined) picker.assignments.touch(clientId, clock.monotonicMs());
     let leave = (): void => undefined;
     const outcome = await new Promise<Answer | Error | undefined>((resolve) => {
       leave = () => resolve(undefined);
@@ -150,7 +176,7 @@ export class CacheLayer {
 
   /** Relays some calls. Returns the result if they are the whole request, and otherwise adds the answers to the job. */
   async #send(job: Job, own: Map<RpcCall, Flight>): Promise<RelayResult | undefined> {
-    const { call, settings, untilMs, slots, answers } = job;
+    const { call, untilMs, answers } = job;
     const request = withCalls(call.request, [...own.keys()]);
     const isWhole = request === call.request;
     const owners = [...own.keys()].map((one) => this.#findOwners(job, one)).find(({ length }) => length > 0);
@@ -160,11 +186,7 @@ export class CacheLayer {
       const result = await this.#options.handler.relay(
         isSame ? call : { ...call, request, untilMs, avoided: owners ?? call.avoided },
       );
-      for (const [one, answer] of (result.response.status === 200 && result.answers) || []) {
-        const { text, servicer, isFinal } = answer;
-        if (settings.cache && slots.has(one)) this.#cache.store(call, slots.get(one)!, answer);
-        answers.set(one, { text, status: 'miss', servicer, isFinal });
-      }
+      this.#keepAnswers(job, result);
       if (isWhole) return result;
       result.stream?.destroy();
       if (request.rpc.calls.every((one) => answers.has(one))) return undefined;
@@ -178,13 +200,23 @@ export class CacheLayer {
     }
   }
 
+  #keepAnswers({ call, settings, slots, answers }: Job, result: RelayResult): void {
+    if (result.response.status !== 200) return;
+    for (const [one, answer] of result.answers ?? []) {
+      const { text, servicer, isFinal } = answer;
+      const slot = settings.cache ? slots.get(one) : undefined;
+      if (slot !== undefined && !hasFailedTrace(one.method, text)) this.#cache.store(call, slot, answer);
+      answers.set(one, { text, status: 'miss', servicer, isFinal });
+    }
+  }
+
   #findOwners({ settings, slots }: Job, one: RpcCall): string[] {
     const slot = settings.cache ? slots.get(one) : undefined;
     return slot === undefined ? [] : this.#cache.findOwners(slot);
   }
 
-  #land({ slots, answers }: Job, one: RpcCall, flight: Flight, failure: Error | undefined): void {
-    const key = slots.get(one)?.flightKey ?? '';
+  #land({ answers }: Job, one: RpcCall, flight: Flight, failure: Error | undefined): void {
+    const { key = '' } = flight;
     if (this.#flights.get(key) === flight) this.#flights.delete(key);
     const answer = flight.waiters.length > 0 ? answers.get(one) : undefined;
     const outcome = answer === undefined ? failure : { ...answer, text: withMembers(answer.text, { id: undefined }) };
@@ -208,7 +240,7 @@ function findSlots(call: RelayCall, { cache, chain_id, reads }: ServiceSettings)
   const scope = `${call.service} ${chain_id} ${path}\n${sharingKey(headers)}\n`;
   const slots = new Map<RpcCall, CacheSlot>();
   for (const one of rpc.calls) {
-    if (one.paramsText === null || one.text.length > MAX_CALL_LENGTH || one.text.includes('"pending"')) continue;
+    if (one.paramsText === null || one.text.length > MAX_CALL_LENGTH || mayReadPending(one)) continue;
     // The source text decides, so that no two calls that a backend tells apart have one key.
     const key = `${scope}${one.method} ${one.otherMembers} ${one.paramsText}`;
     slots.set(one, {

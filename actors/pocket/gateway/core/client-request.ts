@@ -8,6 +8,7 @@ import type { Settings } from './settings.ts';
 /** Captures the service ID and the path to relay. The target may also be a whole URL (RFC 9112, section 3.2.2). */
 const ROUTE = /^(?:https?:\/\/[^/?]*)?\/v1\/([0-9A-Za-z]{4})(?=[/?]|$)([^?]*)(?:\?(.*))?$/;
 const KEY_PARAMETER = 'api_key=';
+const MAX_USER_LENGTH = 128;
 /** RFC 9110, section 7.6.3. */
 export const VIA: HttpHeader = { name: 'via', value: '1.1 potoroo' };
 
@@ -17,6 +18,7 @@ export interface IncomingHead {
   readonly url?: string | undefined;
   readonly rawHeaders: readonly string[];
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
+  readonly socket?: { readonly remoteAddress?: string | undefined };
 }
 
 /** The head of a client's request or WebSocket handshake. */
@@ -28,6 +30,8 @@ export interface ClientHead {
   readonly urlKey: string | undefined;
   /** The address in the `relay-servicer` header. */
   readonly servicer: string | undefined;
+  /** Tells the clients of a service apart, for routing only. It contains the API key, so it must not be logged. */
+  readonly clientId: string;
   /** What is relayed. It contains no API key. */
   readonly method: string;
   readonly path: string;
@@ -53,11 +57,23 @@ export function readClientHead(incoming: IncomingHead, settings: Settings): Clie
     urlKey,
     key,
     servicer: pinnedServicer(incoming),
+    clientId: `${service} ${key} ${findUser(incoming)}`,
   };
   const problem = findRequestProblem(head);
   if (problem !== null) throw new CodedError('GATEWAY_REQUEST_INVALID', problem);
   ensureRequestHead(head);
   return head;
+}
+
+/** Tells the users of one API key apart. These headers can be forged, so they must grant nothing. */
+function findUser({ headers, socket }: IncomingHead): string | undefined {
+  const named = headers['relay-client'];
+  if (named !== undefined) return String(named).slice(0, MAX_USER_LENGTH);
+  const forwarded = headers['x-forwarded-for'] ?? headers['x-real-ip'];
+  if (forwarded === undefined) return socket?.remoteAddress;
+  const [first = ''] = String(forwarded).slice(0, MAX_USER_LENGTH).split(',', 1);
+  // Some proxies add the port, which changes with each connection.
+  return first.trim().replace(/(?<=\.\d+|\]):\d+$/, '');
 }
 
 function headerKey({ headers }: IncomingHead): string | undefined {

@@ -15,7 +15,7 @@ const DOWN_MS = 30_000;
 const NOTICEABLE_TRIAL_EVERY = 250;
 /** A servicer is slow after three slow responses in a row, or two that took longer than VERY_SLOW_MS. */
 const SLOW_STRIKES = 3;
-const VERY_SLOW_MS = 1_000;
+export const VERY_SLOW_MS = 1_000;
 
 /** Methods with a score of their own. The oldest is dropped. */
 const MAX_METHODS = 128;
@@ -33,11 +33,14 @@ export class Reputation {
   isBehind = false;
   isArchival: boolean | undefined;
   nextArchivalCheckMs = 0;
+  /** True once it has had a result where another backend had an error of an unknown kind. */
+  hasCorrected = false;
   /** The reputation for single methods. A method is here from its first error until it has recovered. */
   readonly methods = new BoundedMap<string, Reputation>(MAX_METHODS);
   #failures = 0;
   #excuses = 0;
   #slowStrikes = 0;
+  #slowLatencyMs = 0;
   /** True if the latest failure reached a client, which a retry could not hide. */
   #wasNoticed = false;
   #backoffUntilMs = 0;
@@ -52,6 +55,16 @@ export class Reputation {
     return this.#slowStrikes >= SLOW_STRIKES;
   }
 
+  /** True if the latest try found the servicer's queue full. */
+  get isFull(): boolean {
+    return this.#failures > 0 && this.lastFailure === 'RELAY_BUSY';
+  }
+
+  /** How slow a slow servicer is: its latest latency, or the time for which it has not responded. */
+  delayMs(nowMs: number): number {
+    return Math.max(this.#slowLatencyMs, this.#pending > 0 ? nowMs - this.#silentSinceMs : 0);
+  }
+
   /** @param slowAboveMs the latency above which a response counts as slow */
   state(nowMs: number, slowAboveMs = Number.POSITIVE_INFINITY): ServicerState {
     if (this.isBehind) return 'behind';
@@ -64,7 +77,7 @@ export class Reputation {
   /** True if the latest try failed recently. It expires, so that a gateway becomes ready again without traffic. */
   isDown(nowMs: number): boolean {
     // One client can keep every servicer busy.
-    return this.#failures > 0 && nowMs - this.#lastTryMs < DOWN_MS && this.lastFailure !== 'RELAY_BUSY';
+    return this.#failures > 0 && nowMs - this.#lastTryMs < DOWN_MS && !this.isFull;
   }
 
   isBackingOff(nowMs: number, reason: string): boolean {
@@ -135,6 +148,7 @@ export class Reputation {
   }
 
   recordLatency(latencyMs: number, isSlow: boolean): void {
+    this.#slowLatencyMs = isSlow ? latencyMs : 0;
     this.#slowStrikes = isSlow ? this.#slowStrikes + (latencyMs > VERY_SLOW_MS ? 2 : 1) : 0;
   }
 }

@@ -2,7 +2,7 @@ import type { HttpResponse } from '../../chain/relays/relay.ts';
 import type { RpcBody, RpcCall } from '../../relay/wire/json-rpc.ts';
 import { decodeText, hasTooManyValues, isObject, type JsonObject, parseJson } from '../../relay/wire/json-text.ts';
 import { shortenList } from './long-list.ts';
-import { classifyError, isBackendError } from './rpc/error-kind.ts';
+import { classifyError, type ErrorKind, findError, isBackendError } from './rpc/error-kind.ts';
 
 /** To a JSON-RPC call, these mean a wrong key, a wrong path or a spent quota at the servicer's backend. */
 const REFUSALS: ReadonlySet<number> = new Set([401, 402, 403, 404, 429]);
@@ -28,15 +28,23 @@ const DELIVERED_REFUSAL: Verdict = { isAnswer: true, fault: 'BACKEND_REFUSED' };
 const FAULTY: Verdict = { isAnswer: false, fault: 'ANSWER_FAULTY' };
 
 /** Decides whether a response answers a request. An error of the service does. Never throws. */
-export function checkResponse(rpc: RpcBody, { status, body }: HttpResponse): Verdict {
-  const failure = REFUSALS.has(status) ? REFUSED : FAULTY;
+export function checkResponse(rpc: RpcBody, response: HttpResponse): Verdict {
   const calls = rpc.form === 'json-rpc' ? rpc.calls.filter(({ id }) => id !== undefined && id !== 'null') : [];
-  if (calls.length === 0) {
-    if (OUTAGES.has(status)) return failure;
-    if (rpc.form === 'json-rpc' && REFUSALS.has(status) && !isRpcResponse(body)) return REFUSED;
-    // Clients cannot send credentials to a backend, so these probably reject the servicer's.
-    return status === 401 || status === 403 ? DELIVERED_REFUSAL : ANSWER;
-  }
+  return calls.length === 0 ? checkStatus(rpc, response) : checkCalls(calls, response);
+}
+
+function checkStatus(rpc: RpcBody, { status, body }: HttpResponse): Verdict {
+  if (OUTAGES.has(status)) return toFailure(status);
+  if (rpc.form === 'json-rpc' && REFUSALS.has(status) && !isRpcResponse(body)) return REFUSED;
+  // Clients cannot send credentials to a backend, so these probably reject the servicer's.
+  return status === 401 || status === 403 ? DELIVERED_REFUSAL : ANSWER;
+}
+
+function toFailure(status: number): Verdict {
+  return REFUSALS.has(status) ? REFUSED : FAULTY;
+}
+
+function checkCalls(calls: readonly RpcCall[], { status, body }: HttpResponse): Verdict {
   const text = decodeText(body);
   const json = parseJson(shortenList(text));
   // With the status of a refusal or an outage, an error without an id comes from a proxy.
@@ -45,19 +53,21 @@ export function checkResponse(rpc: RpcBody, { status, body }: HttpResponse): Ver
     // A provider that rejects the servicer's key may do so in JSON-RPC. Bitcoin Core sends "method not found" with 404.
     return REFUSALS.has(status) && status !== 404 ? DELIVERED_REFUSAL : ANSWER;
   }
-  if (isStrict || (status >= 500 && !isUnreadable(json))) return failure;
+  if (isStrict || (status >= 500 && !isUnreadable(json))) return toFailure(status);
   // A service may redirect or reject a request in any format, and one error may answer a whole batch.
-  const isRejection = status >= 300 || isError(Array.isArray(json) && json.length === 1 ? json[0] : json);
+  const isRejection = status >= 300 || isOneError(json);
   return isRejection || (json === undefined && hasTooManyValues(text)) ? ANSWER : FAULTY;
 }
 
-/** True if the response to a read that is not JSON-RPC is an error that another backend may not have. */
-export function mayBeBackendError({ status, body }: HttpResponse): boolean {
+/** For a response that is not taken apart by call: the kind of its error, if another backend may not have that. */
+export function classifyResponse(path: string, { status, body }: HttpResponse): ErrorKind | undefined {
   const json = body.length > MAX_ERROR_BYTES ? undefined : parseJson(decodeText(body));
-  const error = isObject(json) ? json.error : undefined;
-  if (status < 400 && !error) return false;
+  // CometBFT serves each method as `GET /method`.
+  const error = isObject(json) ? findError(path.split('?', 1)[0]!.split('/').at(-1)!, json) : undefined;
+  if (status < 400 && !error) return undefined;
   const kind = classifyError(null, error ?? json);
-  return kind === 'unknown' ? status >= 500 || status < 300 : kind === 'no-block' || isBackendError(kind);
+  if (kind === 'unknown') return status >= 500 || status < 300 ? kind : undefined;
+  return kind === 'no-block' || isBackendError(kind) ? kind : undefined;
 }
 
 /** True for one or more JSON-RPC responses, whatever their ids. */
@@ -110,6 +120,7 @@ function isUnreadable(json: unknown): boolean {
   return isObject(json) && isObject(json.error) && UNREADABLE_CODES.has(json.error.code);
 }
 
-function isError(json: unknown): boolean {
+function isOneError(body: unknown): boolean {
+  const json: unknown = Array.isArray(body) && body.length === 1 ? body[0] : body;
   return isObject(json) && json.error !== undefined && json.error !== null;
 }

@@ -101,3 +101,10 @@ test('slowness is measured for each method, even if most servicers are slow', ()
   );
   assert.equal(latencies.hedgeAfterMs('quick'), 900);
 });
+
+test('if all servicers are slow, the slowest gets nothing', () => {
+  const { servicers, select } = createServicers(3);
+  for (const [i, latencyMs] of [300, 9_000, 400].entries())
+    for (let strike = 0; strike < 3; strike++) servicers[i]!.reputation.recordLatency(latencyMs, true);
+  assert.deepEqual(new Set(Array.from({ length: 30 }, () => select(0))), new Set([0, 2]));
+});

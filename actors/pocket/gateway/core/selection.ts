@@ -1,5 +1,9 @@
 import { type Reputation, type ServicerState, STATES } from './reputation.ts';
 
+const [HEALTHY, SLOW, FAILING] = [STATES.indexOf('healthy'), STATES.indexOf('slow'), STATES.indexOf('failing')];
+/** If all servicers are slow, those within this factor of the quickest share the traffic. */
+const SLOW_TOLERANCE = 2;
+
 /** A servicer that a request may go to. */
 export interface Candidate {
   readonly reputation: Reputation;
@@ -18,6 +22,14 @@ interface Wishes<T> {
   /** Of the servicers in the best state, those with the lowest handicap come first. */
   readonly handicap?: ((candidate: T) => number) | undefined;
   readonly favorite?: T | undefined;
+  /** The client's own servicer, which wins a tie. */
+  readonly assigned?: T | undefined;
+  /** If true, the assigned servicer's method scores and its full queue do not count: it must refuse this request. */
+  readonly isSticky?: boolean | undefined;
+  /** Otherwise the servicer with the lowest load wins a tie. */
+  readonly load?: ((candidate: T) => number) | undefined;
+  /** Returns true if it has sent the servicer a copy of the request as its trial. */
+  readonly copyTrial?: ((candidate: T) => boolean) | undefined;
 }
 
 export interface SelectionOptions<T = Candidate> extends Wishes<T> {
@@ -30,39 +42,71 @@ export interface SelectionOptions<T = Candidate> extends Wishes<T> {
   readonly trials: 'hidden' | 'noticeable' | 'none';
 }
 
+/** `own` and `rank` are positions in STATES, without and with the failing `method`. */
+interface Ranked<T> {
+  readonly candidate: T;
+  readonly own: number;
+  readonly method: Reputation | undefined;
+  readonly rank: number;
+}
+
 export function stateOf({ reputation, view }: Candidate, nowMs: number, slowAboveMs?: number): ServicerState {
   return view.isForeign ? 'wrong_chain' : view.isAhead ? 'ahead' : reputation.state(nowMs, slowAboveMs);
 }
 
 /** Picks at random among the most suitable servicers in the best state, or a worse one that is due for a trial. */
 export function selectServicer<T extends Candidate>(all: readonly T[], options: SelectionOptions<T>): T | undefined {
-  const { nowMs, chance, slowAboveMs, isArchival, trials, topics = [], needs, handicap = () => 0 } = options;
+  const { nowMs, chance, isArchival, trials, needs, assigned, load, copyTrial, handicap = () => 0 } = options;
   const archives = isArchival ? narrow(all, ({ reputation }) => reputation.isArchival === true) : all;
   const candidates = needs === undefined ? archives : narrow(archives, needs);
-  const ranked = candidates.map((candidate) => {
-    const own = STATES.indexOf(stateOf(candidate, nowMs, slowAboveMs));
-    const method = findFailingMethod(candidate.reputation, topics, nowMs);
-    return { candidate, own, method, rank: method === undefined ? own : Math.max(own, STATES.indexOf('failing')) };
-  });
+  const ranked = candidates.map((candidate) => rankCandidate(candidate, options));
   const bestRank = Math.min(...ranked.map(({ rank }) => rank));
   const best = ranked.filter(({ rank }) => rank === bestRank);
   const lowest = Math.min(...best.map(({ candidate }) => handicap(candidate)));
-  const isOnTrial = ({ candidate, own, method, rank }: (typeof ranked)[number]): boolean =>
+  const isOnTrial = ({ candidate, own, method, rank }: Ranked<T>): boolean =>
     rank > bestRank &&
     !candidate.view.isAhead &&
     handicap(candidate) <= lowest &&
     (own > bestRank ? candidate.reputation : method!).claimTrial(nowMs, trials === 'hidden');
   const trial = trials === 'none' ? undefined : ranked.find(isOnTrial);
-  if (trial !== undefined) return trial.candidate;
+  if (trial !== undefined && !copyTrial?.(trial.candidate)) return trial.candidate;
   const suitable = best.filter(({ candidate }) => handicap(candidate) === lowest);
+  const finalists = findFinalists(suitable, bestRank, options).map(({ candidate }) => candidate);
+  if (assigned !== undefined && finalists.includes(assigned)) return assigned;
+  const idlest = load === undefined ? finalists : keepLowest(finalists, load);
+  return idlest[Math.floor(chance * idlest.length)];
+}
+
+function rankCandidate<T extends Candidate>(candidate: T, options: SelectionOptions<T>): Ranked<T> {
+  const { nowMs, slowAboveMs, topics = [], assigned, isSticky } = options;
+  const own = STATES.indexOf(stateOf(candidate, nowMs, slowAboveMs));
+  if (isSticky && candidate === assigned)
+    return { candidate, own, method: undefined, rank: own === FAILING && candidate.reputation.isFull ? HEALTHY : own };
+  const method = findFailingMethod(candidate.reputation, topics, nowMs);
+  return { candidate, own, method, rank: method === undefined ? own : Math.max(own, FAILING) };
+}
+
+/** @param rank that of all `suitable` servicers */
+function findFinalists<T extends Candidate>(
+  suitable: Ranked<T>[],
+  rank: number,
+  { nowMs, favorite }: SelectionOptions<T>,
+): Ranked<T>[] {
   // If all are failing, the score says which has failed least.
-  const weigh = ({ candidate, method }: (typeof ranked)[number]): number => {
-    if (STATES[bestRank] === 'failing') return -Math.min(candidate.reputation.score, method?.score ?? Infinity);
-    return candidate === options.favorite ? -1 : candidate.preference;
-  };
-  const least = Math.min(...suitable.map(weigh));
-  const finalists = suitable.filter((one) => weigh(one) === least);
-  return finalists[Math.floor(chance * finalists.length)]?.candidate;
+  if (rank === FAILING)
+    return keepLowest(
+      suitable,
+      ({ candidate, method }) => -Math.min(candidate.reputation.score, method?.score ?? Infinity),
+    );
+  const quickest =
+    rank === SLOW ? keepLowest(suitable, (one) => one.candidate.reputation.delayMs(nowMs), SLOW_TOLERANCE) : suitable;
+  return keepLowest(quickest, ({ candidate }) => (candidate === favorite ? -1 : candidate.preference));
+}
+
+/** Keeps the items whose weight is at most `factor` times the lowest. */
+function keepLowest<T>(items: readonly T[], weigh: (item: T) => number, factor = 1): T[] {
+  const limit = factor * Math.min(...items.map(weigh));
+  return items.filter((item) => weigh(item) <= limit);
 }
 
 function findFailingMethod({ methods }: Reputation, topics: readonly string[], nowMs: number): Reputation | undefined {

@@ -157,6 +157,7 @@ export class ClientConnection {
     const call = { account, application, service, request, signal, servicer, isClientsChoice: servicer !== undefined };
     const { response, stream } = await this.#options.handler.relay({
       ...call,
+      clientId: head.clientId,
       preferred: this.#subscriptions.servicer,
     });
     stream?.destroy();

@@ -40,11 +40,6 @@ export class TrackedCall {
     this.requirement = requirement;
   }
 
-  /** True if backends may answer differently although they have the same blocks. */
-  get isLocal(): boolean {
-    return this.requirement.subject.kind === 'local' || this.requirement.subject.kind === 'opaque';
-  }
-
   /** The view that suits the next try. A first try whose answer is its own evidence needs none, which spreads the load. */
   preferredView(): { readonly tag: Tag; readonly height: Height } {
     const { tag = 'latest', height, announced } = this.requirement;

@@ -1,9 +1,11 @@
-import { isObject, parseJson } from '../../../relay/wire/json-text.ts';
+import { isObject, parseJson, splitJson } from '../../../relay/wire/json-text.ts';
 import { isShallow } from '../../core/rpc/json-depth.ts';
+import { memberText } from '../../core/rpc/rpc-exchange.ts';
 
 /** An answer that only one owner has given is served for this long, and this often. */
 const UNCONFIRMED_MS = 60_000;
 const UNCONFIRMED_HITS = 150;
+const INTERRUPTION = /"error":\s*"[^"]{0,100}(?:timeout|timed out|deadline|cancel|abort|interrupt)/i;
 
 export interface CacheEntry {
   /** The source text of the result. */
@@ -26,6 +28,18 @@ export interface CacheEntry {
 
 export function isFresh(entry: CacheEntry, epoch: number, nowMs: number): boolean {
   return nowMs < entry.untilMs && entry.hitsLeft > 0 && (entry.epoch ?? epoch) === epoch;
+}
+
+/**
+ * True if a tracer has given up inside a result, so that the next try may do better. In a block's trace, an entry's own
+ * `error` is the tracer's. That of a transaction that has failed is inside the entry's `result`.
+ */
+export function hasFailedTrace(method: string | null, response: string): boolean {
+  if (!method?.includes('trace') || !response.includes('"error"')) return false;
+  if (INTERRUPTION.test(response)) return true;
+  const result = method.startsWith('debug_traceBlock') ? memberText(response, 'result') : undefined;
+  const entries = result?.startsWith('[') ? splitJson(result, Number.POSITIVE_INFINITY) : [];
+  return entries.some((entry) => entry.startsWith('{') && (memberText(entry, 'error') ?? 'null') !== 'null');
 }
 
 export function hitsFor(isConfirmed: boolean): number {

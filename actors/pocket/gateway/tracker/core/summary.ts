@@ -1,6 +1,6 @@
 import { isObject, type JsonObject } from '../../../relay/wire/json-text.ts';
 import { type BlockId, parseBlockId, parseBlockNumber, parseHash, parseQuantity } from '../../core/rpc/block-number.ts';
-import { classifyError, type ErrorKind } from '../../core/rpc/error-kind.ts';
+import { classifyError, type ErrorKind, findError } from '../../core/rpc/error-kind.ts';
 import { isOnChain, type Subject } from './requirement.ts';
 
 /** `absent` is a null, or a transaction that is in no sealed block. `empty` is an empty list. */
@@ -15,8 +15,10 @@ export interface Summary {
   readonly header?: BlockId;
 }
 
-export function summarize(method: string | null, subject: Subject, { result, error }: JsonObject): Summary {
-  if (error !== undefined && error !== null) return { outcome: classifyError(method, error) };
+export function summarize(method: string | null, subject: Subject, response: JsonObject): Summary {
+  const { result } = response;
+  const error = findError(method, response);
+  if (error !== undefined) return { outcome: classifyError(method, error) };
   if (!isOnChain(subject)) return { outcome: 'result' };
   if (result === null || result === undefined) return { outcome: 'absent' };
   if (subject.returns === 'height') return { outcome: 'result', number: parseQuantity(result) ?? undefined };

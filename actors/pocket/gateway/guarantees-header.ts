@@ -1,0 +1,27 @@
+import type { RpcCall } from '../relay/wire/json-rpc.ts';
+import { mayReadPending } from './core/affinity/request-traits.ts';
+import { FILTER_METHODS } from './filters/filter-methods.ts';
+import type { RelayCall } from './relay-call.ts';
+import { findSubject, isOnChain } from './tracker/core/requirement.ts';
+
+/**
+ * The value of the `relay-guarantees` header, or undefined if every answer is checked against the chain.
+ * @param hasHeights see `ChainTracker`
+ */
+export function describeGuarantees(
+  { request, isClientsChoice }: RelayCall,
+  hasHeights: boolean,
+): 'none' | 'partial' | undefined {
+  const { method, path, rpc } = request;
+  if (isClientsChoice || !hasHeights || method !== 'POST') return 'none';
+  const checked = rpc.calls.filter((call) => isChecked(call, path)).length;
+  if (checked === 0) return 'none';
+  return checked < rpc.calls.length ? 'partial' : undefined;
+}
+
+function isChecked(call: RpcCall, path: string): boolean {
+  if (call.isAmbiguous) return false;
+  const subject = findSubject(call, path);
+  if (subject.kind === 'opaque') return FILTER_METHODS.has(call.method);
+  return subject.kind === 'constant' || isOnChain(subject) || mayReadPending(call);
+}
