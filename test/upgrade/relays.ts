@@ -20,7 +20,9 @@ export const serveBodies: RequestListener = ({ url }, response) => {
 /** Fetches each kind of body twice through a gateway, all at once. Returns the number of relays. */
 export async function relayBodies(gatewayUrl: string): Promise<number> {
   const calls = [...BODIES, ...BODIES].map(async ([path, body]) => {
-    const received = Buffer.from(await (await fetch(`${gatewayUrl}/v1/${SERVICE}${path}`)).arrayBuffer());
+    // One client would stay with one servicer.
+    const headers = { 'relay-client': randomBytes(8).toString('hex') };
+    const received = Buffer.from(await (await fetch(`${gatewayUrl}/v1/${SERVICE}${path}`, { headers })).arrayBuffer());
     assert.ok(body.equals(received), `${path}: ${received.subarray(0, 300)}`);
   });
   return (await Promise.all(calls)).length;

@@ -3,6 +3,7 @@ import type { HttpResponse } from '../chain/relays/relay.ts';
 import type { ParsedRequest, RpcCall } from '../relay/wire/json-rpc.ts';
 import { toErrorResponse } from './core/error-response.ts';
 import { isRead } from './core/read-calls.ts';
+import { routeOf } from './core/route-name.ts';
 import { type ErrorKind, isBackendError } from './core/rpc/error-kind.ts';
 import { isBuiltInRead } from './core/rpc/methods.ts';
 import { type CallResponse, joinResponses } from './core/rpc/rpc-exchange.ts';
@@ -178,7 +179,8 @@ export class Delivery {
 }
 
 /** Clients choose method names, so only known ones are kept apart. */
-function kindOf({ method, rpc }: ParsedRequest): string {
+function kindOf({ method, path, rpc }: ParsedRequest): string {
+  if (rpc.form !== 'json-rpc') return routeOf(method, path);
   if (rpc.callCount > 1) return `batch ${Math.round(Math.log2(rpc.callCount))}`;
   const name = rpc.calls[0]?.method ?? '';
   return name.length <= 64 && isBuiltInRead(name) ? name : method;

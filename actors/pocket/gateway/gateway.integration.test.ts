@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { WebSocket } from 'ws';
 import { until } from '../../../test/support/command.ts';
+import { startSocketServer } from '../../../test/support/relays/relay-transport.ts';
+import { RelayWorld } from '../../../test/support/relays/relay-world.ts';
 import { callOf, post, type RpcReply, readReadiness, ThreeServicers } from './testing/three-servicers.ts';
 
 const API_KEY = 'a-key-of-sixteen-characters';
@@ -89,4 +93,26 @@ test("an application that has spent a servicer's allowance uses the others, and 
     return services['0021'].cause === 'NO_USABLE_SERVICER' && services['0021'];
   });
   assert.doesNotMatch(JSON.stringify(report), /failing/);
+});
+
+test('the users behind a proxy get a backend each, for their tunnels and their requests', async (t) => {
+  const world = await RelayWorld.start(t);
+  for (const name of ['1', '2', '3']) {
+    const backend = await startSocketServer(
+      world,
+      (socket) => socket.send(name),
+      (_request, response) => response.end(name),
+    );
+    await world.servicer(Number(name), backend);
+  }
+  const url = `${await world.gateway()}/v1/0021/status`;
+  const backends: string[] = [];
+  for (const host of [1, 2, 3]) {
+    const headers = { 'x-forwarded-for': `127.0.0.${host}` };
+    const socket = new WebSocket(url, { headers });
+    backends.push(String((await once(socket, 'message'))[0]));
+    socket.terminate();
+    assert.equal(await (await fetch(url, { headers })).text(), backends.at(-1));
+  }
+  assert.deepEqual(backends.sort(), ['1', '2', '3']);
 });

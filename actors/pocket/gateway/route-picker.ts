@@ -103,14 +103,20 @@ export class RoutePicker {
   }
 
   /** Picks the client's own servicer if it is as good as any. A client without one is assigned to the result. */
-  pickFor(clientId: string, candidates: readonly Seat[], options: Partial<SelectionOptions<Seat>>): Seat | undefined {
+  pickFor(clientId: string, seats: readonly Seat[], candidates: readonly Seat[]): Seat | undefined {
     const { assignments } = this;
     const nowMs = this.#options.clock.monotonicMs();
     assignments.touch(clientId, nowMs);
     const own = assignments.find(clientId)?.address;
-    const assigned = candidates.find(({ address }) => address === own);
-    const seat = this.pick(candidates, { ...options, assigned, load: (one) => assignments.countClients(one) });
-    if (seat !== undefined && own === undefined) assignments.assign(clientId, seat, nowMs);
+    const assigned = seats.find(({ address }) => address === own);
+    const seat = this.pick(candidates, {
+      assigned,
+      handicap: (one) => Number(one !== assigned && nowMs < one.view.laggingUntilMs),
+      load: (one) => assignments.countClients(one),
+    });
+    if (seat === undefined) return undefined;
+    // A backend that serves no WebSocket keeps the client's HTTP requests.
+    if (assigned === undefined || candidates.includes(assigned)) assignments.assign(clientId, seat, nowMs);
     return seat;
   }
 

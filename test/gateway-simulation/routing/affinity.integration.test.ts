@@ -137,3 +137,18 @@ test(
       assert.equal(await net.ask('a', method, [{}]), own, method);
   }),
 );
+
+test(
+  'a client stays during a long request and on a slow route, but leaves a backend that hangs',
+  run({}, async (net) => {
+    net.script = ({ method }) => method !== '/status' && { delayMs: 6_000 };
+    const own = await net.ask('a', '/status');
+    const broadcast = net.ask('a', 'broadcast_tx_commit');
+    await net.sleep(3_000);
+    assert.deepEqual([await net.ask('a', '/status'), await broadcast], [own, own]);
+    for (let i = 0; i < 4; i++) assert.equal(await net.ask('a', `/tx_search?page=${i}`), own);
+    net.script = ({ backend }) => backend === own && { delayMs: 10_000 };
+    for (let i = 0; i < 3; i++, await net.sleep(500)) void net.ask('a', '/status');
+    assert.notEqual(await net.ask('a', '/status'), own);
+  }),
+);

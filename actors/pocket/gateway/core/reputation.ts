@@ -60,6 +60,11 @@ export class Reputation {
     return this.#failures > 0 && this.lastFailure === 'RELAY_BUSY';
   }
 
+  /** True if its silence may be due to a long request or two, such as a broadcast that waits for its block. */
+  get mayBeWorking(): boolean {
+    return !this.isSlow && this.#pending < SLOW_STRIKES;
+  }
+
   /** How slow a slow servicer is: its latest latency, or the time for which it has not responded. */
   delayMs(nowMs: number): number {
     return Math.max(this.#slowLatencyMs, this.#pending > 0 ? nowMs - this.#silentSinceMs : 0);

@@ -24,7 +24,7 @@ interface Wishes<T> {
   readonly favorite?: T | undefined;
   /** The client's own servicer, which wins a tie. */
   readonly assigned?: T | undefined;
-  /** If true, the assigned servicer's method scores and its full queue do not count: it must refuse this request. */
+  /** If true, the assigned servicer is not left for its method scores, a full queue or a long request. */
   readonly isSticky?: boolean | undefined;
   /** Otherwise the servicer with the lowest load wins a tie. */
   readonly load?: ((candidate: T) => number) | undefined;
@@ -80,8 +80,11 @@ export function selectServicer<T extends Candidate>(all: readonly T[], options: 
 function rankCandidate<T extends Candidate>(candidate: T, options: SelectionOptions<T>): Ranked<T> {
   const { nowMs, slowAboveMs, topics = [], assigned, isSticky } = options;
   const own = STATES.indexOf(stateOf(candidate, nowMs, slowAboveMs));
-  if (isSticky && candidate === assigned)
-    return { candidate, own, method: undefined, rank: own === FAILING && candidate.reputation.isFull ? HEALTHY : own };
+  if (isSticky && candidate === assigned) {
+    const { isFull, mayBeWorking } = candidate.reputation;
+    const isExcused = (own === FAILING && isFull) || (own === SLOW && mayBeWorking);
+    return { candidate, own, method: undefined, rank: isExcused ? HEALTHY : own };
+  }
   const method = findFailingMethod(candidate.reputation, topics, nowMs);
   return { candidate, own, method, rank: method === undefined ? own : Math.max(own, FAILING) };
 }

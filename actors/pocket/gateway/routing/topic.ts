@@ -1,17 +1,15 @@
 import type { RpcCall } from '../../relay/wire/json-rpc.ts';
+import { routeOf } from '../core/route-name.ts';
 import { findNamedBlock } from '../core/rpc/methods.ts';
 import type { Delivery } from '../delivery.ts';
 import type { Backend } from '../route-picker.ts';
 
 const MAX_TOPIC_LENGTH = 100;
-/** The segments of a path up to the first that looks like an argument, such as a number, a hash or an address. */
-const ROUTE = /^(?:\/[a-z][\w.-]{0,23}(?=[/?]|$)){1,6}/i;
 
 /** The key of a method's or a route's score. */
 export function topicOf(delivery: Delivery, backend: Backend, call?: RpcCall): string {
   const { method, path } = delivery.call.request;
-  const route = path === '/' ? undefined : ROUTE.exec(path)?.[0];
-  if (!call?.method) return route === undefined ? method : shorten(`${method} ${route}`);
+  if (!call?.method) return routeOf(method, path);
   const name = isOld(delivery, backend, call) ? `${call.method} (archival)` : call.method;
   return shorten(path === '/' ? name : `${path} ${name}`);
 }

@@ -25,6 +25,8 @@ export interface PaidSocket {
 }
 
 export interface DialOptions {
+  /** A tunnel's messages are not checked, so it opens at the servicer that has the client's other requests. */
+  readonly isTunnel?: boolean;
   /** If true, servicers that have failed are tried again until the service's timeout. */
   readonly keepsTrying?: boolean;
   /** Used only if no other servicer is as good. */
@@ -87,28 +89,18 @@ export class BackendDialer {
    * Tries the servicers of the session until a socket is open and `prepare` has succeeded with it.
    * @throws GATEWAY_NO_SESSION, GATEWAY_NO_ANSWER, GATEWAY_BUDGET_SPENT, GATEWAY_CANCELLED
    */
-  async dial<T>(
-    prepare: (backend: PaidSocket) => Promise<T>,
-    { keepsTrying = false, avoided, refusals }: DialOptions = {},
-  ): Promise<T> {
-    const { picker, settings, clock } = this.#options;
-    const { service, servicer } = this.#head;
+  async dial<T>(prepare: (backend: PaidSocket) => Promise<T>, options: DialOptions = {}): Promise<T> {
+    const { settings, clock } = this.#options;
+    const { service } = this.#head;
+    const { keepsTrying = false, refusals } = options;
     const signal = this.#signal;
     const untilMs = clock.monotonicMs() + settings.service(service).timeout_ms;
     const failed = new Set<string>();
-    const exclude = (seat: Seat): boolean =>
-      failed.has(seat.address) || (servicer ?? seat.address) !== seat.address || this.isForeign(seat);
-    const handicap = ({ address, view }: Seat): number =>
-      address === avoided?.address ? 2 : Number(clock.monotonicMs() < view.laggingUntilMs);
     let reason = 'no servicer is available';
     let rounds = 0;
     const isOver = (): boolean => clock.monotonicMs() >= untilMs || signal.aborted || refusals?.isConclusive === true;
     for (let tries = 0; tries < MAX_TRIES && !isOver(); ) {
-      const seats = await this.#findSeats(untilMs);
-      const seat = picker.pick(
-        seats.filter((one) => !exclude(one)),
-        { handicap },
-      );
+      const seat = this.#pick(await this.#findSeats(untilMs), failed, options);
       if (seat === undefined) {
         if (!keepsTrying && !SESSION_CODES.has(reason)) break;
         failed.clear();
@@ -158,6 +150,18 @@ export class BackendDialer {
     const payment = { account: this.#account, application: this.#application, service, servicer };
     const context = { ...payment, ...choice, signal: this.#signal, isClientsChoice: !this.isTracked, skipsCache: true };
     return new RpcClient(this.#options.handler, context);
+  }
+
+  #pick(seats: readonly Seat[], failed: ReadonlySet<string>, { avoided, isTunnel }: DialOptions): Seat | undefined {
+    const { picker, clock } = this.#options;
+    const { servicer, clientId } = this.#head;
+    const candidates = seats.filter(
+      (seat) => !failed.has(seat.address) && (servicer ?? seat.address) === seat.address && !this.isForeign(seat),
+    );
+    if (isTunnel && this.isTracked) return picker.pickFor(clientId, seats, candidates);
+    const handicap = ({ address, view }: Seat): number =>
+      address === avoided?.address ? 2 : Number(clock.monotonicMs() < view.laggingUntilMs);
+    return picker.pick(candidates, { handicap });
   }
 
   async #findSeats(untilMs: number): Promise<readonly Seat[]> {

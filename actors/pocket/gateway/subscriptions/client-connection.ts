@@ -205,7 +205,7 @@ export class ClientConnection {
 
   #openTunnel(): Promise<Tunnel> {
     if (this.#tunnel !== undefined) return this.#tunnel;
-    this.#tunnel = this.#client.dialer.dial(async (backend) => this.#toTunnel(backend));
+    this.#tunnel = this.#client.dialer.dial(async (backend) => this.#toTunnel(backend), { isTunnel: true });
     this.#tunnel.catch(() => {
       this.#tunnel = undefined;
     });

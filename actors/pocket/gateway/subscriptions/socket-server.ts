@@ -133,7 +133,7 @@ export class ClientSocketServer {
     const withoutQuery = { ...handshake, path: head.path.split('?', 1)[0]! };
     const refusals = new HandshakeRefusals(this.#knownPaths.has(head.service, withoutQuery));
     try {
-      const backend = await dialer.dial(async (opened) => opened, { refusals });
+      const backend = await dialer.dial(async (opened) => opened, { refusals, isTunnel: true });
       this.#knownPaths.add(head.service, withoutQuery);
       return { head, account, dialer, signal, backend };
     } catch (error) {
