@@ -40,7 +40,7 @@ const backendSchema = z.strictObject({
     .int()
     .min(1_024)
     .max(64 * 2 ** 20)
-    .default(10 * 2 ** 20)
+    .default(32 * 2 ** 20)
     .describe(
       'Maximum size of a backend response after decompression, and of a WebSocket message. A stream has no limit.',
     ),

@@ -2,7 +2,7 @@
 const MAX_OWED = 4;
 /**
  * Intervals that are sent unpaid after the last paying session has ended, because the servicer may have no seat in the
- * next one. That is about 10 MiB, the default limit of the answer that a single relay pays for.
+ * next one. That is about 10 MiB, less than the default limit of the answer that a single relay pays for.
  */
 const MAX_FREE = 160;
 
