@@ -1,6 +1,6 @@
 import type { RpcCall } from '../relay/wire/json-rpc.ts';
 import { mayReadPending } from './core/affinity/request-traits.ts';
-import { FILTER_METHODS } from './filters/filter-methods.ts';
+import { isFilterMethod } from './filters/filter-methods.ts';
 import type { RelayCall } from './relay-call.ts';
 import { findSubject, isOnChain } from './tracker/core/requirement.ts';
 
@@ -22,6 +22,6 @@ export function describeGuarantees(
 function isChecked(call: RpcCall, path: string): boolean {
   if (call.isAmbiguous) return false;
   const subject = findSubject(call, path);
-  if (subject.kind === 'opaque') return FILTER_METHODS.has(call.method);
+  if (subject.kind === 'opaque') return isFilterMethod(call.method);
   return subject.kind === 'constant' || isOnChain(subject) || mayReadPending(call);
 }

@@ -5,7 +5,7 @@ import { decodeText, isObject, parseJson } from '../relay/wire/json-text.ts';
 import { VIA } from './core/client-request.ts';
 import type { MinBlock } from './core/rpc/block-number.ts';
 import { JSON_HEADERS, memberText } from './core/rpc/rpc-exchange.ts';
-import { gatewayError } from './errors.ts';
+import { GATEWAY_ERRORS, gatewayError } from './errors.ts';
 import type { CallContext, CallHandler } from './relay-call.ts';
 
 const HEADERS = [...JSON_HEADERS, VIA];
@@ -94,7 +94,10 @@ export class RpcClient {
     this.owners.add(answer?.owner);
     this.isFinal &&= answer?.isFinal === true;
     if (isObject(json) && json.result !== undefined) return { text, result: json.result };
-    if (response.status === 413) throw gatewayError('GATEWAY_ANSWER_TOO_LARGE');
+    if (response.status === 413)
+      throw new CodedError('GATEWAY_ANSWER_TOO_LARGE', GATEWAY_ERRORS.GATEWAY_ANSWER_TOO_LARGE, {
+        isBackendsLimit: true,
+      });
     throw gatewayError('GATEWAY_NO_ANSWER', `The response to ${method} has status ${response.status} and no result.`);
   }
 }

@@ -1,12 +1,15 @@
-import { CodedError, hasCode } from '../../../../runtime/errors.ts';
+import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
 import { max, min } from '../../chain/encoding/bigint.ts';
 import { type JsonObject, parseJson, splitJson } from '../../relay/wire/json-text.ts';
-import { type BlockId, formatBlockNumber, parseBlockId, parseBlockNumber } from '../core/rpc/block-number.ts';
+import { type BlockId, parseBlockId, parseBlockNumber } from '../core/rpc/block-number.ts';
+import { classifyError } from '../core/rpc/error-kind.ts';
 import { withMembers } from '../core/rpc/rpc-exchange.ts';
 import { gatewayError } from '../errors.ts';
 import { type Connect, type RpcClient, readAtOneBackend, SERVICE_ERROR } from '../rpc-client.ts';
 import { REORG_DEPTH } from '../tracker/core/backend-view.ts';
-import { type Anchor, EventHistory, type Log, parseLog } from './core/event-history.ts';
+import { type Block, changedBlocks, ensureUnchanged, fetchBlock, fetchNeighbours, findBlock } from './blocks.ts';
+import { type Anchor, EventHistory, isChild } from './core/event-history.ts';
+import { type Log, parseLog } from './core/log.ts';
 import { fetchLogPages } from './log-pages.ts';
 
 /** Finds what has happened on an Ethereum chain since a history's tip. A failed step loses no event. */
@@ -21,10 +24,6 @@ const EARLIER_BLOCKS = 8n;
 const MAX_TRACED_BLOCKS = 12n;
 /** What a block has in addition to the header that `newHeads` reports. */
 const NO_BODY = { transactions: undefined, uncles: undefined, withdrawals: undefined };
-
-interface Block extends BlockId {
-  readonly text: string;
-}
 
 /** The events of a filter or a subscription. For logs, it is the argument of `eth_getLogs`. */
 export type Topic = 'hashes' | 'headers' | JsonObject;
@@ -41,17 +40,20 @@ export function startHistory(connect: Connect, topic: Topic, maxKeptBytes: () =>
   return readAtOneBackend(connect, async (rpc) => {
     const head = await fetchBlock(rpc, 'latest');
     try {
-      const earlier = await fetchBlock(rpc, max(0n, head.number - (typeof topic === 'string' ? 2n : EARLIER_BLOCKS)));
-      const history = new EventHistory(typeof topic === 'string' ? [earlier, head] : [earlier], maxKeptBytes);
-      if (typeof topic === 'object') await stepLogs(rpc, history, topic, earlier.number, head);
-      if (history.closed < head.number) history.unread = head;
+      const history = await loadEarlier(rpc, topic, head, maxKeptBytes);
       if (history.tip.number === head.number) return history;
     } catch (error) {
-      if (!(error instanceof CodedError)) throw error;
+      if (!(error instanceof CodedError) || isUnserved(error)) throw error;
     }
     // A reorganization of earlier blocks then depends on a backend that keeps them.
     return new EventHistory([head], maxKeptBytes);
   });
+}
+
+/** True if `startHistory` has failed because the backends do not serve the calls that a catch-up needs. */
+export function isUnserved(error: unknown): boolean {
+  const { code, data } = toErrorRecord(error);
+  return code === SERVICE_ERROR ? classifyError(null, data.error) === 'unsupported' : code === 'GATEWAY_METHOD_DENIED';
 }
 
 /** Advances the history by one step. @throws GATEWAY_EVENTS_LOST, and the errors of `RpcClient.call` */
@@ -70,15 +72,33 @@ export function catchUp(connect: Connect, history: EventHistory, topic: Topic): 
   });
 }
 
+async function loadEarlier(
+  rpc: RpcClient,
+  topic: Topic,
+  head: Block,
+  maxKeptBytes: () => number,
+): Promise<EventHistory> {
+  const { below } = await fetchNeighbours(
+    rpc,
+    max(0n, head.number - (typeof topic === 'string' ? 2n : EARLIER_BLOCKS)),
+  );
+  if (typeof topic === 'string') return new EventHistory([below, head], maxKeptBytes);
+  const history = new EventHistory([below], maxKeptBytes);
+  await stepLogs(rpc, history, topic, below.number, head);
+  if (history.closed < head.number) history.unread = head;
+  return history;
+}
+
 /** Returns the last block that the history and the backend's chain have in common. */
 async function findBase(rpc: RpcClient, history: EventHistory, head: Block): Promise<bigint> {
   const deepest = max(-1n, history.tip.number - REORG_DEPTH);
   const isKept = async ({ number, hash }: Anchor): Promise<boolean> => {
     if (number <= deepest) return true;
     if (number >= head.number) return number === head.number && hash === head.hash;
-    if (number === head.number - 1n && head.parentHash !== null) return hash === head.parentHash;
+    if (hash === head.parentHash) return true;
+    if (number === head.number - 1n && head.parentHash !== null) return false;
     // Behind a load balancer, another node may still be on the replaced branch.
-    return hash === (await fetchBlock(rpc, number, head)).hash;
+    return hash === (await fetchNeighbours(rpc, number, head)).below.hash;
   };
   // An exponential search, because most reorganizations are shallow.
   const { anchors } = history;
@@ -91,13 +111,19 @@ async function findBase(rpc: RpcClient, history: EventHistory, head: Block): Pro
   if (low < anchors.length) return max(deepest, anchors[low]!.number);
   // The branches part before the history begins. Only the replaced blocks themselves tell where.
   for (let oldest = anchors.at(-1)!; ; ) {
-    const block = await rpc.call('eth_getBlockByHash', [oldest.hash, false]).catch(ignoreAbsence);
-    const parentHash = parseBlockId(block)?.parentHash;
-    if (!parentHash || oldest.number <= history.floor.number - MAX_TRACED_BLOCKS)
+    const hash = await fetchHashBelow(rpc, oldest);
+    if (hash === null || oldest.number <= history.floor.number - MAX_TRACED_BLOCKS)
       return min(oldest.number, head.number) - 1n;
-    oldest = history.extendBack(parentHash);
+    oldest = history.extendBack(hash);
     if (await isKept(oldest)) return oldest.number;
   }
+}
+
+/** The hash for the height below an anchor, or null if the backend has forgotten that branch. */
+async function fetchHashBelow(rpc: RpcClient, { number, hash }: Anchor): Promise<string | null> {
+  const block = parseBlockId(await rpc.call('eth_getBlockByHash', [hash, false]).catch(ignoreAbsence));
+  if (block === null) return null;
+  return block.number < number ? hash : block.parentHash;
 }
 
 async function stepBlocks(
@@ -107,17 +133,28 @@ async function stepBlocks(
   base: bigint,
   head: Block,
 ): Promise<string[]> {
-  const numbers = Array.from({ length: Number(min(head.number - base, MAX_HEADERS)) }, (_, i) => base + BigInt(i + 1));
-  const blocks = await Promise.all(numbers.map((number) => (number === head.number ? head : fetchBlock(rpc, number))));
-  const isLinked = blocks.every(({ parentHash }, i) => {
-    const expected = blocks[i - 1]?.hash ?? history.hashAt(base);
-    return parentHash === null || parentHash === (expected ?? parentHash);
-  });
+  const hash = history.hashAt(base);
+  const blocks = hash === head.parentHash ? [head] : await fetchBlocksAfter(rpc, base, head);
+  const parents = [hash === undefined ? undefined : { number: base, hash }, ...blocks];
+  const isLinked = blocks.every((block, i) => parents[i] === undefined || isChild(block, parents[i]));
   if (!isLinked) throw changedBlocks();
   if (blocks.at(-1) !== head) await ensureUnchanged(rpc, head);
   const added = blocks.filter(({ number, hash }) => history.hashAt(number) !== hash);
-  for (const block of blocks) history.addAnchor(block);
+  for (const [i, block] of blocks.entries()) history.addAnchor(block, blocks[i - 1]?.number ?? base);
   return added.map(({ hash, text }) => (topic === 'hashes' ? `"${hash}"` : withMembers(text, NO_BODY)));
+}
+
+/** The first block is the next one after `base`. The caller must check that the others leave none out. */
+async function fetchBlocksAfter(rpc: RpcClient, base: bigint, head: Block): Promise<Block[]> {
+  const numbers = Array.from({ length: Number(min(head.number - base, MAX_HEADERS)) }, (_, i) => base + BigInt(i + 1));
+  const [first, ...others] = await Promise.all(
+    numbers.map(async (number, i) => {
+      if (number === head.number) return head;
+      return i === 0 ? (await fetchNeighbours(rpc, number)).above : findBlock(rpc, number);
+    }),
+  );
+  if (first === undefined) return [];
+  return [first, ...others.filter((block): block is Block => block !== undefined && block.number > first.number)];
 }
 
 async function stepLogs(
@@ -131,8 +168,8 @@ async function stepLogs(
   const base = min(fork, history.closed);
   const target = min(head.number, tip.number + MAX_LOG_BLOCKS);
   const { logs, last } = await fetchLogs(rpc, filter, base + 1n, target, head);
-  const end = last === head.number ? head : await fetchBlock(rpc, last);
-  if (logs.some(({ number, hash }) => number === end.number && hash !== end.hash)) throw changedBlocks();
+  const end = last === head.number ? head : await fetchAnchor(rpc, last);
+  await ensureLogsOf(rpc, filter, end, logs);
   // Without logs from another branch, the next step finds and repairs any change.
   const isConsistent = end === head && (logs.length === 0 || logs.at(-1)!.hash === head.hash);
   if (!isConsistent) await ensureUnchanged(rpc, head);
@@ -140,10 +177,9 @@ async function stepLogs(
   const fetchReplaced = async ({ number, hash: blockHash }: Anchor): Promise<Log[]> => {
     const range = clampRange(filter, number, number);
     if (range.first > range.last) return [];
-    const query = { address: filter.address, topics: filter.topics, blockHash };
-    const text = await rpc.callForText('eth_getLogs', [query]).catch(ignoreAbsence);
-    if (!text?.startsWith('[')) throw unknownLogs();
-    return parseLogs(text).filter(({ hash }) => hash === blockHash);
+    const replaced = await fetchBlockLogs(rpc, filter, blockHash);
+    if (replaced === undefined) throw unknownLogs();
+    return replaced.filter((log) => log.hash === blockHash && log.number === number);
   };
   // The client may also have logs from before the history begins.
   if (base < history.floor.number && history.hashAt(base) === undefined) throw unknownLogs();
@@ -159,6 +195,30 @@ async function stepLogs(
     history.restore(block.hash, replaced);
   }
   return history.replaceLogs(base, lastReplaced, end, logs);
+}
+
+/** A step may end at a height without a block. */
+async function fetchAnchor(rpc: RpcClient, number: bigint): Promise<BlockId> {
+  const { below } = await fetchNeighbours(rpc, number);
+  return below.number === number ? below : { number, hash: below.hash, parentHash: null };
+}
+
+/** Throws if logs at the block's height are of another branch. Some nodes give a block another hash in its logs. */
+async function ensureLogsOf(rpc: RpcClient, filter: JsonObject, block: Anchor, logs: readonly Log[]): Promise<void> {
+  const others = logs.filter(({ number, hash }) => number === block.number && hash !== block.hash);
+  if (others.length === 0) return;
+  const [own] = (await fetchBlockLogs(rpc, filter, block.hash)) ?? [];
+  if (others.some(({ hash }) => hash !== own?.hash)) throw changedBlocks();
+}
+
+/** Returns undefined if the backend does not know the block. */
+async function fetchBlockLogs(
+  rpc: RpcClient,
+  { address, topics }: JsonObject,
+  blockHash: string,
+): Promise<Log[] | undefined> {
+  const text = await rpc.callForText('eth_getLogs', [{ address, topics, blockHash }]).catch(ignoreAbsence);
+  return text?.startsWith('[') ? parseLogs(text) : undefined;
 }
 
 function clampRange({ fromBlock, toBlock }: JsonObject, first: bigint, last: bigint): { first: bigint; last: bigint } {
@@ -196,25 +256,8 @@ function parseLogs(text: string): Log[] {
   });
 }
 
-/** Ends a read of several calls, which starts over if its last block has been replaced meanwhile. */
-export async function ensureUnchanged(rpc: RpcClient, { number, hash }: BlockId): Promise<void> {
-  if ((await fetchBlock(rpc, number)).hash !== hash) throw changedBlocks();
-}
-
-export async function fetchBlock(rpc: RpcClient, number: bigint | string, minBlock?: BlockId): Promise<Block> {
-  const tag = typeof number === 'string' ? number : formatBlockNumber(number);
-  const text = await rpc.callForText('eth_getBlockByNumber', [tag, false], minBlock);
-  const block = parseBlockId(parseJson(text));
-  if (block !== null && (number === tag || block.number === number)) return { ...block, text };
-  throw gatewayError('GATEWAY_NO_ANSWER', `A backend did not return block ${tag}.`);
-}
-
 function ignoreAbsence(error: unknown): undefined {
   if (!hasCode(error, SERVICE_ERROR) && !hasCode(error, 'GATEWAY_BLOCK_UNAVAILABLE')) throw error;
-}
-
-function changedBlocks(): CodedError {
-  return gatewayError('GATEWAY_NO_ANSWER', "A backend's blocks keep changing.");
 }
 
 function unknownLogs(): CodedError {

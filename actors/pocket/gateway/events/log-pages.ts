@@ -1,12 +1,13 @@
-import { hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
+import { toErrorRecord } from '../../../../runtime/errors.ts';
 import { min } from '../../chain/encoding/bigint.ts';
 import type { JsonObject } from '../../relay/wire/json-text.ts';
 import { formatBlockNumber, type MinBlock } from '../core/rpc/block-number.ts';
-import { classifyError } from '../core/rpc/error-kind.ts';
+import { classifyError, isBackendError } from '../core/rpc/error-kind.ts';
 import { gatewayError } from '../errors.ts';
 import { type RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
+import { fetchNeighbours } from './blocks.ts';
 
-/** The most `eth_getLogs` calls for one range, including the refused ones. */
+/** The most parts of one range, including the refused ones. */
 const MAX_CALLS = 100;
 /** Once a span has been accepted, this many parts are fetched at once. */
 const PARTS_AT_ONCE = 4;
@@ -35,48 +36,94 @@ export function isRangeError(kind: string): boolean {
   return kind === 'range' || kind === 'unknown';
 }
 
+/** Decides which parts of a range are fetched next. */
+class PagePlan {
+  readonly #range: LogRange;
+  #from: bigint;
+  #span: bigint;
+  /** Falls when the backend refuses a part. */
+  #maxSpan: bigint;
+  #width = 1;
+  #callsLeft = MAX_CALLS;
+
+  constructor(range: LogRange) {
+    const length = range.last - range.first + 1n;
+    this.#range = range;
+    this.#from = range.first;
+    this.#span = this.#maxSpan = range.isRefused ? (length + 1n) / 2n : length;
+  }
+
+  /** Empty at the end of the range or of the calls. */
+  next(): LogRange[] {
+    const { last, minBlock, isAllOrNothing } = this.#range;
+    if (isAllOrNothing && last - this.#from >= this.#maxSpan * BigInt(this.#callsLeft)) return [];
+    const length = Math.min(this.#width, this.#callsLeft);
+    const starts = Array.from({ length }, (_, i) => this.#from + BigInt(i) * this.#span).filter((one) => one <= last);
+    this.#callsLeft -= starts.length;
+    return starts.map((first) => ({ first, last: min(first + this.#span - 1n, last), minBlock }));
+  }
+
+  accept({ last }: LogPage): void {
+    this.#from = last + 1n;
+    if (this.#span === this.#maxSpan) this.#width = PARTS_AT_ONCE;
+    this.#span = min(2n * this.#span, this.#maxSpan);
+  }
+
+  /** Halves the span after the next part has failed. @throws the error, if that cannot help */
+  narrow(error: unknown): void {
+    const { code, data } = toErrorRecord(error);
+    const isRefusal = code === SERVICE_ERROR && isRangeError(classifyError('eth_getLogs', data.error));
+    const length = min(this.#span, this.#range.last - this.#from + 1n);
+    if (length === 1n || !(isRefusal || code === 'GATEWAY_ANSWER_TOO_LARGE')) throw error;
+    [this.#span, this.#width] = [(length + 1n) / 2n, 1];
+    // A few full blocks can exceed a servicer's size limit. That says nothing about the rest of the range.
+    if (isRefusal || data.isBackendsLimit) this.#maxSpan = this.#span;
+  }
+}
+
 /**
- * Yields the logs of a range in order, and halves the span whenever a backend refuses it. The pages may end before the
+ * Yields the logs of a range in order, and halves the span whenever a part is refused. The pages may end before the
  * range does.
  * @throws the errors of `RpcClient.call`
  */
-export async function* fetchLogPages(
-  rpc: Pick<RpcClient, 'callForText'>,
-  filter: JsonObject,
-  { first, last, minBlock, isRefused = false, isAllOrNothing = false }: LogRange,
-): AsyncGenerator<LogPage> {
-  const fetchPart = async (from: bigint, to: bigint): Promise<LogPage> => {
-    const query = { ...filter, fromBlock: formatBlockNumber(from), toBlock: formatBlockNumber(to) };
-    const text = await rpc.callForText('eth_getLogs', [query], minBlock);
-    if (text.startsWith('[')) return { text, last: to };
-    throw gatewayError('GATEWAY_NO_ANSWER', 'A backend returned invalid logs.');
-  };
-  let span = isRefused ? (last - first + 2n) / 2n : last - first + 1n;
-  let width = 1;
-  for (let from = first, calls = 0; from <= last && calls < MAX_CALLS; ) {
-    if (isAllOrNothing && last - from >= span * BigInt(MAX_CALLS - calls)) return;
-    const starts = Array.from({ length: Math.min(width, MAX_CALLS - calls) }, (_, i) => from + BigInt(i) * span);
-    const parts = starts
-      .filter((start) => start <= last)
-      .map((start) => fetchPart(start, min(start + span - 1n, last)));
-    calls += parts.length;
-    width = PARTS_AT_ONCE;
-    for (const part of await Promise.allSettled(parts)) {
-      if (part.status === 'rejected') {
-        const length = min(span, last - from + 1n);
-        if (length === 1n || !isRefusal(part.reason)) throw part.reason;
-        [span, width] = [(length + 1n) / 2n, 1];
+export async function* fetchLogPages(rpc: RpcClient, filter: JsonObject, range: LogRange): AsyncGenerator<LogPage> {
+  const plan = new PagePlan(range);
+  for (let parts = plan.next(); parts.length > 0; parts = plan.next()) {
+    for (const page of await Promise.allSettled(parts.map((part) => fetchPage(rpc, filter, part)))) {
+      if (page.status === 'rejected') {
+        plan.narrow(page.reason);
         break;
       }
-      yield part.value;
-      from = part.value.last + 1n;
+      plan.accept(page.value);
+      yield page.value;
     }
   }
 }
 
-function isRefusal(error: unknown): boolean {
+/** The gateway has chosen the part's ends. If the backend refuses an end that has no block, the nearest block is used. */
+async function fetchPage(rpc: RpcClient, filter: JsonObject, part: LogRange): Promise<LogPage> {
+  const text = await fetchLogs(rpc, filter, part).catch(async (error: unknown) => {
+    const { first, last } = mayBeAboutEnds(error) ? await trimToBlocks(rpc, part).catch(() => part) : part;
+    if (first === part.first && last === part.last) throw error;
+    return first > last ? '[]' : fetchLogs(rpc, filter, { ...part, first, last });
+  });
+  return { text, last: part.last };
+}
+
+async function fetchLogs(rpc: RpcClient, filter: JsonObject, { first, last, minBlock }: LogRange): Promise<string> {
+  const query = { ...filter, fromBlock: formatBlockNumber(first), toBlock: formatBlockNumber(last) };
+  const text = await rpc.callForText('eth_getLogs', [query], minBlock);
+  if (text.startsWith('[')) return text;
+  throw gatewayError('GATEWAY_NO_ANSWER', 'A backend returned invalid logs.');
+}
+
+async function trimToBlocks(rpc: RpcClient, part: LogRange): Promise<LogRange> {
+  const [{ above }, { below }] = await Promise.all([fetchNeighbours(rpc, part.first), fetchNeighbours(rpc, part.last)]);
+  return { ...part, first: above.number, last: below.number };
+}
+
+function mayBeAboutEnds(error: unknown): boolean {
   const { code, data } = toErrorRecord(error);
-  return code === SERVICE_ERROR
-    ? isRangeError(classifyError('eth_getLogs', data.error))
-    : hasCode(error, 'GATEWAY_ANSWER_TOO_LARGE');
+  const kind = classifyError('eth_getLogs', data.error);
+  return code === SERVICE_ERROR && kind !== 'range' && !isBackendError(kind);
 }

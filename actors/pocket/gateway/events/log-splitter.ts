@@ -1,16 +1,16 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import type { RpcCall } from '../../relay/wire/json-rpc.ts';
 import type { JsonObject } from '../../relay/wire/json-text.ts';
-import { findMethod, isTag } from '../core/rpc/methods.ts';
+import { findMethod, isTag, type NamedBlock, type Tag } from '../core/rpc/methods.ts';
 import { formatResult, joinResponses } from '../core/rpc/rpc-exchange.ts';
 import { gatewayError } from '../errors.ts';
 import type { CommonOptions } from '../options.ts';
 import type { Answer, CallHandler, RelayCall, RelayResult } from '../relay-call.ts';
 import type { RoutePicker } from '../route-picker.ts';
-import { RpcClient, readAtOneBackend } from '../rpc-client.ts';
+import { RpcClient, readAtOneBackend, SERVICE_ERROR } from '../rpc-client.ts';
 import { reaches } from '../tracker/core/height.ts';
 import { findSubject, toRequirement } from '../tracker/core/requirement.ts';
-import { ensureUnchanged, fetchBlock } from './catch-up.ts';
+import { type Block, ensureUnchanged, fetchBlock, fetchNeighbours } from './blocks.ts';
 import { fetchLogPages, isRangeError, type LogRange } from './log-pages.ts';
 
 /** Further refused calls of a batch keep their errors. */
@@ -62,13 +62,13 @@ export class LogSplitter {
     const answers = new Map(result.answers);
     const refused = [...answers].filter(([one, { outcome }]) => isForLogs(one) && isRangeError(outcome));
     for (const [one, refusal] of refused.slice(0, MAX_SPLITS_PER_BATCH))
-      answers.set(one, (await this.#split(call, one)) ?? refusal);
+      answers.set(one, (await this.#split(call, one, refusal)) ?? refusal);
     if (refused.every(([one, refusal]) => answers.get(one) === refusal)) return result;
     return { ...result, answers, response: joinResponses(request, answers.values(), result.response) };
   }
 
   /** Returns undefined if the range cannot be fetched within the limits. */
-  async #split(call: RelayCall, one: RpcCall): Promise<Answer | undefined> {
+  async #split(call: RelayCall, one: RpcCall, refusal?: Answer): Promise<Answer | undefined> {
     const { handler, picker, settings, metrics } = this.#options;
     const subject = findSubject(one, '/');
     const { tag, agreed, finalityDepth } = toRequirement(
@@ -78,16 +78,18 @@ export class LogSplitter {
     );
     const isTracked = call.request.path === '/';
     const [from, to] = [subject.first, (isTracked && tag) || subject.block];
-    if (one.id === undefined || from === undefined || typeof from === 'object' || from === to) return undefined;
-    if (typeof to !== 'bigint' && !isTag(to)) return undefined;
+    if (one.id === undefined || from === undefined || typeof from === 'object' || !mayFollow(from, to))
+      return undefined;
+    const filter = (one.params as JsonObject[])[0]!;
+    if (refusal?.outcome === 'unknown' && (await this.#refusesFirstBlock(call, filter, refusal))) return undefined;
     // Final blocks are the same at every backend that is far enough.
     const isFinal = isTracked && subject.isFixed && typeof to === 'bigint' && reaches(agreed, to + finalityDepth);
     const connect = (avoided: readonly string[]) =>
       new RpcClient(handler, { ...call, avoided }, { ...call.request, isPinned: !isFinal });
     const answer = await readAtOneBackend(connect, async (rpc): Promise<Answer | undefined> => {
-      const end = isFinal ? undefined : await fetchBlock(rpc, to);
+      const end = isFinal ? undefined : await fetchEnd(rpc, to);
       const first = typeof from === 'bigint' ? from : (await fetchBlock(rpc, from)).number;
-      const last = end?.number ?? (to as bigint);
+      const last = typeof to === 'bigint' ? to : end!.number;
       const range = {
         first,
         last,
@@ -95,7 +97,7 @@ export class LogSplitter {
         isRefused: true,
         isAllOrNothing: true,
       };
-      const logs = first < last ? await this.#join(rpc, (one.params as JsonObject[])[0]!, range) : undefined;
+      const logs = first < last ? await this.#join(rpc, filter, range) : undefined;
       if (logs === undefined) return undefined;
       if (end !== undefined) await ensureUnchanged(rpc, end);
       const owner = rpc.owners.size === 1 ? [...rpc.owners][0] : undefined;
@@ -115,6 +117,15 @@ export class LogSplitter {
     });
     metrics.logSplits.inc({ result: answer === undefined ? 'abandoned' : 'complete' });
     return answer;
+  }
+
+  /** An unknown error may have any cause. If a single block is refused too, it is not the length of the range. */
+  #refusesFirstBlock(call: RelayCall, filter: JsonObject, { servicer }: Answer): Promise<boolean> {
+    const rpc = new RpcClient(this.#options.handler, { ...call, servicer }, call.request);
+    return rpc.call('eth_getLogs', [{ ...filter, toBlock: filter.fromBlock }]).then(
+      () => false,
+      (error: unknown) => hasCode(error, SERVICE_ERROR),
+    );
   }
 
   async #join(rpc: RpcClient, filter: JsonObject, range: LogRange): Promise<string | undefined> {
@@ -138,4 +149,15 @@ export class LogSplitter {
 
 function isForLogs({ method }: RpcCall): boolean {
   return findMethod(method)?.returns === 'logs';
+}
+
+/** False unless the range may have several blocks. */
+function mayFollow(from: NamedBlock, to: NamedBlock | undefined): to is bigint | Tag {
+  if (typeof to !== 'bigint') return isTag(to) && to !== from;
+  return typeof from !== 'bigint' || from < to;
+}
+
+/** The block whose hash covers the whole range. If the last height has no block, it is the next one. */
+async function fetchEnd(rpc: RpcClient, to: bigint | Tag): Promise<Block> {
+  return typeof to === 'bigint' ? (await fetchNeighbours(rpc, to)).above : fetchBlock(rpc, to);
 }

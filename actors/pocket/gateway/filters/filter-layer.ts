@@ -10,7 +10,7 @@ import { gatewayError, MAY_BE_EXECUTED } from '../errors.ts';
 import type { CommonOptions } from '../options.ts';
 import type { CallHandler, RelayCall, RelayResult } from '../relay-call.ts';
 import { RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
-import { type Commit, FILTER_METHODS, type FilterContext, FilterMethods } from './filter-methods.ts';
+import { type Commit, type FilterContext, FilterMethods, isFilterMethod } from './filter-methods.ts';
 import { FilterStore } from './filter-store.ts';
 
 export interface FilterLayerOptions extends CommonOptions {
@@ -92,7 +92,7 @@ export class FilterLayer {
 }
 
 function isFilterCall({ method, isAmbiguous }: RpcCall): boolean {
-  return FILTER_METHODS.has(method) && !isAmbiguous;
+  return isFilterMethod(method) && !isAmbiguous;
 }
 
 function toFailingCommit(error: unknown): Commit {

@@ -2,8 +2,8 @@ import * as z from 'zod';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { RpcCall } from '../../relay/wire/json-rpc.ts';
-import type { JsonObject } from '../../relay/wire/json-text.ts';
-import { catchUp, startHistory } from '../events/catch-up.ts';
+import { isShallow } from '../core/rpc/json-depth.ts';
+import { catchUp, isUnserved, startHistory, type Topic } from '../events/catch-up.ts';
 import { keptBytesFor } from '../events/core/event-history.ts';
 import type { CommonOptions } from '../options.ts';
 import type { CallContext } from '../relay-call.ts';
@@ -11,14 +11,8 @@ import { type RpcClient, SERVICE_ERROR } from '../rpc-client.ts';
 import type { Filter, FilterOwner, FilterStore } from './filter-store.ts';
 
 const PENDING_FILTER = 'eth_newPendingTransactionFilter';
-export const FILTER_METHODS: ReadonlySet<string | null> = new Set([
-  'eth_newFilter',
-  'eth_newBlockFilter',
-  PENDING_FILTER,
-  'eth_getFilterChanges',
-  'eth_getFilterLogs',
-  'eth_uninstallFilter',
-]);
+/** Some chains add kinds of filters, which are polled like the standard ones. */
+const FILTER_METHOD = /^eth_(?:new\w{0,64}Filter|getFilterChanges|getFilterLogs|uninstallFilter)$/;
 const ID_BYTES = 16;
 /** geth's limits. */
 const MAX_ALTERNATIVES = 1_000;
@@ -32,8 +26,14 @@ const blockTagSchema = z
   .string()
   .regex(/^(?:0x[0-9a-fA-F]{1,16}|earliest|latest|safe|finalized|pending)$/)
   .nullish();
+/** No node accepts criteria of another shape. */
+const wellFormedSchema = z.object({
+  address: z.union([z.string(), z.array(z.unknown())]).nullish(),
+  topics: z.array(z.unknown()).nullish(),
+});
+/** The criteria that the gateway follows itself. */
 const criteriaSchema = z
-  .object({
+  .strictObject({
     address: oneOrMany(40),
     topics: z.array(oneOrMany(64)).max(MAX_TOPICS).nullish(),
     fromBlock: blockTagSchema,
@@ -52,6 +52,10 @@ type ChainFilter = Extract<Filter, { kind: 'chain' }>;
 
 /** Returns the source text of a call's result, and advances its filter. It runs only if the client is still there. */
 export type Commit = () => string;
+
+export function isFilterMethod(method: string | null): boolean {
+  return FILTER_METHOD.test(method ?? '');
+}
 
 /** Implements Ethereum's filter methods, so that a filter outlives sessions and servicers. */
 export class FilterMethods {
@@ -128,9 +132,9 @@ async function createFilter(
   context: FilterContext,
   maxKeptBytes: () => number,
 ): Promise<Filter> {
-  const topic = method === 'eth_newFilter' ? parseCriteria(params[0]) : 'hashes';
+  const topic = findTopic(method, params);
   try {
-    if (method !== PENDING_FILTER)
+    if (topic !== undefined)
       return {
         kind: 'chain',
         topic,
@@ -138,8 +142,8 @@ async function createFilter(
         undelivered: [],
       };
   } catch (error) {
-    // A backend that does not serve blocks may still have filters of its own.
-    if (!hasCode(error, SERVICE_ERROR)) throw error;
+    // A backend that does not serve blocks or logs may still have filters of its own.
+    if (!hasCode(error, SERVICE_ERROR) && !isUnserved(error)) throw error;
   }
   const remote = await createRemote(context.connect(), method, params);
   return { kind: 'remote', method, wantsTransactions: params[0] === true, ...remote };
@@ -155,13 +159,13 @@ async function createRemote(
   return { id, servicer: rpc.servicer! };
 }
 
-function parseCriteria(value: unknown): JsonObject {
-  const { data } = criteriaSchema.safeParse(value);
-  if (data !== undefined) return data;
-  throw rpcError(
-    -32_602,
-    `invalid filter: use fromBlock, toBlock, address and topics, with at most ${MAX_ALTERNATIVES} values`,
-  );
+/** Returns undefined for a filter whose meaning only the backend knows. */
+function findTopic(method: string, params: readonly unknown[]): Topic | undefined {
+  const isForLogs = method === 'eth_newFilter';
+  if (!isShallow(params) || (isForLogs && !wellFormedSchema.safeParse(params[0]).success))
+    throw rpcError(-32_602, 'invalid filter: use an object with fromBlock, toBlock, address and topics');
+  if (isForLogs) return params.length === 1 ? criteriaSchema.safeParse(params[0]).data : undefined;
+  return method === 'eth_newBlockFilter' && params.length === 0 ? 'hashes' : undefined;
 }
 
 async function callRemote(

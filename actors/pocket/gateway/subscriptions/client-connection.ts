@@ -188,7 +188,7 @@ export class ClientConnection {
       if (!hasValidParams(call)) return formatRpcResponse(id, { error: INVALID_PARAMS });
       const answer =
         method === 'eth_subscribe'
-          ? await this.#subscriptions.subscribe(params as unknown[], announced)
+          ? await this.#subscriptions.subscribe(call, announced)
           : { result: this.#subscriptions.unsubscribe((params as string[])[0]!) };
       return formatRpcResponse(id, answer);
     } catch (error) {

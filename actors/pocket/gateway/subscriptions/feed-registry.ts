@@ -1,11 +1,9 @@
 import { keptBytesFor } from '../events/core/event-history.ts';
+import type { Subscription } from './core/subscription.ts';
 import { Feed, type FeedListener } from './feed.ts';
 import type { SocketOptions } from './options.ts';
 import type { RpcAnswer } from './rpc-socket.ts';
 import type { Upstream } from './upstream.ts';
-
-/** Other kinds may begin with a snapshot, which a client that joins later would miss. */
-const SHARED_KINDS: ReadonlySet<unknown> = new Set(['newHeads', 'logs', 'newPendingTransactions']);
 
 export interface Membership {
   readonly upstream: Upstream;
@@ -27,10 +25,10 @@ export class FeedRegistry {
   }
 
   /** @param upstream carries the feed if it is new */
-  join(params: readonly unknown[], upstream: Upstream, listener: FeedListener): Membership {
-    const scope = SHARED_KINDS.has(params[0]) ? upstream.dialer.sharingScope : undefined;
-    const key = scope === undefined ? Symbol() : scope + JSON.stringify(params);
-    const entry = this.#entries.get(key) ?? this.#create(params, upstream);
+  join(subscription: Subscription, upstream: Upstream, listener: FeedListener): Membership {
+    const [scope, { sharingKey }] = [upstream.dialer.sharingScope, subscription];
+    const key = scope === undefined || sharingKey === undefined ? Symbol() : scope + sharingKey;
+    const entry = this.#entries.get(key) ?? this.#create(subscription, upstream);
     const { feed } = entry;
     this.#entries.set(key, entry);
     feed.listeners.add(listener);
@@ -47,8 +45,8 @@ export class FeedRegistry {
     for (const { upstream } of this.#entries.values()) upstream.check();
   }
 
-  #create(params: readonly unknown[], upstream: Upstream): Entry {
-    const feed = new Feed(this.#options, upstream.dialer, params, () => keptBytesFor(this.#entries.size));
+  #create(subscription: Subscription, upstream: Upstream): Entry {
+    const feed = new Feed(this.#options, upstream.dialer, subscription, () => keptBytesFor(this.#entries.size));
     return { feed, upstream, answer: upstream.add(feed) };
   }
 }

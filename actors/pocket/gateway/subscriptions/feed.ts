@@ -1,16 +1,18 @@
+import { sleep } from '../../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import { SerialQueue } from '../../../../runtime/util/serial-queue.ts';
-import { isObject } from '../../relay/wire/json-text.ts';
-import { parseBlockId } from '../core/rpc/block-number.ts';
 import { gatewayError } from '../errors.ts';
-import { catchUp, fetchBlock, startHistory, type Topic } from '../events/catch-up.ts';
-import { type EventHistory, parseLog } from '../events/core/event-history.ts';
+import { type Block, fetchBlock } from '../events/blocks.ts';
+import { catchUp, isUnserved, startHistory, type Topic } from '../events/catch-up.ts';
+import type { EventHistory } from '../events/core/event-history.ts';
 import type { Seat } from '../route-picker.ts';
 import type { Connect } from '../rpc-client.ts';
 import { NEVER } from '../tracker/core/backend-view.ts';
 import type { BackendDialer } from './backend-dialer.ts';
+import { type LiveEvent, LiveSource, parseLiveEvent } from './core/live-source.ts';
 import { RecentTransactions } from './core/recent-transactions.ts';
 import { SilenceWatch } from './core/silence-watch.ts';
+import type { Subscription } from './core/subscription.ts';
 import type { SocketOptions } from './options.ts';
 import type { RpcAnswer, RpcSocket, SocketEvent } from './rpc-socket.ts';
 
@@ -20,6 +22,8 @@ export const MAX_HELD_BYTES = 4 * 2 ** 20;
 const MAX_STEPS = 32;
 /** A subscription to headers is checked early once clients have seen this many later blocks. */
 const MAX_LAG = 3n;
+/** A node may report a block a moment before its calls return it. */
+const BLOCK_WAIT_MS = 300;
 
 export interface FeedListener {
   /** @param event source text */
@@ -38,14 +42,15 @@ interface Chain {
 /** The events of one `eth_subscribe`, for all clients that share it. It outlives the backend sockets that supply it. */
 export class Feed {
   readonly listeners = new Set<FeedListener>();
+  readonly subscription: Subscription;
   readonly #options: SocketOptions;
   readonly #dialer: BackendDialer;
-  readonly #params: readonly unknown[];
   readonly #maxKeptBytes: () => number;
   #chain: Chain | undefined;
   readonly #transactions: RecentTransactions | undefined;
   /** The backend's id for this subscription on each socket. */
   readonly #backendIds = new WeakMap<RpcSocket, unknown>();
+  readonly #sources = new WeakMap<RpcSocket, LiveSource>();
   #inbox: { readonly socket: RpcSocket; readonly event: SocketEvent }[] = [];
   #inboxBytes = 0;
   /** Catch-ups and live events change the history, so they take turns. */
@@ -53,12 +58,12 @@ export class Feed {
   #isChecking = false;
   #reorganizations = 0;
 
-  constructor(options: SocketOptions, dialer: BackendDialer, params: readonly unknown[], maxKeptBytes: () => number) {
+  constructor(options: SocketOptions, dialer: BackendDialer, subscription: Subscription, maxKeptBytes: () => number) {
     this.#options = options;
     this.#dialer = dialer;
-    this.#params = params;
+    this.subscription = subscription;
     this.#maxKeptBytes = maxKeptBytes;
-    this.#transactions = params[0] === 'newPendingTransactions' ? new RecentTransactions() : undefined;
+    this.#transactions = subscription.kind === 'newPendingTransactions' ? new RecentTransactions() : undefined;
   }
 
   /** True if a check has found events that the socket has not sent, or if pending transactions have stopped. */
@@ -69,12 +74,24 @@ export class Feed {
     );
   }
 
+  /** False for headers or logs that calls cannot fetch. Their client relies on getting each one. */
+  get canMove(): boolean {
+    const { kind } = this.subscription;
+    return this.#chain !== undefined || (kind !== 'newHeads' && kind !== 'logs');
+  }
+
   /** Subscribes for the first time. @throws the errors of the socket and of `RpcClient.call` */
   start(socket: RpcSocket): Promise<RpcAnswer> {
     return this.#subscribe(socket, async (answer) => {
-      const topic = topicOf(this.#params);
+      const { topic, mayReplay } = this.subscription;
       if ('error' in answer || topic === undefined) return;
-      const history = await startHistory(this.#dialer.connect(socket.seat), topic, this.#maxKeptBytes);
+      const history = await startHistory(this.#dialer.connect(socket.seat), topic, this.#maxKeptBytes).catch(
+        (error: unknown) => {
+          if (!isUnserved(error)) throw error;
+        },
+      );
+      if (history === undefined) return;
+      this.#sources.set(socket, new LiveSource(history, mayReplay));
       const watch = new SilenceWatch(this.#dialer.checkIntervalMs, this.#options.clock.monotonicMs());
       this.#chain = { topic, history, watch };
       this.#reorganizations = socket.seat.tracker.reorganizations;
@@ -87,6 +104,9 @@ export class Feed {
    * @throws GATEWAY_EVENTS_LOST, ANSWER_FAULTY, and the errors of the socket and of `RpcClient.call`
    */
   async resume(socket: RpcSocket): Promise<void> {
+    if (!this.canMove)
+      return this.lose(gatewayError('GATEWAY_EVENTS_LOST', 'Missed events of this subscription cannot be fetched.'));
+    if (this.#chain !== undefined) this.#sources.set(socket, new LiveSource(this.#chain.history));
     await this.#subscribe(socket, async (answer) => {
       if ('error' in answer) throw new CodedError('ANSWER_FAULTY', 'The backend refused the subscription.');
       await this.#catchUp(this.#dialer.connect(socket.seat)).catch((error: unknown) => {
@@ -149,7 +169,7 @@ export class Feed {
   #subscribe(socket: RpcSocket, prepare: (answer: RpcAnswer) => Promise<void>): Promise<RpcAnswer> {
     return this.#turns.run(async () => {
       try {
-        const answer = await socket.subscribe(this.#params, (event) => this.#receive(socket, event));
+        const answer = await socket.subscribe(this.subscription.params, (event) => this.#receive(socket, event));
         if ('result' in answer) this.#backendIds.set(socket, answer.result);
         await prepare(answer);
         return answer;
@@ -179,11 +199,10 @@ export class Feed {
     const asked = new Set<RpcSocket>();
     const failed = new Set<RpcSocket>();
     for (const { socket, event } of inbox) {
-      if (failed.has(socket) || this.#accept(socket, event)) continue;
+      const live = failed.has(socket) ? undefined : this.#deliver(socket, event);
+      if (live === undefined) continue;
       try {
-        if (!asked.has(socket)) await this.#catchUp(this.#dialer.connect(socket.seat));
-        asked.add(socket);
-        if (!this.#accept(socket, event)) this.#chain!.watch.doubt();
+        await this.#resolve(socket, live, asked);
       } catch {
         failed.add(socket);
         socket.close();
@@ -191,20 +210,55 @@ export class Feed {
     }
   }
 
-  /** Returns false if only a catch-up can tell where the event belongs. */
-  #accept({ seat }: RpcSocket, { json, text }: SocketEvent): boolean {
-    const nowMs = this.#options.clock.monotonicMs();
-    if (this.#transactions?.isRepeat(json, nowMs)) return true;
-    const { topic, history } = this.#chain ?? {};
-    const header = topic === 'headers' ? parseBlockId(json) : null;
-    const log = typeof topic === 'object' ? parseLog(json, text) : null;
-    const events = header ? history!.addHeader(header, text) : log ? history!.addLog(log) : [text];
+  /** Returns the event if only calls can tell where it belongs. */
+  #deliver(socket: RpcSocket, { json, text }: SocketEvent): LiveEvent | undefined {
+    const live = this.#chain && parseLiveEvent(json, text, this.subscription.kind === 'logs');
+    if (live !== undefined) return this.#accept(socket, live) ? undefined : live;
+    if (this.#transactions?.isRepeat(json, this.#options.clock.monotonicMs())) return undefined;
+    socket.seat.tracker.epoch++;
+    this.#emit([text]);
+    return undefined;
+  }
+
+  /** Makes the calls that place an event. @param asked the sockets that need no further catch-up */
+  async #resolve(socket: RpcSocket, event: LiveEvent, asked: Set<RpcSocket>): Promise<void> {
+    const { history, watch } = this.#chain!;
+    const source = this.#sources.get(socket)!;
+    const connect = this.#dialer.connect(socket.seat);
+    if (source.hasSameHashes === undefined) {
+      source.compare(event, await this.#awaitBlock(connect, event.number));
+      if (this.#accept(socket, event)) return;
+    }
+    if (!asked.has(socket)) {
+      asked.add(socket);
+      await this.#catchUp(connect);
+      const isEarly = !source.hasSameHashes && history.tip.number < event.number;
+      if (isEarly) await sleep(this.#options.clock, BLOCK_WAIT_MS).then(() => this.#catchUp(connect));
+    }
+    if (this.#accept(socket, event)) return;
+    const isFetched = !source.hasSameHashes && event.number === history.closed;
+    if (!isFetched) watch.doubt();
+  }
+
+  /** Returns undefined if calls do not return the block yet. */
+  #awaitBlock(connect: Connect, number: bigint): Promise<Block | undefined> {
+    const ask = (): Promise<Block> => fetchBlock(connect([]), number);
+    return ask()
+      .catch(() => sleep(this.#options.clock, BLOCK_WAIT_MS).then(ask))
+      .catch(() => undefined);
+  }
+
+  /** Returns false if only calls can tell where the event belongs. */
+  #accept(socket: RpcSocket, event: LiveEvent): boolean {
+    const events = this.#sources.get(socket)!.add(event);
     if (events === null) return false;
-    const block = header ?? (log?.isRemoved === false ? log : null);
+    const { seat } = socket;
+    const { number, header, log } = event;
+    const nowMs = this.#options.clock.monotonicMs();
     if (this.#dialer.isTracked) {
       // An event can be older than the backend's latest response.
-      if (header !== null) seat.tracker.reportHead(seat.view, 'latest', header.number, NEVER, nowMs, header);
-      if (block !== null) this.#options.heads.show(seat, block.number);
+      if (header !== undefined) seat.tracker.reportHead(seat.view, 'latest', header.number, NEVER, nowMs, header);
+      if (!log?.isRemoved) this.#options.heads.show(seat, number);
     }
     if (events.length > 0) seat.tracker.epoch++;
     this.#emit(events);
@@ -229,9 +283,4 @@ export class Feed {
   #emit(events: readonly string[]): void {
     for (const event of events) for (const listener of this.listeners) listener.onEvent(event);
   }
-}
-
-function topicOf([kind, filter]: readonly unknown[]): Topic | undefined {
-  if (kind === 'logs') return isObject(filter) ? filter : {};
-  return kind === 'newHeads' ? 'headers' : undefined;
 }

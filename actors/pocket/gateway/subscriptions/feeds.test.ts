@@ -79,7 +79,7 @@ test('a reorganization that replaces the first block, during a gap, reaches a su
 
 test('events of an unknown kind pass unchanged', async (t) => {
   const { texts, socket } = await subscribe(t, (await three.gateway()).url, 'otherHeads');
-  const event = '{"hash":"0xaa","amount":12345678901234567890123}';
+  const event = `{"hash":"0xaa","amount":12345678901234567890123,"calls":${'['.repeat(1_000)}${']'.repeat(1_000)}}`;
   for (let i = 0; i < 2; i++) findActive().emit('otherHeads', event);
   await until('the events', () => texts.length === 2);
   assert.ok(texts.every((text) => text.includes(event)));

@@ -6,6 +6,9 @@ import { memberText } from '../core/rpc/rpc-exchange.ts';
 import type { Seat } from '../route-picker.ts';
 import type { PaidSocket } from './backend-dialer.ts';
 
+/** An event is forwarded as text, so it may be deeper than an answer. Traces of nested calls are. */
+const MAX_EVENT_DEPTH = 1_024;
+
 export type RpcAnswer = { readonly result: unknown } | { readonly error: unknown };
 export interface SocketEvent {
   readonly json: unknown;
@@ -40,14 +43,19 @@ export class RpcSocket {
     return this.#backend.seat;
   }
 
-  /** The result is the backend's subscription id. @throws HTTP_TIMEOUT, or the reason why the socket ended */
-  subscribe(params: unknown, listener: EventListener): Promise<RpcAnswer> {
+  /**
+   * The result is the backend's subscription id.
+   * @param params source text
+   * @throws HTTP_TIMEOUT, or the reason why the socket ended
+   */
+  subscribe(params: string, listener: EventListener): Promise<RpcAnswer> {
     // The first event can follow the answer before a promise would resolve.
     return this.#call('eth_subscribe', params, (id) => this.#listeners.set(id, listener));
   }
 
   unsubscribe(id: unknown): void {
-    if (this.#listeners.delete(id)) this.#call('eth_unsubscribe', [id], () => undefined).catch(() => this.close());
+    if (this.#listeners.delete(id))
+      this.#call('eth_unsubscribe', JSON.stringify([id]), () => undefined).catch(() => this.close());
   }
 
   close(): void {
@@ -55,10 +63,10 @@ export class RpcSocket {
     this.#backend.socket.close();
   }
 
-  #call(method: string, params: unknown, onResult: (result: unknown) => void): Promise<RpcAnswer> {
+  #call(method: string, params: string, onResult: (result: unknown) => void): Promise<RpcAnswer> {
     const id = ++this.#lastId;
     return new Promise((resolve, reject) => {
-      const data = Buffer.from(JSON.stringify({ jsonrpc: '2.0', id, method, params }));
+      const data = Buffer.from(`{"jsonrpc":"2.0","id":${id},"method":"${method}","params":${params}}`);
       const settle = (outcome: RpcAnswer | CodedError): void => {
         cancelTimer();
         this.#calls.delete(id);
@@ -79,12 +87,12 @@ export class RpcSocket {
   #receive(data: Uint8Array): void {
     const source = decodeText(data);
     const message = parseJson(source);
-    if (!isObject(message) || !isShallow(message)) return;
+    if (!isObject(message) || !isShallow(message, MAX_EVENT_DEPTH)) return;
     const { id, method, params, result = null, error = null } = message;
     if (method === 'eth_subscription' && isObject(params)) {
       const text = memberText(memberText(source, 'params') ?? '{}', 'result');
       if (text !== undefined) this.#listeners.get(params.subscription)?.({ json: params.result, text });
-    } else if (typeof id === 'number') {
+    } else if (typeof id === 'number' && isShallow(message)) {
       this.#calls.get(id)?.(error === null ? { result } : { error });
     }
   }

@@ -1,6 +1,8 @@
 import { toHex } from '../../chain/encoding/hex.ts';
+import type { RpcCall } from '../../relay/wire/json-rpc.ts';
 import { gatewayError } from '../errors.ts';
 import type { BackendDialer } from './backend-dialer.ts';
+import { parseSubscription } from './core/subscription.ts';
 import { MAX_HELD_BYTES } from './feed.ts';
 import type { FeedRegistry, Membership } from './feed-registry.ts';
 import type { SocketOptions } from './options.ts';
@@ -48,13 +50,13 @@ export class SubscriptionSet {
    * @param announced resolves once the answer has been sent to the client. Events wait until then.
    * @throws GATEWAY_TOO_MANY_SUBSCRIPTIONS, and the errors of `dial`
    */
-  async subscribe(params: readonly unknown[], announced: Promise<void>): Promise<RpcAnswer> {
+  async subscribe(call: RpcCall, announced: Promise<void>): Promise<RpcAnswer> {
     const limit = this.#options.settings.config.max_subscriptions;
     if (this.#isClosed) throw gatewayError('GATEWAY_CANCELLED');
     if (this.size >= limit) throw gatewayError('GATEWAY_TOO_MANY_SUBSCRIPTIONS', `The limit is ${limit}.`);
     const id = `0x${toHex(this.#options.random.bytes(ID_BYTES))}`;
     if (!this.#upstream?.hasRoom) this.#upstream = new Upstream(this.#options, this.#dialer);
-    const membership = this.#feeds.join(params, this.#upstream, {
+    const membership = this.#feeds.join(parseSubscription(call), this.#upstream, {
       onEvent: this.#holdUntil(announced, id),
       onLost: (error) => this.#lose(error),
     });

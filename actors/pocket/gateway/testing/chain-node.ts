@@ -21,12 +21,15 @@ export class ChainNode extends SubscriptionBackend {
   subscribeError: { readonly code: number; readonly message: string } | undefined;
   /** May replace the response to an HTTP call, or delay it. */
   intercept: (call: TestCall) => Fields | undefined | Promise<Fields | undefined> = () => undefined;
+  /** Changes the source text of each event. */
+  editEvent: ((json: string) => string) | undefined;
   #blocks: readonly TestBlock[] = [];
 
   /** Removes all faults, and forgets the calls. */
   reset(): void {
     Object.assign(this, { calls: [], chainId: 1, maxLogRange: Number.POSITIVE_INFINITY, isDown: false, isMute: false });
     this.subscribeError = undefined;
+    this.editEvent = undefined;
     this.intercept = () => undefined;
   }
 
@@ -37,14 +40,14 @@ export class ChainNode extends SubscriptionBackend {
     for (const { logs } of before.filter((block, i) => block !== after[i])) {
       for (const log of logs) this.emit('logs', JSON.stringify({ ...log, removed: true }));
     }
-    for (const { header, logs } of after.filter((block, i) => block !== before[i])) {
+    for (const { header, logs } of after.filter((block, i) => block !== before[i] && !block.isSkipped)) {
       for (const log of logs) this.emit('logs', JSON.stringify(log));
       this.emit('newHeads', JSON.stringify(header));
     }
   }
 
   override emit(kind: string, json: string): void {
-    if (!this.isMute) super.emit(kind, json);
+    if (!this.isMute) super.emit(kind, this.editEvent?.(json) ?? json);
   }
 
   protected async serveRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {

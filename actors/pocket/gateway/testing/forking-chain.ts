@@ -10,6 +10,8 @@ export interface TestLog {
 export interface TestBlock {
   readonly header: { readonly number: string; readonly hash: string; readonly parentHash: string };
   readonly logs: readonly TestLog[];
+  /** True for a height without a block. Its header is that of the block before it. */
+  readonly isSkipped?: boolean;
 }
 
 export const hex = (number: number): string => `0x${number.toString(16)}`;
@@ -43,8 +45,17 @@ export class ForkingChain {
 
   /** Makes the chain one block longer. @param replaced how many of the latest blocks are replaced first */
   mine(replaced = 0): void {
+    this.mineShape(replaced, 'b'.repeat(replaced + 1));
+  }
+
+  /** @param shape a `b` for each new block, and a `-` for each height without one */
+  mineShape(replaced: number, shape: string): void {
     const blocks = this.blocks().slice(0, this.height + 1 - replaced);
-    for (let i = 0; i <= replaced; i++) {
+    for (const letter of shape) {
+      if (letter === '-') {
+        blocks.push({ header: blocks.at(-1)!.header, logs: [], isSkipped: true });
+        continue;
+      }
       const [number, hash] = [hex(blocks.length), word(++this.#mined)];
       const logs = Array.from({ length: Math.floor(3 * this.#random.fraction()) }, (_, index) => ({
         blockNumber: number,

@@ -1,12 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EventHistory, type Log, parseLog } from './event-history.ts';
+import { EventHistory } from './event-history.ts';
+import { type Log, parseLog } from './log.ts';
 
 const block = (number: number, fork = 0) => ({ number: BigInt(number), hash: `0x${fork}${number}`, parentHash: null });
 const create = (maxKeptBytes = 10_000): EventHistory => new EventHistory([block(4)], () => maxKeptBytes);
 
-function log(blockNumber: number, logIndex: number, { fork = 0, removed = false, transactionIndex = 0 } = {}): Log {
-  const json = { blockNumber, blockHash: block(blockNumber, fork).hash, transactionIndex, logIndex, removed };
+function log(
+  blockNumber: number,
+  logIndex: number,
+  { fork = 0, removed = false, transactionIndex = 0, data = '0x' } = {},
+): Log {
+  const json = { blockNumber, blockHash: block(blockNumber, fork).hash, transactionIndex, logIndex, data, removed };
   return parseLog(json, JSON.stringify(json))!;
 }
 
@@ -65,4 +70,25 @@ test('only the next header is delivered without a catch-up', () => {
     headers.map((header) => history.addHeader(header, 'text')),
     [[], null, null, ['text'], [], null],
   );
+});
+
+test('logs with one position are told apart by their content, also if they do not fit in memory', () => {
+  for (const history of [create(), create(0)]) {
+    const logs = ['0xaa', '0xbb', '0xAA'].map((data) => log(5, 0, { data }));
+    assert.deepEqual(
+      logs.map((one) => history.addLog(one)),
+      [[logs[0]!.text], [logs[1]!.text], []],
+    );
+    assert.deepEqual(history.replaceLogs(4n, 5n, block(5), logs), []);
+    const removed = ['0xbb', '0xcc'].map((data) => log(5, 0, { data, removed: true }));
+    assert.deepEqual(
+      removed.map((one) => history.addLog(one)),
+      [[removed[0]!.text], []],
+    );
+  }
+});
+
+test('a child of the tip may skip heights, but not go back or far ahead', () => {
+  const add = (number: number) => create().addHeader({ ...block(number), parentHash: block(4).hash }, 'text');
+  assert.deepEqual([3, 7, 1_000].map(add), [null, ['text'], null]);
 });

@@ -1,33 +1,30 @@
 import { max, min } from '../../../chain/encoding/bigint.ts';
-import { isObject } from '../../../relay/wire/json-text.ts';
-import { type BlockId, parseBlockNumber, parseHash } from '../../core/rpc/block-number.ts';
+import type { BlockId } from '../../core/rpc/block-number.ts';
 import { withMembers } from '../../core/rpc/rpc-exchange.ts';
 import { REORG_DEPTH } from '../../tracker/core/backend-view.ts';
+import type { Log } from './log.ts';
 
 /** Blocks with logs that are remembered. Only a backend that invents blocks reaches this between two catch-ups. */
 const MAX_BLOCKS = 4_096;
 /** Each history keeps its latest logs, in order to report them as removed. All histories of a kind share the total. */
 const KEPT_BYTES = { total: 64 * 2 ** 20, min: 16 * 1024, max: 4 * 2 ** 20 };
+/** The most logs with one position that are told apart once a block's logs are no longer kept. */
+const MAX_CHECKSUMS = 1_024;
 const UTF8 = { encoder: new TextEncoder(), decoder: new TextDecoder() };
 
-/** A block up to which every event has been delivered. */
+/** A height up to which every event has been delivered. If it has no block, the hash is that of the block before it. */
 export interface Anchor {
   readonly number: bigint;
   readonly hash: string;
 }
 
-export interface Log extends Anchor {
-  /** Orders the logs of a block. Some chains count `logIndex` within each transaction. */
-  readonly position: bigint | null;
-  readonly isRemoved: boolean;
-  readonly text: string;
-}
-
 interface DeliveredBlock extends Anchor {
   /** The highest position that was delivered. Backends report the logs of a block in order. */
   lastPosition: bigint;
-  /** The logs that the client has, by position. Null once they no longer fit. */
-  logs: Map<bigint, string> | null;
+  /** Of the delivered logs at that position. */
+  lastChecksums: number[];
+  /** The logs that the client has, by `keyOf`. Null once they no longer fit. */
+  logs: Map<string, string> | null;
   /** True once a backend has begun to report the block's logs as removed. */
   isRemoved: boolean;
 }
@@ -35,16 +32,6 @@ interface DeliveredBlock extends Anchor {
 /** The bytes of logs that each of this many histories may keep. */
 export function keptBytesFor(histories: number): number {
   return Math.max(KEPT_BYTES.min, Math.min(KEPT_BYTES.max, KEPT_BYTES.total / histories));
-}
-
-/** Returns null for a value that belongs to no block, such as a pending log. */
-export function parseLog(log: unknown, text: string): Log | null {
-  if (!isObject(log)) return null;
-  const [number, hash] = [parseBlockNumber(log.blockNumber), parseHash(log.blockHash)];
-  if (number === null || hash === null) return null;
-  const index = parseBlockNumber(log.logIndex);
-  const position = index === null ? null : ((parseBlockNumber(log.transactionIndex) ?? 0n) << 64n) + index;
-  return { number, hash, position, isRemoved: log.removed === true, text };
 }
 
 /**
@@ -104,7 +91,7 @@ export class EventHistory {
     for (const log of logs) this.#append(log);
   }
 
-  /** Adds the parent of the oldest anchor, so that a search that runs out of time can continue there. */
+  /** Adds the height below the oldest anchor, so that a search that runs out of time can continue there. */
   extendBack(hash: string): Anchor {
     this.#anchors.unshift({ number: this.#anchors[0]!.number - 1n, hash });
     return this.#anchors[0]!;
@@ -112,6 +99,10 @@ export class EventHistory {
 
   hashAt(number: bigint): string | undefined {
     return this.#anchors.findLast((anchor) => anchor.number === number)?.hash;
+  }
+
+  hasBlock({ number, hash }: Anchor): boolean {
+    return this.#blocks.has(hash) || this.hashAt(number) === hash;
   }
 
   /** Makes the block the tip. @param base the last block that is known to be in its branch */
@@ -128,27 +119,20 @@ export class EventHistory {
   /** Takes a header from a subscription. Returns null if only a catch-up can tell where it belongs. */
   addHeader(block: BlockId, text: string): string[] | null {
     if (this.hashAt(block.number) === block.hash) return [];
-    const { number, hash } = this.tip;
-    if (block.number !== number + 1n || (block.parentHash ?? hash) !== hash) return null;
+    // An invented number far ahead would make every other backend look too far behind.
+    if (!isChild(block, this.tip) || block.number >= this.tip.number + REORG_DEPTH) return null;
     this.addAnchor(block);
     return [text];
   }
 
   /** Takes a log from a subscription. Returns null if only a catch-up can tell whether it is new. */
   addLog(log: Log): string[] | null {
-    const block = this.#blocks.get(log.hash);
     if (log.number <= this.tip.number - REORG_DEPTH) return [];
     if (log.number <= this.floor.number) return log.isRemoved ? null : [];
-    if (log.isRemoved && log.hash === this.unread?.hash) return null;
-    if (log.isRemoved) return block === undefined ? [] : this.#withdraw(block, log);
-    if (block !== undefined && !block.isRemoved) return this.#append(log);
-    if (log.number <= this.tip.number)
-      return this.#withdrawnFrom === undefined && this.hashAt(log.number) === log.hash ? this.#append(log) : null;
-    const replaced = [...this.#blocks.values()].filter(({ number, isRemoved }) => isRemoved || number >= log.number);
-    // During a move, one socket can be ahead of the other. Only a rival at its own height shows that a log replaces any.
-    const isOvertaken =
-      replaced.length > 0 && replaced.every(({ number, isRemoved }) => !isRemoved && number > log.number);
-    return isOvertaken || replaced.some(isUnreportable) ? null : [...this.#remove(replaced), ...this.#append(log)];
+    if (log.isRemoved) return log.hash === this.unread?.hash ? null : this.#withdraw(log);
+    if (this.#blocks.get(log.hash)?.isRemoved === false) return this.#append(log);
+    if (log.number > this.tip.number) return this.#beginBlock(log);
+    return this.#withdrawnFrom === undefined && this.hashAt(log.number) === log.hash ? this.#append(log) : null;
   }
 
   /** The blocks that `replaceLogs` would remove, and whose logs are no longer kept. */
@@ -159,8 +143,8 @@ export class EventHistory {
   /** Provides the logs of a block that are no longer kept. */
   restore(hash: string, logs: readonly Log[]): void {
     const block = this.#blocks.get(hash)!;
-    const delivered = logs.filter(({ position }) => (position ?? 0n) <= block.lastPosition);
-    block.logs = new Map(delivered.map(({ position, text }, i) => [position ?? BigInt(i), text]));
+    const delivered = logs.filter((log) => log.position === null || isDelivered(block, log.position, log));
+    block.logs = new Map(delivered.map((log, i) => [keyOf(log.position ?? BigInt(i), log), log.text]));
     for (const { text } of delivered) this.#keptBytes += text.length;
   }
 
@@ -187,16 +171,35 @@ export class EventHistory {
     );
   }
 
-  #append({ number, hash, position: given, text }: Log): string[] {
-    const block = this.#blocks.get(hash) ?? { number, hash, lastPosition: -1n, logs: new Map(), isRemoved: false };
-    const position = given ?? block.lastPosition + 1n;
-    if (block.logs?.has(position) ?? position <= block.lastPosition) return [];
+  /** Takes the first live log of a block above the tip. */
+  #beginBlock(log: Log): string[] | null {
+    const replaced = [...this.#blocks.values()].filter(({ number, isRemoved }) => isRemoved || number >= log.number);
+    // During a move, one socket can be ahead of the other. Only a rival at its own height shows that a log replaces any.
+    const isOvertaken =
+      replaced.length > 0 && replaced.every(({ number, isRemoved }) => !isRemoved && number > log.number);
+    return isOvertaken || replaced.some(isUnreportable) ? null : [...this.#remove(replaced), ...this.#append(log)];
+  }
+
+  #append(log: Log): string[] {
+    const { number, hash, checksum, text } = log;
+    const block: DeliveredBlock = this.#blocks.get(hash) ?? {
+      number,
+      hash,
+      lastPosition: -1n,
+      lastChecksums: [],
+      logs: new Map(),
+      isRemoved: false,
+    };
+    const position = log.position ?? block.lastPosition + 1n;
+    if (isDelivered(block, position, log)) return [];
     if (hash === this.unread?.hash) this.unread = undefined;
-    block.lastPosition = max(block.lastPosition, position);
+    if (position > block.lastPosition) [block.lastPosition, block.lastChecksums] = [position, []];
+    if (position === block.lastPosition && block.lastChecksums.length < MAX_CHECKSUMS)
+      block.lastChecksums.push(checksum);
     if (this.#blocks.set(hash, block).size > MAX_BLOCKS) this.#forget(this.#blocks.values().next().value!);
     if (block.logs !== null) {
       // The copy does not keep the text of a whole response alive.
-      block.logs.set(position, UTF8.decoder.decode(UTF8.encoder.encode(text)));
+      block.logs.set(keyOf(position, log), UTF8.decoder.decode(UTF8.encoder.encode(text)));
       this.#keptBytes += text.length;
     }
     for (const oldest of this.#blocks.values()) {
@@ -206,14 +209,16 @@ export class EventHistory {
     return [text];
   }
 
-  #withdraw(block: DeliveredBlock, { position, text }: Log): string[] {
-    const kept = block.logs?.get(position ?? -1n);
-    if (block.logs === null ? (position ?? 0n) > block.lastPosition : kept === undefined) return [];
-    block.logs?.delete(position!);
-    this.#keptBytes -= kept?.length ?? 0;
+  #withdraw(log: Log): string[] {
+    const block = this.#blocks.get(log.hash);
+    const position = log.position ?? -1n;
+    if (block === undefined || !isDelivered(block, position, log)) return [];
+    const key = keyOf(position, log);
+    this.#keptBytes -= block.logs?.get(key)?.length ?? 0;
+    block.logs?.delete(key);
     block.isRemoved = true;
     this.#withdrawnFrom = min(block.number, this.#withdrawnFrom ?? block.number);
-    return [text];
+    return [log.text];
   }
 
   #remove(blocks: readonly DeliveredBlock[]): string[] {
@@ -231,6 +236,20 @@ export class EventHistory {
     for (const text of block.logs?.values() ?? []) this.#keptBytes -= text.length;
     block.logs = null;
   }
+}
+
+/** Heights may be skipped, so the parent hash decides. Without one, the numbers must be consecutive. */
+export function isChild({ number, parentHash }: BlockId, parent: Anchor): boolean {
+  return parentHash === null ? number === parent.number + 1n : parentHash === parent.hash && number > parent.number;
+}
+
+function keyOf(position: bigint, { checksum }: Log): string {
+  return `${position} ${checksum}`;
+}
+
+function isDelivered({ logs, lastPosition, lastChecksums }: DeliveredBlock, position: bigint, log: Log): boolean {
+  if (logs !== null) return logs.has(keyOf(position, log));
+  return position === lastPosition ? lastChecksums.includes(log.checksum) : position < lastPosition;
 }
 
 function isUnreportable({ logs, isRemoved }: DeliveredBlock): boolean {

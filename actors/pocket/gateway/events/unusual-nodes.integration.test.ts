@@ -1,0 +1,189 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { after, afterEach, before, type TestContext, test } from 'node:test';
+import { until } from '../../../../test/support/command.ts';
+import type { ChainNode } from '../testing/chain-node.ts';
+import { hex, type TestBlock } from '../testing/forking-chain.ts';
+import type { TestCall } from '../testing/log-chain.ts';
+import { type ServiceClient, subscribe, ThreeNodes } from '../testing/three-nodes.ts';
+
+const NULL_ROUND = { error: { code: 12, message: 'requested epoch was a null round' } };
+const NO_METHOD = { error: { code: -32_601, message: 'method not found' } };
+
+let three: ThreeNodes;
+before(async () => {
+  three = await ThreeNodes.start();
+});
+afterEach(() => {
+  for (const node of three.nodes) node.dropSockets();
+  three.reset();
+});
+after(() => three.world.stop());
+
+function setAll(traits: Partial<ChainNode>): void {
+  for (const node of three.nodes) Object.assign(node, traits);
+}
+
+const findActive = (): ChainNode => three.nodes.find(({ subscriptions }) => subscriptions.size > 0)!;
+const isSkipped = (height: unknown): boolean => three.chain.blocks()[Number(height)]?.isSkipped === true;
+const asksSkippedBlock = ({ method, params }: TestCall) => method === 'eth_getBlockByNumber' && isSkipped(params![0]);
+const byText = (events: readonly unknown[]): string[] => events.map((one) => JSON.stringify(one)).sort();
+
+/** Empty for other calls than `eth_getLogs`. */
+function endsOf({ method, params }: TestCall): number[] {
+  if (method !== 'eth_getLogs') return [];
+  const { fromBlock, toBlock } = params![0] as Record<string, string>;
+  return [Number(fromBlock), Number(toBlock)];
+}
+
+/** Returns a function that asserts that filters and subscriptions get exactly the changes since its last call. */
+async function watch(t: TestContext, { url, call }: ServiceClient): Promise<() => Promise<void>> {
+  const [heads, logs] = [await subscribe(t, url, 'newHeads'), await subscribe(t, url, 'logs', {})];
+  const filters = [await call('eth_newBlockFilter'), await call('eth_newFilter', {})];
+  const poll = async (index: number, count: number): Promise<unknown[]> => {
+    const events: unknown[] = [];
+    await until('the changes', async () => {
+      const { json } = await call('eth_getFilterChanges', filters[index]!.json.result);
+      assert.equal(json.error, undefined);
+      return events.push(...json.result) >= count;
+    });
+    return events;
+  };
+  const subtract = (a: readonly TestBlock[], b: readonly TestBlock[]) =>
+    a.filter((one, i) => one !== b[i] && !one.isSkipped);
+  let known = three.chain.blocks();
+  return async () => {
+    const [replaced, added] = [subtract(known, three.chain.blocks()), subtract(three.chain.blocks(), known)];
+    const removed = replaced.flatMap(({ logs }) => logs).map((log) => ({ ...log, removed: true }));
+    const changes = [...removed, ...added.flatMap(({ logs }) => logs)];
+    known = three.chain.blocks();
+    assert.deepEqual(
+      await poll(0, added.length),
+      added.map(({ header }) => header.hash),
+    );
+    assert.deepEqual(byText(await poll(1, changes.length)), byText(changes));
+    await until('the events', () => heads.texts.length >= added.length && logs.texts.length >= changes.length);
+    assert.deepEqual(
+      heads.events(),
+      added.map(({ header }) => header),
+    );
+    assert.deepEqual(byText(logs.events()), byText(changes));
+    heads.texts.length = logs.texts.length = 0;
+  };
+}
+
+const NODES: Record<string, Partial<ChainNode>> = {
+  'refuse a height without a block, also as the end of a range': {
+    maxLogRange: 8,
+    intercept: (call) => (asksSkippedBlock(call) || endsOf(call).some(isSkipped) ? NULL_ROUND : undefined),
+  },
+  'return null for such a height, and send headers without a hash': {
+    intercept: (call) => (asksSkippedBlock(call) ? { result: null } : undefined),
+    editEvent: (json) => json.replace(/"hash":"\w+",/, ''),
+  },
+  'return the previous block for such a height, and have other hashes in events': {
+    editEvent: (json) => json.replace(/"(hash|blockHash)":"0x00/, '"$1":"0xee'),
+  },
+};
+
+for (const [name, traits] of Object.entries(NODES)) {
+  test(`events and split ranges are complete if nodes ${name}`, async (t) => {
+    const { chain, nodes } = three;
+    const first = chain.height;
+    // A history begins two or eight heights below the head.
+    chain.mineShape(0, 'bb--bbbb--b');
+    // These nodes forget replaced blocks, so they could not show later that a first block had no logs.
+    while (chain.logs(chain.height).length === 0) chain.mineShape(1, 'b');
+    three.follow();
+    setAll(traits);
+    const gateway = await three.gateway();
+    const expectChanges = await watch(t, gateway);
+    const steps: [replaced: number, shape: string, moves?: boolean][] = [
+      [3, 'b-bb'],
+      [0, 'b'],
+      [0, '-b'],
+      [2, 'b-b'],
+      [0, '-b--bb', true],
+      [4, 'b---b', true],
+      [0, `${'-'.repeat(33)}bb`, true],
+      [0, 'b'],
+    ];
+    for (const [replaced, shape, moves] of steps) {
+      if (moves) for (const node of nodes) node.dropSockets();
+      chain.mineShape(replaced, shape);
+      three.follow();
+      await expectChanges();
+    }
+    setAll({ maxLogRange: 3 });
+    const { json } = await gateway.call('eth_getLogs', { fromBlock: hex(first), toBlock: hex(first + 10) });
+    assert.deepEqual(json.result, chain.logs(first, first + 10));
+  });
+}
+
+test("a client's mistake in a range is not split", async () => {
+  const { call } = await three.gateway();
+  for (const [message, maxCalls] of [
+    ['exceed max addresses or topics per search position', 2],
+    ['E1042', 3],
+  ] as const) {
+    three.reset();
+    setAll({
+      intercept: ({ method }) => (method === 'eth_getLogs' ? { error: { code: -32_000, message } } : undefined),
+    });
+    assert.equal((await call('eth_getLogs', { fromBlock: '0x1', toBlock: '0x36' })).json.error.message, message);
+    assert.ok(three.calls('eth_getLogs').length <= maxCalls, message);
+  }
+});
+
+test('a block with 22 MB of logs passes the default limits', async () => {
+  const result = Array.from({ length: 56 }, () => ({ blockNumber: '0x2', data: `0x${'00'.repeat(200_000)}` }));
+  setAll({ intercept: ({ method }) => (method === 'eth_getLogs' ? { result } : undefined) });
+  const { json } = await (await three.gateway()).call('eth_getLogs', { fromBlock: '0x0', toBlock: '0x36' });
+  assert.deepEqual([json.error, json.result?.length], [undefined, result.length]);
+});
+
+test('with unknown parameters, or without blocks and logs to fetch, events pass unchanged until the socket breaks', async (t) => {
+  const { url } = await three.gateway();
+  const event = { ...three.chain.blocks()[5]!.header, ...three.chain.logs(0)[0] };
+  const cases: [unserved: string, kind: string, ...unknown[]][] = [
+    ['', 'newHeads', { includeTransactions: true }],
+    ['', 'logs', { confirmations: 100 }],
+    ['eth_getLogs', 'logs', {}],
+    ['eth_getBlockByNumber', 'newHeads'],
+  ];
+  for (const [unserved, kind, ...options] of cases) {
+    setAll({ intercept: ({ method }) => (method === unserved ? NO_METHOD : undefined) });
+    const { events, socket } = await subscribe(t, url, kind, ...options);
+    findActive().emit(kind, JSON.stringify(event));
+    assert.deepEqual(await until('the event', () => events()[0]), event);
+    findActive().dropSockets();
+    assert.match(String((await once(socket, 'close'))[1]), /GATEWAY_EVENTS_LOST/);
+  }
+});
+
+test('each client gets the logs that a node replays from the first block of its subscription', async (t) => {
+  const { url } = await three.gateway();
+  const clients = await Promise.all([1, 2].map(() => subscribe(t, url, 'logs', { fromBlock: hex(100) })));
+  assert.equal(three.nodes.flatMap(({ subscriptions }) => [...subscriptions]).length, 2);
+  const logs = three.chain.logs(100);
+  for (const node of three.nodes) for (const log of logs) node.emit('logs', JSON.stringify(log));
+  await until('the logs', () => clients.every(({ texts }) => texts.length >= logs.length));
+  for (const { events } of clients) assert.deepEqual(events(), logs);
+});
+
+test('a filter that the gateway does not understand lives on one backend', async () => {
+  const { call } = await three.gateway();
+  const calls: [string, ...unknown[]][] = [['eth_newFilter', { confirmations: 3 }], ['eth_newFinalizedHeaderFilter']];
+  for (const [method, ...params] of calls) {
+    three.reset();
+    await call('eth_getFilterChanges', (await call(method, ...params)).json.result);
+    const [received] = three.nodes
+      .map((node) => node.calls.filter((one) => /Filter/.test(one.method)))
+      .filter((all) => all.length > 0);
+    // The node returns a method's name as its result.
+    assert.deepEqual(
+      received!.map((one) => one.params),
+      [params, [method]],
+    );
+  }
+});
