@@ -120,6 +120,25 @@ for (const [name, traits] of Object.entries(NODES)) {
   });
 }
 
+test('a filter follows logs that give their block another hash', async () => {
+  const { chain } = three;
+  const logsOf = (first: number, last?: number) =>
+    chain.logs(first, last).map((log) => ({ ...log, blockHash: log.blockHash.replace('0x00', '0xee') }));
+  setAll({
+    intercept: (call) => {
+      const [first, last] = endsOf(call);
+      // Only the head is asked for by its hash.
+      return first === undefined ? undefined : { result: logsOf(first || chain.height, last || chain.height) };
+    },
+  });
+  const { call } = await three.gateway();
+  const { result: id } = (await call('eth_newFilter', {})).json;
+  const first = chain.height + 1;
+  while (chain.logs(first).length === 0) chain.mine();
+  three.follow();
+  for (const logs of [logsOf(first), []]) assert.deepEqual((await call('eth_getFilterChanges', id)).json.result, logs);
+});
+
 test("a client's mistake in a range is not split", async () => {
   const { call } = await three.gateway();
   for (const [message, maxCalls] of [

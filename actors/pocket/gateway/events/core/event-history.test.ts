@@ -92,3 +92,10 @@ test('a child of the tip may skip heights, but not go back or far ahead', () => 
   const add = (number: number) => create().addHeader({ ...block(number), parentHash: block(4).hash }, 'text');
   assert.deepEqual([3, 7, 1_000].map(add), [null, ['text'], null]);
 });
+
+test('a catch-up does not repeat logs that a subscription has counted differently', () => {
+  const history = create();
+  for (const data of ['0xaa', '0xbb']) history.addLog(log(5, 0, { data }));
+  const fetched = ['0xaa', '0xbb', '0xbb'].map((data, i) => log(5, i, { data }));
+  assert.deepEqual(history.replaceLogs(4n, 5n, block(5), fetched), [fetched[2]!.text]);
+});

@@ -156,7 +156,10 @@ export class EventHistory {
   replaceLogs(base: bigint, last: bigint, end: BlockId, logs: readonly Log[]): string[] {
     const removed = this.#remove(this.#findReplaced(base, last, logs, end));
     const known = new Set(this.#blocks.keys());
-    const added = logs.flatMap((log) => (log.position === null && known.has(log.hash) ? [] : this.#append(log)));
+    const renumbered = this.#findRenumbered(logs);
+    const added = logs.flatMap((log) =>
+      (log.position === null && known.has(log.hash)) || renumbered.has(log) ? [] : this.#append(log),
+    );
     this.#withdrawnFrom = undefined;
     if (end.hash !== this.unread?.hash) this.unread = undefined;
     this.#isTipOpen = logs.at(-1)?.hash !== end.hash;
@@ -169,6 +172,33 @@ export class EventHistory {
     return [...this.#blocks.values()].filter(
       ({ number, hash, isRemoved }) => number > base && number <= last && (isRemoved || !canonical.has(hash)),
     );
+  }
+
+  /** The fetched logs that were delivered with another position. Some nodes count differently in subscriptions. */
+  #findRenumbered(logs: readonly Log[]): Set<Log> {
+    const unmatched = this.#countUnmatched(logs);
+    const renumbered = new Set<Log>();
+    for (const log of logs) {
+      const content = `${log.hash} ${log.checksum}`;
+      const count = unmatched.get(content) ?? 0;
+      if (count === 0 || isDelivered(this.#blocks.get(log.hash)!, log.position ?? -1n, log)) continue;
+      unmatched.set(content, count - 1);
+      renumbered.add(log);
+    }
+    return renumbered;
+  }
+
+  /** By block hash and checksum: how many delivered logs of these blocks are not among the fetched ones. */
+  #countUnmatched(logs: readonly Log[]): Map<string, number> {
+    const fetched = new Set(logs.map((log) => `${log.hash} ${keyOf(log.position ?? -1n, log)}`));
+    const counts = new Map<string, number>();
+    for (const hash of new Set(logs.map((log) => log.hash))) {
+      for (const key of this.#blocks.get(hash)?.logs?.keys() ?? []) {
+        const content = `${hash} ${key.split(' ')[1]}`;
+        if (!fetched.has(`${hash} ${key}`)) counts.set(content, (counts.get(content) ?? 0) + 1);
+      }
+    }
+    return counts;
   }
 
   /** Takes the first live log of a block above the tip. */
