@@ -22,6 +22,8 @@ export interface LogRange {
   readonly isRefused?: boolean;
   /** If true, the pages end as soon as the range is known to need too many calls. */
   readonly isAllOrNothing?: boolean;
+  /** Parts that end at or below `last` may also come from this client, whose backend must be `depth` past them. */
+  readonly final?: { readonly rpc: RpcClient; readonly last: bigint; readonly depth: bigint } | undefined;
 }
 
 export interface LogPage {
@@ -89,7 +91,7 @@ class PagePlan {
 export async function* fetchLogPages(rpc: RpcClient, filter: JsonObject, range: LogRange): AsyncGenerator<LogPage> {
   const plan = new PagePlan(range);
   for (let parts = plan.next(); parts.length > 0; parts = plan.next()) {
-    for (const page of await Promise.allSettled(parts.map((part) => fetchPage(rpc, filter, part)))) {
+    for (const page of await Promise.allSettled(parts.map((part) => fetchFromAny(rpc, filter, part, range.final)))) {
       if (page.status === 'rejected') {
         plan.narrow(page.reason);
         break;
@@ -98,6 +100,18 @@ export async function* fetchLogPages(rpc: RpcClient, filter: JsonObject, range: 
       yield page.value;
     }
   }
+}
+
+/** The other client is used only once it is needed, because each of its refusals costs a second opinion. */
+function fetchFromAny(rpc: RpcClient, filter: JsonObject, part: LogRange, final: LogRange['final']): Promise<LogPage> {
+  if (final === undefined || part.last > final.last) return fetchPage(rpc, filter, part);
+  const fetchElsewhere = () => fetchPage(final.rpc, filter, { ...part, minBlock: { number: part.last + final.depth } });
+  if (final.rpc.servicer !== undefined) return fetchElsewhere();
+  return fetchPage(rpc, filter, part).catch((error: unknown) => {
+    const { code, data } = toErrorRecord(error);
+    if (code !== 'GATEWAY_BLOCK_UNAVAILABLE' && classifyError('eth_getLogs', data.error) !== 'pruned') throw error;
+    return fetchElsewhere();
+  });
 }
 
 /** The gateway has chosen the part's ends. If the backend refuses an end that has no block, the nearest block is used. */

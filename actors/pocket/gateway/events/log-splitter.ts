@@ -86,6 +86,10 @@ export class LogSplitter {
     const isFinal = isTracked && subject.isFixed && typeof to === 'bigint' && reaches(agreed, to + finalityDepth);
     const connect = (avoided: readonly string[]) =>
       new RpcClient(handler, { ...call, avoided }, { ...call.request, isPinned: !isFinal });
+    // The backend that has the newest blocks may have pruned the old ones.
+    const anyBackend = new RpcClient(handler, call, { ...call.request, isPinned: false });
+    const hasFinalParts = isTracked && !isFinal && agreed !== undefined;
+    const final = hasFinalParts ? { rpc: anyBackend, last: agreed - finalityDepth, depth: finalityDepth } : undefined;
     const answer = await readAtOneBackend(connect, async (rpc): Promise<Answer | undefined> => {
       const end = isFinal ? undefined : await fetchEnd(rpc, to);
       const first = typeof from === 'bigint' ? from : (await fetchBlock(rpc, from)).number;
@@ -96,18 +100,18 @@ export class LogSplitter {
         minBlock: end ?? { number: last + finalityDepth },
         isRefused: true,
         isAllOrNothing: true,
+        final,
       };
       const logs = first < last ? await this.#join(rpc, filter, range) : undefined;
       if (logs === undefined) return undefined;
       if (end !== undefined) await ensureUnchanged(rpc, end);
-      const owner = rpc.owners.size === 1 ? [...rpc.owners][0] : undefined;
       return {
         text: formatResult(one, logs),
         outcome: 'result',
         servicer: rpc.servicer!,
-        owner,
+        owner: findSoleOwner([rpc, anyBackend]),
         height: last,
-        isFinal: rpc.isFinal,
+        isFinal: rpc.isFinal && anyBackend.isFinal,
       };
     }).catch((error: unknown) => {
       // A batch keeps its other results, which may be those of writes.
@@ -160,4 +164,9 @@ function mayFollow(from: NamedBlock, to: NamedBlock | undefined): to is bigint |
 /** The block whose hash covers the whole range. If the last height has no block, it is the next one. */
 async function fetchEnd(rpc: RpcClient, to: bigint | Tag): Promise<Block> {
   return typeof to === 'bigint' ? (await fetchNeighbours(rpc, to)).above : fetchBlock(rpc, to);
+}
+
+function findSoleOwner(clients: readonly RpcClient[]): string | undefined {
+  const [owner, ...others] = new Set(clients.flatMap(({ owners }) => [...owners]));
+  return others.length === 0 ? owner : undefined;
 }

@@ -114,7 +114,9 @@ for (const [name, traits] of Object.entries(NODES)) {
       three.follow();
       await expectChanges();
     }
-    setAll({ maxLogRange: 3 });
+    // The whole range, which ends at a height without a block, is refused for its length.
+    const isWhole = (call: TestCall): boolean => endsOf(call).join() === [first, first + 10].join();
+    setAll({ maxLogRange: 3, intercept: (call) => (isWhole(call) ? undefined : traits.intercept?.(call)) });
     const { json } = await gateway.call('eth_getLogs', { fromBlock: hex(first), toBlock: hex(first + 10) });
     assert.deepEqual(json.result, chain.logs(first, first + 10));
   });
@@ -137,6 +139,19 @@ test('a filter follows logs that give their block another hash', async () => {
   while (chain.logs(first).length === 0) chain.mine();
   three.follow();
   for (const logs of [logsOf(first), []]) assert.deepEqual((await call('eth_getFilterChanges', id)).json.result, logs);
+});
+
+test('the final parts of a range up to the head come from whichever backend has them', async () => {
+  const { call } = await three.gateway();
+  for (const [i, node] of three.nodes.entries()) {
+    node.maxLogRange = 20;
+    node.intercept = (one) => {
+      const [first, last] = endsOf(one);
+      const isPruned = last! - first! < 20 && first! <= 30 * i && last! >= 30 * i;
+      return isPruned ? { error: { code: 4_444, message: 'pruned history unavailable' } } : undefined;
+    };
+  }
+  assert.deepEqual((await call('eth_getLogs', { fromBlock: '0x0' })).json.result, three.chain.logs(0));
 });
 
 test("a client's mistake in a range is not split", async () => {
