@@ -138,7 +138,7 @@ export class Delivery {
 
   /** @param first provides the headers, and the whole response if that has every answer as it is */
   #join(first: Attempt | undefined, heads: Heads): RelayResult {
-    const { call, calls, unmatched } = this;
+    const { calls, unmatched } = this;
     const answers = new Map<RpcCall, Answer>();
     let isUnchanged = first?.reply.isInWhole === true;
     for (const one of calls) {
@@ -147,8 +147,17 @@ export class Delivery {
       isUnchanged &&= one.best?.result === first?.result && answer.text === one.best?.reply.text;
     }
     const { response, servicer = '' } = first?.result ?? {};
-    const joined = isUnchanged ? response! : joinResponses(call.request, [...answers.values(), ...unmatched], response);
+    const joined = isUnchanged
+      ? response!
+      : joinResponses(this.#findShape(), [...answers.values(), ...unmatched], response);
     return unmatched.length > 0 ? { response: joined, servicer } : { response: joined, servicer, answers };
+  }
+
+  /** The request whose form the response has. CometBFT answers a batch of one call with an object. */
+  #findShape(): ParsedRequest {
+    const { request } = this.call;
+    const isUnwrapped = request.rpc.callCount === 1 && this.calls[0]?.attempts.some(({ reply }) => reply.isUnwrapped);
+    return isUnwrapped ? { ...request, rpc: { ...request.rpc, isBatch: false } } : request;
   }
 
   #fail(one: TrackedCall): Answer {

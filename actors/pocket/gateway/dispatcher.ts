@@ -1,22 +1,22 @@
 import { sleep } from '../../../runtime/clock.ts';
 import { CodedError, hasCode } from '../../../runtime/errors.ts';
 import { BackendCaller, type BackendCallerOptions, type Received } from './backend-caller.ts';
-import { isRead } from './core/read-calls.ts';
-import { withCalls } from './core/rpc/rpc-exchange.ts';
 import { blame } from './core/scoreboard.ts';
 import { Delivery } from './delivery.ts';
 import { gatewayError } from './errors.ts';
 import type { RelayCall, RelayResult } from './relay-call.ts';
 import { type Backend, FALLBACK, type Seat } from './route-picker.ts';
 import { Router, type RouterOptions } from './routing/router.ts';
-import { findSubject, isOnChain, type Subject, toRequirement } from './tracker/core/requirement.ts';
+import { BoundsCheck } from './tracker/bounds/bounds-check.ts';
 import { RULES } from './tracker/core/rules.ts';
-import { buildExchange, type Exchange, type Form } from './tracker/exchange.ts';
+import { buildExchange, type Form } from './tracker/exchange.ts';
 import { Heads } from './tracker/heads.ts';
 import { type Plans, prepare } from './tracker/prepare.ts';
 import { Probes } from './tracker/probes.ts';
-import { collectReplies } from './tracker/replies.ts';
-import { TrackedCall } from './tracker/tracked-call.ts';
+import { collectReplies, type Reply } from './tracker/replies.ts';
+import { findArchives } from './tracker/suitability.ts';
+import { notePoll, trackCalls } from './tracker/track.ts';
+import type { TrackedCall } from './tracker/tracked-call.ts';
 
 /** Tries per pass, including hedges. Each goes to another owner. As many backends may be probed in vain. */
 const MAX_TRIES = 3;
@@ -34,12 +34,14 @@ export class Dispatcher {
   readonly heads: Heads;
   readonly #options: BackendCallerOptions;
   readonly #caller: BackendCaller;
+  readonly #bounds: BoundsCheck;
   readonly #routing: RouterOptions;
 
   constructor(options: BackendCallerOptions) {
     this.#options = options;
     this.#caller = new BackendCaller(options);
     this.probes = new Probes({ ...options, handler: this });
+    this.#bounds = new BoundsCheck(options.clock, this.probes);
     this.heads = new Heads(options, this.probes);
     this.#routing = { ...options, probes: this.probes, latencies: this.#caller.latencies, handler: this };
   }
@@ -56,7 +58,8 @@ export class Dispatcher {
     if (call.servicer === undefined) this.probes.noteTraffic(delivery.seats);
     else if (fallback === undefined && !delivery.seats.some(({ address }) => address === call.servicer))
       throw gatewayError('GATEWAY_SERVICER_UNKNOWN');
-    await this.#require(delivery, fallback === undefined ? delivery.seats : [...delivery.seats, fallback]);
+    const backends = fallback === undefined ? delivery.seats : [...delivery.seats, fallback];
+    await trackCalls(delivery, backends, this.heads, clock.monotonicMs());
     const router = new Router(this.#routing, delivery);
     if (router.affinity?.isAfterWrite) await router.awaitCatchUp();
     try {
@@ -85,27 +88,6 @@ export class Dispatcher {
     }
   }
 
-  async #require(delivery: Delivery, backends: readonly Backend[]): Promise<void> {
-    const { settings } = delivery;
-    const { request, isClientsChoice, isProbe, minBlock } = delivery.call;
-    const tracker = backends[0]?.tracker;
-    if (tracker === undefined || isClientsChoice || request.rpc.form !== 'json-rpc') return;
-    const calls = request.rpc.calls.filter(({ id }) => id !== undefined);
-    const subjects = calls.map(
-      (one): Subject =>
-        delivery.isRead || isRead(withCalls(request, [one]), settings.reads)
-          ? findSubject(one, request.path)
-          : { kind: 'write' },
-    );
-    if (!isProbe) await this.heads.refresh(backends, subjects);
-    const { hasHeights } = tracker;
-    delivery.epoch = tracker.epoch;
-    delivery.calls = subjects.map((one, i) => {
-      const subject: Subject = hasHeights || isProbe || !isOnChain(one) ? one : { kind: 'opaque' };
-      return new TrackedCall(calls[i]!, toRequirement(subject, tracker, settings, minBlock));
-    });
-  }
-
   async #search(router: Router, fallback: Backend | undefined): Promise<void> {
     const { delivery } = router;
     for (;;) {
@@ -117,10 +99,16 @@ export class Dispatcher {
     }
   }
 
-  #hasTriesLeft({ servicersUntilMs, tried, earlierTries, skipped, calls }: Delivery): boolean {
-    if (servicersUntilMs - this.#options.clock.monotonicMs() < 1) return false;
+  #hasTriesLeft(delivery: Delivery): boolean {
+    const { servicersUntilMs, tried, earlierTries, skipped, calls, seats } = delivery;
+    const nowMs = this.#options.clock.monotonicMs();
+    if (servicersUntilMs - nowMs < 1) return false;
     if (skipped.length >= MAX_TRIES && calls.some(({ isLacking }) => isLacking)) return false;
-    return tried.length - earlierTries < MAX_TRIES;
+    if (tried.length - earlierTries < MAX_TRIES) return true;
+    // One archive among many pruned backends must be found. Each refusal is remembered, so this is rare.
+    const pruned = delivery.open.filter(({ attempts }) => attempts.at(-1)?.reply.summary.outcome === 'pruned');
+    const untried = seats.filter(({ owner }) => tried.every((one) => one.owner !== owner));
+    return findArchives(pruned, untried, nowMs).length > 0;
   }
 
   #trySeat(router: Router, seat: Seat): Promise<void> {
@@ -158,12 +146,14 @@ export class Dispatcher {
     return true;
   }
 
-  /** The wait before another pass, if one may help these calls. A call that has some answer waits only once. */
+  /** The wait before another pass, if one may help these calls. With some answer, or for a future block, they wait once. */
   #findWaitMs({ pass, isOver, untilMs }: Delivery, calls: readonly TrackedCall[]): number | undefined {
     const waitMs = PASS_WAITS_MS[pass];
     if (isOver || waitMs === undefined || this.#options.clock.monotonicMs() + 2 * waitMs > untilMs) return undefined;
     const lacking = calls.filter(({ isSettled, isLacking }) => isLacking && !isSettled);
-    return lacking.some(({ best }) => best === undefined || pass === 0) ? waitMs : undefined;
+    return lacking.some(({ best, requirement }) => pass === 0 || (best === undefined && !requirement.future))
+      ? waitMs
+      : undefined;
   }
 
   /** Asks a second servicer if the first is slower than 95 % of such requests. The first answer cancels the other. */
@@ -211,22 +201,33 @@ export class Dispatcher {
     const plans = await this.#plan(delivery, backend, given);
     if (plans.size === 0 && given.length > 0) return delivery.skip(backend);
     if (delivery.isOver || signal?.aborted) return;
+    const again = await this.#send(delivery, backend, plans, signal);
+    if (again.length > 0) await this.#try(delivery, backend, signal, again);
+  }
+
+  /** Returns the calls that the backend should get again, because it may have refused the gateway's rewriting. */
+  async #send(
+    delivery: Delivery,
+    backend: Backend,
+    plans: Plans,
+    signal: AbortSignal | undefined,
+  ): Promise<TrackedCall[]> {
+    const { clock } = this.#options;
     const asked = [...plans.keys()];
-    const exchange = buildExchange(
-      backend,
-      call.request,
-      [...plans.values()],
-      formOf(delivery, plans),
-      this.#options.clock.monotonicMs(),
-    );
+    const form = formOf(delivery, plans);
+    const exchange = buildExchange(backend, delivery.call.request, [...plans.values()], form, clock.monotonicMs());
     const received = await this.#caller.call(delivery, backend, exchange, signal);
-    if (received === 'again') return this.#try(delivery, backend, signal, asked);
-    if (received === undefined) return delivery.giveUpLostWrites();
-    // A hedge has answered meanwhile.
-    if (!delivery.hasWrite && delivery.isOver) return void received.outcome.stream?.destroy();
-    const answered = this.#receive(delivery, exchange, asked, received);
-    const refused = answered.filter((one) => one.wantsTag === backend && plans.get(one)!.pinned !== undefined);
-    if (refused.length > 0) await this.#try(delivery, backend, signal, refused);
+    if (received === 'again') return asked;
+    if (received === undefined) delivery.giveUpLostWrites();
+    // A hedge may have answered meanwhile.
+    if (received === undefined || (!delivery.hasWrite && delivery.isOver)) {
+      received?.outcome.stream?.destroy();
+      return [];
+    }
+    const replies = collectReplies(exchange, received.parts, clock.monotonicMs());
+    const probing = this.#bounds.addEvidence(delivery, exchange, replies);
+    if (probing !== undefined) await probing;
+    return this.#receive(delivery, backend, asked, replies, received).filter(({ repeatsWithTag }) => repeatsWithTag);
   }
 
   /** Returns the calls that the backend can answer. */
@@ -235,7 +236,8 @@ export class Dispatcher {
     backend: Backend,
     calls: readonly TrackedCall[],
   ): Plans | Promise<Plans> {
-    const plans = new Map(calls.map((one) => [one, one.plan(backend, hasWrite)]));
+    const nowMs = this.#options.clock.monotonicMs();
+    const plans = new Map(calls.map((one) => [one, one.plan(backend, hasWrite, nowMs)]));
     if (hasWrite || call.isProbe) return plans;
     const isCached = settings.cache && !call.skipsCache;
     return prepare(plans, {
@@ -250,15 +252,14 @@ export class Dispatcher {
   /** Verifies and scores a response. Returns the open calls that it has answered. */
   #receive(
     delivery: Delivery,
-    exchange: Exchange,
+    backend: Backend,
     asked: readonly TrackedCall[],
+    replies: readonly (Reply | undefined)[],
     { outcome, parts }: Received,
   ): TrackedCall[] {
     const { call, hasWrite } = delivery;
-    const { backend } = exchange;
     const result = { servicer: backend.address, ...outcome };
     const nowMs = this.#options.clock.monotonicMs();
-    const replies = collectReplies(exchange, parts, nowMs);
     const answered: TrackedCall[] = [];
     for (const [i, one] of asked.entries()) {
       if (replies[i] === undefined || one.isSettled) continue;
@@ -291,6 +292,7 @@ export class Dispatcher {
     const backend = calls[0]?.attempts[0]?.backend ?? tried.at(-1);
     if (call.isProbe || backend === undefined) return;
     const nowMs = this.#options.clock.monotonicMs();
+    for (const one of calls) notePoll(one, nowMs);
     const isServed = opaqueResult !== undefined || (isAnswered && open.length === 0);
     if (isServed && isRead) for (const one of suspects) blame(one.backend.reputation, nowMs, one.reason);
     // The method table cannot tell what these show, so later reads share nothing with earlier ones.

@@ -11,6 +11,7 @@ import type { CallHandler } from '../relay-call.ts';
 import type { RoutePicker, Seat } from '../route-picker.ts';
 import { before, reaches } from '../tracker/core/height.ts';
 import type { Probes } from '../tracker/probes.ts';
+import { findArchives, testUnsuited } from '../tracker/suitability.ts';
 import { Affinity } from './affinity.ts';
 import { topicOf } from './topic.ts';
 
@@ -75,7 +76,8 @@ export class Router {
     const candidates = seats.filter(
       (one) => isCandidate(this.delivery, one) && !lacksMethods(this.delivery, one, topics, nowMs),
     );
-    const seat = picker.pick(candidates, this.#listWishes(topics, nowMs));
+    const archives = this.delivery.isAnswered ? findArchives(this.delivery.open, candidates, nowMs) : [];
+    const seat = picker.pick(archives.length > 0 ? archives : candidates, this.#listWishes(topics, nowMs));
     if (seat !== undefined && isFirstTry(this.delivery)) this.affinity?.noteFirstTry(seat, nowMs);
     // Otherwise a client could steer everybody's traffic, by sending its slow or failing requests to one servicer.
     return seat && call.isClientsChoice ? { ...seat, reputation: new Reputation() } : seat;
@@ -87,13 +89,14 @@ export class Router {
     const { call, settings, seats, pass, kind } = this.delivery;
     const assigned = affinity?.seat;
     const hasView = testView(this.delivery, nowMs);
+    const isUnsuited = affinity === undefined ? testUnsuited(this.delivery.open, nowMs) : undefined;
     const needsView = pass > 0 ? hasView : undefined;
     const preferred = assigned === undefined ? call.preferred : undefined;
     const mayMove = affinity?.strength === 'state' || (affinity !== undefined && assigned === undefined);
     return {
       topics,
       needs: affinity?.strength === 'session' ? (one) => one === assigned : needsView,
-      handicap: (one) => this.#findHandicap(one, assigned, hasView, nowMs),
+      handicap: (one) => (isUnsuited?.(one) ? HANDICAP.avoided : this.#findHandicap(one, assigned, hasView, nowMs)),
       favorite: preferred === undefined ? undefined : seats.find(({ address }) => address === preferred),
       assigned,
       isSticky: affinity?.strength === 'state',

@@ -27,7 +27,7 @@ export function deliver({ call, requirement, best }: TrackedCall, heads: Heads, 
     owner: backend.owner,
     height: isOnChain(subject) ? height : null,
     isFinal: verdict === 'store',
-    epoch: lastsForEpoch(requirement, reply, height) ? epoch : undefined,
+    epoch: verdict !== 'retry' && lastsForEpoch(requirement, reply, height) ? epoch : undefined,
   };
 }
 
@@ -48,7 +48,7 @@ function noteShown(
   else if (isFinalityTag(tag)) heads.showTag(backend, tag);
   // A range without a number and without logs shows no block.
   if (height === undefined && kind === 'range') return;
-  heads.show(backend, height, typeof block === 'object' ? block.hash : reply.summary.hash);
+  heads.show(backend, height, typeof block === 'object' ? block.hash : reply.summary.hash, typeof block === 'bigint');
 }
 
 /** True if the answer stays right until a client learns something new. */

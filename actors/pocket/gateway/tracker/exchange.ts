@@ -82,21 +82,21 @@ export function buildExchange(
 
 /** True if it matters which of the backend's nodes runs the call. */
 export function needsWitness(
-  { proof, pinned, requirement }: Plan,
+  { proof, trustsReport, pinned, requirement }: Plan,
   { view, tracker }: Backend,
   { head, lowestHead }: Snapshot,
 ): boolean {
   const { subject, tag, announced } = requirement;
-  if (proof !== undefined && reaches(proof, lowestHead)) return true;
+  if (proof !== undefined && reaches(proof, lowestHead)) return !trustsReport || view.isBalanced;
   if (isFinalityTag(tag) && subject.kind !== 'head') {
     // A node that lags has an older block at `safe` or `finalized`, and may have another one at a recent height.
     const mayDiffer = view.isBalanced || tracker.reorganizations > 0;
     return mayDiffer && reaches(pinned ?? head, lowestHead);
   }
-  if (tag !== undefined) return false;
+  if (tag !== undefined || !view.isBalanced) return false;
   // A later probe may reach another node, and then fail to confirm a new block that this one shows.
   if (typeof subject.block === 'bigint') return exceeds(subject.block, higher(announced, head));
-  return view.isBalanced && isOnChain(subject);
+  return isOnChain(subject);
 }
 
 function takeSnapshot({ view, tracker }: Backend, plans: readonly Plan[], isOneNode: boolean, atMs: number): Snapshot {

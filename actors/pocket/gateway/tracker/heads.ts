@@ -13,6 +13,10 @@ import type { Probes } from './probes.ts';
 const MAX_HINTS = 256;
 /** A block that is forgotten costs another probe. */
 const MAX_SHOWN_HASHES = 1_024;
+/** A poll finds a new block by itself, so it renews the heights only after this time without a report. */
+const POLLING_IDLE_MS = 60_000;
+/** The probes for a block that a backend has served by its number. Each may reach another of its nodes. */
+const NUMBERED_HINT_PROBES = 5;
 
 /** A client has seen a block that may be above the announced height. */
 interface Hint {
@@ -20,6 +24,8 @@ interface Hint {
   readonly height: Height;
   /** True if the client may have seen any block that the backend has. */
   readonly isOpen: boolean;
+  /** True if the backend has served the block by its number, so that it is probably sealed. */
+  readonly isByNumber: boolean;
   /** As much of it as the backend's view had confirmed already. */
   readonly confirmed: Height;
   readonly atMs: number;
@@ -51,7 +57,7 @@ export class Heads {
   }
 
   /** A client is about to see something of this block. @param height undefined if its number is unknown */
-  show(backend: Backend, height: Height, hash?: string): void {
+  show(backend: Backend, height: Height, hash?: string, isByNumber = false): void {
     const { tracker, view, address } = backend;
     const { hints, shownHashes } = this.#scheduleOf(tracker);
     const isKnown = height === undefined ? shownHashes.has(hash ?? '') : reaches(tracker.tags.latest.announced, height);
@@ -67,7 +73,18 @@ export class Heads {
     const last = hints.get(address);
     const isOpen = height === undefined || last?.isOpen === true;
     const confirmed = higher(lower(head, height ?? head), last?.confirmed);
-    hints.set(address, { backend, confirmed, height: higher(height, last?.height), isOpen, atMs });
+    hints.set(address, {
+      backend,
+      confirmed,
+      height: higher(height, last?.height),
+      isOpen,
+      isByNumber: isByNumber || last?.isByNumber === true,
+      atMs,
+    });
+  }
+
+  hasShown(tracker: ChainTracker, hash: string): boolean {
+    return this.#scheduleOf(tracker).shownHashes.has(hash);
   }
 
   /** A client is about to see whichever block the backend has at `safe` or `finalized`. */
@@ -85,15 +102,15 @@ export class Heads {
   }
 
   /** Resolves when the requirements of these calls can be fixed. Never rejects. @param backends not empty */
-  async refresh(backends: readonly Backend[], subjects: readonly Subject[]): Promise<void> {
+  async refresh(backends: readonly Backend[], subjects: readonly Subject[], isPolling = false): Promise<void> {
     const { clock, settings } = this.#options;
     const { tracker, service } = backends[0]!;
     const final = before(tracker.tags.latest.agreed, BigInt(settings.service(service).finality_depth));
     const recent = subjects.filter((one) => dependsOnHead(one, final));
     if (recent.length === 0) return;
-    const { hints, tagProbes, probedMs } = this.#scheduleOf(tracker);
+    const { hints, tagProbes } = this.#scheduleOf(tracker);
     const beganMs = clock.monotonicMs();
-    if (beganMs - probedMs.latest >= IDLE_MS) await this.#round(backends, 'latest');
+    if (this.#isIdle(tracker, isPolling, beganMs)) await this.#round(backends, 'latest');
     if (hints.size > 0)
       await Promise.all([...hints.values()].map((hint) => (hint.settled ??= this.#settle(backends, hint))));
     for (const subject of recent) {
@@ -103,6 +120,11 @@ export class Heads {
         if (round !== undefined) await round;
       }
     }
+  }
+
+  #isIdle(tracker: ChainTracker, isPolling: boolean, nowMs: number): boolean {
+    if (isPolling && nowMs - tracker.tags.latest.reachedMs < POLLING_IDLE_MS) return false;
+    return nowMs - this.#scheduleOf(tracker).probedMs.latest >= IDLE_MS;
   }
 
   /** Returns the round for which the call must wait, if any. */
@@ -136,7 +158,7 @@ export class Heads {
     const schedule = this.#scheduleOf(tracker);
     const isNeeded = isOpen || exceeds(hint.height, tracker.tags.latest.announced);
     const confirmed = higher(hint.confirmed, lower(hint.height, view.heightAt('latest', atMs)));
-    const isReported = isNeeded && (await this.#probes.askHead(backend, 'latest', atMs));
+    const isReported = isNeeded && (await this.#askAbout(hint));
     const nowMs = this.#options.clock.monotonicMs();
     let sealed = hint.height;
     if (isReported) sealed = this.#compareWithHead(hint, nowMs);
@@ -152,6 +174,17 @@ export class Heads {
       reaches(tracker.highest, before(height, REORG_DEPTH)) && tracker.isPlausible(view, 'latest', height, nowMs);
     if (isReported ? view.isCredible : isLikely) tracker.announce('latest', height);
     if (schedule.hints.get(address) === hint) schedule.hints.delete(address);
+  }
+
+  /** Returns true if the hint's backend has reported its head. */
+  async #askAbout({ backend, height, isByNumber, atMs }: Hint): Promise<boolean> {
+    for (let probes = isByNumber ? NUMBERED_HINT_PROBES : 1; probes > 0; probes--) {
+      if (!(await this.#probes.askHead(backend, 'latest', atMs))) return false;
+      // The nodes of one backend are no further apart than the allowance.
+      const mayBeOtherNode = reaches(backend.view.height, before(height, backend.tracker.rules.allowance));
+      if (reaches(backend.view.height, height) || !mayBeOtherNode) break;
+    }
+    return true;
   }
 
   /** Returns as much of a hint as the backend's new report confirms. */
@@ -181,7 +214,7 @@ export class Heads {
 
 function dependsOnHead(subject: Subject, final: Height): boolean {
   const isFinal = subject.isFixed && typeof subject.block === 'bigint' && reaches(final, subject.block);
-  return isOnChain(subject) && !isFinal;
+  return subject.isPending || (isOnChain(subject) && !isFinal);
 }
 
 /** The tags whose heights must be current for a call. */

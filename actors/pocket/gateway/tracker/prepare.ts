@@ -35,7 +35,7 @@ export async function prepare(plans: Plans, preparation: Preparation): Promise<P
         await probes.askHead(backend, wanted.tag, NEVER, account);
       }
       if (!wanted.isNeeded || has(wanted)) continue;
-      one.isLacking = true;
+      one.noteDenial();
       plans.delete(one);
     }
   }
@@ -45,6 +45,7 @@ export async function prepare(plans: Plans, preparation: Preparation): Promise<P
 /** For Z2. */
 async function locate(one: TrackedCall, plans: Plans, { probes, backend, account }: Preparation): Promise<void> {
   const located = (await probes.locate(backend, one.emptyBlock!, account))?.number;
-  if (located === undefined) plans.delete(one);
-  else plans.set(one, { ...plans.get(one)!, located, proof: located });
+  if (located !== undefined) return void plans.set(one, { ...plans.get(one)!, located, proof: located });
+  plans.delete(one);
+  if (reaches(backend.view.height, one.requirement.height)) one.noteDenial();
 }

@@ -1,7 +1,7 @@
 import { invariant, toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Account } from '../accounts/account.ts';
 import { type BlockId, formatBlockNumber, medianHeight, parseBlockId, parseHeight } from '../core/rpc/block-number.ts';
-import { classifyError } from '../core/rpc/error-kind.ts';
+import { classifyError, type ErrorKind } from '../core/rpc/error-kind.ts';
 import type { Tag } from '../core/rpc/methods.ts';
 import type { ServiceSettings } from '../core/settings.ts';
 import type { CommonOptions } from '../options.ts';
@@ -31,6 +31,12 @@ const ETHEREUM_HEIGHT = 'eth_blockNumber';
 
 export interface ProbesOptions extends CommonOptions {
   readonly handler: CallHandler;
+}
+
+/** It has one of the two. */
+interface ProbeResponse {
+  readonly result?: unknown;
+  readonly refusal?: ErrorKind;
 }
 
 class ServiceSchedule {
@@ -108,6 +114,30 @@ export class Probes {
   /** Returns the block with this hash, if the backend has it. */
   async locate(backend: Backend, hash: string, account: Account | undefined): Promise<BlockId | null> {
     return parseBlockId(await this.#probe(backend, 'height', 'eth_getBlockByHash', [hash, false], account));
+  }
+
+  /** Returns undefined for a failure that may pass, which the dispatcher scores. @param check labels the metric */
+  async send(
+    backend: Backend,
+    check: string,
+    method: string,
+    params: readonly unknown[],
+    account?: Account,
+  ): Promise<ProbeResponse | undefined> {
+    const { handler, metrics, clock } = this.#options;
+    const { application, service, address: servicer } = backend;
+    metrics.probes.inc({ service, check });
+    const untilMs = clock.monotonicMs() + this.timeoutMs(service);
+    const client = new RpcClient(handler, { account, application, service, servicer, untilMs, isProbe: true });
+    try {
+      return { result: await client.call(method, params) };
+    } catch (error) {
+      const { code, data } = toErrorRecord(error);
+      if (code === 'GATEWAY_METHOD_DENIED') return { refusal: 'unsupported' };
+      if (code !== SERVICE_ERROR) return undefined;
+      const refusal = classifyError(method, data.error);
+      return refusal === 'quota' || refusal === 'syncing' ? undefined : { refusal };
+    }
   }
 
   /** A probe must leave time for the request that waits for it. */
@@ -219,17 +249,15 @@ export class Probes {
     reputation.nextArchivalCheckMs = nowMs + ARCHIVAL_INTERVAL_MS;
   }
 
-  /** Returns the result, null for a refusal, or undefined for a failure that may pass, which the dispatcher scores. */
-  #probe(backend: Backend, check: string, method: string, params: unknown[], account?: Account): Promise<unknown> {
-    const { handler, metrics, clock } = this.#options;
-    const { application, service, address: servicer } = backend;
-    metrics.probes.inc({ service, check });
-    const untilMs = clock.monotonicMs() + this.timeoutMs(service);
-    const client = new RpcClient(handler, { account, application, service, servicer, untilMs, isProbe: true });
-    return client.call(method, params).catch((error: unknown) => {
-      const { code, data } = toErrorRecord(error);
-      const isRefusal = code === SERVICE_ERROR && !['quota', 'syncing'].includes(classifyError(method, data.error));
-      return isRefusal || code === 'GATEWAY_METHOD_DENIED' ? null : undefined;
-    });
+  /** Returns the result, null for a refusal, or undefined as `send` does. */
+  async #probe(
+    backend: Backend,
+    check: string,
+    method: string,
+    params: unknown[],
+    account?: Account,
+  ): Promise<unknown> {
+    const response = await this.send(backend, check, method, params, account);
+    return response && (response.result ?? null);
   }
 }

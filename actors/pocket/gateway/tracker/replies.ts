@@ -15,6 +15,8 @@ export interface Reply extends CallResponse {
   readonly evidence: Evidence;
   /** See `Exchange.isWhole`. */
   readonly isInWhole: boolean;
+  /** See `ResponseParts`. */
+  readonly isUnwrapped: boolean;
 }
 
 /** What is known about the one node of a backend that has run a request. */
@@ -26,7 +28,7 @@ interface NodeEvidence extends Pick<Evidence, 'view' | 'head'> {
 /** Gives the tracker the reports in a response, and returns the reply to each plan that has one. */
 export function collectReplies(
   exchange: Exchange,
-  { matched, isAnswered }: ResponseParts,
+  { matched, isAnswered, isUnwrapped = false }: ResponseParts,
   nowMs: number,
 ): (Reply | undefined)[] {
   const node = readWitness(exchange, exchange.hasWitness ? matched.at(-1)?.json.result : undefined, nowMs);
@@ -44,6 +46,7 @@ export function collectReplies(
       summary,
       evidence,
       isInWhole: exchange.isWhole,
+      isUnwrapped: isUnwrapped && requirement.subject.kind === 'opaque',
     };
   });
 }
@@ -104,6 +107,8 @@ function collectEvidence(
     tagged: isTagUnknown ? undefined : snapshot.tagged[index],
     located: plan.located,
     conflict: lacksWitness ? 'refuted' : findConflict(backend, plan, summary, nowMs),
+    refusesMissing: false,
+    history: 'kept',
   };
 }
 

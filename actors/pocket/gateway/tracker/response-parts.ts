@@ -8,6 +8,7 @@ import { type Exchange, WITNESS_ID } from './exchange.ts';
 /** A backend that has refused a batch counts as one node for this long. */
 const REFUSAL_MS = 60_000;
 const DOUBTFUL_REFUSAL_MS = 1_000;
+const OPENING_BRACE = 0x7b;
 
 /** The response to an exchange, taken apart. */
 export interface ResponseParts {
@@ -16,6 +17,8 @@ export interface ResponseParts {
   readonly unmatched: readonly CallResponse[];
   /** True if each call has a response of its own, and there are no others. */
   readonly isAnswered: boolean;
+  /** True if a batch of one call is answered with an object. */
+  readonly isUnwrapped?: boolean;
   /** Set if a batch with a witness has lost a call, or has only errors. */
   readonly batchFailure?: { readonly status: number; readonly error: unknown };
 }
@@ -32,7 +35,8 @@ export function splitResponse({ request, ids, hasWitness }: Exchange, { status, 
   // One error may answer a whole batch.
   const common = responses.length === 1 && (!isBatch || responses[0]!.json.error) ? responses[0] : undefined;
   const matched = matches.map((one) => one ?? common);
-  const parts = { matched, unmatched: isAnswered ? [] : findUnmatched(responses, matched), isAnswered };
+  const isUnwrapped = isBatch && isComplete && body[0] === OPENING_BRACE;
+  const parts = { matched, unmatched: isAnswered ? [] : findUnmatched(responses, matched), isAnswered, isUnwrapped };
   if (!hasWitness || (isComplete && responses.some(({ json }) => !json.error))) return parts;
   return { ...parts, batchFailure: { status, error: responses.find(({ json }) => json.error)?.json.error } };
 }

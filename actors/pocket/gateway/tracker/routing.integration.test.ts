@@ -121,6 +121,102 @@ describe('heights', () => {
   });
 });
 
+describe('answers without data', () => {
+  test('a zero costs one call at a backend that refuses the blocks that it lacks', async () => {
+    const { call } = await three.gateway({ preferred_servicers: three.addresses });
+    for (const node of three.nodes)
+      node.intercept = ({ method, params }) =>
+        method === 'eth_getBalance' && Number(params?.[1]) <= three.chain.height ? { result: '0x0' } : undefined;
+    for (let i = 0; i < 8; i++) assert.equal((await call('eth_getBalance', '0x0', 'latest')).json.result, '0x0');
+    assert.equal(
+      three.calls('eth_getBalance').filter(({ params }) => params?.[1] === hex(three.chain.height)).length,
+      8,
+    );
+  });
+
+  test('a zero for pruned state or for an unknown hash is neither delivered nor cached', async () => {
+    const { call } = await three.gateway({ cache: true, preferred_servicers: three.addresses });
+    for (const node of three.nodes.slice(0, 2))
+      node.intercept = ({ method }) => (method === 'eth_getBalance' ? { result: '0x0' } : undefined);
+    for (const { header } of [50, 50, 10, 60].map((number) => three.chain.blocks()[number]!)) {
+      assert.equal((await call('eth_getBalance', '0x0', header.number)).json.result, header.hash);
+      assert.equal((await call('eth_getBalance', '0x0', header.hash)).json.result, header.hash);
+    }
+    assert.equal((await call('eth_getBalance', '0x0', word(2 ** 40))).json.result, undefined);
+  });
+
+  test('a range that begins in pruned blocks comes from the archive, or is an error', async () => {
+    const { call } = await three.gateway({ preferred_servicers: three.addresses });
+    for (const node of three.nodes.slice(0, 2)) {
+      node.intercept = ({ method, params }) => {
+        if (method !== 'eth_getLogs') return undefined;
+        const { fromBlock, toBlock } = params![0] as Record<string, string>;
+        return { result: three.chain.logs(Math.max(60, Number(fromBlock)), Number(toBlock)) };
+      };
+    }
+    const range = { fromBlock: hex(40), toBlock: hex(90) };
+    assert.deepEqual((await call('eth_getLogs', range)).json.result, three.chain.logs(40, 90));
+    three.nodes[2]!.isDown = true;
+    assert.equal((await call('eth_getLogs', range)).json.code, 'GATEWAY_BLOCK_UNAVAILABLE');
+  });
+
+  test('the empty encoding for an unknown block is delivered, but not cached', async () => {
+    const { call } = await three.gateway({ cache: true });
+    const method = 'eth_getRawTransactionByBlockHashAndIndex';
+    for (const node of three.nodes) node.intercept = (one) => (one.method === method ? { result: '0x' } : undefined);
+    for (let i = 0; i < 4; i++) {
+      const { json, headers } = await call(method, word(2 ** 40), '0x0');
+      assert.deepEqual([json.result, headers.get('relay-cache')], ['0x', 'miss']);
+    }
+  });
+});
+
+describe('rewriting', () => {
+  test('a backend that takes only tags gets them, and that is remembered', async () => {
+    for (const message of [
+      'Invalid params',
+      'QUANTITY not supported, just support TAG as latest',
+      'method eth_call is not supported for old blocks',
+    ]) {
+      const { call } = await three.gateway({ allowed_servicers: three.addresses.slice(0, 1) });
+      three.nodes[0]!.intercept = ({ method, params }) =>
+        method === 'eth_call' && params?.[1] !== 'latest' ? refuse(-32_602, message) : undefined;
+      assert.equal((await call('eth_call', {}, 'latest')).json.result, 'eth_call', message);
+      three.reset();
+      await call('eth_call', {}, 'latest');
+      assert.deepEqual(
+        three.calls('eth_call').map(({ params }) => params),
+        [[{}, 'latest']],
+        message,
+      );
+    }
+  });
+
+  test('an unknown error with a request id is delivered after two calls', async () => {
+    const { call } = await three.gateway();
+    for (const node of three.nodes)
+      node.intercept = ({ method }) =>
+        method === 'eth_call' ? refuse(-32_000, `no luck (request f${three.calls().length})`) : undefined;
+    assert.match((await call('eth_call', {}, 'latest')).json.error.message, /no luck/);
+    assert.equal(three.calls('eth_call').length, 2);
+  });
+
+  test('an estimate without a block, and a malformed block, are sent as written', async () => {
+    const { call } = await three.gateway();
+    for (const [method, ...params] of [
+      ['eth_estimateGas', {}],
+      ['eth_getBlockReceipts', null],
+      ['eth_getCode', '0x0', null],
+    ] as const) {
+      await call(method, ...params);
+      assert.deepEqual(
+        three.calls(method).map((one) => one.params),
+        [params],
+      );
+    }
+  });
+});
+
 describe('batches', () => {
   test('a write keeps its result if a read beside it finds no backend with its block', async () => {
     const { url, call } = await three.gateway({ preferred_servicers: three.addresses });
@@ -206,12 +302,13 @@ describe('errors', () => {
 });
 
 describe('log ranges', () => {
-  test('a range just past the head is an error unless the service opts out, and a far end means latest', async () => {
+  test('a range past the head is an error unless the service opts out, and a placeholder means latest', async () => {
     const { height } = three.chain;
     const [strict, lenient] = [await three.gateway(), await three.gateway({ partial_ranges: true })];
     const past = (blocks: number) => ({ fromBlock: hex(height - 9), toBlock: hex(height + blocks) });
     assert.equal((await strict.call('eth_getLogs', past(1))).json.code, 'GATEWAY_BLOCK_UNAVAILABLE');
-    assert.deepEqual((await strict.call('eth_getLogs', past(257))).json.result, three.chain.logs(height - 9));
+    assert.equal((await strict.call('eth_getLogs', past(100_000))).json.code, 'GATEWAY_BLOCK_UNAVAILABLE');
+    assert.deepEqual((await strict.call('eth_getLogs', past(2 ** 31))).json.result, three.chain.logs(height - 9));
     assert.deepEqual((await lenient.call('eth_getLogs', past(1))).json.result, three.chain.logs(height - 9));
   });
 

@@ -1,15 +1,22 @@
 import { invariant } from '../../../../runtime/errors.ts';
 import type { RpcCall } from '../../relay/wire/json-rpc.ts';
-import { describeError } from '../core/rpc/error-kind.ts';
+import { isObject } from '../../relay/wire/json-text.ts';
+import { describeError, METHOD_NOT_FOUND } from '../core/rpc/error-kind.ts';
 import type { Tag } from '../core/rpc/methods.ts';
 import type { RelayResult } from '../relay-call.ts';
 import type { Backend } from '../route-picker.ts';
-import { exceeds, type Height, reaches } from './core/height.ts';
+import { NEVER } from './core/backend-view.ts';
+import { exceeds, type Height, lower, reaches } from './core/height.ts';
+import { findHistoryNeed } from './core/history.ts';
 import type { Plan } from './core/plan.ts';
 import { isFinalityTag, type Requirement } from './core/requirement.ts';
 import { RULES, type Rule, VERDICTS, type Verdict } from './core/rules.ts';
-import { needsView, verify } from './core/verify.ts';
+import { isExecuted } from './core/summary.ts';
+import { needsView, trustsReport, verify } from './core/verify.ts';
 import type { Reply } from './replies.ts';
+
+/** A backend that takes only tags gets a number again after this time. */
+const TAG_ONLY_MS = 10 * 60_000;
 
 /** One backend's answer to a call, and what was decided about it. */
 export interface Attempt {
@@ -24,25 +31,41 @@ export interface Attempt {
 export class TrackedCall {
   readonly call: RpcCall;
   readonly requirement: Requirement;
+  readonly pollKey: string | undefined;
   readonly attempts: Attempt[] = [];
   /** What the client gets if nobody does better. It is never a rejected answer. */
   best: Attempt | undefined;
   isSettled = false;
   /** True once a backend has lacked the evidence. */
   isLacking = false;
-  /** The backend that has the block but has refused its number (T1). */
-  wantsTag: Backend | undefined;
+  /** True if the backend of the latest attempt should get the call again at once, with its tag. */
+  repeatsWithTag = false;
   /** Set after an empty result for a block hash, which counts only from a backend that has returned that block (Z2). */
   emptyBlock: string | undefined;
+  /** The latest attempt whose backend has the block but has refused its number. */
+  #refusal: Attempt | undefined;
+  #denials = 0;
 
-  constructor(call: RpcCall, requirement: Requirement) {
+  constructor(call: RpcCall, requirement: Requirement, pollKey: string | undefined) {
+    this.pollKey = pollKey;
     this.call = call;
     this.requirement = requirement;
   }
 
+  /** True if a backend has lacked, or may have lacked, old data that the call reads. */
+  get seeksHistory(): boolean {
+    return this.attempts.some(
+      ({ rule, reply }) => rule === 'Z3' || rule === 'Z4' || reply.summary.outcome === 'pruned',
+    );
+  }
+
   /** The view that suits the next try. A first try whose answer is its own evidence needs none, which spreads the load. */
   preferredView(): { readonly tag: Tag; readonly height: Height } {
-    const { tag = 'latest', height, announced } = this.requirement;
+    const { tag = 'latest', announced, recentFrom } = this.requirement;
+    const height = this.#unsearchedHeight;
+    // Nearly every backend has reached an old block, also one that has not been probed.
+    if (this.requirement.subject.isFixed && exceeds(recentFrom, height) && !this.isLacking)
+      return { tag, height: undefined };
     const { pinned, proof } = this.plan();
     const isRetry = this.attempts.length > 0 || this.isLacking;
     const needsReport = proof !== undefined || (isFinalityTag(tag) && pinned !== undefined);
@@ -50,12 +73,23 @@ export class TrackedCall {
   }
 
   /** What the next try sends. */
-  plan(backend?: Backend, isAsWritten = false): Plan {
-    const { call, requirement } = this;
-    const keepsTag = isAsWritten || (backend !== undefined && backend === this.wantsTag);
+  plan(backend?: Backend, isAsWritten = false, nowMs = NEVER): Plan {
+    const { call, requirement, attempts } = this;
+    const keepsTag = isAsWritten || (backend !== undefined && this.#getsTag(backend, nowMs));
     const pinned = keepsTag ? undefined : this.#chooseNumber();
-    const needsProof = this.#isInDoubt() || needsView(requirement, pinned);
-    return { call, requirement, pinned, proof: needsProof ? (pinned ?? requirement.height) : undefined };
+    const proof = this.#needsProof(pinned) ? (pinned ?? this.#unsearchedHeight) : undefined;
+    // A second try expects the first error again. If that is wrong, the third collects all evidence.
+    const expected = attempts.length === 1 ? attempts[0]!.reply.summary.outcome : undefined;
+    return { call, requirement, pinned, proof, trustsReport: trustsReport(requirement, expected) };
+  }
+
+  /** A probe has shown that a backend lacks the block. The search for one that probably does not exist ends soon. */
+  noteDenial(): void {
+    const { future, hasUnknownHash } = this.requirement;
+    this.isLacking = true;
+    this.#denials++;
+    if (future === 'far' && this.attempts.length > 0) this.isSettled = true;
+    if (hasUnknownHash && this.emptyBlock !== undefined && this.#denials > 2) this.isSettled = true;
   }
 
   add(backend: Backend, reply: Reply, result: RelayResult, nowMs: number): void {
@@ -65,11 +99,21 @@ export class TrackedCall {
     const rule = verify(this.requirement, reply.evidence, reply.summary);
     const attempt = { backend, reply, rule, verdict: RULES[rule].verdict, result };
     if (outcome === 'empty' && typeof block === 'object') this.emptyBlock = block.hash;
-    if (rule === 'T1' && this.#mayGetTag(attempt, nowMs)) this.wantsTag = backend;
+    this.repeatsWithTag = this.#noteRewriting(attempt, nowMs);
     if (attempt.verdict === 'reject') this.isLacking = true;
     else this.#accept(attempt, nowMs);
     this.attempts.push(attempt);
-    this.isSettled = this.#canSettle();
+    this.isSettled = this.#canSettle(nowMs);
+  }
+
+  /** After a null from a current backend that prunes, only the old blocks are left, for which a late archive will do. */
+  get #unsearchedHeight(): Height {
+    const { height, recentFrom } = this.requirement;
+    return this.#lacksOnlyHistory ? lower(height, recentFrom) : height;
+  }
+
+  get #lacksOnlyHistory(): boolean {
+    return this.best?.rule === 'Z4' && this.best.reply.summary.outcome === 'absent';
   }
 
   /** The first try names the newest block, and a retry the required one, which more backends have. */
@@ -78,6 +122,27 @@ export class TrackedCall {
     if (target === undefined) return undefined;
     if (this.attempts.length === 0) return this.isLacking ? height : target;
     return this.attempts.some(({ reply }) => reply.evidence.pinned !== undefined) ? height : target;
+  }
+
+  #getsTag(backend: Backend, nowMs: number): boolean {
+    const { view, tracker } = backend;
+    const { tag, subject } = this.requirement;
+    if (tag === undefined || subject.kind === 'range') return false;
+    if (backend === this.#refusal?.backend) return true;
+    if (nowMs < (view.tagOnlyUntilMs.get(this.call.method) ?? NEVER))
+      return tracker.isPlausible(view, tag, view.reports[tag].height, nowMs);
+    // If the call fails in the same way as it was written, the number is not the cause.
+    const isUnexplained = this.attempts.length === 1 && this.attempts[0]!.reply.summary.outcome === 'unknown';
+    return isUnexplained && !view.pinnedMethods.has(this.call.method);
+  }
+
+  #needsProof(pinned: Height): boolean {
+    const { subject, future, poll, height } = this.requirement;
+    // The likely answer is the backend's refusal, which needs none.
+    if (future !== undefined) return this.isLacking;
+    // The likely answer is another null, and there are new blocks for it to cover.
+    if (subject.kind === 'transaction' && poll !== undefined && !reaches(poll.absentUpTo, height)) return true;
+    return this.#isInDoubt() || needsView(this.requirement, pinned);
   }
 
   /** After an absence or an error, the next try collects the evidence that another one would need. */
@@ -89,11 +154,33 @@ export class TrackedCall {
     );
   }
 
-  #mayGetTag({ backend: { view, tracker }, reply }: Attempt, nowMs: number): boolean {
+  /** Learns whether the backend refuses numbers. Returns true if it should get the tag now. */
+  #noteRewriting(attempt: Attempt, nowMs: number): boolean {
+    const { backend, reply, rule } = attempt;
+    if (reply.evidence.pinned !== undefined) {
+      if (!this.#blamesNumber(attempt, nowMs)) return false;
+      this.#refusal = attempt;
+      return true;
+    }
+    if (backend !== this.#refusal?.backend || !isExecuted(reply.summary.outcome)) return false;
+    const { summary, evidence } = this.#refusal.reply;
+    const isAboutBlock = ['absent', 'no-block', 'skipped'].includes(summary.outcome);
+    if (!isAboutBlock && !evidence.acceptsNumber)
+      backend.view.tagOnlyUntilMs.set(this.call.method, nowMs + TAG_ONLY_MS);
+    // The second try may have had no witness.
+    return this.attempts.length === 1 && (rule === 'B4' || rule === 'Z1');
+  }
+
+  #blamesNumber({ backend: { view, tracker }, reply, rule }: Attempt, nowMs: number): boolean {
+    const { summary, evidence } = reply;
+    // "Not supported" may be about the number, and not about the method.
+    const isUnsupported =
+      summary.outcome === 'unsupported' && codeOf(reply) !== METHOD_NOT_FOUND && !evidence.acceptsNumber;
+    if ((rule !== 'T1' && !isUnsupported) || this.requirement.subject.kind === 'range') return false;
     // The tag would show a block that cannot be announced if the backend is implausibly far.
-    if (!tracker.isPlausible(view, this.requirement.tag!, reply.evidence.tagged, nowMs)) return false;
+    if (!tracker.isPlausible(view, this.requirement.tag!, evidence.tagged, nowMs)) return false;
     // An unknown error is blamed on the number only if it repeats.
-    return reply.summary.outcome !== 'unknown' || this.attempts.some((one) => isSameError(one.reply, reply));
+    return summary.outcome !== 'unknown' || this.attempts.some((one) => one.reply.summary.outcome === 'unknown');
   }
 
   #accept(attempt: Attempt, nowMs: number): void {
@@ -113,8 +200,19 @@ export class TrackedCall {
     }
   }
 
-  #canSettle(): boolean {
+  #isNullOfArchive({ backend, reply: { summary, evidence } }: Attempt, nowMs: number): boolean {
+    if (summary.outcome !== 'absent' || !reaches(evidence.head, this.#unsearchedHeight)) return false;
+    const need = findHistoryNeed(this.call.method, this.requirement);
+    invariant(need !== undefined, 'Z4 applies only to old data');
+    const { sample } = backend.view.historyOf(need.method, nowMs);
+    // It has the data that the pruning backend was found to lack.
+    return sample !== undefined && reaches(this.best!.backend.view.historyOf(need.method, nowMs).lacked, sample.number);
+  }
+
+  #canSettle(nowMs: number): boolean {
     const { best } = this;
+    if (this.#lacksOnlyHistory)
+      return this.attempts.some((one) => one.rule === 'B5' && this.#isNullOfArchive(one, nowMs));
     if (best?.verdict === 'confirm') return this.attempts.some((one) => confirms(one, best));
     return best?.verdict === 'store' || best?.verdict === 'deliver';
   }
@@ -128,11 +226,22 @@ function rank({ verdict, reply: { json } }: Attempt): number {
 }
 
 /** A backend that may have lacked the block confirms an error only by giving the same one. */
-function confirms({ backend, reply, verdict }: Attempt, best: Attempt): boolean {
-  if (backend.owner === best.backend.owner || reply.summary.outcome !== best.reply.summary.outcome) return false;
-  return verdict === 'confirm' || isSameError(reply, best.reply);
+function confirms({ backend, reply, rule, verdict }: Attempt, best: Attempt): boolean {
+  if (backend.owner === best.backend.owner) return false;
+  // One node says with a null what another says with an error.
+  if (rule === 'N4' && best.rule === 'N4') return true;
+  if (reply.summary.outcome !== best.reply.summary.outcome) return false;
+  return verdict === 'confirm' || wordingOf(reply) === wordingOf(best.reply);
 }
 
-function isSameError(a: Reply, b: Reply): boolean {
-  return describeError(a.json.error) === describeError(b.json.error);
+/** Words with a digit, such as request ids and heights, differ between equal errors. */
+function wordingOf({ json }: Reply): string {
+  return describeError(json.error)
+    .split(' ')
+    .filter((word) => !/\d/.test(word))
+    .join(' ');
+}
+
+function codeOf({ json: { error } }: Reply): unknown {
+  return isObject(error) ? error.code : undefined;
 }

@@ -22,7 +22,7 @@ export type ErrorKind = keyof typeof BACKEND_ERRORS | 'call' | 'invalid' | 'rang
 
 const MAX_MESSAGE_LENGTH = 300;
 const EXECUTION_FAILED = 3;
-const METHOD_NOT_FOUND = -32_601;
+export const METHOD_NOT_FOUND = -32_601;
 const INVALID_CALL: ReadonlySet<unknown> = new Set([-32_700, -32_600, -32_602]);
 /** EIP-1474's "limit exceeded", and the HTTP statuses that providers use as codes. */
 const LIMIT_EXCEEDED: ReadonlySet<unknown> = new Set([-32_005, 402, 429]);

@@ -1,6 +1,7 @@
 import { min } from '../../../chain/encoding/bigint.ts';
 import type { Tag } from '../../core/rpc/methods.ts';
 import { before, type Height, lower } from './height.ts';
+import { HistoryRecord } from './history.ts';
 
 /** Reorganizations are followed to this depth, which is two epochs of Ethereum. */
 export const REORG_DEPTH = 64n;
@@ -12,6 +13,13 @@ const LAG_MS = 2_000;
 const BALANCED_MS = 10 * 60_000;
 export const NEVER = Number.NEGATIVE_INFINITY;
 const NO_REPORT: { readonly height: Height; readonly atMs: number } = { height: undefined, atMs: NEVER };
+
+/** Whether a backend refuses a method for a block that it lacks, instead of returning a zero. */
+export interface RefusalTest {
+  refuses: boolean;
+  untilMs: number;
+  running?: Promise<void> | undefined;
+}
 
 /** What a gateway knows about one backend. Times are monotonic. */
 export class BackendView {
@@ -40,6 +48,11 @@ export class BackendView {
   isHeadless = false;
   /** The methods of the table that it has answered with a number in place of a tag. */
   readonly pinnedMethods = new Set<string | null>();
+  /** The methods for which it takes only a tag, each with the time at which it gets a number again. */
+  readonly tagOnlyUntilMs = new Map<string | null, number>();
+  /** Both are by method of the table. */
+  readonly refusalTests = new Map<string, RefusalTest>();
+  readonly history = new Map<string, HistoryRecord>();
   /** The largest batch that it has answered, and the latest larger one that it has refused. */
   acceptedBatch = 0;
   refusedBatch = { size: 0, untilMs: NEVER };
@@ -74,6 +87,14 @@ export class BackendView {
 
   askedMs(subject: Tag | 'chainId'): number {
     return this.probes[subject]?.sentMs ?? NEVER;
+  }
+
+  historyOf(method: string, nowMs: number): HistoryRecord {
+    const known = this.history.get(method);
+    if (known !== undefined && nowMs < known.untilMs) return known;
+    const record = new HistoryRecord(nowMs);
+    this.history.set(method, record);
+    return record;
   }
 
   refusesBatch(size: number, nowMs: number): boolean {

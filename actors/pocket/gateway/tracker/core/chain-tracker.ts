@@ -4,6 +4,7 @@ import type { BlockId } from '../../core/rpc/block-number.ts';
 import type { Tag } from '../../core/rpc/methods.ts';
 import { BackendView, NEVER, REORG_DEPTH } from './backend-view.ts';
 import { before, exceeds, type Height, higher, lower, reaches } from './height.ts';
+import { Polls } from './polls.ts';
 
 const MAX_BACKENDS = 256;
 const MAX_HASHES = 1_024;
@@ -84,6 +85,7 @@ export class ChainTracker {
   /** Rises whenever a client may learn something new. An answer that is not final is reused only within its epoch. */
   epoch = 0;
   reorganizations = 0;
+  readonly polls = new Polls();
   /** True if as many owners report one chain ID as another. Heights then mean nothing. */
   isSplit = false;
   /** The highest head of a credible backend, and of any backend. */
@@ -249,8 +251,7 @@ export class ChainTracker {
       if (block.head <= oldHead) this.#replaced.set(block.hash, higher(newHead, announced));
     }
     for (const view of this.#backends.values()) view.markStale(from, higher(view.height, announced));
-    this.reorganizations++;
-    this.epoch++;
+    this.#noteReorganization();
   }
 
   #fall(tag: Tag, height: Height): void {
@@ -259,8 +260,13 @@ export class ChainTracker {
       announced: lower(announced, height),
       agreed: lower(agreed, height),
     });
+    this.#noteReorganization();
+  }
+
+  #noteReorganization(): void {
     this.reorganizations++;
     this.epoch++;
+    this.polls.clear();
   }
 
   /** Gives up the announced height, and what is known about branches. */

@@ -12,6 +12,8 @@ export interface Plan {
   readonly pinned: Height;
   /** The view that its answer is expected to need. */
   readonly proof: Height;
+  /** True if the backend's report will do for that, unless it is known to have several nodes. */
+  readonly trustsReport: boolean;
   /** See `Evidence`. */
   readonly located?: Height;
 }

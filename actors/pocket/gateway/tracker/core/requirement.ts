@@ -1,5 +1,5 @@
 import type { RpcCall } from '../../../relay/wire/json-rpc.ts';
-import { type JsonObject, splitJson } from '../../../relay/wire/json-text.ts';
+import { isObject, type JsonObject, splitJson } from '../../../relay/wire/json-text.ts';
 import { formatBlockNumber, type MinBlock } from '../../core/rpc/block-number.ts';
 import {
   findMethod,
@@ -13,10 +13,14 @@ import {
 import { withMembers } from '../../core/rpc/rpc-exchange.ts';
 import type { ServiceConfig } from '../../service-config.ts';
 import type { ChainTracker } from './chain-tracker.ts';
-import { exceeds, type Height, higher, lower } from './height.ts';
+import { before, exceeds, type Height, higher, lower } from './height.ts';
+import type { Poll } from './polls.ts';
 
-/** Clients write a range without an end as one that ends far in the future. */
-const OPEN_END_BLOCKS = 256n;
+/** Clients write a range without an end as one that ends at a number such as 0xffffffff. No page is this long. */
+const OPEN_END_BLOCKS = 50_000_000n;
+/** A block that is this far past every report is not worth waiting for. */
+const FAR_BLOCKS = 32n;
+const PENDING: Subject = { kind: 'local', isPending: true };
 
 /** What a call asks for, by the method table. */
 export interface Subject {
@@ -27,6 +31,10 @@ export interface Subject {
   readonly first?: NamedBlock | undefined;
   /** True if the call names the same data whenever it is sent, so that its answer can become final. */
   readonly isFixed?: boolean;
+  /** True if it reads the state after the backend's head and pool. */
+  readonly isPending?: boolean;
+  /** True if its tag has a form that some nodes refuse. A number would hide the mistake. */
+  readonly keepsTag?: boolean;
 }
 
 /** What an answer must meet. It is fixed before the call is sent. */
@@ -44,6 +52,22 @@ export interface Requirement {
   readonly announced: Height;
   readonly agreed: Height;
   readonly finalityDepth: bigint;
+  readonly reorganizations: number;
+  /** Every node keeps the blocks from this one on. */
+  readonly recentFrom: Height;
+  /** Set if the call names a block that no backend has reported. */
+  readonly future: 'next' | 'near' | 'far' | undefined;
+  readonly poll: Poll | undefined;
+  /** True for a block hash that the gateway has not shown to a client. It may not exist. */
+  readonly hasUnknownHash: boolean;
+}
+
+interface Circumstances {
+  /** See `CallContext`. */
+  readonly minBlock?: MinBlock | undefined;
+  readonly poll?: Poll | undefined;
+  /** True if a client has seen the block whose hash the call names. */
+  readonly isShown?: boolean;
 }
 
 /** @param call a read. @param path a service may have other chains below other paths */
@@ -51,21 +75,34 @@ export function findSubject(call: RpcCall, path: string): Subject {
   const method = path === '/' && call.paramsText !== null ? findMethod(call.method) : undefined;
   if (method === undefined) return { kind: 'opaque' };
   const { kind, returns, position } = method;
+  if (method.readsPending) return PENDING;
   const block = findNamedBlock(call);
   if (position === undefined) return { kind, returns, block, isFixed: kind === 'constant' || kind === 'transaction' };
   if (block === undefined) return { kind: 'opaque' };
-  if (block === 'pending') return { kind: 'local' };
+  if (block === 'pending') return PENDING;
   if (typeof block === 'object') return { kind, returns, block, isFixed: !/requireCanonical/i.test(call.text) };
   const parameter = (call.params as unknown[])[position];
-  if (returns === 'header' && isTag(parameter)) return { kind: 'head', returns, block };
-  if (kind !== 'range') return { kind, returns, block, isFixed: typeof block === 'bigint' };
-  return toRangeSubject(returns, block, parameter as JsonObject);
+  if (kind === 'range') return toRangeSubject(returns, block, parameter as JsonObject);
+  if (isTag(block)) return toTagSubject(method, block, parameter);
+  return { kind, returns, block, isFixed: typeof block === 'bigint' };
+}
+
+function toTagSubject({ kind, returns, defaultsToPending }: Method, block: Tag, parameter: unknown): Subject {
+  if (parameter === block) return { kind: returns === 'header' ? 'head' : kind, returns, block };
+  if (defaultsToPending && !isObject(parameter)) return PENDING;
+  // A call for a block must name one, so the backend will refuse this.
+  if (kind === 'block' && !isObject(parameter)) return { kind: 'opaque' };
+  const isUsual = parameter === undefined || (isObject(parameter) && Object.keys(parameter).join() === 'blockNumber');
+  return { kind, returns, block, keepsTag: kind !== 'state' || !isUsual };
 }
 
 function toRangeSubject(returns: Method['returns'], block: NamedBlock, filter: JsonObject): Subject {
   // Nodes disagree about where a range of traces begins by default.
   const first = parseNamedBlock(filter.fromBlock ?? (returns === 'logs' ? 'latest' : 'earliest'));
-  return { kind: 'range', returns, block, first, isFixed: typeof block === 'bigint' && typeof first === 'bigint' };
+  const isFixed = typeof block === 'bigint' && typeof first === 'bigint';
+  // A reversed range has no blocks.
+  if (isFixed && first > block) return { kind: 'opaque' };
+  return { kind: 'range', returns, block, first, isFixed };
 }
 
 /** True if the answer depends on how far a backend has followed the chain. */
@@ -77,12 +114,11 @@ export function isFinalityTag(tag: Tag | undefined): tag is 'safe' | 'finalized'
   return tag === 'safe' || tag === 'finalized';
 }
 
-/** @param minBlock see `CallContext` */
 export function toRequirement(
   subject: Subject,
   tracker: ChainTracker,
-  settings: Pick<ServiceConfig, 'finality_depth' | 'partial_ranges'>,
-  minBlock?: MinBlock,
+  settings: Pick<ServiceConfig, 'finality_depth' | 'partial_ranges' | 'archival_depth'>,
+  { minBlock, poll, isShown }: Circumstances = {},
 ): Requirement {
   const { first } = subject;
   const { announced, agreed } = tracker.tags.latest;
@@ -94,8 +130,28 @@ export function toRequirement(
     tag === undefined
       ? { height: higher(findOwnHeight(subject, announced), minBlock?.number), target: undefined }
       : resolveTag(subject, tag, tracker, typeof first === 'bigint' ? first : firstTarget);
-  const finalityDepth = BigInt(settings.finality_depth);
-  return { subject, height, hash: minBlock?.hash, tag, target, firstTarget, announced, agreed, finalityDepth };
+  return {
+    subject,
+    height,
+    hash: minBlock?.hash,
+    tag,
+    target,
+    firstTarget,
+    announced,
+    agreed,
+    finalityDepth: BigInt(settings.finality_depth),
+    reorganizations: tracker.reorganizations,
+    recentFrom: before(announced, BigInt(settings.archival_depth)),
+    future: minBlock === undefined ? placeInFuture(block, tracker.tags.latest.newest) : undefined,
+    poll,
+    hasUnknownHash: typeof block === 'object' && !isShown,
+  };
+}
+
+function placeInFuture(block: NamedBlock | undefined, newest: Height): Requirement['future'] {
+  if (typeof block !== 'bigint' || newest === undefined || block <= newest) return undefined;
+  if (block === newest + 1n) return 'next';
+  return block > newest + FAR_BLOCKS ? 'far' : 'near';
 }
 
 /** True for a range whose last block, which does not exist yet, stands for `latest`. */
@@ -105,22 +161,22 @@ function hasOpenEnd({ kind, block, first }: Subject, tracker: ChainTracker, allo
   return allowsPartial || block > higher(typeof first === 'bigint' ? first : 0n, tracker.furthest) + OPEN_END_BLOCKS;
 }
 
-/** A hash may belong to any block that a client has seen. */
+/** A hash may belong to any block that a client has seen, and `pending` includes them all. */
 function findOwnHeight(subject: Subject, announced: Height): Height {
   if (typeof subject.block === 'bigint') return subject.block;
-  return isOnChain(subject) ? announced : undefined;
+  return isOnChain(subject) || subject.isPending ? announced : undefined;
 }
 
 /** @param start the first block of a range */
 function resolveTag(
-  { kind }: Subject,
+  subject: Subject,
   tag: Tag,
   tracker: ChainTracker,
   start: Height,
 ): Pick<Requirement, 'height' | 'target'> {
   const { announced, newest } = tracker.tags[tag];
   // Nodes accept a range from a later block to `latest`, but not always to its number.
-  const keepsTag = kind === 'head' || (tag === 'latest' && exceeds(start, newest));
+  const keepsTag = subject.keepsTag || subject.kind === 'head' || (tag === 'latest' && exceeds(start, newest));
   if (keepsTag) return { height: announced, target: undefined };
   // The first report that is shown becomes the announced height.
   return { height: higher(announced, lower(start, newest)) ?? newest, target: newest };

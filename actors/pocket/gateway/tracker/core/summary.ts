@@ -3,7 +3,9 @@ import { type BlockId, parseBlockId, parseBlockNumber, parseHash, parseQuantity 
 import { classifyError, type ErrorKind, findError } from '../../core/rpc/error-kind.ts';
 import { isOnChain, type Subject } from './requirement.ts';
 
-/** `absent` is a null, or a transaction that is in no sealed block. `empty` is an empty list. */
+const ZERO = /^0x0*$/;
+
+/** `absent` is a null, or a transaction that is in no sealed block. `empty` is an empty list or a zero. */
 export type Outcome = 'result' | 'absent' | 'empty' | ErrorKind;
 
 /** What a response says, as far as the rules need it. */
@@ -32,9 +34,17 @@ export function isExecuted(outcome: Outcome): boolean {
   return outcome === 'result' || outcome === 'empty' || outcome === 'call';
 }
 
+/** False for the results that nodes return for a block that they lack. */
+export function hasData(result: unknown): boolean {
+  if (typeof result === 'string') return !ZERO.test(result);
+  return Array.isArray(result) ? result.length > 0 : result !== null && result !== undefined;
+}
+
 function summarizeData({ kind }: Subject, result: unknown): Summary {
+  // No block or transaction has an empty encoding.
+  if (result === '0x' && kind !== 'state') return { outcome: 'absent' };
+  if (!hasData(result)) return { outcome: 'empty' };
   const last: unknown = Array.isArray(result) ? result.at(-1) : result;
-  if (last === undefined) return { outcome: 'empty' };
   // A caller can make a trace or a simulation name any block.
   if (!isObject(last) || kind === 'state') return { outcome: 'result' };
   const hash = parseHash(last.blockHash) ?? undefined;

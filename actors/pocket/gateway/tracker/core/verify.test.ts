@@ -16,7 +16,11 @@ function prepare(method: string, params: string) {
   const call = parseRpcBody(Buffer.from(`{"id":1,"method":"${method}","params":${params}}`)).calls[0]!;
   return {
     call,
-    requirement: toRequirement(findSubject(call, '/'), tracker, { finality_depth: 64, partial_ranges: false }),
+    requirement: toRequirement(findSubject(call, '/'), tracker, {
+      finality_depth: 64,
+      partial_ranges: false,
+      archival_depth: 128,
+    }),
   };
 }
 
@@ -53,6 +57,8 @@ test('an answer is used only with evidence for its requirement', () => {
       located: undefined,
       acceptsNumber: true,
       conflict: 'none',
+      refusesMissing: false,
+      history: 'kept',
       ...changes,
     };
     assert.equal(

@@ -19,6 +19,10 @@ export interface Evidence {
   readonly located: Height;
   /** How the answer fits the reports of others. `refuted` is another chain, a replaced branch or a false head. */
   readonly conflict: 'none' | 'disputed' | 'refuted';
+  /** True if the backend is known to refuse this call for a block that it lacks. `BoundsCheck` sets this and `history`. */
+  refusesMissing: boolean;
+  /** Whether it keeps the oldest data that the call reads, or as much of it as any backend. */
+  history: 'kept' | 'unknown' | 'pruned';
 }
 
 /** Returns the rule that decides what may be done with an answer. It reads no clock and no tracker. */
@@ -30,7 +34,7 @@ export function verify(requirement: Requirement, evidence: Evidence, summary: Su
   if (evidence.conflict === 'refuted') return 'B1';
   // These errors do not depend on the blocks that a backend has.
   if (outcome === 'quota' || outcome === 'unsupported' || outcome === 'syncing') return 'E1';
-  if (outcome === 'invalid') return mayBlameNumber(requirement, evidence, outcome) ? 'T1' : 'E2';
+  if (isMistake(requirement, evidence, outcome)) return mayBlameNumber(requirement, evidence, outcome) ? 'T1' : 'E2';
   if (kind === 'head' && outcome === 'result') return verifyHead(requirement, evidence, summary);
   // A backend that has not finalized a block may have another one at its height.
   if (isFinalityTag(requirement.tag) && !reaches(evidence.tagged, evidence.pinned ?? requirement.height)) return 'B3';
@@ -39,13 +43,31 @@ export function verify(requirement: Requirement, evidence: Evidence, summary: Su
 }
 
 /** True if even a result does not show that the backend had the required block. */
-export function needsView({ subject: { kind, block }, tag, height }: Requirement, pinned: Height): boolean {
+export function needsView({ subject: { kind, block, isPending }, tag, height }: Requirement, pinned: Height): boolean {
   // A part of a longer read requires a later block than the one that it names.
   if (typeof block === 'bigint' && exceeds(height, block)) return true;
   // Some nodes end a range at their own head.
   if (kind === 'range') return typeof block !== 'object';
   // Every node has some block for a tag.
+  if (isPending) return true;
   return kind !== 'head' && tag !== undefined && pinned === undefined;
+}
+
+/**
+ * True if the backend's own report is evidence enough, although the node that runs the call may lag behind it. Two
+ * owners rarely have such an error by chance, and a pending state needs one pool, and so one node, anyway.
+ */
+export function trustsReport({ subject, hasUnknownHash }: Requirement, outcome: Outcome | undefined): boolean {
+  if (subject.isPending) return true;
+  if (outcome === 'no-block') return hasUnknownHash;
+  return (outcome === 'unknown' || outcome === 'invalid') && (subject.kind !== 'range' || hasUnknownHash);
+}
+
+/** True if the error shows that every backend would refuse the call as it was sent. */
+function isMistake(requirement: Requirement, evidence: Evidence, outcome: Outcome): boolean {
+  if (outcome !== 'invalid') return outcome === 'skipped';
+  // Some nodes call a range invalid if it passes their own head.
+  return requirement.subject.first === undefined || hadBlock(requirement, evidence, outcome);
 }
 
 function verifyHead({ subject, height }: Requirement, { conflict }: Evidence, { number }: Summary): Rule {
@@ -56,26 +78,58 @@ function verifyHead({ subject, height }: Requirement, { conflict }: Evidence, { 
 }
 
 function verifyNullOrError(requirement: Requirement, evidence: Evidence, outcome: Outcome): Rule {
-  if (!hadBlock(requirement, evidence)) {
-    if (asksForFutureBlock(requirement)) return 'N3'; // "Not found" may be right.
-    return 'B5'; // This backend may only lag.
-  }
+  if (isStillMissing(requirement, evidence, outcome)) return 'N5';
+  if (!hadBlock(requirement, evidence, outcome)) return verifyMissingBlock(requirement);
   if (mayBlameNumber(requirement, evidence, outcome)) return 'T1';
-  if (outcome === 'pruned' || outcome === 'no-block') return 'N1'; // Another backend may still store it.
+  // Another backend may still store it.
+  if (outcome === 'pruned' || (outcome === 'no-block' && !requirement.hasUnknownHash)) return 'N1';
+  if (outcome === 'absent' && evidence.history !== 'kept') return 'Z4';
   return 'N2';
+}
+
+/** The backend may lack the block. That is the right answer only if no client has seen it. */
+function verifyMissingBlock({ subject, tag, height, announced, future, poll }: Requirement): Rule {
+  // The client may know the next block from another gateway, unless it has been asking ahead of the chain.
+  if (future !== undefined) return future === 'next' && poll === undefined ? 'N3' : 'N4';
+  // A backend has reported the block, but it is not announced yet.
+  if (subject.kind !== 'range' && tag === undefined && exceeds(height, announced)) return 'N3';
+  return 'B5';
+}
+
+/** An earlier poll has had the second opinion and the check for pruning. */
+function isStillMissing(requirement: Requirement, evidence: Evidence, outcome: Outcome): boolean {
+  const { subject, poll, future, height } = requirement;
+  if (poll === undefined || (outcome !== 'absent' && outcome !== 'no-block')) return false;
+  if (typeof subject.block === 'bigint') return future !== undefined && subject.kind === 'block';
+  return reaches(poll.absentUpTo, height) || hadBlock(requirement, evidence, outcome);
 }
 
 function verifyResult(requirement: Requirement, evidence: Evidence, summary: Summary): Rule {
   const { outcome } = summary;
-  if (outcome === 'empty' && typeof requirement.subject.block === 'object') {
-    if (evidence.located === undefined || !reaches(evidence.view, evidence.located)) return 'Z2';
-  } else if (!hadBlock(requirement, evidence)) {
-    if (outcome === 'empty') return 'Z1';
-    if (needsView(requirement, evidence.pinned)) return 'B4';
-  }
+  const violated = verifyUpperEnd(requirement, evidence, outcome) ?? verifyLowerEnd(requirement, evidence, outcome);
+  if (violated !== undefined) return violated;
   if (evidence.conflict === 'disputed') return 'R6';
   if (outcome === 'call') return 'E2';
   return verifyFinality(requirement, evidence, summary);
+}
+
+/** Returns a rule if the backend may not have reached the call's last block. */
+function verifyUpperEnd(requirement: Requirement, evidence: Evidence, outcome: Outcome): Rule | undefined {
+  const { located, view, pinned, refusesMissing } = evidence;
+  const mayMeanMissing = outcome === 'empty' && !refusesMissing;
+  if (mayMeanMissing && typeof requirement.subject.block === 'object')
+    return located !== undefined && reaches(view, located) ? undefined : 'Z2';
+  if (hadBlock(requirement, evidence, outcome)) return undefined;
+  if (mayMeanMissing) return 'Z1';
+  return needsView(requirement, pinned) ? 'B4' : undefined;
+}
+
+/** Returns a rule if the backend may have pruned the call's first block. */
+function verifyLowerEnd({ subject }: Requirement, { history }: Evidence, outcome: Outcome): Rule | undefined {
+  // Even a range that has logs may have lost its beginning.
+  const mayBeShort = outcome === 'empty' || (outcome === 'result' && subject.first !== undefined);
+  if (!mayBeShort || history === 'kept') return undefined;
+  return history === 'pruned' ? 'Z3' : 'Z4';
 }
 
 /** Decides whether an accepted result may be stored. */
@@ -85,7 +139,8 @@ function verifyFinality(requirement: Requirement, evidence: Evidence, { outcome,
   if (!subject.isFixed || tag !== undefined) return 'R3';
   if (kind === 'constant') return 'R4';
   // A hash fixes a block's content, but a node may index its logs late.
-  if (typeof block === 'object' && kind !== 'range' && outcome === 'result') return 'R4';
+  const isContent = kind === 'state' || (kind === 'block' && outcome === 'result');
+  if (typeof block === 'object' && isContent) return 'R4';
   const last = typeof block === 'bigint' ? block : (number ?? evidence.located);
   if (last === undefined) return 'R3';
   const mayLackIndex = kind === 'range' && !exceeds(evidence.view, last);
@@ -93,12 +148,8 @@ function verifyFinality(requirement: Requirement, evidence: Evidence, { outcome,
   return reaches(lower(head, agreed), last + finalityDepth) ? 'R5' : 'R3';
 }
 
-function hadBlock({ height }: Requirement, { view, pinned }: Evidence): boolean {
-  return reaches(view, pinned ?? height);
-}
-
-function asksForFutureBlock({ subject, tag, height, announced }: Requirement): boolean {
-  return subject.kind !== 'range' && tag === undefined && exceeds(height, announced);
+function hadBlock(requirement: Requirement, { view, head, pinned }: Evidence, outcome: Outcome): boolean {
+  return reaches(trustsReport(requirement, outcome) ? head : view, pinned ?? requirement.height);
 }
 
 /** Even a null may mean that the chain has become shorter than the number, whereas a tag always names a block. */

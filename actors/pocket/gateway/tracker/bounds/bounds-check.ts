@@ -1,0 +1,117 @@
+import type { Clock } from '../../../../../runtime/clock.ts';
+import type { RpcCall } from '../../../relay/wire/json-rpc.ts';
+import type { Delivery } from '../../delivery.ts';
+import type { Backend } from '../../route-picker.ts';
+import { exceeds, type Height } from '../core/height.ts';
+import { findHistoryNeed, type HistoryNeed, LOGS, type Sample, toLogSample } from '../core/history.ts';
+import type { Plan } from '../core/plan.ts';
+import { verify } from '../core/verify.ts';
+import type { Exchange } from '../exchange.ts';
+import type { Probes } from '../probes.ts';
+import type { Reply } from '../replies.ts';
+import { HistoryCheck } from './history-check.ts';
+import { testRefusal } from './refusal-check.ts';
+
+/** A longer call is not kept as a sample. */
+const MAX_SAMPLE_LENGTH = 2_048;
+
+/**
+ * An answer without data counts only within the blocks that its backend is known to have. This adds the evidence for
+ * both ends to such replies. It describes the backend's software, so it may be collected after the call.
+ */
+export class BoundsCheck {
+  readonly #clock: Clock;
+  readonly #probes: Probes;
+  readonly #history: HistoryCheck;
+
+  constructor(clock: Clock, probes: Probes) {
+    this.#clock = clock;
+    this.#probes = probes;
+    this.#history = new HistoryCheck(clock, probes);
+  }
+
+  /** Returns undefined if there is no probe to wait for, which is usual. */
+  addEvidence(
+    delivery: Delivery,
+    { backend, plans }: Exchange,
+    replies: readonly (Reply | undefined)[],
+  ): Promise<unknown> | undefined {
+    if (delivery.call.isProbe) return undefined;
+    const waits: Promise<void>[] = [];
+    for (const [i, reply] of replies.entries()) {
+      if (reply === undefined || reply.evidence.conflict === 'refuted') continue;
+      const checkLowerEnd = () => this.#checkLowerEnd(delivery, backend, plans[i]!, reply);
+      const wait = this.#checkUpperEnd(delivery, backend, plans[i]!, reply)?.then(checkLowerEnd) ?? checkLowerEnd();
+      if (wait !== undefined) waits.push(wait);
+    }
+    return waits.length > 0 ? Promise.all(waits) : undefined;
+  }
+
+  #checkUpperEnd(
+    delivery: Delivery,
+    backend: Backend,
+    plan: Plan,
+    { summary, evidence }: Reply,
+  ): Promise<void> | undefined {
+    if (summary.outcome !== 'empty' || plan.requirement.future === 'far') return undefined;
+    const rule = verify(plan.requirement, evidence, summary);
+    if (rule !== 'Z1' && rule !== 'Z2') return undefined;
+    const test = testRefusal(this.#probes, backend, plan, this.#clock.monotonicMs());
+    return this.#after(test?.running, delivery, () => {
+      evidence.refusesMissing = test?.refuses === true;
+    });
+  }
+
+  #checkLowerEnd(delivery: Delivery, backend: Backend, plan: Plan, reply: Reply): Promise<void> | undefined {
+    const { call, requirement, located } = plan;
+    const { summary, evidence } = reply;
+    const need = findHistoryNeed(call.method, requirement, located);
+    if (need === undefined) return undefined;
+    const head = requirement.announced!;
+    const record = backend.view.historyOf(need.method, this.#clock.monotonicMs());
+    if (summary.outcome === 'pruned') record.noteLack(need.first, false);
+    if (record.covers(need.first, head)) return undefined;
+    const sample = summary.outcome === 'result' ? readSample(call, need, reply) : undefined;
+    if (sample !== undefined && exceeds(requirement.recentFrom, sample.number)) record.noteSample(sample, head);
+    if (verify(requirement, { ...evidence, history: 'unknown' }, summary) !== 'Z4') return undefined;
+    const own =
+      summary.outcome === 'result'
+        ? undefined
+        : toSample(call, need, need.isExact ? need.first : requirement.recentFrom);
+    const query = { backend, seats: delivery.seats, need, head, own, account: delivery.call.account };
+    return this.#after(this.#history.probe(query), delivery, () => {
+      evidence.history = this.#history.assess(query);
+    });
+  }
+
+  /** Concludes when the probes end, or earlier to leave time for another try. */
+  #after(
+    probes: Promise<void> | undefined,
+    { servicersUntilMs }: Delivery,
+    conclude: () => void,
+  ): Promise<void> | undefined {
+    if (probes === undefined) return void conclude();
+    return new Promise<void>((resolve, reject) => {
+      const cancel = this.#clock.after(
+        Math.max(0, Math.ceil((servicersUntilMs - this.#clock.monotonicMs()) / 3)),
+        resolve,
+      );
+      probes.finally(cancel).then(resolve, reject);
+    }).then(conclude);
+  }
+}
+
+/** A client's result is a sample too. */
+function readSample(
+  call: RpcCall,
+  need: HistoryNeed,
+  { summary: { number }, json: { result } }: Reply,
+): Sample | undefined {
+  if (need.method !== LOGS) return toSample(call, need, number ?? (need.isExact ? need.first : undefined));
+  return number !== undefined && Array.isArray(result) ? toLogSample(number, result.at(-1)) : undefined;
+}
+
+function toSample({ method, params, text }: RpcCall, need: HistoryNeed, number: Height): Sample | undefined {
+  const canRepeat = method === need.method && Array.isArray(params) && text.length <= MAX_SAMPLE_LENGTH;
+  return canRepeat && number !== undefined ? { number, params } : undefined;
+}

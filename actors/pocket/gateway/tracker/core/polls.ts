@@ -1,0 +1,58 @@
+import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
+import type { RpcCall } from '../../../relay/wire/json-rpc.ts';
+import { exceeds, type Height } from './height.ts';
+import type { Subject } from './requirement.ts';
+
+/** A call that is forgotten gets the checks of a first one again. */
+const MAX_POLLS = 10_000;
+const POLL_LIFE_MS = 60_000;
+const MAX_PARAMS_LENGTH = 200;
+
+/** An earlier call has found nothing. */
+export interface Poll {
+  /** The announced height up to which its hash is known to be in no block. */
+  readonly absentUpTo: Height;
+  /** The owner that has answered. The next poll asks another, and so is its second opinion. */
+  readonly owner: string | undefined;
+  readonly atMs: number;
+}
+
+/** The things for which a service's clients wait. */
+export class Polls {
+  readonly #polls = new BoundedMap<string, Poll>(MAX_POLLS);
+
+  find(key: string | undefined, nowMs: number): Poll | undefined {
+    const poll = key === undefined ? undefined : this.#polls.get(key);
+    return poll !== undefined && nowMs - poll.atMs < POLL_LIFE_MS ? poll : undefined;
+  }
+
+  note(key: string, poll: Poll): void {
+    // The copy does not keep the request's body alive.
+    this.#polls.setNewest(Buffer.from(key).toString(), poll);
+  }
+
+  end(key: string): void {
+    this.#polls.delete(key);
+  }
+
+  /** Another branch may have what the old one lacked. */
+  clear(): void {
+    this.#polls.clear();
+  }
+}
+
+/** Undefined if the call cannot be a poll. A client that has waited for one block will wait for the next. */
+export function findPollKey(
+  { method, paramsText }: RpcCall,
+  { kind, block }: Subject,
+  announced: Height,
+  clientId = '',
+): string | undefined {
+  if (typeof block === 'bigint') return exceeds(block, announced) ? `${method} for ${clientId}` : undefined;
+  if (kind !== 'transaction' && typeof block !== 'object') return undefined;
+  return paramsText && paramsText.length <= MAX_PARAMS_LENGTH ? `${method} ${paramsText}` : undefined;
+}
+
+export function toReceiptKey(hash: string): string {
+  return `eth_getTransactionReceipt ["${hash}"]`;
+}

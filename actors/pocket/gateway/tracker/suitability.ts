@@ -1,0 +1,48 @@
+import type { Backend } from '../route-picker.ts';
+import { reaches } from './core/height.ts';
+import { findHistoryNeed, type HistoryNeed } from './core/history.ts';
+import type { TrackedCall } from './tracked-call.ts';
+
+/** What the tracker knows about the choice of a backend for a call, apart from its view. No guarantee depends on it. */
+
+type BackendTest = (backend: Backend) => boolean;
+
+/** The backends that should get the calls only if no other is as healthy. Undefined if there are none. */
+export function testUnsuited(calls: readonly TrackedCall[], nowMs: number): BackendTest | undefined {
+  const tests: BackendTest[] = [];
+  for (const one of calls) {
+    const { poll } = one.requirement;
+    const need = findHistoryNeed(one.call.method, one.requirement);
+    if (need?.isExact) tests.push((backend) => hasPruned(backend, need, nowMs));
+    // Otherwise one stuck backend could answer every poll.
+    if (poll !== undefined && one.plan().proof === undefined) tests.push(({ owner }) => owner === poll.owner);
+  }
+  return tests.length === 0 ? undefined : (backend) => tests.some((test) => test(backend));
+}
+
+/** After a backend has lacked old data: the candidates that are known to have it, or else those that may. */
+export function findArchives<T extends Backend>(
+  calls: readonly TrackedCall[],
+  candidates: readonly T[],
+  nowMs: number,
+): readonly T[] {
+  const seeking = calls.find((one) => one.seeksHistory);
+  const need = seeking && findHistoryNeed(seeking.call.method, seeking.requirement);
+  if (need === undefined) return [];
+  const head = seeking!.requirement.announced!;
+  const recordOf = ({ view }: Backend) => view.historyOf(need.method, nowMs);
+  const usable = candidates.filter(
+    (one) => !one.reputation.isDown(nowMs) && !reaches(recordOf(one).lacked, need.first),
+  );
+  const untested = usable.filter((one) => recordOf(one).lacked === undefined);
+  const choices = [
+    usable.filter((one) => recordOf(one).covers(need.first, head)),
+    untested.filter((one) => recordOf(one).sample !== undefined),
+  ];
+  return choices.find(({ length }) => length > 0) ?? untested;
+}
+
+function hasPruned({ view }: Backend, { method, first }: HistoryNeed, nowMs: number): boolean {
+  const record = view.historyOf(method, nowMs);
+  return reaches(record.lacked, first) || (record.isSilent && !record.hasShown(first));
+}
