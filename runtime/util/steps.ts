@@ -1,4 +1,4 @@
-import { type Clock, sleep } from '../clock.ts';
+import { afterIo, type Clock, sleep } from '../clock.ts';
 
 /** Long work without I/O. It yields wherever its thread should serve other messages. */
 export type Steps<T = void> = Generator<void, T>;
@@ -10,9 +10,9 @@ export function finishSteps<T>(steps: Steps<T>): T {
   return step.value;
 }
 
-/** Returns to the event loop after each step. */
-export async function runSteps<T>(clock: Clock, steps: Steps<T>): Promise<T> {
+/** Returns to the event loop after each step. @param clock is needed by work that also runs in virtual time */
+export async function runSteps<T>(steps: Steps<T>, clock?: Clock): Promise<T> {
   let step = steps.next();
-  for (; !step.done; step = steps.next()) await sleep(clock, 0);
+  for (; !step.done; step = steps.next()) await (clock ? sleep(clock, 0) : new Promise<void>(afterIo));
   return step.value;
 }

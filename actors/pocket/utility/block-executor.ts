@@ -258,7 +258,7 @@ export class BlockExecutor {
 
   /** @throws CodedError BLOCK_INVALID */
   #runLedger(steps: Steps<BlockOutcome>): Promise<BlockOutcome> {
-    return runSteps(this.#context.clock, steps).catch((error: unknown) => {
+    return runSteps(steps, this.#context.clock).catch((error: unknown) => {
       throw asBlockInvalid(error);
     });
   }
@@ -310,7 +310,7 @@ export class BlockExecutor {
       const { parent, view, rules } = await this.#read(terms.parent, batch, terms, basis, trace);
       checkProposal(terms, parent, rules);
       const ledger = new BatchLedger(batch, view, rules, terms);
-      const { chosen, rejected } = await runSteps(this.#context.clock, ledger.selectInSteps(limits));
+      const { chosen, rejected } = await runSteps(ledger.selectInSteps(limits), this.#context.clock);
       if (isFirst) this.#wereAllChosen = chosen.length === batch.count;
       if (chosen.length === batch.count) return { batch, parent, outcome: await this.#runLedger(ledger.end()) };
       const entriesOf = (indexes: number[]): Entry[] =>

@@ -1,11 +1,11 @@
 import type { Envelope } from '../../../../runtime/actor/actor.ts';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { runSteps } from '../../../../runtime/util/steps.ts';
 import { blockHash, decodeHeader, encodeHeader } from '../../chain/blocks/block.ts';
 import { joinBlock } from '../../chain/blocks/body.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import { DELEGATORS_PER_STEP } from '../../chain/state/delegation/delegator.ts';
 import type { ExecutedBlock, StagedBlock } from '../core/staging.ts';
-import { inSteps } from '../io/history/in-steps.ts';
 import { deleteProposals, insertProposal } from '../io/proposals.ts';
 import { readHashAt } from '../io/read-chain.ts';
 import { readBlock } from '../io/serving/blocks.ts';
@@ -37,7 +37,7 @@ export async function stageBlock(
   let executed: ExecutedBlock = { ...request, header };
   if (request.changes.values.filter(({ tree }) => tree === 'delegator').length > DELEGATORS_PER_STEP) {
     // In a run, the reads for its child overtake such a block, and are repeated.
-    executed = { ...executed, delegators: await inSteps(state.delegatorWrites(executed)) };
+    executed = { ...executed, delegators: await runSteps(state.delegatorWrites(executed)) };
   }
   const block = request.skipsSave ? hashState(store, executed) : await hashAndSave(store, executed, hash, deadlineMs);
   // Other blocks may have been staged or committed while it was being saved.

@@ -1,4 +1,5 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
+import { runSteps } from '../../../../../runtime/util/steps.ts';
 import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
 import {
   type BalanceCheckpointBacklog,
@@ -15,7 +16,6 @@ import type { SortedPage } from '../../core/history/index-pages.ts';
 import type { Database, Transaction } from '../database.ts';
 import type { Sql } from '../pool.ts';
 import { type Runner, Statement } from '../sql/statement.ts';
-import { inSteps } from './in-steps.ts';
 import { findBalanceCheckpoint, readBalances } from './read-pages.ts';
 import { vacuumIfSmall } from './vacuum.ts';
 import { addSortedPages, BALANCE_PAGE } from './write-pages.ts';
@@ -28,7 +28,7 @@ export const PAGE_WEIGHT = 16;
 
 /** Writes the balances with which a chain begins. */
 export async function writeBaseBalances(tx: Transaction, height: bigint, balances: LatestBalances): Promise<void> {
-  const rows = await inSteps(balances.sorting());
+  const rows = await runSteps(balances.sorting());
   await tx()`insert into checkpoint values (${height}, ${rows.length / DATED_BYTES}, true, 0)`;
   for (const statement of pageStatements(height, rows)) await statement.run(tx());
 }
@@ -82,7 +82,7 @@ async function readLatest(sql: Sql, tip: bigint): Promise<BalanceCheckpointBackl
 export async function collectBalances(run: Runner, checkpoint: bigint, height: bigint): Promise<DatedBalances> {
   const latest = new LatestBalances();
   for await (const rows of readBalances(run, checkpoint, height)) latest.add(rows);
-  return inSteps(latest.sorting());
+  return runSteps(latest.sorting());
 }
 
 /** Every statement can be repeated. The last one makes the checkpoint visible, if its sources still exist. */
@@ -90,7 +90,7 @@ async function writeNumbered(run: Runner, height: bigint, ordinal: number, known
   const [block] = await run((sql) => sql<{ hash: Uint8Array }[]>`select hash from block where height = ${height}`);
   const source = await run((sql) => findBalanceCheckpoint(sql, height));
   if (block === undefined || source === null) throw historyRemoved(height);
-  const rows = await (known ? inSteps(known.sorting) : collectBalances(run, source, height));
+  const rows = await (known ? runSteps(known.sorting) : collectBalances(run, source, height));
   await run(
     (sql) => sql`
       insert into checkpoint values (${height}, ${rows.length / DATED_BYTES}, false, ${ordinal})

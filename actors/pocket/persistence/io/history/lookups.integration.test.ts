@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '../../../../../runtime/random.ts';
+import { runSteps } from '../../../../../runtime/util/steps.ts';
 import { until } from '../../../../../test/support/command.ts';
 import { sha256 } from '../../../../../wasm/hash/hash.ts';
 import { IndexPageBuilder } from '../../core/history/index-pages.ts';
@@ -11,7 +12,6 @@ import { addressKey, IndexModel, type Lookup, type ModelBlock, similarAddress } 
 import { suiteDatabases } from '../../testing/suite.ts';
 import { IndexCheck } from '../repair/check-history.ts';
 import { type Runner, Statement } from '../sql/statement.ts';
-import { inSteps } from './in-steps.ts';
 import { compactIndex, readSegments, runMergeTask } from './merge.ts';
 import { addTail, listTail, readTailBlock, sortTail } from './tail.ts';
 import { dropHistoryAbove, dropHistoryBelow } from './trim.ts';
@@ -49,7 +49,7 @@ async function open(schema: string, version?: number) {
       const statement = new Statement();
       builder.entries.clear();
       builder.entries.addBlock(block);
-      addSegment(statement, [{ ...block, transactions: block.rows.length }], await inSteps(builder.building()));
+      addSegment(statement, [{ ...block, transactions: block.rows.length }], await runSteps(builder.building()));
       await store(block, statement);
       await sql`update index_segment set level = 0`;
     },

@@ -1,9 +1,9 @@
+import { runSteps } from '../../../../../runtime/util/steps.ts';
 import { decodeIndexPage, IndexPageBuilder, type SortedPage } from '../../core/history/index-pages.ts';
 import { type MergeTask, planMerge, type Segment } from '../../core/history/merge-plan.ts';
 import type { Database } from '../database.ts';
 import type { Sql } from '../pool.ts';
 import { type Runner, Statement } from '../sql/statement.ts';
-import { inSteps } from './in-steps.ts';
 import { addSortedPages } from './write-pages.ts';
 
 /** Pages that one step merges: about 10 ms of work, which may delay a vote. */
@@ -83,7 +83,7 @@ async function continueMerge(
       builder.entries.filter({ ...heights, from: target.progress, below }, start);
     }
   }
-  const merged = await inSteps(builder.building());
+  const merged = await runSteps(builder.building());
   await run((sql) => writeStep(sql, target, merged, below));
 }
 

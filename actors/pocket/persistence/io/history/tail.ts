@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import { runSteps } from '../../../../../runtime/util/steps.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { BALANCE_BYTES } from '../../../chain/state/balance-list.ts';
 import { decodeBalancePages } from '../../core/history/balance-pages.ts';
@@ -11,7 +12,6 @@ import { indexTail } from '../migrations/029-index-tail.ts';
 import type { Sql } from '../pool.ts';
 import { byteaArray } from '../sql/bytea.ts';
 import { type Runner, Statement } from '../sql/statement.ts';
-import { inSteps } from './in-steps.ts';
 import { addSegment, BALANCE_PAGE, pageSource } from './write-pages.ts';
 
 /** A row of table `index_tail`, without its data. */
@@ -93,6 +93,6 @@ export async function sortTail(run: Runner, blocks: readonly TailBlock[], builde
     `array(select block from index_tail where ${IS_UNSORTED} and height <= ${last} order by height for update) = ${hashes}`,
   );
   statement.add(`delete from index_tail using gate where height between ${first} and ${last}`);
-  addSegment(statement, blocks, await inSteps(builder.building()));
+  addSegment(statement, blocks, await runSteps(builder.building()));
   await run((sql) => statement.run(sql, 'lazy'));
 }

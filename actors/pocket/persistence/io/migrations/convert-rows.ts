@@ -1,4 +1,5 @@
 import type { Logger } from 'pino';
+import { runSteps } from '../../../../../runtime/util/steps.ts';
 import { encodeBody, splitBody } from '../../../chain/blocks/body.ts';
 import { packBalances } from '../../../chain/state/balance-list.ts';
 import { packReceipts, type ReceiptRow } from '../../../chain/transactions/receipts.ts';
@@ -7,7 +8,6 @@ import { IndexPageBuilder } from '../../core/history/index-pages.ts';
 import type { AccountRow } from '../../protocol.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from '../database.ts';
 import { checkpointBalancesIfDue, writeBaseBalances } from '../history/balance-checkpoints.ts';
-import { inSteps } from '../history/in-steps.ts';
 import { compactIndex } from '../history/merge.ts';
 import { addBlockPages, addSegment, type BlockContent } from '../history/write-pages.ts';
 import { lockSchema } from '../schema-lock.ts';
@@ -60,7 +60,7 @@ async function convertBatch(tx: Transaction, done: bigint): Promise<{ height: bi
   // Without pairs, which the SQL functions of this schema version cannot read.
   const builder = new IndexPageBuilder();
   for (const block of blocks) builder.entries.addBlock(block);
-  const pages = await inSteps(builder.building());
+  const pages = await runSteps(builder.building());
   const counted = blocks.map(({ height, transactions }) => ({ height, transactions: transactions.starts.length }));
   if (pages.length > 0) addSegment(statement, counted, pages);
   await statement.run(tx());
