@@ -91,7 +91,8 @@ export class BatchAdmitter {
       await this.#verifier.verifyKeyProofs(batch, admission.remainingOthers(), rules, nextHeight, refuse);
     }
     if (admission.remaining().length === 0) return sleep(this.#context.clock, 0);
-    await mempoolSync.withTip(batch, admission.remainingOthers(), {
+    const part = { others: admission.remainingOthers(), range: admission.step };
+    await mempoolSync.withTip(batch, part, {
       prepare: async ({ validators, relays }) => {
         await this.#verifier.verifyEvidence(batch, admission.remainingOthers(), validators, refuse);
         if (relays !== null) await this.#verifier.verifyRecords(batch, admission.remainingOthers(), relays);

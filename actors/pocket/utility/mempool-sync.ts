@@ -16,7 +16,7 @@ import { PARTIES_BYTES } from '../chain/transactions/receipts.ts';
 import { STEP_WEIGHT } from '../chain/transactions/weight.ts';
 import { persistenceProtocol } from '../persistence/protocol.ts';
 import type { UtilityStart } from './config.ts';
-import type { TransactionBatch } from './core/batch/transaction-batch.ts';
+import type { BatchRange, TransactionBatch } from './core/batch/transaction-batch.ts';
 import { canChangePowers } from './core/forecast/power-changes.ts';
 import { accountPrice } from './core/max-fee.ts';
 import { dropOutdated, type TipView } from './core/mempool/admission.ts';
@@ -191,18 +191,19 @@ export class MempoolSync {
   /**
    * Reads the tip for a batch and uses it. The tip is at least as new as the last block that the mempool has seen, so
    * nothing is admitted that this block would have removed.
-   * @param others as for `readTip`
+   * @param others and `range` as for `readTip`
    * @throws INTAKE_FULL, or an error from persistence
    */
   async withTip(
     batch: TransactionBatch,
-    others: readonly number[],
+    { others, range }: { others: readonly number[]; range?: BatchRange },
     steps: { prepare?(tip: TipView): Promise<void>; use(tip: TipView): void },
   ): Promise<void> {
+    const persistence = this.#context.peer(persistenceProtocol);
     // A forecast that is a block old will do, because the proposer checks again.
     let forecasts: TipView['forecasts'];
     for (let reads = 0; reads < MAX_READS; reads++) {
-      const tip = await readTip(this.#context.peer(persistenceProtocol), batch, others, this.#rules, this.nextHeight);
+      const tip = await readTip(persistence, batch, others, this.#rules, this.nextHeight, range);
       await steps.prepare?.(tip);
       forecasts ??= await this.#forecaster.forecast(batch, others, tip, this.#rules);
       if (tip.height >= this.#height) return steps.use({ ...tip, forecasts });
@@ -230,7 +231,8 @@ export class MempoolSync {
       pending.map((index) => store.find(replayKeys, index)).filter((one) => one !== ABSENT);
     this.#left('outdated', dropOutdated(this.mempool, this.#rules, this.nextHeight, entries()));
     const batch = store.toBatch(entries());
-    if (batch.count > 0) await this.withTip(batch, batch.others, { use: (tip) => this.#compare(batch, tip) });
+    if (batch.count > 0)
+      await this.withTip(batch, { others: batch.others }, { use: (tip) => this.#compare(batch, tip) });
     else if (pending.length > 0) await sleep(this.#context.clock, 0);
     return replayKeys.subarray(end * HASH_BYTES);
   }

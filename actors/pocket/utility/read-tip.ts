@@ -1,11 +1,13 @@
 import type { Peer } from '../../../runtime/actor/actor.ts';
 import { concatBytes } from '../../../wasm/slices.ts';
+import { HASH_BYTES } from '../chain/encoding/sizes.ts';
 import { decodeTokenAmount } from '../chain/ibc/values.ts';
 import { ACTOR_VALIDATOR } from '../chain/state/actor.ts';
+import { AMOUNT_BYTES } from '../chain/state/balance-list.ts';
 import { POOL_DAO } from '../chain/state/pools.ts';
 import { isGovernanceMessage } from '../chain/transactions/message-kinds.ts';
 import type { PersistenceProtocol } from '../persistence/protocol.ts';
-import type { TransactionBatch } from './core/batch/transaction-batch.ts';
+import type { BatchRange, TransactionBatch } from './core/batch/transaction-batch.ts';
 import { CheckpointRecord } from './core/checkpoints/record.ts';
 import { stakeRequest } from './core/delegation/stake-overlay.ts';
 import { accountPrice } from './core/max-fee.ts';
@@ -26,6 +28,7 @@ import { readGroups } from './read-groups.ts';
  * Reads the committed state that a batch is checked against. Persistence answers from memory.
  * @param others the indexes of those that are not plain transfers and are still to be checked
  * @param nextHeight the first height that could include them
+ * @param range the transactions to read for. The view keeps their indexes, and says nothing about the rest
  */
 export async function readTip(
   persistence: Peer<PersistenceProtocol>,
@@ -33,6 +36,7 @@ export async function readTip(
   others: readonly number[],
   rules: LedgerRules,
   nextHeight: bigint,
+  range: BatchRange = { from: 0, to: batch.count },
 ): Promise<TipView> {
   const prepared = others.map((index) => batch.decode(index));
   const staking = prepared.filter((one) => getOffence(one) !== null || isOwnVoteOrExit(one));
@@ -40,8 +44,10 @@ export async function readTip(
   const claims = prepared.filter(needsRelayState);
   const governs = prepared.some(({ transaction }) => isGovernanceMessage(transaction.message));
   const readsRecipients = accountPrice(rules) > 0n;
-  const accounts = readsRecipients ? concatBytes([batch.payers(), batch.recipients()]) : batch.payers();
-  const keys = { accounts, pools: governs ? [POOL_DAO] : [], replayKeys: batch.replayKeys };
+  const accounts = readsRecipients ? concatBytes([batch.payers(range), batch.recipients(range)]) : batch.payers(range);
+  const { from, to } = range;
+  const replayKeys = batch.replayKeys.subarray(from * HASH_BYTES, to * HASH_BYTES);
+  const keys = { accounts, pools: governs ? [POOL_DAO] : [], replayKeys };
   const [read, staked, relays, vouchers, checkpoints, groups] = await Promise.all([
     persistence.ask('read', { at: null, ...keys }),
     needsValidators || governs
@@ -56,9 +62,9 @@ export async function readTip(
   const hasAdvanced = relays !== null && read.height >= nextHeight;
   return {
     height: read.height,
-    balances: read.amounts,
-    hasRecipient: readsRecipients ? read.stored.subarray(batch.count) : undefined,
-    replayed: new Set(read.replayed),
+    balances: shifted(read.amounts, from * AMOUNT_BYTES),
+    hasRecipient: readsRecipients ? shifted(read.stored.subarray(to - from), from) : undefined,
+    replayed: new Set(read.replayed.map((index) => from + index)),
     validators: validatorsByAddress(staked?.actors ?? []),
     epoch: staked?.epoch,
     stakes: staked?.stakes,
@@ -68,6 +74,10 @@ export async function readTip(
     groups: groupOverlay(groups),
     checkpoints: checkpoints && new CheckpointRecord(checkpoints, rules),
   };
+}
+
+function shifted(column: Uint8Array, bytes: number): Uint8Array {
+  return bytes === 0 ? column : concatBytes([new Uint8Array(bytes), column]);
 }
 
 function needsRelayState(prepared: PreparedTransaction): boolean {

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { ADDRESS_BYTES } from '../chain/encoding/address.ts';
 import { DELEGATORS_PER_STEP } from '../chain/state/delegation/delegator.ts';
 import { STEP_WEIGHT } from '../chain/transactions/weight.ts';
+import { ChainState } from '../persistence/core/chain-state.ts';
 import { testDatabase } from './testing/database.ts';
 import { genesisText, SHORT_SESSIONS, send, sendOf, signMessage, testKey } from './testing/fixtures.ts';
 import { A, ALICE, batchMessageOf, delegateOf, HolderChain, POKT, profileOf } from './testing/holders.ts';
@@ -15,7 +17,14 @@ const genesisOf = (rest = {}) =>
     HOLDERS.map((key) => [key, 10n ** 12n]),
     rest,
   );
+const VERSION_5 = genesisOf({ protocol_version: 5, max_block_bytes: 1_000_000, params: SHORT_SESSIONS });
 const database = await testDatabase();
+
+/** Each has 64 transfers. */
+function batchesOf(length: number): Uint8Array[] {
+  const message = batchMessageOf(ALICE, Array(64).fill(sendOf(ALICE, A.address)));
+  return Array.from({ length }, (_, n) => signMessage(message, ALICE, { nonce: `${n}` }));
+}
 
 async function start(t: TestContext): Promise<World> {
   const world = new World(genesisOf());
@@ -36,6 +45,23 @@ test('refusals count as work, and each transaction keeps its own result across s
   const { reads } = world.store;
   assert.deepEqual(await world.submit(...transactions), codes);
   assert.equal(world.store.reads - reads, 3);
+});
+
+test('each step reads only its own payers and replay keys', async (t) => {
+  const node = await database.startNode('ranges', VERSION_5);
+  const committed = send(ALICE, A.address, 1n, 'committed');
+  await node.submit(committed);
+  await node.decide();
+  const read = t.mock.method(ChainState.prototype, 'lookUp');
+  const results = await node.submit(...batchesOf(40), committed, send(testKey(200), A.address, 1n, 'unfunded'));
+  assert.deepEqual(
+    results.map(({ code }) => code),
+    [...Array(40).fill(0), 95, 41],
+  );
+  assert.deepEqual(
+    read.mock.calls.map((call) => call.arguments[1].accounts.length / ADDRESS_BYTES),
+    [16, 16, 10],
+  );
 });
 
 test('a node that starts on an old block gossips its journal only after it has caught up', async (t) => {
@@ -60,8 +86,7 @@ test('the ledger pauses after each step of a heavy block', () => {
 });
 
 test('delegators that are read and staged in steps give the state that a restart loads', async () => {
-  const genesis = genesisOf({ protocol_version: 5, max_block_bytes: 1_000_000, params: SHORT_SESSIONS });
-  const node = await database.startNode('steps', genesis);
+  const node = await database.startNode('steps', VERSION_5);
   await node.submit(signMessage(profileOf(A), A));
   await node.decide();
   for (const nonce of ['opens', 'adds']) {
@@ -76,5 +101,5 @@ test('delegators that are read and staged in steps give the state that a restart
   const before = await read(node);
   assert.equal(before.stakes.bonds.found[0]!.positions, HOLDERS.length);
   await database.stop(node);
-  assert.deepEqual(await read(await database.startNode('steps', genesis)), before);
+  assert.deepEqual(await read(await database.startNode('steps', VERSION_5)), before);
 });

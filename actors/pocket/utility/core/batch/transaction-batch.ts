@@ -13,6 +13,12 @@ import { KEY_AT, SIGNATURE_AT, SIGNATURE_FIELD_BYTES } from './plain-transfer.ts
 import type { RecentTransfers } from './recent-transfers.ts';
 import { TransferColumns } from './transfer-columns.ts';
 
+/** The indexes of a batch from `from` up to, but not including, `to`. */
+export interface BatchRange {
+  readonly from: number;
+  readonly to: number;
+}
+
 /**
  * Transactions as columns. A plain transfer has no object: the constructor reads its fields from its bytes. Any other
  * transaction is listed in `others`, and its columns are filled when it is decoded. The creator hashes a batch
@@ -144,13 +150,13 @@ export class TransactionBatch {
   }
 
   /** The concatenated addresses of the payers. Evidence has zeros. */
-  payers(): Uint8Array {
-    return this.#addressesAt(0);
+  payers(range?: BatchRange): Uint8Array {
+    return this.#addressesAt(0, range);
   }
 
   /** The concatenated addresses of the recipients. A message without one has zeros. */
-  recipients(): Uint8Array {
-    return this.#addressesAt(ADDRESS_BYTES);
+  recipients(range?: BatchRange): Uint8Array {
+    return this.#addressesAt(ADDRESS_BYTES, range);
   }
 
   /**
@@ -166,11 +172,11 @@ export class TransactionBatch {
     return { bytes, starts, ends, gaps, gapBytes: SIGNATURE_FIELD_BYTES, keyAt: KEY_AT, signatureAt: SIGNATURE_AT };
   }
 
-  #addressesAt(offset: number): Uint8Array {
-    const addresses = new Uint8Array(this.count * ADDRESS_BYTES);
+  #addressesAt(offset: number, { from, to }: BatchRange = { from: 0, to: this.count }): Uint8Array {
+    const addresses = new Uint8Array((to - from) * ADDRESS_BYTES);
     const [source, target] = [viewOf(this.parties), viewOf(addresses)];
-    for (let index = 0; index < this.count; index++) {
-      copyWords(source, index * PARTIES_BYTES + offset, target, index * ADDRESS_BYTES, ADDRESS_BYTES);
+    for (let index = from; index < to; index++) {
+      copyWords(source, index * PARTIES_BYTES + offset, target, (index - from) * ADDRESS_BYTES, ADDRESS_BYTES);
     }
     return addresses;
   }

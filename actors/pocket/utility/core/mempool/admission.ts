@@ -11,7 +11,7 @@ import { mapMessages } from '../../../chain/transactions/rows/nested.ts';
 import { RESULT_OK } from '../../../chain/transactions/submission-codes.ts';
 import { STEP_WEIGHT } from '../../../chain/transactions/weight.ts';
 import type { Refusal, SubmitReply } from '../../protocol.ts';
-import type { TransactionBatch } from '../batch/transaction-batch.ts';
+import type { BatchRange, TransactionBatch } from '../batch/transaction-batch.ts';
 import { TransferRules } from '../batch/transfer-rules.ts';
 import { isProof } from '../block-space.ts';
 import type { CheckpointRecord } from '../checkpoints/record.ts';
@@ -79,7 +79,7 @@ export class Admission {
   /** For a duplicate, the hash of the version that is kept. */
   readonly #hashes: HashList;
   /** The indexes that are being admitted. */
-  #step: { readonly from: number; readonly to: number };
+  #step: BatchRange;
 
   constructor(batch: TransactionBatch, source: Source, mempool: Mempool) {
     this.batch = batch;
@@ -88,6 +88,10 @@ export class Admission {
     this.#mempool = mempool;
     this.#hashes = batch.hashes.slice();
     this.#step = { from: 0, to: batch.count };
+  }
+
+  get step(): BatchRange {
+    return this.#step;
   }
 
   get reply(): SubmitReply {

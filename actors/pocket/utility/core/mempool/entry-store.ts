@@ -65,6 +65,18 @@ export class EntryStore {
     return this.#newer[entry]!;
   }
 
+  /** All entries but these, oldest first. */
+  allExcept(unwanted: readonly Entry[]): Int32Array {
+    const isUnwanted = new Uint8Array(this.capacity);
+    for (const entry of unwanted) isUnwanted[entry] = 1;
+    const entries = new Int32Array(this.size);
+    let count = 0;
+    for (let entry = this.#oldest; entry !== ABSENT; entry = this.#newer[entry]!) {
+      if (isUnwanted[entry] === 0) entries[count++] = entry;
+    }
+    return entries.subarray(0, count);
+  }
+
   /** The entry with the replay key at this index of the list, or ABSENT. */
   find(replayKeys: HashList, index: number): Entry {
     return this.#keys.find(replayKeys, index * HASH_BYTES);

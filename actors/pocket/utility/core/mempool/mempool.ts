@@ -70,6 +70,7 @@ export class Mempool {
   readonly #ibc = { weight: 0, bytes: 0 };
   /** ABSENT for evidence. */
   #senderOf = new Int32Array();
+  #weights = new Uint32Array();
   /** See `BatchPricing.cost`. It is an AmountList. */
   #costs = viewOf(new Uint8Array());
   /** 0 never expires. */
@@ -229,6 +230,7 @@ export class Mempool {
     const lastHeight = batch.lastHeights[index]!;
     if (lastHeight > 0) this.#firstExpiry = Math.min(this.#firstExpiry, lastHeight);
     this.#senderOf[entry] = sender;
+    this.#weights[entry] = weightOf(other);
     this.#lastHeights[entry] = lastHeight;
     this.#isJournaled[entry] = 0;
     const hasLane = other !== null && this.lanes.add(other, entry, this.#senders.weightOf(sender) === other.weight);
@@ -342,17 +344,16 @@ export class Mempool {
     const { actors, referenda, delegators } = this.lanes;
     const first = [...this.#slots.evidence(), ...this.governance.entries(), ...this.#slots.submissions()];
     const early = [...first, ...referenda.entries()];
-    const rest = without(this.page(0, this.size), first);
-    const all = early.concat(without(rest, referenda.entries()));
+    const late = this.#store.allExcept(early);
     let selection = this.#newSelection(limits, excluded);
-    if (this.#sharedWeight > limits.transactions || !selection.takeAll(all)) {
+    if (this.#sharedWeight > limits.transactions || !selection.takeAll(early) || !selection.takeAll(late)) {
       selection = this.#newSelection(limits, excluded);
       if (selection.takeAll(first)) {
         for (const lane of [actors, referenda, delegators]) selection.takeLane(lane.entries());
-        selection.takeFairly(rest);
+        selection.takeFairly(early.length === first.length ? late : this.#store.allExcept(first));
       }
     }
-    return all.filter((entry) => selection.has(entry));
+    return selection.takenOf(early).concat(selection.takenOf(late));
   }
 
   /** The candidates, followed by those of further blocks, which can replace any that the ledger rejects. */
@@ -364,7 +365,7 @@ export class Mempool {
   #newSelection(limits: BlockLimits, excluded?: ReadonlySet<Entry>): Selection {
     const left = new Map<Sender, bigint>();
     const reserve = (entry: Entry): boolean => !excluded?.has(entry) && this.#isFunded(left, entry);
-    return new Selection({ store: this.#store, senders: this.#senderOf, reserve }, limits);
+    return new Selection({ store: this.#store, senders: this.#senderOf, weights: this.#weights, reserve }, limits);
   }
 
   /** The weight of the funded transactions without claims and proofs, counted up to `limit`. */
@@ -475,6 +476,7 @@ export class Mempool {
   #grow(): void {
     const { capacity } = this.#store;
     this.#senderOf = fitted(this.#senderOf, capacity);
+    this.#weights = fitted(this.#weights, capacity);
     this.#costs = viewOf(fitted(new Uint8Array(this.#costs.buffer), capacity * AMOUNT_BYTES));
     this.#lastHeights = fitted(this.#lastHeights, capacity);
     this.#isJournaled = fitted(this.#isJournaled, capacity);
@@ -495,9 +497,4 @@ function sharedWeightOf(other: PreparedTransaction | null): number {
 function usableShare(pending: number, weight: number): number {
   if (pending > 0) return 1 - RESERVE;
   return weight <= MAX_LIGHT_WEIGHT ? 1 : 1 - RESERVE / 2;
-}
-
-function without(entries: Entry[], unwanted: readonly Entry[]): Entry[] {
-  const set = new Set(unwanted);
-  return set.size === 0 ? entries : entries.filter((entry) => !set.has(entry));
 }

@@ -1,9 +1,11 @@
 import { type BlockLimits, BlockSpace, isHeavy } from '../block-space.ts';
-import { weightOf } from '../prepared-transaction.ts';
 import type { Entry, EntryStore } from './entry-store.ts';
 
 /** The part of a contested block that each lane has. A lane always gets one transaction in, if it fits. */
 const LANE_SHARE = 1 / 10;
+
+/** More than a block can take of one sender. Entries with later turns go by age. */
+const LAST_TURN = 2 ** 14;
 
 const OPEN = 0;
 const TAKEN = 1;
@@ -14,6 +16,8 @@ interface Pending {
   readonly store: Pick<EntryStore, 'capacity' | 'lengthOf' | 'other'>;
   /** By entry. A sender's number is below the store's capacity. */
   readonly senders: Int32Array;
+  /** By entry. */
+  readonly weights: Uint32Array;
   /** Sets the funds for an entry aside. Returns false if it cannot be proposed. */
   reserve(entry: Entry): boolean;
 }
@@ -33,12 +37,18 @@ export class Selection {
     this.#states = new Uint8Array(pending.store.capacity);
   }
 
-  has(entry: Entry): boolean {
+  takenOf(entries: ArrayLike<Entry>): Entry[] {
+    const taken: Entry[] = [];
+    for (let at = 0; at < entries.length; at++) if (this.#has(entries[at]!)) taken.push(entries[at]!);
+    return taken;
+  }
+
+  #has(entry: Entry): boolean {
     return this.#states[entry] === TAKEN;
   }
 
   /** Takes entries in order, up to the first for which the block is too full. Returns false if there is one. */
-  takeAll(entries: readonly Entry[]): boolean {
+  takeAll(entries: readonly Entry[] | Int32Array): boolean {
     return entries.every((entry) => this.#offer(entry));
   }
 
@@ -46,7 +56,7 @@ export class Selection {
     const end = this.#space.fullness + LANE_SHARE;
     for (const entry of entries) {
       if (this.#space.fullness >= end || !this.#offer(entry)) return;
-      if (this.has(entry)) this.#heavyShare += this.#heavyShareOf(entry);
+      if (this.#has(entry)) this.#heavyShare += this.#heavyShareOf(entry);
     }
   }
 
@@ -55,7 +65,7 @@ export class Selection {
    * senders in turn, so that none waits for another's backlog. Heavy ones get half of each, and what nobody else needs.
    * @param entries oldest first
    */
-  takeFairly(entries: readonly Entry[]): void {
+  takeFairly(entries: Int32Array): void {
     this.#fill(entries, (1 + this.#space.fullness) / 2, 1 / 4);
     const turns = this.#inTurns(entries);
     this.#fill(turns, 1, 1 / 2);
@@ -63,7 +73,7 @@ export class Selection {
   }
 
   /** A sender's later entries wait with the first that has no room. One heavy entry is exempt from `maxHeavyShare`. */
-  #fill(entries: readonly Entry[], fullness: number, maxHeavyShare: number): void {
+  #fill(entries: Int32Array, fullness: number, maxHeavyShare: number): void {
     const isWaiting = new Uint8Array(this.#states.length);
     const heavyBefore = this.#heavyShare;
     for (const entry of entries) {
@@ -73,26 +83,27 @@ export class Selection {
       const share = this.#heavyShareOf(entry);
       const isOverShare = share > 0 && this.#heavyShare > heavyBefore && this.#heavyShare + share > maxHeavyShare;
       if (isOverShare || !this.#offer(entry)) isWaiting[sender] = 1;
-      else if (this.has(entry)) this.#heavyShare += share;
+      else if (this.#has(entry)) this.#heavyShare += share;
     }
   }
 
-  /** The open entries, by their sender's weight up to and including them, and then by age. */
-  #inTurns(entries: readonly Entry[]): Entry[] {
-    const { store, senders } = this.#pending;
-    const weights = new Float64Array(this.#states.length);
-    // A typed array sorts without a callback, so each key holds both the weight and the position.
-    const keys = new Float64Array(entries.length);
-    let count = 0;
-    for (let position = 0; position < entries.length; position++) {
-      const entry = entries[position]!;
-      const sender = senders[entry]!;
-      weights[sender]! += weightOf(store.other(entry));
-      if (this.#states[entry] === OPEN) keys[count++] = weights[sender]! * entries.length + position;
+  /** The entries by their sender's weight up to and including them, and then by age. This is a counting sort. */
+  #inTurns(entries: Int32Array): Int32Array {
+    const { senders, weights } = this.#pending;
+    const latestTurns = new Uint16Array(this.#states.length);
+    const turns = new Uint16Array(entries.length);
+    const starts = new Uint32Array(LAST_TURN + 2);
+    for (let at = 0; at < entries.length; at++) {
+      const sender = senders[entries[at]!]!;
+      const turn = Math.min(LAST_TURN, latestTurns[sender]! + weights[entries[at]!]!);
+      latestTurns[sender] = turn;
+      turns[at] = turn;
+      starts[turn + 1]!++;
     }
-    const turns: Entry[] = [];
-    for (const key of keys.subarray(0, count).sort()) turns.push(entries[key % entries.length]!);
-    return turns;
+    for (let turn = 1; turn <= LAST_TURN; turn++) starts[turn]! += starts[turn - 1]!;
+    const sorted = new Int32Array(entries.length);
+    for (let at = 0; at < entries.length; at++) sorted[starts[turns[at]!]!++] = entries[at]!;
+    return sorted;
   }
 
   #heavyShareOf(entry: Entry): number {
@@ -109,7 +120,7 @@ export class Selection {
     const fit = this.#space.fit(length, other);
     if (fit === 'full') return false;
     this.#states[entry] = fit === 'fits' && this.#pending.reserve(entry) ? TAKEN : SKIPPED;
-    if (this.has(entry)) this.#space.take(length, other);
+    if (this.#has(entry)) this.#space.take(length, other);
     return true;
   }
 }
