@@ -3,6 +3,8 @@
 import assert from 'node:assert/strict';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import { verifyCheckpointVote } from '../../actors/pocket/chain/ibc/checkpoint-vote.ts';
+import { delegatorJson } from '../../actors/pocket/chain/state/delegation/delegation-json.ts';
+import { decodeDelegator } from '../../actors/pocket/chain/state/delegation/delegator.ts';
 import { verifyEvidence } from '../../actors/pocket/chain/transactions/evidence.ts';
 import { messagesRunBy, messageTypes } from '../../actors/pocket/chain/transactions/message-codecs.ts';
 import { readDelegatorWrites } from '../../actors/pocket/persistence/core/delegation/delegator-writes.ts';
@@ -80,6 +82,9 @@ function executingUs(chain: TestChain, transactions: readonly PreparedTransactio
       const { changes } = ledger.applyAll();
       buildRelayLayer(changes);
       finishSteps(readDelegatorWrites(changes.values, () => undefined));
+      for (const { tree, value } of changes.values) {
+        if (tree === 'delegator' && value !== null) JSON.stringify(delegatorJson(decodeDelegator(value)));
+      }
     };
   });
 }

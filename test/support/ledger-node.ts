@@ -110,6 +110,13 @@ export class LedgerNode {
 
   /** Builds the next block, and has this node and the others commit it. Returns its transactions. */
   async decide(...others: LedgerNode[]): Promise<Uint8Array[]> {
+    const { block, commit } = await this.propose(...others);
+    for (const node of [this, ...others]) await node.persistence.ask('commit', commit);
+    return decodeBlock(block).transactions;
+  }
+
+  /** Builds the next block, and has the others execute it. `commit` is the request that decides it. */
+  async propose(...others: LedgerNode[]) {
     const tip = await this.persistence.ask('tip', {});
     const height = tip.height + 1n;
     const terms = {
@@ -127,8 +134,7 @@ export class LedgerNode {
     );
     const signatures = present.map(({ address }) => ({ address, signature: new Uint8Array(64).fill(1) }));
     const commitQc = encodeQc({ height, round: 0, step: STEP_COMMIT, blockHash, signatures });
-    for (const node of [this, ...others]) await node.persistence.ask('commit', { blockHash, commitQc });
-    return decodeBlock(block).transactions;
+    return { block, commit: { blockHash, commitQc } };
   }
 }
 

@@ -54,6 +54,7 @@ export default defineActor<typeof persistenceProtocol, PersistenceStart>({
           store.sharedTip.height === null ? commits.run(() => readBalances(store, body)) : readBalances(store, body),
         results: ({ height }) => ({ results: store.results.get(height) }),
         stage: (body, envelope) => stageBlock(store, body, envelope),
+        holdValues: ({ values }) => ({ id: store.heldValues.hold(values) }),
         prehash: (body) => prehash(store, body),
         save: (body, envelope) => saveBlock(store, body, envelope),
         commit: (body, envelope) => commits.run(() => commitBranch(store, body, envelope)),

@@ -399,9 +399,18 @@ export const persistenceProtocol = defineProtocol('persistence', {
         changes: Omit<ChangeSet, 'accounts'>;
         /** Keeps the block only in memory until `save` or `commit`. */
         skipsSave?: boolean;
+        /** IDs from `holdValues`. Their values precede those of `changes`. */
+        held?: string[];
       },
       { header: Uint8Array; blockHash: Uint8Array }
-    >('high', 10_000, ['header', 'body', 'receipts', 'balances', 'changes', 'skipsSave'], ['header', 'blockHash']),
+    >(
+      'high',
+      10_000,
+      ['header', 'body', 'receipts', 'balances', 'changes', 'skipsSave', 'held'],
+      ['header', 'blockHash'],
+    ),
+    /** Keeps a part of a block's values for its `stage` request, which would otherwise be too large for one step. */
+    holdValues: request<{ values: ValueChange[] }, { id: string }>('high', 10_000, ['values'], ['id']),
     /** Hashes these changes to the tip's accounts in advance. The next `stage` is quicker if it has the same ones. */
     prehash: request<{ balances: BalanceList }, object>('high', 10_000, ['balances'], []),
     /** Makes a staged block durable. @throws BLOCK_NOT_STAGED (execute it again), SNAPSHOT_RESTORING */

@@ -9,6 +9,7 @@ import type { ProofLimits } from './core/recent-states.ts';
 import type { StagedBlock } from './core/staging.ts';
 import { TREE_NAMES } from './core/tries.ts';
 import { type ValidatorRules, validatorRules } from './core/validators.ts';
+import { HeldValues } from './held-values.ts';
 import { Database } from './io/database.ts';
 import { DatabaseMonitor } from './io/database-monitor.ts';
 import { INDEX_THREAD_CORES, IndexThread } from './io/history/index-thread.ts';
@@ -48,6 +49,7 @@ export interface Store {
   readonly monitor: DatabaseMonitor;
   readonly indexer: Indexer;
   readonly sqlIndexer: SqlIndexer;
+  readonly heldValues: HeldValues;
   /** The staged blocks whose proposals and pages this incarnation has stored. */
   readonly saved: WeakSet<StagedBlock>;
   readonly snapshots: Snapshots;
@@ -154,6 +156,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
       indexer,
       sqlIndexer,
       saved,
+      heldValues: new HeldValues(),
       snapshots,
       damage,
       changes: new ServedChanges(genesis, damage, () => context.emit('changeDamaged', {})),

@@ -13,6 +13,7 @@ import {
   requireBodyRoot,
 } from '../chain/blocks/block.ts';
 import { type Body, fieldBytes, joinBlock } from '../chain/blocks/body.ts';
+import { splitValues } from '../chain/blocks/value-parts.ts';
 import { hexHashes } from '../chain/encoding/hash-list.ts';
 import type { Params } from '../chain/governance/protocol-state.ts';
 import { sessionRules } from '../chain/relays/session-rules.ts';
@@ -403,7 +404,11 @@ export class BlockExecutor {
     outcome: BlockOutcome,
     { basis, skipsSave, trace }: { basis: Basis; skipsSave: boolean; trace: string },
   ) {
-    const block = { header, body: batch.transactions.bytes, ...outcome, skipsSave };
+    const parts = splitValues(outcome.changes.values);
+    const changes = { ...outcome.changes, values: parts.pop()! };
+    const held: string[] = [];
+    for (const values of parts) held.push((await this.#persistence.ask('holdValues', { values }, { trace })).id);
+    const block = { header, body: batch.transactions.bytes, ...outcome, changes, skipsSave, held };
     const staged = await this.#persistence.ask('stage', block, { trace });
     this.#rules.remember(staged.blockHash, paramsAfter(basis.params, outcome.changes.values));
     this.#mempoolSync.staged(staged.blockHash, batch, this.#maxTransactions);

@@ -1,22 +1,15 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { ADDRESS_BYTES } from '../chain/encoding/address.ts';
-import { DELEGATORS_PER_STEP } from '../chain/state/delegation/delegator.ts';
 import { STEP_WEIGHT } from '../chain/transactions/weight.ts';
 import { ChainState } from '../persistence/core/chain-state.ts';
 import { testDatabase } from './testing/database.ts';
 import { genesisText, SHORT_SESSIONS, send, sendOf, signMessage, testKey } from './testing/fixtures.ts';
-import { A, ALICE, batchMessageOf, delegateOf, HolderChain, POKT, profileOf } from './testing/holders.ts';
+import { A, ALICE, batchMessageOf, HolderChain } from './testing/holders.ts';
 import { batchOf, ledgerOf } from './testing/ledger.ts';
 import { World } from './testing/world.ts';
 
-const HOLDERS = Array.from({ length: DELEGATORS_PER_STEP + 9 }, (_, n) => testKey(1 + n));
-const genesisOf = (rest = {}) =>
-  genesisText(
-    [A],
-    HOLDERS.map((key) => [key, 10n ** 12n]),
-    rest,
-  );
+const genesisOf = (rest = {}) => genesisText([A], [[ALICE, 10n ** 12n]], rest);
 const VERSION_5 = genesisOf({ protocol_version: 5, max_block_bytes: 1_000_000, params: SHORT_SESSIONS });
 const database = await testDatabase();
 
@@ -83,23 +76,4 @@ test('the ledger pauses after each step of a heavy block', () => {
   const transactions = Array.from({ length: (3 * STEP_WEIGHT) / 50 }, () => chain.signed(batch));
   const { view, block } = chain.execute({});
   assert.equal([...ledgerOf(view, batchOf(transactions), block, chain.rules).applyInSteps()].length, 3);
-});
-
-test('delegators that are read and staged in steps give the state that a restart loads', async () => {
-  const node = await database.startNode('steps', VERSION_5);
-  await node.submit(signMessage(profileOf(A), A));
-  await node.decide();
-  for (const nonce of ['opens', 'adds']) {
-    await node.submit(...HOLDERS.map((key) => signMessage(delegateOf(key, A, POKT), key, { nonce })));
-    while ((await node.pending()) > 0) await node.decide();
-  }
-  const stakes = { validators: [], delegators: HOLDERS.map(({ hex }) => hex), referenda: [], block: null };
-  const read = async ({ persistence }: typeof node) => ({
-    stakes: (await persistence.ask('validators', { at: null, stakes })).stakes!,
-    stateBytes: (await persistence.ask('params', { at: null })).stateBytes,
-  });
-  const before = await read(node);
-  assert.equal(before.stakes.bonds.found[0]!.positions, HOLDERS.length);
-  await database.stop(node);
-  assert.deepEqual(await read(await database.startNode('steps', VERSION_5)), before);
 });

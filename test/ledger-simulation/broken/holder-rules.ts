@@ -1,5 +1,6 @@
 import { compareBytes, toHex } from '../../../actors/pocket/chain/encoding/hex.ts';
 import type { Delegator, UnbondingEntry } from '../../../actors/pocket/chain/state/delegation/delegator.ts';
+import { decodeDelegator, encodeDelegator } from '../../../actors/pocket/chain/state/delegation/delegator.ts';
 import { encodeParam } from '../../../actors/pocket/chain/state/params.ts';
 import { RECORD_KINDS, type RecordTree, type RecordTypes } from '../../../actors/pocket/chain/state/records.ts';
 import type { Referendum } from '../../../actors/pocket/chain/state/referenda/referendum.ts';
@@ -57,11 +58,11 @@ export const BROKEN_HOLDER_RULES = {
   }),
   'spared-entries': rule('a withdrawal pays what a slash has reached', 'flight', 'funds', {
     view: (view, draft, chain) =>
-      reading('delegators', (one) => withEntries(one, ({ release }) => (release < chain.height ? { slashes: 1 } : {})))(
-        view,
-        draft,
-        chain,
-      ),
+      reading('delegators', (one) =>
+        encodeDelegator(
+          withEntries(decodeDelegator(one), ({ release }) => (release < chain.height ? { slashes: 1 } : {})),
+        ),
+      )(view, draft, chain),
   }),
   'covered-delegation': rule('a validator takes delegations under the cover of a slash', 'flight', 'delegations', {
     view: reading('bonds', (bond, { transactions }) =>
@@ -80,7 +81,7 @@ export const BROKEN_HOLDER_RULES = {
     },
   }),
   'double-vote': rule('a second vote adds to the first', 'coup', 'referenda', {
-    view: reading('delegators', (delegator) => ({ ...delegator, votes: [] })),
+    view: reading('delegators', (delegator) => encodeDelegator({ ...decodeDelegator(delegator), votes: [] })),
   }),
   'no-override': rule('a validator also votes for delegators that have voted', 'coup', 'referenda', {
     changes: writing('bond', (bond) => ({
@@ -124,7 +125,10 @@ export const BROKEN_HOLDER_RULES = {
       const { stakes, epoch } = view;
       if (!stakes || height !== epoch?.lastHeight) return view;
       const keys = [...new Set([...stakes.delegators.keys, ...delegator.keys()])];
-      return { ...view, stakes: { ...stakes, delegators: { keys, found: [...delegator.values()] } } };
+      return {
+        ...view,
+        stakes: { ...stakes, delegators: { keys, found: Array.from(delegator.values(), encodeDelegator) } },
+      };
     },
   }),
 };

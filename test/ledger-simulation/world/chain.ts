@@ -160,7 +160,11 @@ export class Chain {
 
   readStakes(request: StakeRequest): StakeRecords {
     const { actors, epoch } = this.validators;
-    return selectStakeRecords({ actors, epoch, record: (tree, key) => this.relays.record(tree, key) }, request);
+    const delegator = (key: string) => this.relays.delegator(key);
+    return selectStakeRecords(
+      { actors, epoch, record: (tree, key) => this.relays.record(tree, key), delegator },
+      request,
+    );
   }
 
   leader(election: Election, height: bigint, round: number): string {

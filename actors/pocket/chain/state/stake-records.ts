@@ -1,7 +1,7 @@
 import { toHex } from '../encoding/hex.ts';
 import { type Actor, isActive, NO_HEIGHT } from './actor.ts';
 import type { Bond } from './bond.ts';
-import type { Delegator } from './delegation/delegator.ts';
+import { validatorsOfDelegator } from './delegation/outline.ts';
 import type { Profile } from './delegation/profile.ts';
 import type { Epoch } from './epoch.ts';
 import type { RecordTypes } from './records.ts';
@@ -14,7 +14,7 @@ import {
 
 /** Which records of delegation and referenda a block reads. Their number does not depend on the number of delegators. */
 
-type StakeTree = 'bond' | 'profile' | 'delegator' | 'referendum';
+type StakeTree = 'bond' | 'profile' | 'referendum';
 
 /** What is known before the state is read. Keys are hex, and each is listed once. */
 export interface StakeRequest {
@@ -38,7 +38,8 @@ interface Lookup<T> {
 export interface StakeRecords {
   readonly bonds: Lookup<Bond>;
   readonly profiles: Lookup<Profile>;
-  readonly delegators: Lookup<Delegator>;
+  /** Encoded. Decoded, the 10,000 that a block can name would fill a heap of 256 MB. */
+  readonly delegators: Lookup<Uint8Array>;
   /** Always includes the index. */
   readonly referenda: Lookup<ReferendumRecord>;
 }
@@ -48,18 +49,19 @@ interface StakeSource {
   /** All staked validators. */
   readonly actors: readonly Actor[];
   readonly epoch?: Epoch | undefined;
+  delegator(hexKey: string): Uint8Array | undefined;
   record<T extends StakeTree>(tree: T, hexKey: string): RecordTypes[T] | null | undefined;
 }
 
 export function selectStakeRecords(source: StakeSource, request: StakeRequest): StakeRecords {
   const own = ownReads(source, request.block);
   const validators = [...request.validators, ...own.validators];
-  const delegators = lookUp(source, 'delegator', request.delegators);
-  const held = delegators.found.flatMap(({ positions }) => positions.map(({ validator }) => toHex(validator)));
+  const found = request.delegators.map((key) => source.delegator(key)).filter((encoded) => encoded !== undefined);
+  const held = found.flatMap(validatorsOfDelegator);
   return {
     bonds: lookUp(source, 'bond', [...validators, ...held, ...own.bonds, ...quorumBonds(source, request)]),
     profiles: lookUp(source, 'profile', validators),
-    delegators,
+    delegators: { keys: request.delegators, found },
     referenda: lookUp(source, 'referendum', [toHex(REFERENDUM_INDEX_KEY), ...request.referenda, ...own.referenda]),
   };
 }

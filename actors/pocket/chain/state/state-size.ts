@@ -3,6 +3,7 @@ import { type Params, protocolVersion } from '../governance/protocol-state.ts';
 import { hasRule } from '../governance/versions.ts';
 import type { Actor, Term } from './actor.ts';
 import type { Delegator } from './delegation/delegator.ts';
+import { locatePositions } from './delegation/outline.ts';
 import { RECORD_KINDS, type RecordTree, type RecordTypes } from './records.ts';
 import { encodeService, type Service } from './service.ts';
 
@@ -86,6 +87,10 @@ export function recordBytes<T extends RecordTree>(tree: T, record: RecordTypes[T
   if (tree === 'delegator') return DELEGATOR_BYTES + POSITION_BYTES * (record as Delegator).positions.length;
   const encoded = tree === 'service' ? serviceBytes(record as Service) : kind.encode(record).length;
   return RECORD_BYTES + RECORD_EXPANSION * encoded;
+}
+
+export function encodedDelegatorBytes(encoded: Uint8Array | null | undefined): number {
+  return encoded ? DELEGATOR_BYTES + POSITION_BYTES * locatePositions(encoded).length : 0;
 }
 
 function serviceBytes(service: Service): number {

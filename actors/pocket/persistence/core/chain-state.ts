@@ -11,6 +11,7 @@ import type { IbcEntry } from '../../chain/ibc/entries.ts';
 import type { RelayRules } from '../../chain/relays/relay-rules.ts';
 import { ACTOR_VALIDATOR, type Actor, decodeActor, encodeActor } from '../../chain/state/actor.ts';
 import type { BalanceList } from '../../chain/state/balance-list.ts';
+import { DELEGATORS_PER_STEP } from '../../chain/state/delegation/delegator.ts';
 import { type StakeRecords, type StakeRequest, selectStakeRecords } from '../../chain/state/stake-records.ts';
 import { ENTRY_BYTES } from '../../chain/state/state-size.ts';
 import { receiptCount } from '../../chain/transactions/receipts.ts';
@@ -151,7 +152,11 @@ export class ChainState {
   /** Records of delegation and referenda in a state that `view` returned. */
   stakes({ hash, validators: { actors, epoch } }: StateView, request: StakeRequest): StakeRecords {
     const branch = this.#branchState(hash);
-    return selectStakeRecords({ actors, epoch, record: (tree, key) => branch.recordByHex(tree, key) }, request);
+    const delegator = (key: string) => branch.encodedDelegator(key);
+    return selectStakeRecords(
+      { actors, epoch, record: (tree, key) => branch.recordByHex(tree, key), delegator },
+      request,
+    );
   }
 
   /** A branch usually grows by one block between reads, so its index is extended. Reads cost the same at any depth. */
@@ -180,10 +185,33 @@ export class ChainState {
     throw new CodedError('RELAYS_NOT_BEGUN', message);
   }
 
-  /** The part of `execute` that can take seconds. @throws PARENT_UNKNOWN, also if a commit leaves the parent behind */
-  delegatorWrites({ header, changes }: ExecutedBlock): Steps<DelegatorWrites> {
+  /**
+   * Like `execute`, for a block that writes many records.
+   * @param requireCurrent throws if another state is replacing this one
+   * @throws as `execute`. PARENT_UNKNOWN also if a commit leaves the parent behind
+   */
+  *executeInSteps(block: ExecutedBlock, requireCurrent: () => void): Steps<StagedBlock> {
+    const delegators = yield* this.#delegatorWrites(block);
+    requireCurrent();
+    const { values } = block.changes;
+    let tries = this.#triesAfter(this.view(block.header.parentHash), block.balances, {});
+    try {
+      for (let from = 0; from < values.length; from += DELEGATORS_PER_STEP) {
+        yield;
+        requireCurrent();
+        const before = tries;
+        tries = this.#update(before, valueEntries(values.slice(from, from + DELEGATORS_PER_STEP)));
+        before.release();
+      }
+      return this.#execute(block, delegators, (_, rest) => this.#update(tries, rest));
+    } finally {
+      tries.release();
+    }
+  }
+
+  #delegatorWrites({ header, changes }: ExecutedBlock): Steps<DelegatorWrites> {
     return readDelegatorWrites(changes.values, (key) =>
-      this.#branchState(this.view(header.parentHash).hash).recordByHex('delegator', key),
+      this.#branchState(this.view(header.parentHash).hash).encodedDelegator(key),
     );
   }
 
@@ -192,7 +220,18 @@ export class ChainState {
    * @throws PARENT_UNKNOWN, STAGING_FULL, HEADER_INVALID, STATE_HASH_MISMATCH
    */
   execute(block: ExecutedBlock): StagedBlock {
-    const { body, receipts, balances, delegators = finishSteps(this.delegatorWrites(block)) } = block;
+    return this.#execute(block, finishSteps(this.#delegatorWrites(block)), (parent, rest) =>
+      this.#triesAfter(parent, block.balances, { ...rest, ...valueEntries(block.changes.values) }),
+    );
+  }
+
+  /** @param hash returns the tries with the block's balances and values, and with the rest of its changes */
+  #execute(
+    block: ExecutedBlock,
+    delegators: DelegatorWrites,
+    hash: (parent: StateView, rest: TreeChanges) => StateTries,
+  ): StagedBlock {
+    const { body, receipts, balances } = block;
     const changes = { ...block.changes, actors: block.changes.actors.map(ownActor) };
     const parent = this.view(block.header.parentHash);
     const height = parent.header.height + 1n;
@@ -202,17 +241,16 @@ export class ChainState {
     const params = paramsAfter(parent.params, changes.values);
     const replay = this.#replayChanges(block, params);
     requireReceipts(block, replay);
-    const tries = this.#triesAfter(parent, balances, {
+    const tries = hash(parent, {
       pool: accountEntries(changes.pools),
       ...replay.tries,
       ...actorEntries(changes),
-      ...valueEntries(changes.values),
       ...(changes.ibc && ibcEntries(changes.ibc)),
     });
     try {
       const relays = buildRelayLayer(changes);
       const { rules } = this.#relays;
-      const values = [...(rules === null ? [] : valueRows(changes.values, relays, delegators, rules)), ...replay.rows];
+      const values = [...(rules === null ? [] : valueRows(changes.values, relays, rules)), ...replay.rows];
       const validators = parent.validators.after(changes, params);
       const header = completeHeader(block.header, {
         height,

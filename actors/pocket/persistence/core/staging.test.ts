@@ -5,11 +5,12 @@ import { type StagedBlock, StagingTree } from './staging.ts';
 const hash = (number: number): Uint8Array => new Uint8Array(32).fill(number);
 
 /** Only the fields that the tree reads. */
-function block(number: number, parent: number): StagedBlock {
+function block(number: number, parent: number, values: StagedBlock['changes']['values'] = []): StagedBlock {
   return {
     header: { height: 1n, parentHash: hash(parent) },
     hash: hash(number),
     body: new Uint8Array(),
+    changes: { values },
   } as StagedBlock;
 }
 
@@ -23,4 +24,13 @@ it('keeps the descendants of a committed block and drops the rest', () => {
     [4, 3],
   );
   assert.equal(tree.size, 2);
+});
+
+it('counts the records that a small block rewrites against the limit of bytes', () => {
+  const tree = new StagingTree();
+  const values = Array(100).fill({ tree: 'delegator', key: hash(0), value: new Uint8Array(1_000_000) });
+  assert.deepEqual(
+    [1, 2, 3].map((number) => tree.add(block(number, 0, values)).length),
+    [0, 0, 1],
+  );
 });

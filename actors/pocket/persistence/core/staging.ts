@@ -1,13 +1,13 @@
 import { CodedError, invariant } from '../../../../runtime/errors.ts';
 import type { Header } from '../../chain/blocks/block.ts';
 import type { Body } from '../../chain/blocks/body.ts';
+import { valueBytes } from '../../chain/blocks/value-parts.ts';
 import type { ValidatorSet } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import type { Params } from '../../chain/governance/protocol-state.ts';
 import type { BalanceList } from '../../chain/state/balance-list.ts';
 import type { PackedReceipts } from '../../chain/transactions/receipts.ts';
 import type { ChangeSet } from '../protocol.ts';
-import type { DelegatorWrites } from './delegation/delegator-writes.ts';
 import type { PositionKey } from './delegation/position-keys.ts';
 import type { RelayLayer } from './relays/layer.ts';
 import type { ValueRow } from './relays/value-rows.ts';
@@ -28,8 +28,6 @@ export interface ExecutedBlock {
   readonly receipts: PackedReceipts;
   readonly balances: BalanceList;
   readonly changes: Omit<ChangeSet, 'accounts'>;
-  /** Present if they were derived from `changes` beforehand. */
-  readonly delegators?: DelegatorWrites;
 }
 
 /** An executed block with a complete header. Its state hash may still be unverified. */
@@ -111,7 +109,7 @@ export class StagingTree {
   add(block: StagedBlock): StagedBlock[] {
     const entry = { block, parent: toHex(block.header.parentHash), used: ++this.#uses };
     this.#entries.set(toHex(block.hash), entry);
-    this.#bytes += block.body.length;
+    this.#bytes += bytesOf(block);
     const evicted: StagedBlock[] = [];
     while (this.#entries.size > MAX_BLOCKS || this.#bytes > MAX_BYTES) {
       const victim = this.#leastUsedLeaf(entry);
@@ -141,7 +139,7 @@ export class StagingTree {
 
   /** For tests. */
   checkInvariants(): void {
-    const bytes = this.blocks.reduce((sum, { body }) => sum + body.length, 0);
+    const bytes = this.blocks.reduce((sum, block) => sum + bytesOf(block), 0);
     invariant(this.#bytes === bytes, 'the staged bytes add up');
   }
 
@@ -158,6 +156,10 @@ export class StagingTree {
 
   #remove(entry: Entry): void {
     this.#entries.delete(toHex(entry.block.hash));
-    this.#bytes -= entry.block.body.length;
+    this.#bytes -= bytesOf(entry.block);
   }
+}
+
+function bytesOf({ body, changes }: StagedBlock): number {
+  return body.length + valueBytes(changes.values);
 }

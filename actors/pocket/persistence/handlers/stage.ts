@@ -3,13 +3,17 @@ import { CodedError } from '../../../../runtime/errors.ts';
 import { runSteps } from '../../../../runtime/util/steps.ts';
 import { blockHash, decodeHeader, encodeHeader } from '../../chain/blocks/block.ts';
 import { joinBlock } from '../../chain/blocks/body.ts';
+import { valueBytes } from '../../chain/blocks/value-parts.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
-import { DELEGATORS_PER_STEP } from '../../chain/state/delegation/delegator.ts';
 import type { ExecutedBlock, StagedBlock } from '../core/staging.ts';
 import { deleteProposals, insertProposal } from '../io/proposals.ts';
 import { readHashAt } from '../io/read-chain.ts';
 import { readBlock } from '../io/serving/blocks.ts';
+import type { ValueChange } from '../protocol.ts';
 import type { Reply, Request, Store } from '../store.ts';
+
+/** More values than these are hashed in steps. That hashes the upper nodes of their tries several times. */
+const AT_ONCE = { values: 2_000, bytes: 1_000_000 };
 
 /** Computes the state of an executed block and keeps it until it is committed or dropped. */
 export async function stageBlock(
@@ -19,6 +23,7 @@ export async function stageBlock(
 ): Promise<Reply<'stage'>> {
   const { chain, metrics } = store;
   const done = metrics.stageSeconds.startTimer();
+  const values = store.heldValues.take(request.held ?? []).concat(request.changes.values);
   const header = decodeHeader(request.header);
   const hash = header.stateHash.length > 0 ? blockHash(header) : null;
   if (hash !== null) {
@@ -34,12 +39,12 @@ export async function stageBlock(
   // A node does not propose a block that it has no room to store.
   if (hash === null || !request.skipsSave) store.diskGuard.requireSpace();
   const { state } = chain;
-  let executed: ExecutedBlock = { ...request, header };
-  if (request.changes.values.filter(({ tree }) => tree === 'delegator').length > DELEGATORS_PER_STEP) {
-    // In a run, the reads for its child overtake such a block, and are repeated.
-    executed = { ...executed, delegators: await runSteps(state.delegatorWrites(executed)) };
-  }
-  const block = request.skipsSave ? hashState(store, executed) : await hashAndSave(store, executed, hash, deadlineMs);
+  const executed = { ...request, header, changes: { ...request.changes, values } };
+  // In a run, the reads for its child overtake such a block, and are repeated.
+  const hashed = isHeavy(values) ? await hashInSteps(store, executed) : undefined;
+  const block = request.skipsSave
+    ? (hashed ?? hashState(store, executed))
+    : await hashAndSave(store, executed, { hash, hashed }, deadlineMs);
   // Other blocks may have been staged or committed while it was being saved.
   if (state.canStage(block)) await deleteEvicted(store, state.stage(block), deadlineMs);
   else block.tries.release();
@@ -101,14 +106,25 @@ function hashState({ chain, metrics }: Store, executed: ExecutedBlock): StagedBl
   return block;
 }
 
-/** @param hash if it is known in advance, the server writes the pages while this thread hashes the state */
+function isHeavy(values: readonly ValueChange[]): boolean {
+  return values.length > AT_ONCE.values || valueBytes(values) > AT_ONCE.bytes;
+}
+
+async function hashInSteps({ chain, metrics }: Store, executed: ExecutedBlock): Promise<StagedBlock> {
+  const done = metrics.hashSeconds.startTimer();
+  const block = await runSteps(chain.state.executeInSteps(executed, () => chain.requireNotRestoring()));
+  done();
+  return block;
+}
+
+/** If the hash is known in advance, the server writes the pages while this thread hashes the state */
 async function hashAndSave(
   store: Store,
   executed: ExecutedBlock,
-  hash: Uint8Array | null,
+  { hash, hashed }: { hash: Uint8Array | null; hashed: StagedBlock | undefined },
   deadlineMs: number,
 ): Promise<StagedBlock> {
-  let block: StagedBlock | undefined;
+  let block = hashed;
   const hashOnce = (): StagedBlock => (block ??= hashState(store, executed));
   try {
     await insertProposal(store.database, hash === null ? hashOnce() : { ...executed, hash }, deadlineMs, hashOnce);

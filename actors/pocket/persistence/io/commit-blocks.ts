@@ -1,5 +1,6 @@
 import { CodedError } from '../../../../runtime/errors.ts';
 import { errorCode } from '../../../../runtime/io/postgres/errors.ts';
+import { valueBytes } from '../../chain/blocks/value-parts.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { StagedBlock } from '../core/staging.ts';
 import type { Database, Transaction } from './database.ts';
@@ -15,7 +16,7 @@ import { requireStoredChain } from './stored-tip.ts';
 import { removeActor, tablesOf } from './write-block.ts';
 
 /** A larger commit is split into several statements. Above `blockRows` for each block, COPY saves more than they cost. */
-const STATEMENT = { bodyBytes: 16_000_000, rows: 2_000, blockRows: 400 };
+const STATEMENT = { bodyBytes: 16_000_000, rows: 2_000, blockRows: 400, valueBytes: 400_000 };
 /**
  * A proposal that is stored just after its height was decided is deleted by the next commit, at most one branch later.
  * A search further back would read every deleted row that an open backup keeps. A start deletes any older one.
@@ -48,6 +49,7 @@ export async function commitBlocks(
   const isSimple =
     rows <= Math.min(STATEMENT.rows, STATEMENT.blockRows * decided.length) &&
     bytes <= STATEMENT.bodyBytes &&
+    decided.reduce((sum, { block }) => sum + valueBytes(block.changes.values), 0) <= STATEMENT.valueBytes &&
     decided.every(({ block }) => block.changes.removedActors.length === 0);
   const isDone = isSimple && (await database.write(deadlineMs, (sql) => commitAtOnce(sql, decided, tables)));
   const written = isDone ? rows : await database.transaction(deadlineMs, (tx) => commitInSteps(tx, decided, tables));

@@ -24,5 +24,5 @@ test('proposals stored by earlier versions are readable, because no other node m
     // Cloning removes the difference between a Buffer and the equivalent Uint8Array.
     assert.deepEqual(structuredClone(decodeProposal({ block, outcome }, [])), structuredClone(expected));
   }
-  assert.equal(decodeProposal({ block, outcome: Uint8Array.of(5) }, []), null);
+  assert.equal(decodeProposal({ block, outcome: Uint8Array.of(6) }, []), null);
 });

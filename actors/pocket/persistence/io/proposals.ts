@@ -2,17 +2,27 @@ import { Packr } from 'msgpackr/pack';
 import { toArrays } from '../../../../wasm/slices.ts';
 import { decodeHeader, encodeHeader } from '../../chain/blocks/block.ts';
 import { encodeBody, splitBlock, splitBody } from '../../chain/blocks/body.ts';
+import { splitValues } from '../../chain/blocks/value-parts.ts';
 import { packBalances } from '../../chain/state/balance-list.ts';
 import { packReceipts } from '../../chain/transactions/receipts.ts';
 import { decodeBalancePages } from '../core/history/balance-pages.ts';
 import { decodeTransactionPage, type Page, withReplayKey } from '../core/history/transaction-pages.ts';
 import { indexEntry } from '../core/index-entry.ts';
 import type { ExecutedBlock, HashedBlock } from '../core/staging.ts';
-import type { ChangeSet, ReceiptRow } from '../protocol.ts';
-import type { Database } from './database.ts';
-import { addBlockPages, BALANCE_PAGE, contentOf, copyBlockPages, TRANSACTION_PAGE } from './history/write-pages.ts';
+import type { ChangeSet, ReceiptRow, ValueChange } from '../protocol.ts';
+import type { Database, Transaction } from './database.ts';
+import {
+  addBlockPages,
+  BALANCE_PAGE,
+  BLOCK_PAGE,
+  contentOf,
+  copyBlockPages,
+  OUTCOME_PAGE,
+  TRANSACTION_PAGE,
+} from './history/write-pages.ts';
 import type { Sql } from './pool.ts';
 import { byteaArray } from './sql/bytea.ts';
+import { type ColumnValue, copyRows } from './sql/copy.ts';
 import { Statement } from './sql/statement.ts';
 
 /**
@@ -21,6 +31,8 @@ import { Statement } from './sql/statement.ts';
  * a later version is dropped, and the block is executed again.
  */
 const OUTCOME_VERSION = 4;
+/** Like version 4, but the values follow the other changes, in lists that are packed one by one. */
+const DIVIDED_VERSION = 5;
 /** From this size on, COPY saves more than its extra round trips cost. */
 const COPIED_BODY_BYTES = 100_000;
 // Amounts go up to 2^128 - 1. Field names are stored once per row type.
@@ -51,6 +63,11 @@ export async function insertProposal(
   verify: () => void = () => undefined,
 ): Promise<void> {
   const { header, hash, changes } = block;
+  const parts = splitValues(changes.values);
+  if (parts.length > 1) {
+    verify();
+    return database.transaction(deadlineMs, (tx) => insertInParts(tx, block, parts));
+  }
   const outcome = Buffer.concat([Uint8Array.of(OUTCOME_VERSION), packr.pack(changes)]);
   const statement = new Statement();
   const values = [hash, header.parentHash, encodeHeader(header), outcome].map((one) => statement.value(one, 'bytea'));
@@ -66,6 +83,31 @@ export async function insertProposal(
       await statement.run(tx());
       await copyBlockPages(tx, contentOf(block), verify);
     });
+  }
+}
+
+/** The server joins the parts of the outcome, so this thread never copies it whole. */
+async function insertInParts(tx: Transaction, block: HashedBlock, parts: readonly ValueChange[][]): Promise<void> {
+  const { header, hash } = block;
+  await copyRows(tx, BLOCK_PAGE, outcomePages(block, parts));
+  await tx()`
+    with parts as (
+      delete from block_page where height = ${header.height} and kind = ${OUTCOME_PAGE} and block = ${hash}
+      returning page, data)
+    insert into proposal (hash, parent, block, outcome, height)
+    values (${hash}, ${header.parentHash}, ${encodeHeader(header)},
+      (select string_agg(data, ''::bytea order by page) from parts), ${header.height})
+    on conflict (hash) do nothing`;
+  await copyBlockPages(tx, contentOf(block), () => undefined);
+}
+
+function* outcomePages(
+  { header, hash, changes }: HashedBlock,
+  parts: readonly ValueChange[][],
+): Generator<ColumnValue[]> {
+  // MessagePack writes a small number as that byte.
+  for (const [page, item] of [DIVIDED_VERSION, { ...changes, values: [] }, ...parts].entries()) {
+    yield [header.height, hash, OUTCOME_PAGE, page, 0, null, packr.pack(item)];
   }
 }
 
@@ -94,8 +136,8 @@ export function decodeProposal(
   pages: readonly (Page & { kind: number })[],
 ): ExecutedBlock | null {
   const version = outcome[0] ?? 0;
-  if (version < 1 || version > OUTCOME_VERSION) return null;
-  const stored = packr.unpack(outcome.subarray(1));
+  if (version < 1 || version > DIVIDED_VERSION) return null;
+  const [stored, ...parts] = packr.unpackMultiple(outcome.subarray(1));
   if (version < OUTCOME_VERSION) return decodeEarlier(block, stored);
   const transactions = pages.filter(({ kind }) => kind === TRANSACTION_PAGE).flatMap(decodeTransactionPage);
   return {
@@ -103,7 +145,7 @@ export function decodeProposal(
     body: encodeBody(transactions.map(({ bytes }) => bytes)),
     receipts: packReceipts(transactions.map(withReplayKey)),
     balances: decodeBalancePages(pages.filter(({ kind }) => kind === BALANCE_PAGE)),
-    changes: stored,
+    changes: { ...stored, values: [stored.values, ...parts].flat() },
   };
 }
 

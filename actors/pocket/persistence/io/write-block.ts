@@ -201,14 +201,7 @@ function balanceRows(height: bigint, rows: readonly AccountRow[]): ColumnValue[]
 }
 
 function valueRows(height: bigint, rows: readonly ValueRow[]): ColumnValue[][] {
-  return rows.map((row) => [
-    row.tree,
-    row.key,
-    height,
-    row.value,
-    row.facts ?? JSON.stringify(factsOf(row)),
-    row.goneHeight,
-  ]);
+  return rows.map((row) => [row.tree, row.key, height, row.value, () => JSON.stringify(factsOf(row)), row.goneHeight]);
 }
 
 /** What the SQL views show of a value. They list a servicer's published cards, so its dated ones have no facts. */

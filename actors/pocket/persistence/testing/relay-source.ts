@@ -41,6 +41,10 @@ export class RelaySource {
     return this.#state.records[tree].get(hexKey);
   }
 
+  delegator(hexKey: string): Uint8Array | undefined {
+    return this.#state.encodedDelegator(hexKey);
+  }
+
   answer(request: RelayRequest, beacon: Uint8Array): RelayStateReply {
     const staked = [1, 2, 3, 5].map((type) => ({ type, count: this.#count(type) }));
     return { ...new RelayView(this.#state, []).answer(request, this.#rules), staked, beacon };

@@ -1,5 +1,4 @@
 import { CodedError, invariant } from '../../../../runtime/errors.ts';
-import type { Steps } from '../../../../runtime/util/steps.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
 import { isStorableText } from '../../chain/encoding/text.ts';
 import { hasFeature } from '../../chain/governance/protocol-state.ts';
@@ -307,11 +306,6 @@ export class BlockLedger {
   #requireMaxFee(prepared: PreparedTransaction, growthPrice: bigint): void {
     const error = maxFeeError(prepared, this.#state.rules, growthPrice);
     if (error !== null) throw error;
-  }
-
-  /** Does the longest part of `end` in steps. It changes no result. */
-  encodeAhead(): Steps {
-    return this.#state.stakes.encodeAhead();
   }
 
   /**

@@ -54,6 +54,7 @@ export interface RelayStore {
   answer(request: RelayRequest, beacon: Uint8Array): RelayStateReply;
   readonly validatorRecords: Pick<MapState, 'epoch' | 'bonds'>;
   record<T extends RecordTree>(tree: T, hexKey: string): RecordTypes[T] | null | undefined;
+  delegator(hexKey: string): Uint8Array | undefined;
   groups(request: GroupRequest): GroupView;
   apply(changes: ChangeSet): void;
 }
@@ -232,7 +233,8 @@ export class TestChain {
     const request = stakeRequest(block.transactions, this.rules, block);
     const { validators, epoch } = this.view;
     const record: RelayStore['record'] = (tree, key) => this.#relays!.record(tree, key);
-    return request && selectStakeRecords({ actors: [...validators.values()], epoch, record }, request);
+    const delegator = (key: string) => this.#relays!.delegator(key);
+    return request && selectStakeRecords({ actors: [...validators.values()], epoch, record, delegator }, request);
   }
 
   #ibcFor({ transactions }: LedgerBlock): IbcView | undefined {

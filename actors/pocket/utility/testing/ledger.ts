@@ -10,6 +10,7 @@ import { ACTOR_APP, ACTOR_VALIDATOR } from '../../chain/state/actor.ts';
 import type { AccountHistory } from '../../chain/state/balance-changes.ts';
 import { packAmounts, unpackBalances } from '../../chain/state/balance-list.ts';
 import type { Bond } from '../../chain/state/bond.ts';
+import { decodeDelegator } from '../../chain/state/delegation/delegator.ts';
 import { RECORD_KINDS, type RecordTree, type RecordTypes } from '../../chain/state/records.ts';
 import type { MessageSend } from '../../chain/transactions/messages.ts';
 import { unpackReceipts } from '../../chain/transactions/receipts.ts';
@@ -111,7 +112,7 @@ function assertFundsBacked(state: MapState, { accounts, pools, actors, removedAc
   // An open claim's amount has left the application's stake, but is still in its pool.
   const claimed = held('claim', relays?.claims, ({ amount }) => amount);
   const bonded = held('bond', stakes?.bonds.found, ({ tokens }) => tokens);
-  const unbonding = held('delegator', stakes?.delegators.found, ({ positions }) =>
+  const unbonding = held('delegator', stakes?.delegators.found.map(decodeDelegator), ({ positions }) =>
     sumAmounts(positions.flatMap(({ entries }) => entries)),
   );
   const deposited = held('referendum', stakes?.referenda.found, (one) =>

@@ -11,8 +11,8 @@ import { readOption, writeOption } from './vote-option-codec.ts';
 export const MAX_POSITIONS = 16;
 /** Of one position. Entries are never charged for, so their number bounds its size. */
 export const MAX_ENTRIES = 7;
-/** The records to decode or encode between two turns of an event loop. The largest take about 50 ms. */
-export const DELEGATORS_PER_STEP = 64;
+/** The encoded records to read or hash between two turns of an event loop. The largest make about a megabyte. */
+export const DELEGATORS_PER_STEP = 256;
 
 /** Tokens that have left a bond, and wait until evidence against their validator can no longer arrive. */
 export interface UnbondingEntry {

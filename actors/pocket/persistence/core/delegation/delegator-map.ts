@@ -20,6 +20,11 @@ export class DelegatorMap {
     return packed === undefined ? undefined : unpack(packed);
   }
 
+  getEncoded(key: string): Uint8Array | undefined {
+    const packed = this.#packed.get(key);
+    return packed === undefined ? undefined : Buffer.from(packed, 'latin1');
+  }
+
   set(key: string, delegator: Delegator): void {
     this.setEncoded(key, encodeDelegator(delegator));
   }

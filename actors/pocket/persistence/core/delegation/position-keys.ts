@@ -1,4 +1,4 @@
-import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
 import type { Delegator } from '../../../chain/state/delegation/delegator.ts';
 
 /** The hex addresses that identify a position. */
@@ -7,9 +7,7 @@ export interface PositionKey {
   readonly delegator: string;
 }
 
-/** The positions that a delegator did not have before. */
-export function openedPositions({ address, positions }: Delegator, before?: Delegator): PositionKey[] {
-  return positions
-    .filter(({ validator }) => !before?.positions.some((held) => equalBytes(held.validator, validator)))
-    .map(({ validator }) => ({ validator: toHex(validator), delegator: toHex(address) }));
+/** The positions of a delegator that enters the state whole. */
+export function openedPositions({ address, positions }: Delegator): PositionKey[] {
+  return positions.map(({ validator }) => ({ validator: toHex(validator), delegator: toHex(address) }));
 }

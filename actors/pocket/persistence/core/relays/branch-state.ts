@@ -117,10 +117,20 @@ export class BranchState {
     return this.committed.actors.get(name);
   }
 
+  encodedDelegator(key: string): Uint8Array | undefined {
+    for (const { delegators } of this.#layers) {
+      const bytes = delegators.get(key);
+      if (bytes !== undefined) return bytes ?? undefined;
+    }
+    return this.committed.encodedDelegator(key);
+  }
+
   recordByHex<T extends RecordTree>(tree: T, key: string): RecordTypes[T] | undefined {
-    for (const { records, delegators } of this.#layers) {
-      const bytes = tree === 'delegator' ? delegators.get(key) : undefined;
-      if (bytes !== undefined) return bytes === null ? undefined : RECORD_KINDS[tree].decode(bytes);
+    if (tree === 'delegator') {
+      const bytes = this.encodedDelegator(key);
+      return bytes && RECORD_KINDS[tree].decode(bytes);
+    }
+    for (const { records } of this.#layers) {
       const record = records[tree].get(key);
       if (record !== undefined) return record ?? undefined;
     }

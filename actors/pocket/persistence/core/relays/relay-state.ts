@@ -66,6 +66,10 @@ export class RelayState {
     }
   }
 
+  encodedDelegator(key: string): Uint8Array | undefined {
+    return this.#delegators.getEncoded(key);
+  }
+
   #index(actor: Actor | undefined, name: string, change: 'add' | 'remove'): void {
     if (actor === undefined) return;
     if (actor.unstakingHeight !== NO_HEIGHT) this.leaving[change](actor.unstakingHeight, name);

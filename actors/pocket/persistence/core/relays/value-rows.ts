@@ -7,7 +7,6 @@ import { decodeReplayGroup, replayGroupKey } from '../../../chain/state/replay-g
 import { decodeSessionStart, sessionKey } from '../../../chain/state/session-start.ts';
 import type { StateValue } from '../../../chain/state/state-values.ts';
 import type { ValueChange } from '../../protocol.ts';
-import type { DelegatorWrites } from '../delegation/delegator-writes.ts';
 import type { RelayLayer } from './layer.ts';
 
 /** The expiry height of a value that stays until a block replaces or removes it: the maximum of a bigint column. */
@@ -25,8 +24,6 @@ export interface ValueRow {
   readonly goneHeight: bigint;
   /** Saves decoding the value again, for the kinds of which a block has many. */
   readonly decoded?: StateValue;
-  /** Its JSON for SQL, if that is known. */
-  readonly facts?: string;
 }
 
 /** @throws STATE_*, AMOUNT_INVALID */
@@ -60,12 +57,7 @@ export function removalRows(values: readonly ValueChange[], height: bigint): Val
 }
 
 /** The rows that a block inserts. Its layer has the same values, decoded */
-export function valueRows(
-  values: readonly ValueChange[],
-  { records }: RelayLayer,
-  { facts }: DelegatorWrites,
-  rules: RelayRules,
-): ValueRow[] {
+export function valueRows(values: readonly ValueChange[], { records }: RelayLayer, rules: RelayRules): ValueRow[] {
   const rows: ValueRow[] = [];
   for (const { tree, key, value } of values) {
     if (tree === 'params' || value === null) continue;
@@ -73,7 +65,7 @@ export function valueRows(
       const claim = records.claim.get(toHex(key))!;
       rows.push({ tree, key, value, goneHeight: claim.settleHeight, decoded: { tree, claim } });
     } else if (tree === 'delegator') {
-      rows.push({ tree, key, value, goneHeight: NEVER, facts: facts.get(toHex(key))! });
+      rows.push({ tree, key, value, goneHeight: NEVER });
     } else rows.push(valueRow(tree, value, rules));
   }
   return rows;

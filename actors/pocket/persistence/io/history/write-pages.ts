@@ -13,6 +13,8 @@ import type { Statement } from '../sql/statement.ts';
 /** The values of `block_page.kind`. */
 export const TRANSACTION_PAGE = 0;
 export const BALANCE_PAGE = 1;
+/** A part of a proposal's outcome. It never outlives the transaction that saves the proposal. */
+export const OUTCOME_PAGE = 2;
 
 /** What the pages of a block hold. */
 export interface BlockContent extends IndexedBlock {
@@ -24,7 +26,7 @@ export function contentOf({ header, hash, body, receipts, balances }: HashedBloc
   return { height: header.height, hash, transactions: splitBody(body), receipts, balances };
 }
 
-const BLOCK_PAGE: CopyTarget = {
+export const BLOCK_PAGE: CopyTarget = {
   table: 'block_page',
   columns: {
     height: 'int8',

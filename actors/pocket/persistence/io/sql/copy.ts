@@ -1,10 +1,12 @@
+import { setImmediate } from 'node:timers/promises';
 import { viewOf } from '../../../../../wasm/slices.ts';
 import type { Transaction } from '../database.ts';
 import { copyIn } from './copy-stream.ts';
 
 /** The type of a COPY column. JSON is passed as text, and null in a row is SQL null. */
 type ColumnType = 'bytea' | 'text' | 'json' | 'int2' | 'int4' | 'int8' | 'numeric' | 'bool' | 'text[]';
-export type ColumnValue = Uint8Array | string | number | bigint | boolean | readonly string[] | null;
+/** A function makes a costly text only when its row is sent. */
+export type ColumnValue = (() => string) | Uint8Array | string | number | bigint | boolean | readonly string[] | null;
 
 /** "PGCOPY", the marker bytes, no flags, no extension. */
 const SIGNATURE = Buffer.from('5047434f50590aff0d0a000000000000000000', 'hex');
@@ -66,7 +68,7 @@ class RowWriter {
     this.#length += 4;
     if (value === null) return;
     const start = this.#length;
-    this.#content(type, value);
+    this.#content(type, typeof value === 'function' ? value() : value);
     this.#view.setInt32(start - 4, this.#length - start);
   }
 
@@ -182,7 +184,10 @@ async function copy(
     writer.raw(SIGNATURE);
     for (const row of rows) {
       writer.row(types, row);
-      if (writer.length >= chunkBytes) await send(writer.take());
+      if (writer.length < chunkBytes) continue;
+      await send(writer.take());
+      // A socket with room takes a chunk without returning to the event loop.
+      await setImmediate();
     }
     writer.raw(END);
     await send(writer.take());

@@ -66,6 +66,7 @@ function encodeRows({ target, rows }: TableRows): { json: string; bytes: Uint8Ar
 }
 
 function jsonValue(value: ColumnValue): unknown {
+  if (typeof value === 'function') return jsonValue(value());
   if (typeof value === 'bigint') return String(value);
   // Replace lone surrogates, as COPY does. The server rejects them in JSON.
   if (typeof value === 'string') return value.toWellFormed();

@@ -24,6 +24,9 @@ import type { BlockBalances } from './block-balances.ts';
 import type { TransactionBatch } from './transaction-batch.ts';
 import { TransferRules } from './transfer-rules.ts';
 
+/** In records and changes of balances. */
+const LARGE_OUTCOME = 8_000;
+
 /** The parent's state, as far as a batch needs it. */
 export interface BatchView extends StateView {
   /** The ledger writes to them. */
@@ -123,13 +126,15 @@ export class BatchLedger {
 
   /** Ends the block, after every transaction of the batch was applied. @throws CodedError if the block is invalid */
   *end(): Steps<BlockOutcome> {
-    yield* this.#general.encodeAhead();
     const { hashes, replayKeys, parties } = this.#batch;
     this.#general.collectFees(this.#transferRules.fee * BigInt(this.#fastTransfers));
     const changes = this.#general.end(this.#proposer);
     const receipts = { hashes, replayKeys, validUntil: packLastHeights(this.#batch), parties, details: this.#details };
     const history = { ...this.#general.history, newAddresses: this.#accounts.newAddresses() };
-    return { receipts, balances: this.#accounts.changes(), changes: { ...changes, history } };
+    const balances = this.#accounts.changes();
+    // Sending a large outcome to persistence is a step of its own.
+    if (changes.values.length + history.balanceChanges.length > LARGE_OUTCOME) yield;
+    return { receipts, balances, changes: { ...changes, history } };
   }
 
   /** Counts a transaction of the general ledger. The fast path takes about 15 ms for a whole block. */

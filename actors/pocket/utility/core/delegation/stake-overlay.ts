@@ -1,11 +1,11 @@
-import type { Steps } from '../../../../../runtime/util/steps.ts';
 import { toHex } from '../../../chain/encoding/hex.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { type Bond, emptyBond } from '../../../chain/state/bond.ts';
-import { DELEGATORS_PER_STEP, type Delegator } from '../../../chain/state/delegation/delegator.ts';
+import type { Delegator } from '../../../chain/state/delegation/delegator.ts';
 import type { StakeRecords, StakeRequest } from '../../../chain/state/stake-records.ts';
 import type { ValueChange } from '../../../persistence/protocol.ts';
 import { canChangePowers, MISSED_TO_HOLD } from '../forecast/power-changes.ts';
+import { DelegatorOverlay } from '../overlays/delegator-overlay.ts';
 import { ALL_KEYS } from '../overlays/overlay.ts';
 import { RecordOverlay } from '../overlays/record-overlay.ts';
 import { ReferendumOverlay } from '../overlays/referendum-overlay.ts';
@@ -40,14 +40,14 @@ export class StakeOverlay {
   readonly profiles: RecordOverlay<'profile'>;
   readonly referenda: ReferendumOverlay;
   readonly #bonds: RecordOverlay<'bond'>;
-  readonly #delegators: RecordOverlay<'delegator'>;
+  readonly #delegators: DelegatorOverlay;
 
   /** @param read undefined before protocol version 5, where these tries are empty */
   constructor(read: StakeRecords | undefined, height: bigint, journal: WriteJournal) {
     const keysOf = (part: keyof StakeRecords) => (read ? new Set(read[part].keys) : ALL_KEYS);
     this.#bonds = new RecordOverlay('bond', read?.bonds.found ?? [], keysOf('bonds'), journal);
     this.profiles = new RecordOverlay('profile', read?.profiles.found ?? [], keysOf('profiles'), journal);
-    this.#delegators = new RecordOverlay('delegator', read?.delegators.found ?? [], keysOf('delegators'), journal);
+    this.#delegators = new DelegatorOverlay(read?.delegators.found ?? [], keysOf('delegators'), journal);
     const referenda = new RecordOverlay('referendum', read?.referenda.found ?? [], keysOf('referenda'), journal);
     this.referenda = new ReferendumOverlay(referenda, height, journal);
   }
@@ -74,17 +74,13 @@ export class StakeOverlay {
 
   /** Without its ended votes. It has no positions if the account is no delegator. */
   delegator(address: Uint8Array): Delegator {
-    const { positions = [], votes = [] } = this.#delegators.get(toHex(address)) ?? {};
+    const { positions = [], votes = [] } = this.#delegators.decode(address) ?? {};
     return { address, positions, votes: this.referenda.stillVoting(votes) };
   }
 
   putDelegator(delegator: Delegator): void {
     if (delegator.positions.length === 0) this.#delegators.remove(delegator);
     else this.#delegators.put(delegator);
-  }
-
-  encodeAhead(): Steps {
-    return this.#delegators.encodeAhead(DELEGATORS_PER_STEP);
   }
 
   changes(): ValueChange[] {

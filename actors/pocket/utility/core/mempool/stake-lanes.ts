@@ -1,6 +1,7 @@
 import { equalBytes, toHex } from '../../../chain/encoding/hex.ts';
 import { sumAmounts } from '../../../chain/state/account.ts';
 import { ACTOR_VALIDATOR, type Actor, NO_HEIGHT } from '../../../chain/state/actor.ts';
+import { decodeDelegator } from '../../../chain/state/delegation/delegator.ts';
 import { shareValue } from '../../../chain/state/delegation/shares.ts';
 import { isVoteOrExit } from '../../../chain/transactions/message-codecs.ts';
 import { effectiveMessage, isStakingMessage } from '../../../chain/transactions/message-kinds.ts';
@@ -123,7 +124,7 @@ export class DelegatorLane extends StakeLane {
     this.#classes.clear();
     if (tip.stakes === undefined) return;
     const bonds = new Map(tip.stakes.bonds.found.map((bond) => [toHex(bond.validator), bond]));
-    for (const { address, positions } of tip.stakes.delegators.found) {
+    for (const { address, positions } of tip.stakes.delegators.found.map(decodeDelegator)) {
       let stake = 0n;
       for (const { validator, shares, entries } of positions) {
         stake += shareValue(bonds.get(toHex(validator))!, shares) + sumAmounts(entries);

@@ -1,4 +1,3 @@
-import type { Steps } from '../../../../../runtime/util/steps.ts';
 import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { RECORD_KINDS, type RecordKind, type RecordTree, type RecordTypes } from '../../../chain/state/records.ts';
 import { recordBytes } from '../../../chain/state/state-size.ts';
@@ -10,7 +9,6 @@ import type { WriteJournal } from './write-journal.ts';
 export class RecordOverlay<T extends RecordTree> extends Overlay<RecordTypes[T]> {
   readonly #tree: T;
   readonly #kind: RecordKind<RecordTypes[T]>;
-  readonly #encoded = new Map<RecordTypes[T], Uint8Array>();
 
   constructor(tree: T, parent: readonly RecordTypes[T][], read: ReadKeys, journal?: WriteJournal) {
     const kind = RECORD_KINDS[tree];
@@ -33,22 +31,13 @@ export class RecordOverlay<T extends RecordTree> extends Overlay<RecordTypes[T]>
     this.write(key, undefined, () => 0);
   }
 
-  /** Encodes the written records for `changes`. */
-  *encodeAhead(recordsPerStep: number): Steps {
-    for (const { now } of this.writes()) {
-      if (now === undefined) continue;
-      this.#encoded.set(now, this.#kind.encode(now));
-      if (this.#encoded.size % recordsPerStep === 0) yield;
-    }
-  }
-
   /** The written and the removed records, ordered by key. @param finish maps a written record to the value to store */
   changes(
     finish: (record: RecordTypes[T], before: RecordTypes[T] | undefined) => RecordTypes[T] = (record) => record,
   ): ValueChange[] {
     return this.writes().map(({ key, before, now }) => {
       const record = now && finish(now, before);
-      const value = record === undefined ? null : (this.#encoded.get(record) ?? this.#kind.encode(record));
+      const value = record === undefined ? null : this.#kind.encode(record);
       return { tree: this.#tree, key: fromHex(key), value };
     });
   }
