@@ -1,8 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import { closeSync, fdatasync, mkdirSync, openSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { closeSync, fdatasync, mkdirSync, openSync, readSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { CodedError, hasCode, toErrorRecord } from '../../../../runtime/errors.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
 import { writeAll } from '../../../../runtime/io/files/write-all.ts';
+import { runSteps, type Steps } from '../../../../runtime/util/steps.ts';
 import {
   decodeJournal,
   encodeHeader,
@@ -11,6 +13,8 @@ import {
   type JournalContents,
   type JournalRecord,
   SALT_BYTES,
+  STEP_BYTES,
+  ZEROS,
 } from './format.ts';
 
 const FILE_MODE = 0o600;
@@ -19,7 +23,6 @@ const DIRECTORY_MODE = 0o700;
 const MIN_ROOM_BYTES = 2 ** 20;
 /** Free space per byte that a rewrite copies. Rewrites therefore copy at most half as much as is appended. */
 const ROOM_FACTOR = 2;
-const ZEROS_BYTES = 2 ** 18;
 
 /** Resolves when what was written to the file or directory survives a power failure. */
 export type Flush = (fd: number) => Promise<void>;
@@ -42,10 +45,12 @@ interface Tail {
 export class JournalFile {
   readonly #path: string;
   readonly #flush: Flush;
+  readonly #clock: Clock | undefined;
   /** Null before the first rewrite, and after an error, when it is unknown what the disk holds. */
   #tail: Tail | null = null;
 
-  constructor(path: string, flush: Flush) {
+  constructor(path: string, flush: Flush, clock?: Clock) {
+    this.#clock = clock;
     this.#path = path;
     this.#flush = flush;
   }
@@ -60,13 +65,13 @@ export class JournalFile {
     try {
       const created = mkdirSync(dirname(this.#path), { recursive: true, mode: DIRECTORY_MODE });
       if (created !== undefined) await this.#flushDirectory(dirname(created));
-      const bytes = readIfExists(this.#path);
+      const bytes = await runSteps(readIfExists(this.#path), this.#clock);
       if (bytes === null) return { records: [], condition: 'intact' };
       // A killed writer may not have flushed its last record, which is about to count as durable.
       await this.#flushPath(this.#path, 'r+');
       await this.#flushDirectory(dirname(this.#path));
-      const contents = decodeJournal(bytes);
-      if (contents.condition === 'damaged') this.#keepCopy(bytes);
+      const contents = await runSteps(decodeJournal(bytes), this.#clock);
+      if (contents.condition === 'damaged') await runSteps(this.#keepCopy(bytes), this.#clock);
       return contents;
     } catch (cause) {
       throw this.#failure(cause);
@@ -95,16 +100,14 @@ export class JournalFile {
     this.close();
     const fresh = `${this.#path}.new`;
     const salt = randomBytes(SALT_BYTES);
-    const bytes = encodeRecord(salt, record);
+    const bytes = await runSteps(encodeLarge(salt, record), this.#clock);
     const end = HEADER_BYTES + bytes.length;
     const capacity = end + Math.max(MIN_ROOM_BYTES, ROOM_FACTOR * bytes.length);
     try {
       const fd = createFile(fresh);
       this.#tail = { fd, salt, capacity, end };
       writeAll(fd, encodeHeader(salt, capacity), 0);
-      writeAll(fd, bytes, HEADER_BYTES);
-      const zeros = new Uint8Array(ZEROS_BYTES);
-      for (let at = end; at < capacity; at += ZEROS_BYTES) writeAll(fd, zeros.subarray(0, capacity - at), at);
+      await runSteps(writePadded(fd, bytes, HEADER_BYTES, capacity), this.#clock);
       await this.#flush(fd);
       renameSync(fresh, this.#path);
       await this.#flushDirectory(dirname(this.#path));
@@ -121,10 +124,10 @@ export class JournalFile {
     this.#tail = null;
   }
 
-  #keepCopy(bytes: Uint8Array): void {
+  *#keepCopy(bytes: Uint8Array): Steps {
     const fd = createFile(this.damagedPath);
     try {
-      writeAll(fd, bytes, 0);
+      yield* writePadded(fd, bytes, 0, bytes.length);
     } finally {
       closeSync(fd);
     }
@@ -155,12 +158,39 @@ export class JournalFile {
   }
 }
 
-function readIfExists(path: string): Buffer | null {
+function* readIfExists(path: string): Steps<Buffer | null> {
+  const size = statSync(path, { throwIfNoEntry: false })?.size;
+  if (size === undefined) return null;
+  const bytes = Buffer.allocUnsafe(size);
+  const fd = openSync(path, 'r');
   try {
-    return readFileSync(path);
-  } catch (error) {
-    if (hasCode(error, 'ENOENT')) return null;
-    throw error;
+    for (let end = 0; ; ) {
+      const count = readSync(fd, bytes, end, Math.min(STEP_BYTES, size - end), end);
+      end += count;
+      if (count === 0 || end === size) return bytes.subarray(0, end);
+      yield;
+    }
+  } finally {
+    closeSync(fd);
+  }
+}
+
+/** The caller has just copied the whole mempool, so a large record gets a step of its own. */
+function* encodeLarge(salt: Uint8Array, record: JournalRecord): Steps<Buffer> {
+  if (record.batches.reduce((sum, { transactions }) => sum + transactions.length, 0) > STEP_BYTES) yield;
+  return encodeRecord(salt, record);
+}
+
+/** Writes the bytes at `start`, and then zeros up to `end`. */
+function* writePadded(fd: number, bytes: Uint8Array, start: number, end: number): Steps {
+  for (let at = start, pausedAt = start; at < end; ) {
+    const rest = bytes.subarray(at - start);
+    const part = rest.length > 0 ? rest.subarray(0, STEP_BYTES) : ZEROS.subarray(0, end - at);
+    writeAll(fd, part, at);
+    at += part.length;
+    if (at - pausedAt < STEP_BYTES) continue;
+    pausedAt = at;
+    yield;
   }
 }
 

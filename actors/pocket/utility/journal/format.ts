@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib';
+import type { Steps } from '../../../../runtime/util/steps.ts';
 import type { ByteList } from '../../chain/encoding/byte-list.ts';
 import type { HashList } from '../../chain/encoding/hash-list.ts';
 
@@ -22,6 +23,9 @@ export const HEADER_BYTES = 26;
 const CRC_AT = 8;
 const LENGTH_AT = 12;
 const PAYLOAD_AT = 16;
+/** The bytes to read, check or write between two turns of the event loop. A file can have 200 MB. */
+export const STEP_BYTES = 2 ** 22;
+export const ZEROS = new Uint8Array(2 ** 18);
 
 /** Transactions that were valid when the chain was at `height`. */
 export interface Batch {
@@ -64,7 +68,7 @@ export function encodeRecord(salt: Uint8Array, { forgotten, batches }: JournalRe
 }
 
 /** Reads every intact record, including those after damage. Never throws. */
-export function decodeJournal(file: Buffer): JournalContents {
+export function* decodeJournal(file: Buffer): Steps<JournalContents> {
   if (file.length < HEADER_BYTES + PAYLOAD_AT) return { records: [], condition: 'damaged' };
   const hasHeader =
     MAGIC.equals(file.subarray(0, MAGIC.length)) &&
@@ -74,16 +78,29 @@ export function decodeJournal(file: Buffer): JournalContents {
   const records: JournalRecord[] = [];
   let isDamaged = !hasHeader || file.readUIntBE(CAPACITY_AT, CAPACITY_BYTES) !== file.length;
   let end = HEADER_BYTES;
-  for (let at = file.indexOf(salt, end); at !== -1; at = file.indexOf(salt, Math.max(end, at + 1))) {
+  // A salt can end in zeros, but something other than zeros follows it.
+  const written = file.subarray(0, yield* findFreeSpace(file));
+  for (let at = written.indexOf(salt, end); at !== -1; at = written.indexOf(salt, Math.max(end, at + 1))) {
     const payload = payloadAt(file, at);
     if (payload === null) continue;
     if (at !== end) isDamaged = true;
     records.push(decodePayload(payload));
     end = at + PAYLOAD_AT + payload.length;
+    if (Math.floor(end / STEP_BYTES) > Math.floor(at / STEP_BYTES)) yield;
   }
   // The first record is flushed before the file gets its name, so it cannot be torn.
   if (isDamaged || records.length === 0) return { records, condition: 'damaged' };
-  return { records, condition: file.subarray(end).every((byte) => byte === 0) ? 'intact' : 'torn' };
+  return { records, condition: written.subarray(end).every((byte) => byte === 0) ? 'intact' : 'torn' };
+}
+
+/** A position from which the file has only zeros. */
+function* findFreeSpace(file: Buffer): Steps<number> {
+  let start = file.length;
+  while (start >= ZEROS.length && file.subarray(start - ZEROS.length, start).equals(ZEROS)) {
+    start -= ZEROS.length;
+    if ((file.length - start) % STEP_BYTES === 0) yield;
+  }
+  return start;
 }
 
 /** Null unless a whole record with a matching checksum starts at this position. */

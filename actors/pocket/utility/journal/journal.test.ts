@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
+import { finishSteps } from '../../../../runtime/util/steps.ts';
 import { toArrays } from '../../../../wasm/slices.ts';
 import { joinByteList, splitByteList } from '../../chain/encoding/byte-list.ts';
 import { equalBytes } from '../../chain/encoding/hex.ts';
@@ -68,7 +70,7 @@ test('any changed byte is reported and costs at most its record; any torn write 
   const size = records[0]!.length;
   const file = Buffer.concat([encodeHeader(salt, 200), ...records], 200);
   const read = (bytes: Buffer): string => {
-    const { records, condition } = decodeJournal(bytes);
+    const { records, condition } = finishSteps(decodeJournal(bytes));
     return `${condition} ${records.flatMap(({ batches }) => textsOf(batches[0]!.transactions)).join('')}`;
   };
   assert.equal(read(file), 'intact abc');
@@ -185,4 +187,17 @@ test('the journal refuses more than its limit, counting writes in progress', asy
   const full = journal.append(new Uint8Array(4 * MAX_JOURNAL), () => undefined);
   await assert.rejects(accept('a'), { code: 'JOURNAL_FULL' });
   await full;
+});
+
+test('a large journal is written and read over several turns of the event loop', async () => {
+  const takesTurns = (work: Promise<unknown>) => Promise.race([work.then(() => false), setImmediate(true)]);
+  const disk = new TestDisk();
+  const texts = Array.from({ length: 50 }, (_, n) => String(n).padEnd(100_000));
+  const { accept, journal } = await start(disk);
+  assert.ok(await takesTurns(accept(...texts)));
+  journal.forget(transactionHash(bytesOf(texts[20]!)));
+  await accept('last');
+  const reading = restored(disk);
+  assert.ok(await takesTurns(reading));
+  assert.deepEqual(await reading, [...texts.toSpliced(20, 1), 'last']);
 });

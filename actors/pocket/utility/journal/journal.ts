@@ -1,7 +1,9 @@
 import type { Logger } from 'pino';
 import type { Registry } from 'prom-client';
 import type { Peer } from '../../../../runtime/actor/actor.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
 import { CodedError, toErrorRecord } from '../../../../runtime/errors.ts';
+import { runSteps } from '../../../../runtime/util/steps.ts';
 import { type ByteList, countItems, joinByteList } from '../../chain/encoding/byte-list.ts';
 import type { HashList } from '../../chain/encoding/hash-list.ts';
 import { RESULT_DUPLICATE, RESULT_OK } from '../../chain/transactions/submission-codes.ts';
@@ -41,6 +43,7 @@ export interface JournalSettings {
 
 interface JournalContext {
   readonly config: JournalSettings;
+  readonly clock?: Clock;
   readonly log: Logger;
   readonly metrics: Registry;
   peer(protocol: PersistenceProtocol): Pick<Peer<PersistenceProtocol>, 'ask'>;
@@ -71,7 +74,7 @@ export class MempoolJournal {
   constructor(context: JournalContext, mempool: JournaledTransactions) {
     this.#context = context;
     this.#mempool = mempool;
-    this.#file = new JournalFile(context.config.journalFile, context.config.journalFlush ?? flushToDisk);
+    this.#file = new JournalFile(context.config.journalFile, context.config.journalFlush ?? flushToDisk, context.clock);
     this.#metrics = journalMetrics(context.metrics, () => this.size);
   }
 
@@ -79,7 +82,7 @@ export class MempoolJournal {
   async open(): Promise<void> {
     const { log } = this.#context;
     const { records, condition } = await this.#file.read();
-    this.#queue.load(records);
+    await runSteps(this.#queue.load(records), this.#context.clock);
     if (condition === 'torn') log.info('ignored an incomplete write at the end of the mempool journal');
     if (condition !== 'damaged') return;
     log.error(

@@ -1,10 +1,14 @@
+import type { Steps } from '../../../../runtime/util/steps.ts';
+import { ABSENT, KeyTable } from '../../../../wasm/key-table.ts';
 import { toArrays } from '../../../../wasm/slices.ts';
-import { joinByteList, splitByteList } from '../../chain/encoding/byte-list.ts';
-import { hexHashes } from '../../chain/encoding/hash-list.ts';
-import { toHex } from '../../chain/encoding/hex.ts';
+import { type ByteList, joinByteList, splitByteList } from '../../chain/encoding/byte-list.ts';
+import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 import { transactionHash } from '../../chain/transactions/transaction.ts';
 import { encodedWeight } from '../../chain/transactions/weight.ts';
 import type { Batch, JournalRecord } from './format.ts';
+
+/** The bytes to hash between two turns of the event loop. */
+const HASHED_BYTES = 2 ** 20;
 
 interface Waiting {
   readonly height: bigint;
@@ -15,6 +19,8 @@ interface Waiting {
 export class ReplayQueue {
   #waiting: Waiting[] = [];
   #size = 0;
+  /** What `load` has visited since its last pause. */
+  #stepBytes = 0;
 
   /** In transactions. */
   get size(): number {
@@ -22,18 +28,30 @@ export class ReplayQueue {
   }
 
   /** Adds the transactions of a file, oldest first, except those that a later record has forgotten. */
-  load(records: readonly JournalRecord[]): void {
-    const forgotten = new Set<string>();
+  *load(records: readonly JournalRecord[]): Steps {
+    const forgotten = KeyTable.ofDigests();
     const isKept = (bytes: Uint8Array): boolean =>
-      forgotten.size === 0 || !forgotten.has(toHex(transactionHash(bytes)));
+      forgotten.size === 0 || forgotten.find(transactionHash(bytes), 0) === ABSENT;
     const newestFirst: Waiting[] = [];
     for (const record of records.toReversed()) {
       for (const { height, transactions } of record.batches.toReversed()) {
-        newestFirst.push({ height, transactions: toArrays(splitByteList(transactions)).filter(isKept) });
+        newestFirst.push({ height, transactions: yield* this.#filter(transactions, isKept) });
       }
-      for (const hash of hexHashes(record.forgotten)) forgotten.add(hash);
+      for (let at = 0; at < record.forgotten.length; at += HASH_BYTES) forgotten.add(record.forgotten, at);
     }
     for (const { height, transactions } of newestFirst.reverse()) this.add(height, transactions);
+  }
+
+  *#filter(list: ByteList, isKept: (bytes: Uint8Array) => boolean): Steps<Uint8Array[]> {
+    const kept: Uint8Array[] = [];
+    for (const bytes of toArrays(splitByteList(list))) {
+      if (isKept(bytes)) kept.push(bytes);
+      this.#stepBytes += bytes.length;
+      if (this.#stepBytes < HASHED_BYTES) continue;
+      this.#stepBytes = 0;
+      yield;
+    }
+    return kept;
   }
 
   add(height: bigint, transactions: readonly Uint8Array[]): void {
