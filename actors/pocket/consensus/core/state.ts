@@ -5,6 +5,7 @@ import type { RoundEntry } from '../../chain/consensus/timeout-certificate.ts';
 import type { Validator, ValidatorSet } from '../../chain/consensus/validators.ts';
 import { equalBytes, toHex } from '../../chain/encoding/hex.ts';
 import type { LeaderElection } from '../../chain/genesis/genesis.ts';
+import type { AgeTrend } from '../../chain/sync/age-trend.ts';
 import type { HistoryPolicy } from '../../chain/sync/snapshot-policy.ts';
 import type { Statement } from '../../chain/transactions/evidence.ts';
 import type { Tip } from '../../persistence/protocol.ts';
@@ -209,9 +210,7 @@ export interface State {
   search: Search | null;
   catchup: Catchup | null;
   readonly sync: Sync;
-  /** The greatest age of a new tip since the chain last gained on the clock, and how long that gain counts. */
-  peakTipAgeMs: number;
-  trailsUntilMs: number;
+  readonly ageTrend: AgeTrend;
   /** The index of the validator to ask for a block next. */
   source: number;
   /** The highest round that each validator has reached at this height. */

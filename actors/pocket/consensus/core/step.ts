@@ -3,6 +3,7 @@ import { BoundedMap } from '../../../../runtime/util/bounded-map.ts';
 import { STEP_NEWROUND } from '../../chain/consensus/consensus.ts';
 import { validatorSet } from '../../chain/consensus/validators.ts';
 import { toHex } from '../../chain/encoding/hex.ts';
+import { newAgeTrend } from '../../chain/sync/age-trend.ts';
 import { blockSources, nextSource, onSearchResponse } from './commit/blocks.ts';
 import { commitDecided, onCommitFailed, onCommitted, onTipRead } from './commit/decide.ts';
 import { forgetExecuted, onRunExecuted } from './commit/runs.ts';
@@ -133,8 +134,7 @@ export function initialState(start: Start, nowMs: number): State {
     search: null,
     catchup: null,
     sync: newSync(height, nowMs, settings.history),
-    peakTipAgeMs: nowMs - Number(tip.timestamp_ms),
-    trailsUntilMs: 0,
+    ageTrend: newAgeTrend(nowMs - Number(tip.timestamp_ms)),
     source: 0,
     rounds: new Map(),
     verificationsBySender: new Map(),

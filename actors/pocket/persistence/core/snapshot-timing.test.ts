@@ -6,7 +6,10 @@ import { SnapshotTiming } from './snapshot-timing.ts';
 function snapshotsOf(ageMsAt: (height: number) => number): [bigint[], bigint | null] {
   const timing = new SnapshotTiming(50);
   const heights = Array.from({ length: 320 }, (_, index) => index + 2);
-  return [heights.flatMap((height) => timing.committed(BigInt(height), ageMsAt(height)) ?? []), timing.takePostponed()];
+  return [
+    heights.flatMap((height) => timing.committed(BigInt(height), ageMsAt(height), height) ?? []),
+    timing.takePostponed(),
+  ];
 }
 
 test('a node at the tip creates every snapshot, whatever its clock says', () => {

@@ -1,13 +1,12 @@
+import { type AgeTrend, isGaining, newAgeTrend, trackAge } from '../../chain/sync/age-trend.ts';
+
 /** A node that commits older blocks may be catching up. */
 const FRESH_MS = 10_000;
-/** It is if it has gained this much on the chain in one interval. A wrong clock makes all blocks equally old. */
-const GAIN_MS = 10_000;
 
 /** Decides when snapshots are due. A node that catches up postpones them, because the next would replace each one. */
 export class SnapshotTiming {
   readonly #interval: bigint;
-  /** The age of the block at which the previous snapshot was due, or of the first block. */
-  #previousAgeMs: number | undefined;
+  #trend: AgeTrend | undefined;
   #postponed: bigint | null = null;
 
   /** @param interval blocks between snapshots. 0 disables them */
@@ -21,17 +20,14 @@ export class SnapshotTiming {
 
   /**
    * Reports a new tip. Snapshots are taken one block below it, because the child carries the QC that all nodes share.
+   * @param nowMs monotonic
    * @returns the height of the snapshot to create now
    */
-  committed(tip: bigint, ageMs: number): bigint | null {
-    this.#previousAgeMs ??= ageMs;
-    if (this.#interval > 0n && (tip - 1n) % this.#interval === 0n) {
-      const isGaining = this.#previousAgeMs - ageMs > GAIN_MS;
-      this.#previousAgeMs = ageMs;
-      this.#postponed = tip - 1n;
-      if (!isGaining) return this.takePostponed();
-    }
-    return ageMs < FRESH_MS ? this.takePostponed() : null;
+  committed(tip: bigint, ageMs: number, nowMs: number): bigint | null {
+    this.#trend ??= newAgeTrend(ageMs);
+    trackAge(this.#trend, { ageMs, isOld: ageMs >= FRESH_MS }, nowMs);
+    if (this.#interval > 0n && (tip - 1n) % this.#interval === 0n) this.#postponed = tip - 1n;
+    return isGaining(this.#trend, nowMs) ? null : this.takePostponed();
   }
 
   /** Call it also when blocks have stopped, as at the tip of a halted chain. */

@@ -51,7 +51,7 @@ export class SnapshotScheduler {
   /** @param ageMs the time since the block was proposed */
   committed(tip: bigint, ageMs: number): void {
     this.#cancelTimer();
-    this.#want(this.#timing.committed(tip, ageMs));
+    this.#want(this.#timing.committed(tip, ageMs, this.#options.clock.monotonicMs()));
     if (this.#timing.isPostponing)
       this.#cancelTimer = this.#options.clock.after(QUIET_MS, () => this.#want(this.#timing.takePostponed()));
   }

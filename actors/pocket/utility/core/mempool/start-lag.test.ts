@@ -25,3 +25,10 @@ test('a node is behind until its tip is recent, and a wrong clock costs half a m
     30,
   );
 });
+
+test('a node that finds its peers late is still behind at its first block', () => {
+  const lag = new StartLag(1_000);
+  lag.onTip(100_000, 0);
+  lag.onTip(159_000, 60_000);
+  assert.ok(lag.isBehind);
+});
