@@ -4,6 +4,7 @@ import { describeHalt } from '../core/halt.ts';
 import { isLeader, type State } from '../core/state.ts';
 import { findMissingBlock, type MissingBlock } from '../core/sync/pruned.ts';
 import { getSyncStatus, isSyncing } from '../core/sync/sync.ts';
+import { stuckTipAgeMs } from '../core/sync/tip-age.ts';
 import type { ConsensusState } from '../protocol.ts';
 import type { ConsensusContext } from './context.ts';
 import type { Reachability } from './reachability.ts';
@@ -59,7 +60,9 @@ export class HealthMonitor {
     // A validator that is a quorum by itself decides blocks without peers, and cannot fall behind.
     const isOwnQuorum = isValidator && isQuorumOf(validators, [{ address: settings.self }]);
     // In manual mode, blocks are produced on demand.
-    const stalledSeconds = manual ? 0 : this.#reporter.stalledSeconds(settings.emptyBlockIntervalMs);
+    const stalledSeconds = manual
+      ? 0
+      : this.#reporter.stalledSeconds(settings.emptyBlockIntervalMs, stuckTipAgeMs(state));
     return {
       height,
       round: view.round,

@@ -38,6 +38,7 @@ test('no block for a minute, or for ten block intervals if that is longer, is re
   const { reporter, clock } = reporting();
   clock.moveTo(60_000);
   assert.equal(reporter.stalledSeconds(1_000), 0);
+  assert.equal(reporter.stalledSeconds(1_000, 3_600_000), 3_600);
   clock.moveTo(61_500);
   assert.equal(reporter.stalledSeconds(1_000), 61);
   assert.equal(reporter.stalledSeconds(60_000), 0);

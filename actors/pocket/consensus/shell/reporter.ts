@@ -83,9 +83,13 @@ export class Reporter {
     return this.#refusal ? `${this.#refusal.code}: ${this.#refusal.message}` : '';
   }
 
-  /** Seconds since the last block if the chain is stalled, otherwise 0. `interval_ms` is the longest block interval. */
-  stalledSeconds(intervalMs: number): number {
-    const passedSeconds = this.#secondsSince(this.#blockNs);
+  /**
+   * Seconds since the last block if the chain is stalled, otherwise 0.
+   * @param intervalMs the longest block interval
+   * @param tipAgeMs given if that block was already old when it arrived
+   */
+  stalledSeconds(intervalMs: number, tipAgeMs = 0): number {
+    const passedSeconds = Math.max(this.#secondsSince(this.#blockNs), tipAgeMs / 1_000);
     const stallSeconds = Math.max(MIN_STALL_S, (STALL_BLOCKS * intervalMs) / 1_000);
     return passedSeconds > stallSeconds ? Math.floor(passedSeconds) : 0;
   }

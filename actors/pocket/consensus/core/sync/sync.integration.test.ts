@@ -7,6 +7,7 @@ import { eventsOf } from '../../testing/events.ts';
 import { type Behaviour, type ScriptedPeer, SyncWorld, type WorldOptions } from '../../testing/sync-world.ts';
 import { saveState } from '../saved-state.ts';
 import { getSyncStatus } from './sync.ts';
+import { stuckTipAgeMs } from './tip-age.ts';
 
 /** A key outside the validator set. */
 const FOLLOWER = member(99).address;
@@ -282,7 +283,11 @@ describe('a full node', () => {
       assert.deepEqual(one.phases(), []);
       follow(30, 2);
       assert.deepEqual(one.phases(), ['sync_mode']);
-      follow(30, blocksPerSecond);
+      for (let second = 0; second < 30; second++) {
+        follow(1, blocksPerSecond);
+        const isStuck = blocksPerSecond === 0 && one.phases().at(-1) === 'synced';
+        assert.equal(stuckTipAgeMs(one.state) > 60_000, isStuck, 'a stuck peer leaves no moment of readiness');
+      }
       assert.deepEqual(one.phases(), ['sync_mode', 'synced']);
     }
   });

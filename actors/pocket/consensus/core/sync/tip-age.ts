@@ -1,4 +1,4 @@
-import { isGaining, trackAge } from '../../../chain/sync/age-trend.ts';
+import { isGaining, SYNC_PAUSE_MS, trackAge } from '../../../chain/sync/age-trend.ts';
 import { type State, wallClockMs } from '../state.ts';
 
 /** Rule C11. Peers do not report that they are syncing, so a node that has all their blocks may still be far behind. */
@@ -14,6 +14,12 @@ export function trackTipAge(s: State) {
 /** True while the node receives history, whatever height its peers report. */
 export function isTrailing(s: State): boolean {
   return isGaining(s.ageTrend, s.nowMs);
+}
+
+/** The age of the tip if a sync has stopped at an old block, as it does behind a stuck peer. Otherwise 0. */
+export function stuckTipAgeMs(s: State): number {
+  const hasStopped = s.ageTrend.gainsUntilMs > 0 && s.nowMs - s.sync.enteredMs > SYNC_PAUSE_MS / 2;
+  return hasStopped && !isTrailing(s) ? tipAgeMs(s) : 0;
 }
 
 /** True if the chain should have begun. Peers without a block may be downloading a snapshot. */
