@@ -6,9 +6,8 @@ import {
 } from '../../../actors/pocket/persistence/io/backup/backup.ts';
 import { directorySource, directoryTarget } from '../../../actors/pocket/persistence/io/backup/directory.ts';
 import { fileTarget, pipeTarget, streamSource } from '../../../actors/pocket/persistence/io/backup/stream.ts';
-import { EXIT_FAILED, usageError } from '../../terminal/terminal.ts';
-
-const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+import { withCleanUp } from '../../process/signals.ts';
+import { usageError } from '../../terminal/terminal.ts';
 
 /** A signal discards what `work` has written, and then ends the process. @param path `-` for standard output */
 export async function withTarget<T>(
@@ -17,25 +16,10 @@ export async function withTarget<T>(
   work: (target: BackupTarget) => Promise<T>,
 ): Promise<T> {
   const target = await openTarget(path, isCompressed);
-  let ending: Promise<void> | undefined;
-  const detach = (): void => {
-    for (const signal of STOP_SIGNALS) process.off(signal, onSignal);
-  };
-  const onSignal = (signal: NodeJS.Signals): void => {
-    ending ??= target.discard().finally(() => {
-      detach();
-      process.kill(process.pid, signal);
-      // The first process of a container cannot kill itself.
-      process.exit(EXIT_FAILED);
-    });
-  };
-  for (const signal of STOP_SIGNALS) process.on(signal, onSignal);
-  try {
-    return await work(target);
-  } finally {
-    await ending;
-    detach();
-  }
+  return withCleanUp(
+    () => work(target),
+    () => target.discard(),
+  );
 }
 
 async function openTarget(path: string, isCompressed: boolean): Promise<BackupTarget> {
