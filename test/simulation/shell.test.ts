@@ -23,6 +23,9 @@ test('the actor runs a chain with the real signer, and continues when either of 
     await host.restart(name);
     await host.advance(6_000);
     assert.ok(committed() >= before + 3, `${committed() - before} blocks after ${name} was killed`);
+    const { gapChecks } = validator;
+    await validator.reportDamagedChange();
+    assert.equal(validator.gapChecks, gapChecks + 1, 'a damaged change makes consensus look for the gap');
   }
 
   const { height } = await validator.state();

@@ -3,13 +3,19 @@ import { type TestContext, test } from 'node:test';
 import { ADDRESS_BYTES } from '../chain/encoding/address.ts';
 import { STEP_WEIGHT } from '../chain/transactions/weight.ts';
 import { ChainState } from '../persistence/core/chain-state.ts';
+import { BatchAdmitter } from './batch-admitter.ts';
 import { testDatabase } from './testing/database.ts';
 import { genesisText, SHORT_SESSIONS, send, sendOf, signMessage, testKey } from './testing/fixtures.ts';
 import { A, ALICE, batchMessageOf, HolderChain } from './testing/holders.ts';
 import { batchOf, ledgerOf } from './testing/ledger.ts';
 import { World } from './testing/world.ts';
 
-const genesisOf = (rest = {}) => genesisText([A], [[ALICE, 10n ** 12n]], rest);
+const genesisOf = (rest = {}) =>
+  genesisText(
+    [A],
+    [A, ALICE].map((key) => [key, 10n ** 12n]),
+    rest,
+  );
 const VERSION_5 = genesisOf({ protocol_version: 5, max_block_bytes: 1_000_000, params: SHORT_SESSIONS });
 const database = await testDatabase();
 
@@ -76,4 +82,35 @@ test('the ledger pauses after each step of a heavy block', () => {
   const transactions = Array.from({ length: (3 * STEP_WEIGHT) / 50 }, () => chain.signed(batch));
   const { view, block } = chain.execute({});
   assert.equal([...ledgerOf(view, batchOf(transactions), block, chain.rules).applyInSteps()].length, 3);
+});
+
+test('after a repeated restart, requests share no batch for a minute, so a crash is blamed on one', async (t) => {
+  const world = await start(t);
+  const admit = t.mock.method(BatchAdmitter.prototype, 'admit');
+  const countBatches = async (nonce: string): Promise<number> => {
+    admit.mock.resetCalls();
+    await world.settle(
+      Promise.all([1n, 2n, 3n, 4n].map((amount) => world.send(send(ALICE, A.address, amount, nonce)))),
+    );
+    return admit.mock.callCount();
+  };
+  await world.restart();
+  assert.equal(await countBatches('once'), 1);
+  await world.restart();
+  assert.equal(await countBatches('twice'), 4);
+  await world.host.advance(60_000);
+  assert.equal(await countBatches('later'), 1);
+});
+
+test('a journal from before limits counted weight is restored and committed whole', async () => {
+  const earlier = await database.startNode('overweight', VERSION_5);
+  await earlier.submit(...batchesOf(6));
+  await database.stop(earlier);
+  const node = await database.startNode('overweight', VERSION_5, { max_transactions: 100, max_per_sender: 10 });
+  const results = await node.submit(send(ALICE, A.address, 1n, 'more'), send(A, ALICE.address, 1n, 'first'));
+  assert.deepEqual(
+    results.map(({ code }) => code),
+    [212, 0],
+  );
+  assert.equal((await node.decide()).length, 7);
 });

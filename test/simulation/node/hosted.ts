@@ -49,6 +49,9 @@ export class HostedValidator {
   readonly record: string;
   /** The messages that it has sent, in order. */
   readonly sent: ConsensusMessage[] = [];
+  /** How often consensus has looked for missing changes of the validator set. */
+  gapChecks = 0;
+  #store: Context<typeof persistenceProtocol, unknown> | undefined;
   #network: Context<typeof p2pProtocol, unknown> | undefined;
   #probe: Context<typeof PROBE, unknown> | undefined;
 
@@ -103,6 +106,11 @@ export class HostedValidator {
     }
   }
 
+  async reportDamagedChange(): Promise<void> {
+    this.#store!.emit('changeDamaged', {});
+    await this.host.advance(1);
+  }
+
   /** Advances virtual time until it has sent a matching message. @throws after `limitMs` */
   async waitForSent(wanted: (message: ConsensusMessage) => boolean, limitMs: number): Promise<ConsensusMessage> {
     for (const endMs = this.host.clock.now() + limitMs; this.host.clock.now() < endMs; await this.host.advance(10)) {
@@ -142,7 +150,7 @@ export class HostedValidator {
 
   #persistence() {
     const { disk } = this;
-    return stubActor(persistenceProtocol, {
+    const actor = stubActor(persistenceProtocol, {
       tip: () => disk.tip(),
       save: ({ blockHash }) => {
         disk.stage(disk.require(blockHash));
@@ -155,10 +163,18 @@ export class HostedValidator {
       },
       block: ({ blockHash }) => ({ block: disk.find(blockHash) }),
       historyPolicy: () => ({ retention: 'archive', startFrom: 'genesis', stateFrom: 0n, joiningUntil: 0n }) as const,
-      changeGap: () => ({ gap: null }),
+      changeGap: () => {
+        this.gapChecks++;
+        return { gap: null };
+      },
       changes: () => ({ headers: [], next: null, setBefore: new Uint8Array() }),
       headers: () => ({ headers: [] }),
     });
+    const start = (context: Context<typeof persistenceProtocol, unknown>) => {
+      this.#store = context;
+      return actor.start();
+    };
+    return { ...actor, start };
   }
 
   #utility() {
