@@ -231,6 +231,13 @@ groups:
           summary: "The {{ $labels.volume }} volume of {{ $labels.instance }} has less than 5% free"
           page: docs/operate/troubleshooting.md#the-disk-is-filling-up
 
+      - alert: PotorooBlockDamaged
+        expr: potoroo_persistence_damaged_total{kind="block"} > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has a damaged block, and cannot replace it by itself"
+          page: docs/operate/troubleshooting.md#the-database-is-damaged
+
       - alert: PotorooStateGrowthCharged
         expr: 2 * potoroo_persistence_state_bytes > (potoroo_persistence_max_state_bytes > 0)
         for: 5m

@@ -278,6 +278,10 @@ tests:
         values: 990-1x90
       - series: potoroo_persistence_disk_size_bytes{instance="roomy", volume="database"}
         values: 1000x90
+      - series: potoroo_persistence_damaged_total{instance="steady", kind="snapshot"}
+        values: 1x90
+      - series: potoroo_persistence_damaged_total{instance="roomy", kind="block"}
+        values: 1x90
       - series: potoroo_persistence_disk_free_bytes{instance="full", volume="database"}
         values: 40x90
       - series: potoroo_persistence_disk_size_bytes{instance="full", volume="database"}
@@ -288,6 +292,7 @@ tests:
         exp_samples:
           - { labels: '{alertname="PotorooDiskFillingUp", instance="filling"}', value: 1 }
           - { labels: '{alertname="PotorooDiskAlmostFull", instance="full"}', value: 1 }
+          - { labels: '{alertname="PotorooBlockDamaged", instance="roomy"}', value: 1 }
 
   - name: validators that miss blocks, are paused or are unstaking
     interval: 1m
