@@ -324,7 +324,10 @@ describe('a node with a flipped bit', () => {
       fc.asyncProperty(columns, positions, async (column, position) => {
         await flip(sql, column, 2n, position);
         const { blocks, headers, block } = await serve();
+        // The log sends the operator to `db check`, which must then name the rollback.
+        const report = blocks.length < intact.blocks.length ? await databases.check('rotten') : null;
         await flip(sql, column, 2n, position);
+        if (report !== null) assert.equal(report.soundTo, 1n);
         assertPrefix(blocks, intact.blocks, 1);
         assertPrefix(headers, intact.headers, 1);
         assert.deepEqual(block ?? intact.block, intact.block);
