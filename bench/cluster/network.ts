@@ -22,7 +22,7 @@ export const VALIDATORS = 4;
 const BALANCE = '100000000000';
 const START_MS = 120_000;
 
-const LOOPBACK: Host = { peerAddress: '127.0.0.1', apiAddress: '127.0.0.1', enter: [] };
+export const LOOPBACK: Host = { peerAddress: '127.0.0.1', apiAddress: '127.0.0.1', enter: [] };
 
 export interface NetworkPlan {
   readonly system: System;

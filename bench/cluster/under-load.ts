@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LoadDriver, type LoadStats } from '../../local-network/load/driver.ts';
 import { latestHeight } from '../../sdk/node/block-hashes.ts';
@@ -109,7 +109,7 @@ export async function measureUnderLoad(
 }
 
 /** A CPU-bound process that exits with this one. It runs in its own session, like the validators. */
-function endlessLoop() {
+export function endlessLoop(): ChildProcess {
   const script = 'const parent = process.ppid; while (process.ppid === parent);';
   return spawn(process.execPath, ['-e', script], { stdio: 'ignore', detached: true });
 }
