@@ -1,9 +1,9 @@
-/** Measures how the cost of a block and of opening the chain grows with the number of accounts, and a full state. */
+/** Measures the cost of each message, and how the costs of a node grow with its state. */
 
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { joinByteList } from '../actors/pocket/chain/encoding/byte-list.ts';
 import { PARAM_SPECS } from '../actors/pocket/chain/governance/parameters.ts';
 import { testServer } from '../actors/pocket/persistence/testing/harness.ts';
@@ -12,12 +12,15 @@ import { measureFullState, stepTable } from './state/full.ts';
 import { ledgerTable, measureLedger } from './state/ledger.ts';
 import { checkWeights, measureMessages, messageTable } from './state/messages.ts';
 import type { NodeReport, NodeTask } from './state/node.ts';
+import { lifeCycleTable, measureLifeCycle } from './state/scale/life-cycle.ts';
+import { measureReopening, reopeningTable } from './state/scale/reopening.ts';
+import { routeTable } from './state/scale/routes.ts';
 import { Workload } from './state/workload.ts';
 import { describeMachine, ROOT, today, writeResult } from './support/measure.ts';
 import { choices, parseOptions } from './support/options.ts';
 import { table, whole } from './support/table.ts';
 
-const PARTS = ['messages', 'ledger', 'blocks', 'full'];
+const PARTS = ['messages', 'ledger', 'blocks', 'full', 'scale', 'reopen'];
 const TRANSFERS = 5_000;
 const WARM_UP_BLOCKS = 6;
 
@@ -28,7 +31,9 @@ const flags = parseOptions({
   blocks: 12,
   /** The size of the full state. */
   bytes: Number(PARAM_SPECS.get('max_state_bytes')!.defaultValue),
-  /** Another built checkout, which `ledger` compares this one with. */
+  /** Of the larger chain of `scale`, which has twice as many accounts. */
+  delegators: 1_000_000,
+  /** Another built checkout, which `ledger` and `reopen` compare this one with. */
   against: ROOT,
   /** The number of measured runs of `ledger`. */
   runs: 5,
@@ -103,6 +108,7 @@ function heading(title: string, command: string): string {
 }
 
 const parts = choices('only', flags.only, PARTS);
+const { version } = JSON.parse(readFileSync(join(flags.against, 'package.json'), 'utf8'));
 if (parts.includes('messages')) {
   const command = 'npm run bench -- state --only messages';
   const rows = measureMessages();
@@ -117,7 +123,6 @@ if (parts.includes('messages')) {
 if (parts.includes('ledger')) {
   const command = `npm run bench -- state --only ledger --against CHECKOUT --runs ${flags.runs}`;
   const rows = await measureLedger(flags.against, flags.runs);
-  const { version } = JSON.parse(readFileSync(join(flags.against, 'package.json'), 'utf8'));
   const text = `${heading('The general ledger', command)} The other build is ${version}.\n\n${ledgerTable(rows)}`;
   writeResult(flags.out, 'state-ledger', { command, against: version, rows }, text);
 }
@@ -133,4 +138,25 @@ if (parts.includes('full')) {
   const steps = await measureFullState(flags.bytes);
   const text = `${heading('A full state', command)} The state has ${whole(flags.bytes)} bytes of accounts.\n\n${stepTable(steps)}`;
   writeResult(flags.out, 'state-full', { command, state_bytes: flags.bytes, steps }, text);
+}
+if (parts.includes('scale')) {
+  const command = `npm run bench -- state --only scale --delegators ${flags.delegators}`;
+  const tenth = Math.ceil(flags.delegators / 10);
+  const small = await measureLifeCycle({ accounts: 2 * tenth, delegators: tenth });
+  const large = await measureLifeCycle({ accounts: 2 * flags.delegators, delegators: flags.delegators });
+  const text = `${heading('A large chain', command)}
+
+The state has ${whole(large.accounts)} accounts and ${whole(large.delegators)} delegators, or a tenth of that. After a start, the node has ${whole(large.memory_mb)} or ${whole(small.memory_mb)} MB.
+
+${lifeCycleTable(small, large)}
+The slowest of ${Object.keys(large.routes).length} requests, and those with the highest ratios:
+
+${routeTable(small.routes, large.routes)}`;
+  writeResult(flags.out, 'state-scale', { command, small, large }, text);
+}
+if (parts.includes('reopen')) {
+  const command = 'npm run bench -- state --only reopen --against CHECKOUT';
+  const [other, own] = [await measureReopening(resolve(flags.against)), await measureReopening(ROOT)];
+  const text = `${heading('Opening a large state', command)} The other build is ${version}.\n\n${reopeningTable(other, own)}`;
+  writeResult(flags.out, 'state-reopen', { command, against: version, other, own }, text);
 }
