@@ -6,6 +6,7 @@ import { Delivery } from './delivery.ts';
 import { gatewayError } from './errors.ts';
 import type { RelayCall, RelayResult } from './relay-call.ts';
 import { type Backend, FALLBACK, type Seat } from './route-picker.ts';
+import { isMisspelt, mayFindHistory } from './routing/further-tries.ts';
 import { Router, type RouterOptions } from './routing/router.ts';
 import { BoundsCheck } from './tracker/bounds/bounds-check.ts';
 import { RULES } from './tracker/core/rules.ts';
@@ -102,13 +103,13 @@ export class Dispatcher {
   #hasTriesLeft(delivery: Delivery): boolean {
     const { servicersUntilMs, tried, earlierTries, skipped, calls, seats } = delivery;
     const nowMs = this.#options.clock.monotonicMs();
-    if (servicersUntilMs - nowMs < 1) return false;
+    if (servicersUntilMs - nowMs < 1 || isMisspelt(delivery)) return false;
     if (skipped.length >= MAX_TRIES && calls.some(({ isLacking }) => isLacking)) return false;
     if (tried.length - earlierTries < MAX_TRIES) return true;
     // One archive among many pruned backends must be found. Each refusal is remembered, so this is rare.
     const pruned = delivery.open.filter(({ attempts }) => attempts.at(-1)?.reply.summary.outcome === 'pruned');
     const untried = seats.filter(({ owner }) => tried.every((one) => one.owner !== owner));
-    return findArchives(pruned, untried, nowMs).length > 0;
+    return findArchives(pruned, untried, nowMs).length > 0 || mayFindHistory(delivery, untried, nowMs);
   }
 
   #trySeat(router: Router, seat: Seat): Promise<void> {

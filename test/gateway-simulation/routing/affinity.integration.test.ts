@@ -100,6 +100,8 @@ test(
       for (let i = 0; i < 3; i++) assert.equal(typeof (await net.ask('a', method, { height: '5' })), 'number');
       assert.equal(net.arrivals.length, 4, 'the pruned backend is asked once');
     }
+    net.script = ({ backend }) => backend !== own && { error: 'cannot query with height in the future' };
+    assert.equal(await net.ask('a', '/abci_query?height=8'), own, 'it still gets the blocks that the others lack');
     net.script = ({ backend, method }) =>
       backend === own && method === 'getBlock' && { error: 'Block not available for slot 9' };
     assert.equal(await net.ask('a', 'abci_query', { height: '0' }), own);
@@ -124,8 +126,8 @@ test(
   'after a write, the pool is read at the backend that has it, even if that gets a block late',
   run({}, async (net) => {
     const own = await net.ask('a', 'eth_sendRawTransaction');
-    const importMs = net.nowMs + 700;
-    const head = 100;
+    let importMs = net.nowMs + 700;
+    let head = 100;
     net.script = ({ backend, method }) =>
       method === 'eth_blockNumber' && { result: hex(backend === own && net.nowMs < importMs ? head - 1 : head) };
     const showHead = async (): Promise<void> => {
@@ -135,6 +137,10 @@ test(
     assert.equal(await net.ask('a', 'eth_getTransactionCount', ['0x1', 'pending']), own);
     for (const method of ['eth_fillTransaction', 'eth_estimateGas', 'eth_getTransactionByHash'])
       assert.equal(await net.ask('a', method, [{}]), own, method);
+    [head, importMs] = [head + 1, Number.POSITIVE_INFINITY];
+    await showHead();
+    const next = await net.ask('a', 'eth_getTransactionCount', ['0x1', 'pending']);
+    assert.deepEqual([next === own, await net.ask('a', 'eth_sendRawTransaction')], [false, next], 'it is stuck');
   }),
 );
 

@@ -50,11 +50,11 @@ test(
   run({}, async (net) => {
     const refusal = (data: string) => ({ status: 500, error: { code: -32_603, message: 'Internal error', data } });
     net.script = ({ backend, method }) => {
-      if (backend < 2) return refusal('transaction indexing is disabled');
+      if (backend < 4) return refusal('transaction indexing is disabled');
       return method.endsWith('=none') && refusal('tx (AB) not found');
     };
-    for (let i = 0; i < 30; i++) assert.ok((await net.ask(`client ${i}`, `/tx?hash=${i}`)) >= 2);
-    assert.equal(net.arrivals.length, 32);
+    for (let i = 0; i < 30; i++) assert.ok((await net.ask(`client ${i}`, `/tx?hash=${i}`)) >= 4);
+    assert.equal(net.arrivals.length, 34);
     assert.equal((await net.send('a', '/tx?hash=none')).error.data, 'tx (AB) not found');
   }),
 );

@@ -99,7 +99,8 @@ export class Router {
       handicap: (one) => (isUnsuited?.(one) ? HANDICAP.avoided : this.#findHandicap(one, assigned, hasView, nowMs)),
       favorite: preferred === undefined ? undefined : seats.find(({ address }) => address === preferred),
       assigned,
-      isSticky: affinity?.strength === 'state',
+      // A lookup may skip a backend that lacks old data, unless it may be for something that only this one has yet.
+      isSticky: affinity?.strength === 'state' || affinity?.isAfterWrite || !isFirstTry(this.delivery),
       load: mayMove ? (one) => picker.assignments.countClients(one) : undefined,
       trials: this.#chooseTrials(assigned),
       copyTrial: (one) => this.#copyTrial(one),

@@ -12,6 +12,18 @@ const POOL_LOOKUPS: ReadonlySet<unknown> = new Set(['eth_getTransactionByHash', 
 const HISTORY_METHODS: ReadonlySet<unknown> = new Set(
   words('getBlock getBlockTime getTransaction getblock getrawtransaction block_by_hash header_by_hash tx'),
 );
+/** CometBFT takes its params by name or by position. */
+const HEIGHT_POSITIONS: ReadonlyMap<unknown, number> = new Map(
+  Object.entries({
+    block: 0,
+    block_results: 0,
+    commit: 0,
+    consensus_params: 0,
+    header: 0,
+    validators: 0,
+    abci_query: 2,
+  }),
+);
 /** Height 0 means the latest. */
 const HISTORY_PATH = /[?&](?:hash=|height=(?:"|%22)?[1-9])|\/(?:blocks\/[1-9]\d*|txs\/[0-9a-f]{64})(?:$|\?)/i;
 const MAX_SESSION_ID_LENGTH = 256;
@@ -31,9 +43,7 @@ export function isPoolLookup({ method }: RpcCall): boolean {
 /** True if a read of a chain without a tracker has the same result at every backend that has one. */
 export function readsHistory({ path, headers, rpc }: ParsedRequest): boolean {
   if (rpc.form === 'json-rpc')
-    return rpc.calls.every(
-      ({ method, params }) => HISTORY_METHODS.has(method) || (isObject(params) && isHeight(params.height)),
-    );
+    return rpc.calls.every(({ method, params }) => HISTORY_METHODS.has(method) || isHeight(findHeight(method, params)));
   return (
     HISTORY_PATH.test(path) || headers.some(({ name, value }) => name === 'x-cosmos-block-height' && isHeight(value))
   );
@@ -42,6 +52,12 @@ export function readsHistory({ path, headers, rpc }: ParsedRequest): boolean {
 /** The value of a header such as `mcp-session-id`. Long IDs are tokens, which differ at their end. */
 export function findSessionId(headers: readonly HttpHeader[]): string | undefined {
   return headers.find(({ name }) => name.endsWith('session-id'))?.value.slice(-MAX_SESSION_ID_LENGTH);
+}
+
+function findHeight(method: string | null, params: unknown): unknown {
+  if (isObject(params)) return params.height;
+  const position = HEIGHT_POSITIONS.get(method);
+  return position !== undefined && Array.isArray(params) ? params[position] : undefined;
 }
 
 function isHeight(value: unknown): boolean {

@@ -103,12 +103,20 @@ const OPAQUE_READS = {
   sui: words('sui_get* sui_multiGet* suix_get* suix_query*'),
   pocket: words('/v1/query/* /v1/health /v1/version'),
 };
-const READS = new NamePatterns([...ETHEREUM.keys(), ...Object.values(OPAQUE_READS).flat()].map(String));
+const READ_NAMES: ReadonlySet<string> = new Set(
+  [...ETHEREUM.keys(), ...Object.values(OPAQUE_READS).flat()].map(String),
+);
+const READS = new NamePatterns([...READ_NAMES]);
 const HASH_LENGTH = 66;
 
 /** True for a method or path that is known to change nothing, as spelled in any letter case. */
 export function isBuiltInRead(name: string): boolean {
-  return ETHEREUM.has(name) || READS.has(name);
+  return isExactRead(name) || READS.has(name);
+}
+
+/** True if the table has exactly this name, and not only a pattern that matches it. */
+export function isExactRead(name: string): boolean {
+  return READ_NAMES.has(name);
 }
 
 export function findMethod(name: string | null): Method | undefined {

@@ -1,0 +1,40 @@
+import { isObject } from '../../relay/wire/json-text.ts';
+import { METHOD_NOT_FOUND } from '../core/rpc/error-kind.ts';
+import { isExactRead } from '../core/rpc/methods.ts';
+import { stateOf } from '../core/selection.ts';
+import type { Delivery } from '../delivery.ts';
+import type { Seat } from '../route-picker.ts';
+import { topicOf } from './topic.ts';
+
+/** The exceptions to the usual number of tries, for reads that the tracker does not check. */
+
+const MAX_SEARCH_TRIES = 12;
+
+/** True if two backends lack methods that only a pattern of the table matches, such as `getSlott`. */
+export function isMisspelt({ isAnswered, calls, settings }: Delivery): boolean {
+  return (
+    isAnswered &&
+    calls.every(({ call: { method }, attempts, isSettled }) => {
+      if (isSettled) return true;
+      const refusals = attempts.filter(({ reply }) => reply.summary.outcome === 'unsupported');
+      return refusals.length > 1 && !isExactRead(method!) && !settings.reads.has(method!);
+    })
+  );
+}
+
+/**
+ * True if the last backend lacks history or an index, and another is not known to. Few may have it. The method scores
+ * remember each refusal, so a search is rare.
+ */
+export function mayFindHistory(delivery: Delivery, untried: readonly Seat[], nowMs: number): boolean {
+  const { open, opaqueErrors, tried } = delivery;
+  const [first] = open;
+  const reply = first?.requirement.subject.kind === 'opaque' ? first.attempts.at(-1)?.reply : undefined;
+  const [kind, error] = [reply?.summary.outcome ?? opaqueErrors.at(-1)?.kind, reply?.json.error];
+  const lacksIndex = kind === 'unsupported' && !(isObject(error) && error.code === METHOD_NOT_FOUND);
+  if (tried.length >= MAX_SEARCH_TRIES || !(kind === 'pruned' || lacksIndex)) return false;
+  const topic = topicOf(delivery, tried[0]!, first?.call);
+  return untried.some(
+    (seat) => stateOf(seat, nowMs) === 'healthy' && seat.reputation.methods.get(topic)?.state(nowMs) !== 'failing',
+  );
+}
