@@ -26,9 +26,15 @@ const stepwise = fc.record({
   method: fc.constantFrom('GET', 'POST'),
   status: fc.constantFrom(200, 201),
   framing: fc.constantFrom('chunked', 'chunked', 'close'),
-  ending: fc.constantFrom('backend ends', 'backend aborts', 'client aborts', 'client aborts before the head'),
+  ending: fc.constantFrom('backend ends', 'backend aborts', 'client aborts'),
 });
-export const httpScripts = fc.oneof(whole, stepwise);
+/** Not a read, because a gateway's own copy of a read does not end with its client. */
+const abandoned = stepwise.map((script) => ({
+  ...script,
+  method: 'POST',
+  ending: 'client aborts before the head' as const,
+}));
+export const httpScripts = fc.oneof({ arbitrary: whole, weight: 4 }, { arbitrary: stepwise, weight: 4 }, abandoned);
 type Script = typeof httpScripts extends fc.Arbitrary<infer T> ? T : never;
 
 const REQUEST_HEADERS = { 'mcp-session-id': 'session 1', 'mcp-protocol-version': '2025-06-18', 'last-event-id': '7' };
@@ -42,11 +48,14 @@ export async function playHttp(script: Script, backend: ScriptedBackend, url: st
     backend.content(bytes, script.type === 'audio/ogg' || script.status >= 300),
   );
   const arrivals = new EventEmitter();
-  // A gateway may send a read again after an error, so every request gets the whole response.
+  // A gateway may send a read more than once, so each response has its position in this list as a header.
+  const responses: ServerResponse[] = [];
   const onRequest = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const headers = Object.keys(REQUEST_HEADERS).map((name) => request.headers[name]);
     arrivals.emit('request', response, [request.method, request.url, headers, summarize(await buffer(request))]);
+    response.setHeader('x-response', responses.push(response) - 1);
     if (ending === 'at once') writeHead(script, response).end(Buffer.concat(chunks));
+    else if (ending !== 'client aborts before the head') writeHead(script, response).flushHeaders();
   };
   const headers = { ...backend.add({ onRequest }), ...REQUEST_HEADERS, ...login };
   const client = httpRequest(url + path, { method, headers, agent: false }).on('error', () => undefined);
@@ -61,12 +70,11 @@ export async function playHttp(script: Script, backend: ScriptedBackend, url: st
       await once(response, 'close');
       return [request];
     }
-    if (ending !== 'at once') writeHead(script, response).flushHeaders();
     const incoming = await responding;
+    const source = responses[Number(incoming.headers['x-response'])]!;
     const names = ['content-type', ...Object.keys(RESPONSE_HEADERS)];
     if (method === 'HEAD' && script.status !== 204) names.push('content-length');
-    const body =
-      ending === 'at once' ? summarize(await buffer(incoming)) : playBody(script, chunks, response, incoming);
+    const body = ending === 'at once' ? summarize(await buffer(incoming)) : playBody(script, chunks, source, incoming);
     return [request, incoming.statusCode, names.map((name) => incoming.headers[name]), await body];
   } finally {
     client.destroy();
