@@ -80,9 +80,7 @@ export async function page(user: User): Promise<void> {
 }
 
 export async function readHistory(user: User): Promise<void> {
-  const { random, world } = user;
-  // Only `archival_check` tells the gateway of a backend that prunes silently.
-  const expectation = world.gateways[0]!.service.archival_check ? 'fullest' : 'somewhere';
+  const { random } = user;
   for await (const _ of user.rounds(5)) {
     const { number, hash, transactions } = user.drawOldBlock();
     const calls = [
@@ -94,7 +92,7 @@ export async function readHistory(user: User): Promise<void> {
       callOf('eth_getBalance', IDLE_ACCOUNT, hex(number)),
     ];
     const drawn = random.sample(calls, 3);
-    for (const call of [...drawn, drawn[0]!]) await user.observe(call, expectation);
+    for (const call of [...drawn, drawn[0]!]) await user.search(call, 'fullest');
   }
 }
 

@@ -17,6 +17,7 @@ export const MISTAKES: Readonly<Record<DialectName, readonly Call[]>> = {
     callOf('eth_call', { to: BROKEN_CONTRACT }, 'latest'),
     callOf('eth_call', { to: REVERTING_CONTRACT }, 'latest'),
     callOf('eth_getBalanse', IDLE_ACCOUNT),
+    callOf('eth_getBlockByNumbr', 'latest', false),
   ],
   solana: [callOf('getBlock', 'latest'), callOf('getSlott')],
   cometbft: [callOf('block', '-1'), callOf('statuss')],

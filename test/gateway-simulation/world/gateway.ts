@@ -8,7 +8,7 @@ import { Admission } from '../../../actors/pocket/gateway/admission.ts';
 import { SharedCache } from '../../../actors/pocket/gateway/cache/shared-cache.ts';
 import { type GatewayConfig, gatewayConfigSchema } from '../../../actors/pocket/gateway/config.ts';
 import { type IncomingHead, readClientHead } from '../../../actors/pocket/gateway/core/client-request.ts';
-import { type ServiceSettings, Settings } from '../../../actors/pocket/gateway/core/settings.ts';
+import { Settings } from '../../../actors/pocket/gateway/core/settings.ts';
 import { RateLimits } from '../../../actors/pocket/gateway/io/rate-limits.ts';
 import { createLayers } from '../../../actors/pocket/gateway/layers.ts';
 import { gatewayMetrics } from '../../../actors/pocket/gateway/metrics.ts';
@@ -48,7 +48,6 @@ export interface SocketListener {
 export class Gateway {
   readonly name: string;
   readonly shown: Shown;
-  readonly service: ServiceSettings;
   readonly #options: SocketOptions;
   readonly #requests: RequestHandler;
   readonly #feeds: FeedRegistry;
@@ -63,7 +62,6 @@ export class Gateway {
     this.shown = new Shown(world.facts);
     const source = world.random(`gateway ${index}`);
     const settings = new Settings(drawConfig(world, source, service));
-    this.service = settings.service(SERVICE);
     const clock = this.#stoppable(world.clock);
     const transport = new Transport(world, clock, this.name);
     const common = {
@@ -181,7 +179,7 @@ function drawConfig(world: Network, random: RandomSource, given: object): Gatewa
     subscription_check_ms: random.pick([5_000, 20_000, 60_000]),
     fallback_url:
       random.happens(scenario.faults.includes('outage') ? 0.8 : 0.2) && !isDirect ? 'http://fallback.invalid' : '',
-    archival_check: random.happens(isDirect ? 0.5 : 0.1) && isEthereum,
+    archival_check: random.happens(isDirect ? 0.3 : 0.1) && isEthereum,
     ...(random.happens(0.2) && isEthereum && { chain_id: CHAIN_ID }),
     ...(syncCheck && { sync_check: true, height_method: dialect.height }),
   };
