@@ -1,11 +1,15 @@
 import { AnswerCache } from '../../actors/pocket/gateway/cache/answer-cache.ts';
+import { Assignments } from '../../actors/pocket/gateway/core/affinity/assignments.ts';
+import { Settings } from '../../actors/pocket/gateway/core/settings.ts';
 import { Delivery } from '../../actors/pocket/gateway/delivery.ts';
 import { Dispatcher } from '../../actors/pocket/gateway/dispatcher.ts';
 import { gatewayError } from '../../actors/pocket/gateway/errors.ts';
 import { EventHistory } from '../../actors/pocket/gateway/events/core/event-history.ts';
 import { type Backend, FALLBACK, RoutePicker } from '../../actors/pocket/gateway/route-picker.ts';
+import { Router } from '../../actors/pocket/gateway/routing/router.ts';
 import { RpcClient } from '../../actors/pocket/gateway/rpc-client.ts';
 import { ChainTracker } from '../../actors/pocket/gateway/tracker/core/chain-tracker.ts';
+import { Polls } from '../../actors/pocket/gateway/tracker/core/polls.ts';
 import { Heads } from '../../actors/pocket/gateway/tracker/heads.ts';
 import type { Reply } from '../../actors/pocket/gateway/tracker/replies.ts';
 import { TrackedCall } from '../../actors/pocket/gateway/tracker/tracked-call.ts';
@@ -200,6 +204,49 @@ export const BROKEN_RULES = {
     'load',
     { profile: 'steady' },
     replace(RoutePicker, 'pick', (real) => (seats, options) => real(seats.slice(0, 2), options)),
+  ),
+  'trusted-zero': rule(
+    'a zero counts although its backend may not have reached the block',
+    'direct',
+    { profile: 'direct', backends: 6, software: ['proxyd'], clients: ['watcher'] },
+    misread(({ evidence }) => ({ evidence: { ...evidence, refusesMissing: true } })),
+  ),
+  'trusted-history': rule(
+    'an empty answer counts although its backend may have pruned the block',
+    'history',
+    { profile: 'direct', backends: 6, software: ['reth'], clients: ['historian'] },
+    misread(({ evidence }) => ({ evidence: { ...evidence, history: 'kept' } })),
+  ),
+  'short-page': rule(
+    'a range that ends past the head is rewritten to end at the head',
+    'direct',
+    { profile: 'direct', software: ['geth'], clients: ['pager'] },
+    replace(Settings, 'service', (real) => (id) => ({ ...real(id), partial_ranges: true })),
+  ),
+  'no-affinity': rule(
+    'each call of a client goes to any backend',
+    'direct',
+    { profile: 'direct', chain: 'solana', backends: 6, software: ['agave'], clients: ['payer'] },
+    replace(Assignments, 'find', () => () => undefined),
+  ),
+  'stale-pending': rule(
+    'a backend that lags may answer at pending',
+    'direct',
+    { profile: 'direct', backends: 6, software: ['geth'], clients: ['payer'] },
+    replace(Router, 'awaitCatchUp', () => async () => undefined),
+    ...trust(() => true),
+  ),
+  'crowded-servicer': rule(
+    'a new client gets the servicer with the most clients',
+    'load',
+    { profile: 'polling', chain: 'cometbft', software: ['cometbft'] },
+    replace(Assignments, 'countClients', (real) => (seat) => Number(real(seat) === 0)),
+  ),
+  'forgotten-polls': rule(
+    'every poll is checked like the first',
+    'cost',
+    { profile: 'polling', software: ['geth'] },
+    replace(Polls, 'find', () => () => undefined),
   ),
 } satisfies Record<string, BrokenRule>;
 export type BrokenRuleName = keyof typeof BROKEN_RULES;

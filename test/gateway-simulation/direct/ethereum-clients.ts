@@ -11,9 +11,19 @@ const FOLLOWED_BLOCKS = 8;
 export async function watch(user: User): Promise<void> {
   const { random } = user;
   for await (const _ of user.rounds(6)) {
-    await user.step('the block at the height', async () => {
+    const form = random.between(0, 4);
+    await user.step(`the height, its block, and read ${form} of that`, async () => {
       const height = await user.call('eth_blockNumber');
-      return (await user.call('eth_getBlockByNumber', height, false)) !== null;
+      const block = await user.call<{ hash: string; transactions: string[] } | null>(
+        'eth_getBlockByNumber',
+        height,
+        false,
+      );
+      if (block === null) return 'no block';
+      const { hash: blockHash, transactions } = block;
+      if (form < 2) return user.call('eth_getBalance', IDLE_ACCOUNT, form === 0 ? height : { blockHash });
+      const call = form === 2 ? callOf('eth_getLogs', { blockHash }) : callOf('eth_getBlockReceipts', blockHash);
+      return (await user.send<unknown[] | null>(call))?.length === transactions.length;
     });
     const to = random.pick([IDLE_ACCOUNT, IDLE_ACCOUNT, EMPTY_ACCOUNT]);
     const tag = random.pick(['latest', 'latest', 'latest', 'pending', 'safe']);

@@ -43,7 +43,13 @@ async function checkMistakes(world: World): Promise<void> {
   for (const call of MISTAKES[world.scenario.chain]) {
     world.oracle.startBill();
     for (let i = 0; i < REPEATS; i++) await endpoint.call(call);
-    world.oracle.checkCost(`calls of ${describe(call)}`, REPEATS, MAX_PAID_CALLS_PER_MISTAKE);
+    // A valid call causes the shared probes too.
+    world.oracle.checkCost(
+      `calls of ${describe(call)}`,
+      REPEATS,
+      MAX_PAID_CALLS_PER_MISTAKE,
+      world.records.sharedProbes,
+    );
   }
 }
 

@@ -85,6 +85,8 @@ export class BackendRecords {
   readonly tagsOnly = new Set<Block>();
   /** By servicer. */
   readonly paidCalls = new Map<number, number>();
+  /** Those of them that ask for the height on the gateway's own account, for all clients. */
+  sharedProbes = 0;
 }
 
 /** All that the checks read. */

@@ -68,6 +68,7 @@ export class Oracle {
 
   startBill(): void {
     this.#facts.records.paidCalls.clear();
+    this.#facts.records.sharedProbes = 0;
     this.#unbilledAnswers = this.counts.answers;
   }
 
@@ -78,9 +79,9 @@ export class Oracle {
   }
 
   /** @param most paid calls for each of `count`, on average since `startBill` */
-  checkCost(name: string, count: number, most: number): void {
-    if (this.#paidCalls > most * count)
-      this.#facts.report('cost', `${this.#paidCalls} paid calls for ${count} ${name}`);
+  checkCost(name: string, count: number, most: number, freeCalls = 0): void {
+    const paidCalls = this.#paidCalls - freeCalls;
+    if (paidCalls > most * count) this.#facts.report('cost', `${paidCalls} paid calls for ${count} ${name}`);
   }
 
   /** Returns the busiest servicer's part of the paid calls since `startBill`. */

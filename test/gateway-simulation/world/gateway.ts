@@ -63,7 +63,8 @@ export class Gateway {
     const source = world.random(`gateway ${index}`);
     const settings = new Settings(drawConfig(world, source, service));
     const clock = this.#stoppable(world.clock);
-    const transport = new Transport(world, clock, this.name);
+    const accounts = new Accounts({ settings, ledger: new UsageLedger('2030-01-01', []), onAnswered: () => undefined });
+    const transport = new Transport(world, clock, this.name, accounts.own(APPLICATION));
     const common = {
       settings,
       clock,
@@ -73,7 +74,7 @@ export class Gateway {
         { level: 'error', base: null, timestamp: false },
         { write: (line) => world.facts.report('crash', line) },
       ),
-      accounts: new Accounts({ settings, ledger: new UsageLedger('2030-01-01', []), onAnswered: () => undefined }),
+      accounts,
       sender: transport,
     };
     const layers = createLayers({

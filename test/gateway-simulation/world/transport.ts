@@ -1,6 +1,12 @@
 import { decodeHttpRequest, type HttpRequest } from '../../../actors/pocket/chain/relays/relay.ts';
 import type { BackendSocket } from '../../../actors/pocket/gateway/transport/backend-socket.ts';
-import type { RelayFailure, RelayOutcome, Route, SendOptions } from '../../../actors/pocket/gateway/transport/types.ts';
+import type {
+  Payer,
+  RelayFailure,
+  RelayOutcome,
+  Route,
+  SendOptions,
+} from '../../../actors/pocket/gateway/transport/types.ts';
 import { decodeText } from '../../../actors/pocket/relay/wire/json-text.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import type { Outcome } from '../oracle/history.ts';
@@ -28,9 +34,11 @@ export class Transport {
   readonly #world: Network;
   readonly #clock: Clock;
   readonly #name: string;
+  readonly #ownAccount: Payer;
 
   /** @param clock the gateway's, which stops with it */
-  constructor(world: Network, clock: Clock, name: string) {
+  constructor(world: Network, clock: Clock, name: string, ownAccount: Payer) {
+    this.#ownAccount = ownAccount;
     this.#world = world;
     this.#clock = clock;
     this.#name = name;
@@ -44,7 +52,7 @@ export class Transport {
   call(
     backend: Backend,
     request: HttpRequest,
-    { timeoutMs, signal }: SendOptions,
+    { timeoutMs, signal, payer }: SendOptions,
     route?: Route,
   ): Promise<RelayOutcome> {
     if (signal?.aborted) return Promise.resolve({ ...CANCELLED, mayBeDone: false });
@@ -67,7 +75,7 @@ export class Transport {
       const abort = (): void => settle(CANCELLED);
       const cancelTimer = this.#clock.after(timeoutMs, () => settle({ reason: 'HTTP_TIMEOUT', mayBeDone: true }));
       signal?.addEventListener('abort', abort);
-      void this.#serve(backend, body, route).then((outcome) => {
+      void this.#serve(backend, body, route, payer).then((outcome) => {
         if (outcome !== undefined) this.#clock.after(backend.drawDelayMs(), () => settle(outcome));
       });
     });
@@ -99,7 +107,12 @@ export class Transport {
   }
 
   /** A request runs even if the gateway has stopped waiting. Returns undefined if the response is lost. */
-  async #serve(backend: Backend, body: Body, route: Route | undefined): Promise<RelayOutcome | undefined> {
+  async #serve(
+    backend: Backend,
+    body: Body,
+    route: Route | undefined,
+    payer: Payer | undefined,
+  ): Promise<RelayOutcome | undefined> {
     const { clock, records } = this.#world;
     await sleep(clock, backend.drawDelayMs());
     const refusal = this.#findRefusal(backend, route);
@@ -107,6 +120,7 @@ export class Transport {
     const { index, random } = backend;
     const isBatch = Array.isArray(body);
     if (route) records.paidCalls.set(index, (records.paidCalls.get(index) ?? 0) + (isBatch ? body.length : 1));
+    if (payer === this.#ownAccount && !isBatch && body.method === 'eth_blockNumber') records.sharedProbes++;
     const answer = isBatch ? await this.#runBatch(backend, body) : backend.run(body, backend.drawNode());
     if (!backend.has('lost') || random.happens(0.5))
       return respond(statusOf(answer), 'application/json', JSON.stringify(answer));
