@@ -81,9 +81,7 @@ export const serviceConfigSchema = z.strictObject({
   partial_ranges: z
     .boolean()
     .default(false)
-    .describe(
-      'If true, a range of logs that ends just past the head returns the logs up to the head instead of an error.',
-    ),
+    .describe('If true, a range of logs that ends past the head returns the logs up to the head instead of an error.'),
   finality_depth: z.int().min(1).default(64).describe('A block with this many blocks after it counts as final.'),
   subscription_check_ms: z
     .int()
@@ -111,6 +109,10 @@ export const serviceConfigSchema = z.strictObject({
     .boolean()
     .default(false)
     .describe('If true, paid probes find the Ethereum backends that keep old state, and calls for it go only to them.'),
-  archival_depth: z.int().min(1).default(128).describe('State that is more than this many blocks old is archival.'),
+  archival_depth: z
+    .int()
+    .min(1)
+    .default(128)
+    .describe('Every backend keeps this many blocks. Older state, logs and receipts are archival.'),
 });
 export type ServiceConfig = z.infer<typeof serviceConfigSchema>;

@@ -87,7 +87,8 @@ export function needsWitness(
   { head, lowestHead }: Snapshot,
 ): boolean {
   const { subject, tag, announced } = requirement;
-  if (proof !== undefined && reaches(proof, lowestHead)) return !trustsReport || view.isBalanced;
+  const isNearHead = proof !== undefined && reaches(proof, lowestHead);
+  if (isNearHead && (!trustsReport || view.isBalanced)) return true;
   if (isFinalityTag(tag) && subject.kind !== 'head') {
     // A node that lags has an older block at `safe` or `finalized`, and may have another one at a recent height.
     const mayDiffer = view.isBalanced || tracker.reorganizations > 0;

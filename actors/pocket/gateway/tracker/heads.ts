@@ -111,8 +111,8 @@ export class Heads {
     const { hints, tagProbes } = this.#scheduleOf(tracker);
     const beganMs = clock.monotonicMs();
     if (this.#isIdle(tracker, isPolling, beganMs)) await this.#round(backends, 'latest');
-    if (hints.size > 0)
-      await Promise.all([...hints.values()].map((hint) => (hint.settled ??= this.#settle(backends, hint))));
+    if (hints.size > 0 && !arePastHints(recent, [...hints.values()], tracker))
+      await this.#settleAll(backends, [...hints.values()]);
     for (const subject of recent) {
       for (const tag of findTags(subject, tracker)) {
         if (tag !== 'latest') await Promise.all(tagProbes);
@@ -149,6 +149,16 @@ export class Heads {
 
   #scheduleOf(tracker: ChainTracker): Schedule {
     return this.#schedules.get(tracker) ?? this.#schedules.set(tracker, new Schedule()).get(tracker)!;
+  }
+
+  /** A client that follows blocks leaves a hint at each backend. Once the highest is settled, those need no probe. */
+  async #settleAll(backends: readonly Backend[], hints: readonly Hint[]): Promise<void> {
+    const settle = (hint: Hint): Promise<void> => (hint.settled ??= this.#settle(backends, hint));
+    const highest = hints.reduce<Height>((most, { height }) => higher(most, height), undefined);
+    await Promise.all(
+      hints.filter(({ height, isOpen, isByNumber }) => isOpen || !isByNumber || height === highest).map(settle),
+    );
+    await Promise.all(hints.map(settle));
   }
 
   /** Announces as much of a hint as its backend confirms, or all of it if the backend cannot be asked. */
@@ -210,6 +220,15 @@ export class Heads {
     rounds.set(tag, round);
     return round;
   }
+}
+
+/** A call for a block that is later than all that clients have seen cannot read backwards, so the hints can wait a little. */
+function arePastHints(subjects: readonly Subject[], hints: readonly Hint[], { tags, rules }: ChainTracker): boolean {
+  return subjects.every(({ kind, block }) => {
+    if (kind !== 'block' || typeof block !== 'bigint') return false;
+    const isNear = reaches(tags.latest.announced, before(block, rules.allowance));
+    return isNear && hints.every(({ height, isOpen }) => !isOpen && exceeds(block, height));
+  });
 }
 
 function dependsOnHead(subject: Subject, final: Height): boolean {

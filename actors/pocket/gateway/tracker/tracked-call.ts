@@ -74,13 +74,11 @@ export class TrackedCall {
 
   /** What the next try sends. */
   plan(backend?: Backend, isAsWritten = false, nowMs = NEVER): Plan {
-    const { call, requirement, attempts } = this;
+    const { call, requirement } = this;
     const keepsTag = isAsWritten || (backend !== undefined && this.#getsTag(backend, nowMs));
     const pinned = keepsTag ? undefined : this.#chooseNumber();
     const proof = this.#needsProof(pinned) ? (pinned ?? this.#unsearchedHeight) : undefined;
-    // A second try expects the first error again. If that is wrong, the third collects all evidence.
-    const expected = attempts.length === 1 ? attempts[0]!.reply.summary.outcome : undefined;
-    return { call, requirement, pinned, proof, trustsReport: trustsReport(requirement, expected) };
+    return { call, requirement, pinned, proof, trustsReport: this.#savesWitness(pinned) };
   }
 
   /** A probe has shown that a backend lacks the block. The search for one that probably does not exist ends soon. */
@@ -145,6 +143,15 @@ export class TrackedCall {
     return this.#isInDoubt() || needsView(this.requirement, pinned);
   }
 
+  /** A second try collects only the evidence for its likely answer. If it gets another, the third collects all. */
+  #savesWitness(pinned: Height): boolean {
+    const { requirement, attempts } = this;
+    const first = attempts.length === 1 ? attempts[0]!.reply.summary.outcome : undefined;
+    // The first backend has lagged, and this one will have a result.
+    if (pinned !== undefined && (first === 'no-block' || first === 'absent')) return !needsView(requirement, pinned);
+    return trustsReport(requirement, first);
+  }
+
   /** After an absence or an error, the next try collects the evidence that another one would need. */
   #isInDoubt(): boolean {
     const { tag, height, announced } = this.requirement;
@@ -186,7 +193,7 @@ export class TrackedCall {
   #accept(attempt: Attempt, nowMs: number): void {
     if (this.best === undefined || rank(attempt) <= rank(this.best)) this.best = attempt;
     const { outcome, number } = attempt.reply.summary;
-    if (outcome === 'result') this.#markLaggingBackends(number, nowMs);
+    if (isExecuted(outcome)) this.#markLaggingBackends(number, nowMs);
   }
 
   /** @param number the block of a result that the earlier attempts have not found */

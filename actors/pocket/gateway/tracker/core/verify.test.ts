@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parseRpcBody } from '../../../relay/wire/json-rpc.ts';
 import { word } from '../../testing/forking-chain.ts';
 import { ChainTracker } from './chain-tracker.ts';
 import { findSubject, pinParams, toRequirement } from './requirement.ts';
-import { RULES, type Verdict } from './rules.ts';
+import { RULES, type Rule } from './rules.ts';
 import { summarize } from './summary.ts';
 import { type Evidence, verify } from './verify.ts';
 
@@ -26,28 +27,35 @@ function prepare(method: string, params: string) {
 
 const OLD_RANGE = '[{"fromBlock":"0x1","toBlock":"0x20"}]';
 const BY_HASH = `[{"blockHash":"${word(1)}"}]`;
-const CASES: readonly (readonly [Verdict, string, string, unknown, Partial<Evidence>])[] = [
-  ['store', 'eth_getLogs', OLD_RANGE, [], {}],
-  ['deliver', 'eth_getLogs', OLD_RANGE, [], { view: 0x5fn, head: 0x5fn }],
-  ['reject', 'eth_getLogs', OLD_RANGE, [{}], { view: 0x1fn }],
-  ['reject', 'eth_getLogs', BY_HASH, [], {}],
-  ['deliver', 'eth_getLogs', BY_HASH, [], { located: 0x100n }],
-  ['store', 'eth_getLogs', BY_HASH, [], { located: 0x20n }],
-  ['reject', 'eth_getBlockReceipts', '["0x101"]', [], {}],
-  ['retry', 'eth_getBlockByNumber', '["0x101"]', null, {}],
-  ['reject', 'eth_getBlockByNumber', '["latest"]', { number: '0xff', hash: '0x1' }, {}],
-  ['deliver', 'eth_getBlockByNumber', '["earliest"]', { number: '0x0', hash: '0x1' }, {}],
-  ['confirm', 'eth_getTransactionReceipt', '["0x1"]', null, {}],
-  ['reject', 'eth_getTransactionReceipt', '["0x1"]', null, { view: 0xffn }],
-  ['reject', 'eth_getTransactionByHash', '["0x1"]', { blockNumber: null }, { view: 0xffn }],
-  ['deliver', 'eth_getBalance', '["0x1"]', '0x1', { view: undefined }],
-  ['reject', 'eth_getBalance', '["0x1"]', '0x1', { view: 0xffn, pinned: undefined }],
-  ['reject', 'eth_getBalance', '["0x1","finalized"]', '0x1', { tagged: 0xa0n }],
-  ['reject', 'eth_getBalance', '["0x1"]', '0x1', { conflict: 'refuted' }],
+const CASES: readonly (readonly [Rule, string, string, unknown, Partial<Evidence>])[] = [
+  ['R5', 'eth_getLogs', OLD_RANGE, [], {}],
+  ['R3', 'eth_getLogs', OLD_RANGE, [], { view: 0x5fn, head: 0x5fn }],
+  ['B4', 'eth_getLogs', OLD_RANGE, [{}], { view: 0x1fn }],
+  ['Z2', 'eth_getLogs', BY_HASH, [], {}],
+  ['R3', 'eth_getLogs', BY_HASH, [], { located: 0x100n }],
+  ['R5', 'eth_getLogs', BY_HASH, [], { located: 0x20n }],
+  ['Z1', 'eth_getBlockReceipts', '["0x101"]', [], {}],
+  ['N3', 'eth_getBlockByNumber', '["0x101"]', null, {}],
+  ['B2', 'eth_getBlockByNumber', '["latest"]', { number: '0xff', hash: '0x1' }, {}],
+  ['R3', 'eth_getBlockByNumber', '["earliest"]', { number: '0x0', hash: '0x1' }, {}],
+  ['N2', 'eth_getTransactionReceipt', '["0x1"]', null, {}],
+  ['B5', 'eth_getTransactionReceipt', '["0x1"]', null, { view: 0xffn }],
+  ['B5', 'eth_getTransactionByHash', '["0x1"]', { blockNumber: null }, { view: 0xffn }],
+  ['R3', 'eth_getBalance', '["0x1"]', '0x1', { view: undefined }],
+  ['B4', 'eth_getBalance', '["0x1"]', '0x1', { view: 0xffn, pinned: undefined }],
+  ['B3', 'eth_getBalance', '["0x1","finalized"]', '0x1', { tagged: 0xa0n }],
+  ['B1', 'eth_getBalance', '["0x1"]', '0x1', { conflict: 'refuted' }],
+  ['Z1', 'eth_getCode', '["0x1"]', '0x', { view: 0xffn }],
+  ['R3', 'eth_getCode', '["0x1"]', '0x', { view: 0xffn, refusesMissing: true }],
+  ['Z3', 'eth_getLogs', OLD_RANGE, [{}], { history: 'pruned' }],
+  ['Z4', 'eth_getTransactionReceipt', '["0x1"]', null, { history: 'unknown' }],
+  ['N4', 'eth_getBlockByNumber', '["0x102"]', null, {}],
+  ['B4', 'eth_getTransactionCount', '["0x1","pending"]', '0x1', { head: 0xffn }],
+  ['T1', 'eth_call', '[{}]', null, {}],
 ];
 
 test('an answer is used only with evidence for its requirement', () => {
-  for (const [i, [verdict, method, params, result, changes]] of CASES.entries()) {
+  for (const [i, [rule, method, params, result, changes]] of CASES.entries()) {
     const { requirement } = prepare(method, params);
     const evidence: Evidence = {
       pinned: requirement.target,
@@ -61,11 +69,7 @@ test('an answer is used only with evidence for its requirement', () => {
       history: 'kept',
       ...changes,
     };
-    assert.equal(
-      RULES[verify(requirement, evidence, summarize(method, requirement.subject, { result }))].verdict,
-      verdict,
-      `case ${i}`,
-    );
+    assert.equal(verify(requirement, evidence, summarize(method, requirement.subject, { result })), rule, `case ${i}`);
   }
 });
 
@@ -84,4 +88,12 @@ test('tags become numbers, and the other params keep their text', () => {
 test('a call whose params a backend may read differently teaches the gateway nothing', () => {
   for (const key of ['params', 'Params', 'paramſ'])
     assert.equal(prepare('eth_getBlockByNumber', `["latest"],"${key}":["0x1"]`).requirement.subject.kind, 'opaque');
+});
+
+test('the manual lists every rule with its verdict', () => {
+  const rows = readFileSync('docs/relays/consistency.md', 'utf8').matchAll(/^\| ([A-Z]\d) +\| (\w+)/gm);
+  assert.deepEqual(
+    Array.from(rows, ([, rule, verdict]) => [rule, verdict]),
+    Object.entries(RULES).map(([rule, { verdict }]) => [rule, verdict]),
+  );
 });
