@@ -15,6 +15,8 @@ export class ChainNode extends SubscriptionBackend {
   maxLogRange = Number.POSITIVE_INFINITY;
   /** Answers every HTTP request with status 502. */
   isDown = false;
+  /** Answers a batch of one call with an object, as CometBFT does. */
+  unwrapsBatches = false;
   /** Keeps its subscriptions, and sends no events. */
   isMute = false;
   /** The error with which `eth_subscribe` is answered. */
@@ -28,6 +30,7 @@ export class ChainNode extends SubscriptionBackend {
   /** Removes all faults, and forgets the calls. */
   reset(): void {
     Object.assign(this, { calls: [], chainId: 1, maxLogRange: Number.POSITIVE_INFINITY, isDown: false, isMute: false });
+    this.unwrapsBatches = false;
     this.subscribeError = undefined;
     this.editEvent = undefined;
     this.intercept = () => undefined;
@@ -55,7 +58,8 @@ export class ChainNode extends SubscriptionBackend {
     if (this.isDown) return void response.writeHead(502).end();
     const answers = await Promise.all([json].flat().map((call) => this.#answer(call)));
     response.setHeader('content-type', 'application/json');
-    response.end(JSON.stringify(Array.isArray(json) ? answers : answers[0]));
+    const isList = Array.isArray(json) && !(this.unwrapsBatches && json.length === 1);
+    response.end(JSON.stringify(isList ? answers : answers[0]));
   }
 
   protected serveSocket(socket: WebSocket): void {

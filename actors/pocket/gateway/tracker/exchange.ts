@@ -1,6 +1,6 @@
 import type { ParsedRequest, RpcCall } from '../../relay/wire/json-rpc.ts';
 import { PLAIN_ID } from '../core/response-check.ts';
-import { formatBlockNumber, type MinBlock } from '../core/rpc/block-number.ts';
+import { formatBlockNumber } from '../core/rpc/block-number.ts';
 import { withMembers } from '../core/rpc/rpc-exchange.ts';
 import type { Backend } from '../route-picker.ts';
 import { before, exceeds, type Height, higher, reaches } from './core/height.ts';
@@ -24,6 +24,14 @@ interface Snapshot {
   readonly tagged: readonly Height[];
 }
 
+/** Nodes can also have one height on two branches. If a call needs one of them, its witness is a block. */
+interface WitnessBlock {
+  readonly number: bigint;
+  readonly hash: string;
+  /** True if the node only has to know the block, which may be replaced. */
+  readonly isByHash: boolean;
+}
+
 /** One request to one backend. */
 export interface Exchange {
   readonly backend: Backend;
@@ -36,8 +44,7 @@ export interface Exchange {
   /** True if the response can reach the client as it is: it answers all of its calls, with their ids, and no others. */
   readonly isWhole: boolean;
   readonly hasWitness: boolean;
-  /** Nodes can also have one height on two branches. For a read from one branch, the witness is its last block. */
-  readonly branch: MinBlock | undefined;
+  readonly branch: WitnessBlock | undefined;
 }
 
 /** @param given the client's request */
@@ -107,10 +114,15 @@ function takeSnapshot({ view, tracker }: Backend, plans: readonly Plan[], isOneN
   return { atMs, announced: tracker.tags.latest.announced, head, lowestHead, tagged };
 }
 
-function findBranch({ view }: Backend, plans: readonly Plan[]): MinBlock | undefined {
-  if (!view.isBalanced) return undefined;
+function findBranch({ view }: Backend, plans: readonly Plan[]): WitnessBlock | undefined {
   const { height, hash } = plans.find(({ requirement }) => requirement.hash)?.requirement ?? {};
-  return height === undefined || hash === undefined ? undefined : { number: height, hash };
+  if (height !== undefined && hash !== undefined)
+    return view.isBalanced ? { number: height, hash, isByHash: false } : undefined;
+  // For Z2: the node may have dropped the block since the probe. Other calls would need the head as their witness.
+  const { located, requirement } = plans[0]!;
+  const { block } = requirement.subject;
+  if (plans.length > 1 || located === undefined || typeof block !== 'object') return undefined;
+  return { number: located, hash: block.hash, isByHash: true };
 }
 
 /** Returns the same list if the responses to these ids can be told apart. */
@@ -126,9 +138,10 @@ function rewriteCall({ call, requirement, pinned }: Plan, id: string): RpcCall {
   return { ...call, id, text: `{${call.otherMembers}"id":${id},"method":"${call.method}","params":${params}}` };
 }
 
-function formatWitness(branch: MinBlock | undefined): string {
+function formatWitness(branch: WitnessBlock | undefined): string {
   const start = `{"jsonrpc":"2.0","id":${WITNESS_ID},"method":`;
   if (branch === undefined) return `${start}"eth_blockNumber","params":[]}`;
+  if (branch.isByHash) return `${start}"eth_getBlockByHash","params":["${branch.hash}",false]}`;
   return `${start}"eth_getBlockByNumber","params":["${formatBlockNumber(branch.number)}",false]}`;
 }
 

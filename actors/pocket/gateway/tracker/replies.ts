@@ -2,7 +2,7 @@ import { invariant } from '../../../../runtime/errors.ts';
 import { parseBlockId, parseQuantity } from '../core/rpc/block-number.ts';
 import { type CallResponse, withMembers } from '../core/rpc/rpc-exchange.ts';
 import type { Backend } from '../route-picker.ts';
-import { before, exceeds, type Height, lower, reaches } from './core/height.ts';
+import { before, exceeds, type Height, higher, lower, reaches } from './core/height.ts';
 import type { Plan } from './core/plan.ts';
 import { type Summary, summarize } from './core/summary.ts';
 import type { Evidence } from './core/verify.ts';
@@ -57,8 +57,10 @@ function readWitness(
   nowMs: number,
 ): NodeEvidence {
   const { head, lowestHead, announced, atMs } = snapshot;
-  if (branch !== undefined)
-    return { view: parseBlockId(result)?.hash === branch.hash ? branch.number : undefined, head, isLagging: false };
+  if (branch !== undefined) {
+    const known = branch.isByHash ? higher(branch.number, lowestHead) : branch.number;
+    return { view: parseBlockId(result)?.hash === branch.hash ? known : undefined, head, isLagging: false };
+  }
   const witness = parseQuantity(result);
   if (witness === null) return { view: lowestHead, head, isLagging: false };
   tracker.reportHead(view, 'latest', witness, atMs, nowMs);

@@ -218,6 +218,16 @@ describe('rewriting', () => {
 });
 
 describe('batches', () => {
+  test("a batch of one call keeps the backend's form after a second opinion", async () => {
+    const { url } = await three.gateway();
+    for (const node of three.nodes) {
+      node.unwrapsBatches = true;
+      node.intercept = () => refuse(-32_603, 'Internal error');
+    }
+    const { json } = await post(url, [callOf('block', [], 7)]);
+    assert.deepEqual([json.id, three.calls('block').length], [7, 2]);
+  });
+
   test('a write keeps its result if a read beside it finds no backend with its block', async () => {
     const { url, call } = await three.gateway({ preferred_servicers: three.addresses });
     three.chain.mine();

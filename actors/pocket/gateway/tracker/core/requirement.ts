@@ -35,6 +35,8 @@ export interface Subject {
   readonly isPending?: boolean;
   /** True if its tag has a form that some nodes refuse. A number would hide the mistake. */
   readonly keepsTag?: boolean;
+  /** True if it reads an account at a numbered block. A correct node then has a value or an error, but no null. */
+  readonly isNeverNull?: boolean;
 }
 
 /** What an answer must meet. It is fixed before the call is sent. */
@@ -84,7 +86,7 @@ export function findSubject(call: RpcCall, path: string): Subject {
   const parameter = (call.params as unknown[])[position];
   if (kind === 'range') return toRangeSubject(returns, block, parameter as JsonObject);
   if (isTag(block)) return toTagSubject(method, block, parameter);
-  return { kind, returns, block, isFixed: typeof block === 'bigint' };
+  return { kind, returns, block, isFixed: typeof block === 'bigint', isNeverNull: kind === 'state' && position > 0 };
 }
 
 function toTagSubject({ kind, returns, defaultsToPending }: Method, block: Tag, parameter: unknown): Subject {

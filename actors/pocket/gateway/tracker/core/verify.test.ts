@@ -91,7 +91,9 @@ test('a call whose params a backend may read differently teaches the gateway not
 });
 
 test('the manual lists every rule with its verdict', () => {
-  const rows = readFileSync('docs/relays/consistency.md', 'utf8').matchAll(/^\| ([A-Z]\d) +\| (\w+)/gm);
+  const rows = readFileSync(new URL('../../../../../../docs/relays/consistency.md', import.meta.url), 'utf8').matchAll(
+    /^\| ([A-Z]\d) +\| (\w+)/gm,
+  );
   assert.deepEqual(
     Array.from(rows, ([, rule, verdict]) => [rule, verdict]),
     Object.entries(RULES).map(([rule, { verdict }]) => [rule, verdict]),

@@ -79,7 +79,7 @@ function verifyHead({ subject, height }: Requirement, { conflict }: Evidence, { 
 
 function verifyNullOrError(requirement: Requirement, evidence: Evidence, outcome: Outcome): Rule {
   if (isStillMissing(requirement, evidence, outcome)) return 'N5';
-  if (!hadBlock(requirement, evidence, outcome)) return verifyMissingBlock(requirement);
+  if (!hadBlock(requirement, evidence, outcome)) return verifyMissingBlock(requirement, outcome);
   if (mayBlameNumber(requirement, evidence, outcome)) return 'T1';
   // Another backend may still store it.
   if (outcome === 'pruned' || (outcome === 'no-block' && !requirement.hasUnknownHash)) return 'N1';
@@ -88,7 +88,8 @@ function verifyNullOrError(requirement: Requirement, evidence: Evidence, outcome
 }
 
 /** The backend may lack the block. That is the right answer only if no client has seen it. */
-function verifyMissingBlock({ subject, tag, height, announced, future, poll }: Requirement): Rule {
+function verifyMissingBlock({ subject, tag, height, announced, future, poll }: Requirement, outcome: Outcome): Rule {
+  if (outcome === 'absent' && subject.isNeverNull) return 'B5';
   // The client may know the next block from another gateway, unless it has been asking ahead of the chain.
   if (future !== undefined) return future === 'next' && poll === undefined ? 'N3' : 'N4';
   // A backend has reported the block, but it is not announced yet.
