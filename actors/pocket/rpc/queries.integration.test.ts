@@ -469,6 +469,21 @@ test('a slow route that occupies every connection leaves the node ready', async 
   assert.deepEqual([body.ready, body.reasons, (await slow).status], [true, [], 200]);
 });
 
+test('a flood of one slow route leaves room for the others', async () => {
+  const node = await start({ statement_timeout_ms: 60_000, max_concurrent_queries: 8 });
+  await writer`begin`;
+  await writer`lock table index_page in access exclusive mode`;
+  const slow = Array.from({ length: 9 }, () => node.post('/v1/query/tx', { hash: 'e'.repeat(64) }));
+  const first = await Promise.race(slow);
+  const other = await node.get('/v1/query/retention');
+  await writer`rollback`;
+  const statuses = (await Promise.all(slow)).map(({ status }) => status);
+  assert.deepEqual(
+    [first.body.code, other.status, statuses.sort()],
+    ['RPC_BUSY', 200, [...Array(7).fill(404), 503, 503]],
+  );
+});
+
 test('queries beyond the limit are refused, not queued', async () => {
   const node = await start({ max_concurrent_queries: 3 });
   await writer`begin`;

@@ -19,11 +19,7 @@ export class Limiter {
   /** Reserves capacity and returns an idempotent release function. @throws RPC_BUSY */
   acquire(cost = 1): () => void {
     // An item larger than the limit is admitted when nothing else is in flight. Otherwise it could never run.
-    if (this.#used > 0 && this.#used + cost > this.#limit) {
-      throw new CodedError('RPC_BUSY', `Too many requests in flight (${this.#key} = ${this.#limit}). Retry shortly.`, {
-        limit: this.#limit,
-      });
-    }
+    if (this.#used > 0 && this.#used + cost > this.#limit) throw tooManyRequests(this.#key, this.#limit);
     this.#used += cost;
     let held = true;
     return () => {
@@ -41,4 +37,8 @@ export class Limiter {
       leave();
     }
   }
+}
+
+export function tooManyRequests(key: string, limit: number): CodedError {
+  return new CodedError('RPC_BUSY', `Too many requests in flight (${key} = ${limit}). Retry shortly.`, { limit });
 }

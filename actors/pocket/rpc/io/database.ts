@@ -5,7 +5,7 @@ import { Refusal } from '../../../../runtime/io/postgres/errors.ts';
 import { Pool } from '../../../../runtime/io/postgres/pool.ts';
 import type { StandbyStatus } from '../../api/routes/node.ts';
 import type { SharedTip } from '../../persistence/shared-tip.ts';
-import { Limiter } from '../core/limiter.ts';
+import { QueryQueue } from '../core/query-queue.ts';
 import type { RpcMetrics } from '../metrics.ts';
 import { type ReadPool, type Sql, TYPES } from './pool.ts';
 import { PrimaryChain } from './standbys/primary-chain.ts';
@@ -44,11 +44,11 @@ export class Database {
   readonly #healthPool: ReadPool;
   readonly #standbys: Standbys | undefined;
   readonly #options: DatabaseOptions;
-  readonly #gate: Limiter;
+  readonly #queue: QueryQueue;
 
   constructor(options: DatabaseOptions) {
     this.#options = options;
-    this.#gate = new Limiter(options.maxQueries, 'rpc.max_concurrent_queries');
+    this.#queue = new QueryQueue({ ...options, maxWaitMs: options.statementTimeoutMs + GRACE_MS });
     const { url, schema, standbys, connections, statementTimeoutMs, clock, metrics } = options;
     const session = { schema, application: 'potoroo-rpc', isReadOnly: true, statementTimeoutMs };
     const common = { session, idleTimeoutS: IDLE_TIMEOUT_S, types: TYPES, clock };
@@ -80,9 +80,9 @@ export class Database {
    */
   query<T>(name: string, run: (sql: Sql) => Promise<T>): Promise<T> {
     return this.#measure(name, () =>
-      this.#gate.run(async () => {
+      this.#queue.admit(name, async () => {
         const answer = await this.#standbys?.query(run);
-        return answer ? answer.result : this.#onPrimary(run);
+        return answer ? answer.result : this.#inTurn(name, run);
       }),
     );
   }
@@ -92,7 +92,7 @@ export class Database {
    * @throws RPC_BUSY, QUERY_TIMEOUT, DATABASE_UNAVAILABLE
    */
   queryTip<T>(name: string, run: (sql: Sql) => Promise<T>): Promise<T> {
-    const query = (): Promise<T> => this.#gate.run(() => this.#onPrimary(run));
+    const query = (): Promise<T> => this.#queue.admit(name, () => this.#inTurn(name, run));
     return this.#measure(name, () => this.#atMost(TIP_TIMEOUT_MS, query()));
   }
 
@@ -108,6 +108,11 @@ export class Database {
       this.#pool.close(CLOSE_TIMEOUT_S),
       this.#healthPool.close(CLOSE_TIMEOUT_S),
     ]);
+  }
+
+  /** The pool would send it behind another statement, however slow that is. */
+  #inTurn<T>(name: string, run: (sql: Sql) => Promise<T>): Promise<T> {
+    return this.#queue.run(name, () => this.#onPrimary(run));
   }
 
   #onPrimary<T>(run: (sql: Sql) => Promise<T>, pool = this.#pool): Promise<T> {

@@ -1,12 +1,11 @@
-import type { Clock } from '../../../../runtime/clock.ts';
-import { toErrorRecord } from '../../../../runtime/errors.ts';
 import type { Health } from '../../api/routes/node.ts';
 import type { ConsensusState } from '../../consensus/protocol.ts';
 import { isForeignOutput } from '../../relay/chain/output-monitor.ts';
 import type { DeliveryStatus } from '../../utility/protocol.ts';
 import { cached } from '../core/cached.ts';
-import { computeHealth, type ProbeResult } from '../core/health.ts';
+import { computeHealth } from '../core/health.ts';
 import type { Serializable } from '../core/json.ts';
+import { probe, toProbeResult } from '../core/probe.ts';
 import type { OwnValidator } from '../core/validator-status.ts';
 import { networkWarnings } from '../core/warnings.ts';
 import type { ApiContext } from './context.ts';
@@ -18,8 +17,6 @@ const HEALTH_CACHE_MS = 250;
 const STATE_CACHE_MS = 50;
 /** An actor that does not respond to a probe within this time is unhealthy. */
 export const HEALTH_TIMEOUT_MS = 1_000;
-/** A timer that is this late shows that this thread was busy. */
-const LATE_TIMER_MS = 50;
 /** Utility can be busy with a large block, and readiness does not depend on its response. */
 const DELIVERY_TIMEOUT_MS = 250;
 /** Warnings rarely change, and need the whole validator set. */
@@ -99,15 +96,15 @@ async function askHealth(
   const options = { timeoutMs: HEALTH_TIMEOUT_MS };
   const pending = {
     database: toProbeResult(queries.latest()),
-    consensus: probe(clock, () => consensus.ask('state', {}, options)),
-    p2p: probe(clock, () => p2p.ask('peers', {}, options)),
+    consensus: probe(clock, HEALTH_TIMEOUT_MS, (patient) => consensus.ask('state', {}, patient)),
+    p2p: probe(clock, HEALTH_TIMEOUT_MS, (patient) => p2p.ask('peers', {}, patient)),
     // It may be slow during a large block. Only a reported fault counts; the supervisor covers liveness.
     persistence: persistence.ask('health', {}, options).catch(() => ({ fault: '' })),
     params: persistence.ask('params', { at: null }, options).then(
       ({ params, stateBytes }) => ({ params: new Map(params), stateBytes }),
       () => ({ params: null }),
     ),
-    supervisor: probe(clock, () => supervisor.ask('status', {}, options)),
+    supervisor: probe(clock, HEALTH_TIMEOUT_MS, (patient) => supervisor.ask('status', {}, patient)),
   };
   const [database, network] = [await pending.database, await pending.p2p];
   // The address comes from the certificate that p2p holds, so it is known with a remote signer too.
@@ -124,22 +121,4 @@ async function askHealth(
     standbys: context.database.standbys,
     supervisor: await pending.supervisor,
   });
-}
-
-/** Asks again if the deadline passed while this thread was busy, as with a slow route: it could not read the response. */
-async function probe<T>(clock: Clock, ask: () => Promise<T>): Promise<ProbeResult<T>> {
-  const lateMs = clock.monotonicMs() + HEALTH_TIMEOUT_MS + LATE_TIMER_MS;
-  const result = await toProbeResult(ask());
-  return 'code' in result && clock.monotonicMs() > lateMs ? toProbeResult(ask()) : result;
-}
-
-function toProbeResult<T>(pending: Promise<T>): Promise<ProbeResult<T>> {
-  return pending.then(
-    (answer) => ({ answer }),
-    (error: unknown) => {
-      const { code, message } = toErrorRecord(error);
-      // This state can last, and the message tells the operator what to fix.
-      return { code: code === 'CONSENSUS_STARTING' ? `${code}: ${message}` : code };
-    },
-  );
 }
