@@ -142,7 +142,15 @@ export async function openStore(context: Store['context']): Promise<Store> {
     sqlIndexer.start();
     const saved = new WeakSet<StagedBlock>();
     const target = { settings, genesis, snapshots: config.snapshots, isEmbedded: config.dataDirectory !== undefined };
-    const pruner = new Pruner({ target, diskGuard, clock, log, metrics, tip: () => chain.tip.height });
+    const pruner = new Pruner({
+      target,
+      diskGuard,
+      clock,
+      log,
+      metrics,
+      tip: () => chain.tip.height,
+      stateBytes: () => chain.state.tip.stateBytes,
+    });
     pruner.start();
     const rules = validatorRules(genesis);
     const damage = new DamageLog(log, metrics);

@@ -29,5 +29,12 @@ test('the lowest hold limits the retention and is named', () => {
 });
 
 test('automatic passes are a tenth of the retention apart, within limits', () => {
-  assert.deepEqual([1n, 5_000n, 10n ** 7n].map(pruningStep), [16n, 500n, 10_000n]);
+  assert.deepEqual(
+    [1n, 5_000n, 10n ** 7n].map((keep) => pruningStep(keep, 0)),
+    [16n, 500n, 10_000n],
+  );
+  assert.deepEqual(
+    [2 ** 20, 2 ** 30, 2 ** 32].map((bytes) => pruningStep(1_000n, bytes)),
+    [100n, 4_096n, 10_000n],
+  );
 });

@@ -6,6 +6,8 @@ export const MIN_KEEP_BLOCKS = 16n;
 const MAX_STEP_BLOCKS = 10_000n;
 /** A pass runs when the history exceeds the retention by this fraction. */
 const STEPS_PER_RETENTION = 10n;
+/** A pass writes all balances, and perhaps a snapshot. Rarer passes keep a block's share of that the same for any state. */
+const STATE_BYTES_PER_BLOCK = 256n * 1_024n;
 
 /** A reason to keep more blocks than requested. */
 export type Hold = 'minimum' | 'proofs' | 'sessions' | 'snapshot';
@@ -53,6 +55,7 @@ export function planRetention(inputs: RetentionInputs, newestSnapshot: bigint | 
 }
 
 /** The number of blocks between two passes of automatic pruning. */
-export function pruningStep(keep: bigint): bigint {
-  return min(max(keep / STEPS_PER_RETENTION, MIN_KEEP_BLOCKS), MAX_STEP_BLOCKS);
+export function pruningStep(keep: bigint, stateBytes: number): bigint {
+  const wanted = max(keep / STEPS_PER_RETENTION, BigInt(stateBytes) / STATE_BYTES_PER_BLOCK);
+  return min(max(wanted, MIN_KEEP_BLOCKS), MAX_STEP_BLOCKS);
 }

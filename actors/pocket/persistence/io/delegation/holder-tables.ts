@@ -7,12 +7,17 @@ export function hasHolderTables(sql: Sql): Promise<boolean> {
   return isMigrated(sql, tokenHolders);
 }
 
-/** Deletes the keys of the positions that are closed at a height, and the votes that were tallied by then. */
-export async function pruneHolderRows(sql: Sql, height: bigint): Promise<void> {
+/**
+ * Deletes the keys of the positions that were closed above `from` and up to a height, and the votes that were tallied by
+ * then. Call it while the delegators' rows of those blocks exist.
+ */
+export async function pruneHolderRows(sql: Sql, from: bigint, height: bigint): Promise<void> {
   if (!(await hasHolderTables(sql))) return;
   await sql`
-    delete from position_key k where k.height <= ${height} and not exists (
-      select from value_at('delegator', decode(k.delegator, 'hex'), ${height}) d, json_array_elements(d.facts->'positions') p
+    delete from position_key k using (
+      select distinct key from state_value where tree = 'delegator' and height > ${from} and height <= ${height}) changed
+    where k.delegator = encode(changed.key, 'hex') and k.height <= ${height} and not exists (
+      select from value_at('delegator', changed.key, ${height}) d, json_array_elements(d.facts->'positions') p
       where p->>'validator' = k.validator)`;
   await sql`delete from referendum_vote where id in (select id from referendum_result where height <= ${height})`;
 }

@@ -49,8 +49,8 @@ export async function deleteHistory(
       await rememberWindow(tx, sql, { height, windowBlocks: genesis.txWindowBlocks });
       await moveBeginning(tx, validatorRules(genesis), height);
       await deleteBlocks(tx, from, height);
-      await deleteOldState(tx, height);
-      await pruneHolderRows(tx(), height);
+      await pruneHolderRows(tx(), from, height);
+      await deleteOldState(tx, from, height);
       // Last, because index merges wait for its row locks.
       await dropHistoryBelow(tx(), height);
     });
@@ -84,8 +84,9 @@ async function deleteBlocks(tx: Transaction, from: bigint, height: bigint): Prom
 /**
  * Leaves each key its row at `height`, if it has one. Parameters keep their history, which dates upgrades. So do
  * referenda, whose results stay.
+ * @param from each key has at most one row up to this height, so the large tables group only the keys changed since
  */
-async function deleteOldState(tx: Transaction, height: bigint): Promise<void> {
+async function deleteOldState(tx: Transaction, from: bigint, height: bigint): Promise<void> {
   await tx()`
     delete from pool p using (select address, max(height) as height from pool where height <= ${height} group by 1) l
     where p.address = l.address and p.height < l.height`;
@@ -96,9 +97,13 @@ async function deleteOldState(tx: Transaction, height: bigint): Promise<void> {
   await tx()`
     delete from state_value s using (
       select tree, key, max(height) as height from state_value
-      where height <= ${height} and (tree <> 'referendum' or key = ${REFERENDUM_INDEX_KEY}) group by 1, 2) l
-    where (s.tree, s.key) = (l.tree, l.key) and (s.height < l.height or s.height = l.height and s.gone_height <= ${height})`;
+      where height > ${from} and height <= ${height} and (tree <> 'referendum' or key = ${REFERENDUM_INDEX_KEY}) group by 1, 2) l
+    where (s.tree, s.key) = (l.tree, l.key) and s.height < l.height`;
   await tx()`
-    delete from ibc_value v using (select tree, key, max(height) as height from ibc_value where height <= ${height} group by 1, 2) l
+    delete from state_value
+    where gone_height <= ${height} and height <= ${height} and (tree <> 'referendum' or key = ${REFERENDUM_INDEX_KEY})`;
+  await tx()`
+    delete from ibc_value v using (
+      select tree, key, max(height) as height from ibc_value where height > ${from} and height <= ${height} group by 1, 2) l
     where (v.tree, v.key) = (l.tree, l.key) and (v.height < l.height or v.height = l.height and v.value is null)`;
 }

@@ -25,6 +25,7 @@ interface PrunerOptions {
   readonly log: Logger;
   readonly metrics: PersistenceMetrics;
   tip(): bigint;
+  stateBytes(): number;
 }
 
 /**
@@ -101,7 +102,7 @@ export class Pruner {
       const result = await prune(target, { keep, isRunning: true, mode, clock, log, signal, onProgress });
       const { blocksFrom, removedBlocks, heldBy, isCompacted } = result;
       const tookMs = clock.monotonicMs() - beganMs;
-      this.#nextHeight = tip + pruningStep(keep);
+      this.#nextHeight = tip + pruningStep(keep, this.#options.stateBytes());
       if (isUrgent) this.#fullHeight = tip;
       metrics.earliestHeight.set(Number(blocksFrom));
       const fields = { blocks_from: blocksFrom, removed: removedBlocks, held_by: heldBy, took_ms: tookMs };
