@@ -1,9 +1,11 @@
+import { getValidatorStake } from '../../actors/pocket/api/routes/explorer.ts';
 import { VOTE_WEIGHT } from '../../actors/pocket/chain/consensus/voting-rules.ts';
 import { divideUp, max } from '../../actors/pocket/chain/encoding/bigint.ts';
 import { toHex } from '../../actors/pocket/chain/encoding/hex.ts';
 import type { Params } from '../../actors/pocket/chain/governance/protocol-state.ts';
 import { ownerParamsIn } from '../../actors/pocket/chain/state/params.ts';
 import { REFERENDUM_ADDRESS } from '../../actors/pocket/chain/state/referenda/referendum.ts';
+import { orNull } from '../../runtime/errors.ts';
 import type { Actor } from '../../sdk/client/queries/types.ts';
 import type { NodeClient } from '../../sdk/node/node-client.ts';
 
@@ -15,6 +17,11 @@ const UPOKT_PER_POKT = 1_000_000n;
 export interface StakeHolding {
   readonly stake: bigint;
   readonly isActive: boolean;
+}
+
+interface StakeSums {
+  readonly active: bigint;
+  readonly all: bigint;
 }
 
 /** New stake in whole POKT, rounded up, base 10. Null if no amount is enough. `status --json` prints it. */
@@ -33,7 +40,7 @@ export function stakeHoldingOf({
   return { stake: stakedAmount + delegatedTokens, isActive: pausedHeight === null && unstakingHeight === null };
 }
 
-export function sumStakes(holdings: readonly StakeHolding[]): { active: bigint; all: bigint } {
+export function sumStakes(holdings: readonly StakeHolding[]): StakeSums {
   const sum = (some: readonly StakeHolding[]): bigint => some.reduce((total, { stake }) => total + stake, 0n);
   return { active: sum(holdings.filter(({ isActive }) => isActive)), all: sum(holdings) };
 }
@@ -43,9 +50,8 @@ export function isAnyOwnedByReferenda(params: Params): boolean {
 }
 
 /** Null before protocol version 5. */
-export function takeoverCost(params: Params, holdings: readonly StakeHolding[]): TakeoverCost | null {
+export function takeoverCost(params: Params, { active, all }: StakeSums): TakeoverCost | null {
   if (!params.has('referendum_quorum')) return null;
-  const { active, all } = sumStakes(holdings);
   const [quorum, threshold] = [BigInt(params.get('referendum_quorum')!), BigInt(params.get('referendum_threshold')!)];
   const unopposed = quorum < 100n ? divideUp(quorum * all, 100n - quorum) : null;
   const opposed =
@@ -59,8 +65,14 @@ export function takeoverCost(params: Params, holdings: readonly StakeHolding[]):
 }
 
 export async function readTakeoverCost(client: NodeClient): Promise<TakeoverCost | null> {
-  const [params, validators] = await Promise.all([client.params(), client.actors('validator')]);
-  return takeoverCost(params, validators.map(stakeHoldingOf));
+  return takeoverCost(...(await Promise.all([client.params(), readStakeSums(client)])));
+}
+
+/** A node up to version 0.7.0 can only list its validators. */
+async function readStakeSums(client: NodeClient): Promise<StakeSums> {
+  const sums = await orNull(client.call(getValidatorStake), 'ROUTE_NOT_FOUND');
+  if (sums === null) return sumStakes((await client.actors('validator')).map(stakeHoldingOf));
+  return { active: BigInt(sums.active), all: BigInt(sums.total) };
 }
 
 export function describeTakeover(cost: TakeoverCost | null): string[] {

@@ -11,7 +11,8 @@ import { SyntheticChain, timeOf } from './synthetic-chain.ts';
 import { untilRowsFilled } from './views.ts';
 
 const [BLOCKS, TRANSACTIONS] = [15, 100];
-const PROBE_BUFFERS = 3;
+/** Two to find a segment, and three to search it. */
+const PROBE_BUFFERS = 5;
 const databases = await suiteDatabases();
 const startNode = nodesOfEachTest();
 
@@ -63,9 +64,12 @@ test('a search for balance changes stops at its limit, and its cursors lose noth
 
 test('the summaries for explorers agree with the views, over several statements and pages', async () => {
   const chain = new SyntheticChain(6_000);
-  await chain.extend(await databases.startActor({ genesis: chain.genesis, schema: 'summed' }), 70, 5);
+  const actor = await databases.startActor({ genesis: chain.genesis, schema: 'summed' });
+  await chain.extend(actor, 70, 5);
+  const peers = healthyPeers();
+  Object.assign(peers.persistence, { topBalances: actor.ask.topBalances });
   const sql = databases.connect('summed');
-  const node = await startNode(healthyPeers(), {}, { url: databases.urlOf('summed'), schema: 'summed' });
+  const node = await startNode(peers, {}, { url: databases.urlOf('summed'), schema: 'summed' });
   const accounts =
     await sql`select address, a.amount::text from v_accounts a order by a.amount desc, address collate "C" limit 100`;
   assert.deepEqual((await node.get('/v1/query/top_accounts')).body, { height: 70, accounts: [...accounts] });

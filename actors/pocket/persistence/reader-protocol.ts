@@ -1,5 +1,6 @@
 import { request } from '../../../runtime/messaging/protocol.ts';
 import type { Body } from '../chain/blocks/body.ts';
+import type { BalanceList } from '../chain/state/balance-list.ts';
 import type { Charges } from '../chain/transactions/charges.ts';
 import type { PackedReceipts } from '../chain/transactions/receipts.ts';
 
@@ -27,6 +28,7 @@ export interface BlockResults {
 
 /** After this time, a reader asks the database instead. */
 const TIMEOUT_MS = 2_000;
+const TOP_TIMEOUT_MS = 10_000;
 
 /** What rpc reads from memory. These requests have the lowest priority, and a null sends the reader to SQL. */
 export const READER_REQUESTS = {
@@ -35,6 +37,13 @@ export const READER_REQUESTS = {
    * the shared tip is hidden for another reason.
    */
   balances: request<{ accounts: Uint8Array }, { tip: TipBalances | null }>('bulk', TIMEOUT_MS, ['accounts'], ['tip']),
+  /** The largest balances at the tip, largest first. `count` is at most 500. SQL cannot replace this request. */
+  topBalances: request<{ count: number }, { height: bigint; balances: BalanceList }>(
+    'bulk',
+    TOP_TIMEOUT_MS,
+    ['count'],
+    ['height', 'balances'],
+  ),
   /** Null below `resultsFrom` of the last `committed`. */
   results: request<{ height: bigint }, { results: BlockResults | null }>('bulk', TIMEOUT_MS, ['height'], ['results']),
 };

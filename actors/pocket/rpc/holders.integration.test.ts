@@ -9,6 +9,7 @@ import { fetchTransport } from '../api/client/transport.ts';
 import { knownMessage } from '../api/routes/messages.ts';
 import { POOL_DAO } from '../chain/state/pools.ts';
 import { signerOf } from '../chain/transactions/message-codecs.ts';
+import { connect } from '../persistence/testing/harness.ts';
 import { doubleSign } from '../utility/testing/chain.ts';
 import { NETWORK } from '../utility/testing/fixtures.ts';
 import { A, ALICE, B, BOB, holderGenesis, OWNER, POKT } from '../utility/testing/holders.ts';
@@ -121,6 +122,26 @@ test('validators have profiles, and delegations are filtered and paged at any he
   for (const bad of [{}, { validator: A.hex, cursor: '1-0' }, { validator: A.hex, page: 2 }])
     refused(await node.post('/v1/query/delegations', bad), 400, 'INVALID_REQUEST');
   assert.equal((await post('proof/profile', { address: A.hex })).decoded.name, NAME);
+  const stake = String(2n * STAKE + 3_950n * POKT);
+  assert.deepEqual((await node.get('/v1/query/validator_stake')).body, { height: 3, total: stake, active: stake });
+
+  // A search ends before, at or after an open position that follows many closed ones.
+  const sql = connect(api.databaseUrl);
+  const open = await delegationsOf({ validator: A.hex });
+  for (const [closed, found] of [
+    [1_029, 2],
+    [1_030, 1],
+    [1_031, 0],
+    [2_500, 0],
+  ] as const) {
+    await sql`insert into position_key select 0, ${A.hex}, lpad(n::text, 40, '0') from generate_series(1, ${closed}::int) n`;
+    const first = await post('query/delegations', { validator: A.hex });
+    const rest = await post('query/delegations', { validator: A.hex, cursor: first.next_cursor, per_page: 1_000 });
+    assert.deepEqual([first.delegations.length, rest.delegations.length], [found, 2 - found]);
+    assert.deepEqual(await delegationsOf({ validator: A.hex }), open);
+    await sql`delete from position_key where height = 0`;
+  }
+  await sql.end();
 });
 
 test('a referendum has a running tally, and a metric until the validator has voted', async () => {

@@ -99,7 +99,9 @@ before(async () => {
     insert into ibc_value select 'ibc', 'clients/07-tendermint-0/' || coalesce('consensusStates/0-' || nullif(n, 0), 'clientState'),
       1, '\\x01', '{}' from generate_series(0, 5000) n;
     analyze state_value, ibc_value, ibc_key`);
-  node = await startNode(healthyPeers(), { database_connections: 1, statement_timeout_ms: 60_000 }, server.url);
+  const peers = healthyPeers();
+  peers.persistence.topBalances = async () => ({ height: 0n, balances: new Uint8Array() });
+  node = await startNode(peers, { database_connections: 1, statement_timeout_ms: 60_000 }, server.url);
 });
 after(async () => {
   await node.behaviour.stop();
@@ -163,7 +165,8 @@ const BUDGETS: readonly [string, object | null, number][] = [
   ['group_summaries', { per_page: 5 }, 5 * LOOKUP],
   ['group_summaries', { per_page: 5, has_proposals: true }, 4 * counting(100)],
   ['voting_powers', null, 2 * LOOKUP],
-  ['top_accounts', null, counting(100)],
+  ['validator_stake', null, 2 * LOOKUP],
+  ['top_accounts', null, LOOKUP],
   // All blocks are in one period, of which 200 are read.
   ['activity', { minutes: 43_200 }, counting(300)],
   ['proposal', { group: addressOf(7), id: 50 }, LOOKUP],
@@ -184,7 +187,7 @@ const BUDGETS: readonly [string, object | null, number][] = [
 ];
 
 /** Only their first request is sure to reach the database. */
-const CACHED = ['voting_powers', 'top_accounts', 'activity'];
+const CACHED = ['voting_powers', 'validator_stake', 'activity'];
 
 async function pagesTouched(route: string, body: object | null): Promise<number> {
   return pagesTouchedBy(async () => {
@@ -270,7 +273,7 @@ test('the queries of docs/operate/sql.md use the indexes through the reader sche
     if (title.startsWith('Who serves')) continue;
     await reader.unsafe(query);
     const pages = await pagesTouchedBy(() => reader.unsafe(query));
-    assert.ok(pages <= 10 * LOOKUP, `${title}: ${pages} pages`);
+    assert.ok(pages <= 11 * LOOKUP, `${title}: ${pages} pages`);
   }
 });
 

@@ -23,7 +23,7 @@ export function describeControl({ params, validators, delegatedTokens }: Genesis
       isActive: isActive(one),
     }),
   );
-  const cost = takeoverCost(params, holdings);
+  const cost = takeoverCost(params, sumStakes(holdings));
   const lines = describeTakeover(cost);
   if (cost === null || !isAnyOwnedByReferenda(params)) return lines;
   if (allowListInForce(params) !== '') lines.push(`warning: ${LIST_DOES_NOT_BIND}.`);

@@ -49,7 +49,7 @@ export function Delegations({ address, side }: { address: string; side: 'delegat
   );
   if (value === undefined && error !== undefined) return <Failure error={error} />;
   const rows = value?.delegations ?? [];
-  if (rows.length === 0 && cursor === undefined) return null;
+  if (rows.length === 0 && (cursor ?? value?.next_cursor) === undefined) return null;
   return (
     <section>
       <header class="title">

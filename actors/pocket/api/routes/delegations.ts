@@ -49,5 +49,7 @@ export const listDelegations = defineRoute({
       delegations: z.array(delegation),
       next_cursor: nextCursor,
     })
-    .describe('Delegations, sorted by delegator and validator.'),
+    .describe(
+      'Delegations, sorted by delegator and validator. A page can be short or empty: the list ends only where `next_cursor` is absent.',
+    ),
 });

@@ -37,6 +37,19 @@ export const listVotingPowers = defineRoute({
     .describe('The validators of the next block, sorted by address.'),
 });
 
+export const getValidatorStake = defineRoute({
+  method: 'GET',
+  path: '/v1/query/validator_stake',
+  summary: 'Get the own and delegated stake of all validators together. Extension of V1.',
+  response: z
+    .object({
+      height: cachedHeight,
+      total: amount.describe('The uPOKT of the validators in any status.'),
+      active: amount.describe('The uPOKT of those that are neither paused nor unstaking.'),
+    })
+    .describe('Sums of stake. Nodes up to version 0.7.0 respond with 404.'),
+});
+
 const period = z.object({
   timestamp_ms: integer('Time of its last block, ms since the epoch.'),
   duration_ms: integer('Time since the block before its first.'),

@@ -23,7 +23,7 @@ const VALUE_BYTES = AMOUNT_BYTES + HEIGHT_BYTES;
 
 /** Balances by address, at about 60 bytes each and without an object for any. An account is never removed. */
 export class BalanceTable {
-  readonly #addresses = new KeyTable(ADDRESS_BYTES);
+  readonly addresses = new KeyTable(ADDRESS_BYTES);
   /** By entry number. */
   #values: Uint8Array = new Uint8Array();
   #view = viewOf(this.#values);
@@ -35,7 +35,7 @@ export class BalanceTable {
   #expected: Int32Array = new Int32Array();
 
   get size(): number {
-    return this.#addresses.size;
+    return this.addresses.size;
   }
 
   /** The sum of all balances. */
@@ -69,14 +69,14 @@ export class BalanceTable {
 
   /** Returns the balances as of this call, by address. It yields meanwhile, and the table may change between steps. */
   sorting(): Generator<void, DatedBalances> {
-    return this.#sortingRows(this.#values.slice(0, this.#addresses.size * VALUE_BYTES));
+    return this.#sortingRows(this.#values.slice(0, this.addresses.size * VALUE_BYTES));
   }
 
   /** For each address that has an account, sets its amount and a 1 at the same index of `amounts` and `stored`. */
   read(addresses: Uint8Array, amounts: AmountList, stored: Uint8Array): void {
     const entries = new Int32Array(stored.length);
     for (let index = 0; index < entries.length; index++) {
-      entries[index] = this.#addresses.find(addresses, index * ADDRESS_BYTES);
+      entries[index] = this.addresses.find(addresses, index * ADDRESS_BYTES);
     }
     // In a loop of their own, the cache misses of the values overlap.
     const target = viewOf(amounts);
@@ -92,7 +92,7 @@ export class BalanceTable {
   amountsOf(addresses: Uint8Array): bigint[] {
     const amounts: bigint[] = [];
     for (let at = 0; at < addresses.length; at += ADDRESS_BYTES) {
-      const entry = this.#addresses.find(addresses, at);
+      const entry = this.addresses.find(addresses, at);
       amounts.push(entry === ABSENT ? 0n : amountAt(this.#view, entry * VALUE_BYTES));
     }
     return amounts;
@@ -103,7 +103,7 @@ export class BalanceTable {
    * node about once, as one large update would, but needs little memory and can pause between them.
    */
   *slicesByPath(): Generator<BalanceList> {
-    const { size } = this.#addresses;
+    const { size } = this.addresses;
     const sliceCount = Math.min(256, Math.ceil(size / SLICE_ACCOUNTS));
     const sliceOf = new Uint8Array(size);
     const counts = new Uint32Array(sliceCount);
@@ -120,23 +120,27 @@ export class BalanceTable {
       const list = new Uint8Array(counts[slice]! * BALANCE_BYTES);
       for (let at = 0, entry = -1; at < list.length; at += BALANCE_BYTES) {
         entry = sliceOf.indexOf(slice, entry + 1);
-        this.#addresses.copyKey(entry, list, at);
+        this.addresses.copyKey(entry, list, at);
         copyBytes(this.#values, entry * VALUE_BYTES, entry * VALUE_BYTES + AMOUNT_BYTES, list, at + ADDRESS_BYTES);
       }
       yield list;
     }
   }
 
+  copyValue(entry: number, target: DataView, at: number): void {
+    copyWords(this.#view, entry * VALUE_BYTES, target, at, AMOUNT_BYTES);
+  }
+
   /** The entry of each row. New addresses are added. */
   #entriesOf(list: BalanceList): Int32Array {
     const entries = new Int32Array(list.length / BALANCE_BYTES);
     const expected = this.#expected;
-    const known = this.#addresses.size;
+    const known = this.addresses.size;
     this.#expected = new Int32Array();
     for (let row = 0, next = 0; row < entries.length; row++, next++) {
       const at = row * BALANCE_BYTES;
       const guess = next < expected.length ? expected[next]! : ABSENT;
-      const entry = guess !== ABSENT && this.#addresses.isKeyOf(guess, list, at) ? guess : this.#add(list, at);
+      const entry = guess !== ABSENT && this.addresses.isKeyOf(guess, list, at) ? guess : this.#add(list, at);
       // Skips the accounts that were read and did not change.
       while (entry < known && next < expected.length && expected[next] !== entry) next++;
       entries[row] = entry;
@@ -146,9 +150,9 @@ export class BalanceTable {
 
   /** The entry of an address. It may replace `#values`. */
   #add(rows: Uint8Array, at: number): number {
-    const entry = this.#addresses.add(rows, at);
+    const entry = this.addresses.add(rows, at);
     if (entry * VALUE_BYTES === this.#values.length) {
-      this.#values = fitted(this.#values, this.#addresses.capacity * VALUE_BYTES);
+      this.#values = fitted(this.#values, this.addresses.capacity * VALUE_BYTES);
       this.#view = viewOf(this.#values);
     }
     return entry;
@@ -160,7 +164,7 @@ export class BalanceTable {
     const rows = new Uint8Array(count * DATED_BYTES);
     const [source, target] = [viewOf(values), viewOf(rows)];
     for (let entry = 0; entry < count; entry++) {
-      this.#addresses.copyKey(entry, rows, entry * DATED_BYTES);
+      this.addresses.copyKey(entry, rows, entry * DATED_BYTES);
       copyWords(source, entry * VALUE_BYTES, target, entry * DATED_BYTES + ADDRESS_BYTES, VALUE_BYTES);
       if ((entry + 1) % SLICE_ACCOUNTS === 0) yield;
     }
@@ -170,7 +174,7 @@ export class BalanceTable {
   #pathsOf(first: number, count: number): HashList {
     const bytes = new Uint8Array(count * ADDRESS_BYTES);
     const starts = Uint32Array.from({ length: count }, (_, index) => index * ADDRESS_BYTES);
-    for (let index = 0; index < count; index++) this.#addresses.copyKey(first + index, bytes, starts[index]);
+    for (let index = 0; index < count; index++) this.addresses.copyKey(first + index, bytes, starts[index]);
     return hashSlices('sha256', { bytes, starts, ends: starts.map((start) => start + ADDRESS_BYTES) });
   }
 }

@@ -33,6 +33,8 @@ import { isInWindow } from './replay-window.ts';
 import { type ExecutedBlock, type StagedBlock, StagingTree } from './staging.ts';
 import { type LookupRequest, type LookupResult, StateIndex } from './state-index.ts';
 import { growthOf, type ParentEntries } from './state-size.ts';
+import { totalsAfter } from './summaries/account-totals.ts';
+import { BalanceRanking } from './summaries/balance-ranking.ts';
 import type { StateTries, TreeChanges } from './tries.ts';
 import type { Validators } from './validators.ts';
 
@@ -60,6 +62,7 @@ export class ChainState {
   readonly #index: StateIndex;
   /** The changes of the staged branch that was read last, oldest block first. */
   #branch: { blocks: readonly StagedBlock[]; index: StateIndex } | null = null;
+  readonly #ranking: BalanceRanking;
   readonly #recent: RecentStates;
   readonly #relays: ChainRelays;
   #tip: TipState;
@@ -74,6 +77,7 @@ export class ChainState {
   ) {
     this.#tip = tip;
     this.#index = index;
+    this.#ranking = new BalanceRanking(index.accounts);
     this.#recent = new RecentStates(proofs);
     this.#relays = relays;
     this.#assertTip();
@@ -97,6 +101,19 @@ export class ChainState {
   tipBalances(addresses: Uint8Array): TipBalances {
     const { accounts } = this.#index;
     return { height: this.#tip.header.height, amounts: accounts.amountsOf(addresses), total: accounts.total };
+  }
+
+  /** The largest balances at the tip. */
+  topBalances(count: number): { height: bigint; balances: BalanceList } {
+    return { height: this.#tip.header.height, balances: this.#ranking.top(count) };
+  }
+
+  /** The sum of all accounts after each block of a branch, or null where it does not change. */
+  accountTotals(branch: readonly StagedBlock[]): (bigint | null)[] {
+    return totalsAfter(
+      this.#index.accounts,
+      branch.map(({ balances }) => balances),
+    );
   }
 
   /** Heights that can be proven now. */
@@ -356,6 +373,7 @@ export class ChainState {
     invariant(equalBytes(header.parentHash, before.hash), 'a committed block is a child of the tip');
     this.#tip = { header, hash, tries, commitQc, validators, voters, params, stateBytes };
     this.#index.apply(block);
+    this.#ranking.onApplied(block.balances);
     this.#branch = null;
     this.#releasePrehashed();
     this.#relays.state.apply(block.relays);

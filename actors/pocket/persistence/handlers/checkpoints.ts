@@ -12,7 +12,7 @@ import {
   readMissedChanges,
   readVotersAt,
 } from '../io/checkpoints/read.ts';
-import { writeIbcCheckpoint } from '../io/checkpoints/write.ts';
+import { IbcCheckpointTrimmer, writeIbcCheckpoint } from '../io/checkpoints/write.ts';
 import type { PersistenceProtocol } from '../protocol.ts';
 import type { Store } from '../store.ts';
 
@@ -20,11 +20,14 @@ type Handlers = Pick<Behaviour<PersistenceProtocol>['ask'], keyof typeof CHECKPO
 
 /** @param store returns the store, which is opened later */
 export function checkpointHandlers(store: () => Store): Handlers {
+  const trimmer = new IbcCheckpointTrimmer();
   return {
     checkpoint: ({ height }, { deadlineMs }) =>
       store().database.run(deadlineMs, (sql) => readIbcCheckpoint(sql, height)),
     async saveCheckpoint({ signedHeader, sets }, { deadlineMs }) {
-      await store().database.run(deadlineMs, (sql) => writeIbcCheckpoint(sql, signedHeader, sets));
+      await store().database.run(deadlineMs, async (sql) =>
+        trimmer.onWritten(sql, await writeIbcCheckpoint(sql, signedHeader, sets)),
+      );
       return {};
     },
     async checkpointRange(_, { deadlineMs }) {

@@ -29,9 +29,15 @@ export async function commitBranch(
   const last = path.at(-1);
   const halt = last && findHaltReason(chain.state.tip.params, last.header.height, store.context.config);
   if (halt?.code === 'HALT_HEIGHT_REACHED') throw halt;
+  const totals = chain.state.accountTotals(path);
   // A child's header carries the QC that decided its parent.
   const decided = path.map((block, index) => {
-    return { block, commitQc: path[index + 1]?.header.quorumCertificate ?? commitQc, isSaved: store.saved.has(block) };
+    return {
+      block,
+      commitQc: path[index + 1]?.header.quorumCertificate ?? commitQc,
+      isSaved: store.saved.has(block),
+      accountTotal: totals[index] ?? null,
+    };
   });
   if (decided.length > 0) await write(store, decided, envelope);
   const { height, validators, hasIbc, missedBlocks, epoch } = chain.tip;

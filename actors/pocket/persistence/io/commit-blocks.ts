@@ -30,6 +30,8 @@ export interface DecidedBlock {
   readonly commitQc: Uint8Array;
   /** True if `stage` has stored its proposal and pages. */
   readonly isSaved: boolean;
+  /** The sum of all accounts after it. Null if it is that of its parent. */
+  readonly accountTotal: bigint | null;
 }
 
 /**

@@ -14,6 +14,7 @@ import { genesisHash } from '../core/genesis/genesis-block.ts';
 import type { ProofLimits } from '../core/recent-states.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from './database.ts';
 import { writeGenesis } from './genesis/write-genesis.ts';
+import { recordTotal } from './history/account-totals.ts';
 import { type LoadedState, loadState, readGenesisHash } from './load-state.ts';
 import type { Sql } from './pool.ts';
 import { decodeProposal, deleteProposals, type ProposalRow, readProposalPages, readProposals } from './proposals.ts';
@@ -44,6 +45,7 @@ export async function openChain(
       await requireGenesis(tx, options.genesisSource, log);
       const state = await loadState(tx, genesis);
       await recordStateSize(tx, state.tip);
+      await recordTotal(tx, { height: state.tip.header.height, amount: state.index.accounts.total });
       return state;
     },
     LONG_ATTEMPT_MS,

@@ -21,6 +21,7 @@ import type { AccountRow, ActorKey, ChangeSet } from '../protocol.ts';
 import type { Transaction } from './database.ts';
 import { holderRows, positionKeyRows } from './delegation/holder-rows.ts';
 import { accountHistoryRows } from './history/account-history.ts';
+import { totalRows } from './history/account-totals.ts';
 import { IBC_VALUES, ibcRows } from './ibc/ibc-rows.ts';
 import type { ColumnValue, CopyTarget } from './sql/copy.ts';
 import { insertRows, type TableRows } from './sql/insert.ts';
@@ -90,7 +91,9 @@ interface BlockEntry {
 }
 
 /** The rows of decided blocks in all tables that are not paged. */
-export function tablesOf(decided: readonly { block: StagedBlock; commitQc: Uint8Array }[]): TableRows[] {
+export function tablesOf(
+  decided: readonly { block: StagedBlock; commitQc: Uint8Array; accountTotal: bigint | null }[],
+): TableRows[] {
   const blocks = decided.map(({ block }) => block);
   const all = (rowsOf: (block: StagedBlock, height: bigint) => ColumnValue[][]): ColumnValue[][] =>
     blocks.flatMap((block) => rowsOf(block, block.header.height));
@@ -122,6 +125,11 @@ export function tablesOf(decided: readonly { block: StagedBlock; commitQc: Uint8
     },
     { target: PARAMS, rows: all(({ changes }) => paramRows(changedParams(changes))) },
     { target: IBC_VALUES, rows: all(({ changes }, height) => ibcRows(height, changes.ibc ?? [])) },
+    totalRows(
+      decided.flatMap(({ block, accountTotal: amount }) =>
+        amount === null ? [] : { height: block.header.height, amount },
+      ),
+    ),
     ...accountHistoryRows(blocks),
     ...holderRows(blocks),
   ];

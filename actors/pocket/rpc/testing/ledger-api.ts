@@ -33,7 +33,14 @@ export async function startLedgerApi(genesis: string) {
   let ledger = await startLedger('potoroo');
 
   const peers = healthyPeers();
-  for (const name of ['session', 'fishermanSessions', 'checkpoint', 'checkpointSet', 'proveIbc'] as const)
+  for (const name of [
+    'session',
+    'fishermanSessions',
+    'checkpoint',
+    'checkpointSet',
+    'proveIbc',
+    'topBalances',
+  ] as const)
     Object.assign(peers.persistence, { [name]: (body: never) => ledger.persistence.ask[name](body) });
   peers.persistence.prove = async (body) => {
     const parts = await ledger.persistence.ask.prove(body as ProofRequest);

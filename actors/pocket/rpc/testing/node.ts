@@ -28,7 +28,7 @@ export interface Peers {
   consensus: Pick<Asks<ConsensusProtocol>, 'state'>;
   p2p: Pick<Asks<P2pProtocol>, 'peers'>;
   persistence: Pick<Asks<PersistenceProtocol>, 'prove' | 'health' | 'sessions'> &
-    Partial<Pick<Asks<PersistenceProtocol>, 'tip' | 'params'>>;
+    Partial<Pick<Asks<PersistenceProtocol>, 'tip' | 'params' | 'topBalances'>>;
   main: Pick<Asks<MainProtocol>, 'status' | 'actors'>;
 }
 

@@ -19,3 +19,22 @@ test('a slow rebuild is not repeated soon', () => {
   policy.onRebuilt(0, 10_000);
   assert.deepEqual([policy.canRebuild(199_000), policy.canRebuild(200_000)], [false, true]);
 });
+
+test('rows pause once a snapshot has lasted from one check to the next, and until it ends', () => {
+  const policy = new AccountRowPolicy();
+  const isPausedAt = (height: bigint, snapshot: string): boolean => {
+    if (policy.isSnapshotCheckDue(height)) policy.onOldestSnapshot(snapshot, height);
+    assert.notEqual(policy.isOverloaded(0), policy.canRebuild(0));
+    return policy.isOverloaded(0);
+  };
+  assert.deepEqual(
+    [
+      isPausedAt(0n, 'a'),
+      isPausedAt(1_000n, 'b'),
+      isPausedAt(1_999n, 'b'),
+      isPausedAt(2_000n, 'b'),
+      isPausedAt(2_001n, 'c'),
+    ],
+    [false, false, false, true, false],
+  );
+});

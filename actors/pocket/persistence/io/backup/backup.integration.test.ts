@@ -21,8 +21,10 @@ import { until } from '../../../../../test/support/command.ts';
 import { withDatabase } from '../../testing/earlier-rows.ts';
 import { address, advance, silent, startActor, type TestActor, testGenesis } from '../../testing/harness.ts';
 import { suiteServer } from '../../testing/suite.ts';
+import { IbcCheckpointTrimmer } from '../checkpoints/write.ts';
 import { grantReader } from '../reader/reader-role.ts';
 import { copyOut } from '../sql/copy-stream.ts';
+import { fillStep, readProgress } from '../sql-rows/rows.ts';
 import type { BackupSource, BackupTarget, OnBytes } from './backup.ts';
 import { createBackup } from './create-backup.ts';
 import { directorySource, directoryTarget, MANIFEST_FILE, tablePath } from './directory.ts';
@@ -276,6 +278,42 @@ describe('backups', () => {
     const scanned =
       await sql`select indexrelname from pg_stat_user_indexes where schemaname = 'aged' and idx_tup_read >= ${deleted}`;
     assert.deepEqual([...scanned], []);
+  });
+
+  it('do not make lookups, SQL rows or the trimming of checkpoints read such rows either', async (t) => {
+    const [backup, own, database] = [server.connect('held'), server.connect('held'), server.open('held')];
+    const node = await server.startActor({ schema: 'held' });
+    for (let block = 0; block < 16; block++) await pay(node);
+    await until('a sorted tail', async () => (await own`select from index_tail`).length === 0);
+    await node.stop();
+    await backup.unsafe('begin isolation level repeatable read; select from block');
+    t.after(() => backup`rollback`);
+    await own.unsafe(`
+      insert into index_segment (level, state, first_height, last_height, written_from, transactions)
+        select 0, 'ready', 1, 1, 1, 0 from generate_series(1, 20000);
+      delete from index_segment where level = 0;
+      insert into sql_rows select -n, 'off', 0 from generate_series(1, 20000) n; delete from sql_rows where id < 0;
+      insert into ibc_checkpoint select n, sha256(''), sha256(''), '' from generate_series(1, 19850) n;
+      analyze index_segment, sql_rows`);
+    const trimmer = new IbcCheckpointTrimmer();
+    await database.run(Infinity, (sql) => trimmer.onWritten(sql, 468n * 256n));
+    const scanned = await database.longTransaction(async (tx) => {
+      const reads = () => tx()`
+        select name, pg_stat_get_xact_blocks_fetched(name::regclass)::int as reads
+        from unnest('{index_segment, sql_rows}'::text[]) name
+        union all select 'ibc_checkpoint', pg_stat_get_xact_tuples_returned('ibc_checkpoint_pkey'::regclass)::int`;
+      const before = await reads();
+      await trimmer.onWritten(tx(), 469n * 256n);
+      assert.equal(await fillStep(tx(), 'transactions_height', (await readProgress(tx())).transactions_height), 16n);
+      await tx()`set local enable_seqscan = on`;
+      await tx()`select * from account_at(repeat('e', 40), 16) union all select * from account_rows`;
+      return (await reads()).filter((after, at) => after.reads - before[at]!.reads > 100);
+    });
+    assert.deepEqual(scanned, []);
+    assert.deepEqual(
+      [...(await own`select height, (select max(id) from sql_rows) from ibc_checkpoint`.values())],
+      [['1', '2']],
+    );
   });
 
   it('fail verification wherever a stream is changed or cut, or if a manifest is edited', async () => {

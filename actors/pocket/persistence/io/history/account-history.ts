@@ -4,6 +4,7 @@ import { thirdPartiesOf } from '../../../chain/transactions/receipts.ts';
 import type { ExecutedBlock } from '../../core/staging.ts';
 import type { Transaction } from '../database.ts';
 import type { Sql } from '../pool.ts';
+import { SEGMENT_ADDRESSES } from '../schema/account-history.ts';
 import type { ColumnValue, CopyTarget } from '../sql/copy.ts';
 import type { TableRows } from '../sql/insert.ts';
 
@@ -27,6 +28,8 @@ const ADDRESS_QUEUE: CopyTarget = { table: 'address_queue', columns: { addresses
 /** One step moves queued addresses until it has this many bytes: about 0.1 s of work. */
 const STEP_BYTES = 200_000;
 const STEP_ROWS = 500;
+/** As many addresses, in the pages of a checkpoint. */
+const STEP_PAGES = 100;
 
 /** The rows that blocks add to the histories of accounts. A transfer between existing accounts adds none. */
 export function accountHistoryRows(blocks: readonly ExecutedBlock[]): TableRows[] {
@@ -76,10 +79,35 @@ export async function hasQueuedAllAddresses(sql: Sql): Promise<boolean> {
   return (await sql`select from address_queue where addresses is null limit 1`).length > 0;
 }
 
-/** Reads the whole index in one statement, which takes minutes on a long chain. */
+/**
+ * Reads the base checkpoint in short steps, and continues where an earlier run stopped. The index follows in one
+ * statement. That takes minutes only on a long chain of a release that had no queue.
+ */
 export async function indexAllAddresses(sql: Sql): Promise<void> {
-  await moveAddresses(sql, 'select id from address_queue where addresses is null');
+  for (const { id } of await sql<{ id: bigint }[]>`select id from address_queue where addresses is null`) {
+    while (await indexBasePages(sql, id));
+    await sql`
+      with taken as (delete from address_queue where id = ${id})
+      insert into address select distinct * from (${sql.unsafe(SEGMENT_ADDRESSES)} where s.state = 'ready') a order by 1
+      on conflict do nothing`;
+  }
   await sql`analyze address`;
+}
+
+/** @returns false if no page was left */
+async function indexBasePages(sql: Sql, id: bigint): Promise<boolean> {
+  const { count } = await sql`
+    with pages as materialized (
+      select first, data from checkpoint_page
+      where height = (select min(height) from checkpoint where is_ready)
+        and first > (select coalesce(progress, '') from address_queue where id = ${id})
+      order by first limit ${STEP_PAGES}),
+    added as (
+      insert into address select encode(substr(data, i * 44 + 1, 20), 'hex') from pages, generate_series(0, length(data) / 44 - 1) i
+      on conflict do nothing)
+    update address_queue set progress = last.first from (select first from pages order by first desc limit 1) last
+    where id = ${id} returning set_config('synchronous_commit', 'off', true)`;
+  return count > 0;
 }
 
 /**
@@ -87,25 +115,16 @@ export async function indexAllAddresses(sql: Sql): Promise<void> {
  * @param after the previous result. It skips the deleted rows that a long transaction, such as a backup, keeps
  * @returns the last ID that was moved, or null if there was none
  */
-export function indexQueuedAddresses(sql: Sql, after: bigint): Promise<bigint | null> {
-  return moveAddresses(
-    sql,
-    `select id from (
-      select id, sum(length(addresses)) over (order by id) - length(addresses) as before from address_queue
-      where id > $1::text::bigint and addresses is not null order by id limit ${STEP_ROWS}) q where before < ${STEP_BYTES}`,
-    [String(after)],
-  );
-}
-
-async function moveAddresses(sql: Sql, ids: string, parameters: string[] = []): Promise<bigint | null> {
-  const [row] = await sql.unsafe<{ last: bigint | null }[]>(
-    `with taken as (delete from address_queue where id = any(array(${ids})) returning id, addresses),
+export async function indexQueuedAddresses(sql: Sql, after: bigint): Promise<bigint | null> {
+  const [row] = await sql<{ last: bigint | null }[]>`
+    with taken as (
+      delete from address_queue where id = any(array(select id from (
+        select id, sum(length(addresses)) over (order by id) - length(addresses) as before from address_queue
+        where id > ${after} and addresses is not null order by id limit ${STEP_ROWS}) q where before < ${STEP_BYTES}))
+      returning id, addresses),
     added as (
       insert into address select distinct a from (select distinct addresses from taken) t, addresses_in(t.addresses) a order by a
       on conflict do nothing)
-    select (select max(id) from taken) as last, set_config('synchronous_commit', 'off', true)`,
-    parameters,
-    { prepare: true },
-  );
+    select (select max(id) from taken) as last, set_config('synchronous_commit', 'off', true)`;
   return row!.last;
 }

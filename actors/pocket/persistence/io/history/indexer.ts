@@ -8,6 +8,7 @@ import type { StagedBlock } from '../../core/staging.ts';
 import type { PersistenceMetrics } from '../../metrics.ts';
 import type { Database } from '../database.ts';
 import type { Runner } from '../sql/statement.ts';
+import { fillEarlierTotals } from './account-totals.ts';
 import { BackgroundJob, type JobOptions } from './background-job.ts';
 import { PAGE_WEIGHT } from './balance-checkpoints.ts';
 import type { IndexThread } from './index-thread.ts';
@@ -45,13 +46,14 @@ interface WaitingBlock extends TailRow {
 }
 
 /**
- * Runs two background jobs. One sorts the tail into segments. The other merges segments and writes checkpoints, and no
- * commit ever waits for it. All progress is in the database.
+ * Runs three background jobs. One sorts the tail into segments. No commit ever waits for the others: one merges segments
+ * and writes checkpoints, and one adds up the accounts for the blocks of earlier releases. All progress is in the database.
  */
 export class Indexer {
   readonly #options: IndexerOptions;
   readonly #sorting: BackgroundJob;
   readonly #merging: BackgroundJob;
+  readonly #summing: BackgroundJob;
   #tail: WaitingBlock[] = [];
   /** A tail that starts at or below this height is due. */
   #dueHeight = -1n;
@@ -68,6 +70,8 @@ export class Indexer {
     this.#merging = new BackgroundJob({ ...options, database: options.mergeDatabase }, (run, builder) =>
       this.#mergeStep(run, builder),
     );
+    this.#summing = new BackgroundJob({ ...options, database: options.mergeDatabase }, fillEarlierTotals);
+    this.#summing.wake();
   }
 
   /** Does all the work that is waiting, however short the tail is. */
@@ -83,6 +87,7 @@ export class Indexer {
     this.#cancelTimer?.();
     this.#sorting.stop();
     this.#merging.stop();
+    this.#summing.stop();
     await Promise.all([this.#options.mergeDatabase.close(), this.#options.thread?.close()]);
   }
 
@@ -111,7 +116,7 @@ export class Indexer {
     }
   }
 
-  /** Runs `work` while neither job takes a step. */
+  /** Runs `work` while nothing is sorted or merged. */
   exclusive<T>(work: () => Promise<T>): Promise<T> {
     return this.#merging.exclusive(() => this.#sorting.exclusive(work));
   }

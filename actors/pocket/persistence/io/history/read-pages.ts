@@ -22,7 +22,7 @@ export interface StoredPage extends Page {
 }
 
 /** The committed pages of one kind in a range of heights, in order, in batches. */
-async function* readPages(run: Runner, kind: number, from: bigint, to: bigint): AsyncGenerator<StoredPage[]> {
+export async function* readPages(run: Runner, kind: number, from: bigint, to: bigint): AsyncGenerator<StoredPage[]> {
   for (let after = { height: from, page: -1 }; ; ) {
     const pages = await run(
       (sql) => sql<StoredPage[]>`

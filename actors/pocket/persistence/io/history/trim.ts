@@ -1,6 +1,9 @@
 import type { Transaction } from '../database.ts';
+import { isMigrated } from '../migrate.ts';
+import { largeState } from '../migrations/032-large-state.ts';
 import type { Sql } from '../pool.ts';
 import { dropRowsAbove, dropRowsUpTo } from '../sql-rows/rows.ts';
+import { dropTotalsBelow } from './account-totals.ts';
 import { hasTail } from './tail.ts';
 
 /** The tables that hold transactions and account balances. */
@@ -12,11 +15,19 @@ export const HISTORY_TABLES = [
   'index_segment',
   'index_page',
   'balance_change',
+  'account_total',
 ] as const;
 
 /** Removes the transactions and balances above a height. The indexer later deletes the dropped segments' pages. */
 export async function dropHistoryAbove(tx: Transaction, height: bigint): Promise<void> {
-  for (const table of ['block_page', 'checkpoint', 'checkpoint_page', 'balance_change', 'index_tail']) {
+  for (const table of [
+    'block_page',
+    'checkpoint',
+    'checkpoint_page',
+    'balance_change',
+    'index_tail',
+    'account_total',
+  ]) {
     await tx()`delete from ${tx()(table)} where height > ${height}`;
   }
   await tx()`update reason_start set first_height = least(first_height, ${height + 1n})`;
@@ -31,6 +42,12 @@ export async function dropHistoryAbove(tx: Transaction, height: bigint): Promise
  */
 export async function dropHistoryBelow(sql: Sql, height: bigint): Promise<void> {
   await dropRowsUpTo(sql, height);
+  // `db prune` also works beside a node of an earlier release.
+  if (await isMigrated(sql, largeState)) {
+    await dropTotalsBelow(sql, height);
+    // The new base has other pages.
+    await sql`update address_queue set progress = null where progress is not null`;
+  }
   await sql`delete from balance_change where height <= ${height}`;
   await sql`delete from checkpoint where height < ${height}`;
   await sql`delete from checkpoint_page where height < ${height}`;

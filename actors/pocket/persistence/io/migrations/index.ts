@@ -29,6 +29,7 @@ import { definitions } from './028-definitions.ts';
 import { indexTail } from './029-index-tail.ts';
 import { tokenHolders } from './030-token-holders.ts';
 import { packetNotes } from './031-packet-notes.ts';
+import { largeState } from './032-large-state.ts';
 import type { Migration } from './migration.ts';
 
 /** All steps in order. Add at the end; never change one that was released. */
@@ -64,4 +65,5 @@ export const MIGRATIONS: readonly Migration[] = [
   indexTail,
   tokenHolders,
   packetNotes,
+  largeState,
 ];

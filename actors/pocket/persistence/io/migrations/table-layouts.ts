@@ -67,6 +67,7 @@ const CHANGES: Readonly<Record<number, Readonly<Record<string, string | null>>>>
     referendum_vote: 'height id index ordinal voter validator option',
   },
   31: { balance_change: 'packet' },
+  32: { account_total: 'height amount', address_queue: 'progress' },
 };
 
 /** The tables of a schema version, without the two that describe the schema: `migration` and `definitions`. */

@@ -31,6 +31,7 @@ const INTERNAL_FUNCTIONS = [
   'pool_name',
   'queued_addresses',
   'raise_pruned',
+  'scan_delegations_to',
   'scan_positions',
   'scan_recorded_changes',
   'segment_positions',

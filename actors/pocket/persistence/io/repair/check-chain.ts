@@ -10,6 +10,7 @@ import { findIbcCheckpointFaults } from '../checkpoints/check.ts';
 import type { Transaction } from '../database.ts';
 import { findHolderFaults } from '../delegation/holder-tables.ts';
 import { HeightRows } from '../height-rows.ts';
+import { findTotalFault } from '../history/account-totals.ts';
 import { BATCH_PAGES } from '../history/read-pages.ts';
 import { hasSoundIbcKeys } from '../ibc/ibc-rows.ts';
 import { isMigrated } from '../migrate.ts';
@@ -130,6 +131,8 @@ export async function checkChain(
     if (faults.list.length === 0 && (await isMigrated(tx(), sqlRows))) {
       for (const height of await findRowFaults(tx(), MAX_FAULTS)) faults.add('index', ROW_FAULT, height);
     }
+    const wrongTotal = faults.list.length === 0 ? await findTotalFault(tx, stateFrom, latest) : null;
+    if (wrongTotal !== null) faults.add('index', 'the recorded sum of all accounts does not match them', wrongTotal);
     if (await state.isLeft()) {
       faults.add('state', 'there are rows above the last block', latest + 1n);
     }

@@ -122,6 +122,7 @@ describe('a stopped chain', () => {
       'checkpoint_page',
       'index_tail',
       'balance_change',
+      'account_total',
       ...HOLDER_TABLES,
       'tx_row',
       'payee_row',

@@ -21,6 +21,11 @@ const PARTIES = [
   ['t.payee', 't.payee is not null'],
 ] as const;
 
+/** The addresses in the index segments `s`, with repetitions. */
+export const SEGMENT_ADDRESSES = `select encode(substr(p.data, i * 23 + 5, 20), 'hex')
+  from index_segment s cross join lateral (select data from index_page where segment = s.id and first >= '\\x01' offset 0) p,
+    generate_series(0, (get_byte(p.data, 1) & 127) * 256 + get_byte(p.data, 2) - 1) i`;
+
 const values = (rows: readonly (readonly string[])[]): string =>
   `(values ${rows.map((row) => `(${row.join(', ')})`).join(', ')})`;
 
@@ -38,9 +43,7 @@ create or replace function addresses_in(addresses bytea) returns setof text lang
   select encode(substr(c.data, i * 44 + 1, 20), 'hex') from checkpoint_page c, generate_series(0, length(c.data) / 44 - 1) i
   where addresses is null and c.height = (select min(height) from checkpoint where is_ready)
   union all
-  select encode(substr(p.data, i * 23 + 5, 20), 'hex')
-  from index_segment s cross join lateral (select data from index_page where segment = s.id and first >= '\\x01' offset 0) p,
-    generate_series(0, (get_byte(p.data, 1) & 127) * 256 + get_byte(p.data, 2) - 1) i
+  ${SEGMENT_ADDRESSES}
   where addresses is null and s.state = 'ready';
 end;
 

@@ -1,4 +1,4 @@
-import { ANY_HEIGHT, addressKey, heightsAbove, hex, unlessPruned } from './fragments.ts';
+import { ANY_HEIGHT, addressKey, heightsAbove, hex, ROW_PROGRESS, unlessPruned } from './fragments.ts';
 import { switchedView } from './switched-views.ts';
 
 /** The amount at position `l`. As a subquery, it is read only if the caller selects it. */
@@ -68,14 +68,6 @@ create or replace view block_balance as
   cross join lateral generate_series(0, p.items - 1) i
   where p.kind = 1;
 
--- Whole pages, for a reader that unpacks them itself.
-create or replace view checkpoint_balance_page as
-  select height, first, data, 44 as row_bytes, 16 as amount_bytes from checkpoint_page;
-
-create or replace view block_balance_page as
-  select height, page, data, length(data) / items as row_bytes, length(data) / items - 20 as amount_bytes
-  from committed_page where kind = 1;
-
 create or replace view unfilled_balance as
   select ${hex('b.address')} as address, b.amount, h as height
   from ${heightsAbove('accounts_height')} cross join lateral (select * from block_balance where height = h offset 0) b;
@@ -85,12 +77,12 @@ create or replace view account_pages as select * from accounts_at(${ANY_HEIGHT})
 -- NOT IN is always hashed. For an anti-join the planner would choose a nested loop, because it expects few unfilled balances.
 create or replace view account_rows as
   select * from account_row
-  where (select accounts_height from sql_rows) is not null and address not in (select address from unfilled_balance)
+  where (select accounts_height from ${ROW_PROGRESS}) is not null and address not in (select address from unfilled_balance)
   union all
   select address, amount_of(amount), height
   from (select distinct on (address) * from unfilled_balance order by address, height desc) latest
   union all
-  select * from account_pages where (select accounts_height from sql_rows) is null;
+  select * from account_pages where (select accounts_height from ${ROW_PROGRESS}) is null;
 
 ${switchedView('v_accounts')}
 

@@ -27,6 +27,26 @@ export const unlessPruned = (query: string): string => `select * from (${query})
 /** For the check of a function that can also answer for the block after the latest. */
 export const allowingNext = (height: string): string => `nullif(${height}, ${TIP} + 1)`;
 
+/** The row of table `sql_rows`, found without reading the old versions that a long transaction keeps. */
+export const ROW_PROGRESS = '(select * from sql_rows order by id desc limit 1) progress';
+
+const readySegment = (
+  condition: string,
+): string => `select n.id, n.state, n.first_height, n.last_height from index_segment n
+      where n.state = 'ready' and ${condition} order by n.last_height desc limit 1`;
+
+/**
+ * The ready segments, newest first. Each step skips the heights of one, and with them the rows of the segments that it
+ * has replaced, which a long transaction keeps. The last condition always holds. It makes the planner expect few rows.
+ */
+export const READY_SEGMENTS = `(
+    with recursive ready as (
+      (${readySegment('true')})
+      union all
+      select n.* from ready r cross join lateral (${readySegment('n.last_height < r.first_height')}) n
+      where r.first_height > 1)
+    select * from ready where state = 'ready')`;
+
 /** The heights `h` above one of the columns of `sql_rows`. */
 export const heightsAbove = (column: string): string =>
-  `heights_between((select ${column} + 1 from sql_rows), (select max(height) from block)) h`;
+  `heights_between((select ${column} + 1 from ${ROW_PROGRESS}), (select max(height) from block)) h`;

@@ -1,3 +1,5 @@
+import { READY_SEGMENTS } from './fragments.ts';
+
 /** The number of 3 bytes at an offset of `bytes`. PL/pgSQL would look for `integer_at` in the caller's search path. */
 const numberAt = (offset: string): string =>
   `(get_byte(bytes, ${offset}) << 16) + (get_byte(bytes, ${offset} + 1) << 8) + get_byte(bytes, ${offset} + 2)`;
@@ -53,7 +55,7 @@ create or replace function segment_positions(key bytea, kind integer, before_hei
     select s.id, substr(key || '\\x000000000000000000000000000000000000000000000000'::bytea, 1, 24) as padded, s.first_height,
       least(before_height, s.last_height + 1) as end_height,
       case when before_height > s.last_height then 0 else least(greatest(before_slot, 0), 16777216) end as end_slot
-    from index_segment s where s.state = 'ready' and s.first_height <= before_height order by s.last_height desc offset 0) s
+    from ${READY_SEGMENTS} s where s.first_height <= before_height offset 0) s
   ${LAST_PAGE}
   cross join lateral (
     select ${ITEM_POSITION}

@@ -12,7 +12,7 @@ export type ViewSource = 'pages' | 'rows';
 /** Defines a view on the source that is in use, so that an upgrade does not take the indexes from its queries. */
 export function switchedView(view: SwitchedView): string {
   return `do $$ begin
-  if (select state = 'ready' from sql_rows where id = 1) then ${viewOn(view, 'rows')}
+  if (select state = 'ready' from sql_rows) then ${viewOn(view, 'rows')}
   else ${viewOn(view, 'pages')}
   end if;
 end $$;`;

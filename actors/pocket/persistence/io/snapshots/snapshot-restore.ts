@@ -13,6 +13,7 @@ import type { Validators } from '../../core/validators.ts';
 import type { Transaction } from '../database.ts';
 import { HOLDER_TABLES } from '../delegation/holder-rows.ts';
 import { queueAllAddresses } from '../history/account-history.ts';
+import { recordTotal } from '../history/account-totals.ts';
 import { writeBaseBalances } from '../history/balance-checkpoints.ts';
 import { HISTORY_TABLES } from '../history/trim.ts';
 import { loadState } from '../load-state.ts';
@@ -73,6 +74,7 @@ export async function restoreSnapshot(
       throw error;
     });
     await recordStateSize(tx, state.tip);
+    await recordTotal(tx, { height: state.tip.header.height, amount: state.index.accounts.total });
     return state;
   } catch (error) {
     if (!hasCode(error, 'STATE_CORRUPT')) throw error;

@@ -2,6 +2,7 @@ import type { Transaction } from '../database.ts';
 import { isLockTimeout } from '../database-errors.ts';
 import { hasHolderTables } from '../delegation/holder-tables.ts';
 import type { Sql } from '../pool.ts';
+import { ROW_PROGRESS } from '../schema/fragments.ts';
 import { type ViewSource, viewsOn } from '../schema/switched-views.ts';
 import { BLOCK_TRANSACTIONS } from '../schema/transaction-pages.ts';
 import { Statement } from '../sql/statement.ts';
@@ -19,6 +20,9 @@ const STEP_TRANSACTIONS = 5_000;
 const STEP_BLOCKS = 2_000;
 /** New queries of a view wait this long at most while it is switched. */
 const SWITCH_WAIT_MS = 50;
+
+/** Each step raises the ID. With the same one, it would read every version of the row that a long transaction keeps. */
+const IS_LATEST = 'id = (select max(id) from sql_rows)';
 
 /** The rows of `payee_row` that belong to some rows of `tx_row`. */
 const payeeRows = (rows: string): string => `
@@ -52,7 +56,7 @@ export interface RowProgress {
 
 export async function readProgress(sql: Sql): Promise<RowProgress> {
   const [row] = await sql<RowProgress[]>`
-    select state, transactions_height, accounts_height, (select max(height) from block) as latest from sql_rows where id = 1`;
+    select state, transactions_height, accounts_height, (select max(height) from block) as latest from ${sql.unsafe(ROW_PROGRESS)}`;
   return row!;
 }
 
@@ -79,9 +83,9 @@ export async function fillStep(sql: Sql, column: keyof typeof FILLS, from: bigin
   if (to === null) return null;
   const statement = new Statement();
   const [above, upTo] = [statement.value(from, 'bigint'), statement.value(to, 'bigint')];
-  statement.onlyIf(`exists (select from sql_rows where id = 1 and ${column} = ${above} for update skip locked)`);
+  statement.onlyIf(`exists (select from sql_rows where ${IS_LATEST} and ${column} = ${above} for update skip locked)`);
   FILLS[column](statement, `height > ${above} and height <= ${upTo}`);
-  statement.add(`update sql_rows set ${column} = ${upTo} from gate where id = 1`);
+  statement.add(`update sql_rows set id = id + 1, ${column} = ${upTo} from gate where ${IS_LATEST}`);
   return (await statement.run(sql, 'lazy')) ? to : null;
 }
 
@@ -101,6 +105,15 @@ export async function abandonAccounts(sql: Sql): Promise<boolean> {
   const { count } = await sql`
     update sql_rows set accounts_height = null where id = (select id from sql_rows for update skip locked)`;
   return count > 0;
+}
+
+/** Identifies the oldest snapshot of this database, or of a standby that reports it. Autovacuum keeps no rows. */
+export async function readOldestSnapshot(sql: Sql): Promise<string> {
+  const [row] = await sql<{ id: string }[]>`
+    select backend_xmin::text as id from pg_stat_activity
+    where backend_xmin is not null and usesysid is not null and coalesce(datname = current_database(), true)
+    order by age(backend_xmin) desc limit 1`;
+  return row!.id;
 }
 
 export async function analyzeRows(sql: Sql): Promise<void> {

@@ -18,6 +18,7 @@ import {
   dropRows,
   fillStep,
   type RowProgress,
+  readOldestSnapshot,
   readProgress,
   rebuildAccounts,
   useRows,
@@ -143,9 +144,11 @@ export class SqlIndexer {
     diskGuard.requireSpace();
     const progress = await this.#run(readProgress);
     const { state, latest } = progress;
+    if (this.#accounts.isSnapshotCheckDue(latest))
+      this.#accounts.onOldestSnapshot(await this.#run(readOldestSnapshot), latest);
     if (progress.accounts_height !== null && this.#accounts.isOverloaded(clock.monotonicMs())) {
       if (!(await this.#run(abandonAccounts))) return this.#retryLater();
-      log.info('v_accounts reads the pages until the load falls');
+      log.info('v_accounts reads the pages until the load falls, or a long transaction ends');
       return true;
     }
     const height = await this.#fill(progress, 'transactions_height');

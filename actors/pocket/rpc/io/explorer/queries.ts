@@ -1,6 +1,7 @@
 import type {
   ActivityPeriod,
   GroupSummary,
+  getValidatorStake,
   listGroupSummaries,
   listVotingPowers,
 } from '../../../api/routes/explorer.ts';
@@ -45,6 +46,18 @@ export async function readVotingPowers(database: Database, height: bigint): Prom
     where voting_power > 0 order by address`,
   );
   return { height, validators };
+}
+
+export async function readValidatorStake(database: Database, height: bigint): Promise<Reply<typeof getValidatorStake>> {
+  const [sums] = await database.query(
+    'validator_stake',
+    (sql) => sql<{ active: string; total: string }[]>`
+    select coalesce(sum(stake) filter (where paused_height < 0 and unstaking_height < 0), 0)::text as active,
+      coalesce(sum(stake), 0)::text as total
+    from actors_of('validator', ${height}) a left join lateral value_at('bond', decode(a.address, 'hex'), ${height}) b on true,
+      lateral (select a.staked_amount + coalesce((b.facts->>'tokens')::numeric, 0) as stake) s`,
+  );
+  return { height, ...sums! };
 }
 
 export async function readGroupSummaries(

@@ -2,15 +2,18 @@ import type { FastifyInstance } from 'fastify';
 import {
   ACTIVITY_MINUTES,
   getActivity,
+  getValidatorStake,
   listGroupSummaries,
   listTopAccounts,
   listVotingPowers,
+  TOP_ACCOUNTS,
 } from '../../../api/routes/explorer.ts';
+import { toHex } from '../../../chain/encoding/hex.ts';
+import { unpackBalances } from '../../../chain/state/balance-list.ts';
 import { cached } from '../../core/cached.ts';
 import type { ApiContext } from '../context.ts';
 import { register } from '../register.ts';
-import { readActivity, readGroupSummaries, readVotingPowers } from './queries.ts';
-import { readTopAccounts } from './top-accounts.ts';
+import { readActivity, readGroupSummaries, readValidatorStake, readVotingPowers } from './queries.ts';
 
 /** However many clients ask, the node spends at most 2 % of its time on a large summary. */
 const KEEP_FACTOR = 50;
@@ -22,13 +25,25 @@ const keepMs = (tookMs: number, hasFailed: boolean): number =>
   hasFailed ? keepBrieflyMs(tookMs) : KEEP_FACTOR * tookMs;
 
 /** Routes that summarize the whole chain. */
-export function registerExplorerRoutes(app: FastifyInstance, { clock, database, queries }: ApiContext): void {
+export function registerExplorerRoutes(
+  app: FastifyInstance,
+  { clock, database, persistence, queries }: ApiContext,
+): void {
   const shared = <T>(read: () => Promise<T>): (() => Promise<T>) => cached(clock, keepMs, read);
-  const topAccounts = shared(() => readTopAccounts(database));
+  const topAccounts = cached(clock, keepBrieflyMs, async () => {
+    const { height, balances } = await persistence.ask('topBalances', { count: TOP_ACCOUNTS });
+    const accounts = unpackBalances(balances).map((one) => ({
+      address: toHex(one.address),
+      amount: String(one.amount),
+    }));
+    return { height, accounts };
+  });
+  const stake = cached(clock, keepBrieflyMs, async () => readValidatorStake(database, await queries.tip()));
   const votingPowers = cached(clock, keepBrieflyMs, async () => readVotingPowers(database, await queries.tip()));
   const activity = new Map(ACTIVITY_MINUTES.map((minutes) => [minutes, shared(() => readActivity(database, minutes))]));
   register(app, listTopAccounts, topAccounts);
   register(app, listVotingPowers, votingPowers);
+  register(app, getValidatorStake, stake);
   register(app, getActivity, async ({ minutes }) => ({ periods: await activity.get(minutes)!() }));
   register(app, listGroupSummaries, async (request) =>
     readGroupSummaries(database, { ...request, height: await queries.resolve(request.height) }),

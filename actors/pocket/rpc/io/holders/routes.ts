@@ -9,10 +9,7 @@ import { register } from '../register.ts';
 export function registerHolderRoutes(app: FastifyInstance, queries: Queries): void {
   register(app, listDelegations, async ({ per_page, ...request }) => {
     const height = await queries.resolve(request.height);
-    // One more than the page shows whether more follow.
-    const found = await queries.delegations(request, height, per_page + 1);
-    const last = found.length > per_page ? found[per_page - 1] : undefined;
-    return { height, delegations: found.slice(0, per_page), next_cursor: last && last.delegator + last.validator };
+    return { height, ...(await queries.delegations(request, height, per_page)) };
   });
   register(app, getReferendum, async (request) => {
     const height = await queries.resolve(request.height);

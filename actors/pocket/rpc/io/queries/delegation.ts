@@ -2,6 +2,9 @@ import type { Delegation } from '../../../api/routes/delegations.ts';
 import { REFERENDUM_INDEX_KEY } from '../../../chain/state/referenda/referendum.ts';
 import type { Database } from '../database.ts';
 
+/** A page skips about this many positions that are closed, or not yet open. A validator can have had millions. */
+const SKIPPED_POSITIONS = 1_000;
+
 /** At least one party is set. */
 interface Selection {
   readonly delegator?: string | undefined;
@@ -17,22 +20,24 @@ interface BondSummary {
   readonly voted: readonly number[];
 }
 
-/** The SQL for delegations. No query reads more of a validator's delegators than it returns. */
+/** The SQL for delegations. */
 export function delegationQueries(database: Database) {
   return {
     async delegations(
       { delegator, validator, cursor = '' }: Selection,
       height: bigint,
-      limit: number,
-    ): Promise<Delegation[]> {
+      perPage: number,
+    ): Promise<{ delegations: Delegation[]; next_cursor: string | undefined }> {
+      // One more than the page shows whether more follow.
+      const limit = perPage + 1;
       const rows = await database.query('delegations', (sql) => {
         const selected =
           delegator === undefined
-            ? sql`delegations_to(${validator!}, ${height}, ${cursor.slice(0, 40)})`
-            : sql`delegations_of(${delegator}, ${height})
+            ? sql`scan_delegations_to(${validator!}, ${height}, ${cursor.slice(0, 40)}, ${limit + SKIPPED_POSITIONS})`
+            : sql`delegations_of(${delegator}, ${height}), (select false as is_last) unlimited
                 where (delegator || validator) collate "C" > ${cursor} and starts_with(validator, ${validator ?? ''})
                 order by validator collate "C"`;
-        return sql<{ json: string }[]>`
+        return sql<{ json: string; cursor: string; is_open: boolean; is_last: boolean }[]>`
           with page as materialized (select * from ${selected} limit ${limit}),
           voting as materialized (
             select id from value_at('referendum', ${REFERENDUM_INDEX_KEY}, ${height}) i,
@@ -44,7 +49,8 @@ export function delegationQueries(database: Database) {
             from (select distinct validator from page) v
             left join lateral actor_at('validator', v.validator, ${height}) a on true
             left join lateral value_at('profile', decode(v.validator, 'hex'), ${height}) p on true)
-          select json_strip_nulls(to_json(f))::text as json from page d join validators v using (validator), lateral (
+          select json_strip_nulls(to_json(f))::text as json, d.delegator || d.validator as cursor, d.shares is not null as is_open, d.is_last
+          from page d join validators v using (validator), lateral (
             select d.delegator, v.*, d.shares::text, d.value::text, d.withdrawable::text,
               array(select to_json(e) from json_to_recordset(d.entries)
                 e (amount text, at_risk text, release_height bigint, slashed boolean)) as entries,
@@ -52,7 +58,10 @@ export function delegationQueries(database: Database) {
                 json_array_elements(r.facts->'votes') vote where (vote->>'id')::bigint in (table voting)) as votes) f
           order by (d.delegator || d.validator) collate "C"`;
       });
-      return rows.map(({ json }) => JSON.parse(json) as Delegation);
+      const open = rows.filter(({ is_open }) => is_open);
+      const last = open.length > perPage ? open[perPage - 1] : rows.find(({ is_last }) => is_last);
+      const delegations = open.slice(0, perPage).map(({ json }) => JSON.parse(json) as Delegation);
+      return { delegations, next_cursor: last?.cursor };
     },
 
     /** Null if no validator is staked at this address. */

@@ -70,10 +70,13 @@ export function stateQueries(database: Database, { tip, resolve }: HeightQueries
         select address, name, amount from pools_at(${at}) order by name`,
       );
       if (known !== null) return { pools, accounts: known.total };
+      // After an upgrade, persistence takes a while to record the totals of the earlier blocks.
       const [sum] = await database.query(
         'supply',
         (sql) => sql<{ amount: string }[]>`
-        select coalesce(sum(amount), 0) as amount from accounts_at(${at})`,
+        select coalesce((select amount from account_total where height <= ${at} order by height desc limit 1),
+          (select sum(amount) from accounts_at(${at})), 0) as amount
+        where require_state(${at})`,
       );
       return { pools, accounts: BigInt(sum?.amount ?? 0) };
     },

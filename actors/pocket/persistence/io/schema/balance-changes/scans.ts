@@ -1,4 +1,4 @@
-import { addressKey, hex, SEND } from '../fragments.ts';
+import { addressKey, hex, READY_SEGMENTS, SEND } from '../fragments.ts';
 import { ITEM_POSITION, LAST_PAGE } from '../lookups.ts';
 import { columns, unpacked } from '../transaction-pages.ts';
 
@@ -36,7 +36,7 @@ create or replace function index_positions_from(key bytea, kind integer, start_h
     select s.id, key || '\\x000000'::bytea as padded, greatest(start_height, s.first_height) as first_height,
       case when start_height < s.first_height then 0 else least(greatest(start_slot, 0), 16777216) end as first_slot,
       least(end_height, s.last_height) + 1 as above
-    from index_segment s where s.state = 'ready' and s.last_height >= start_height and s.first_height <= end_height
+    from ${READY_SEGMENTS} s where s.last_height >= start_height and s.first_height <= end_height
     order by s.last_height offset 0) s
   ${LAST_PAGE}
   cross join lateral (

@@ -43,13 +43,13 @@ const KEYS_OF = `(
 const nextDelegator = (above: string): string => `(select n.delegator from position_key n
         where n.validator = lower(validator_address) and n.delegator > ${above} order by n.delegator limit 1)`;
 
-/** One index probe for each delegator, and only for the rows that the caller reads. */
-const KEYS_TO = `(
-    with recursive walk (delegator) as (
-      select ${nextDelegator('lower(after)')}
+/** One index probe for each delegator, and only for the rows that the caller reads. `n` counts them. */
+const keysTo = (goesOn: string): string => `(
+    with recursive walk (n, delegator) as (
+      select 1, ${nextDelegator('lower(after)')}
       union all
-      select ${nextDelegator('w.delegator')} from walk w where w.delegator is not null)
-    select delegator, lower(validator_address) as validator from walk where delegator is not null) k`;
+      select w.n + 1, ${nextDelegator('w.delegator')} from walk w where w.delegator is not null and ${goesOn})
+    select n, delegator, lower(validator_address) as validator from walk where delegator is not null)`;
 
 /** Bonds, and the positions and unbonding entries of delegators. */
 export const DELEGATIONS = `
@@ -70,7 +70,17 @@ create or replace function delegations_of(delegator_address text, at bigint) ret
 end;
 
 create or replace function delegations_to(validator_address text, at bigint, after text default '') returns setof v_delegations
-  language sql stable begin atomic ${unlessPruned(delegations(KEYS_TO, 'at'))};
+  language sql stable begin atomic ${unlessPruned(delegations(`${keysTo('true')} k`, 'at'))};
+end;
+
+-- As delegations_to, among a limited number of the accounts that ever delegated. The last of them is always listed, and has
+-- no shares if its position is not open.
+create or replace function scan_delegations_to(validator_address text, at bigint, after text, most integer)
+  returns table (delegator text, validator text, shares numeric, value numeric, withdrawable numeric, entries json, is_last boolean)
+  language sql stable begin atomic ${unlessPruned(`
+  select w.delegator, w.validator, d.shares, d.value, d.withdrawable, d.entries, w.n = most from ${keysTo('w.n < most')} w
+  left join lateral (${delegations('(select w.delegator, w.validator) k', 'at')} offset 0) d on true
+  where d.shares is not null or w.n = most`)};
 end;
 
 create or replace view v_unbondings as
