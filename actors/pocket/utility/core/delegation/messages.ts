@@ -162,7 +162,8 @@ function putPosition(state: BlockState, address: Uint8Array, position: Position,
     shares: bond.shares + shares,
     positions: bond.positions + Number(isEmpty(before)) - Number(isEmpty(position)),
   });
-  const positions = [...delegator.positions.filter((one) => one !== before), ...(isEmpty(position) ? [] : [position])];
+  const others = delegator.positions.filter(({ validator }) => !equalBytes(validator, position.validator));
+  const positions = isEmpty(position) ? others : [...others, position];
   stakes.putDelegator({ ...delegator, positions: positions.sort((a, b) => compareBytes(a.validator, b.validator)) });
 }
 
