@@ -66,6 +66,12 @@ export const ALLOWANCES: readonly Allowance[] = [
     reason: `${ACCOUNTS}. Two snapshots are kept`,
   },
   {
+    kind: 'files',
+    name: 'trie-cache',
+    limit: 64,
+    reason: `${ACCOUNTS}. The cache appears at 10,000 of them, and this limit holds a day's load`,
+  },
+  {
     kind: 'tables',
     name: 'checkpoint_page',
     rate: { bytes: 300, per: 'accounts' },
