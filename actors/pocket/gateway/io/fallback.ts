@@ -117,6 +117,6 @@ class Endpoint {
     if (this.#streams >= MAX_STREAMS) throw new CodedError('GATEWAY_FULL', 'Too many streams are open.');
     this.#streams++;
     finished(stream, () => this.#streams--);
-    return mapBody(decodeStream(coding, stream), this.#masks.results.stream());
+    return mapBody(decodeStream(coding, stream), this.#masks.stream());
   }
 }

@@ -287,20 +287,27 @@ test('the default timeout ends a JSON-RPC call, but another request lasts while 
   const held: ServerResponse[] = [];
   const { host } = await listen(t, (response) => held.push(response));
   const timers = t.mock.method(globalThis, 'setTimeout');
-  const answerLate = async (config: object, body: string): Promise<number> => {
-    const { call } = open(t, { url: `http://${host}`, ...config });
+  const passTimeout = async ({ call }: ReturnType<typeof open>, body = '{"prompt":"hello"}') => {
     timers.mock.resetCalls();
     const outcome = call({ body }, { canStream: true });
     const timer = timers.mock.calls.find(({ arguments: [, delayMs] }) => delayMs === DEFAULT_TIMEOUT_MS)!;
     clearTimeout(timer.result);
     const response = await until('the request', () => held.pop());
     (timer.arguments[0] as () => void)();
+    return { outcome, response };
+  };
+  const answer = async ({ outcome, response }: Awaited<ReturnType<typeof passTimeout>>): Promise<number> => {
     response.end();
     return (await outcome).code;
   };
-  assert.equal(await answerLate({}, '{"prompt":"hello"}'), ANSWER.SERVED);
-  assert.equal(await answerLate({}, rpc('eth_call', '1')), ANSWER.BACKEND_TIMEOUT);
-  assert.equal(await answerLate({ timeout_ms: DEFAULT_TIMEOUT_MS }, '{"prompt":"hello"}'), ANSWER.BACKEND_TIMEOUT);
+  const usual = open(t, { url: `http://${host}`, connections: 2 });
+  const first = await passTimeout(usual);
+  assert.equal(await answer(await passTimeout(usual)), ANSWER.BACKEND_TIMEOUT, 'half of the connections stay free');
+  assert.equal(await answer(first), ANSWER.SERVED);
+  assert.equal(await answer(await passTimeout(usual)), ANSWER.SERVED);
+  assert.equal(await answer(await passTimeout(usual, rpc('eth_call', '1'))), ANSWER.BACKEND_TIMEOUT);
+  const configured = open(t, { url: `http://${host}`, timeout_ms: DEFAULT_TIMEOUT_MS });
+  assert.equal(await answer(await passTimeout(configured)), ANSWER.BACKEND_TIMEOUT);
 });
 
 test('streams never take all connections from ordinary calls', async (t) => {

@@ -52,6 +52,8 @@ export class Backend {
   readonly #joiner: CallJoiner;
   readonly #monitor: BackendMonitor;
   #calls = 0;
+  /** Requests that have outlasted the default timeout. */
+  readonly #extended = new Set<BackendRequest>();
 
   /** @throws BACKEND_CA_UNREADABLE */
   constructor(config: BackendConfig, observers: BackendObservers) {
@@ -169,10 +171,23 @@ export class Backend {
     const { signal, canStream } = options;
     if (!canStream) return this.#client.send(request, { timeoutMs, signal });
     const { isStream, becomesStream } = streamPolicyFor(request);
-    // Language models and long polls take their time, and only the gateway knows how long its client will wait.
-    const extendTimeoutMs = (): number =>
-      this.config.timeout_ms !== undefined || isJsonRpc(request.body) ? 0 : MAX_TIMEOUT_MS - DEFAULT_TIMEOUT_MS;
-    return this.#client.send(request, { timeoutMs, signal, isStream, becomesStream, extendTimeoutMs });
+    const extendTimeoutMs = (): number => this.#extendTimeoutMs(request);
+    try {
+      return await this.#client.send(request, { timeoutMs, signal, isStream, becomesStream, extendTimeoutMs });
+    } finally {
+      this.#extended.delete(request);
+    }
+  }
+
+  /**
+   * Language models and long polls take their time, and only the gateway knows how long its client will wait. They get
+   * half of the connections, so that they cannot lock out other requests.
+   */
+  #extendTimeoutMs(request: BackendRequest): number {
+    const { timeout_ms, connections } = this.config;
+    if (timeout_ms !== undefined || 2 * this.#extended.size >= connections || isJsonRpc(request.body)) return 0;
+    this.#extended.add(request);
+    return MAX_TIMEOUT_MS - DEFAULT_TIMEOUT_MS;
   }
 }
 

@@ -55,7 +55,7 @@ export class ResponseFilter {
 
   /** Destroying the result destroys the source. */
   stream(source: Readable): Readable {
-    return mapBody(source, this.#masks.results.stream());
+    return mapBody(source, this.#masks.stream());
   }
 
   message(message: Uint8Array, isError: boolean): Uint8Array {

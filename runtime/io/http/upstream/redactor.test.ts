@@ -20,3 +20,14 @@ test('an address is masked in errors, and also in results unless it is a loopbac
     assert.deepEqual([isMasked(500), isMasked(200)], [true, isSecret], host);
   }
 });
+
+test('a streamed error is masked strictly wherever it is cut, and a streamed result is not', () => {
+  const masks = new ResponseMasks(findSecrets(['http://node.internal?key=abc'], {}), () => []);
+  for (const [member, shown] of Object.entries({ error: '***', result: 'abc' })) {
+    const body = Buffer.from(` {"${member}":"bad key abc"}`);
+    for (let cut = 0; cut < body.length; cut++) {
+      const parts = [body.subarray(0, cut), body.subarray(cut), null].map(masks.stream());
+      assert.equal(String(Buffer.concat(parts)), ` {"${member}":"bad key ${shown}"}`);
+    }
+  }
+});

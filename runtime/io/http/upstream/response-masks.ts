@@ -31,6 +31,22 @@ export class ResponseMasks {
     return (isRpcError(start) ? this.strict : this.results).bytes(body);
   }
 
+  /** Like `Redactor.stream`. A JSON error that is slow enough to become a stream is still masked as an error. */
+  stream(): (chunk: Uint8Array | null) => Uint8Array {
+    const [asResult, asError] = [this.results.stream(), this.strict.stream()];
+    let start = '';
+    let isError = false;
+    return (chunk) => {
+      if (isError) return asError(chunk);
+      if (chunk === null || start.length === ERROR_START_BYTES) return asResult(chunk);
+      start = (start + Buffer.from(chunk.subarray(0, ERROR_START_BYTES)).toString('latin1'))
+        .trimStart()
+        .slice(0, ERROR_START_BYTES);
+      isError = /^[[{]/.test(start) && isRpcError(start);
+      return isError ? asError(Buffer.concat([asResult(null), chunk])) : asResult(chunk);
+    };
+  }
+
   /** A batch can mix results and errors. It is split only if it contains a secret. */
   #maskBatch(body: Uint8Array): Uint8Array {
     const asErrors = this.strict.bytes(body);
