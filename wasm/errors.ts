@@ -5,6 +5,7 @@ export const WASM_ERRORS = {
   KERNEL_MISSING: 'The compiled WebAssembly kernels are missing. Run `npm run build`.',
   SEED_INVALID: 'An Ed25519 seed must be exactly 32 bytes.',
   TARGET_INVALID: 'A relay difficulty target must be a 256-bit number (32 bytes, big-endian).',
+  TRIE_IMAGE_INVALID: 'The nodes of a cached trie do not form a trie. The node hashes its state instead.',
   TRIE_KEY_INVALID: 'A key or path is too short for a trie that uses it unhashed.',
   TRIE_MEMORY_FULL: 'The tries of one kind have reached their memory limit. The trie is unchanged.',
   TRIE_OPTIONS_INVALID: 'The operation is not supported with the options of this trie.',

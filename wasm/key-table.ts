@@ -11,6 +11,9 @@ const MAX_LOAD = 0.75;
 const DIGEST_BYTES = 32;
 /** Finding k digests that share these 96 bits takes at least 2^(96 (k - 1) / k) attempts: 2^48 for two, 2^72 for four. */
 const HASHED_DIGEST_WORDS = 3;
+const PREFETCHED_KEYS = 64;
+/** Takes what is read ahead, so that the compiler cannot drop those reads. */
+const prefetched = new Int32Array(PREFETCHED_KEYS);
 
 /**
  * A hash table of fixed-size byte keys that allocates no object per key. It gives each key an entry number below
@@ -58,7 +61,7 @@ export class KeyTable {
     const entries = Math.max(capacity, FIRST_CAPACITY);
     this.#keys = new Int32Array(entries * this.#keyWords);
     this.#keysView = new DataView(this.#keys.buffer);
-    this.#slots = new Int32Array(SLOT_WORDS * 2 ** Math.ceil(Math.log2(entries / MAX_LOAD)));
+    this.#slots = new Int32Array(slotWordsFor(entries));
   }
 
   /**
@@ -89,9 +92,43 @@ export class KeyTable {
 
   /** The entry of the key at `offset`. A new key is copied into the table, which raises `size`. */
   add(bytes: Uint8Array, offset = 0): number {
-    if (this.#size >= (MAX_LOAD * this.#slots.length) / SLOT_WORDS) this.#growSlots();
     const view = this.#sourceOf(bytes);
-    const hash = this.#hash(view, offset);
+    return this.#add(view, offset, this.#hash(view, offset));
+  }
+
+  /** Like `add`, for the key at the start of each row. In a large table it is faster, because its cache misses overlap. */
+  addRows(rows: Uint8Array, rowBytes: number): Int32Array {
+    const view = viewOf(rows);
+    const entries = new Int32Array(Math.ceil(rows.length / rowBytes));
+    for (let row = 0; row < entries.length; row++) entries[row] = this.#hash(view, row * rowBytes);
+    for (let row = 0; row < entries.length; row++) {
+      if (row % PREFETCHED_KEYS === 0) this.#prefetch(entries, row);
+      entries[row] = this.#add(view, row * rowBytes, entries[row]!);
+    }
+    return entries;
+  }
+
+  /** Grows the table at once to the size that it would reach with this many keys. */
+  reserve(count: number): void {
+    if (count > this.capacity) this.#growKeys(2 ** Math.ceil(Math.log2(count)));
+    if (slotWordsFor(count) > this.#slots.length) this.#growSlots(slotWordsFor(count));
+  }
+
+  /** Reads the first slot of some hashes, and the key in it. */
+  #prefetch(hashes: Int32Array, first: number): void {
+    const slots = this.#slots;
+    const mask = slots.length - SLOT_WORDS;
+    const count = Math.min(PREFETCHED_KEYS, hashes.length - first);
+    for (let at = 0; at < count; at++) prefetched[at] = slots[hashes[first + at]! & mask]!;
+    for (let at = 0; at < count; at++) {
+      const hash = hashes[first + at]!;
+      const entry = slots[(hash & mask) + 1]! - 1;
+      if (prefetched[at] === hash && entry !== ABSENT) prefetched[at] = this.#keys[entry * this.#keyWords]!;
+    }
+  }
+
+  #add(view: DataView, offset: number, hash: number): number {
+    if (this.#size >= (MAX_LOAD * this.#slots.length) / SLOT_WORDS) this.#growSlots(2 * this.#slots.length);
     const slot = this.#probe(view, offset, hash);
     const slots = this.#slots;
     if (slots[slot + 1] !== 0) return slots[slot + 1]! - 1;
@@ -227,16 +264,18 @@ export class KeyTable {
       this.#firstDeleted = this.#keys[deleted * this.#keyWords]!;
       return deleted;
     }
-    if (this.#used === this.capacity) {
-      this.#keys = fitted(this.#keys, 2 * this.#keys.length);
-      this.#keysView = new DataView(this.#keys.buffer);
-    }
+    if (this.#used === this.capacity) this.#growKeys(2 * this.capacity);
     return this.#used++;
   }
 
-  #growSlots(): void {
+  #growKeys(capacity: number): void {
+    this.#keys = fitted(this.#keys, capacity * this.#keyWords);
+    this.#keysView = new DataView(this.#keys.buffer);
+  }
+
+  #growSlots(words: number): void {
     const old = this.#slots;
-    const slots = new Int32Array(2 * old.length);
+    const slots = new Int32Array(words);
     const mask = slots.length - SLOT_WORDS;
     for (let from = 0; from < old.length; from += SLOT_WORDS) {
       if (old[from + 1] === 0) continue;
@@ -247,6 +286,10 @@ export class KeyTable {
     }
     this.#slots = slots;
   }
+}
+
+function slotWordsFor(keys: number): number {
+  return SLOT_WORDS * 2 ** Math.ceil(Math.log2(keys / MAX_LOAD));
 }
 
 type Column = Uint8Array | Int32Array | Uint32Array | Float64Array | BigUint64Array;

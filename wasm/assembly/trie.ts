@@ -14,6 +14,7 @@ import { seal } from './trie/seal';
 import { openStage, prepareStage } from './trie/stage';
 
 export { branches, leaves, release, usedBytes } from './trie/arena';
+export { readImage, writeImage } from './trie/image';
 export { digestOf, leafDigest, leafPath, retain, valueAt, valueLength } from './trie/layout';
 export { growth } from './trie/merge';
 export {

@@ -20,8 +20,9 @@ export interface ArenaLimits {
   readonly build?: Build;
 }
 
+const PAGE_BYTES = 65_536;
 /** 64 KiB less than the 32-bit address space, so that the end of memory has an address. */
-const MAX_BYTES_MOST = 2 ** 32 - 65_536;
+const MAX_BYTES_MOST = 2 ** 32 - PAGE_BYTES;
 
 /** Longer messages are hashed outside the kernel, so that an untrusted proof cannot grow the arena by its size. */
 const HASHED_HERE_BYTES = 65_536;
@@ -82,6 +83,8 @@ interface TrieExports extends KernelExports, Record<Constant, Address> {
   hashMessages(count: number): void;
   foldSides(proofs: number): void;
   climb(from: number, to: number): void;
+  writeImage(stack: number, target: number, room: number): number;
+  readImage(stack: number, source: number, bytes: number): number;
 }
 
 /** Views of the memory, valid until it grows. */
@@ -119,6 +122,8 @@ export interface Batch {
 
 /** What `stageBatch` returns when the arena has no room. */
 const FULL = 1;
+/** The same for `readImage`. */
+const IMAGE_FULL = -1;
 
 /**
  * An instance of the trie kernel: the arena that tries with the same options share. A trie is a root in the arena, and
@@ -133,6 +138,7 @@ export class TrieKernel implements ProofHasher {
   readonly lanes = 4;
   readonly #exports: TrieExports;
   readonly #at: Readonly<Record<Constant, number>>;
+  readonly #maxBytes: number;
   #views: Views | undefined;
   #trap: unknown;
 
@@ -140,13 +146,13 @@ export class TrieKernel implements ProofHasher {
   constructor(options: TrieOptions = {}, limits: ArenaLimits = {}) {
     this.spec = resolveSpec(options);
     const { sum, hashesValues, hashesPaths, pathBytes } = this.spec;
-    const maxBytes = Math.min(limits.maxBytes ?? MAX_BYTES_MOST, MAX_BYTES_MOST);
+    this.#maxBytes = Math.min(limits.maxBytes ?? MAX_BYTES_MOST, MAX_BYTES_MOST);
     this.#exports = instantiateKernel<TrieExports>('trie', limits.build ?? vectorBuild());
     this.#at = Object.fromEntries(CONSTANTS.map((name) => [name, this.#exports[name].value])) as Record<
       Constant,
       number
     >;
-    this.#exports.configure(+sum, +hashesValues, +hashesPaths, pathBytes, maxBytes);
+    this.#exports.configure(+sum, +hashesValues, +hashesPaths, pathBytes, this.#maxBytes);
   }
 
   /** False after a trap. */
@@ -185,6 +191,13 @@ export class TrieKernel implements ProofHasher {
     return this.#at.DELETE_FLAGS;
   }
 
+  /** Grows the memory for this many more bytes in one step, because each step costs a full garbage collection. */
+  reserve(bytes: number): void {
+    const { memory } = this.#exports;
+    const missing = Math.min(this.usage.bytes + bytes, this.#maxBytes) - memory.buffer.byteLength;
+    if (missing >= PAGE_BYTES) memory.grow(Math.floor(missing / PAGE_BYTES));
+  }
+
   /** Returns an address with room for `bytes` of input. @throws CodedError TRIE_MEMORY_FULL */
   openInput(bytes: number): number {
     const address = this.#call('openInput', (kernel) => kernel.openInput(bytes));
@@ -219,6 +232,18 @@ export class TrieKernel implements ProofHasher {
     const next = this.#call('commit', (kernel) => kernel.commit(root, +consume, size)) >>> 0;
     if (next === this.#at.NO_ROOM >>> 0) throw this.#full();
     return { root: next, growth: this.#exports.growth.value };
+  }
+
+  /** Writes a part of an image, and returns its length. See `ImageCursor`. */
+  writeImage(stack: number, target: number, room: number): number {
+    return this.#call('writeImage', (kernel) => kernel.writeImage(stack, target, room));
+  }
+
+  /** Returns the number of leaves in a part, or a negative one if it is malformed. @throws CodedError TRIE_MEMORY_FULL */
+  readImage(stack: number, source: number, bytes: number): number {
+    const leaves = this.#call('readImage', (kernel) => kernel.readImage(stack, source, bytes));
+    if (leaves === IMAGE_FULL) throw this.#full();
+    return leaves;
   }
 
   /** Adds a reference to a root. */

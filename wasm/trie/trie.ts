@@ -16,6 +16,7 @@ import {
   expandClosestProof,
   prepareClosestCheck,
 } from './closest.ts';
+import { ImageCursor } from './image.ts';
 import { TrieKernel } from './kernel.ts';
 import { type Claim, type CompactProof, compactProof, expandProof, type Proof } from './proof.ts';
 import { HASH_BYTES, requirePath, resolveSpec, type TrieOptions, type TrieSpec } from './spec.ts';
@@ -66,6 +67,37 @@ export class SparseMerkleTrie {
   /** @throws CodedError TRIE_OPTIONS_INVALID */
   static empty(options: TrieOptions | TrieKernel = {}): SparseMerkleTrie {
     return new SparseMerkleTrie(kernelOf(options), 0, 0);
+  }
+
+  /**
+   * Reads what `image` wrote. It hashes nothing, so the caller must protect the parts against damage.
+   * @throws CodedError TRIE_IMAGE_INVALID, TRIE_OPTIONS_INVALID, TRIE_MEMORY_FULL
+   */
+  static async fromImage(
+    parts: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+    kernel: TrieKernel,
+  ): Promise<SparseMerkleTrie> {
+    const cursor = new ImageCursor(kernel, 0);
+    try {
+      let size = 0;
+      for await (const part of parts) size += cursor.read(part);
+      return new SparseMerkleTrie(kernel, cursor.finish(), size);
+    } catch (error) {
+      for (const node of cursor.nodes) kernel.release(node);
+      throw error;
+    }
+  }
+
+  /**
+   * All nodes with their digests, in parts of at most 1 MiB. Copy each before the kernel is used again.
+   * @throws CodedError TRIE_OPTIONS_INVALID, TRIE_MEMORY_FULL, and TRIE_RELEASED if the trie is released meanwhile
+   */
+  *image(): Generator<Uint8Array> {
+    const cursor = new ImageCursor(this.#kernel, this.#held());
+    while (cursor.nodes.length > 0) {
+      this.#held();
+      yield cursor.write();
+    }
   }
 
   /**
