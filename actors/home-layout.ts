@@ -16,6 +16,8 @@ export interface HomeLayout {
   readonly deadLetters: string;
   /** Snapshots of the state, for nodes that are far behind. */
   readonly snapshots: string;
+  /** Hashed tries, which make a start faster. Safe to delete. */
+  readonly trieCache: string;
   /** Accepted transactions that are not committed yet. */
   readonly mempoolJournal: string;
   /** Files that are valid only while the node runs. */
@@ -61,6 +63,7 @@ export function homeLayout(directory: string): HomeLayout {
     crashes: join(home, 'crashes'),
     deadLetters: join(home, 'dead-letters'),
     snapshots: join(home, 'snapshots'),
+    trieCache: join(home, 'trie-cache'),
     mempoolJournal: join(home, 'mempool', 'journal'),
     run,
     lock: join(run, 'node.lock'),

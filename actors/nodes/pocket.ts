@@ -183,7 +183,7 @@ function supervisionGroups(
   const dataDirectory = config.database.url === '' ? findDataDirectory(home) : undefined;
   const child = <Config>(directory: string, start: Config, dependents: string[] = []): ChildSpec =>
     childSpec(supervision, directory, start, dependents);
-  const { snapshots, mempoolJournal, crashes } = homeLayout(home);
+  const { snapshots, trieCache, mempoolJournal, crashes } = homeLayout(home);
   const persistence: PersistenceStart = {
     database,
     genesis,
@@ -191,6 +191,7 @@ function supervisionGroups(
     ...schedule,
     sharedTip,
     snapshots,
+    trieCache,
     cores: thisMachine().cores,
     dataDirectory,
   };

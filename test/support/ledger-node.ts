@@ -65,6 +65,7 @@ export class LedgerNode {
         genesisSource: keptText(genesisText),
         relaysFrom: null,
         snapshots: `${server.home}/${schema}`,
+        trieCache: `${server.home}/${schema}-cache`,
       }),
       peer,
       emit: (type, body) => {

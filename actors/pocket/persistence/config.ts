@@ -115,6 +115,8 @@ export interface PersistenceStart extends Schedule {
   sharedTip?: SharedArrayBuffer | undefined;
   /** Directory of the snapshots, absolute. */
   snapshots: string;
+  /** Directory of the trie cache, absolute. */
+  trieCache: string;
   /** The cores of the machine. By default, the actor starts no further thread. */
   cores?: number | undefined;
   /** The data directory of the embedded server. Absent with an external one. */

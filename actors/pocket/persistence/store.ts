@@ -23,6 +23,7 @@ import { ServedChanges } from './io/serving/changes.ts';
 import { DamageLog } from './io/serving/damage-log.ts';
 import { Snapshots } from './io/snapshots/snapshots.ts';
 import { SqlIndexer } from './io/sql-rows/sql-indexer.ts';
+import { CacheWriter } from './io/trie-cache/cache-writer.ts';
 import { LiveChain } from './live-chain.ts';
 import { MemoryReserve } from './memory-reserve.ts';
 import { type PersistenceMetrics, persistenceMetrics } from './metrics.ts';
@@ -53,6 +54,7 @@ export interface Store {
   /** The staged blocks whose proposals and pages this incarnation has stored. */
   readonly saved: WeakSet<StagedBlock>;
   readonly snapshots: Snapshots;
+  readonly cacheWriter: CacheWriter;
   readonly damage: DamageLog;
   readonly changes: ServedChanges;
   readonly disk: DiskGauges;
@@ -90,8 +92,9 @@ export async function openStore(context: Store['context']): Promise<Store> {
     const deadlineMs = Number.POSITIVE_INFINITY;
     const relays = relayRulesOf(genesis, config.relaysFrom);
     const proofs = { heights: settings.proof_heights, memoryBytes: settings.proof_memory_mb * 2 ** 20 };
+    const cache = { directory: config.trieCache, log };
     const chain = new LiveChain(
-      await openChain(opening, { genesis, genesisSource, relays, schedule: config, proofs, deadlineMs, log }),
+      await openChain(opening, { genesis, genesisSource, relays, schedule: config, proofs, cache, deadlineMs, log }),
       genesis,
       config,
     );
@@ -152,6 +155,8 @@ export async function openStore(context: Store['context']): Promise<Store> {
       stateBytes: () => chain.state.tip.stateBytes,
     });
     pruner.start();
+    const cacheWriter = new CacheWriter({ ...cache, clock });
+    await cacheWriter.follow(chain.state);
     const rules = validatorRules(genesis);
     const damage = new DamageLog(log, metrics);
     const store = {
@@ -166,6 +171,7 @@ export async function openStore(context: Store['context']): Promise<Store> {
       saved,
       heldValues: new HeldValues(),
       snapshots,
+      cacheWriter,
       damage,
       changes: new ServedChanges(genesis, damage, () => context.emit('changeDamaged', {})),
       disk,
@@ -192,7 +198,7 @@ export async function closeStore(store: Store): Promise<void> {
   store.monitor.stop();
   store.sqlIndexer.stop();
   await store.snapshots.stop();
-  await Promise.all([store.indexer.stop(), store.database.close()]);
+  await Promise.all([store.cacheWriter.stop(), store.indexer.stop(), store.database.close()]);
 }
 
 /** Reports the tip to the metrics and to the supervisor. */

@@ -38,7 +38,8 @@ export function decodeReplayGroup(value: Uint8Array): ReplayGroup {
   const count = (value.length - TRIE_KEY_BYTES) / HASH_BYTES;
   const fits = Number.isInteger(count) && count >= 1 && count <= MAX_GROUP_KEYS;
   ensure(fits, 'STATE', 'replay group', `must have 1 to ${MAX_GROUP_KEYS} keys`);
-  return { ...decodeReplayGroupKey(value), keys: value.subarray(TRIE_KEY_BYTES) };
+  const { lastHeight, blockHeight, part } = decodeReplayGroupKey(value);
+  return { lastHeight, blockHeight, part, keys: value.subarray(TRIE_KEY_BYTES) };
 }
 
 export function decodeReplayGroupKey(key: Uint8Array): Omit<ReplayGroup, 'keys'> {

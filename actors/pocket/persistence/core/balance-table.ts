@@ -1,9 +1,6 @@
-import { hashSlices } from '../../../../wasm/hash/hash-slices.ts';
 import { ABSENT, fitted, KeyTable } from '../../../../wasm/key-table.ts';
-import { copyBytes, copyWords, viewOf } from '../../../../wasm/slices.ts';
+import { copyBytes, copyWords, equalWords, viewOf } from '../../../../wasm/slices.ts';
 import { ADDRESS_BYTES } from '../../chain/encoding/address.ts';
-import type { HashList } from '../../chain/encoding/hash-list.ts';
-import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 import {
   AMOUNT_BYTES,
   type AmountList,
@@ -13,17 +10,25 @@ import {
 } from '../../chain/state/balance-list.ts';
 import { HEIGHT_BYTES } from '../../chain/transactions/receipts.ts';
 import { AmountSum } from './amount-sum.ts';
+import { BalanceEntries } from './balance-entries.ts';
 import { DATED_BYTES, type DatedBalances } from './history/balance-pages.ts';
 import { sortRowsInSteps } from './history/sort-rows.ts';
+import type { Page } from './history/transaction-pages.ts';
+import { EntrySet } from './leaves/entry-set.ts';
+import type { LeafTable } from './leaves/leaf-table.ts';
 
-/** About 50 ms of hashing. */
+/** A few milliseconds of copying. */
 const SLICE_ACCOUNTS = 32_768;
 /** An amount and the height of its last change, as in a row of `DatedBalances`. */
 const VALUE_BYTES = AMOUNT_BYTES + HEIGHT_BYTES;
+/** The row of a page that is being loaded, at its full width. */
+const pageValue = new Uint8Array(VALUE_BYTES);
+const pageValueView = viewOf(pageValue);
 
 /** Balances by address, at about 60 bytes each and without an object for any. An account is never removed. */
-export class BalanceTable {
+export class BalanceTable implements LeafTable {
   readonly addresses = new KeyTable(ADDRESS_BYTES);
+  readonly changed = new EntrySet();
   /** By entry number. */
   #values: Uint8Array = new Uint8Array();
   #view = viewOf(this.#values);
@@ -36,6 +41,10 @@ export class BalanceTable {
 
   get size(): number {
     return this.addresses.size;
+  }
+
+  get bytes(): number {
+    return this.size * AMOUNT_BYTES;
   }
 
   /** The sum of all balances. */
@@ -54,16 +63,38 @@ export class BalanceTable {
       copyWords(source, at + ADDRESS_BYTES, this.#view, position, AMOUNT_BYTES);
       this.#view.setUint32(position + AMOUNT_BYTES, high);
       this.#view.setUint32(position + AMOUNT_BYTES + 4, low);
+      this.changed.add(entries[row]!);
     }
   }
 
   /** Sets stored balances. */
   load(rows: DatedBalances): void {
     const source = viewOf(rows);
-    for (let at = 0; at < rows.length; at += DATED_BYTES) {
-      const position = this.#add(rows, at) * VALUE_BYTES;
+    const entries = this.addresses.addRows(rows, DATED_BYTES);
+    this.#fitValues();
+    for (let row = 0, at = 0; row < entries.length; row++, at += DATED_BYTES) {
+      const position = entries[row]! * VALUE_BYTES;
       this.#sum.replace(this.#view, position, source, at + ADDRESS_BYTES);
       copyWords(source, at + ADDRESS_BYTES, this.#view, position, VALUE_BYTES);
+    }
+  }
+
+  /** Sets the balances of a stored page of the block at `height`. A start on a busy chain reads millions of them. */
+  loadPage({ items, data }: Page, height: bigint): void {
+    const width = data.length / items;
+    // Without the rows of a damaged page, the table fails the comparison with the state hash.
+    if (!Number.isInteger(width) || width < ADDRESS_BYTES || width > BALANCE_BYTES) return;
+    const entries = this.addresses.addRows(data, width);
+    this.#fitValues();
+    // In a loop of their own, the cache misses of the values overlap.
+    for (let row = 0; row < items; row++) pageValue[0]! ^= this.#values[entries[row]! * VALUE_BYTES]!;
+    pageValue.fill(0);
+    pageValueView.setBigUint64(AMOUNT_BYTES, height);
+    for (let row = 0, at = 0; row < items; row++, at += width) {
+      const position = entries[row]! * VALUE_BYTES;
+      copyBytes(data, at + ADDRESS_BYTES, at + width, pageValue, BALANCE_BYTES - width);
+      this.#sum.replace(this.#view, position, pageValueView, 0);
+      copyWords(pageValueView, 0, this.#view, position, VALUE_BYTES);
     }
   }
 
@@ -98,37 +129,26 @@ export class BalanceTable {
     return amounts;
   }
 
-  /**
-   * Copies of all balances, in slices that each cover a range of trie paths. Inserting such slices hashes each trie
-   * node about once, as one large update would, but needs little memory and can pause between them.
-   */
-  *slicesByPath(): Generator<BalanceList> {
-    const { size } = this.addresses;
-    const sliceCount = Math.min(256, Math.ceil(size / SLICE_ACCOUNTS));
-    const sliceOf = new Uint8Array(size);
-    const counts = new Uint32Array(sliceCount);
-    for (let first = 0; first < size; first += SLICE_ACCOUNTS) {
-      const paths = this.#pathsOf(first, Math.min(SLICE_ACCOUNTS, size - first));
-      for (let at = 0, entry = first; at < paths.length; at += HASH_BYTES, entry++) {
-        sliceOf[entry] = (paths[at]! * sliceCount) >> 8;
-        counts[sliceOf[entry]!]!++;
-      }
-      // Lets the caller pause.
-      yield new Uint8Array();
-    }
-    for (let slice = 0; slice < sliceCount; slice++) {
-      const list = new Uint8Array(counts[slice]! * BALANCE_BYTES);
-      for (let at = 0, entry = -1; at < list.length; at += BALANCE_BYTES) {
-        entry = sliceOf.indexOf(slice, entry + 1);
-        this.addresses.copyKey(entry, list, at);
-        copyBytes(this.#values, entry * VALUE_BYTES, entry * VALUE_BYTES + AMOUNT_BYTES, list, at + ADDRESS_BYTES);
-      }
-      yield list;
-    }
+  valueBytes(): number {
+    return AMOUNT_BYTES;
   }
 
   copyValue(entry: number, target: DataView, at: number): void {
     copyWords(this.#view, entry * VALUE_BYTES, target, at, AMOUNT_BYTES);
+  }
+
+  hasValue(entry: number, source: DataView, at: number): boolean {
+    return equalWords(this.#view, entry * VALUE_BYTES, source, at, AMOUNT_BYTES);
+  }
+
+  trieEntries(entries: Uint32Array): BalanceEntries {
+    const list = new Uint8Array(entries.length * BALANCE_BYTES);
+    const view = viewOf(list);
+    for (let row = 0; row < entries.length; row++) {
+      this.addresses.copyKey(entries[row]!, list, row * BALANCE_BYTES);
+      this.copyValue(entries[row]!, view, row * BALANCE_BYTES + ADDRESS_BYTES);
+    }
+    return new BalanceEntries(list);
   }
 
   /** The entry of each row. New addresses are added. */
@@ -151,11 +171,14 @@ export class BalanceTable {
   /** The entry of an address. It may replace `#values`. */
   #add(rows: Uint8Array, at: number): number {
     const entry = this.addresses.add(rows, at);
-    if (entry * VALUE_BYTES === this.#values.length) {
-      this.#values = fitted(this.#values, this.addresses.capacity * VALUE_BYTES);
-      this.#view = viewOf(this.#values);
-    }
+    this.#fitValues();
     return entry;
+  }
+
+  #fitValues(): void {
+    if (this.size * VALUE_BYTES <= this.#values.length) return;
+    this.#values = fitted(this.#values, this.addresses.capacity * VALUE_BYTES);
+    this.#view = viewOf(this.#values);
   }
 
   /** Entries keep their numbers, so the addresses need no copy. */
@@ -169,12 +192,5 @@ export class BalanceTable {
       if ((entry + 1) % SLICE_ACCOUNTS === 0) yield;
     }
     return yield* sortRowsInSteps(rows, DATED_BYTES);
-  }
-
-  #pathsOf(first: number, count: number): HashList {
-    const bytes = new Uint8Array(count * ADDRESS_BYTES);
-    const starts = Uint32Array.from({ length: count }, (_, index) => index * ADDRESS_BYTES);
-    for (let index = 0; index < count; index++) this.addresses.copyKey(first + index, bytes, starts[index]);
-    return hashSlices('sha256', { bytes, starts, ends: starts.map((start) => start + ADDRESS_BYTES) });
   }
 }

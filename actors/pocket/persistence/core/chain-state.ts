@@ -22,6 +22,7 @@ import { type DelegatorWrites, readDelegatorWrites } from './delegation/delegato
 import { accountEntries, actorEntries, ibcEntries, valueEntries } from './entries.ts';
 import { completeHeader, findDifferingTrees, requireBeacon } from './header.ts';
 import type { CommittedBalances } from './history/balance-pages.ts';
+import type { LeafTables } from './leaves/leaf-table.ts';
 import { type CommittedState, type ProofLimits, RecentStates } from './recent-states.ts';
 import { BranchState } from './relays/branch-state.ts';
 import { buildRelayLayer } from './relays/layer.ts';
@@ -85,6 +86,11 @@ export class ChainState {
 
   get tip(): TipState {
     return this.#tip;
+  }
+
+  /** The accounts and delegators at the tip. */
+  get tables(): LeafTables {
+    return { account: this.#index.accounts, delegator: this.#relays.state.delegators };
   }
 
   /** The number of keys in the replay window at the tip. */
@@ -396,9 +402,10 @@ export class ChainState {
       invariant(header.height === this.#tip.header.height + depth, 'a branch has consecutive heights');
       invariant(findDifferingTrees(tries.treeHashes, header.stateTreeHashes).length === 0, 'a staged state is kept');
     }
-    for (const balances of this.#index.accounts.slicesByPath()) {
-      const tries = this.#tip.tries.update({ account: new BalanceEntries(balances) });
-      invariant(equalBytes(tries.stateHash, this.#tip.header.stateHash), 'the index has the balances of the trie');
+    for (const [tree, table] of Object.entries(this.tables)) {
+      const entries = Uint32Array.from({ length: table.addresses.size }, (_, entry) => entry);
+      const tries = this.#tip.tries.update({ [tree]: table.trieEntries(entries) });
+      invariant(equalBytes(tries.stateHash, this.#tip.header.stateHash), 'a table has the values of its trie');
       tries.release();
     }
   }

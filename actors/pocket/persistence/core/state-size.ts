@@ -1,11 +1,18 @@
+import { viewOf } from '../../../../wasm/slices.ts';
 import { HASH_BYTES } from '../../chain/encoding/sizes.ts';
 import type { GenesisLists } from '../../chain/genesis/genesis.ts';
 import type { IbcChange } from '../../chain/ibc/entries.ts';
 import type { Actor } from '../../chain/state/actor.ts';
-import { decodeDelegator } from '../../chain/state/delegation/delegator.ts';
 import { RECORD_TREES, type RecordTree, type RecordTypes } from '../../chain/state/records.ts';
-import { actorBytes, ENTRY_BYTES, ibcEntryBytes, recordBytes } from '../../chain/state/state-size.ts';
+import {
+  actorBytes,
+  ENTRY_BYTES,
+  encodedDelegatorBytes,
+  ibcEntryBytes,
+  recordBytes,
+} from '../../chain/state/state-size.ts';
 import type { ActorKey, ChangeSet } from '../protocol.ts';
+import { type LeafRows, ROW_HEAD_BYTES, valueBytesAt } from './leaves/leaf-rows.ts';
 import type { RecordStores, RelayLayer } from './relays/layer.ts';
 import type { KeyGroup } from './replay-window.ts';
 
@@ -31,10 +38,16 @@ export function sizeOfRecords(records: RecordStores<null>): number {
   );
 }
 
-/** Of its records and delegators. @throws STATE_*, AMOUNT_INVALID */
-export function sizeOfLayer({ records, delegators }: RelayLayer): number {
-  const sizeOf = (bytes: Uint8Array | null): number => recordBytes('delegator', bytes && decodeDelegator(bytes));
-  return sizeOfRecords(records) + sum(delegators.values(), sizeOf);
+/** It decodes nothing, and is valid once the rows have matched a state hash. */
+export function sizeOfDelegators(rows: LeafRows): number {
+  const view = viewOf(rows);
+  let bytes = 0;
+  for (let at = 0; at < rows.length; ) {
+    const start = at + ROW_HEAD_BYTES;
+    at = start + valueBytesAt(view, at);
+    bytes += encodedDelegatorBytes(rows.subarray(start, at));
+  }
+  return bytes;
 }
 
 export function sizeOfIbc(entries: readonly IbcChange[]): number {

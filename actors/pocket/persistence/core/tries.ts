@@ -14,6 +14,11 @@ const BRANCH_BYTES = 64;
 export type TreeName = (typeof TREE_NAMES)[number];
 export type TreeChanges = Partial<Record<TreeName, TrieChanges>>;
 
+/** Makes room for this many leaves, and for the buffers of their updates. */
+export function reserveLeaves(memory: TrieKernel, leaves: number): void {
+  memory.reserve(1.1 * leaves * (LEAF_BYTES + BRANCH_BYTES));
+}
+
 /**
  * The immutable tries of one state. A child state shares all unchanged nodes with its parent. The root trie maps each
  * trie's name to its root, and its own root is the state hash. The nodes live outside the JavaScript heap, so a state
@@ -49,6 +54,17 @@ export class StateTries {
       (trie, entries) => trie.advance(entries),
       (trie) => trie,
     );
+  }
+
+  /** Replaces an empty trie with one in the same memory. It consumes that trie and this state. */
+  adopt(name: TreeName, trie: SparseMerkleTrie): StateTries {
+    const root = this.#root.advance(rootEntries(named(new Map([[name, trie]]))));
+    return new StateTries(new Map(this.#tries).set(name, trie), root);
+  }
+
+  /** One trie, which outlives this state until it is released. */
+  share(name: TreeName): SparseMerkleTrie {
+    return this.#of(name).share();
   }
 
   #next(

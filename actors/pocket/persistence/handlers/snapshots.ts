@@ -19,11 +19,12 @@ export async function listSnapshots(
 export async function finishRestore(store: Store, { deadlineMs, trace }: Envelope): Promise<Tip> {
   const { chain, context, indexer, snapshots } = store;
   store.sharedTip.hide();
-  const restore = async (): Promise<ChainState> =>
-    buildChainState(await indexer.exclusive(() => snapshots.restore(deadlineMs)), {
-      ...store,
-      schedule: context.config,
-    });
+  const restore = async (): Promise<ChainState> => {
+    const loaded = await indexer.exclusive(() => snapshots.restore(deadlineMs));
+    const restored = buildChainState(loaded, { ...store, schedule: context.config });
+    await store.cacheWriter.follow(restored);
+    return restored;
+  };
   await store.memory.whileRestoring(
     () => chain.replace(restore),
     () => chain.state.tip.stateBytes,

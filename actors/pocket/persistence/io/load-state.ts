@@ -1,5 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { CodedError } from '../../../../runtime/errors.ts';
+import { runSteps } from '../../../../runtime/util/steps.ts';
+import { TrieKernel } from '../../../../wasm/trie/trie.ts';
 import { storedRelaysStart } from '../../chain/activation/activation.ts';
 import { decodeHeader, type Header } from '../../chain/blocks/block.ts';
 import { decodeValidatorSet, type ValidatorSet } from '../../chain/consensus/validators.ts';
@@ -15,20 +17,25 @@ import { BalanceEntries } from '../core/balance-entries.ts';
 import type { TipState } from '../core/chain-state.ts';
 import { actorEntries, ibcEntries, type ParamRow, paramEntries, valueEntries } from '../core/entries.ts';
 import { findDifferingTrees } from '../core/header.ts';
+import { hashAllLeaves } from '../core/leaves/hash-leaves.ts';
+import { TABLE_TREES } from '../core/leaves/leaf-table.ts';
 import { buildRelayLayer } from '../core/relays/layer.ts';
 import { RelayState } from '../core/relays/relay-state.ts';
 import { groupOfRow, packWindowEntries, transactionChanges } from '../core/replay-changes.ts';
 import { StateIndex } from '../core/state-index.ts';
-import { sizeOfActors, sizeOfIbc, sizeOfLayer } from '../core/state-size.ts';
-import { StateTries } from '../core/tries.ts';
+import { sizeOfActors, sizeOfIbc, sizeOfRecords } from '../core/state-size.ts';
+import { reserveLeaves, StateTries } from '../core/tries.ts';
 import { type ValidatorRules, Validators, validatorRules } from '../core/validators.ts';
 import type { AccountRow, ValueChange } from '../protocol.ts';
 import type { Transaction } from './database.ts';
-import { committedInWindow, findBalanceCheckpoint, readBalances } from './history/read-pages.ts';
+import { committedInWindow } from './history/read-pages.ts';
 import { readLatestIbcEntries } from './ibc/ibc-rows.ts';
 import type { Sql } from './pool.ts';
+import type { Progress } from './progress-log.ts';
 import { firstCompactHeight, readReplayGroups } from './replay-rows.ts';
 import { decodeTermsJson } from './terms.ts';
+import { loadTables } from './trie-cache/load-tables.ts';
+import { type CacheOptions, readCachedTrie } from './trie-cache/read-cache.ts';
 
 /** The thread can send a heartbeat after this many values. */
 const SLICE_VALUES = 5_000;
@@ -72,6 +79,12 @@ export interface LoadedState {
   readonly relaysBegan: bigint | null;
 }
 
+export interface LoadOptions {
+  /** Without it, every leaf is hashed. */
+  readonly cache?: CacheOptions | undefined;
+  readonly progress?: Progress | undefined;
+}
+
 /** The SHA-256 of the genesis file that this schema was created from, or null if the schema is empty. */
 export async function readGenesisHash(tx: Transaction): Promise<Uint8Array | null> {
   const [row] = await tx()<{ hash: Uint8Array }[]>`select hash from genesis`;
@@ -82,7 +95,7 @@ export async function readGenesisHash(tx: Transaction): Promise<Uint8Array | nul
  * Reads the last block and rebuilds its state from the latest rows.
  * @throws STATE_CORRUPT
  */
-export async function loadState(tx: Transaction, genesis: Genesis): Promise<LoadedState> {
+export async function loadState(tx: Transaction, genesis: Genesis, options: LoadOptions = {}): Promise<LoadedState> {
   const rules = validatorRules(genesis);
   const [block] = await tx()<BlockRow[]>`select hash, header, commit_qc from block order by height desc limit 1`;
   if (block === undefined) throw new CodedError('STATE_CORRUPT', 'the database has a genesis but no block');
@@ -90,15 +103,16 @@ export async function loadState(tx: Transaction, genesis: Genesis): Promise<Load
   const actors = await actorsAt(tx(), header.height);
   let values: ValueChange[] = [];
   for (const tree of ['session', ...RECORD_TREES] as const) {
-    values = values.concat(await readValuesAt(tx(), tree, header.height));
+    if (tree !== 'delegator') values = values.concat(await readValuesAt(tx(), tree, header.height));
   }
   const params = await tx()<ParamRow[]>`
     select distinct on (name) name, value, height from param order by name desc, height desc`;
-  const { tries, index, bytes } = await rebuild(tx, header, genesis.txWindowBlocks, { actors, values, params });
+  const rows = { actors, values, params };
+  const { tries, index, relays, bytes } = await rebuild(tx, header, genesis.txWindowBlocks, rows, options);
   try {
     requireEqual(header, tries);
     const voters = await readVoters(tx(), header, rules);
-    const { relays, recordBytes } = await buildRelayState(actors, values);
+    const recordBytes = await fillRelayState(relays, actors, values);
     const byName = new Map(params.map(({ name, value }) => [name, value]));
     const validators = Validators.of(rules, actors, byName, values);
     const stateBytes = bytes + sizeOfActors(actors) + recordBytes;
@@ -119,20 +133,16 @@ export async function loadState(tx: Transaction, genesis: Genesis): Promise<Load
   }
 }
 
-/** Works in slices, so that the delegators are never all decoded at once. */
-async function buildRelayState(
-  actors: Actor[],
-  values: ValueChange[],
-): Promise<{ relays: RelayState; recordBytes: number }> {
-  const relays = new RelayState();
+/** @returns the size of the records */
+async function fillRelayState(relays: RelayState, actors: Actor[], values: ValueChange[]): Promise<number> {
   relays.apply(buildRelayLayer({ actors, removedActors: [], values: [] }));
   let recordBytes = 0;
   for await (const slice of slicesOf(values)) {
     const layer = buildRelayLayer({ actors: [], removedActors: [], values: slice });
     relays.apply(layer);
-    recordBytes += sizeOfLayer(layer);
+    recordBytes += sizeOfRecords(layer.records);
   }
-  return { relays, recordBytes };
+  return recordBytes;
 }
 
 async function* slicesOf(values: readonly ValueChange[]): AsyncGenerator<ValueChange[]> {
@@ -142,25 +152,32 @@ async function* slicesOf(values: readonly ValueChange[]): AsyncGenerator<ValueCh
   }
 }
 
-/** @returns `bytes`: the size of the accounts, the IBC state and the replay keys */
+/** @returns `bytes`: the size of the accounts, the delegators, the IBC state and the replay keys */
 async function rebuild(
   tx: Transaction,
-  { height }: Header,
+  header: Header,
   windowBlocks: number,
   { actors, values, params }: { actors: Actor[]; values: ValueChange[]; params: ParamRow[] },
-): Promise<{ tries: StateTries; index: StateIndex; bytes: number }> {
+  { cache, progress }: LoadOptions,
+): Promise<{ tries: StateTries; index: StateIndex; relays: RelayState; bytes: number }> {
+  const { height } = header;
   const index = new StateIndex();
+  const relays = new RelayState();
   await tx()`set local idle_in_transaction_session_timeout = 0`;
-  let tries = StateTries.empty();
+  await tx()`set local statement_timeout = 0`;
+  const tables = { account: index.accounts, delegator: relays.delegators };
+  let bytes = await loadTables(tx, height, tables, progress);
+  // A restore holds two states, and one memory has room for only one of the largest size.
+  const memory = new TrieKernel();
+  reserveLeaves(memory, tables.account.size + tables.delegator.size);
+  let tries = StateTries.empty(memory);
   try {
-    const checkpoint = (await findBalanceCheckpoint(tx(), height)) ?? -1n;
-    for await (const rows of readBalances((work) => work(tx()), checkpoint, height)) index.accounts.load(rows);
-    for (const list of index.accounts.slicesByPath()) {
-      tries = tries.advance({ account: new BalanceEntries(list) });
-      // A restore runs while the supervisor expects heartbeats.
-      await setImmediate();
+    for (const tree of TABLE_TREES) {
+      const table = tables[tree];
+      progress?.({ step: 'hashing', tree, rows: table.size });
+      const cached = cache && (await readCachedTrie(cache, { tree, table, header, memory }));
+      tries = tries.adopt(tree, cached ?? (await runSteps(hashAllLeaves(table, memory))));
     }
-    let bytes = ENTRY_BYTES * tries.size('account');
     const pools = packBalances(await tx()<AccountRow[]>`select address, amount from pool_latest`);
     index.pools.apply(pools, height);
     tries = tries.advance({
@@ -177,6 +194,7 @@ async function rebuild(
     for await (const rows of readReplayGroups(tx(), height)) {
       tries = tries.advance({ replay: rows });
       for (const row of rows) index.window.add(groupOfRow(row));
+      progress?.({ step: 'reading', tree: 'replay', rows: tries.size('replay') });
     }
     const below = await firstCompactHeight(tx());
     for await (const entries of committedInWindow(tx(), { height, windowBlocks, below })) {
@@ -184,7 +202,7 @@ async function rebuild(
       tries = tries.advance(changes.tries);
       for (const group of changes.groups) index.window.add(group);
     }
-    return { tries, index, bytes: bytes + ENTRY_BYTES * index.window.unbound };
+    return { tries, index, relays, bytes: bytes + ENTRY_BYTES * index.window.unbound };
   } catch (error) {
     tries.release();
     throw error;

@@ -17,7 +17,9 @@ import { writeGenesis } from './genesis/write-genesis.ts';
 import { recordTotal } from './history/account-totals.ts';
 import { type LoadedState, loadState, readGenesisHash } from './load-state.ts';
 import type { Sql } from './pool.ts';
+import { progressLog } from './progress-log.ts';
 import { decodeProposal, deleteProposals, type ProposalRow, readProposalPages, readProposals } from './proposals.ts';
+import type { CacheOptions } from './trie-cache/read-cache.ts';
 import { recordStateSize } from './write-block.ts';
 
 interface ChainOptions {
@@ -33,9 +35,15 @@ interface ChainOptions {
  */
 export async function openChain(
   database: Database,
-  options: ChainOptions & { genesis: Genesis; genesisSource: PinnedText; deadlineMs: number; log: Logger },
+  options: ChainOptions & {
+    genesis: Genesis;
+    genesisSource: PinnedText;
+    cache: CacheOptions;
+    deadlineMs: number;
+    log: Logger;
+  },
 ): Promise<ChainState> {
-  const { genesis, deadlineMs, log } = options;
+  const { genesis, cache, deadlineMs, log } = options;
   const loaded = await database.transaction(
     deadlineMs,
     async (tx) => {
@@ -43,7 +51,7 @@ export async function openChain(
       await tx()`set transaction isolation level repeatable read`;
       await tx()`set local statement_timeout = 0`;
       await requireGenesis(tx, options.genesisSource, log);
-      const state = await loadState(tx, genesis);
+      const state = await loadState(tx, genesis, { cache, progress: progressLog(log, 'loading the state') });
       await recordStateSize(tx, state.tip);
       await recordTotal(tx, { height: state.tip.header.height, amount: state.index.accounts.total });
       return state;
@@ -119,7 +127,7 @@ export async function requireGenesis(tx: Transaction, source: PinnedText, log: L
   if (stored !== null) return requireSameGenesis(stored, genesis);
   const size = { accounts: genesis.accounts.length, state_file_bytes: genesis.stateFile?.bytes };
   log.info({ network: genesis.networkId, ...size }, 'writing the genesis state');
-  await writeGenesis(tx, genesis, source.file.name);
+  await writeGenesis(tx, genesis, source.file.name, progressLog(log, 'still writing the genesis state'));
 }
 
 function requireSameGenesis(stored: Uint8Array, genesis: FullGenesis): void {

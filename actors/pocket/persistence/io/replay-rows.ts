@@ -8,9 +8,12 @@ import { deriveReplayValue } from '../core/replay-changes.ts';
 import type { Transaction } from './database.ts';
 import { readTransactions } from './history/read-pages.ts';
 import type { Sql } from './pool.ts';
+import { withoutPlan } from './sql/without-plan.ts';
 
-/** A group takes up to 256 KiB. Processing one fetch must not delay a vote. */
-const FETCH_GROUPS = 16;
+/** Processing one fetch must not delay a vote. A group takes from 52 bytes to 256 KiB. */
+const FETCH = { groups: 2_048, bytes: 4 * 2 ** 20 };
+/** What an emptied group counts towards a fetch, because deriving it reads a block. */
+const EMPTIED_GROUP_BYTES = 2 ** 18;
 const ABOVE_ALL_KEYS = new Uint8Array(32).fill(0xff);
 /** A shorter value is stored in its row, so an update would write nearly as much as it frees. */
 const MIN_EMPTIED_BYTES = 2_048;
@@ -37,16 +40,22 @@ export async function firstCompactHeight(sql: Sql): Promise<bigint | null> {
  * leaves and the unexpired ones are two ranges of the primary key, and the length of the history does not matter.
  */
 export async function* readReplayGroups(sql: Sql, height: bigint): AsyncGenerator<Pick<ValueRow, 'key' | 'value'>[]> {
-  yield* readRange(sql, height, keyPrefix(0n), keyPrefix(1n));
-  yield* readRange(sql, height, keyPrefix(height > 0n ? height : 1n), ABOVE_ALL_KEYS);
+  yield* withoutPlan(sql, 'sort', readRange(sql, height, keyPrefix(0n), keyPrefix(1n)));
+  yield* withoutPlan(sql, 'sort', readRange(sql, height, keyPrefix(height > 0n ? height : 1n), ABOVE_ALL_KEYS));
 }
 
 /** No cursor, because deriving a value needs the connection. */
 async function* readRange(sql: Sql, height: bigint, from: Uint8Array, to: Uint8Array): AsyncGenerator<ReplayRow[]> {
   for (let after = from; ; ) {
     const stored = await sql<ReplayRow[]>`
-      select key, value, height from state_value where tree = 'replay' and key > ${after} and key < ${to} and height <= ${height}
-      order by key limit ${FETCH_GROUPS}`;
+      select key, value, height from (
+        select *, sum(coalesce(nullif(length(value), 0), ${EMPTIED_GROUP_BYTES}::int))
+          over (order by key rows between unbounded preceding and 1 preceding) as before
+        from (
+          select key, value, height from state_value
+          where tree = 'replay' and key > ${after} and key < ${to} and height <= ${height}
+          order by key limit ${FETCH.groups}) listed) summed
+      where coalesce(before, 0) < ${FETCH.bytes}::int order by key`;
     if (stored.length === 0) return;
     const rows: ReplayRow[] = [];
     for (const row of stored) {

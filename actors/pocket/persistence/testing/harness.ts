@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pino } from 'pino';
+import { type Logger, pino } from 'pino';
 import postgres from 'postgres';
 import { Registry } from 'prom-client';
 import type { Behaviour, Context, Envelope } from '../../../../runtime/actor/actor.ts';
@@ -153,6 +153,8 @@ export async function startActor(
     /** Further keys of the `database` section. */
     database?: Partial<PersistenceStart['database']>;
     snapshots?: string;
+    trieCache?: string;
+    log?: Logger;
     interval?: number;
     retention?: number;
     startFrom?: 'genesis';
@@ -172,6 +174,7 @@ export async function startActor(
   const failures: unknown[] = [];
   const ownSnapshots = join(tmpdir(), `potoroo-snapshots-${randomUUID()}`);
   const snapshots = options.snapshots ?? ownSnapshots;
+  const ownCache = `${ownSnapshots}-cache`;
   const metrics = new Registry();
   const text = options.genesis ?? testGenesis();
   const context: Context<PersistenceProtocol, PersistenceStart> = {
@@ -199,9 +202,11 @@ export async function startActor(
       upgradeV2: options.upgradeV2,
       skipUpgrades: options.skipUpgrades,
       snapshots,
+      trieCache: options.trieCache ?? ownCache,
       sharedTip,
       cores: options.cores,
     }),
+    ...(options.log && { log: options.log }),
     metrics,
     peer: () => {
       throw new Error('persistence has no peers');
@@ -236,7 +241,7 @@ export async function startActor(
   };
   const stop = async () => {
     await behaviour.stop();
-    rmSync(ownSnapshots, { recursive: true, force: true });
+    for (const directory of [ownSnapshots, ownCache]) rmSync(directory, { recursive: true, force: true });
   };
   return { ask, packed, committed, lastEvent: () => lastEvent, sharedTip, failures, metrics, stop };
 }

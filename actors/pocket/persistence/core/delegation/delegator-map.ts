@@ -1,28 +1,64 @@
+import { ABSENT, fitted, KeyTable } from '../../../../../wasm/key-table.ts';
+import { equalWords, viewOf } from '../../../../../wasm/slices.ts';
+import type { TrieEntry } from '../../../../../wasm/trie/trie.ts';
+import { ADDRESS_BYTES } from '../../../chain/encoding/address.ts';
+import { fromHex, toHex } from '../../../chain/encoding/hex.ts';
 import { type Delegator, decodeDelegator, encodeDelegator } from '../../../chain/state/delegation/delegator.ts';
+import { EntrySet } from '../leaves/entry-set.ts';
+import { type LeafRows, ROW_HEAD_BYTES, valueBytesAt } from '../leaves/leaf-rows.ts';
+import type { LeafTable } from '../leaves/leaf-table.ts';
 
 /**
- * Delegators by hex address, each as a string of its encoded bytes. Decoded, one with all its entries and votes would
- * take several times the memory that `state_bytes` counts for it.
+ * Encoded delegators by hex address. Decoded, one with all its entries and votes would take several times the memory
+ * that `state_bytes` counts for it. A removed one keeps about 50 bytes until the next start, as it keeps its account.
  */
-export class DelegatorMap {
-  readonly #packed = new Map<string, string>();
+export class DelegatorMap implements LeafTable {
+  readonly addresses = new KeyTable(ADDRESS_BYTES);
+  readonly changed = new EntrySet();
+  /** Loaded values stay in the rows that they came in, so a start creates no object for any. */
+  readonly #pages: DataView[] = [];
+  /** Values that blocks have written since, by entry. A string is smaller than an array. */
+  readonly #written = new Map<number, string>();
+  /** By entry. */
+  #pageNumbers: Uint32Array = new Uint32Array();
+  #offsets: Uint32Array = new Uint32Array();
+  #lengths: Uint32Array = new Uint32Array();
+  #size = 0;
+  #bytes = 0;
 
   get size(): number {
-    return this.#packed.size;
+    return this.#size;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Adds stored delegators, before any is written. It keeps the rows. */
+  load(rows: LeafRows): void {
+    const view = viewOf(rows);
+    const page = this.#pages.push(view) - 1;
+    for (let at = 0; at < rows.length; at += ROW_HEAD_BYTES + valueBytesAt(view, at)) {
+      const entry = this.#add(rows, at);
+      this.#pageNumbers[entry] = page;
+      this.#offsets[entry] = at + ROW_HEAD_BYTES;
+      this.#setLength(entry, valueBytesAt(view, at));
+    }
   }
 
   has(key: string): boolean {
-    return this.#packed.has(key);
+    return this.#find(key) !== ABSENT;
   }
 
   get(key: string): Delegator | undefined {
-    const packed = this.#packed.get(key);
-    return packed === undefined ? undefined : unpack(packed);
+    const bytes = this.getEncoded(key);
+    return bytes && decodeDelegator(bytes);
   }
 
+  /** The result must not be modified. */
   getEncoded(key: string): Uint8Array | undefined {
-    const packed = this.#packed.get(key);
-    return packed === undefined ? undefined : Buffer.from(packed, 'latin1');
+    const entry = this.#find(key);
+    return entry === ABSENT ? undefined : this.#valueOf(entry);
   }
 
   set(key: string, delegator: Delegator): void {
@@ -30,22 +66,83 @@ export class DelegatorMap {
   }
 
   setEncoded(key: string, bytes: Uint8Array): void {
-    this.#packed.set(key, Buffer.from(bytes).toString('latin1'));
+    const entry = this.#add(fromHex(key), 0);
+    this.#written.set(entry, Buffer.from(bytes).toString('latin1'));
+    this.#setLength(entry, bytes.length);
+    this.changed.add(entry);
   }
 
   delete(key: string): void {
-    this.#packed.delete(key);
+    const entry = this.#find(key);
+    if (entry === ABSENT) return;
+    this.#written.delete(entry);
+    this.#setLength(entry, 0);
+    this.changed.add(entry);
   }
 
-  keys(): Iterable<string> {
-    return this.#packed.keys();
+  *keys(): Iterable<string> {
+    const address = new Uint8Array(ADDRESS_BYTES);
+    for (let entry = 0; entry < this.addresses.size; entry++) {
+      this.addresses.copyKey(entry, address);
+      if (this.valueBytes(entry) > 0) yield toHex(address);
+    }
   }
 
   *values(): Iterable<Delegator> {
-    for (const packed of this.#packed.values()) yield unpack(packed);
+    for (const key of this.keys()) yield this.get(key)!;
   }
-}
 
-function unpack(packed: string): Delegator {
-  return decodeDelegator(Buffer.from(packed, 'latin1'));
+  valueBytes(entry: number): number {
+    return this.#lengths[entry]!;
+  }
+
+  copyValue(entry: number, target: DataView, at: number): void {
+    new Uint8Array(target.buffer, target.byteOffset + at).set(this.#valueOf(entry));
+  }
+
+  hasValue(entry: number, source: DataView, at: number): boolean {
+    const length = this.valueBytes(entry);
+    if (this.#written.has(entry)) return equalWords(viewOf(this.#valueOf(entry)), 0, source, at, length);
+    return equalWords(this.#pages[this.#pageNumbers[entry]!]!, this.#offsets[entry]!, source, at, length);
+  }
+
+  trieEntries(entries: Uint32Array): TrieEntry[] {
+    const keys = new Uint8Array(entries.length * ADDRESS_BYTES);
+    return Array.from(entries, (entry, index) => {
+      const at = index * ADDRESS_BYTES;
+      this.addresses.copyKey(entry, keys, at);
+      const value = this.valueBytes(entry) > 0 ? this.#valueOf(entry) : null;
+      return { key: keys.subarray(at, at + ADDRESS_BYTES), value };
+    });
+  }
+
+  /** The entry of a delegator that exists, or `ABSENT`. */
+  #find(key: string): number {
+    const entry = key.length === 2 * ADDRESS_BYTES ? this.addresses.find(fromHex(key)) : ABSENT;
+    return entry !== ABSENT && this.valueBytes(entry) > 0 ? entry : ABSENT;
+  }
+
+  #add(bytes: Uint8Array, at: number): number {
+    const entry = this.addresses.add(bytes, at);
+    if (entry < this.#lengths.length) return entry;
+    const { capacity } = this.addresses;
+    this.#pageNumbers = fitted(this.#pageNumbers, capacity);
+    this.#offsets = fitted(this.#offsets, capacity);
+    this.#lengths = fitted(this.#lengths, capacity);
+    return entry;
+  }
+
+  #setLength(entry: number, length: number): void {
+    const before = this.valueBytes(entry);
+    this.#size += Math.sign(length) - Math.sign(before);
+    this.#bytes += length - before;
+    this.#lengths[entry] = length;
+  }
+
+  #valueOf(entry: number): Uint8Array {
+    const written = this.#written.get(entry);
+    if (written !== undefined) return Buffer.from(written, 'latin1');
+    const { buffer, byteOffset } = this.#pages[this.#pageNumbers[entry]!]!;
+    return new Uint8Array(buffer, byteOffset + this.#offsets[entry]!, this.valueBytes(entry));
+  }
 }

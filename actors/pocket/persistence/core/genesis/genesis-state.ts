@@ -1,4 +1,6 @@
 import { CodedError } from '../../../../../runtime/errors.ts';
+import type { Steps } from '../../../../../runtime/util/steps.ts';
+import { TrieKernel } from '../../../../../wasm/trie/trie.ts';
 import { firstEpoch } from '../../../chain/consensus/epochs.ts';
 import { MAX_AMOUNT } from '../../../chain/encoding/amounts.ts';
 import { equalBytes } from '../../../chain/encoding/hex.ts';
@@ -14,28 +16,42 @@ import { protocolVersion } from '../../../chain/governance/protocol-state.ts';
 import { hasRule } from '../../../chain/governance/versions.ts';
 import { sumAmounts } from '../../../chain/state/account.ts';
 import { ACTOR_TYPE_NAMES, type Actor } from '../../../chain/state/actor.ts';
+import { packBalances } from '../../../chain/state/balance-list.ts';
+import { type Delegator, encodeDelegator } from '../../../chain/state/delegation/delegator.ts';
 import { POOL_IBC_ESCROW } from '../../../chain/state/pools.ts';
 import { RECORD_KINDS, type RecordTree, type RecordTypes } from '../../../chain/state/records.ts';
+import { BalanceTable } from '../balance-table.ts';
+import { DelegatorMap } from '../delegation/delegator-map.ts';
 import { accountEntries, actorEntries, ibcEntries, type ParamRow, paramEntries, valueEntries } from '../entries.ts';
+import { withHeight } from '../history/balance-pages.ts';
 import { isDecodable } from '../ibc/facts.ts';
 import { TokenAudit } from '../ibc/token-audit.ts';
-import { StateTries, TREE_NAMES, type TreeChanges } from '../tries.ts';
+import { hashAllLeaves } from '../leaves/hash-leaves.ts';
+import { packLeafRows } from '../leaves/leaf-rows.ts';
+import { TABLE_TREES, type TableTree } from '../leaves/leaf-table.ts';
+import { reserveLeaves, StateTries, TREE_NAMES, type TreeChanges } from '../tries.ts';
 
 export interface GenesisRecord {
   readonly tree: RecordTree;
   readonly key: Uint8Array;
   readonly value: Uint8Array;
+  /** The value of a delegator, which saves decoding it. */
+  readonly delegator?: Delegator;
 }
 
 /** Builds the state of block 0 from a genesis file and its state file, and checks what spans their parts. */
 export class GenesisState {
+  /** Accounts and delegators are hashed at the end, in the order of their tries. */
+  readonly tables = { account: new BalanceTable(), delegator: new DelegatorMap() };
+  /** Its own, because WebAssembly memory never shrinks. */
+  readonly #memory = new TrieKernel();
   readonly #genesis: Genesis;
   readonly #staked = new Map<number, bigint>();
   readonly #tokens = new TokenAudit();
   readonly #bonds: GenesisBonds;
   #supply: bigint;
   /** Null after an update has failed, which consumes them. */
-  #tries: StateTries | null = StateTries.empty();
+  #tries: StateTries | null = StateTries.empty(this.#memory);
 
   constructor(genesis: Genesis) {
     this.#genesis = genesis;
@@ -60,17 +76,17 @@ export class GenesisState {
       require(isDecodable(key, value), `the value of ${key} in ibc_state cannot be decoded`);
       if (tree === 'token') this.#tokens.addLastingEntry(key, value);
     }
+    this.#load('account', withHeight(packBalances(lists.accounts), 0n), lists.accounts.length);
+    this.#insertRecords(records);
     this.#insert({
-      account: accountEntries(lists.accounts),
       ...actorEntries({ actors, removedActors: [] }),
-      ...valueEntries(records),
       ...ibcEntries(lists.ibcState),
     });
     return records;
   }
 
   /** Adds the last records. The tries are valid until `release`. @throws GENESIS_INVALID, GENESIS_DUPLICATE_ADDRESS */
-  finish(): { tries: StateTries; records: GenesisRecord[] } {
+  *finish(): Steps<{ tries: StateTries; records: GenesisRecord[] }> {
     for (const [type, staked] of this.#staked) {
       const problem = `the ${ACTOR_TYPE_NAMES[type]} stakes add up to ${staked}, which is more than their pool holds`;
       require(staked <= this.#pool(STAKE_POOLS.get(type)!)!, problem);
@@ -79,12 +95,30 @@ export class GenesisState {
     const [fault] = this.#tokens.faults;
     require(fault === undefined, fault!);
     const records = lastRecords(this.#genesis, this.#bonds);
-    this.#insert(valueEntries(records));
+    this.#insertRecords(records);
+    for (const tree of TABLE_TREES) {
+      reserveLeaves(this.#memory, this.tables[tree].size);
+      const trie = yield* hashAllLeaves(this.tables[tree], this.#memory);
+      this.#tries = this.#tries!.adopt(tree, trie);
+    }
     return { tries: this.#tries!, records };
   }
 
   release(): void {
     this.#tries?.release();
+  }
+
+  #insertRecords(records: readonly GenesisRecord[]): void {
+    const delegators = records.filter(({ tree }) => tree === 'delegator');
+    this.#load('delegator', packLeafRows(delegators), delegators.length);
+    this.#insert(valueEntries(records.filter(({ tree }) => tree !== 'delegator')));
+  }
+
+  #load(tree: TableTree, rows: Uint8Array, count: number): void {
+    const table = this.tables[tree];
+    const expected = table.size + count;
+    table.load(rows);
+    if (table.size !== expected) throw listedTwice(tree);
   }
 
   #insert(changes: TreeChanges): void {
@@ -94,8 +128,7 @@ export class GenesisState {
     const tries = before.advance(changes);
     this.#tries = tries;
     const list = TREE_NAMES.find((name, index) => tries.size(name) !== sizes[index]);
-    if (list === undefined) return;
-    throw new CodedError('GENESIS_DUPLICATE_ADDRESS', `genesis: a key of the trie ${list} is listed twice`, { list });
+    if (list !== undefined) throw listedTwice(list);
   }
 
   #pool(address: Uint8Array): bigint | undefined {
@@ -131,7 +164,7 @@ function lastRecords(genesis: Genesis, builder: GenesisBonds): GenesisRecord[] {
     ...genesisEpoch(genesis),
     ...encodeRecords('profile', genesis.profiles),
     ...encodeRecords('bond', bonds),
-    ...encodeRecords('delegator', delegators),
+    ...delegators.map(delegatorRecord),
   ];
 }
 
@@ -143,13 +176,21 @@ function listedRecords(
     ...encodeRecords('service', services),
     ...encodeRecords('card', reportCards),
     ...encodeRecords('group', groups),
-    ...encodeRecords('delegator', bonds.add(delegations)),
+    ...bonds.add(delegations).map(delegatorRecord),
   ];
 }
 
 function encodeRecords<T extends RecordTree>(tree: T, records: readonly RecordTypes[T][]): GenesisRecord[] {
   const { key, encode } = RECORD_KINDS[tree];
   return records.map((record) => ({ tree, key: key(record), value: encode(record) }));
+}
+
+function delegatorRecord(delegator: Delegator): GenesisRecord {
+  return { tree: 'delegator', key: delegator.address, value: encodeDelegator(delegator), delegator };
+}
+
+function listedTwice(list: string): CodedError {
+  return new CodedError('GENESIS_DUPLICATE_ADDRESS', `genesis: a key of the trie ${list} is listed twice`, { list });
 }
 
 function require(ok: boolean, problem: string): void {

@@ -25,8 +25,8 @@ export type Assignments = ReadonlyMap<string, readonly { application: Uint8Array
 export class RelayState {
   readonly actors = new Map<string, Actor>();
   readonly sessions = new Map<bigint, SessionStart>();
-  readonly #delegators = new DelegatorMap();
-  readonly records: RecordStores = { ...emptyRecordMaps<never>(), delegator: this.#delegators };
+  readonly delegators = new DelegatorMap();
+  readonly records: RecordStores = { ...emptyRecordMaps<never>(), delegator: this.delegators };
   /** Unstaking actors, by the height at which their stake is paid out. */
   readonly leaving = new HeightIndex();
   /** Paused actors that are not unstaking, by the height at which they were paused. */
@@ -56,8 +56,8 @@ export class RelayState {
       for (const [key, record] of records[tree]) put<string, unknown>(this.records[tree], key, record);
     }
     for (const [key, bytes] of delegators) {
-      if (bytes === null) this.#delegators.delete(key);
-      else this.#delegators.setEncoded(key, bytes);
+      if (bytes === null) this.delegators.delete(key);
+      else this.delegators.setEncoded(key, bytes);
     }
     for (const [key, service] of records.service) {
       if (service !== null && needsRetarget(service)) this.retargeting.add(key);
@@ -67,7 +67,7 @@ export class RelayState {
   }
 
   encodedDelegator(key: string): Uint8Array | undefined {
-    return this.#delegators.getEncoded(key);
+    return this.delegators.getEncoded(key);
   }
 
   #index(actor: Actor | undefined, name: string, change: 'add' | 'remove'): void {

@@ -2,6 +2,7 @@ import { toHex } from '../../../chain/encoding/hex.ts';
 import type { RelayRules } from '../../../chain/relays/relay-rules.ts';
 import { sessionRules } from '../../../chain/relays/session-rules.ts';
 import { sessionWindows } from '../../../chain/relays/windows.ts';
+import { type Delegator, decodeDelegator } from '../../../chain/state/delegation/delegator.ts';
 import { isRecordTree, locateRecord, RECORD_KINDS, type RecordTree } from '../../../chain/state/records.ts';
 import { decodeReplayGroup, replayGroupKey } from '../../../chain/state/replay-group.ts';
 import { decodeSessionStart, sessionKey } from '../../../chain/state/session-start.ts';
@@ -36,8 +37,14 @@ export function valueRow(tree: 'session' | RecordTree, value: Uint8Array, rules:
 
 /** @throws STATE_*, AMOUNT_INVALID */
 export function recordRow(tree: RecordTree, value: Uint8Array): ValueRow {
+  if (tree === 'delegator') return delegatorRow(decodeDelegator(value), value);
   const { key, goneHeight } = locateRecord(tree, value);
   return { tree, key, value, goneHeight: goneHeight ?? NEVER };
+}
+
+export function delegatorRow(delegator: Delegator, value: Uint8Array): ValueRow {
+  const tree = 'delegator';
+  return { tree, key: delegator.address, value, goneHeight: NEVER, decoded: { tree, delegator } };
 }
 
 /** @throws STATE_MALFORMED */

@@ -1,4 +1,3 @@
-import { decodeDelegator } from '../../../chain/state/delegation/delegator.ts';
 import { tallyJson } from '../../../chain/state/referenda/referendum-json.ts';
 import { openedPositions, type PositionKey } from '../../core/delegation/position-keys.ts';
 import type { ValueRow } from '../../core/relays/value-rows.ts';
@@ -41,8 +40,8 @@ export function holderRows(blocks: readonly StagedBlock[]): TableRows[] {
 
 /** The keys of all positions among some values of genesis or of a snapshot. */
 export function positionKeyRows(height: bigint, values: readonly ValueRow[]): TableRows {
-  const keys = values.flatMap(({ tree, value }) =>
-    tree === 'delegator' ? openedPositions(decodeDelegator(value)) : [],
+  const keys = values.flatMap(({ decoded }) =>
+    decoded?.tree === 'delegator' ? openedPositions(decoded.delegator) : [],
   );
   return { target: POSITION_KEYS, rows: keyRows(height, keys) };
 }

@@ -5,6 +5,8 @@ import type { GenesisLists } from '../../../chain/genesis/genesis.ts';
 import { decodeStateLines, MAX_STATE_LINE_BYTES } from '../../../chain/genesis/state-file.ts';
 
 const NEWLINE = 0x0a;
+/** About 3,000 accounts or 1,500 delegators, and under 100 ms of work. */
+const PART_BYTES = 2 ** 18;
 
 /**
  * Reads the state file of a genesis file in parts. Its hash is verified after the last one, so keep nothing before
@@ -12,7 +14,7 @@ const NEWLINE = 0x0a;
  * @throws GENESIS_UNREADABLE, GENESIS_INVALID
  */
 export async function* readStateFile(name: string, expected: ContentDigest): AsyncGenerator<GenesisLists> {
-  const file = createReadStream(name, { highWaterMark: MAX_STATE_LINE_BYTES });
+  const file = createReadStream(name, { highWaterMark: PART_BYTES });
   let rest: Buffer = Buffer.alloc(0);
   try {
     for await (const chunk of checkStream(file, expected, { name, code: 'GENESIS_UNREADABLE' })) {

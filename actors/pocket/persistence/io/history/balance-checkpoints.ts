@@ -27,7 +27,11 @@ const STATEMENT_BYTES = 256 * PAGE_BYTES;
 export const PAGE_WEIGHT = 16;
 
 /** Writes the balances with which a chain begins. */
-export async function writeBaseBalances(tx: Transaction, height: bigint, balances: LatestBalances): Promise<void> {
+export async function writeBaseBalances(
+  tx: Transaction,
+  height: bigint,
+  balances: Pick<LatestBalances, 'sorting'>,
+): Promise<void> {
   const rows = await runSteps(balances.sorting());
   await tx()`insert into checkpoint values (${height}, ${rows.length / DATED_BYTES}, true, 0)`;
   for (const statement of pageStatements(height, rows)) await statement.run(tx());

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { CodedError, hasCode } from '../../../../../runtime/errors.ts';
 import { blockHash, encodeHeader } from '../../../chain/blocks/block.ts';
 import { changesValidators } from '../../../chain/blocks/validator-changes.ts';
@@ -17,6 +18,7 @@ import { recordTotal } from '../history/account-totals.ts';
 import { writeBaseBalances } from '../history/balance-checkpoints.ts';
 import { HISTORY_TABLES } from '../history/trim.ts';
 import { loadState } from '../load-state.ts';
+import type { Progress } from '../progress-log.ts';
 import { lockSchema } from '../schema-lock.ts';
 import { dropRowsUpTo } from '../sql-rows/rows.ts';
 import { STATE_TABLES } from '../state-tables.ts';
@@ -41,6 +43,7 @@ const EMPTIED = [
 interface RestoreOptions {
   readonly genesis: Genesis;
   readonly relays: RelayRules | null;
+  readonly progress?: Progress;
   /** Runs before anything is deleted, with the height of the tip. It may refuse the restore. */
   beforeReplace?(tip: bigint): Promise<void>;
 }
@@ -65,10 +68,10 @@ export async function restoreSnapshot(
   if (!equalBytes(tip!.hash, blockHash(manifest.header))) {
     requireBelow(tip!.height, manifest.header.height);
     await options.beforeReplace?.(tip!.height);
-    await replaceChain(tx, incoming, options.relays);
+    await replaceChain(tx, incoming, options);
   }
   try {
-    const state = await loadState(tx, options.genesis);
+    const state = await loadState(tx, options.genesis, { progress: options.progress });
     await adoptValidators(tx, manifest, state.tip.validators).catch((error: unknown) => {
       state.tip.tries.release();
       throw error;
@@ -97,18 +100,25 @@ export function requireBelow(tip: bigint, height: bigint): void {
   );
 }
 
-async function replaceChain(tx: Transaction, incoming: SnapshotSource, relays: RelayRules | null): Promise<void> {
-  const { header, commitQc, voters } = incoming.manifest;
+async function replaceChain(
+  tx: Transaction,
+  incoming: SnapshotSource,
+  { relays, progress }: RestoreOptions,
+): Promise<void> {
+  const { header, commitQc, voters, chunks } = incoming.manifest;
   await dropRowsUpTo(tx(), header.height);
   // Truncate would block readers for the whole restore.
   for (const table of EMPTIED) await tx()`delete from ${tx()(table)}`;
   await tx()`delete from block where height > 0`;
   const reader = new SnapshotReader(header.height, relays);
   const balances = new LatestBalances();
+  let done = 0;
   for await (const { info, bytes } of incoming.chunks()) {
+    progress?.({ step: 'writing', chunks: done++, total: chunks.length });
     for (const part of reader.read(info, bytes)) {
       if (part.table === 'account') balances.add(withHeight(packBalances(part.rows), header.height));
       else await writeRows(tx, header.height, part);
+      await setImmediate();
     }
   }
   await writeBaseBalances(tx, header.height, balances);

@@ -19,6 +19,7 @@ import { readIbcEntriesAt } from '../ibc/ibc-rows.ts';
 import { decodeActorRow, readActorRowsAt, readValuesAt, readVoters } from '../load-state.ts';
 import type { Sql } from '../pool.ts';
 import { firstCompactHeight, readReplayGroups } from '../replay-rows.ts';
+import { encodedAccountsAt } from './snapshot-accounts.ts';
 import type { SnapshotStore, UnfinishedSnapshot } from './snapshot-store.ts';
 
 /** Rows per slice of work: about 10 ms, which may delay a vote. */
@@ -86,7 +87,9 @@ async function writeChunks(tx: Transaction, snapshot: UnfinishedSnapshot, reques
 /** The values of a state trie at the height, ordered by key, in slices. */
 async function* valuesOf(sql: Sql, tree: SnapshotTree, request: SnapshotRequest): AsyncGenerator<Uint8Array[]> {
   const { height } = request;
-  if (tree === 'account' || tree === 'pool') {
+  if (tree === 'account') {
+    yield* encodedAccountsAt(sql, height, request.pause);
+  } else if (tree === 'pool') {
     for await (const rows of balancesAt(sql, tree, height)) yield rows.map(encodeAccount);
   } else if (tree === 'params') {
     yield (await paramsAt(sql, height)).map(encodeParam);

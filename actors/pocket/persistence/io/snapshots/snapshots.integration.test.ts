@@ -342,11 +342,11 @@ describe('snapshots', () => {
     await assert.rejects(near.actor.ask.restoreBegin({ manifest }), { code: 'SNAPSHOT_NOT_NEEDED' });
   });
 
-  it("change nothing and leave nothing behind if their rows do not match the header's state", async () => {
+  it("change nothing and leave nothing behind if their rows do not match the header's state", async (t) => {
+    const created = t.mock.method(StateTries, 'empty');
     const node = await start();
     const untouched = await stateOf(node.actor);
-    const memory = StateTries.empty();
-    const heldBytes = memory.othersBytes;
+    const atStart = created.mock.callCount();
     const lies: [string, string, (chunk: SnapshotChunk) => void][] = [
       ['STATE_HASH_MISMATCH', 'account', ({ values }) => values.splice(3, 1)],
       [
@@ -375,7 +375,9 @@ describe('snapshots', () => {
       assert.deepEqual(readdirSync(node.snapshots), []);
     }
     // Each of the refused states has 1,500 accounts, of some 170 bytes.
-    assert.ok(memory.othersBytes - heldBytes < 100_000, 'their tries are released');
+    const memories = created.mock.calls.map(({ arguments: [memory] }) => memory!);
+    assert.equal(new Set(memories).size, atStart + 3, 'each state has a memory of its own');
+    for (const { usage } of memories.slice(atStart)) assert.equal(usage.leaves, 0, 'their tries are released');
     await advance(node.actor);
     await restore(origin.actor, (await restart(node)).actor, HEIGHT);
   });

@@ -10,6 +10,7 @@ import type { DatabaseConfig } from '../../config.ts';
 import type { StoredHeader } from '../../protocol.ts';
 import { type Database, LONG_ATTEMPT_MS, type Transaction } from '../database.ts';
 import type { loadState } from '../load-state.ts';
+import { progressLog } from '../progress-log.ts';
 import { readExtent, readHashAt } from '../read-chain.ts';
 import { adoptStagedChanges, stageChanges } from '../validator-changes/write.ts';
 import { markJoining, readHistoryPolicy, requireReplaceable } from './history-policy.ts';
@@ -171,6 +172,7 @@ export class Snapshots {
           restoreSnapshot(tx, this.#incoming, {
             genesis,
             relays,
+            progress: progressLog(log, 'restoring a snapshot'),
             async beforeReplace(tip) {
               requireReplaceable(await readHistoryPolicy(tx(), settings), tip, height);
               await adoptStagedChanges(tx, tip, height);

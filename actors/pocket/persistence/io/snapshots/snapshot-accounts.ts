@@ -1,0 +1,37 @@
+import { CodedError } from '../../../../../runtime/errors.ts';
+import { BalanceEntries } from '../../core/balance-entries.ts';
+import { DATED_BYTES, type DatedBalances, withoutHeights } from '../../core/history/balance-pages.ts';
+import { collectBalances } from '../history/balance-checkpoints.ts';
+import { findBalanceCheckpoint } from '../history/read-pages.ts';
+import type { Sql } from '../pool.ts';
+
+/** A few milliseconds of work. */
+const SLICE_BYTES = 8_192 * DATED_BYTES;
+
+/** The encoded accounts at a height, ordered by address, in slices. In SQL, that takes several times as long. */
+export async function* encodedAccountsAt(
+  sql: Sql,
+  height: bigint,
+  pause: () => Promise<void>,
+): AsyncGenerator<Uint8Array[]> {
+  await sql`select require_state(${height})`;
+  const checkpoint = await findBalanceCheckpoint(sql, height);
+  if (checkpoint === null)
+    throw new CodedError(
+      'STATE_CORRUPT',
+      `The database has no balances for block ${height}. Run \`potoroo db check\`.`,
+    );
+  const rows = await collectBalances((work) => pause().then(() => work(sql)), checkpoint, height);
+  for (let at = 0; at < rows.length; at += SLICE_BYTES) yield encodeAccounts(rows.subarray(at, at + SLICE_BYTES));
+}
+
+function encodeAccounts(rows: DatedBalances): Uint8Array[] {
+  const entries = new BalanceEntries(withoutHeights(rows));
+  const bytes = new Uint8Array(entries.length * entries.maxValueBytes);
+  let end = 0;
+  return Array.from({ length: entries.length }, (_, index) => {
+    const start = end;
+    end = entries.writeValue(index, bytes, start);
+    return bytes.subarray(start, end);
+  });
+}
