@@ -137,6 +137,10 @@ test(
     assert.equal(await net.ask('a', 'eth_getTransactionCount', ['0x1', 'pending']), own);
     for (const method of ['eth_fillTransaction', 'eth_estimateGas', 'eth_getTransactionByHash'])
       assert.equal(await net.ask('a', method, [{}]), own, method);
+    const [, mine] = await Promise.all(
+      ['b', 'a'].map((client) => net.send(client, 'eth_getTransactionByHash', ['0x1'])),
+    );
+    assert.deepEqual([mine.result, mine.header('relay-cache')], [own, undefined]);
     [head, importMs] = [head + 1, Number.POSITIVE_INFINITY];
     await showHead();
     const next = await net.ask('a', 'eth_getTransactionCount', ['0x1', 'pending']);
@@ -156,5 +160,22 @@ test(
     net.script = ({ backend }) => backend === own && { delayMs: 10_000 };
     for (let i = 0; i < 3; i++, await net.sleep(500)) void net.ask('a', '/status');
     assert.notEqual(await net.ask('a', '/status'), own);
+  }),
+);
+
+test(
+  'a missing method moves a client only if another backend has run its write',
+  run({}, async (net) => {
+    const own = await net.ask('a');
+    net.script = ({ backend, method }) => {
+      if (backend === own && method === 'getSupply')
+        return { failure: { reason: 'RELAY_REQUEST_FORBIDDEN', mayBeDone: false } };
+      return (method === 'unheard_of' || (backend === own && method === 'sendBundle')) && { error: { code: -32_601 } };
+    };
+    for (const method of ['getSupply', 'unheard_of', 'unheard_of', 'sendBundle']) {
+      await net.ask('a', method);
+      assert.equal(await net.ask('a'), own, method);
+    }
+    assert.equal(await net.ask('a', 'sendBundle'), await net.ask('a'));
   }),
 );

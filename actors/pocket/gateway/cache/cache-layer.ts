@@ -1,7 +1,8 @@
 import { toErrorRecord } from '../../../../runtime/errors.ts';
 import type { RpcCall } from '../../relay/wire/json-rpc.ts';
-import { mayReadPending } from '../core/affinity/request-traits.ts';
+import { isPoolLookup, mayReadPending } from '../core/affinity/request-traits.ts';
 import { isRead } from '../core/read-calls.ts';
+import { findMethod } from '../core/rpc/methods.ts';
 import { formatResult, joinResponses, withCalls, withMembers } from '../core/rpc/rpc-exchange.ts';
 import type { ServiceSettings } from '../core/settings.ts';
 import { sharingKey } from '../core/sharing-key.ts';
@@ -130,12 +131,13 @@ export class CacheLayer {
 
   /** An answer that the tracker cannot check is shared only among the clients of one servicer. */
   #listFlightKeys({ call: { service, request, clientId }, settings, slots }: Job, one: RpcCall): string[] {
-    const { picker } = this.#options;
+    const { picker, clock } = this.#options;
     const key = settings.coalesce ? slots.get(one)?.flightKey : undefined;
     if (key === undefined) return [];
+    if (clientId === undefined) return [key];
     const isOpaque =
-      picker.findTracker(service)?.hasHeights === false || findSubject(one, request.path).kind === 'opaque';
-    if (clientId === undefined || !isOpaque) return [key];
+      request.path !== '/' || findMethod(one.method) === undefined || picker.findTracker(service)?.hasHeights === false;
+    if (!isOpaque && !(isPoolLookup(one) && picker.assignments.hasWritten(clientId, clock.monotonicMs()))) return [key];
     const servicer = picker.assignments.find(clientId)?.address;
     // A client's first relay begins before it has a servicer.
     return (servicer === undefined ? [clientId] : [servicer, clientId]).map((scope) => `${scope}\n${key}`);

@@ -1,4 +1,4 @@
-import type { Assignment, Assignments } from '../core/affinity/assignments.ts';
+import type { Assignments } from '../core/affinity/assignments.ts';
 import { findSessionId, isPoolLookup, mayReadPending, readsHistory } from '../core/affinity/request-traits.ts';
 import { stateOf } from '../core/selection.ts';
 import type { Delivery } from '../delivery.ts';
@@ -7,8 +7,6 @@ import { reaches } from '../tracker/core/height.ts';
 import { isExecuted, type Outcome } from '../tracker/core/summary.ts';
 import type { TrackedCall } from '../tracker/tracked-call.ts';
 
-/** For this long, a transaction may be only in the pool of the backend that got it. */
-const POOL_MS = 60_000;
 /** After such a pause, the other backends have usually caught up with the client's. */
 const PAUSE_MS = 10_000;
 
@@ -36,7 +34,7 @@ export class Affinity {
     const { calls, call } = delivery;
     if (call.clientId === undefined || call.servicer !== undefined) return undefined;
     if (calls.length === 0 || calls.some(dependsOnBackend)) return new Affinity(delivery, assignments, nowMs, false);
-    const mayBeInPool = call.request.rpc.calls.some(isPoolLookup) && hasWritten(assignments.find(call.clientId), nowMs);
+    const mayBeInPool = call.request.rpc.calls.some(isPoolLookup) && assignments.hasWritten(call.clientId, nowMs);
     return mayBeInPool ? new Affinity(delivery, assignments, nowMs, true) : undefined;
   }
 
@@ -51,7 +49,7 @@ export class Affinity {
     const session = this.#resumeSession(findSessionId(request.headers));
     this.#address = session ?? assignment?.address;
     this.isNew = this.seat === undefined;
-    this.isAfterWrite = hasWritten(assignment, nowMs);
+    this.isAfterWrite = assignments.hasWritten(this.#clientId, nowMs);
     if (session !== undefined) this.strength = 'session';
     else this.strength = isLookup || (delivery.isRead && readsHistory(request)) ? 'lookup' : 'state';
   }
@@ -78,7 +76,7 @@ export class Affinity {
     // Another request may have moved the client meanwhile.
     let assignment = this.#assignments.find(this.#clientId);
     if (assignment === undefined || assignment.address !== this.#address) return;
-    if (source !== undefined && this.#shouldFollow(source))
+    if (source !== undefined && this.#shouldFollow(source, nowMs))
       assignment = this.#assignments.assign(this.#clientId, source, nowMs);
     if (isRead || !mayBeDone) return;
     assignment.wroteMs = nowMs;
@@ -88,15 +86,24 @@ export class Affinity {
   }
 
   /** True if the client moves to the servicer whose answer it gets. */
-  #shouldFollow(source: Seat): boolean {
-    if (source.address === this.#address) return false;
+  #shouldFollow(source: Seat, nowMs: number): boolean {
+    if (source.address === this.#address || this.#findOutcome(source.address) === 'unsupported') return false;
     const own = this.#findOutcome(this.#address);
+    if (own === undefined && this.#isPassingFailure(nowMs)) return false;
     if (own === undefined || own === 'quota' || own === 'syncing') return this.strength === 'state';
     if (own === 'pruned' || own === 'unsupported' || !isExecuted(this.#findOutcome(source.address) ?? 'result'))
       return false;
     if (own === 'no-block' || this.strength === 'state') return true;
     // A transaction that only the other has found may be the client's own, in a newer block.
     return this.isAfterWrite && reaches(source.view.height, this.seat?.view.height);
+  }
+
+  /** A read that a healthy servicer has denied is no reason to leave it. After a write, neither is a lost hedge. */
+  #isPassingFailure(nowMs: number): boolean {
+    const { isRead, tried, lastFailure } = this.#delivery;
+    const { seat } = this;
+    if (!isRead || seat === undefined || !tried.includes(seat) || stateOf(seat, nowMs) !== 'healthy') return false;
+    return this.isAfterWrite || lastFailure === 'RELAY_REQUEST_FORBIDDEN';
   }
 
   #findOutcome(address: string | undefined): Outcome | undefined {
@@ -109,7 +116,12 @@ export class Affinity {
   #rebalance(nowMs: number): void {
     const assignments = this.#assignments;
     const assignment = assignments.find(this.#clientId);
-    if (assignment === undefined || nowMs - assignment.usedMs < PAUSE_MS || hasWritten(assignment, nowMs)) return;
+    if (
+      assignment === undefined ||
+      nowMs - assignment.usedMs < PAUSE_MS ||
+      assignments.hasWritten(this.#clientId, nowMs)
+    )
+      return;
     const others = assignments.countClients(assignment) - 1;
     const hasRoom = (seat: Seat): boolean =>
       !seat.isSpent && stateOf(seat, nowMs) === 'healthy' && 2 * assignments.countClients(seat) < others;
@@ -136,8 +148,4 @@ export class Affinity {
 
 function dependsOnBackend({ call, requirement: { subject } }: TrackedCall): boolean {
   return subject.kind === 'opaque' || subject.kind === 'write' || mayReadPending(call);
-}
-
-function hasWritten(assignment: Assignment | undefined, nowMs: number): boolean {
-  return assignment !== undefined && nowMs - assignment.wroteMs < POOL_MS;
 }

@@ -78,7 +78,8 @@ export class Router {
     );
     const archives = this.delivery.isAnswered ? findArchives(this.delivery.open, candidates, nowMs) : [];
     const seat = picker.pick(archives.length > 0 ? archives : candidates, this.#listWishes(topics, nowMs));
-    if (seat !== undefined && isFirstTry(this.delivery)) this.affinity?.noteFirstTry(seat, nowMs);
+    if (seat !== undefined && isFirstTry(this.delivery) && !this.#lacksWrite(topics, nowMs))
+      this.affinity?.noteFirstTry(seat, nowMs);
     // Otherwise a client could steer everybody's traffic, by sending its slow or failing requests to one servicer.
     return seat && call.isClientsChoice ? { ...seat, reputation: new Reputation() } : seat;
   }
@@ -99,8 +100,7 @@ export class Router {
       handicap: (one) => (isUnsuited?.(one) ? HANDICAP.avoided : this.#findHandicap(one, assigned, hasView, nowMs)),
       favorite: preferred === undefined ? undefined : seats.find(({ address }) => address === preferred),
       assigned,
-      // A lookup may skip a backend that lacks old data, unless it may be for something that only this one has yet.
-      isSticky: affinity?.strength === 'state' || affinity?.isAfterWrite || !isFirstTry(this.delivery),
+      isSticky: this.#isSticky(topics, nowMs),
       load: mayMove ? (one) => picker.assignments.countClients(one) : undefined,
       trials: this.#chooseTrials(assigned),
       copyTrial: (one) => this.#copyTrial(one),
@@ -109,6 +109,20 @@ export class Router {
         settings.archival_check &&
         needsArchive(call.request.rpc, (seats[0]!.tracker.highest ?? 0n) - BigInt(settings.archival_depth)),
     };
+  }
+
+  /** A lookup may skip a backend that lacks old data, unless it may be for something that only this one has yet. */
+  #isSticky(topics: readonly string[], nowMs: number): boolean {
+    const { affinity } = this;
+    if (affinity === undefined || this.#lacksWrite(topics, nowMs)) return false;
+    return affinity.strength === 'state' || affinity.isAfterWrite || !isFirstTry(this.delivery);
+  }
+
+  /** A write gets no second try, so it skips a backend that lacks its method. The client moves if the other has it. */
+  #lacksWrite(topics: readonly string[], nowMs: number): boolean {
+    if (this.delivery.isRead) return false;
+    const scores = topics.map((topic) => this.affinity?.seat?.reputation.methods.get(topic));
+    return scores.some((one) => one?.lastFailure === BACKEND_ERRORS.unsupported && one.state(nowMs) === 'failing');
   }
 
   #findHandicap(seat: Seat, assigned: Seat | undefined, hasView: SeatTest | undefined, nowMs: number): number {

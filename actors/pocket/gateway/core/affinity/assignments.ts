@@ -5,6 +5,8 @@ const MAX_ENTRIES = 50_000;
 /** By then every healthy backend has what the client has seen. */
 const IDLE_MS = 10 * 60_000;
 const SWEEP_MS = 60_000;
+/** For this long, a transaction may be only in the pool of the backend that got it. */
+const POOL_MS = 60_000;
 
 interface Target {
   readonly service: string;
@@ -12,7 +14,7 @@ interface Target {
 }
 
 /** A client's servicer, and the monotonic times of its latest request and its latest write. */
-export interface Assignment extends Target {
+interface Assignment extends Target {
   usedMs: number;
   wroteMs: number;
 }
@@ -28,6 +30,12 @@ export class Assignments {
 
   find(clientId: string): Assignment | undefined {
     return this.#byClient.get(clientId);
+  }
+
+  /** True if the client's servicer may have a write that the others lack. */
+  hasWritten(clientId: string, nowMs: number): boolean {
+    const assignment = this.find(clientId);
+    return assignment !== undefined && nowMs - assignment.wroteMs < POOL_MS;
   }
 
   countClients({ service, address }: Target): number {
