@@ -12,7 +12,7 @@ import { BoundsCheck } from './tracker/bounds/bounds-check.ts';
 import { RULES } from './tracker/core/rules.ts';
 import { buildExchange, type Form } from './tracker/exchange.ts';
 import { Heads } from './tracker/heads.ts';
-import { type Plans, prepare } from './tracker/prepare.ts';
+import { arePrepared, type Plans, prepare } from './tracker/prepare.ts';
 import { Probes } from './tracker/probes.ts';
 import { collectReplies, type Reply } from './tracker/replies.ts';
 import { findArchives } from './tracker/suitability.ts';
@@ -199,7 +199,11 @@ export class Dispatcher {
     if (!delivery.tried.includes(backend)) delivery.tried.push(backend);
     const checksChain = call.servicer === undefined && settings.chain_id !== undefined;
     if (checksChain && !(await this.probes.verifyChain(backend))) return delivery.skip(backend);
-    const plans = await this.#plan(delivery, backend, given);
+    const nowMs = this.#options.clock.monotonicMs();
+    const plans: Plans = new Map();
+    for (const one of given) plans.set(one, one.plan(backend, delivery.hasWrite, nowMs));
+    const probing = this.#prepare(delivery, backend, plans);
+    if (probing !== undefined) await probing;
     if (plans.size === 0 && given.length > 0) return delivery.skip(backend);
     if (delivery.isOver || signal?.aborted) return;
     const again = await this.#send(delivery, backend, plans, signal);
@@ -231,16 +235,10 @@ export class Dispatcher {
     return this.#receive(delivery, backend, asked, replies, received).filter(({ repeatsWithTag }) => repeatsWithTag);
   }
 
-  /** Returns the calls that the backend can answer. */
-  #plan(
-    { call, settings, hasWrite }: Delivery,
-    backend: Backend,
-    calls: readonly TrackedCall[],
-  ): Plans | Promise<Plans> {
-    const nowMs = this.#options.clock.monotonicMs();
-    const plans = new Map(calls.map((one) => [one, one.plan(backend, hasWrite, nowMs)]));
-    if (hasWrite || call.isProbe) return plans;
+  /** Returns undefined if there is no probe to wait for. */
+  #prepare({ call, settings, hasWrite }: Delivery, backend: Backend, plans: Plans): Promise<void> | undefined {
     const isCached = settings.cache && !call.skipsCache;
+    if (hasWrite || call.isProbe || arePrepared(plans, backend, isCached)) return undefined;
     return prepare(plans, {
       probes: this.probes,
       clock: this.#options.clock,

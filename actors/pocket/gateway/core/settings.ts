@@ -30,6 +30,9 @@ export interface ServiceSettings extends ServiceConfig {
   readonly max_compute_units: number;
   readonly methods: MethodPolicy;
   readonly reads: NamePatterns;
+  /** Every call needs these, and a conversion is slow. */
+  readonly finalityDepth: bigint;
+  readonly archivalDepth: bigint;
 }
 
 /** The current configuration, indexed for requests. A reload replaces it, so read it again for each request. */
@@ -88,6 +91,8 @@ function indexConfig(config: GatewayConfig) {
     max_compute_units: service.max_compute_units ?? config.max_compute_units,
     methods: new MethodPolicy(service),
     reads: new NamePatterns(service.read_methods),
+    finalityDepth: BigInt(service.finality_depth),
+    archivalDepth: BigInt(service.archival_depth),
   });
   const services = new Map(Object.entries(config.services).map(([id, service]) => [id, toSettings(service)]));
   const hasKeys = config.applications.some(({ api_keys }) => api_keys.length > 0);

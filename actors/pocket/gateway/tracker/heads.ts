@@ -105,7 +105,7 @@ export class Heads {
   async refresh(backends: readonly Backend[], subjects: readonly Subject[], isPolling = false): Promise<void> {
     const { clock, settings } = this.#options;
     const { tracker, service } = backends[0]!;
-    const final = before(tracker.tags.latest.agreed, BigInt(settings.service(service).finality_depth));
+    const final = before(tracker.tags.latest.agreed, settings.service(service).finalityDepth);
     const recent = subjects.filter((one) => dependsOnHead(one, final));
     if (recent.length === 0) return;
     const { hints, tagProbes } = this.#scheduleOf(tracker);

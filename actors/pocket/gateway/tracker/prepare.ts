@@ -20,8 +20,16 @@ interface Preparation {
   readonly isCached: boolean;
 }
 
+/** True if the calls need no probe, whatever the backend has reported. Most do not. */
+export function arePrepared(plans: Plans, { view }: Backend, isCached: boolean): boolean {
+  for (const [one, plan] of plans) {
+    if (one.emptyBlock !== undefined || findWantedViews(plan, view, isCached).length > 0) return false;
+  }
+  return true;
+}
+
 /** Probes for the evidence that the calls will need, and removes those that the backend cannot answer. */
-export async function prepare(plans: Plans, preparation: Preparation): Promise<Plans> {
+export async function prepare(plans: Plans, preparation: Preparation): Promise<void> {
   const { probes, clock, backend, account, isCached } = preparation;
   const unlocated = [...plans.keys()].filter(({ emptyBlock }) => emptyBlock !== undefined);
   if (unlocated.length > 0) await Promise.all(unlocated.map((one) => locate(one, plans, preparation)));
@@ -39,7 +47,6 @@ export async function prepare(plans: Plans, preparation: Preparation): Promise<P
       plans.delete(one);
     }
   }
-  return plans;
 }
 
 /** For Z2. */

@@ -138,6 +138,9 @@ describe('answers without data', () => {
     const { call } = await three.gateway({ cache: true, preferred_servicers: three.addresses });
     for (const node of three.nodes.slice(0, 2))
       node.intercept = ({ method }) => (method === 'eth_getBalance' ? { result: '0x0' } : undefined);
+    // True zeros use up the searches.
+    three.nodes[2]!.intercept = ({ params }) => (params?.[0] === '0x1' ? { result: '0x0' } : undefined);
+    for (let i = 0; i < 5; i++) assert.equal((await call('eth_getBalance', '0x1', hex(i))).json.result, '0x0');
     for (const { header } of [50, 50, 10, 60].map((number) => three.chain.blocks()[number]!)) {
       assert.equal((await call('eth_getBalance', '0x0', header.number)).json.result, header.hash);
       assert.equal((await call('eth_getBalance', '0x0', header.hash)).json.result, header.hash);
@@ -156,6 +159,7 @@ describe('answers without data', () => {
     }
     const range = { fromBlock: hex(40), toBlock: hex(90) };
     assert.deepEqual((await call('eth_getLogs', range)).json.result, three.chain.logs(40, 90));
+    assert.deepEqual((await call('eth_getLogs', { ...range, toBlock: 'pending' })).json.result, three.chain.logs(40));
     three.nodes[2]!.isDown = true;
     assert.equal((await call('eth_getLogs', range)).json.code, 'GATEWAY_BLOCK_UNAVAILABLE');
   });

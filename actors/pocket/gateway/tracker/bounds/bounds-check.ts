@@ -40,6 +40,8 @@ export class BoundsCheck {
     const waits: Promise<void>[] = [];
     for (const [i, reply] of replies.entries()) {
       if (reply === undefined || reply.evidence.conflict === 'refuted') continue;
+      // Most answers are results at a tag.
+      if (reply.summary.outcome === 'result' && isAtTag(plans[i]!)) continue;
       const checkLowerEnd = () => this.#checkLowerEnd(delivery, backend, plans[i]!, reply);
       const wait = this.#checkUpperEnd(delivery, backend, plans[i]!, reply)?.then(checkLowerEnd) ?? checkLowerEnd();
       if (wait !== undefined) waits.push(wait);
@@ -99,6 +101,10 @@ export class BoundsCheck {
       probes.finally(cancel).then(resolve, reject);
     }).then(conclude);
   }
+}
+
+function isAtTag({ requirement }: Plan): boolean {
+  return requirement.tag !== undefined && requirement.subject.kind !== 'range';
 }
 
 /** A client's result is a sample too. */

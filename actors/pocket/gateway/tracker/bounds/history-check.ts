@@ -1,9 +1,10 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { RateLimiter } from '../../../../../runtime/util/rate-limiter.ts';
+import { max } from '../../../chain/encoding/bigint.ts';
 import type { Account } from '../../accounts/account.ts';
 import type { Backend } from '../../route-picker.ts';
 import { reaches } from '../core/height.ts';
-import type { HistoryNeed, HistoryRecord, Sample } from '../core/history.ts';
+import { FIRST_BLOCKS, type HistoryNeed, type HistoryRecord, type Sample } from '../core/history.ts';
 import { hasData } from '../core/summary.ts';
 import type { Evidence } from '../core/verify.ts';
 import type { Probes } from '../probes.ts';
@@ -31,6 +32,8 @@ export class HistoryCheck {
   readonly #probes: Probes;
   readonly #budget = new RateLimiter(SEARCH_RATE, MAX_SEARCH_KEYS);
   readonly #searches = new Map<string, Promise<void>>();
+  /** The queries for which every servicer has been asked. */
+  readonly #searched = new WeakSet<HistoryQuery>();
 
   constructor(clock: Clock, probes: Probes) {
     this.#clock = clock;
@@ -46,10 +49,18 @@ export class HistoryCheck {
   assess(query: HistoryQuery): Evidence['history'] {
     if (this.#covers(query.backend, query)) return 'kept';
     const oldest = this.#findOlderSample(query);
-    // No backend is known to reach further back, so none would have a better answer.
-    if (oldest === undefined) return this.#searches.has(keyOf(query)) ? 'unknown' : 'kept';
+    if (oldest === undefined) return this.#mayHaveMissedArchive(query) ? 'unknown' : 'kept';
     const { isSilent, lacked } = this.#recordOf(query.backend, query);
     return isSilent && reaches(lacked, oldest.number) && query.need.isExact ? 'pruned' : 'unknown';
+  }
+
+  /** No backend is known to reach further back than this one. True if that may be for lack of a search. */
+  #mayHaveMissedArchive(query: HistoryQuery): boolean {
+    const { backend, seats, need, head, own } = query;
+    if (this.#searched.has(query) || seats.every(({ view }) => view === backend.view)) return false;
+    if (this.#searches.has(keyOf(query))) return true;
+    // Nodes that prune keep much less than half of a chain.
+    return own !== undefined && need.isExact && !this.#recordOf(backend, query).hasShown(max(need.first, head / 2n));
   }
 
   #recordOf({ view }: Backend, { need }: HistoryQuery): HistoryRecord {
@@ -89,6 +100,9 @@ export class HistoryCheck {
       lookups.push(async (one) => (one === backend ? undefined : search.repeat(own, account)(one)));
     const running = search
       .run(lookups, [backend, ...others], (one, sample) => this.#recordOf(one, query).noteSample(sample, head))
+      .then(() => {
+        if (!search.hasFailures && others.length >= seats.length - 1) this.#searched.add(query);
+      })
       .finally(() => this.#searches.delete(key));
     this.#searches.set(key, running);
     return running;
@@ -106,15 +120,16 @@ export class HistoryCheck {
   }
 
   async #runTest({ backend, need, head }: HistoryQuery, record: HistoryRecord, sample: Sample): Promise<void> {
-    if (!reaches(record.lacked, sample.number)) {
+    const isNew = !reaches(record.lacked, sample.number);
+    if (isNew) {
       const response = await this.#probes.send(backend, 'archival', need.method, sample.params);
       if (response === undefined) return;
       if (hasData(response.result)) return record.noteSample(sample, head);
       record.noteLack(sample.number, response.refusal === undefined);
     }
-    // It has pruned something, but perhaps not this block.
-    if (reaches(record.lacked, need.first)) return;
-    const found = await new SampleSearch(this.#probes, need).upTo(need.first)?.(backend);
+    // It may still have this block, also if the sample is later: that may be a log that only some software has.
+    if (!need.isExact || (!isNew && reaches(record.lacked, need.first))) return;
+    const found = await new SampleSearch(this.#probes, need).upTo(max(need.first, FIRST_BLOCKS))?.(backend);
     if (found !== undefined) record.noteSample(found, head);
   }
 }

@@ -35,6 +35,10 @@ export class SampleSearch {
     this.#need = need;
   }
 
+  get hasFailures(): boolean {
+    return this.#failed.size > 0;
+  }
+
   /** Tries each lookup at all backends, until one finds something. */
   async run(
     lookups: readonly Lookup[],
@@ -91,7 +95,7 @@ export class SampleSearch {
   }
 
   async #findLog(backend: Backend, last: bigint): Promise<{ number: bigint; log: unknown } | undefined> {
-    const first = last <= FIRST_BLOCKS ? 0n : last - WINDOW_BLOCKS + 1n;
+    const first = last <= FIRST_BLOCKS ? 1n : last - WINDOW_BLOCKS + 1n;
     const logs = await this.#call(backend, LOGS, [
       { fromBlock: formatBlockNumber(first), toBlock: formatBlockNumber(last) },
     ]);

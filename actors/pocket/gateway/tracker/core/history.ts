@@ -45,6 +45,8 @@ export class HistoryRecord {
 
   /** @param head the announced height */
   noteSample(sample: Sample, head: bigint): void {
+    // Pruned nodes keep the genesis block.
+    if (sample.number === 0n) return;
     if (!this.hasShown(sample.number)) [this.sample, this.#sampledAt] = [sample, head];
     if (reaches(this.lacked, sample.number)) this.lacked = undefined;
   }
@@ -71,6 +73,7 @@ export function findHistoryNeed(
   located?: Height,
 ): HistoryNeed | undefined {
   const { kind, block } = subject;
+  if (block === 0n) return undefined;
   const isByHash = kind === 'transaction' || typeof block === 'object';
   const start = subject.first === 'earliest' ? 0n : (subject.first ?? block);
   const first = isByHash ? (located ?? 0n) : start;

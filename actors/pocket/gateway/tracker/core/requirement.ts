@@ -11,7 +11,7 @@ import {
   type Tag,
 } from '../../core/rpc/methods.ts';
 import { withMembers } from '../../core/rpc/rpc-exchange.ts';
-import type { ServiceConfig } from '../../service-config.ts';
+import type { ServiceSettings } from '../../core/settings.ts';
 import type { ChainTracker } from './chain-tracker.ts';
 import { before, exceeds, type Height, higher, lower } from './height.ts';
 import type { Poll } from './polls.ts';
@@ -20,6 +20,7 @@ import type { Poll } from './polls.ts';
 const OPEN_END_BLOCKS = 50_000_000n;
 /** A block that is this far past every report is not worth waiting for. */
 const FAR_BLOCKS = 32n;
+const LATEST_END = '"latest"]';
 const PENDING: Subject = { kind: 'local', isPending: true };
 
 /** What a call asks for, by the method table. */
@@ -81,7 +82,7 @@ export function findSubject(call: RpcCall, path: string): Subject {
   const block = findNamedBlock(call);
   if (position === undefined) return { kind, returns, block, isFixed: kind === 'constant' || kind === 'transaction' };
   if (block === undefined) return { kind: 'opaque' };
-  if (block === 'pending') return PENDING;
+  if (block === 'pending' && kind !== 'range') return PENDING;
   if (typeof block === 'object') return { kind, returns, block, isFixed: !/requireCanonical/i.test(call.text) };
   const parameter = (call.params as unknown[])[position];
   if (kind === 'range') return toRangeSubject(returns, block, parameter as JsonObject);
@@ -101,6 +102,8 @@ function toTagSubject({ kind, returns, defaultsToPending }: Method, block: Tag, 
 function toRangeSubject(returns: Method['returns'], block: NamedBlock, filter: JsonObject): Subject {
   // Nodes disagree about where a range of traces begins by default.
   const first = parseNamedBlock(filter.fromBlock ?? (returns === 'logs' ? 'latest' : 'earliest'));
+  // It is sent as written, but its beginning may be pruned.
+  if (block === 'pending') return isTag(first) ? PENDING : { ...PENDING, first };
   const isFixed = typeof block === 'bigint' && typeof first === 'bigint';
   // A reversed range has no blocks.
   if (isFixed && first > block) return { kind: 'opaque' };
@@ -119,7 +122,7 @@ export function isFinalityTag(tag: Tag | undefined): tag is 'safe' | 'finalized'
 export function toRequirement(
   subject: Subject,
   tracker: ChainTracker,
-  settings: Pick<ServiceConfig, 'finality_depth' | 'partial_ranges' | 'archival_depth'>,
+  settings: Pick<ServiceSettings, 'finalityDepth' | 'archivalDepth' | 'partial_ranges'>,
   { minBlock, poll, isShown }: Circumstances = {},
 ): Requirement {
   const { first } = subject;
@@ -141,9 +144,9 @@ export function toRequirement(
     firstTarget,
     announced,
     agreed,
-    finalityDepth: BigInt(settings.finality_depth),
+    finalityDepth: settings.finalityDepth,
     reorganizations: tracker.reorganizations,
-    recentFrom: before(announced, BigInt(settings.archival_depth)),
+    recentFrom: before(announced, settings.archivalDepth),
     future: minBlock === undefined ? placeInFuture(block, tracker.tags.latest.newest) : undefined,
     poll,
     hasUnknownHash: typeof block === 'object' && !isShown,
@@ -187,11 +190,15 @@ function resolveTag(
 /** The source text of a call's params, with numbers for its tags. @param number replaces the requirement's tag */
 export function pinParams(call: RpcCall, { subject, tag, firstTarget }: Requirement, number: Height): string {
   const quote = (block: bigint): string => `"${formatBlockNumber(block)}"`;
+  // Most calls end with their tag, and need not be taken apart.
+  const position = findMethod(call.method)!.position!;
+  if (call.paramsText!.endsWith(LATEST_END) && (call.params as unknown[]).length === position + 1)
+    return `${call.paramsText!.slice(0, -LATEST_END.length)}${quote(number!)}]`;
   const params = splitJson(call.paramsText!, Number.POSITIVE_INFINITY);
   if (subject.kind === 'range') {
     const first = subject.first === tag ? number : firstTarget;
     if (first !== undefined) params[0] = withMembers(params[0]!, { fromBlock: quote(first) });
     if (number !== undefined) params[0] = withMembers(params[0]!, { toBlock: quote(number) });
-  } else params[findMethod(call.method)!.position!] = quote(number!);
+  } else params[position] = quote(number!);
   return `[${params.join(',')}]`;
 }

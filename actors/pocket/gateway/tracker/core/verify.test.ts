@@ -18,9 +18,9 @@ function prepare(method: string, params: string) {
   return {
     call,
     requirement: toRequirement(findSubject(call, '/'), tracker, {
-      finality_depth: 64,
+      finalityDepth: 64n,
       partial_ranges: false,
-      archival_depth: 128,
+      archivalDepth: 128n,
     }),
   };
 }
@@ -77,6 +77,7 @@ test('tags become numbers, and the other params keep their text', () => {
   for (const [method, params, expected] of [
     ['eth_call', '[{"value":12345678901234567890}]', '[{"value":12345678901234567890},"0x100"]'],
     ['eth_call', '[{},{"blockNumber":"finalized"},"latest"]', '[{},"0xc0","latest"]'],
+    ['eth_call', '[{}, "latest"]', '[{}, "0x100"]'],
     ['eth_getLogs', '[{}]', '[{"fromBlock":"0x100","toBlock":"0x100"}]'],
     ['eth_getLogs', '[{"fromBlock":"finalized"}]', '[{"fromBlock":"0xc0","toBlock":"0x100"}]'],
   ] as const) {
