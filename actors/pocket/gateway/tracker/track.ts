@@ -4,11 +4,13 @@ import { parseHash } from '../core/rpc/block-number.ts';
 import { withCalls } from '../core/rpc/rpc-exchange.ts';
 import type { Delivery } from '../delivery.ts';
 import type { Backend } from '../route-picker.ts';
-import { findPollKey, toReceiptKey } from './core/polls.ts';
+import { exceeds, type Height } from './core/height.ts';
 import { findSubject, isOnChain, type Subject, toRequirement } from './core/requirement.ts';
 import type { Heads } from './heads.ts';
 import { TrackedCall } from './tracked-call.ts';
 
+/** A longer call is not remembered as a poll. */
+const MAX_PARAMS_LENGTH = 200;
 const OPAQUE: Subject = { kind: 'opaque' };
 
 /** Refreshes the heights, and fixes the requirement of each call that expects a response. */
@@ -59,4 +61,20 @@ function subjectOf({ call: { request }, settings, isRead: hasOnlyReads }: Delive
   return hasOnlyReads || isRead(withCalls(request, [call]), settings.reads)
     ? findSubject(call, request.path)
     : { kind: 'write' };
+}
+
+/** Undefined if the call cannot be a poll. A client that has waited for one block will wait for the next. */
+function findPollKey(
+  { method, paramsText }: RpcCall,
+  { kind, block }: Subject,
+  announced: Height,
+  clientId = '',
+): string | undefined {
+  if (typeof block === 'bigint') return exceeds(block, announced) ? `${method} for ${clientId}` : undefined;
+  if (kind !== 'transaction' && typeof block !== 'object') return undefined;
+  return paramsText && paramsText.length <= MAX_PARAMS_LENGTH ? `${method} ${paramsText}` : undefined;
+}
+
+function toReceiptKey(hash: string): string {
+  return `eth_getTransactionReceipt ["${hash}"]`;
 }

@@ -3,15 +3,8 @@ import { isObject } from '../../../relay/wire/json-text.ts';
 import type { Account } from '../../accounts/account.ts';
 import { formatBlockNumber, parseBlockNumber, parseHash } from '../../core/rpc/block-number.ts';
 import type { Backend } from '../../route-picker.ts';
-import {
-  BLOCKS,
-  FIRST_BLOCKS,
-  type HistoryNeed,
-  LOGS,
-  type Sample,
-  TRANSACTIONS,
-  toLogSample,
-} from '../core/history.ts';
+import { BLOCKS, type HistoryNeed, LOGS, TRANSACTIONS, toLogSample } from '../core/history.ts';
+import { FIRST_BLOCKS, type Sample } from '../core/history-record.ts';
 import { hasData } from '../core/summary.ts';
 import type { Probes } from '../probes.ts';
 
@@ -21,7 +14,7 @@ const WINDOW_BLOCKS = 8n;
 const GROUP_SIZES = [1, 1, 4, Number.POSITIVE_INFINITY];
 
 /** Looks for data at one backend. */
-export type Lookup = (backend: Backend) => Promise<Sample | undefined>;
+type Lookup = (backend: Backend) => Promise<Sample | undefined>;
 
 /** Finds old data of one kind, with which backends can be tested. */
 export class SampleSearch {

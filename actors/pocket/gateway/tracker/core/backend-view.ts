@@ -1,7 +1,7 @@
 import { min } from '../../../chain/encoding/bigint.ts';
 import type { Tag } from '../../core/rpc/methods.ts';
 import { before, type Height, lower } from './height.ts';
-import { HistoryRecord } from './history.ts';
+import { HistoryRecord } from './history-record.ts';
 
 /** Reorganizations are followed to this depth, which is two epochs of Ethereum. */
 export const REORG_DEPTH = 64n;

@@ -1,12 +1,9 @@
 import { BoundedMap } from '../../../../../runtime/util/bounded-map.ts';
-import type { RpcCall } from '../../../relay/wire/json-rpc.ts';
-import { exceeds, type Height } from './height.ts';
-import type { Subject } from './requirement.ts';
+import type { Height } from './height.ts';
 
 /** A call that is forgotten gets the checks of a first one again. */
 const MAX_POLLS = 10_000;
 const POLL_LIFE_MS = 60_000;
-const MAX_PARAMS_LENGTH = 200;
 
 /** An earlier call has found nothing. */
 export interface Poll {
@@ -39,20 +36,4 @@ export class Polls {
   clear(): void {
     this.#polls.clear();
   }
-}
-
-/** Undefined if the call cannot be a poll. A client that has waited for one block will wait for the next. */
-export function findPollKey(
-  { method, paramsText }: RpcCall,
-  { kind, block }: Subject,
-  announced: Height,
-  clientId = '',
-): string | undefined {
-  if (typeof block === 'bigint') return exceeds(block, announced) ? `${method} for ${clientId}` : undefined;
-  if (kind !== 'transaction' && typeof block !== 'object') return undefined;
-  return paramsText && paramsText.length <= MAX_PARAMS_LENGTH ? `${method} ${paramsText}` : undefined;
-}
-
-export function toReceiptKey(hash: string): string {
-  return `eth_getTransactionReceipt ["${hash}"]`;
 }
