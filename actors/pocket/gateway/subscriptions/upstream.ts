@@ -12,8 +12,6 @@ import { type RpcAnswer, RpcSocket } from './rpc-socket.ts';
 const MIN_MOVE_INTERVAL_MS = 500;
 /** A backend that is behind may be the only one with WebSockets, so leaving it is tried only this often. */
 const BEHIND_MOVE_INTERVAL_MS = 60_000;
-/** A kind of subscription that this many backends do not know is the client's mistake. */
-const MAX_DENIALS = 3;
 
 /** Feeds that share a backend socket, and move together. It ends with its last feed, not with its first client. */
 export class Upstream {
@@ -88,12 +86,10 @@ export class Upstream {
   /** An error about the backend, such as a spent quota, is the answer only if no other servicer does better. */
   async #start(feed: Feed): Promise<RpcAnswer> {
     let refusal: RpcAnswer | undefined;
-    let denials = 0;
     const start = async (socket: RpcSocket): Promise<RpcAnswer> => {
       const answer = await feed.start(socket);
       const kind = 'error' in answer ? classifyError('eth_subscribe', answer.error) : 'call';
       if (!isBackendError(kind)) return answer;
-      if (kind === 'unsupported' && feed.subscription.kind === 'other' && ++denials >= MAX_DENIALS) return answer;
       refusal = answer;
       throw new CodedError(BACKEND_ERRORS[kind], 'The backend refused the subscription.');
     };

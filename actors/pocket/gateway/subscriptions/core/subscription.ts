@@ -3,6 +3,9 @@ import { isObject, type JsonObject } from '../../../relay/wire/json-text.ts';
 import { parseBlockNumber } from '../../core/rpc/block-number.ts';
 
 const KINDS = ['newHeads', 'logs', 'newPendingTransactions'] as const;
+/** A node may hold back the logs of a subscription that ends at `safe` or `finalized`. */
+const END_TAGS: readonly unknown[] = ['earliest', 'latest', 'pending'];
+const START_TAGS = [...END_TAGS, 'safe', 'finalized'];
 
 /** What the gateway knows about one `eth_subscribe`. */
 export interface Subscription {
@@ -26,7 +29,7 @@ export function parseSubscription(call: RpcCall): Subscription {
   if (kind === 'newPendingTransactions') return { ...plain, sharingKey };
   if (!rest.every(isUnset)) return plain;
   if (kind === 'newHeads' && isUnset(option)) return { ...plain, topic: 'headers', sharingKey };
-  const topic = option ?? {};
+  const topic = !isObject(option) && isUnset(option) ? {} : option;
   if (kind !== 'logs' || !isObject(topic) || !Object.entries(topic).every(isKnownCriterion)) return plain;
   const mayReplay = (topic.fromBlock ?? 'latest') !== 'latest';
   // geth's client library writes block 0 if the caller names none.
@@ -34,11 +37,12 @@ export function parseSubscription(call: RpcCall): Subscription {
 }
 
 function isUnset(option: unknown): boolean {
-  return isObject(option) ? Object.values(option).every(isUnset) : (option ?? false) === false;
+  if (isObject(option) || Array.isArray(option)) return Object.values(option).every(isUnset);
+  return option === '' || (option ?? false) === false;
 }
 
 function isKnownCriterion([name, value]: [string, unknown]): boolean {
-  if (name === 'address' || name === 'topics' || value === null) return true;
-  const isBlock = value === 'latest' || value === 'earliest' || parseBlockNumber(value) !== null;
-  return isBlock && (name === 'fromBlock' || name === 'toBlock');
+  if (name === 'address' || name === 'topics' || isUnset(value)) return true;
+  if (name !== 'fromBlock' && name !== 'toBlock') return false;
+  return parseBlockNumber(value) !== null || (name === 'fromBlock' ? START_TAGS : END_TAGS).includes(value);
 }
