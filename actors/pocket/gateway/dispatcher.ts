@@ -6,7 +6,7 @@ import { Delivery } from './delivery.ts';
 import { gatewayError } from './errors.ts';
 import type { RelayCall, RelayResult } from './relay-call.ts';
 import { type Backend, FALLBACK, type Seat } from './route-picker.ts';
-import { isMisspelt, mayFindHistory } from './routing/further-tries.ts';
+import { isErrorConfirmed, isMisspelt, mayFindHistory } from './routing/further-tries.ts';
 import { Router, type RouterOptions } from './routing/router.ts';
 import { BoundsCheck } from './tracker/bounds/bounds-check.ts';
 import { RULES } from './tracker/core/rules.ts';
@@ -95,7 +95,7 @@ export class Dispatcher {
       const seat = this.#hasTriesLeft(delivery) ? router.pick() : undefined;
       if (seat !== undefined) await this.#trySeat(router, seat);
       else if (!(await this.#recover(delivery, fallback))) return;
-      if (delivery.isOver) return;
+      if (delivery.isOver || (await isErrorConfirmed(delivery))) return;
       if (delivery.seats.length > 0) await this.#findSeats(delivery);
     }
   }

@@ -37,6 +37,8 @@ export interface CallContext {
 
 export interface RelayCall extends CallContext {
   readonly request: ParsedRequest;
+  /** For a single call whose first answer is an unknown error from this owner. True replaces the second opinion. */
+  readonly confirmError?: (owner: string) => Promise<boolean>;
 }
 
 /** The value of the `relay-cache` header. `partial` is a batch whose calls differ. */

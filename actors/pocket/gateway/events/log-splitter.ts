@@ -1,17 +1,18 @@
 import { CodedError, hasCode } from '../../../../runtime/errors.ts';
 import type { RpcCall } from '../../relay/wire/json-rpc.ts';
 import type { JsonObject } from '../../relay/wire/json-text.ts';
-import { findMethod, isTag, type NamedBlock, type Tag } from '../core/rpc/methods.ts';
+import { findMethod, type Tag } from '../core/rpc/methods.ts';
 import { formatResult, joinResponses } from '../core/rpc/rpc-exchange.ts';
 import { gatewayError } from '../errors.ts';
 import type { CommonOptions } from '../options.ts';
 import type { Answer, CallHandler, RelayCall, RelayResult } from '../relay-call.ts';
 import type { RoutePicker } from '../route-picker.ts';
-import { RpcClient, readAtOneBackend, SERVICE_ERROR } from '../rpc-client.ts';
+import { RpcClient, readAtOneBackend } from '../rpc-client.ts';
 import { reaches } from '../tracker/core/height.ts';
 import { findSubject, toRequirement } from '../tracker/core/requirement.ts';
 import { type Block, ensureUnchanged, fetchBlock, fetchNeighbours } from './blocks.ts';
 import { fetchLogPages, isRangeError, type LogRange } from './log-pages.ts';
+import { MistakeCheck, mayFollow } from './mistake-check.ts';
 
 /** Further refused calls of a batch keep their errors. */
 const MAX_SPLITS_PER_BATCH = 4;
@@ -43,7 +44,8 @@ export class LogSplitter {
     const { handler, settings, clock } = this.#options;
     const { request, service } = given;
     const call = { ...given, untilMs: given.untilMs ?? clock.monotonicMs() + settings.service(service).timeout_ms };
-    const result = await handler.relay(call).catch((error: unknown) => {
+    const check = new MistakeCheck(handler, call);
+    const result = await check.relay().catch((error: unknown) => {
       if (request.rpc.isBatch || !hasCode(error, 'GATEWAY_ANSWER_TOO_LARGE')) throw error;
       return undefined;
     });
@@ -62,13 +64,13 @@ export class LogSplitter {
     const answers = new Map(result.answers);
     const refused = [...answers].filter(([one, { outcome }]) => isForLogs(one) && isRangeError(outcome));
     for (const [one, refusal] of refused.slice(0, MAX_SPLITS_PER_BATCH))
-      answers.set(one, (await this.#split(call, one, refusal)) ?? refusal);
+      answers.set(one, (await this.#split(call, one, () => check.isMistake(one, refusal))) ?? refusal);
     if (refused.every(([one, refusal]) => answers.get(one) === refusal)) return result;
     return { ...result, answers, response: joinResponses(request, answers.values(), result.response) };
   }
 
   /** Returns undefined if the range cannot be fetched within the limits. */
-  async #split(call: RelayCall, one: RpcCall, refusal?: Answer): Promise<Answer | undefined> {
+  async #split(call: RelayCall, one: RpcCall, isMistake?: () => Promise<boolean>): Promise<Answer | undefined> {
     const { handler, picker, settings, metrics } = this.#options;
     const subject = findSubject(one, '/');
     const { tag, agreed, finalityDepth } = toRequirement(
@@ -81,7 +83,7 @@ export class LogSplitter {
     if (one.id === undefined || from === undefined || typeof from === 'object' || !mayFollow(from, to))
       return undefined;
     const filter = (one.params as JsonObject[])[0]!;
-    if (refusal?.outcome === 'unknown' && (await this.#refusesFirstBlock(call, filter, refusal))) return undefined;
+    if (await isMistake?.()) return undefined;
     // Final blocks are the same at every backend that is far enough.
     const isFinal = isTracked && subject.isFixed && typeof to === 'bigint' && reaches(agreed, to + finalityDepth);
     const connect = (avoided: readonly string[]) =>
@@ -123,15 +125,6 @@ export class LogSplitter {
     return answer;
   }
 
-  /** An unknown error may have any cause. If a single block is refused too, it is not the length of the range. */
-  #refusesFirstBlock(call: RelayCall, filter: JsonObject, { servicer }: Answer): Promise<boolean> {
-    const rpc = new RpcClient(this.#options.handler, { ...call, servicer }, call.request);
-    return rpc.call('eth_getLogs', [{ ...filter, toBlock: filter.fromBlock }]).then(
-      () => false,
-      (error: unknown) => hasCode(error, SERVICE_ERROR),
-    );
-  }
-
   async #join(rpc: RpcClient, filter: JsonObject, range: LogRange): Promise<string | undefined> {
     const { max_answer_bytes } = this.#options.settings.config;
     const pages: string[] = [];
@@ -153,12 +146,6 @@ export class LogSplitter {
 
 function isForLogs({ method }: RpcCall): boolean {
   return findMethod(method)?.returns === 'logs';
-}
-
-/** False unless the range may have several blocks. */
-function mayFollow(from: NamedBlock, to: NamedBlock | undefined): to is bigint | Tag {
-  if (typeof to !== 'bigint') return isTag(to) && to !== from;
-  return typeof from !== 'bigint' || from < to;
 }
 
 /** The block whose hash covers the whole range. If the last height has no block, it is the next one. */

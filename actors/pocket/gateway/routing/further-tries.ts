@@ -6,7 +6,7 @@ import type { Delivery } from '../delivery.ts';
 import type { Seat } from '../route-picker.ts';
 import { topicOf } from './topic.ts';
 
-/** The exceptions to the usual number of tries, for reads that the tracker does not check. */
+/** The exceptions to the usual number of tries. */
 
 const MAX_SEARCH_TRIES = 12;
 
@@ -37,4 +37,11 @@ export function mayFindHistory(delivery: Delivery, untried: readonly Seat[], now
   return untried.some(
     (seat) => stateOf(seat, nowMs) === 'healthy' && seat.reputation.methods.get(topic)?.state(nowMs) !== 'failing',
   );
+}
+
+/** True if the first answer is an unknown error, and the caller has got a second opinion in its own way. */
+export async function isErrorConfirmed({ call, calls, tried }: Delivery): Promise<boolean> {
+  const first = tried.length === 1 ? calls[0]?.best : undefined;
+  if (first?.verdict !== 'confirm' || first.reply.summary.outcome !== 'unknown') return false;
+  return (await call.confirmError?.(first.backend.owner)) === true;
 }
