@@ -8,6 +8,7 @@ import { gatewayError } from '../errors.ts';
 import { type Connect, type RpcClient, readAtOneBackend, SERVICE_ERROR } from '../rpc-client.ts';
 import { REORG_DEPTH } from '../tracker/core/backend-view.ts';
 import { type Block, changedBlocks, ensureUnchanged, fetchBlock, fetchNeighbours, findBlock } from './blocks.ts';
+import { mayHaveLogs } from './core/bloom.ts';
 import { type Anchor, EventHistory, isChild } from './core/event-history.ts';
 import { type Log, parseLog } from './core/log.ts';
 import { fetchLogPages } from './log-pages.ts';
@@ -85,7 +86,7 @@ async function loadEarlier(
   if (typeof topic === 'string') return new EventHistory([below, head], maxKeptBytes);
   const history = new EventHistory([below], maxKeptBytes);
   await stepLogs(rpc, history, topic, below.number, head);
-  if (history.closed < head.number) history.unread = head;
+  if (history.closed < head.number && mayHaveLogs(parseJson(head.text), topic)) history.unread = head;
   return history;
 }
 
@@ -218,7 +219,9 @@ async function fetchBlockLogs(
   blockHash: string,
 ): Promise<Log[] | undefined> {
   const text = await rpc.callForText('eth_getLogs', [{ address, topics, blockHash }]).catch(ignoreAbsence);
-  return text?.startsWith('[') ? parseLogs(text) : undefined;
+  if (text !== 'null') return text?.startsWith('[') ? parseLogs(text) : undefined;
+  // A null stands for no logs at some nodes, and for an unknown block at others.
+  return (await rpc.call('eth_getBlockByHash', [blockHash, false]).catch(ignoreAbsence)) ? [] : undefined;
 }
 
 function clampRange({ fromBlock, toBlock }: JsonObject, first: bigint, last: bigint): { first: bigint; last: bigint } {

@@ -45,6 +45,7 @@ class PagePlan {
   #span: bigint;
   /** Falls when the backend refuses a part. */
   #maxSpan: bigint;
+  #largestPageBytes = 0;
   #width = 1;
   #callsLeft = MAX_CALLS;
 
@@ -65,10 +66,12 @@ class PagePlan {
     return starts.map((first) => ({ first, last: min(first + this.#span - 1n, last), minBlock }));
   }
 
-  accept({ last }: LogPage): void {
+  accept({ last, text }: LogPage): void {
     this.#from = last + 1n;
     if (this.#span === this.#maxSpan) this.#width = PARTS_AT_ONCE;
-    this.#span = min(2n * this.#span, this.#maxSpan);
+    this.#largestPageBytes = Math.max(this.#largestPageBytes, text.length);
+    // While the blocks stay equally full, a wider part would be too large again.
+    if (2 * text.length <= this.#largestPageBytes) this.#span = min(2n * this.#span, this.#maxSpan);
   }
 
   /** Halves the span after the next part has failed. @throws the error, if that cannot help */
@@ -128,6 +131,8 @@ async function fetchLogs(rpc: RpcClient, filter: JsonObject, { first, last, minB
   const query = { ...filter, fromBlock: formatBlockNumber(first), toBlock: formatBlockNumber(last) };
   const text = await rpc.callForText('eth_getLogs', [query], minBlock);
   if (text.startsWith('[')) return text;
+  // Go encodes an empty list as null. The tracker has checked that the backend has the blocks.
+  if (text === 'null') return '[]';
   throw gatewayError('GATEWAY_NO_ANSWER', 'A backend returned invalid logs.');
 }
 

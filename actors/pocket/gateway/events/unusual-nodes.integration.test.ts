@@ -6,9 +6,11 @@ import type { ChainNode } from '../testing/chain-node.ts';
 import { hex, type TestBlock } from '../testing/forking-chain.ts';
 import type { TestCall } from '../testing/log-chain.ts';
 import { type ServiceClient, subscribe, ThreeNodes } from '../testing/three-nodes.ts';
+import { callOf, post } from '../testing/three-servicers.ts';
 
 const NULL_ROUND = { error: { code: 12, message: 'requested epoch was a null round' } };
 const NO_METHOD = { error: { code: -32_601, message: 'method not found' } };
+const ETHCLIENT_FILTER = { address: null, topics: null, fromBlock: '0x0', toBlock: 'latest' };
 
 let three: ThreeNodes;
 before(async () => {
@@ -36,9 +38,14 @@ function endsOf({ method, params }: TestCall): number[] {
   return [Number(fromBlock), Number(toBlock)];
 }
 
+function answerNullIfEmpty(call: TestCall): { result: null } | undefined {
+  const [first, last] = endsOf(call);
+  return first! >= 0 && three.chain.logs(first!, last).length === 0 ? { result: null } : undefined;
+}
+
 /** Returns a function that asserts that filters and subscriptions get exactly the changes since its last call. */
 async function watch(t: TestContext, { url, call }: ServiceClient): Promise<() => Promise<void>> {
-  const [heads, logs] = [await subscribe(t, url, 'newHeads'), await subscribe(t, url, 'logs', {})];
+  const [heads, logs] = [await subscribe(t, url, 'newHeads', false), await subscribe(t, url, 'logs', ETHCLIENT_FILTER)];
   const filters = [await call('eth_newBlockFilter'), await call('eth_newFilter', {})];
   const poll = async (index: number, count: number): Promise<unknown[]> => {
     const events: unknown[] = [];
@@ -81,6 +88,7 @@ const NODES: Record<string, Partial<ChainNode>> = {
     intercept: (call) => (asksSkippedBlock(call) ? { result: null } : undefined),
     editEvent: (json) => json.replace(/"hash":"\w+",/, ''),
   },
+  'return null for a range without logs': { intercept: answerNullIfEmpty },
   'return the previous block for such a height, and have other hashes in events': {
     editEvent: (json) => json.replace(/"(hash|blockHash)":"0x00/, '"$1":"0xee'),
   },
@@ -156,16 +164,13 @@ test('the final parts of a range up to the head come from whichever backend has 
 
 test("a client's mistake in a range is not split", async () => {
   const { call } = await three.gateway();
-  for (const [message, maxCalls] of [
-    ['exceed max addresses or topics per search position', 2],
-    ['E1042', 3],
-  ] as const) {
+  for (const message of ['exceed max addresses or topics per search position', 'E1042']) {
     three.reset();
     setAll({
       intercept: ({ method }) => (method === 'eth_getLogs' ? { error: { code: -32_000, message } } : undefined),
     });
     assert.equal((await call('eth_getLogs', { fromBlock: '0x1', toBlock: '0x36' })).json.error.message, message);
-    assert.ok(three.calls('eth_getLogs').length <= maxCalls, message);
+    assert.ok(three.calls('eth_getLogs').length <= 2, message);
   }
 });
 
@@ -220,4 +225,76 @@ test('a filter that the gateway does not understand lives on one backend', async
       [params, [method]],
     );
   }
+});
+
+test('a null in place of no logs reaches the client, and counts as an empty part of a range', async () => {
+  const { chain } = three;
+  const { call } = await three.gateway();
+  setAll({ maxLogRange: 1, intercept: answerNullIfEmpty });
+  for (const from of [10, 170]) {
+    const empty = chain.blocks().findIndex(({ logs }, i) => i >= from && logs.length === 0);
+    const fetch = async (last: number) =>
+      (await call('eth_getLogs', { fromBlock: hex(empty), toBlock: hex(last) })).json;
+    assert.equal((await fetch(empty)).result, null);
+    assert.deepEqual((await fetch(empty + 9)).result, chain.logs(empty, empty + 9));
+  }
+});
+
+test('an unknown error that is about one backend, or about the length of the range, does not reach the client', async () => {
+  const error = { code: -32_000, message: 'E1042' };
+  for (const [nodes, maxLength] of [
+    [three.nodes.slice(0, 1), 0],
+    [three.nodes, 8],
+  ] as const) {
+    const { call } = await three.gateway({ preferred_servicers: three.addresses.slice(0, 1) });
+    for (const node of nodes)
+      node.intercept = (one) => (endsOf(one)[1]! - endsOf(one)[0]! >= maxLength ? { error } : undefined);
+    const { json } = await call('eth_getLogs', { fromBlock: hex(170), toBlock: hex(190) });
+    assert.deepEqual(json.result, three.chain.logs(170, 190));
+  }
+});
+
+test('a filter outlives its first block, which the nodes forget, if its bloom shows that it had no logs', async () => {
+  const { chain } = three;
+  do chain.mine();
+  while (chain.logs(chain.height).length > 0);
+  const first = chain.height;
+  Object.assign(chain.blocks()[first]!.header, { logsBloom: `0x${'00'.repeat(256)}` });
+  three.follow();
+  const { call } = await three.gateway();
+  const { result: id } = (await call('eth_newFilter', {})).json;
+  chain.mine(1);
+  three.follow();
+  assert.deepEqual((await call('eth_getFilterChanges', id)).json.result, chain.logs(first));
+});
+
+test('with five servicers that have a low size limit', async (t) => {
+  const five = await ThreeNodes.start(t, { count: 5, limits: { max_answer_bytes: 4_096 } });
+
+  await t.test('a kind of subscription is found at the only backend that has it', async (t) => {
+    const { url } = await five.gateway({ preferred_servicers: five.addresses.slice(1) });
+    for (const node of five.nodes.slice(1)) node.subscribeError = NO_METHOD.error;
+    await subscribe(t, url, 'otherHeads');
+    assert.equal(five.nodes[0]!.subscriptions.size, 1);
+  });
+
+  await t.test(
+    'a batch of reads is split, up to the limit of the gateway, and a batch with a write is not',
+    async () => {
+      const reads = [1_500, 1_501, 1_502, 5_000, 1_503].map((size, id) => callOf('web3_sha3', [size], id));
+      for (const node of five.nodes)
+        node.intercept = ({ method, params }) =>
+          method === 'web3_sha3' ? { result: 'x'.repeat(Number(params![0])) } : undefined;
+      const send = async ({ url }: ServiceClient, calls: readonly TestCall[]) =>
+        (await post(url, calls)).json.map((one: { result?: string; code?: string }) => one.result?.length ?? one.code);
+      const [gateway, tooLarge] = [await five.gateway({ cache: true }), 'GATEWAY_ANSWER_TOO_LARGE'];
+      assert.deepEqual(await send(gateway, reads), [1_500, 1_501, 1_502, tooLarge, 1_503]);
+      const range = callOf('eth_getLogs', [{ fromBlock: hex(140), toBlock: hex(190) }]);
+      assert.deepEqual(await send(gateway, [range]), [five.chain.logs(140, 190).length]);
+      await send(gateway, [...reads, callOf('eth_sendRawTransaction', ['0x01'])]);
+      assert.equal(five.calls('eth_sendRawTransaction').length, 1);
+      const small = await five.gateway({}, { max_answer_bytes: 4_096 });
+      assert.deepEqual(await send(small, reads), [1_500, 1_501, tooLarge, tooLarge, tooLarge]);
+    },
+  );
 });

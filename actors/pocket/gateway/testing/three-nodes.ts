@@ -34,11 +34,11 @@ export class ThreeNodes {
     this.world = world;
   }
 
-  static async start(t?: TestContext): Promise<ThreeNodes> {
+  static async start(t?: TestContext, { count = 3, limits = {} } = {}): Promise<ThreeNodes> {
     const three = new ThreeNodes(await RelayWorld.start(t));
-    for (const number of [1, 2, 3]) {
+    for (let number = 1; number <= count; number++) {
       const node = await new ChainNode().start(three.world);
-      const services = { '0021': { url: node.url, backend_batch: 1 } };
+      const services = { '0021': { url: node.url, backend_batch: 1, ...limits } };
       three.nodes.push(node);
       three.addresses.push(toHex((await three.world.servicer(number, node.url, { services })).key.address));
     }

@@ -99,3 +99,13 @@ test('a catch-up does not repeat logs that a subscription has counted differentl
   const fetched = ['0xaa', '0xbb', '0xbb'].map((data, i) => log(5, i, { data }));
   assert.deepEqual(history.replaceLogs(4n, 5n, block(5), fetched), [fetched[2]!.text]);
 });
+
+test('an event does not repeat a fetched log that it counts differently', () => {
+  const history = create();
+  history.replaceLogs(4n, 5n, block(5), [log(5, 7, { data: '0xaa' }), log(5, 8, { data: '0xaa' })]);
+  const events = ['0xaa', '0xaa', '0xbb'].map((data, i) => log(5, i, { data }));
+  assert.deepEqual(
+    events.flatMap((one) => history.addLog(one)),
+    [events[2]!.text],
+  );
+});

@@ -25,6 +25,8 @@ interface DeliveredBlock extends Anchor {
   lastChecksums: number[];
   /** The logs that the client has, by `keyOf`. Null once they no longer fit. */
   logs: Map<string, string> | null;
+  /** Of the logs that calls have returned, while `logs` are kept. An event may give them another position. */
+  readonly fetchedChecksums: Set<number>;
   /** True once a backend has begun to report the block's logs as removed. */
   isRemoved: boolean;
 }
@@ -130,7 +132,8 @@ export class EventHistory {
     if (log.number <= this.tip.number - REORG_DEPTH) return [];
     if (log.number <= this.floor.number) return log.isRemoved ? null : [];
     if (log.isRemoved) return log.hash === this.unread?.hash ? null : this.#withdraw(log);
-    if (this.#blocks.get(log.hash)?.isRemoved === false) return this.#append(log);
+    const block = this.#blocks.get(log.hash);
+    if (block?.isRemoved === false) return block.fetchedChecksums.has(log.checksum) ? [] : this.#append(log);
     if (log.number > this.tip.number) return this.#beginBlock(log);
     return this.#withdrawnFrom === undefined && this.hashAt(log.number) === log.hash ? this.#append(log) : null;
   }
@@ -160,6 +163,10 @@ export class EventHistory {
     const added = logs.flatMap((log) =>
       (log.position === null && known.has(log.hash)) || renumbered.has(log) ? [] : this.#append(log),
     );
+    for (const { hash, checksum } of logs) {
+      const block = this.#blocks.get(hash);
+      if (block?.logs) block.fetchedChecksums.add(checksum);
+    }
     this.#withdrawnFrom = undefined;
     if (end.hash !== this.unread?.hash) this.unread = undefined;
     this.#isTipOpen = logs.at(-1)?.hash !== end.hash;
@@ -218,6 +225,7 @@ export class EventHistory {
       lastPosition: -1n,
       lastChecksums: [],
       logs: new Map(),
+      fetchedChecksums: new Set(),
       isRemoved: false,
     };
     const position = log.position ?? block.lastPosition + 1n;
@@ -265,6 +273,7 @@ export class EventHistory {
   #release(block: DeliveredBlock): void {
     for (const text of block.logs?.values() ?? []) this.#keptBytes -= text.length;
     block.logs = null;
+    block.fetchedChecksums.clear();
   }
 }
 

@@ -83,6 +83,8 @@ function verifyNullOrError(requirement: Requirement, evidence: Evidence, outcome
   if (mayBlameNumber(requirement, evidence, outcome)) return 'T1';
   // Another backend may still store it.
   if (outcome === 'pruned' || (outcome === 'no-block' && !requirement.hasUnknownHash)) return 'N1';
+  // Some nodes return null for a range without logs.
+  if (outcome === 'absent' && requirement.subject.first !== undefined && evidence.history === 'pruned') return 'Z3';
   if (outcome === 'absent' && evidence.history !== 'kept') return 'Z4';
   return 'N2';
 }
