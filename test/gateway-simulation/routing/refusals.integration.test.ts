@@ -108,3 +108,14 @@ test(
     assert.match(headers.join(), /relay-guarantees,partial.*access-control-expose-headers,\*/);
   }),
 );
+
+test(
+  "an old Solana transaction is found although the client's backend has no history",
+  run({}, async (net) => {
+    const own = await net.ask('a');
+    net.script = ({ backend, params: [id] }) =>
+      (id === 'none' || (id === 'old' && backend === own)) && { result: null };
+    assert.equal(typeof (await net.ask('a', 'getTransaction', ['old'])), 'number');
+    assert.deepEqual([await net.ask('a', 'getTransaction', ['none']), await net.ask('a')], [null, own]);
+  }),
+);

@@ -70,7 +70,7 @@ export class Router {
   pick(): Seat | undefined {
     const { picker, clock } = this.#options;
     const { call, seats } = this.delivery;
-    if (seats.length === 0) return undefined;
+    if (seats.length === 0 || (this.affinity?.isAfterWrite && isEmptyPoll(this.delivery))) return undefined;
     const nowMs = clock.monotonicMs();
     const topics = listTopics(this.delivery);
     const candidates = seats.filter(
@@ -115,7 +115,7 @@ export class Router {
   #isSticky(topics: readonly string[], nowMs: number): boolean {
     const { affinity } = this;
     if (affinity === undefined || this.#lacksWrite(topics, nowMs)) return false;
-    return affinity.strength === 'state' || affinity.isAfterWrite || !isFirstTry(this.delivery);
+    return affinity.strength === 'state' || affinity.isAfterWrite || hasLackedBlock(this.delivery);
   }
 
   /** A write gets no second try, so it skips a backend that lacks its method. The client moves if the other has it. */
@@ -172,6 +172,21 @@ export class Router {
 
 function isFirstTry({ pass, tried, skipped, rejections, withoutStreams }: Delivery): boolean {
   return pass + tried.length + skipped.length + rejections.size + (withoutStreams?.size ?? 0) === 0;
+}
+
+function hasLackedBlock({ open, opaqueErrors }: Delivery): boolean {
+  return (
+    opaqueErrors.some(({ kind }) => kind === 'no-block') ||
+    open.some(({ attempts }) => attempts.some(({ reply }) => reply.summary.outcome === 'no-block'))
+  );
+}
+
+/** After a write, an unchecked null is probably a poll for that transaction, and needs no second opinion. */
+function isEmptyPoll({ isAnswered, open }: Delivery): boolean {
+  return (
+    isAnswered &&
+    open.every(({ requirement, best }) => requirement.subject.kind === 'opaque' && best?.reply.json.result === null)
+  );
 }
 
 /** The methods whose scores count. Empty while no servicer has any. */

@@ -68,6 +68,8 @@ function classifyCallError(code: unknown, text: string): ErrorKind | undefined {
  * lacks the height: any other failure, such as an unknown account, is the query's answer.
  */
 export function findError(method: string | null, { result, error }: JsonObject): unknown {
+  // Solana's null may mean a missing history, so it needs a second opinion like CometBFT's error.
+  if (method === 'getTransaction' && result === null) return error ?? 'transaction not found';
   const response = method === 'abci_query' && isObject(result) ? result.response : undefined;
   if (!isObject(response) || !response.code) return error ?? undefined;
   const kind = classifyError(method, response.log);
