@@ -102,7 +102,7 @@ export async function readHistory(user: User): Promise<void> {
       callOf('eth_getBalance', IDLE_ACCOUNT, hex(number)),
     ];
     const drawn = random.sample(calls, 3);
-    for (const call of [...drawn, drawn[0]!]) await user.search(call, 'fullest');
+    for (const call of [...drawn, drawn[0]!]) await user.observe(call, 'fullest');
   }
 }
 

@@ -57,7 +57,7 @@ export async function payOnCometBft(user: User): Promise<void> {
 export async function readSolanaHistory(user: User): Promise<void> {
   for await (const _ of user.rounds(6)) {
     const { number, transactions } = user.drawOldBlock();
-    await user.search(callOf('getBlock', number + 1), 'somewhere');
+    await user.observe(callOf('getBlock', number + 1), 'somewhere');
     await user.observe(callOf('getTransaction', transactions[0]));
   }
 }
@@ -68,6 +68,6 @@ export async function readCometBftHistory(user: User): Promise<void> {
     const { number, transactions } = user.drawOldBlock();
     const method = random.pick(['block', 'block_results', 'abci_query']);
     for (const call of [callOf(method, String(number)), callOf('tx', transactions[0])])
-      await user.search(call, 'somewhere', random.happens(0.5));
+      await user.observe(call, 'somewhere', random.happens(0.5));
   }
 }

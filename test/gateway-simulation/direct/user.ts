@@ -42,14 +42,8 @@ export class User {
   }
 
   /** A step of one call. */
-  observe(call: Call, expectation?: Expectation): Promise<void> {
-    return this.step(describe(call), () => this.send(call), expectation);
-  }
-
-  /** A step of one call for old data. It is repeated after an error, because one request reaches only three backends. */
-  search(call: Call, expectation: Expectation, isGet = false): Promise<void> {
-    const send = () => this.send(call, isGet);
-    return this.step(describe(call), () => send().catch(send).catch(send), expectation);
+  observe(call: Call, expectation?: Expectation, isGet = false): Promise<void> {
+    return this.step(describe(call), () => this.send(call, isGet), expectation);
   }
 
   call<T = string>(method: string, ...params: unknown[]): Promise<T> {
