@@ -38,11 +38,21 @@ const CASES = {
   'the search for a deep fork ends': `--seed 68 --block-ms 12000 --backends 1 ${FORKS}`,
 };
 
-for (const [name, options] of Object.entries(CASES)) {
-  test(name, async () => {
-    const args = parseGatewayArgs(`${DEFAULTS} ${options}`.split(' '))!;
-    const { failures, answers } = await runSeed({ args, seed: args.seeds[0] });
-    assert.deepEqual(failures, []);
-    assert.ok(answers > 0);
-  });
+/** The same, with real software. Their seeds choose the other options. */
+const SOFTWARE_CASES = {
+  'an archive that is found during the third try is asked': '--seed 505 --profile direct',
+  "an archive is asked after its owner's pruned node": '--seed 924 --profile direct',
+  'a late archive serves the logs of an old block hash': '--seed 967 --profile direct',
+  'the search for an archive does not ask all servicers at once': '--seed 250 --profile polling',
+  'a misspelt method causes no trials': '--seed 890 --profile polling',
+};
+
+for (const [name, options] of Object.entries(CASES)) test(name, () => assertPasses(`${DEFAULTS} ${options}`));
+for (const [name, options] of Object.entries(SOFTWARE_CASES)) test(name, () => assertPasses(options));
+
+async function assertPasses(options: string): Promise<void> {
+  const args = parseGatewayArgs(options.split(' '))!;
+  const { failures, answers } = await runSeed({ args, seed: args.seeds[0] });
+  assert.deepEqual(failures, []);
+  assert.ok(answers > 0);
 }

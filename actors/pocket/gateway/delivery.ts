@@ -91,6 +91,17 @@ export class Delivery {
     return this.isAnswered ? this.calls.every(({ isSettled }) => isSettled) : !this.isRead && this.mayBeDone;
   }
 
+  /** An owner gets one try, unless its backend lacked old data or an index: it may also run an archive. */
+  hasTriedOwnerOf({ address, owner }: Backend): boolean {
+    return this.tried.some((one) => one.address === address || (one.owner === owner && !this.#hasLackedData(one)));
+  }
+
+  #hasLackedData(backend: Backend): boolean {
+    const attempt = this.open[0]?.attempts.findLast((one) => one.backend === backend);
+    const outcome = attempt?.reply.summary.outcome ?? this.opaqueErrors.find((one) => one.backend === backend)?.kind;
+    return outcome === 'pruned' || outcome === 'unsupported' || attempt?.rule === 'Z3' || attempt?.rule === 'Z4';
+  }
+
   /** After a wait, the backends that lacked a block for these calls may be asked again. */
   beginPass(calls: readonly TrackedCall[]): void {
     const hasLacked = (backend: Backend): boolean =>

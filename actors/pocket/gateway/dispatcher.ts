@@ -15,7 +15,7 @@ import { Heads } from './tracker/heads.ts';
 import { arePrepared, type Plans, prepare } from './tracker/prepare.ts';
 import { Probes } from './tracker/probes.ts';
 import { collectReplies, type Reply } from './tracker/replies.ts';
-import { findArchives } from './tracker/suitability.ts';
+import { mayFindArchive } from './tracker/suitability.ts';
 import { notePoll, trackCalls } from './tracker/track.ts';
 import type { TrackedCall } from './tracker/tracked-call.ts';
 
@@ -107,9 +107,8 @@ export class Dispatcher {
     if (skipped.length >= MAX_TRIES && calls.some(({ isLacking }) => isLacking)) return false;
     if (tried.length - earlierTries < MAX_TRIES) return true;
     // One archive among many pruned backends must be found. Each refusal is remembered, so this is rare.
-    const pruned = delivery.open.filter(({ attempts }) => attempts.at(-1)?.reply.summary.outcome === 'pruned');
-    const untried = seats.filter(({ owner }) => tried.every((one) => one.owner !== owner));
-    return findArchives(pruned, untried, nowMs).length > 0 || mayFindHistory(delivery, untried, nowMs);
+    const untried = seats.filter((one) => !delivery.hasTriedOwnerOf(one));
+    return mayFindArchive(delivery.open, untried, nowMs) || mayFindHistory(delivery, untried, nowMs);
   }
 
   #trySeat(router: Router, seat: Seat): Promise<void> {

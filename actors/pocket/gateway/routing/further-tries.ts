@@ -1,5 +1,5 @@
 import { isObject } from '../../relay/wire/json-text.ts';
-import { METHOD_NOT_FOUND } from '../core/rpc/error-kind.ts';
+import { BACKEND_ERRORS, METHOD_NOT_FOUND } from '../core/rpc/error-kind.ts';
 import { isExactRead } from '../core/rpc/methods.ts';
 import { stateOf } from '../core/selection.ts';
 import type { Delivery } from '../delivery.ts';
@@ -11,15 +11,31 @@ import { topicOf } from './topic.ts';
 const MAX_SEARCH_TRIES = 12;
 
 /** True if two backends lack methods that only a pattern of the table matches, such as `getSlott`. */
-export function isMisspelt({ isAnswered, calls, settings }: Delivery): boolean {
+export function isMisspelt(delivery: Delivery): boolean {
+  const { isAnswered, calls } = delivery;
   return (
     isAnswered &&
     calls.every(({ call: { method }, attempts, isSettled }) => {
       if (isSettled) return true;
       const refusals = attempts.filter(({ reply }) => reply.summary.outcome === 'unsupported');
-      return refusals.length > 1 && !isExactRead(method!) && !settings.reads.has(method!);
+      return refusals.length > 1 && isOnlyMatched(method!, delivery);
     })
   );
+}
+
+/** True if the servicer has lacked such a method of this request before. */
+export function mayBeMisspeltAt(delivery: Delivery, seat: Seat): boolean {
+  const { methods } = seat.reputation;
+  if (methods.size === 0) return false;
+  return delivery.calls.some(
+    ({ call }) =>
+      isOnlyMatched(call.method!, delivery) &&
+      methods.get(topicOf(delivery, seat, call))?.lastFailure === BACKEND_ERRORS.unsupported,
+  );
+}
+
+function isOnlyMatched(method: string, { settings }: Delivery): boolean {
+  return !isExactRead(method) && !settings.reads.has(method);
 }
 
 /**

@@ -13,6 +13,7 @@ import { before, reaches } from '../tracker/core/height.ts';
 import type { Probes } from '../tracker/probes.ts';
 import { findArchives, testUnsuited } from '../tracker/suitability.ts';
 import { Affinity } from './affinity.ts';
+import { mayBeMisspeltAt } from './further-tries.ts';
 import { topicOf } from './topic.ts';
 
 /** The waits before each probe of a backend that has the client's transaction, but lacks a block. */
@@ -150,7 +151,8 @@ export class Router {
   #chooseTrials(assigned: Seat | undefined): SelectionOptions['trials'] {
     const { isRead, seats } = this.delivery;
     if (!isFirstTry(this.delivery)) return 'none';
-    if (isRead) return 'hidden';
+    // A misspelt method fails everywhere, so a trial would only add to its cost.
+    if (isRead) return assigned !== undefined && mayBeMisspeltAt(this.delivery, assigned) ? 'none' : 'hidden';
     // A write cannot be copied. It is a trial only if its client would move anyway.
     return assigned === undefined || seats.some((one) => one.preference < assigned.preference) ? 'noticeable' : 'none';
   }
@@ -198,13 +200,12 @@ function listTopics(delivery: Delivery): string[] {
   return [...new Set(open.map(({ call }) => topicOf(delivery, seats[0]!, call)))];
 }
 
-function isCandidate(
-  { call, pass, tried, skipped, rejections, withoutStreams }: Delivery,
-  { address, owner, view, route }: Seat,
-): boolean {
+function isCandidate(delivery: Delivery, seat: Seat): boolean {
+  const { call, pass, tried, skipped, rejections, withoutStreams } = delivery;
+  const { address, view, route } = seat;
   return (
     (call.servicer === undefined ? !view.isForeign : address === call.servicer) &&
-    !tried.some((one) => (pass === 0 ? one.owner === owner : one.address === address)) &&
+    !(pass === 0 ? delivery.hasTriedOwnerOf(seat) : tried.some((one) => one.address === address)) &&
     !skipped.some((one) => one.address === address) &&
     !withoutStreams?.has(address) &&
     rejections.get(address) !== route.session.session_height

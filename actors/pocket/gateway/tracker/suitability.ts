@@ -42,6 +42,19 @@ export function findArchives<T extends Backend>(
   return choices.find(({ length }) => length > 0) ?? untested;
 }
 
+/** True if a call for old data deserves a try beyond the usual number. */
+export function mayFindArchive(calls: readonly TrackedCall[], untried: readonly Backend[], nowMs: number): boolean {
+  const refused = calls.filter(({ attempts }) => attempts.at(-1)?.reply.summary.outcome === 'pruned');
+  if (findArchives(refused, untried, nowMs).length > 0) return true;
+  // An answer without data may be right, so only a backend that is known to reach back is worth paying.
+  return calls.some(({ call, requirement, best }) => {
+    const need = best?.rule === 'Z4' ? findHistoryNeed(call.method, requirement) : undefined;
+    return (
+      need && untried.some(({ view }) => view.historyOf(need.method, nowMs).covers(need.first, requirement.announced!))
+    );
+  });
+}
+
 function hasPruned({ view }: Backend, { method, first }: HistoryNeed, nowMs: number): boolean {
   const record = view.historyOf(method, nowMs);
   return reaches(record.lacked, first) || (record.isSilent && !record.hasShown(first));

@@ -104,10 +104,12 @@ export class TrackedCall {
     this.isSettled = this.#canSettle(nowMs);
   }
 
-  /** After a null from a current backend that prunes, only the old blocks are left, for which a late archive will do. */
+  /** After a current backend that prunes, only the old blocks are left, for which a late archive will do. */
   get #unsearchedHeight(): Height {
-    const { height, recentFrom } = this.requirement;
-    return this.#lacksOnlyHistory ? lower(height, recentFrom) : height;
+    const { height, recentFrom, subject } = this.requirement;
+    const isByHash = subject.kind === 'transaction' || typeof subject.block === 'object';
+    const isOldHash = isByHash && this.best?.reply.summary.outcome === 'pruned';
+    return isOldHash || this.#lacksOnlyHistory ? lower(height, recentFrom) : height;
   }
 
   get #lacksOnlyHistory(): boolean {

@@ -11,7 +11,7 @@ import type { Probes } from '../probes.ts';
 /** The blocks of one call for all logs. On a busy chain, they have a few megabytes. */
 const WINDOW_BLOCKS = 8n;
 /** How many backends are asked at a time. One of the first few usually has the data. */
-const GROUP_SIZES = [1, 1, 4, Number.POSITIVE_INFINITY];
+const GROUP_SIZES = [1, 1, 4, 4, Number.POSITIVE_INFINITY];
 
 /** Looks for data at one backend. */
 type Lookup = (backend: Backend) => Promise<Sample | undefined>;
