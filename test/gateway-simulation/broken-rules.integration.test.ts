@@ -6,21 +6,26 @@ import { BROKEN_RULE_NAMES, BROKEN_RULES, type BrokenRuleName } from './broken-r
 
 /** The seed whose run shows the bug, if it is not 1. */
 const SEEDS: Partial<Record<BrokenRuleName, number>> = {
+  'no-hints': 6,
   'trusted-hints': 2,
-  'only-latest': 6,
+  'only-latest': 27,
   'no-view': 3,
   'no-witness': 4,
-  'empty-by-hash': 3,
+  'empty-by-hash': 6,
   'first-null': 6,
+  'first-error': 4,
   'early-store': 6,
-  'repeated-write': 4,
-  'unmarked-write': 2,
+  'blind-sharing': 2,
+  'repeated-write': 7,
+  'unmarked-write': 7,
   'discarded-write': 3,
   'unchecked-split': 16,
   'closed-head': 6,
   'repeated-logs': 3,
   'no-withdrawals': 2,
   'no-early-withdrawals': 6,
+  'trusted-zero': 7,
+  'stale-pending': 6,
 };
 
 for (const rules of BROKEN_RULE_NAMES) {
