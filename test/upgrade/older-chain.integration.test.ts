@@ -353,9 +353,11 @@ test('migrations after 0.5.0 scan no table of a long chain, because SQL readers 
   await sql.unsafe('begin; set local enable_seqscan = off');
   for (const migration of MIGRATIONS.slice(SCHEMA_OF_0_5)) await sql.unsafe(migration.sql);
   await sql.unsafe(DEFINITIONS_SQL);
+  // On any chain, `sql_rows` has one row and `index_segment` a few dozen.
   const scanned = await sql`
     select relname from pg_stat_xact_user_tables
-    where case when relname = 'block' then seq_tup_read + idx_tup_fetch > ${LONG_CHAIN_BLOCKS / 2}
+    where relname not in ('sql_rows', 'index_segment')
+      and case when relname = 'block' then seq_tup_read + idx_tup_fetch > ${LONG_CHAIN_BLOCKS / 2}
       else seq_tup_read > 0 or idx_tup_fetch > idx_scan end`;
   assert.deepEqual([...scanned], []);
 });

@@ -28,6 +28,8 @@ import { StateReplay } from './replay-state.ts';
 /** The first faults are enough to diagnose a badly damaged chain. */
 const MAX_FAULTS = 100;
 const INDEX_FAULT = 'the index does not match the transactions';
+const TOTAL_FAULT =
+  'the recorded supply is wrong (empty table account_total while the node is stopped, and it is rebuilt)';
 const ROW_FAULT = 'the SQL rows do not match the blocks (start once with database.sql_rows off to delete them)';
 
 /** An inconsistency in the database. */
@@ -132,7 +134,7 @@ export async function checkChain(
       for (const height of await findRowFaults(tx(), MAX_FAULTS)) faults.add('index', ROW_FAULT, height);
     }
     const wrongTotal = faults.list.length === 0 ? await findTotalFault(tx, stateFrom, latest) : null;
-    if (wrongTotal !== null) faults.add('index', 'the recorded sum of all accounts does not match them', wrongTotal);
+    if (wrongTotal !== null) faults.add('index', TOTAL_FAULT, wrongTotal);
     if (await state.isLeft()) {
       faults.add('state', 'there are rows above the last block', latest + 1n);
     }

@@ -40,8 +40,10 @@ const KEYS_OF = `(
     select ${hex('d.key')} as delegator, json_array_elements(d.facts->'positions')->>'validator' as validator
     from value_at('delegator', decode(delegator_address, 'hex'), at) d) k`;
 
-const nextDelegator = (above: string): string => `(select n.delegator from position_key n
-        where n.validator = lower(validator_address) and n.delegator > ${above} order by n.delegator limit 1)`;
+/** With an equality on the validator, the planner could search all delegators in their order, if most share a validator. */
+const nextDelegator = (above: string): string => `(
+        select case when n.validator = lower(validator_address) then n.delegator end from position_key n
+        where (n.validator, n.delegator) > (lower(validator_address), ${above}) order by n.validator, n.delegator limit 1)`;
 
 /** One index probe for each delegator, and only for the rows that the caller reads. `n` counts them. */
 const keysTo = (goesOn: string): string => `(
