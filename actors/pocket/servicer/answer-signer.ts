@@ -62,8 +62,8 @@ export class AnswerSigner {
         await this.#store.record(session, records, units);
         this.#metrics.counted.inc({ service }, records.length);
       }
-      this.#metrics.backend.observe((servedMs - acceptedMs) / 1e3);
-      this.#metrics.record.observe((performance.now() - servedMs) / 1e3);
+      this.#metrics.duration.observe({ stage: 'backend' }, (servedMs - acceptedMs) / 1e3);
+      this.#metrics.duration.observe({ stage: 'record' }, (performance.now() - servedMs) / 1e3);
       for (const [code, count] of countByCode(answers))
         this.#metrics.relays.inc({ service, code: String(code) }, count);
       return { signature: signed.signature, payloadHashes };

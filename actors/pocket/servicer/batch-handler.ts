@@ -110,7 +110,7 @@ export class BatchHandler {
       relays.filter((_, i) => isPaid[i]),
     );
     const accepted = { seed, backend, session, signed, acceptedMs: performance.now() };
-    this.#options.metrics.check.observe((accepted.acceptedMs - begunMs) / 1e3);
+    this.#options.metrics.duration.observe({ stage: 'check' }, (accepted.acceptedMs - begunMs) / 1e3);
     let next = 0;
     return relays.map(({ hash, units }, index) => {
       const admission = isPaid[index] ? admissions[next++]! : ANSWER.UNITS_TOO_LOW;

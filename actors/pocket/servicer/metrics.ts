@@ -1,12 +1,12 @@
 import type { Registry } from 'prom-client';
-import { metricFactory } from '../../../runtime/metrics/metric-factory.ts';
+import { plainMetricFactory } from '../../../runtime/metrics/metric-factory.ts';
 import type { StakeStatus } from '../relay/chain/stake-monitor.ts';
 import type { Backend } from './io/backend.ts';
 import type { RelayStore } from './relay-store.ts';
 import type { StatusSources } from './status-routes.ts';
 
 export function servicerMetrics(registry: Registry) {
-  const { collected, counter, gauge, histogram, observed } = metricFactory(registry, 'potoroo_servicer');
+  const { collected, counter, gauge, histogram, observed } = plainMetricFactory(registry, 'potoroo_servicer');
   const duration = histogram(
     'stage_duration_seconds',
     'Time that a batch spends in each stage: check, backend, record.',
@@ -89,10 +89,7 @@ export function servicerMetrics(registry: Registry) {
       'Calls that were answered as part of a joined backend request, by service.',
       'service',
     ),
-    // Resolved once: looking up a series by its labels costs as much as verifying a signature in a batch.
-    check: duration.labels('check'),
-    backend: duration.labels('backend'),
-    record: duration.labels('record'),
+    duration,
     watchBudget(watchedBudget: { readonly usedBytes: number }): void {
       budget = watchedBudget;
     },

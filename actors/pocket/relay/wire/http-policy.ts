@@ -60,6 +60,7 @@ export const BYTE_HEADER = /^(?:content-encoding|content-md5|digest|content-dige
 export function findRequestProblem({ method, path }: Pick<HttpRequest, 'method' | 'path'>): string | null {
   if (!METHODS.has(method)) return `The method must be one of ${[...METHODS].join(', ')}.`;
   if (path.length > MAX_PATH_LENGTH) return `The path must not be longer than ${MAX_PATH_LENGTH} characters.`;
+  if (PLAIN_PATH.test(path)) return null;
   if (path.includes('#')) return 'The path must not contain a fragment (#).';
   if (canLeavePrefix(path.split('?', 1)[0]!)) return 'The path must not contain a "." or ".." segment in any encoding.';
   return null;
@@ -92,20 +93,22 @@ export function normalizeHeaderName(name: string): string {
 }
 
 function filterHeaders(headers: readonly HttpHeader[], names: ReadonlySet<string>, prefixes: RegExp): HttpHeader[] {
-  const keys = headers.map(({ name }) => normalizeHeaderName(name));
-  // `Connection` lists further headers that belong to this connection only.
-  const listed = new Set<string>();
-  for (const [i, key] of keys.entries()) {
-    if (key !== 'connection') continue;
-    for (const name of headers[i]!.value.split(',', MAX_CONNECTION_OPTIONS))
-      listed.add(normalizeHeaderName(name.trim()));
+  const kept: HttpHeader[] = [];
+  // `Connection` lists further headers that belong to this connection only. Usually it lists `keep-alive`.
+  const listed: string[] = [];
+  for (const header of headers) {
+    const key = normalizeHeaderName(header.name);
+    if (key === 'connection' && !names.has(header.value))
+      listed.push(...header.value.split(',', MAX_CONNECTION_OPTIONS));
+    if (!names.has(key) && !prefixes.test(key)) kept.push(header);
   }
-  return headers.filter((_, i) => !names.has(keys[i]!) && !listed.has(keys[i]!) && !prefixes.test(keys[i]!));
+  if (listed.length === 0) return kept;
+  const dropped = new Set(listed.map((name) => normalizeHeaderName(name.trim())));
+  return kept.filter(({ name }) => !dropped.has(normalizeHeaderName(name)));
 }
 
 /** True if some server could find a dot segment in the path, however often it decodes it. */
 function canLeavePrefix(path: string): boolean {
-  if (PLAIN_PATH.test(path)) return false;
   let text = path;
   for (let round = 0; round <= MAX_DECODING_ROUNDS; round++) {
     if (DOT_SEGMENT.test(text) || OVERLONG_UTF8.test(text)) return true;

@@ -57,7 +57,7 @@ export class Backends {
     if (current !== undefined && config.ca_file === '' && isDeepStrictEqual(current.config, config)) return current;
     return new Backend(config, {
       log: this.#log.child({ service }),
-      joined: this.#metrics.joined.labels(service),
+      joined: { inc: (calls) => this.#metrics.joined.inc({ service }, calls) },
       countFailure: (cause) => this.#metrics.backendFailures.inc({ service, cause }),
     });
   }
