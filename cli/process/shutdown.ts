@@ -51,7 +51,7 @@ export class ShutdownTrigger {
   constructor() {
     let stop!: () => void;
     this.requested = new Promise((resolve) => {
-      stop = resolve;
+      stop = () => resolve();
     });
     const signals = new StopSignals({ stop, force: killSelf });
     // In a child process, leave Ctrl-C to the parent, which shuts its nodes down gracefully.
