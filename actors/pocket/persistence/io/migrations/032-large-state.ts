@@ -15,7 +15,5 @@ alter table sql_rows drop constraint sql_rows_id_check, alter column id type big
 
 -- For a row that stands for all addresses: the last page of the base checkpoint that is indexed.
 alter table address_queue add column progress bytea;
-
-drop view if exists checkpoint_balance_page, block_balance_page;
 `,
 };

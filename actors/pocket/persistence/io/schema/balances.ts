@@ -68,6 +68,14 @@ create or replace view block_balance as
   cross join lateral generate_series(0, p.items - 1) i
   where p.kind = 1;
 
+-- Whole pages, for a reader that unpacks them itself.
+create or replace view checkpoint_balance_page as
+  select height, first, data, 44 as row_bytes, 16 as amount_bytes from checkpoint_page;
+
+create or replace view block_balance_page as
+  select height, page, data, length(data) / items as row_bytes, length(data) / items - 20 as amount_bytes
+  from committed_page where kind = 1;
+
 create or replace view unfilled_balance as
   select ${hex('b.address')} as address, b.amount, h as height
   from ${heightsAbove('accounts_height')} cross join lateral (select * from block_balance where height = h offset 0) b;
