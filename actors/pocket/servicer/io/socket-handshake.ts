@@ -23,10 +23,13 @@ export function awaitHandshake(socket: WebSocket): Promise<Handshake> {
         resolve({ socket, response: { status: 200, headers, body: NOTHING } });
       });
     });
-    socket.once('unexpected-response', async (_request, refusal) => {
-      const body = await readRefusal(refusal).catch(() => NOTHING);
-      resolve({ response: { status: refusal.statusCode!, headers: refusal.headers, body } });
-      socket.terminate();
+    socket.once('unexpected-response', (_request, refusal) => {
+      void readRefusal(refusal)
+        .catch(() => NOTHING)
+        .then((body) => {
+          resolve({ response: { status: refusal.statusCode!, headers: refusal.headers, body } });
+          socket.terminate();
+        });
     });
   });
 }
