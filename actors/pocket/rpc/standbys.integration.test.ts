@@ -89,6 +89,14 @@ test('a query waits for the standby to replay the latest block, also while the s
   assert.deepEqual(await fallbacks(), []);
 });
 
+test('a flood of one query on a standby leaves a place to another', async (t) => {
+  const { database, read } = await open(t);
+  const flood = Promise.allSettled(Array.from({ length: 8 }, () => database.query('flood', (sql) => sql`select 1`)));
+  assert.deepEqual(await read(), [await tipHeight(), 'standby']);
+  const refusals = (await flood).flatMap((outcome) => (outcome.status === 'rejected' ? [outcome.reason.code] : []));
+  assert.deepEqual(refusals, ['RPC_BUSY']);
+});
+
 test('the API finds a block that a stuck standby lacks, reports the lag, and returns to the standby', async (t) => {
   const database = {
     url: pair.primaryUrl,

@@ -1,39 +1,25 @@
-import { afterAwake, type Clock } from '../../../../runtime/clock.ts';
-import { CodedError } from '../../../../runtime/errors.ts';
 import { tooManyRequests } from './limiter.ts';
+import { type LanesOptions, QueryLanes } from './query-lanes.ts';
 
-interface QueueOptions {
-  readonly connections: number;
+/** A query that a standby has received cannot give up its place, so only this share of the places goes to them. */
+const STANDBY_SHARE = 0.75;
+
+interface QueueOptions extends LanesOptions {
   /** Running and waiting, on all servers. */
   readonly maxQueries: number;
-  readonly maxWaitMs: number;
-  readonly clock: Clock;
 }
 
-interface Waiter {
-  start(): void;
-  refuse(error: CodedError): void;
-}
-
-/** The queries of one name. */
-interface Lane {
-  running: number;
-  /** When it last got a connection. A new lane comes just before the latest one. */
-  turn: number;
-  readonly waiting: Waiter[];
-}
-
-/** Shares the connections and the places in the queue among the kinds of queries, so a slow kind delays only itself. */
+/** Shares the places in the queue among the kinds of queries, so a slow kind cannot shut out the others. */
 export class QueryQueue {
   readonly #options: QueueOptions;
-  /** Only those that have a query. */
-  readonly #lanes = new Map<string, Lane>();
+  readonly #primary: QueryLanes;
+  readonly #standbys: QueryLanes;
   #admitted = 0;
-  #running = 0;
-  #turns = 0;
 
   constructor(options: QueueOptions) {
     this.#options = options;
+    this.#primary = new QueryLanes(options);
+    this.#standbys = new QueryLanes({ ...options, connections: Math.ceil(options.maxQueries * STANDBY_SHARE) });
   }
 
   /** Counts a query towards the limit. At the limit, it takes the last place of a longer lane. @throws RPC_BUSY */
@@ -47,65 +33,22 @@ export class QueryQueue {
     }
   }
 
-  /** Runs an admitted query when a connection is free for it. @throws RPC_BUSY */
-  async run<T>(name: string, query: () => Promise<T>): Promise<T> {
-    const lane = this.#lanes.get(name) ?? { running: 0, turn: this.#turns - 1, waiting: [] };
-    this.#lanes.set(name, lane);
-    if (this.#canStart(lane)) this.#occupy(lane);
-    else await this.#wait(lane);
-    try {
-      return await query();
-    } finally {
-      lane.running--;
-      this.#running--;
-      this.#startNext();
-    }
+  /** Runs an admitted query when a connection to the primary is free for it. @throws RPC_BUSY */
+  run<T>(name: string, query: () => Promise<T>): Promise<T> {
+    return this.#primary.run(name, query);
+  }
+
+  /** Runs an admitted query when the standbys may take it. @throws RPC_BUSY */
+  runOnStandby<T>(name: string, query: () => Promise<T>): Promise<T> {
+    return this.#standbys.run(name, query);
   }
 
   #makeRoom(name: string): void {
     const refusal = tooManyRequests('rpc.max_concurrent_queries', this.#options.maxQueries);
-    const own = this.#lanes.get(name)?.waiting.length ?? 0;
-    const [longest = []] = [...this.#lanes.values()].map(({ waiting }) => waiting).sort((a, b) => b.length - a.length);
+    const lines = [...this.#primary.lines, ...this.#standbys.lines].sort((a, b) => b.waiting.length - a.waiting.length);
+    const own = lines.find((line) => line.name === name)?.waiting.length ?? 0;
+    const longest = lines[0]?.waiting ?? [];
     if (longest.length <= own + 1) throw refusal;
     longest.at(-1)!.refuse(refusal);
-  }
-
-  /** The last free connection is kept for a lane that has none. */
-  #canStart({ running }: Lane): boolean {
-    return this.#options.connections - this.#running > (running > 0 ? 1 : 0);
-  }
-
-  #occupy(lane: Lane): void {
-    lane.running++;
-    lane.turn = ++this.#turns;
-    this.#running++;
-  }
-
-  #wait({ waiting }: Lane): Promise<void> {
-    const { clock, maxWaitMs } = this.#options;
-    return new Promise((resolve, reject) => {
-      const leave = (settle: () => void): void => {
-        cancel();
-        waiting.splice(waiting.indexOf(waiter), 1);
-        settle();
-      };
-      const waiter: Waiter = { start: () => leave(resolve), refuse: (error) => leave(() => reject(error)) };
-      const cancel = afterAwake(clock, maxWaitMs, () => {
-        const message = `No database connection was free for ${maxWaitMs} ms (rpc.database_connections). Retry shortly.`;
-        waiter.refuse(new CodedError('RPC_BUSY', message));
-      });
-      waiting.push(waiter);
-    });
-  }
-
-  /** The lane with the fewest connections goes first, and equal ones take turns. */
-  #startNext(): void {
-    for (const [name, lane] of this.#lanes) if (lane.running + lane.waiting.length === 0) this.#lanes.delete(name);
-    const [next] = [...this.#lanes.values()]
-      .filter(({ waiting }) => waiting.length > 0)
-      .sort((a, b) => a.running - b.running || a.turn - b.turn);
-    if (next === undefined || !this.#canStart(next)) return;
-    this.#occupy(next);
-    next.waiting[0]!.start();
   }
 }

@@ -81,7 +81,8 @@ export class Database {
   query<T>(name: string, run: (sql: Sql) => Promise<T>): Promise<T> {
     return this.#measure(name, () =>
       this.#queue.admit(name, async () => {
-        const answer = await this.#standbys?.query(run);
+        const standbys = this.#standbys;
+        const answer = await (standbys && this.#queue.runOnStandby(name, () => standbys.query(run)));
         return answer ? answer.result : this.#inTurn(name, run);
       }),
     );
