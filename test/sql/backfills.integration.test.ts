@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseGenesis } from '../../actors/pocket/chain/genesis/parse-genesis.ts';
 import { indexAllAddresses, queueAllAddresses } from '../../actors/pocket/persistence/io/history/account-history.ts';
-import { findTotalFault } from '../../actors/pocket/persistence/io/history/account-totals.ts';
+import { fillEarlierTotals, findTotalFault } from '../../actors/pocket/persistence/io/history/account-totals.ts';
 import { writeBalanceCheckpoint } from '../../actors/pocket/persistence/io/history/balance-checkpoints.ts';
 import { rollBack } from '../../actors/pocket/persistence/io/repair/rollback.ts';
 import { suiteDatabases } from '../../actors/pocket/persistence/testing/suite.ts';
@@ -41,6 +41,18 @@ test('the supply of every height is recorded, also after an upgrade, a rollback 
   await until('the earlier totals', async () => (await recorded())[0]?.height === '0');
   await actor.stop();
   assert.deepEqual(await recorded(), [...sums]);
+
+  // A step can stop in a pause, and reaches back only to the nearest checkpoint.
+  await sql`delete from account_total where height < 24`;
+  const fill = (pause: () => Promise<void>) => fillEarlierTotals((work) => database.run(Infinity, work), pause);
+  await assert.rejects(
+    fill(() => Promise.reject(new Error('stopping'))),
+    /stopping/,
+  );
+  for (const checkpoint of [9, 0]) {
+    await fill(() => Promise.resolve());
+    assert.deepEqual(await recorded(), sums.slice(checkpoint));
+  }
 
   await rollBack(database, { blocks: 2n, genesis: parseGenesis(genesis) });
   const blocksFrom = Number(await pruneAll(databases.url, 'potoroo', genesis));

@@ -39,15 +39,17 @@ export async function recordTotal(tx: Transaction, { height, amount }: Total): P
 
 /**
  * Extends the table downwards, over blocks that an earlier release stored.
+ * @param pause is awaited between the batches of history
  * @returns false if it is complete
  */
-export async function fillEarlierTotals(run: Runner): Promise<boolean> {
+export async function fillEarlierTotals(run: Runner, pause: () => Promise<void>): Promise<boolean> {
   const [lowest] = await run((sql) => sql<Total[]>`select * from account_total order by height limit 1`);
   const to = (lowest?.height ?? 0n) - 1n;
   const checkpoint = await run((sql) => findBalanceCheckpoint(sql, to));
   if (checkpoint === null) return false;
   const totals: Total[] = [];
-  for await (const total of replayTotals(run, checkpoint, max(checkpoint, to - STEP_BLOCKS), to)) totals.push(total);
+  const paced: Runner = (work) => pause().then(() => run(work));
+  for await (const total of replayTotals(paced, checkpoint, max(checkpoint, to - STEP_BLOCKS), to)) totals.push(total);
   // Newest first, so that an interruption leaves no gap.
   for (let above = to + 1n; totals.length > 0; ) {
     const [statement, part] = [new Statement(), totals.splice(-STATEMENT_ROWS)];

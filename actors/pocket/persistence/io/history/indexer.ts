@@ -13,6 +13,7 @@ import { BackgroundJob, type JobOptions } from './background-job.ts';
 import { PAGE_WEIGHT } from './balance-checkpoints.ts';
 import type { IndexThread } from './index-thread.ts';
 import { readSegments } from './merge.ts';
+import { createPacer } from './pacer.ts';
 import { listUnsorted, readTailBlock, type TailRow, tailBlocksOf } from './tail.ts';
 import { type IndexTask, runIndexTask } from './tasks.ts';
 import { vacuumIfSmall } from './vacuum.ts';
@@ -70,7 +71,12 @@ export class Indexer {
     this.#merging = new BackgroundJob({ ...options, database: options.mergeDatabase }, (run, builder) =>
       this.#mergeStep(run, builder),
     );
-    this.#summing = new BackgroundJob({ ...options, database: options.mergeDatabase }, fillEarlierTotals);
+    this.#summing = new BackgroundJob({ ...options, database: options.mergeDatabase }, (run) =>
+      fillEarlierTotals(
+        run,
+        createPacer(options.clock, () => this.#isStopped),
+      ),
+    );
     this.#summing.wake();
   }
 

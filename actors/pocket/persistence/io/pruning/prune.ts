@@ -8,12 +8,12 @@ import { planRetention, type RetentionInputs, type RetentionPlan } from '../../c
 import { isLockTimeout } from '../database-errors.ts';
 import { HOLDER_TABLES } from '../delegation/holder-rows.ts';
 import { compactIndex } from '../history/merge.ts';
+import { createPacer } from '../history/pacer.ts';
 import { HISTORY_TABLES } from '../history/trim.ts';
 import { isMigrated } from '../migrate.ts';
 import { validatorChanges } from '../migrations/021-validator-changes.ts';
 import type { Sql } from '../pool.ts';
 import { readExtent } from '../read-chain.ts';
-import { createPacer } from '../snapshots/snapshot-scheduler.ts';
 import { SnapshotStore } from '../snapshots/snapshot-store.ts';
 import { writeSnapshot } from '../snapshots/snapshot-write.ts';
 import { STATE_TABLES } from '../state-tables.ts';

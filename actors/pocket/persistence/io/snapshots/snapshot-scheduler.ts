@@ -5,12 +5,11 @@ import type { Genesis } from '../../../chain/genesis/genesis.ts';
 import { SnapshotTiming } from '../../core/snapshot-timing.ts';
 import type { PersistenceMetrics } from '../../metrics.ts';
 import type { Database } from '../database.ts';
+import { createPacer } from '../history/pacer.ts';
 import { readExtent } from '../read-chain.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
 import { writeSnapshot } from './snapshot-write.ts';
 
-/** The shortest pause between slices of work. A pause also lasts at least as long as the slice before it. */
-const MIN_PAUSE_MS = 2;
 /** After this time without a block, a node is no longer catching up. */
 const QUIET_MS = 5_000;
 
@@ -122,15 +121,4 @@ export class SnapshotScheduler {
       await database.close();
     }
   }
-}
-
-/** Pauses between the slices of a snapshot, so that it takes at most half of its thread. */
-export function createPacer(clock: Clock, isStopped: () => boolean): () => Promise<void> {
-  let beganMs = clock.monotonicMs();
-  return async () => {
-    if (isStopped()) throw new Error('the actor is stopping');
-    const pauseMs = Math.max(MIN_PAUSE_MS, clock.monotonicMs() - beganMs);
-    await new Promise<void>((resolve) => clock.after(pauseMs, resolve));
-    beganMs = clock.monotonicMs();
-  };
 }
