@@ -26,3 +26,63 @@ for (const archives of [1, BACKENDS - 1]) {
     }),
   );
 }
+
+const HEAD = 10_000;
+const PRUNED_BELOW = 9_000;
+const hashOf = (number: number): string => `0x${number.toString(16).padStart(64, '0')}`;
+const itemOf = (number: number) => ({ blockNumber: hex(number), transactionHash: hashOf(number) });
+
+/** Only these blocks have a transaction. All backends but the last have pruned, and give no error for that. */
+function quietChain(blocks: readonly number[]): ScriptedWorld['script'] {
+  return ({ backend, method, params: [first] }) => {
+    if (method === 'eth_blockNumber') return { result: hex(HEAD) };
+    if (method === 'eth_getBlockByNumber') return { result: { transactions: [] } };
+    const kept = blocks.filter((number) => number >= PRUNED_BELOW || backend === BACKENDS - 1);
+    if (typeof first === 'string') return { result: kept.includes(Number(first)) ? itemOf(Number(first)) : null };
+    const { fromBlock, toBlock } = first as Record<string, string>;
+    return { result: kept.filter((number) => number >= Number(fromBlock) && number <= Number(toBlock)).map(itemOf) };
+  };
+}
+
+for (const method of ['eth_getLogs', 'trace_filter']) {
+  test(
+    `${method} keeps the beginning of a range that straddles the pruning point`,
+    ScriptedWorld.run({ cache: true }, async (scripted) => {
+      const blocks = Array.from({ length: 400 }, (_, i) => PRUNED_BELOW - 50 + i);
+      scripted.script = quietChain(blocks);
+      for (let i = 0; i < 10; i++) {
+        const filter = { fromBlock: hex(PRUNED_BELOW - 100 + i), toBlock: hex(PRUNED_BELOW + 500) };
+        assert.deepEqual(await scripted.ask('indexer', method, [filter]), blocks.map(itemOf));
+      }
+    }),
+  );
+}
+
+for (const [method, block, misses] of [
+  ['eth_getTransactionByHash', 6_050, 0],
+  ['debug_traceTransaction', 6_050, 0],
+  ['eth_getTransactionReceipt', 4_500, 6],
+] as const) {
+  test(
+    `${method} finds an old transaction of a quiet chain after ${misses} unknown hashes`,
+    ScriptedWorld.run({}, async (scripted) => {
+      scripted.script = quietChain([block]);
+      for (let i = 1; i <= misses; i++) assert.equal(await scripted.ask('wallet', method, [hashOf(HEAD + i)]), null);
+      for (let i = 0; i < 10; i++)
+        assert.deepEqual(await scripted.ask('wallet', method, [hashOf(block)]), itemOf(block));
+    }),
+  );
+}
+
+test(
+  'a blank account needs the same evidence as a zero',
+  ScriptedWorld.run({}, async (scripted) => {
+    scripted.script = ({ backend, method }) => ({
+      result: method === 'eth_blockNumber' ? hex(HEAD) : { balance: hex(backend % 2), nonce: '0x0', code: '0x' },
+    });
+    for (let i = 0; i < 10; i++) {
+      const { result } = await scripted.send('wallet', 'eth_getAccountInfo', ['0xaa', hex(100 + i)]);
+      assert.equal(result.balance, '0x1');
+    }
+  }),
+);

@@ -1,10 +1,8 @@
 import type { Clock } from '../../../../../runtime/clock.ts';
-import type { RpcCall } from '../../../relay/wire/json-rpc.ts';
 import type { Delivery } from '../../delivery.ts';
 import type { Backend } from '../../route-picker.ts';
-import { exceeds, type Height } from '../core/height.ts';
-import { findHistoryNeed, type HistoryNeed, LOGS, toLogSample } from '../core/history.ts';
-import type { Sample } from '../core/history-record.ts';
+import { exceeds } from '../core/height.ts';
+import { findHistoryNeed } from '../core/history.ts';
 import type { Plan } from '../core/plan.ts';
 import { verify } from '../core/verify.ts';
 import type { Exchange } from '../exchange.ts';
@@ -12,9 +10,7 @@ import type { Probes } from '../probes.ts';
 import type { Reply } from '../replies.ts';
 import { HistoryCheck } from './history-check.ts';
 import { testRefusal } from './refusal-check.ts';
-
-/** A longer call is not kept as a sample. */
-const MAX_SAMPLE_LENGTH = 2_048;
+import { findMissingPart, readSample } from './samples.ts';
 
 /**
  * An answer without data counts only within the blocks that its backend is known to have. This adds the evidence for
@@ -74,14 +70,12 @@ export class BoundsCheck {
     const record = backend.view.historyOf(need.method, this.#clock.monotonicMs());
     if (summary.outcome === 'pruned') record.noteLack(need.first, false);
     if (record.covers(need.first, head)) return undefined;
-    const sample = summary.outcome === 'result' ? readSample(call, need, reply) : undefined;
+    const sample = summary.outcome === 'result' ? readSample(plan, need, reply) : undefined;
     if (sample !== undefined && exceeds(requirement.recentFrom, sample.number)) record.noteSample(sample, head);
     if (verify(requirement, { ...evidence, history: 'unknown' }, summary) !== 'Z4') return undefined;
-    const own =
-      summary.outcome === 'result'
-        ? undefined
-        : toSample(call, need, need.isExact ? need.first : requirement.recentFrom);
-    const query = { backend, seats: delivery.seats, need, head, own, account: delivery.call.account };
+    const own = findMissingPart(plan, need, reply);
+    const isEmpty = summary.outcome !== 'result';
+    const query = { backend, seats: delivery.seats, need, head, own, isEmpty, account: delivery.call.account };
     return this.#after(this.#history.probe(query), delivery, () => {
       evidence.history = this.#history.assess(query);
     });
@@ -106,19 +100,4 @@ export class BoundsCheck {
 
 function isAtTag({ requirement }: Plan): boolean {
   return requirement.tag !== undefined && requirement.subject.kind !== 'range';
-}
-
-/** A client's result is a sample too. */
-function readSample(
-  call: RpcCall,
-  need: HistoryNeed,
-  { summary: { number }, json: { result } }: Reply,
-): Sample | undefined {
-  if (need.method !== LOGS) return toSample(call, need, number ?? (need.isExact ? need.first : undefined));
-  return number !== undefined && Array.isArray(result) ? toLogSample(number, result.at(-1)) : undefined;
-}
-
-function toSample({ method, params, text }: RpcCall, need: HistoryNeed, number: Height): Sample | undefined {
-  const canRepeat = method === need.method && Array.isArray(params) && text.length <= MAX_SAMPLE_LENGTH;
-  return canRepeat && number !== undefined ? { number, params } : undefined;
 }

@@ -22,8 +22,10 @@ export interface HistoryQuery {
   readonly need: HistoryNeed;
   /** The announced height. */
   readonly head: bigint;
-  /** The client's call, if it has found nothing and can be sent to other backends. */
+  /** The part of the client's call that has found nothing, if it can be sent to other backends. */
   readonly own: Sample | undefined;
+  /** False for a range with data, which may lack only its beginning. */
+  readonly isEmpty: boolean;
   readonly account: Account | undefined;
 }
 
@@ -57,11 +59,12 @@ export class HistoryCheck {
 
   /** No backend is known to reach further back than this one. True if that may be for lack of a search. */
   #mayHaveMissedArchive(query: HistoryQuery): boolean {
-    const { backend, seats, need, head, own } = query;
+    const { backend, seats, need, head, own, isEmpty } = query;
     if (this.#searched.has(query) || seats.every(({ view }) => view === backend.view)) return false;
     if (this.#searches.has(keyOf(query))) return true;
+    if (own === undefined || !isEmpty || !need.isExact) return false;
     // Nodes that prune keep much less than half of a chain.
-    return own !== undefined && need.isExact && !this.#recordOf(backend, query).hasShown(max(need.first, head / 2n));
+    return !this.#recordOf(backend, query).hasShown(max(need.first, head / 2n));
   }
 
   #recordOf({ view }: Backend, { need }: HistoryQuery): HistoryRecord {
@@ -99,6 +102,7 @@ export class HistoryCheck {
     const lookups = search.listLookups(head, known?.number ?? head);
     if (own !== undefined)
       lookups.push(async (one) => (one === backend ? undefined : search.repeat(own, account)(one)));
+    lookups.push(...search.listWideLookups(head, known?.number ?? head));
     const running = search
       .run(lookups, [backend, ...others], (one, sample) => this.#recordOf(one, query).noteSample(sample, head))
       .then(() => {

@@ -1,15 +1,19 @@
 import { max } from '../../../chain/encoding/bigint.ts';
 import { isObject } from '../../../relay/wire/json-text.ts';
 import type { Account } from '../../accounts/account.ts';
-import { formatBlockNumber, parseBlockNumber, parseHash } from '../../core/rpc/block-number.ts';
+import { formatBlockNumber, parseHash } from '../../core/rpc/block-number.ts';
+import { findMethod } from '../../core/rpc/methods.ts';
 import type { Backend } from '../../route-picker.ts';
 import { BLOCKS, type HistoryNeed, LOGS, TRANSACTIONS, toLogSample } from '../core/history.ts';
 import { FIRST_BLOCKS, type Sample } from '../core/history-record.ts';
 import { hasData } from '../core/summary.ts';
 import type { Probes } from '../probes.ts';
+import { readBlockNumber, readRangeSample } from './samples.ts';
 
 /** The blocks of one call for all logs. On a busy chain, they have a few megabytes. */
 const WINDOW_BLOCKS = 8n;
+/** For a quiet chain. Most providers allow a range of this length. */
+const WIDE_WINDOW_BLOCKS = 1_000n;
 /** How many backends are asked at a time. One of the first few usually has the data. */
 const GROUP_SIZES = [1, 1, 4, 4, Number.POSITIVE_INFINITY];
 
@@ -58,16 +62,25 @@ export class SampleSearch {
       .flatMap((last) => this.upTo(last) ?? []);
   }
 
+  /** The last resort, once the short windows have shown that the chain is quiet. */
+  listWideLookups(head: bigint, below: bigint): Lookup[] {
+    const last = head / 2n;
+    const isUseful = this.#need.method !== BLOCKS && last > FIRST_BLOCKS && last < below;
+    const lookup = isUseful ? this.upTo(last, WIDE_WINDOW_BLOCKS) : undefined;
+    return lookup === undefined ? [] : [lookup];
+  }
+
   /** Looks in the last blocks up to this one. Undefined if only a client knows where to look, as for state. */
-  upTo(last: bigint): Lookup | undefined {
+  upTo(last: bigint, blocks = WINDOW_BLOCKS): Lookup | undefined {
     const { method } = this.#need;
     if (method === BLOCKS) return this.repeat({ number: last, params: [formatBlockNumber(last), false] });
     if (method === LOGS)
-      return (backend) => this.#findLog(backend, last).then((found) => found && toLogSample(found.number, found.log));
+      return (backend) =>
+        this.#findLog(backend, last, blocks).then((found) => found && toLogSample(found.number, found.log));
     if (method !== TRANSACTIONS) return undefined;
     let sample: Sample | undefined;
     return async (backend) => {
-      const found = sample ?? (await this.#findTransaction(backend, last));
+      const found = sample ?? (await this.#findTransaction(backend, last, blocks));
       sample ??= found;
       return found && this.repeat(found)(backend);
     };
@@ -79,16 +92,20 @@ export class SampleSearch {
     return async (backend) => {
       const result = await this.#call(backend, method, sample.params, account);
       if (!hasData(result)) return undefined;
-      if (method !== LOGS && method !== TRANSACTIONS) return sample;
-      const item: unknown = Array.isArray(result) ? result[0] : result;
-      const number = readBlockNumber(item);
-      if (number === null) return undefined;
-      return method === LOGS ? toLogSample(number, item) : { number, params: sample.params };
+      if (findMethod(method)?.kind === 'range')
+        return Array.isArray(result) ? readRangeSample(method, sample.params[0], result[0]) : undefined;
+      if (method !== TRANSACTIONS) return sample;
+      const number = readBlockNumber(result);
+      return number === null ? undefined : { number, params: sample.params };
     };
   }
 
-  async #findLog(backend: Backend, last: bigint): Promise<{ number: bigint; log: unknown } | undefined> {
-    const first = last <= FIRST_BLOCKS ? 1n : last - WINDOW_BLOCKS + 1n;
+  async #findLog(
+    backend: Backend,
+    last: bigint,
+    blocks: bigint,
+  ): Promise<{ number: bigint; log: unknown } | undefined> {
+    const first = last <= FIRST_BLOCKS ? 1n : max(1n, last - blocks + 1n);
     const logs = await this.#call(backend, LOGS, [
       { fromBlock: formatBlockNumber(first), toBlock: formatBlockNumber(last) },
     ]);
@@ -98,8 +115,8 @@ export class SampleSearch {
   }
 
   /** A log shows which block has a transaction. */
-  async #findTransaction(backend: Backend, last: bigint): Promise<Sample | undefined> {
-    const { number = last, log } = (await this.#findLog(backend, last)) ?? {};
+  async #findTransaction(backend: Backend, last: bigint, blocks: bigint): Promise<Sample | undefined> {
+    const { number = last, log } = (await this.#findLog(backend, last, blocks)) ?? {};
     let hash = isObject(log) ? parseHash(log.transactionHash) : null;
     if (hash === null && !this.#failed.has(backend)) {
       const block = await this.#call(backend, BLOCKS, [formatBlockNumber(number), false]);
@@ -115,8 +132,4 @@ export class SampleSearch {
     if (response === undefined) this.#failed.add(backend);
     return response?.result;
   }
-}
-
-function readBlockNumber(item: unknown): bigint | null {
-  return isObject(item) ? parseBlockNumber(item.blockNumber) : null;
 }

@@ -5,7 +5,7 @@ import { isOnChain, type Subject } from './requirement.ts';
 
 const ZERO = /^0x0*$/;
 
-/** `absent` is a null, or a transaction that is in no sealed block. `empty` is an empty list or a zero. */
+/** `absent` is a null, or a transaction that is in no sealed block. `empty` is an empty list, a zero or a blank account. */
 export type Outcome = 'result' | 'absent' | 'empty' | ErrorKind;
 
 /** What a response says, as far as the rules need it. */
@@ -37,6 +37,10 @@ export function isExecuted(outcome: Outcome): boolean {
 /** False for the results that nodes return for a block that they lack. */
 export function hasData(result: unknown): boolean {
   if (typeof result === 'string') return !ZERO.test(result);
+  if (isObject(result) && typeof result.balance === 'string')
+    return [result.balance, result.nonce, result.code, result.accountProof].some(
+      (part) => !isObject(part) && hasData(part),
+    );
   return Array.isArray(result) ? result.length > 0 : result !== null && result !== undefined;
 }
 
