@@ -43,6 +43,10 @@ const SOFTWARE_CASES = {
   'an archive that is found during the third try is asked': '--seed 505 --profile direct',
   "an archive is asked after its owner's pruned node": '--seed 924 --profile direct',
   'a late archive serves the logs of an old block hash': '--seed 967 --profile direct',
+  'a late archive is asked after an error without a witness': '--seed 1842 --profile direct',
+  "a balanced backend's last report before an outage denies no block": '--seed 1430 --profile chaos',
+  "a balanced backend's node that missed a deep fork does not answer at safe":
+    '--seed 2413 --profile chaos --gateways 1 --faults balanced,reorg --clients batcher,crowd',
   'the search for an archive does not ask all servicers at once': '--seed 250 --profile polling',
   'a misspelt method causes no trials': '--seed 890 --profile polling',
 };

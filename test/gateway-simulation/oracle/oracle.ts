@@ -116,7 +116,8 @@ export class Oracle {
     const { mustProgress, recoveredMs, report } = this.#facts;
     const { call, outcome, began } = read;
     if (call.kind === 'stream' || !(mustProgress || began.atMs >= recoveredMs)) return;
-    if (call.kind !== 'chain' || isValidRead(this.#facts, read))
+    const needsHeight = call.kind === 'chain' || call.params.includes('pending');
+    if (!needsHeight || isValidRead(this.#facts, read))
       report('progress', `${describe(call)} failed: ${JSON.stringify(outcome.error)}`);
   }
 

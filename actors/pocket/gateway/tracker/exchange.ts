@@ -3,6 +3,7 @@ import { PLAIN_ID } from '../core/response-check.ts';
 import { formatBlockNumber } from '../core/rpc/block-number.ts';
 import { withMembers } from '../core/rpc/rpc-exchange.ts';
 import type { Backend } from '../route-picker.ts';
+import { REORG_DEPTH } from './core/backend-view.ts';
 import { before, exceeds, type Height, higher, reaches } from './core/height.ts';
 import type { Plan } from './core/plan.ts';
 import { isFinalityTag, isOnChain, pinParams } from './core/requirement.ts';
@@ -99,7 +100,9 @@ export function needsWitness(
   if (isFinalityTag(tag) && subject.kind !== 'head') {
     // A node that lags has an older block at `safe` or `finalized`, and may have another one at a recent height.
     const mayDiffer = view.isBalanced || tracker.reorganizations > 0;
-    return mayDiffer && reaches(pinned ?? head, lowestHead);
+    // A node that has missed a reorganization is barely behind, but differs all the way back to the fork.
+    const depth = view.isBalanced && tracker.reorganizations > 0 ? REORG_DEPTH : 0n;
+    return mayDiffer && reaches(pinned ?? head, before(lowestHead, depth));
   }
   if (tag !== undefined || !view.isBalanced) return false;
   // A later probe may reach another node, and then fail to confirm a new block that this one shows.

@@ -108,7 +108,7 @@ export class TrackedCall {
   get #unsearchedHeight(): Height {
     const { height, recentFrom, subject } = this.requirement;
     const isByHash = subject.kind === 'transaction' || typeof subject.block === 'object';
-    const isOldHash = isByHash && this.best?.reply.summary.outcome === 'pruned';
+    const isOldHash = isByHash && this.attempts.some(({ reply }) => reply.summary.outcome === 'pruned');
     return isOldHash || this.#lacksOnlyHistory ? lower(height, recentFrom) : height;
   }
 

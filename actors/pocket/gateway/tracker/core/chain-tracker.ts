@@ -189,12 +189,7 @@ export class ChainTracker {
   reportUnavailable(tag: Tag, nowMs: number): void {
     const heights = this.tags[tag];
     const best = this.#rank(tag, nowMs, IDLE_MS).find(({ view, height }) => this.isPlausible(view, tag, height, nowMs));
-    const isDenied = [...this.#backends.values()].every(
-      (view) =>
-        view.isForeign ||
-        nowMs < view.distrustedUntilMs ||
-        !reaches(view.heightAt(tag, nowMs, Infinity), heights.announced),
-    );
+    const isDenied = ![...this.#backends.values()].some((view) => this.#mayHaveAnnounced(view, tag, nowMs));
     heights.unavailableSinceMs ??= nowMs;
     if (best === undefined) heights.newest = undefined;
     else if (nowMs - heights.unavailableSinceMs > (isDenied ? DENIED_MS : UNREACHABLE_MS))
@@ -205,6 +200,14 @@ export class ChainTracker {
   distrust(view: BackendView, nowMs: number): void {
     view.distrustedUntilMs = nowMs + DISTRUST_MS;
     this.#update('latest', nowMs, view);
+  }
+
+  #mayHaveAnnounced(view: BackendView, tag: Tag, nowMs: number): boolean {
+    if (view.isForeign || nowMs < view.distrustedUntilMs) return false;
+    // The last report before an outage may be that of a node that lags behind the backend's others.
+    const isUnreachable = view.askedMs(tag) > view.reports[tag].atMs;
+    const lag = view.isBalanced && isUnreachable ? this.rules.allowance : 0n;
+    return reaches(view.heightAt(tag, nowMs, Infinity), before(this.tags[tag].announced, lag));
   }
 
   /** Returns true if the block is canonical. The longer branch wins, or a new one to which two owners have moved. */
