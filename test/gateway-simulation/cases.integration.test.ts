@@ -5,6 +5,7 @@ import { runSeed } from './batch.ts';
 
 const DEFAULTS = '--profile chaos --chain ethereum --block-ms 2000 --backends 3 --gateways 1 --software none';
 const FORKS = '--faults reorg,shorter,lag,late-index,balanced,sessions --clients filter,subscriber';
+const SHORTER = '--chain ethereum --faults shorter,balanced,down,reorg --block-ms 12000';
 
 /** Each of these runs has revealed a bug of the gateway. */
 const CASES = {
@@ -47,6 +48,10 @@ const SOFTWARE_CASES = {
   "a balanced backend's last report before an outage denies no block": '--seed 1430 --profile chaos',
   "a balanced backend's node that missed a deep fork does not answer at safe":
     '--seed 2413 --profile chaos --gateways 1 --faults balanced,reorg --clients batcher,crowd',
+  "a new safe block does not lower the height to another node's head": '--seed 2413',
+  "a branch that one owner's abandoned branch displaced returns": `--seed 18 ${SHORTER}`,
+  'a displaced branch returns above the announced height': `--seed 117 ${SHORTER}`,
+  'denials count from the tries of a call': `--seed 105 ${SHORTER}`,
   'the search for an archive does not ask all servicers at once': '--seed 250 --profile polling',
   'a misspelt method causes no trials': '--seed 890 --profile polling',
 };

@@ -58,6 +58,21 @@ for (const method of ['eth_getLogs', 'trace_filter']) {
   );
 }
 
+test(
+  'a range that may lack its beginning is not cached once the searches are spent',
+  ScriptedWorld.run({ cache: true, cache_tip_ms: 5_000 }, async (scripted) => {
+    const blocks = [PRUNED_BELOW - 50, PRUNED_BELOW + 50];
+    scripted.script = quietChain(blocks);
+    const ask = (first: number, last: number) =>
+      scripted.ask('indexer', 'eth_getLogs', [{ fromBlock: hex(first), toBlock: hex(last) }]);
+    for (let i = 1; i <= 3; i++) assert.deepEqual(await ask(100 * i, 100 * i + 9), []);
+    const straddle = () => ask(PRUNED_BELOW - 100, PRUNED_BELOW + 100);
+    // One of these reaches the archive, unless the cache answers them.
+    for (let i = 0; i < 10 * BACKENDS; i++) await straddle();
+    assert.deepEqual(await straddle(), blocks.map(itemOf));
+  }),
+);
+
 for (const [method, block, misses] of [
   ['eth_getTransactionByHash', 6_050, 0],
   ['debug_traceTransaction', 6_050, 0],

@@ -5,6 +5,7 @@ import type { Answer } from '../relay-call.ts';
 import { exceeds, type Height } from './core/height.ts';
 import { isFinalityTag, isOnChain, type Requirement } from './core/requirement.ts';
 import { isExecuted } from './core/summary.ts';
+import { hasUncheckedStart } from './core/verify.ts';
 import type { Heads } from './heads.ts';
 import type { Reply } from './replies.ts';
 import type { Attempt, TrackedCall } from './tracked-call.ts';
@@ -20,6 +21,7 @@ export function deliver({ call, requirement, best }: TrackedCall, heads: Heads, 
   else if (isOnChain(subject) && isExecuted(outcome)) noteShown(requirement, best, height, heads);
   // R2 raises a low height.
   const isLow = subject.returns === 'height' && number !== undefined && exceeds(requirement.height, number);
+  const isReusable = verdict !== 'retry' && !hasUncheckedStart(requirement, reply.evidence);
   return {
     text: isLow ? formatResult(call, `"${formatBlockNumber(requirement.height!)}"`) : reply.text,
     outcome,
@@ -27,7 +29,7 @@ export function deliver({ call, requirement, best }: TrackedCall, heads: Heads, 
     owner: backend.owner,
     height: isOnChain(subject) ? height : null,
     isFinal: verdict === 'store',
-    epoch: verdict !== 'retry' && lastsForEpoch(requirement, reply, height) ? epoch : undefined,
+    epoch: isReusable && lastsForEpoch(requirement, reply, height) ? epoch : undefined,
   };
 }
 

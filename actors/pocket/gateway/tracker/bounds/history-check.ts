@@ -52,19 +52,20 @@ export class HistoryCheck {
   assess(query: HistoryQuery): Evidence['history'] {
     if (this.#covers(query.backend, query)) return 'kept';
     const oldest = this.#findOlderSample(query);
-    if (oldest === undefined) return this.#mayHaveMissedArchive(query) ? 'unknown' : 'kept';
+    if (oldest === undefined) return this.#assessOldest(query);
     const { isSilent, lacked } = this.#recordOf(query.backend, query);
     return isSilent && reaches(lacked, oldest.number) && query.need.isExact ? 'pruned' : 'unknown';
   }
 
-  /** No backend is known to reach further back than this one. True if that may be for lack of a search. */
-  #mayHaveMissedArchive(query: HistoryQuery): boolean {
+  /** No backend is known to reach further back than this one, but that may be for lack of a search. */
+  #assessOldest(query: HistoryQuery): Evidence['history'] {
     const { backend, seats, need, head, own, isEmpty } = query;
-    if (this.#searched.has(query) || seats.every(({ view }) => view === backend.view)) return false;
-    if (this.#searches.has(keyOf(query))) return true;
-    if (own === undefined || !isEmpty || !need.isExact) return false;
+    if (seats.every(({ view }) => view === backend.view)) return 'kept';
+    if (this.#searched.has(query)) return own === undefined ? 'assumed' : 'kept';
+    if (this.#searches.has(keyOf(query))) return 'unknown';
+    if (own === undefined || !isEmpty || !need.isExact) return 'assumed';
     // Nodes that prune keep much less than half of a chain.
-    return !this.#recordOf(backend, query).hasShown(max(need.first, head / 2n));
+    return this.#recordOf(backend, query).hasShown(max(need.first, head / 2n)) ? 'assumed' : 'unknown';
   }
 
   #recordOf({ view }: Backend, { need }: HistoryQuery): HistoryRecord {

@@ -38,7 +38,9 @@ interface CanonicalBlock {
   readonly hash: string;
   /** The highest head under which it was seen. */
   readonly head: bigint;
-  /** The latest report of another block at its height. */
+  /** Set while no second owner has shown it. */
+  readonly soleOwner: string | undefined;
+  /** Another block at its height, and the first owner that has reported it. */
   rival?: { readonly hash: string; readonly owner: string };
 }
 
@@ -165,6 +167,8 @@ export class ChainTracker {
     heights.isMissed =
       !reaches(view.heightAt(tag, nowMs), heights.announced) || !this.isPlausible(view, tag, height, nowMs);
     if (!heights.isMissed) [heights.reachedMs, heights.unavailableSinceMs] = [nowMs, undefined];
+    else if (heights.unavailableSinceMs === undefined && this.#isAbandoned(tag, nowMs))
+      heights.unavailableSinceMs = nowMs;
   }
 
   /** The block is in the backend's chain. If it is of a replaced branch, the backend's view is cut back. */
@@ -173,8 +177,9 @@ export class ChainTracker {
     if (!view.isCredible || this.isSplit || reaches(announced, number + REORG_DEPTH)) return;
     // A block above the backend's head may not be sealed.
     if (exceeds(number, higher(view.height, announced))) return;
-    if (parentHash === null || this.#reportHash(view, number - 1n, parentHash, nowMs))
-      this.#reportHash(view, number, hash, nowMs);
+    const isHead = reaches(number, view.height);
+    if (parentHash === null || this.#reportHash(view, number - 1n, parentHash, isHead, nowMs))
+      this.#reportHash(view, number, hash, isHead, nowMs);
   }
 
   announce(tag: Tag, height: Height): void {
@@ -202,6 +207,14 @@ export class ChainTracker {
     this.#update('latest', nowMs, view);
   }
 
+  /** True if two or more owners have had the announced height, and all deny it now. */
+  #isAbandoned(tag: Tag, nowMs: number): boolean {
+    if (tag !== 'latest') return false;
+    const former = [...this.#backends.values()].filter(({ peak }) => reaches(peak, this.tags.latest.announced));
+    if (former.some((view) => this.#mayHaveAnnounced(view, tag, nowMs))) return false;
+    return former.some(({ owner }) => owner !== former[0]!.owner);
+  }
+
   #mayHaveAnnounced(view: BackendView, tag: Tag, nowMs: number): boolean {
     if (view.isForeign || nowMs < view.distrustedUntilMs) return false;
     // The last report before an outage may be that of a node that lags behind the backend's others.
@@ -211,14 +224,15 @@ export class ChainTracker {
   }
 
   /** Returns true if the block is canonical. The longer branch wins, or a new one to which two owners have moved. */
-  #reportHash(view: BackendView, number: bigint, hash: string, nowMs: number): boolean {
+  #reportHash(view: BackendView, number: bigint, hash: string, isHead: boolean, nowMs: number): boolean {
     const { announced } = this.tags.latest;
     const known = this.#blocks.get(number);
     const head = this.isPlausible(view, 'latest', view.height, nowMs) ? higher(number, view.height) : number;
     if (known !== undefined && known.hash !== hash) {
       const isLonger = head > known.head;
       if (!isLonger && !this.#voteForRival(view, number, hash, known)) return false;
-      if (!isLonger && reaches(view.peak, announced)) this.#fall('latest', head);
+      // An older block does not show that its branch is shorter: the low head may be another node's.
+      if (!isLonger && isHead && reaches(view.peak, announced)) this.#fall('latest', head);
       this.#replaceBranch(number, known.head, head, announced);
     }
     if (view.staleBranch !== undefined && number >= view.staleBranch.from) {
@@ -228,19 +242,27 @@ export class ChainTracker {
       view.staleBranch = undefined;
     }
     this.#replaced.delete(hash);
-    this.#blocks.set(number, { ...known, hash, head: higher(head, known?.head) });
+    this.#blocks.set(number, {
+      ...known,
+      hash,
+      head: higher(head, known?.head),
+      soleOwner: findSoleOwner(known, hash, view.owner),
+    });
     return true;
   }
 
   /** The backend is on another branch that is no longer. Returns true if it is the second owner to have moved there. */
   #voteForRival(view: BackendView, number: bigint, hash: string, known: CanonicalBlock): boolean {
     this.epoch++;
-    if (!reaches(view.peak, known.head) || this.isReplaced(hash, view)) {
+    // One owner's longer branch may be an abandoned one, so the branch that it displaced counts again once it is level.
+    const isLevel = reaches(view.height, higher(known.head, this.tags.latest.announced));
+    const mayReturn = isLevel && known.soleOwner !== undefined && known.soleOwner !== view.owner;
+    if (!reaches(view.peak, known.head) || (this.isReplaced(hash, view) && !mayReturn)) {
       view.markStale(number, known.head);
       return false;
     }
     const isSecond = known.rival?.hash === hash && known.rival.owner !== view.owner;
-    known.rival = { hash, owner: view.owner };
+    if (!isSecond) known.rival = { hash, owner: view.owner };
     view.staleBranch = undefined;
     return isSecond || this.rules.hasOneOwner;
   }
@@ -352,6 +374,12 @@ export class ChainTracker {
     if (other !== undefined && !view.isAhead) view.doubters.add(other);
     view.isAhead = view.doubters.size > 1 || nowMs < view.distrustedUntilMs;
   }
+}
+
+/** Returns the owner that shows this hash, unless another one has shown it too. */
+function findSoleOwner(known: CanonicalBlock | undefined, hash: string, owner: string): string | undefined {
+  if (known?.hash === hash) return known.soleOwner === owner ? owner : undefined;
+  return known?.rival?.hash === hash && known.rival.owner !== owner ? undefined : owner;
 }
 
 /** The reported chain IDs, with that of the most owners first. */

@@ -21,8 +21,8 @@ export interface Evidence {
   readonly conflict: 'none' | 'disputed' | 'refuted';
   /** True if the backend is known to refuse this call for a block that it lacks. `BoundsCheck` sets this and `history`. */
   refusesMissing: boolean;
-  /** Whether it keeps the oldest data that the call reads, or as much of it as any backend. */
-  history: 'kept' | 'unknown' | 'pruned';
+  /** Whether it keeps the oldest data that the call reads, or as much of it as any backend. `assumed` lacks a search. */
+  history: 'kept' | 'assumed' | 'unknown' | 'pruned';
 }
 
 /** Returns the rule that decides what may be done with an answer. It reads no clock and no tracker. */
@@ -85,7 +85,7 @@ function verifyNullOrError(requirement: Requirement, evidence: Evidence, outcome
   if (outcome === 'pruned' || (outcome === 'no-block' && !requirement.hasUnknownHash)) return 'N1';
   // Some nodes return null for a range without logs.
   if (outcome === 'absent' && requirement.subject.first !== undefined && evidence.history === 'pruned') return 'Z3';
-  if (outcome === 'absent' && evidence.history !== 'kept') return 'Z4';
+  if (outcome === 'absent' && mayHavePruned(evidence.history)) return 'Z4';
   return 'N2';
 }
 
@@ -113,7 +113,7 @@ function verifyResult(requirement: Requirement, evidence: Evidence, summary: Sum
   if (violated !== undefined) return violated;
   if (evidence.conflict === 'disputed') return 'R6';
   if (outcome === 'call') return 'E2';
-  return verifyFinality(requirement, evidence, summary);
+  return hasUncheckedStart(requirement, evidence) ? 'R3' : verifyFinality(requirement, evidence, summary);
 }
 
 /** Returns a rule if the backend may not have reached the call's last block. */
@@ -131,8 +131,17 @@ function verifyUpperEnd(requirement: Requirement, evidence: Evidence, outcome: O
 function verifyLowerEnd({ subject }: Requirement, { history }: Evidence, outcome: Outcome): Rule | undefined {
   // Even a range that has logs may have lost its beginning.
   const mayBeShort = outcome === 'empty' || (outcome === 'result' && subject.first !== undefined);
-  if (!mayBeShort || history === 'kept') return undefined;
+  if (!mayBeShort || !mayHavePruned(history)) return undefined;
   return history === 'pruned' ? 'Z3' : 'Z4';
+}
+
+function mayHavePruned(history: Evidence['history']): boolean {
+  return history === 'unknown' || history === 'pruned';
+}
+
+/** True for a range that may lack its beginning, although no backend is known to have more. It is never cached. */
+export function hasUncheckedStart({ subject }: Requirement, { history }: Evidence): boolean {
+  return subject.first !== undefined && history === 'assumed';
 }
 
 /** Decides whether an accepted result may be stored. */
