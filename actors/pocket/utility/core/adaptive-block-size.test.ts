@@ -92,6 +92,15 @@ test('the limit is normal within 50 blocks after any delay or overload, also wit
   );
 });
 
+test('the blocks of an earlier overload do not hide a fixed delay', () => {
+  const room = new AdaptiveBlockSize();
+  room.setTimeout(2_000);
+  for (const size of [4_096, 1_877, 3_289, 1_145, 3_212, 1_040, 1_004, 1_752, 0])
+    room.note('transfers', size, 8 + size / 2);
+  const mean = meanOf(fill(room, 24, (size) => 725 + healthyMs(size)).slice(16));
+  assert.ok(mean > 5_000, `${mean}`);
+});
+
 test('noise is not taken for a fixed delay', () => {
   const random = seededRandom(1n);
   const sizes = fill(new AdaptiveBlockSize(), 1_000, (size) => healthyMs(size) * (0.5 + random.fraction()));

@@ -4,6 +4,8 @@ const REMEMBERED_BLOCKS = 32;
 const SIZE_RATIO = 2;
 /** If the smaller block took this many times as long, the two ran under different conditions. */
 const STALL_RATIO = 1.5;
+/** So many blocks in a row do not take nearly the same time by chance, if their sizes differ this much. */
+const FLAT = { blocks: 4, sizeRatio: 1.25, timeRatio: 1.1 };
 
 interface Timing {
   readonly size: number;
@@ -35,9 +37,20 @@ export class FixedDelay {
   #estimateMs(timing: Timing): number {
     const { size, tookMs } = timing;
     if (size <= this.#smallSize) return tookMs;
+    // Older blocks may have run under other conditions, so the latest ones decide if they can.
+    const latest = [...this.#timings.slice(1 - FLAT.blocks), timing].sort((a, b) => a.size - b.size);
+    if (isFlat(latest)) return interceptMs(latest[0]!, latest.at(-1)!);
     const others = this.#timings.filter((one) => one.size >= SIZE_RATIO * size || size >= SIZE_RATIO * one.size);
     return medianOf(others.slice(-3).map((other) => interceptMs(timing, other)));
   }
+}
+
+function isFlat(timings: readonly Timing[]): boolean {
+  const ratioOf = (key: keyof Timing): number => {
+    const values = timings.map((one) => one[key]);
+    return Math.max(...values) / Math.min(...values);
+  };
+  return timings.length === FLAT.blocks && ratioOf('size') >= FLAT.sizeRatio && ratioOf('tookMs') <= FLAT.timeRatio;
 }
 
 /** Extends the line through two blocks to a size of zero. */
