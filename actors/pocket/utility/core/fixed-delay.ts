@@ -4,7 +4,7 @@ const REMEMBERED_BLOCKS = 32;
 const SIZE_RATIO = 2;
 /** If the smaller block took this many times as long, the two ran under different conditions. */
 const STALL_RATIO = 1.5;
-/** So many blocks in a row do not take nearly the same time by chance, if their sizes differ this much. */
+/** If so many blocks in a row differ in size but take nearly the same time, noise is an unlikely cause. */
 const FLAT = { blocks: 4, sizeRatio: 1.25, timeRatio: 1.1 };
 
 interface Timing {

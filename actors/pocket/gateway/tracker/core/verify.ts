@@ -55,7 +55,7 @@ export function needsView({ subject: { kind, block, isPending }, tag, height }: 
 
 /**
  * True if the backend's own report is evidence enough, although the node that runs the call may lag behind it. Two
- * owners rarely have such an error by chance, and a pending state needs one pool, and so one node, anyway.
+ * owners rarely return the same spurious error, and a pending state needs one pool, and so one node, anyway.
  */
 export function trustsReport({ subject, hasUnknownHash }: Requirement, outcome: Outcome | undefined): boolean {
   if (subject.isPending) return true;
