@@ -4,21 +4,21 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { joinByteList } from '../actors/pocket/chain/encoding/byte-list.ts';
-import { PARAM_SPECS } from '../actors/pocket/chain/governance/parameters.ts';
-import { testServer } from '../actors/pocket/persistence/testing/harness.ts';
-import { keptText } from '../runtime/io/files/testing/kept-text.ts';
-import { measureFullState, stepTable } from './state/full.ts';
-import { ledgerTable, measureLedger } from './state/ledger.ts';
-import { checkWeights, measureMessages, messageTable } from './state/messages.ts';
-import type { NodeReport, NodeTask } from './state/node.ts';
-import { lifeCycleTable, measureLifeCycle } from './state/scale/life-cycle.ts';
-import { measureReopening, reopeningTable } from './state/scale/reopening.ts';
-import { routeTable } from './state/scale/routes.ts';
-import { Workload } from './state/workload.ts';
-import { describeMachine, ROOT, today, writeResult } from './support/measure.ts';
-import { choices, parseOptions } from './support/options.ts';
-import { table, whole } from './support/table.ts';
+import { joinByteList } from '../../actors/pocket/chain/encoding/byte-list.ts';
+import { PARAM_SPECS } from '../../actors/pocket/chain/governance/parameters.ts';
+import { testServer } from '../../actors/pocket/persistence/testing/harness.ts';
+import { keptText } from '../../runtime/io/files/testing/kept-text.ts';
+import { describeMachine, ROOT, today, writeResult } from '../support/measure.ts';
+import { choices, parseOptions } from '../support/options.ts';
+import { table, whole } from '../support/table.ts';
+import { measureFullState, stepTable } from './full.ts';
+import { ledgerTable, measureLedger } from './ledger.ts';
+import { checkWeights, measureMessages, messageTable } from './messages.ts';
+import type { NodeReport, NodeTask } from './node.ts';
+import { lifeCycleTable, measureLifeCycle } from './scale/life-cycle.ts';
+import { measureReopening, reopeningTable } from './scale/reopening.ts';
+import { routeTable } from './scale/routes.ts';
+import { Workload } from './workload.ts';
 
 const PARTS = ['messages', 'ledger', 'blocks', 'full', 'scale', 'reopen'];
 const TRANSFERS = 5_000;
@@ -45,7 +45,7 @@ interface Row extends NodeReport {
 }
 
 async function runNode(task: NodeTask): Promise<NodeReport> {
-  const child = fork(new URL('./state/node.js', import.meta.url), { serialization: 'advanced' });
+  const child = fork(new URL('./node.js', import.meta.url), { serialization: 'advanced' });
   const reports: NodeReport[] = [];
   child.on('message', (report) => reports.push(report as NodeReport)).send(task);
   const [code] = await once(child, 'close');

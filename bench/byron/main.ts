@@ -6,19 +6,19 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { decodeBlock } from '../actors/byron/chain/block.ts';
-import { splitBlocks } from '../actors/byron/chain/block-stream.ts';
-import { readGenesis } from '../actors/byron/chain/genesis.ts';
-import { Ledger } from '../actors/byron/ledger/core/ledger.ts';
-import { replay } from '../actors/byron/ledger/core/replay.ts';
-import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
-import { startPeer } from './byron/gouroboros.ts';
-import { ACCOUNTS, type ChainFiles, makeChain } from './byron/synthetic-chain.ts';
-import { goProgram } from './support/go-program.ts';
-import { describeMachine, today, writeResult } from './support/measure.ts';
-import { parseOptions } from './support/options.ts';
-import { ownCpuUs } from './support/processes.ts';
-import { table } from './support/table.ts';
+import { decodeBlock } from '../../actors/byron/chain/block.ts';
+import { splitBlocks } from '../../actors/byron/chain/block-stream.ts';
+import { readGenesis } from '../../actors/byron/chain/genesis.ts';
+import { Ledger } from '../../actors/byron/ledger/core/ledger.ts';
+import { replay } from '../../actors/byron/ledger/core/replay.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { goProgram } from '../support/go-program.ts';
+import { describeMachine, today, writeResult } from '../support/measure.ts';
+import { parseOptions } from '../support/options.ts';
+import { ownCpuUs } from '../support/processes.ts';
+import { table } from '../support/table.ts';
+import { startPeer } from './gouroboros.ts';
+import { ACCOUNTS, type ChainFiles, makeChain } from './synthetic-chain.ts';
 
 /** The number of main blocks in mainnet's first epoch. */
 const EPOCH_BLOCKS = 21_591;
@@ -105,7 +105,7 @@ function tableOf(rows: readonly Row[]): string {
 }
 
 const epoch = files('epoch', makeChain(EPOCH_BLOCKS, 0));
-const memoryScript = fileURLToPath(new URL('./byron/memory.js', import.meta.url));
+const memoryScript = fileURLToPath(new URL('./memory.js', import.meta.url));
 const { objects, memory_mb } = JSON.parse(
   execFileSync(process.execPath, [memoryScript, ...epoch], { encoding: 'utf8' }),
 );

@@ -1,14 +1,14 @@
-import { medianOf } from './cluster/median.ts';
-import { withNetwork } from './cluster/network.ts';
-import { findBuild } from './cluster/systems.ts';
-import { potoroo } from './cluster/validator.ts';
-import { SATURATION_OPTIONS, WORKLOAD_OPTIONS, Workload } from './cluster/workload.ts';
-import { type MixRun, measureMix } from './mix/run.ts';
-import { RELAY_ENTRIES } from './mix/servicers.ts';
-import { BATCH_SENDS } from './mix/source.ts';
-import { describeMachine, ROOT, today, writeResult } from './support/measure.ts';
-import { parseOptions } from './support/options.ts';
-import { table, whole } from './support/table.ts';
+import { medianOf } from '../cluster/median.ts';
+import { withNetwork } from '../cluster/network.ts';
+import { findBuild } from '../cluster/systems.ts';
+import { potoroo } from '../cluster/validator.ts';
+import { SATURATION_OPTIONS, WORKLOAD_OPTIONS, Workload } from '../cluster/workload.ts';
+import { describeMachine, ROOT, today, writeResult } from '../support/measure.ts';
+import { parseOptions } from '../support/options.ts';
+import { table, whole } from '../support/table.ts';
+import { type MixRun, measureMix } from './run.ts';
+import { RELAY_ENTRIES } from './servicers.ts';
+import { BATCH_SENDS } from './source.ts';
 
 const COLUMNS: Readonly<Record<string, (run: MixRun) => string>> = {
   'transactions/s': (run) => whole(run.transactions_per_s),

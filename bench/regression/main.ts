@@ -1,10 +1,10 @@
-import { WORKLOAD_OPTIONS, Workload } from './cluster/workload.ts';
-import { fillCodeCaches, measureNetwork, type NetworkRun } from './regression/network.ts';
-import { hasEnoughNetworks, placeBuilds } from './regression/plan.ts';
-import { computeReport, formatFigures, formatReport, type Report } from './regression/report.ts';
-import { COMPARISON_OPTIONS, chooseComparison } from './support/comparison.ts';
-import { resultJson, saveResult } from './support/measure.ts';
-import { parseOptions, wholeNumber } from './support/options.ts';
+import { WORKLOAD_OPTIONS, Workload } from '../cluster/workload.ts';
+import { COMPARISON_OPTIONS, chooseComparison } from '../support/comparison.ts';
+import { resultJson, saveResult } from '../support/measure.ts';
+import { parseOptions, wholeNumber } from '../support/options.ts';
+import { fillCodeCaches, measureNetwork, type NetworkRun } from './network.ts';
+import { hasEnoughNetworks, placeBuilds } from './plan.ts';
+import { computeReport, formatFigures, formatReport, type Report } from './report.ts';
 
 const flags = parseOptions({
   ...COMPARISON_OPTIONS,

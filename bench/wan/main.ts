@@ -1,18 +1,18 @@
 /** Compares four Potoroo validators with four CometBFT validators on links with delay and limited bandwidth. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { medianRows } from './cluster/median.ts';
-import { type Network, withNetwork } from './cluster/network.ts';
-import { BASELINE, chooseSystems, planRuns, SYSTEM_OPTIONS } from './cluster/systems.ts';
-import { formatRatios, type Headline } from './cluster/table.ts';
-import { type Load, measureUnderLoad } from './cluster/under-load.ts';
-import { SATURATION_OPTIONS, WORKLOAD_OPTIONS, Workload } from './cluster/workload.ts';
-import { describeMachine, today, writeResult } from './support/measure.ts';
-import { choices, parseOptions } from './support/options.ts';
-import { table } from './support/table.ts';
-import { type Backlog, commitBacklog } from './wan/backlog.ts';
-import { type Hosts, type Links, withHosts } from './wan/hosts.ts';
-import { findMissing, runIsolated } from './wan/isolation.ts';
+import { medianRows } from '../cluster/median.ts';
+import { type Network, withNetwork } from '../cluster/network.ts';
+import { BASELINE, chooseSystems, planRuns, SYSTEM_OPTIONS } from '../cluster/systems.ts';
+import { formatRatios, type Headline } from '../cluster/table.ts';
+import { type Load, measureUnderLoad } from '../cluster/under-load.ts';
+import { SATURATION_OPTIONS, WORKLOAD_OPTIONS, Workload } from '../cluster/workload.ts';
+import { describeMachine, today, writeResult } from '../support/measure.ts';
+import { choices, parseOptions } from '../support/options.ts';
+import { table } from '../support/table.ts';
+import { type Backlog, commitBacklog } from './backlog.ts';
+import { type Hosts, type Links, withHosts } from './hosts.ts';
+import { findMissing, runIsolated } from './isolation.ts';
 
 const LIGHT = { rate: 50, others: 0 };
 const SATURATED: Load = { rate: 'max', others: 0 };

@@ -1,10 +1,10 @@
 /** Measures what `database.sql_rows` costs a node, and how long the obvious queries take on a long chain. */
 
-import { type LongChain, measureLongChain, SCANS, TIMEOUT_MS } from './sql/long-chain.ts';
-import { measureWriteCosts, type WriteCost } from './sql/write-cost.ts';
-import { describeMachine, today, writeResult } from './support/measure.ts';
-import { choices, parseOptions } from './support/options.ts';
-import { table, whole } from './support/table.ts';
+import { describeMachine, today, writeResult } from '../support/measure.ts';
+import { choices, parseOptions } from '../support/options.ts';
+import { table, whole } from '../support/table.ts';
+import { type LongChain, measureLongChain, SCANS, TIMEOUT_MS } from './long-chain.ts';
+import { measureWriteCosts, type WriteCost } from './write-cost.ts';
 
 const PARTS = ['write', 'queries'];
 

@@ -1,12 +1,12 @@
 /** Runs a network for an hour under a mixed load, and fails if anything grows without a stated limit. */
 import { join } from 'node:path';
-import { formatReport } from './endurance/markdown.ts';
-import { runEndurance } from './endurance/run.ts';
-import type { Sample } from './endurance/sample.ts';
-import { judge } from './endurance/verdict.ts';
-import { writeResult } from './support/measure.ts';
-import { parseOptions } from './support/options.ts';
-import { readSamples } from './support/sample-file.ts';
+import { writeResult } from '../support/measure.ts';
+import { parseOptions } from '../support/options.ts';
+import { readSamples } from '../support/sample-file.ts';
+import { formatReport } from './markdown.ts';
+import { runEndurance } from './run.ts';
+import type { Sample } from './sample.ts';
+import { judge } from './verdict.ts';
 
 /** In a shorter run, caches are still filling in the second half. */
 const COMPLETE_SECONDS = 3_600;

@@ -1,14 +1,14 @@
-import { MEASUREMENTS } from './cluster/measurements.ts';
-import { medianRows } from './cluster/median.ts';
-import { withNetwork } from './cluster/network.ts';
-import { formatReport } from './cluster/report.ts';
-import { measureSerialTime, type SerialTime } from './cluster/serial.ts';
-import { BASELINE, chooseSystems, planRuns, SYSTEM_OPTIONS } from './cluster/systems.ts';
-import { formatProfile, formatReads, formatTable, type Row } from './cluster/table.ts';
-import type { System } from './cluster/validator.ts';
-import { SATURATION_OPTIONS, WORKLOAD_OPTIONS, Workload } from './cluster/workload.ts';
-import { writeResult } from './support/measure.ts';
-import { choices, parseOptions } from './support/options.ts';
+import { writeResult } from '../support/measure.ts';
+import { choices, parseOptions } from '../support/options.ts';
+import { MEASUREMENTS } from './measurements.ts';
+import { medianRows } from './median.ts';
+import { withNetwork } from './network.ts';
+import { formatReport } from './report.ts';
+import { measureSerialTime, type SerialTime } from './serial.ts';
+import { BASELINE, chooseSystems, planRuns, SYSTEM_OPTIONS } from './systems.ts';
+import { formatProfile, formatReads, formatTable, type Row } from './table.ts';
+import type { System } from './validator.ts';
+import { SATURATION_OPTIONS, WORKLOAD_OPTIONS, Workload } from './workload.ts';
 
 /**
  * The workloads that follow each other on one chain, `--runs` times. `light` does not follow a heavy load, which would

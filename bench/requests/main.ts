@@ -1,13 +1,13 @@
-import { medianOf } from './cluster/median.ts';
-import { WORKLOAD_OPTIONS, Workload } from './cluster/workload.ts';
-import { CALLERS } from './requests/callers.ts';
-import { measureCliQuery } from './requests/cli.ts';
-import { type CallCost, measureCalls } from './requests/cost.ts';
-import { type MeasuredNode, withNode } from './requests/node.ts';
-import { COMPARISON_OPTIONS, chooseComparison, type Pair, pairOf, SIDES } from './support/comparison.ts';
-import { writeResult } from './support/measure.ts';
-import { choices, parseOptions } from './support/options.ts';
-import { table, whole } from './support/table.ts';
+import { medianOf } from '../cluster/median.ts';
+import { WORKLOAD_OPTIONS, Workload } from '../cluster/workload.ts';
+import { COMPARISON_OPTIONS, chooseComparison, type Pair, pairOf, SIDES } from '../support/comparison.ts';
+import { writeResult } from '../support/measure.ts';
+import { choices, parseOptions } from '../support/options.ts';
+import { table, whole } from '../support/table.ts';
+import { CALLERS } from './callers.ts';
+import { measureCliQuery } from './cli.ts';
+import { type CallCost, measureCalls } from './cost.ts';
+import { type MeasuredNode, withNode } from './node.ts';
 
 const ROWS = [...Object.keys(CALLERS), 'cli'];
 /** The threads that serve requests. */

@@ -1,8 +1,12 @@
 import { join } from 'node:path';
-import { percentile } from '../local-network/report.ts';
-import { temporaryDirectory } from '../runtime/testing/temporary-directory.ts';
-import { type Deployment, withDeployment } from './relays/deployment.ts';
-import { nowUs, type Period, type ProfileRow, summarizeProfiles } from './relays/profile.ts';
+import { percentile } from '../../local-network/report.ts';
+import { temporaryDirectory } from '../../runtime/testing/temporary-directory.ts';
+import { describeMachine, writeResult } from '../support/measure.ts';
+import { parseOptions } from '../support/options.ts';
+import { ProcessTable } from '../support/processes.ts';
+import { table } from '../support/table.ts';
+import { type Deployment, withDeployment } from './deployment.ts';
+import { nowUs, type Period, type ProfileRow, summarizeProfiles } from './profile.ts';
 import {
   AT_ONCE,
   CACHED,
@@ -12,11 +16,7 @@ import {
   SEQUENTIAL,
   SERVICER_WORKLOADS,
   type Workload,
-} from './relays/workloads.ts';
-import { describeMachine, writeResult } from './support/measure.ts';
-import { parseOptions } from './support/options.ts';
-import { ProcessTable } from './support/processes.ts';
-import { table } from './support/table.ts';
+} from './workloads.ts';
 
 const {
   count,

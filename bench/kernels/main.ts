@@ -1,17 +1,17 @@
 /** Compares the WebAssembly kernels with alternative libraries in one process. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { ratioChart } from './kernels/chart.ts';
-import { ecvrfRows } from './kernels/ecvrf.ts';
-import { ed25519Rows } from './kernels/ed25519.ts';
-import { installPeers } from './kernels/peers.ts';
-import { relayRows } from './kernels/relay.ts';
-import type { Row } from './kernels/row.ts';
-import { sha256Rows } from './kernels/sha256.ts';
-import { formatKernelReport } from './kernels/table.ts';
-import { trieRows } from './kernels/trie.ts';
-import { resultJson, writeResult } from './support/measure.ts';
-import { parseOptions } from './support/options.ts';
+import { resultJson, writeResult } from '../support/measure.ts';
+import { parseOptions } from '../support/options.ts';
+import { ratioChart } from './chart.ts';
+import { ecvrfRows } from './ecvrf.ts';
+import { ed25519Rows } from './ed25519.ts';
+import { installPeers } from './peers.ts';
+import { relayRows } from './relay.ts';
+import type { Row } from './row.ts';
+import { sha256Rows } from './sha256.ts';
+import { formatKernelReport } from './table.ts';
+import { trieRows } from './trie.ts';
 
 const flags = parseOptions({
   /** Only rows whose id contains this. */

@@ -1,18 +1,18 @@
 /** Overloads four validators on a starved machine with a slow disk, and fails unless they only slow down and recover. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { AdminClient } from '../actors/nodes/admin.ts';
-import { until } from '../test/support/command.ts';
-import { LOOPBACK, type Network, VALIDATORS, withNetwork } from './cluster/network.ts';
-import { findBuild } from './cluster/systems.ts';
-import { endlessLoop } from './cluster/under-load.ts';
-import { potoroo } from './cluster/validator.ts';
-import { SATURATION_OPTIONS, Workload } from './cluster/workload.ts';
-import { OpenLoad } from './overload/open-load.ts';
-import { actAsOtherUsers, type Waits } from './overload/other-users.ts';
-import { SlowDisk } from './overload/slow-disk.ts';
-import { describeMachine, ROOT, today, writeResult } from './support/measure.ts';
-import { parseOptions } from './support/options.ts';
-import { table, whole } from './support/table.ts';
+import { AdminClient } from '../../actors/nodes/admin.ts';
+import { until } from '../../test/support/command.ts';
+import { LOOPBACK, type Network, VALIDATORS, withNetwork } from '../cluster/network.ts';
+import { findBuild } from '../cluster/systems.ts';
+import { endlessLoop } from '../cluster/under-load.ts';
+import { potoroo } from '../cluster/validator.ts';
+import { SATURATION_OPTIONS, Workload } from '../cluster/workload.ts';
+import { describeMachine, ROOT, today, writeResult } from '../support/measure.ts';
+import { parseOptions } from '../support/options.ts';
+import { table, whole } from '../support/table.ts';
+import { OpenLoad } from './open-load.ts';
+import { actAsOtherUsers, type Waits } from './other-users.ts';
+import { SlowDisk } from './slow-disk.ts';
 
 const FACTOR = 3;
 /** Transfers per second before and after the overload, so that blocks keep their usual interval. */

@@ -5,16 +5,16 @@
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { seedsIn } from '../test/support/networks/account-seeds.ts';
-import type { LocalNetwork } from '../test/support/networks/local-network.ts';
-import { DoubleSpender } from './siege/double-spender.ts';
-import { Flood } from './siege/flood.ts';
-import { IdleConnections } from './siege/idle-connections.ts';
-import { pssMb } from './soak/resource-usage.ts';
-import { formatIntervals, measureBlockIntervals } from './support/intervals.ts';
-import { describeMachine, today, withLocalnet, writeResult } from './support/measure.ts';
-import { parseOptions } from './support/options.ts';
-import { table } from './support/table.ts';
+import { seedsIn } from '../../test/support/networks/account-seeds.ts';
+import type { LocalNetwork } from '../../test/support/networks/local-network.ts';
+import { pssMb } from '../soak/resource-usage.ts';
+import { formatIntervals, measureBlockIntervals } from '../support/intervals.ts';
+import { describeMachine, today, withLocalnet, writeResult } from '../support/measure.ts';
+import { parseOptions } from '../support/options.ts';
+import { table } from '../support/table.ts';
+import { DoubleSpender } from './double-spender.ts';
+import { Flood } from './flood.ts';
+import { IdleConnections } from './idle-connections.ts';
 
 const WARM_UP_MS = 20_000;
 /** Memory samples during the flood. Growth with its duration shows between samples. */

@@ -4,14 +4,14 @@
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LocalNetwork } from '../test/support/networks/local-network.ts';
-import { memoryChart } from './soak/chart.ts';
-import { formatSoakReport, type SoakResult } from './soak/markdown.ts';
-import { type Sample, takeSample } from './soak/sample.ts';
-import { summarize } from './soak/summary.ts';
-import { withLocalnet, writeResult } from './support/measure.ts';
-import { parseOptions } from './support/options.ts';
-import { readSamples, recordSamples } from './support/sample-file.ts';
+import type { LocalNetwork } from '../../test/support/networks/local-network.ts';
+import { withLocalnet, writeResult } from '../support/measure.ts';
+import { parseOptions } from '../support/options.ts';
+import { readSamples, recordSamples } from '../support/sample-file.ts';
+import { memoryChart } from './chart.ts';
+import { formatSoakReport, type SoakResult } from './markdown.ts';
+import { type Sample, takeSample } from './sample.ts';
+import { summarize } from './summary.ts';
 
 const flags = parseOptions({
   seconds: '3600',
