@@ -1,8 +1,8 @@
 /** Runs a network for an hour under a mixed load, and fails if anything grows without a stated limit. */
-import { join } from 'node:path';
+
+import { collectSamples, LONG_RUN_OPTIONS } from '../long-run/run.ts';
 import { writeResult } from '../support/measure.ts';
 import { parseOptions } from '../support/options.ts';
-import { readSamples } from '../support/sample-file.ts';
 import { formatReport } from './markdown.ts';
 import { runEndurance } from './run.ts';
 import type { Sample } from './sample.ts';
@@ -13,14 +13,9 @@ const COMPLETE_SECONDS = 3_600;
 const PROGRESS_SECONDS = 60;
 
 const { out, from, ...settings } = parseOptions({
-  seconds: COMPLETE_SECONDS,
-  validators: 4,
+  ...LONG_RUN_OPTIONS,
   /** The block interval in ms. */
   interval: 200,
-  /** Seconds between samples. */
-  every: 10,
-  /** Build the report from an existing sample file instead of running a network. */
-  from: undefined,
 });
 
 const shownProblems = new Set<string>();
@@ -39,9 +34,7 @@ function printProgress({ at_s, work, problems }: Sample): void {
 }
 
 /** @returns the exit code */
-function conclude(file: string): number {
-  const samples = readSamples<Sample>(file);
-  if (samples.length === 0) throw new Error(`${file} has no samples`);
+function conclude(samples: readonly Sample[]): number {
   const recorded = samples[0]!.settings;
   const verdict = judge(samples);
   const text = formatReport(recorded, verdict);
@@ -56,12 +49,5 @@ function conclude(file: string): number {
   return isFinished && verdict.faults.length === 0 ? 0 : 1;
 }
 
-const file = from ?? join(out, 'endurance.jsonl');
-if (from === undefined) {
-  const stop = new AbortController();
-  // An interrupted run still prints its report.
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stop.abort());
-  process.stderr.write(`samples: ${file}\n`);
-  await runEndurance(settings, file, stop, printProgress);
-}
-process.exitCode = conclude(file);
+const record = (file: string, stop: AbortController) => runEndurance(settings, file, stop, printProgress);
+process.exitCode = conclude(await collectSamples<Sample>('endurance', { out, from }, record));

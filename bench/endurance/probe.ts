@@ -6,12 +6,11 @@ import type { NodeStatus } from '../../local-network/files.ts';
 import { NodeClient } from '../../sdk/node/node-client.ts';
 import { openSql } from '../../test/support/checks/chain-audit.ts';
 import { fetchText } from '../../test/support/http.ts';
-import { listeners } from '../soak/resource-usage.ts';
-import { dataOf, type ProcessSample, processSample, serverOf } from '../soak/sample.ts';
-import { memoryOf } from '../soak/summary.ts';
+import { dataOf, memoryOf, type ProcessSample, processSample, serverOf } from '../long-run/process-sample.ts';
 import { parseExposition } from '../support/exposition.ts';
 import { measureFiles, namesIn } from '../support/files.ts';
 import type { ProcessTable } from '../support/processes.ts';
+import { listeners } from '../support/resource-usage.ts';
 import type { Gauges, Problem, Work } from './sample.ts';
 
 /** The work that a node counts itself: its metric, and the `state` label if it has one. */

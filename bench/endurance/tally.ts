@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { pause } from '../support/sample-file.ts';
+import { pause } from '../long-run/sample-file.ts';
 import type { Problem, Work } from './sample.ts';
 
 /** Runs the loops of the load, and collects their work and their failures. */

@@ -1,5 +1,5 @@
+import { memoryOf } from '../long-run/process-sample.ts';
 import type { Sample } from './sample.ts';
-import { memoryOf } from './summary.ts';
 
 const WIDTH = 960;
 const HEIGHT = 420;

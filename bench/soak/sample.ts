@@ -1,25 +1,14 @@
-import { join } from 'node:path';
 import { homeLayout } from '../../actors/home-layout.ts';
 import type { NodeStatus } from '../../local-network/files.ts';
 import { sumMetric } from '../../local-network/node-observer.ts';
-import { findDataDirectory } from '../../runtime/io/postgres/embedded/location.ts';
 import type { LocalNetwork } from '../../test/support/networks/local-network.ts';
+import { dataOf, type ProcessSample, processSample, rootsOf, serverOf } from '../long-run/process-sample.ts';
 import { measureFiles, namesIn } from '../support/files.ts';
 import { ProcessTable } from '../support/processes.ts';
-import { type Listeners, listeners, type ResourceUsage, readResourceUsage, sumUsage } from './resource-usage.ts';
+import { listeners } from '../support/resource-usage.ts';
 
 /** A node that is being killed does not respond. The next sample will include it. */
 const ANSWER_TIMEOUT_MS = 3_000;
-
-/** A sample of one process. A database server includes all its backends. */
-export interface ProcessSample extends ResourceUsage {
-  /** `driver` is the command that runs the load generator. */
-  readonly name: string;
-  readonly pid: number;
-  /** Since the process was started. */
-  readonly age_s: number;
-  readonly processes: number;
-}
 
 /** A sample of one node. Values are null if it did not respond. */
 export interface NodeSample {
@@ -62,37 +51,6 @@ export async function takeSample(network: LocalNetwork, atSeconds: number): Prom
     descendants: pid === null ? 0 : table.descendants(pid).length,
     stray_servers: servers.reduce((sum, pids) => sum + Math.max(0, rootsOf(pids, table).length - 1), 0),
   };
-}
-
-/** Empty if the processes have exited. */
-export function processSample(
-  name: string,
-  pids: readonly number[],
-  table: ProcessTable,
-  listening: Listeners,
-): ProcessSample[] {
-  const held = pids.flatMap((pid) => readResourceUsage(pid, listening) ?? []);
-  const [first] = pids;
-  const ageSeconds = first === undefined ? undefined : table.ageOf(first);
-  if (first === undefined || ageSeconds === undefined || held.length === 0) return [];
-  return [{ name, pid: first, age_s: Math.round(ageSeconds), processes: held.length, ...sumUsage(held) }];
-}
-
-/** The newest server of a node first, then its backends. */
-export function serverOf(node: NodeStatus, table: ProcessTable): number[] {
-  const pids = table.workingIn(dataOf(node));
-  const age = (pid: number): number => table.ageOf(pid) ?? Number.POSITIVE_INFINITY;
-  const server = rootsOf(pids, table).sort((a, b) => age(a) - age(b))[0];
-  return server === undefined ? [] : [server, ...pids.filter((pid) => pid !== server)];
-}
-
-/** The processes whose parent is not in the list. */
-function rootsOf(pids: readonly number[], table: ProcessTable): number[] {
-  return pids.filter((pid) => !pids.includes(table.parentOf(pid) ?? 0));
-}
-
-export function dataOf({ home }: NodeStatus): string {
-  return findDataDirectory(home) ?? join(home, 'database');
 }
 
 async function nodeSample(node: NodeStatus): Promise<NodeSample> {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ZERO_USAGE } from './resource-usage.ts';
-import type { NodeSample, ProcessSample, Sample } from './sample.ts';
+import type { ProcessSample } from '../long-run/process-sample.ts';
+import { ZERO_USAGE } from '../support/resource-usage.ts';
+import type { NodeSample, Sample } from './sample.ts';
 import { summarize } from './summary.ts';
 
 const EVERY_SECONDS = 10;

@@ -1,6 +1,7 @@
 import { percentile } from '../../local-network/report.ts';
+import { memoryOf, type ProcessSample } from '../long-run/process-sample.ts';
 import { fitCommonSlope, fitSlope, type Point, type Slope } from '../support/slope.ts';
-import type { NodeSample, ProcessSample, Sample } from './sample.ts';
+import type { NodeSample, Sample } from './sample.ts';
 
 /** Younger processes are still starting, and are excluded from all figures. */
 const YOUNG_SECONDS = 10;
@@ -108,11 +109,6 @@ function withoutOutliers(readings: readonly TimedSample[]): readonly TimedSample
 
 function enough(slope: Slope | null): Slope | null {
   return slope !== null && slope.points >= FEW ? slope : null;
-}
-
-/** Backends share most of a database's memory, so each counts only its proportional share. */
-export function memoryOf({ name, rss_mb, pss_mb }: ProcessSample): number {
-  return name.startsWith('database') ? pss_mb : rss_mb;
 }
 
 /**

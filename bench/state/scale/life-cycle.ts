@@ -7,9 +7,9 @@ import { getRetention } from '../../../actors/pocket/api/routes/node.ts';
 import { BIN, outputOf, pauseBetweenPolls, retryUntil } from '../../../test/support/command.ts';
 import type { StateSize } from '../../../test/support/networks/large-genesis.ts';
 import type { TestNetwork } from '../../../test/support/networks/test-network.ts';
-import { pssMb } from '../../soak/resource-usage.ts';
 import { scrape } from '../../support/exposition.ts';
 import { ROOT } from '../../support/measure.ts';
+import { pssMb } from '../../support/resource-usage.ts';
 import { table } from '../../support/table.ts';
 import {
   type Cost,

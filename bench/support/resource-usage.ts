@@ -1,5 +1,5 @@
 import { readdirSync, readlinkSync } from 'node:fs';
-import { readProc, unlessGone } from '../support/processes.ts';
+import { readProc, unlessGone } from './processes.ts';
 
 /** The system resources used by a process or a group of processes. */
 export interface ResourceUsage {
